@@ -299,6 +299,13 @@ next_of_script(struct client *client)
         script_ended(client);
         return;
     }
+    if (relay_cuts_query(client)) {
+        relay_note_script(client, client->began_failed, sql_script_begun_count(client->script));
+        close_script(client);
+        relay_pass_configured(client);
+        client->at_unit_end = false;
+        return;
+    }
     client->script_left--;
     diag_clear(&client->result.diag);
     sql_script_run_next(client->script, &client->sink, &client->result);
@@ -750,13 +757,13 @@ step_input(struct client *client)
         return false; /* hold_release() makes the client ready again */
     }
     client->in_used += size;
+    relay_move_chained_block(client);
     if (relay_takes(client, &message)) {
         bool go_on = relay_step(client, &message);
         client->at_unit_end = !relay_in_block(client);
         return go_on;
     }
-    relay_parse_named(client, &message);
-    bool go_on = client_step_message(client, &message);
+    bool go_on = !relay_parse_named(client, &message) || client_step_message(client, &message);
     if (client->state == CLIENT_PORTAL_READ) {
         client->in_used -= size; /* it stays in the input until its read is admitted */
     }

@@ -817,3 +817,19 @@ relay_ready_link(struct relay *relay, int64_t deadline_ns, struct diag *diag)
         TRY(relay_rest(relay, deadline_ns, diag));
     }
 }
+
+bool
+relay__begin_there(struct relay *relay, const char *begin)
+{
+    struct diag diag = {0};
+    if (relay_ready_link(relay, client_patience_end(relay->client), &diag) != STATUS_OK) {
+        return false;
+    }
+    relay->gtid[0] = '\0';
+    relay__note_own_query(relay, true);
+    send_query(relay, begin);
+    if (skip_to_ready(relay, &diag) != STATUS_OK) {
+        relay_hang_up(relay);
+    }
+    return relay->txn_status == SQL_TXN_BLOCK;
+}

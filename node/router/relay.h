@@ -30,8 +30,14 @@ struct sql_prepared;
 /* Runner: is this message the router's business? False: it runs here. */
 bool relay_takes(struct client *client, const struct wire_message *message);
 /* Runner, before a message runs here: a statement that it names and that only the primary has
- * parsed is parsed here. */
-void relay_parse_named(struct client *client, const struct wire_message *message);
+ * parsed is parsed here. False: that has failed, and a Query has its whole answer. */
+bool relay_parse_named(struct client *client, const struct wire_message *message);
+/* Runner, before any message: a READ WRITE block that AND CHAIN has just begun on a replica
+ * moves to the primary. It stays here if there is no primary. */
+void relay_move_chained_block(struct client *client);
+/* Runner, between two statements of a script: true if the script has ended a block here and its
+ * rest is for the primary. That rest is the next Query of the input then. */
+bool relay_cuts_query(struct client *client);
 /* Runner: deals with a message that relay_takes() took. True: go on with the next. */
 bool relay_step(struct client *client, const struct wire_message *message);
 /* Runner: the session has a block on the primary, or a COPY or half a unit under way. */

@@ -32,6 +32,7 @@ struct relay {
     struct buf sent_own;      /* a byte for each message of the unit there; 1: we added it */
     uint64_t unit_no;         /* counts the units and parts sent */
     bool parses_here;         /* the Parse that runs here is the router's own */
+    bool query_in_block;      /* the Query here is still in the block in which it began */
     bool shows_activity;      /* sql_activity_begin() was called for a unit there */
     bool copy_unchecked;      /* COPY data was sent, and may have failed there */
     struct buf batch;         /* extended messages up to Sync or Flush */
@@ -89,6 +90,9 @@ bool relay_is_down(struct relay *relay);       /* there is no session there, nor
  * by `deadline_ns`. */
 MUST_CHECK enum status relay_ready_link(struct relay *relay, int64_t deadline_ns,
                                         struct diag *diag);
+/* Runner: opens a block there with the statement `begin`, which the client does not see. False:
+ * no other node is the primary and can be reached. */
+bool relay__begin_there(struct relay *relay, const char *begin);
 /* Runner: a pause before another try; 57P03 at the deadline. */
 MUST_CHECK enum status relay_rest(struct relay *relay, int64_t deadline_ns, struct diag *diag);
 /* Runner: gives the link up (broken, or to a node that is not the primary). */
@@ -154,6 +158,8 @@ struct unit_walk {
 };
 void relay__walk_init(struct unit_walk *walk, struct relay *relay, struct slice unit);
 bool relay__walk_next(struct unit_walk *walk);
+/* The statement of that name which an earlier unit made; NULL if this unit has changed it. */
+struct relay_statement *relay__walk_earlier(struct unit_walk *walk, const char *name);
 void relay__walk_deinit(struct unit_walk *walk);
 
 /* ---- relay_statements.c ---- */
@@ -194,6 +200,8 @@ enum txn_outcome relay__outcome(struct relay *relay, enum sql_txn_status block);
 bool relay__answer_commit(struct client *client, struct slice unit, unsigned said);
 
 /* ---- relay_session.c ---- */
+/* Runs a text here without an answer to the client. False: it failed. */
+bool relay__run_quietly(struct client *client, const char *text);
 bool relay_is_session_text(struct client *client, const char *text);
 /* A text whose first `done_count` statements have succeeded there; `failed`: it began in a
  * block that was failed. */

@@ -34,14 +34,25 @@ chars_need_primary(struct client *client, const char *chars)
     return needs;
 }
 
+/* What an EXECUTE runs may change without a new routing version. */
+static void
+forget_classification(void *statement, const char *executed)
+{
+    UNUSED(executed);
+    ((struct relay_statement *)statement)->classified_at = 0;
+}
+
 /* Looked up when first asked: on a primary nobody asks. */
 static bool
 needs_primary(struct client *client, struct relay_statement *statement)
 {
     uint64_t version = sql_routing_version(client->session);
     if (statement->classified_at != version) {
+        struct sql_text text = {.session = client->session, .chars = statement->text};
         statement->classified_at = version;
-        statement->needs_primary = chars_need_primary(client, statement->text);
+        statement->needs_primary = sql_text_needs_primary(&text);
+        sql_text_each_executed(&text, forget_classification, statement);
+        sql_text_deinit(&text);
     }
     return statement->needs_primary;
 }
@@ -109,7 +120,7 @@ run_unit_here(struct client *client, struct slice unit)
     }
     while (relay__next_message(&reader, &message, &whole) &&
            !client_is(client, CLIENT_CLOSING)) {
-        relay_parse_named(client, &message);
+        UNUSED(relay_parse_named(client, &message));
         UNUSED(client_step_message(client, &message));
         if (client_is(client, CLIENT_READING)) { /* it comes again, and the rest behind it */
             put_back(client, slice_make(whole.data, whole.size + reader.rest.size));
@@ -243,24 +254,6 @@ step_relayed(struct client *client, const struct wire_message *message)
     return true;
 }
 
-/* The first statement of a text, and where the second begins; 0: there is none. */
-struct opening {
-    unsigned count, says;
-    size_t rest_at;
-};
-
-/* sql_part_fn */
-static void
-look_at_opening(void *arg, const struct sql_part *part)
-{
-    struct opening *opening = arg;
-    if (++opening->count == 1) {
-        opening->says = part->says;
-    } else if (opening->count == 2) {
-        opening->rest_at = part->offset;
-    }
-}
-
 /* The rest of a text as a Query, with blanks before it: it stays at its place. */
 static void
 make_rest(const char *text, size_t rest_at, struct buf *rest)
@@ -271,45 +264,47 @@ make_rest(const char *text, size_t rest_at, struct buf *rest)
     memset(rest->data + text_at, ' ', rest_at);
 }
 
-/* "COMMIT; INSERT .." in a block here that has nothing for the log: its end runs here, and what
- * is behind it becomes a Query of its own, for the primary. False: it is not so. `rest` stays
- * empty if the end fails; the Query is answered then. */
-static bool
-end_block_before(struct client *client, struct buf *rest)
+/* The BEGIN of the block that AND CHAIN has just opened behind a failed one; else NULL. Such a
+ * block is READ WRITE even if the failed one was not. */
+static const char *
+chained_block(struct client *client)
 {
-    const char *text = client->query.chars;
-    struct opening opening = {0};
-    char gtid[GTID_TEXT_MAX];
-    if (text == NULL || !block_is_here(client) || sql_block_gtid(client->session, gtid)) {
+    const char *begin = client->rolled_back ? sql_block_begin_statement(client->session) : NULL;
+    return begin != NULL && !client->is_relayed && !node_is_primary(client->node) ? begin
+                                                                                  : NULL;
+}
+
+void
+relay_move_chained_block(struct client *client)
+{
+    const char *begin = chained_block(client);
+    if (begin != NULL && client->state == CLIENT_IDLE && !relay_in_block(client) &&
+        cluster_leader_id(client->node->cluster) != 0 &&
+        relay__begin_there(relay_of(client), begin)) {
+        UNUSED(relay__run_quietly(client, "ROLLBACK"));
+    }
+}
+
+bool
+relay_cuts_query(struct client *client)
+{
+    struct relay *relay = client->relay;
+    if (relay == NULL || !relay->query_in_block ||
+        sql_script_begun_count(client->script) == 0 ||
+        (block_is_here(client) && chained_block(client) == NULL)) {
         return false;
     }
-    sql_text_each_part(&client->query, look_at_opening, &opening);
-    if (opening.rest_at == 0 ||
-        (opening.says != SQL_SAYS_COMMIT && opening.says != SQL_SAYS_ROLLBACK) ||
-        !chars_need_primary(client, text + opening.rest_at)) {
+    relay->query_in_block = false;
+    const char *text = sql_script_text(client->script);
+    size_t rest_at = sql_script_rest_offset(client->script);
+    if (rest_at == 0 ||
+        !(block_is_here(client) || chars_need_primary(client, text + rest_at))) {
         return false;
     }
-    struct sql_script *script = NULL;
-    struct diag diag = {0};
-    if (sql_text_open_script(&client->query, &script, &diag) != STATUS_OK) {
-        return false;
-    }
-    diag_clear(&client->result.diag);
-    sql_script_run_next(script, &client->sink, &client->result);
-    sql_script_close(script);
-    bool is_done = client->result.state == SQL_DONE;
-    ASSERT(is_done || client->result.state == SQL_FAILED);
-    relay_block_ended(client, is_done && strcmp(client->result.tag, "COMMIT") == 0);
-    relay_pass_configured(client);
-    if (!is_done) {
-        client_fail(client, "ERROR", &client->result.diag);
-        waiter_reset_cancel(&client->waiter);
-        client->waiter.limit_ns = WAIT_FOREVER;
-        wire_ready(&client->out, sql_txn_status(client->session));
-        return true;
-    }
-    wire_complete(&client->out, client->result.tag);
-    make_rest(text, opening.rest_at, rest);
+    struct buf rest = BUF_EMPTY;
+    make_rest(text, rest_at, &rest);
+    put_back(client, buf_slice(&rest));
+    buf_deinit(&rest);
     return true;
 }
 
@@ -353,25 +348,18 @@ run_query(struct client *client, const struct wire_message *message, struct slic
         wire_ready(&client->out, sql_txn_status(client->session));
         return true;
     }
-    relay_parse_named(client, message);
-    return client_step_message(client, message);
+    if (client->relay != NULL || block_is_here(client)) {
+        relay_of(client)->query_in_block = block_is_here(client);
+    }
+    return !relay_parse_named(client, message) || client_step_message(client, message);
 }
 
 static bool
 step_query(struct client *client, const struct wire_message *message, struct slice whole)
 {
-    struct buf rest = BUF_EMPTY;
-    struct wire_message query = *message;
     relay__set_text(client, &client->query, query_text(message));
-    bool has_ended = end_block_before(client, &rest);
-    if (rest.size > 0) {
-        whole = buf_slice(&rest);
-        query.body = slice_make(rest.data + 5, rest.size - 5);
-        relay__set_text(client, &client->query, query_text(&query));
-    }
-    bool go_on = (has_ended && rest.size == 0) || run_query(client, &query, whole);
+    bool go_on = run_query(client, message, whole);
     relay__set_text(client, &client->query, NULL);
-    buf_deinit(&rest);
     return go_on;
 }
 
@@ -423,6 +411,45 @@ skip_message(struct client *client, char type)
     }
 }
 
+/* The input that has not been handled yet. */
+static struct unit_reader
+read_ahead(const struct client *client)
+{
+    return (struct unit_reader){
+        slice_make(client->in.data + client->in_used, client->in.size - client->in_used)};
+}
+
+/* The input already holds another message that ends a part. */
+static bool
+next_part_has_come(const struct client *client)
+{
+    struct unit_reader reader = read_ahead(client);
+    struct wire_message message;
+    struct slice whole;
+    while (relay__next_message(&reader, &message, &whole) && message.type != '\0') {
+        if (strchr("PBDEC", message.type) == NULL) {
+            return strchr("SHQFdcf", message.type) != NULL;
+        }
+    }
+    return false;
+}
+
+/* The next message of the input is a Query for the primary. */
+static bool
+write_follows(struct client *client)
+{
+    struct unit_reader reader = read_ahead(client);
+    struct wire_message message;
+    struct slice whole;
+    if (!relay__next_message(&reader, &message, &whole) || query_text(&message) == NULL) {
+        return false;
+    }
+    struct sql_text text = {.session = client->session, .chars = query_text(&message)};
+    bool follows = sql_text_needs_primary(&text) && !sql_text_stays_here(&text);
+    sql_text_deinit(&text);
+    return follows;
+}
+
 /* Where the messages up to a Sync or Flush go. */
 static void
 run_extended(struct client *client, struct slice unit)
@@ -431,7 +458,8 @@ run_extended(struct client *client, struct slice unit)
     bool part = relay__is_part(unit);
     sql_start_clock(client->session);
     bool needs = relay__there_is(relay, THERE_IN_PART) || block_is_there(client) ||
-                 (client->state != CLIENT_SKIPPING && unit_needs_primary(client, unit));
+                 (client->state != CLIENT_SKIPPING &&
+                  (unit_needs_primary(client, unit) || (part && write_follows(client))));
     sql_stop_clock(client->session);
     if (relay->there == THERE_PART_FAILED && part) {
         return; /* skipped there as well */
@@ -470,6 +498,10 @@ step_extended(struct client *client, const struct wire_message *message, struct 
     }
     if (relay_copies_in(client) || (message->type == 'H' && relay->batch.size == 0)) {
         return true; /* no part of a COPY, or nothing is due */
+    }
+    if (message->type == 'H' && relay->there == THERE_NOTHING && !block_is_there(client) &&
+        next_part_has_come(client)) {
+        return true; /* the two parts run as one, so that both run on the same node */
     }
     buf_append(&relay->batch, whole.data, whole.size);
     bool is_long = relay->batch.size > BATCH_BYTES_MAX;

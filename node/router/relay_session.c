@@ -175,9 +175,8 @@ no_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
     return STATUS_OK;
 }
 
-/* The client has its answer already. False: it failed here. */
-static bool
-run_quietly(struct client *client, const char *text)
+bool
+relay__run_quietly(struct client *client, const char *text)
 {
     struct sql_sink quiet = {.columns = no_columns, .rows = no_rows};
     struct sql_result result = {.state = SQL_FAILED};
@@ -217,7 +216,7 @@ relay__adopt_roles(struct relay *relay)
     }
     sql_role_statements(relay->client->session, roles);
     /* This node may not know the role yet. Nothing must run here under the former one. */
-    if (strcmp(roles, relay->roles) != 0 && !run_quietly(relay->client, relay->roles)) {
+    if (strcmp(roles, relay->roles) != 0 && !relay__run_quietly(relay->client, relay->roles)) {
         relay->keeps = relay->lacks_role = true;
     }
 }
@@ -239,7 +238,7 @@ relay_block_ended(struct client *client, bool committed)
             continue;
         }
         if (note->ran_there) {
-            UNUSED(run_quietly(client, note->text));
+            UNUSED(relay__run_quietly(client, note->text));
             note->ran_there = false;
         }
         keep(relay, note);
@@ -452,7 +451,7 @@ relay__apply_configured(struct client *client)
     LIST_EACH(link, &client->relay->configured)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        run_quietly(client, note->text);
+        relay__run_quietly(client, note->text);
         keep(client->relay, note);
     }
 }

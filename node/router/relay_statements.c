@@ -205,6 +205,18 @@ find_name_uses(struct relay *relay, const struct wire_message *message, sql_part
     }
 }
 
+/* Calls `each` for the names that `chars` (or NULL) runs with EXECUTE. */
+static void
+find_executed(struct relay *relay, const char *chars, void (*each)(void *arg, const char *name),
+              void *arg)
+{
+    if (chars != NULL && relay->statements.count > 0 && strcasestr(chars, "execute") != NULL) {
+        struct sql_text text = {.session = relay->client->session, .chars = chars};
+        sql_text_each_executed(&text, each, arg);
+        sql_text_deinit(&text);
+    }
+}
+
 /* sql_part_fn */
 static void
 before_name_use_here(void *arg, const struct sql_part *part)
@@ -237,26 +249,48 @@ parse_here(struct client *client, struct relay_statement *statement)
     }
 }
 
-void
+static void
+before_execute_here(void *arg, const char *name)
+{
+    struct client *client = arg;
+    struct relay_statement *statement = relay__find_statement(client->relay, name);
+    if (statement != NULL && !statement->known_here && client->state == CLIENT_IDLE &&
+        sql_txn_status(client->session) != SQL_TXN_FAILED) {
+        parse_here(client, statement);
+    }
+}
+
+bool
 relay_parse_named(struct client *client, const struct wire_message *message)
 {
     struct relay *relay = client->relay;
     if (relay == NULL || client->state != CLIENT_IDLE || relay_copies_in(client)) {
-        return;
+        return true;
     }
     find_name_uses(relay, message, before_name_use_here, relay);
     struct relay_statement *statement =
         relay__find_statement(relay, relay__statement_named(message));
-    if (statement != NULL && !statement->known_here && message->type != 'C' &&
-        (message->type != 'P' || statement->name[0] != '\0')) {
+    find_executed(relay,
+                  message->type == 'B' && statement != NULL ? statement->text
+                                                            : relay__text_in(message),
+                  before_execute_here, client);
+    if (message->type == 'Q' && client->state == CLIENT_SKIPPING) {
+        relay_note_message(client, message);
+        UNUSED(client_step_message(client, &(struct wire_message){.type = 'S'}));
+        return false;
+    }
+    if (statement != NULL && !statement->known_here && client->state == CLIENT_IDLE &&
+        message->type != 'C' && (message->type != 'P' || statement->name[0] != '\0')) {
         parse_here(client, statement);
     }
+    return true;
 }
 
 /* ---- supplying the session there ---- */
 
 struct sending {
     struct relay *relay;
+    struct unit_walk *walk;
     struct buf bytes;
 };
 
@@ -330,17 +364,29 @@ supply_statement(struct sending *sending, const char *name, struct relay_stateme
     }
 }
 
+static void
+before_execute_there(void *arg, const char *name)
+{
+    struct sending *sending = arg;
+    supply_statement(sending, name, relay__walk_earlier(sending->walk, name));
+}
+
 void
 relay__send_unit(struct relay *relay, struct slice unit)
 {
-    struct sending sending = {relay, BUF_EMPTY};
     struct unit_walk walk;
+    struct sending sending = {relay, &walk, BUF_EMPTY};
     const uint8_t *unsent = unit.data;
     relay->unit_no++;
     buf_clear(&relay->sent_own);
     add_placeholders(&sending, unit);
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
         char type = walk.message.type;
+        /* A failed block parses nothing, and a Query may end it before its EXECUTE. */
+        if (type != 'Q' || relay->txn_status != SQL_TXN_FAILED) {
+            find_executed(relay, type == 'Q' ? relay__text_in(&walk.message) : walk.text,
+                          before_execute_there, &sending);
+        }
         if ((type == 'B' || type == 'D') && walk.name != NULL && !walk.is_changed) {
             supply_statement(&sending, walk.name, walk.earlier);
         }

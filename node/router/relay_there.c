@@ -230,6 +230,13 @@ answers_due(struct slice unit)
     return count;
 }
 
+static void
+send_empty(struct relay *relay, char type)
+{
+    const uint8_t message[] = {(uint8_t)type, 0, 0, 0, 4};
+    relay_send(relay, slice_make(message, sizeof(message)));
+}
+
 /* What of an answer is the router's own. True: it goes no further. */
 static bool
 keep_answer(struct relay *relay, const struct buf *message, struct attempt *attempt)
@@ -244,12 +251,16 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
         attempt->succeeded += !is_own;
         return is_own;
     }
-    bool skips_query = is_own && relay->there == THERE_QUERY; /* as good as a refusal */
-    if (type == 'E' && (skips_query || has_sqlstate(message, SQLSTATE_NOT_PRIMARY) ||
+    bool skips_query = type == 'E' && is_own && relay->there == THERE_QUERY;
+    if (type == 'E' && (has_sqlstate(message, SQLSTATE_NOT_PRIMARY) ||
                         has_sqlstate(message, SQLSTATE_ADMIN_SHUTDOWN))) {
         attempt->not_primary = true;
         attempt->ended = skips_query || attempt->due > 0; /* no ReadyForQuery will come */
         return true;
+    }
+    if (skips_query) { /* the error of the router's Parse becomes that of the Query */
+        attempt->own.size = 0;
+        send_empty(relay, 'S');
     }
     return false;
 }
@@ -540,6 +551,21 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
     return UNIT_TOLD;
 }
 
+/* The primary ends its session if a message of the unit is behind the Execute of a COPY FROM.
+ * The client's session ends in the same way. */
+static void
+refuse_stray_message(struct client *client, const struct attempt *attempt)
+{
+    struct unit_reader reader = {attempt->unit};
+    struct wire_message message;
+    struct slice whole;
+    for (unsigned i = 0; relay__next_message(&reader, &message, &whole); i++) {
+        if (i > attempt->succeeded) {
+            UNUSED(client_step_message(client, &message));
+        }
+    }
+}
+
 /* One try. UNIT_TOLD: the client has its answer. */
 static enum verdict
 try_unit(struct client *client, struct slice unit)
@@ -575,6 +601,7 @@ try_unit(struct client *client, struct slice unit)
     }
     if (relay_copies_in(client)) {
         relay->copy_says = unit_says(client, unit);
+        refuse_stray_message(client, &attempt);
     }
     note_unit(client, &attempt);
     return UNIT_TOLD;
@@ -638,13 +665,6 @@ relay__may_copy(struct client *client)
         UNUSED(judge(client, &attempt, relay->copy_says, status, &diag));
     }
     return status == STATUS_OK;
-}
-
-static void
-send_empty(struct relay *relay, char type)
-{
-    const uint8_t message[] = {(uint8_t)type, 0, 0, 0, 4};
-    relay_send(relay, slice_make(message, sizeof(message)));
 }
 
 /* Reads the answer to a COPY at once: it decides whether the next messages are skipped. */

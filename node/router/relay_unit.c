@@ -122,3 +122,11 @@ relay__walk_next(struct unit_walk *walk)
                                          : NULL;
     return true;
 }
+
+struct relay_statement *
+relay__walk_earlier(struct unit_walk *walk, const char *name)
+{
+    return names_find(&walk->changes_by_name, name) != NULL
+               ? NULL
+               : relay__find_statement(walk->relay, name);
+}

@@ -247,6 +247,46 @@ sql_script_text(const struct sql_script *script)
     return script->prepared->text;
 }
 
+void
+sql_text_each_executed(struct sql_text *text, void (*each)(void *arg, const char *name),
+                       void *arg)
+{
+    const struct sql_prepared *prepared = parsed(text);
+    for (unsigned i = 0; prepared != NULL && i < prepared->count; i++) {
+        const struct ast_statement *ast = prepared->statements[i].ast;
+        ast = ast->kind == AST_EXPLAIN ? ast->explain.statement : ast;
+        ast = ast->kind == AST_CREATE_AS ? ast->create_as.query : ast;
+        if (ast->kind == AST_EXECUTE) {
+            each(arg, ast->execute.name);
+        }
+    }
+}
+
+size_t
+sql_script_rest_offset(const struct sql_script *script)
+{
+    unsigned left = script->prepared->count - script->next_no;
+    if (left == 0) {
+        return 0;
+    }
+    /* Such a DECLARE needs the implicit block of the whole text, and it computes no row. */
+    const struct ast_statement *next = script->prepared->statements[script->next_no].ast;
+    return left == 1 && next->kind == AST_DECLARE && !next->declare.with_hold
+               ? 0
+               : next->text_offset;
+}
+
+const char *
+sql_block_begin_statement(const struct sql_session *session)
+{
+    if (session->block != BLOCK_OPEN || session->snapshot_taken ||
+        session->savepoints != NULL || txn_read_only(session->txn)) {
+        return NULL;
+    }
+    return session->repeatable_read ? "BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE"
+                                    : "BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE";
+}
+
 struct part_counts {
     unsigned all, own;
 };

@@ -32,6 +32,10 @@ for name in "$primary" "$standby"; do
     equal "Flush at $name" "$want" "$got"
     python3 "$ROOT/tests/cluster/conversations_client.py" "$(port_of "$name")" |
         diff -U1 "$ROOT/tests/cluster/conversations.txt" - || fail "conversations at $name"
+    # PostgreSQL refuses this TRUNCATE, so the conversation cannot be in that file.
+    equal "TRUNCATE behind a Bind at $name" "C[BEGIN] Z[T] 1 2 Z[T] C[TRUNCATE TABLE] Z[T] D[0] C[SELECT 1] Z[T]" \
+        "$(PYTHONPATH=$ROOT/tests/cluster python3 -B -c 'import sys, conversations_client as c; print(c.converse(int(sys.argv[1]), sys.argv[2:]))' \
+            "$(port_of "$name")" "Q BEGIN" "P SELECT count(*) FROM flushed" B@p S "Q TRUNCATE flushed" E@p S)"
     equal "rows at $name" "1
 2" "$(must "$P" "DELETE FROM flushed RETURNING a" | sort)"
 done
