@@ -272,21 +272,6 @@ open_copy(struct seq_scan_node *scan)
     return STATUS_OK;
 }
 
-/* An update moves the old version of its row to another line of the page. Statements that lock
- * rows in the order of lines would therefore each have another order, and deadlock. */
-static void
-sort_by_row_id(struct row_view *views, unsigned count)
-{
-    for (unsigned i = 1; i < count; i++) {
-        struct row_view view = views[i];
-        unsigned at = i;
-        for (; at > 0 && views[at - 1].row.v > view.row.v; at--) {
-            views[at] = views[at - 1];
-        }
-        views[at] = view;
-    }
-}
-
 /* The rows of the last page borrow their bytes from it; those of the pages before are copied.
  * Whole tuples and long values are not: a page with such ends the batch. */
 static enum status
@@ -304,9 +289,6 @@ seq_scan_fill(struct seq_scan_node *scan)
             scan->next_view = 0;
             TRY(table_scan_next(scan->scan, scan->views, PAGE_ROWS_MAX, &scan->view_count,
                                 node->ex->cx->diag));
-            if (scan->decoder.tuple_slot >= 0) {
-                sort_by_row_id(scan->views, scan->view_count);
-            }
         }
         if (scan->view_count == 0) { /* nothing of its last page is in the batch */
             TRY(open_copy(scan));

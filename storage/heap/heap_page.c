@@ -11,6 +11,7 @@ enum {
     AT_FREE_LINES = 40,
 };
 #define LINE_BYTES 4
+#define LINES_MAX (UINT16_MAX / VERSION_HEADER_BYTES)
 #define CACHE_LINE_BYTES 64
 
 /* Version header. */
@@ -101,6 +102,45 @@ same_writers(const uint8_t *a, const uint8_t *b)
            a[V_FLAGS] == b[V_FLAGS];
 }
 
+/* An update gives its row's line to the new version, and another line to the old one. A reader
+ * of the old version gets the row at the line of the new one all the same. Otherwise each
+ * snapshot would have its own order, and statements that lock the rows as they read them would
+ * deadlock. */
+static void
+restore_order(const uint8_t *page, uint32_t page_size, struct row_view *rows, unsigned count)
+{
+    unsigned line_count = heap_page_line_count(page), done = 0;
+    uint16_t successor[LINES_MAX], places[LINES_MAX];
+    struct version version, older;
+    ASSERT(line_count <= LINES_MAX);
+    memset(successor, 0xff, line_count * sizeof(*successor));
+    for (unsigned line = 0; line < line_count; line++) {
+        if (heap_page_read(page, page_size, line, &version) && !version_at_none(version.prev) &&
+            heap_page_read(page, page_size, version.prev.line, &older) &&
+            older.row.v == version.row.v) {
+            successor[version.prev.line] = (uint16_t)line;
+        }
+    }
+    for (unsigned line = 0; line < line_count && done < count; line++) {
+        struct row_view row = rows[done];
+        if (!heap_page_read(page, page_size, line, &version) ||
+            version.tuple.data != row.tuple.data) {
+            continue;
+        }
+        unsigned place = line, at = done++;
+        /* Bounded, because the link of an undone version may point anywhere. */
+        for (unsigned n = 0; n < line_count && successor[place] != UINT16_MAX; n++) {
+            place = successor[place];
+        }
+        for (; at > 0 && places[at - 1] > place; at--) {
+            rows[at] = rows[at - 1];
+            places[at] = places[at - 1];
+        }
+        rows[at] = row;
+        places[at] = (uint16_t)place;
+    }
+}
+
 /* Rows of a table are much alike, so the next page has its versions near the same offsets. */
 unsigned
 heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test test,
@@ -108,7 +148,7 @@ heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test t
 {
     unsigned line_count = heap_page_line_count(page), count = 0;
     const uint8_t *tested = NULL;
-    bool passes = false;
+    bool passes = false, has_ended = false;
     next = next != NULL ? next : page;
     for (unsigned line = 0; line < line_count; line++) {
         uint32_t offset = get_u16(line_at(page, line)), size = get_u16(line_at(page, line) + 2);
@@ -124,6 +164,7 @@ heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test t
             struct version version;
             passes = heap_page_read(page, page_size, line, &version) &&
                      test.passes(test.arg, &version);
+            has_ended |= passes && version.xmax != 0;
             tested = at;
         }
         if (passes) {
@@ -131,6 +172,9 @@ heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test t
                 .row = {get_u64(at + V_ROW)},
                 .tuple = slice_make(at + VERSION_HEADER_BYTES, size - VERSION_HEADER_BYTES)};
         }
+    }
+    if (UNLIKELY(has_ended)) {
+        restore_order(page, page_size, rows_out, count);
     }
     return count;
 }

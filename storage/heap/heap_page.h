@@ -57,9 +57,10 @@ struct version_test {
     bool (*passes)(void *arg, const struct version *version);
     void *arg;
 };
-/* The rows of all versions that pass, in the order of their lines; gives their number, at most
- * heap_page_rows_max(). Neighbours that one statement wrote are tested once. `next` (may be
- * NULL) is the page that the caller reads next; it is prefetched meanwhile. */
+/* The rows of all versions that pass, in the order of the lines of their newest versions on the
+ * page; gives their number, at most heap_page_rows_max(). Neighbours that one statement wrote
+ * are tested once. `next` (may be NULL) is the page that the caller reads next; it is
+ * prefetched meanwhile. */
 struct row_view;
 unsigned heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test test,
                            const uint8_t *next, struct row_view *rows_out);
