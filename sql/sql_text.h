@@ -9,6 +9,8 @@
 
 #include "sql/sql.h"
 
+#define SQL_EXECUTE_DEPTH_MAX 16u /* of an EXECUTE that names another EXECUTE */
+
 /* The caller sets `session` and `chars`; the rest begins as zero. */
 struct sql_text {
     struct sql_session *session;
@@ -39,9 +41,6 @@ bool sql_text_is_of_session(struct sql_text *text);
 unsigned sql_text_says(struct sql_text *text);
 /* Calls `each` for its statements in their order; not at all if it does not parse. */
 void sql_text_each_part(struct sql_text *text, sql_part_fn each, void *arg);
-/* Calls `each` for the names of the prepared statements that the text runs with EXECUTE. */
-void sql_text_each_executed(struct sql_text *text, void (*each)(void *arg, const char *name),
-                            void *arg);
 /* Where the statements begin that the script has not run yet; 0: they cannot become a Query of
  * their own, or there are none. */
 size_t sql_script_rest_offset(const struct sql_script *script);

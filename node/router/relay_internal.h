@@ -161,6 +161,16 @@ bool relay__walk_next(struct unit_walk *walk);
 /* The statement of that name which an earlier unit made; NULL if this unit has changed it. */
 struct relay_statement *relay__walk_earlier(struct unit_walk *walk, const char *name);
 void relay__walk_deinit(struct unit_walk *walk);
+/* Follows each EXECUTE into the statement of Parse that it names. */
+struct part_expansion {
+    struct relay *relay;    /* NULL: the client has no statements */
+    struct unit_walk *walk; /* whose Parse and Close messages count, too; or NULL */
+    sql_part_fn each;
+    void *arg;
+    unsigned depth; /* private */
+};
+/* sql_part_fn, with a struct part_expansion: `each` gets the part and then those it executes. */
+void relay__expand_part(void *arg, const struct sql_part *part);
 
 /* ---- relay_statements.c ---- */
 /* NULL: there is none, or `name` is NULL. */
@@ -211,6 +221,8 @@ void relay_note_there(struct client *client, struct sql_text *text, bool failed,
  * or NULL. A statement is noted as by relay_note_there() when its portal is executed. */
 void relay__note_portal(struct client *client, const struct wire_message *message,
                         const char *text, bool failed);
+/* The text that an earlier unit has bound to the portal, if it may need a note; else NULL. */
+const char *relay__bound_text(struct relay *relay, const char *portal);
 /* Keeps a statement of rustydb.configured until relay__apply_configured(). */
 void relay__note_configured(struct client *client, const char *text);
 void relay__apply_configured(struct client *client);

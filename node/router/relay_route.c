@@ -34,12 +34,14 @@ chars_need_primary(struct client *client, const char *chars)
     return needs;
 }
 
-/* What an EXECUTE runs may change without a new routing version. */
+/* sql_part_fn. What an EXECUTE runs may change without a new routing version. */
 static void
-forget_classification(void *statement, const char *executed)
+forget_classification(void *arg, const struct sql_part *part)
 {
-    UNUSED(executed);
-    ((struct relay_statement *)statement)->classified_at = 0;
+    struct relay_statement *statement = arg;
+    if (part->executed != NULL) {
+        statement->classified_at = 0;
+    }
 }
 
 /* Looked up when first asked: on a primary nobody asks. */
@@ -51,7 +53,7 @@ needs_primary(struct client *client, struct relay_statement *statement)
         struct sql_text text = {.session = client->session, .chars = statement->text};
         statement->classified_at = version;
         statement->needs_primary = sql_text_needs_primary(&text);
-        sql_text_each_executed(&text, forget_classification, statement);
+        sql_text_each_part(&text, forget_classification, statement);
         sql_text_deinit(&text);
     }
     return statement->needs_primary;

@@ -283,13 +283,9 @@ note_savepoint(struct list *notes, const struct sql_part *part)
 
 /* sql_part_fn */
 static void
-note_part(void *arg, const struct sql_part *part)
+note_effect(void *arg, const struct sql_part *part)
 {
     struct noting *noting = arg;
-    if (noting->parts_left == 0) {
-        return;
-    }
-    noting->parts_left--;
     if (part->own != SQL_OWN_NOT) {
         struct relay *relay = relay_of(noting->client);
         if (!relay__note_deallocate(relay, part, noting->there)) {
@@ -307,12 +303,26 @@ note_part(void *arg, const struct sql_part *part)
     }
 }
 
+/* sql_part_fn */
+static void
+note_part(void *arg, const struct sql_part *part)
+{
+    struct noting *noting = arg;
+    struct part_expansion expansion = {
+        .relay = noting->client->relay, .each = note_effect, .arg = noting};
+    if (noting->parts_left > 0) {
+        noting->parts_left--;
+        relay__expand_part(&expansion, part);
+    }
+}
+
 /* A single statement shows by its first word; most are not of the kind, and need not be parsed
  * again to see it. */
 static bool
 may_be_noted(const char *text)
 {
-    static const char *const words[] = {"set", "reset", "discard", "prepare", "deallocate"};
+    static const char *const words[] = {"set",     "reset",      "discard",
+                                        "prepare", "deallocate", "execute"};
     text += strspn(text, " \n\t\r;");
     for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
         if (strncasecmp(text, words[i], strlen(words[i])) == 0) {
@@ -367,19 +377,24 @@ relay_note_execute(struct client *client, bool failed, const struct sql_prepared
     }
 }
 
-/* Takes the text that was bound to the portal out of the list; NULL: there is none. */
 static struct relay_note *
-take_bound_text(struct relay *relay, struct slice portal)
+find_bound_text(struct relay *relay, const char *portal)
 {
     LIST_EACH(link, &relay->bound_texts)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        if (slice_equal(slice_make(note->name, note->name_size), portal)) {
-            list_remove(link);
+        if (slice_equal(slice_make(note->name, note->name_size), slice_from_text(portal))) {
             return note;
         }
     }
     return NULL;
+}
+
+const char *
+relay__bound_text(struct relay *relay, const char *portal)
+{
+    const struct relay_note *bound = portal == NULL ? NULL : find_bound_text(relay, portal);
+    return bound == NULL ? NULL : bound->text;
 }
 
 void
@@ -391,7 +406,10 @@ relay__note_portal(struct client *client, const struct wire_message *message, co
     if (name == NULL || message->type == 'D') {
         return;
     }
-    struct relay_note *bound = take_bound_text(relay, slice_from_text(name));
+    struct relay_note *bound = find_bound_text(relay, name);
+    if (bound != NULL) {
+        list_remove(&bound->link); /* the end of a block empties the list */
+    }
     if (bound != NULL && message->type == 'E') {
         relay_note_there(client, relay__set_text(client, &relay->bound, bound->text), failed,
                          1);

@@ -191,44 +191,16 @@ relay__unsend_statements(struct relay *relay)
 
 /* ---- supplying the session here ---- */
 
-/* Calls `each` for the statements of a Query or Parse that may use a statement's name. */
+/* Expands the statements of `chars` (or NULL) if they may use a statement's name. */
 static void
-find_name_uses(struct relay *relay, const struct wire_message *message, sql_part_fn each,
-               void *arg)
+find_name_uses(struct part_expansion expansion, const char *chars)
 {
-    const char *chars = relay->statements.count == 0 ? NULL : relay__text_in(message);
-    if (chars != NULL &&
-        (strcasestr(chars, "deallocate") != NULL || strcasestr(chars, "prepare") != NULL)) {
-        struct sql_text text = {.session = relay->client->session, .chars = chars};
-        sql_text_each_part(&text, each, arg);
+    if (chars != NULL && expansion.relay->statements.count > 0 &&
+        (strcasestr(chars, "deallocate") != NULL || strcasestr(chars, "prepare") != NULL ||
+         strcasestr(chars, "execute") != NULL)) {
+        struct sql_text text = {.session = expansion.relay->client->session, .chars = chars};
+        sql_text_each_part(&text, relay__expand_part, &expansion);
         sql_text_deinit(&text);
-    }
-}
-
-/* Calls `each` for the names that `chars` (or NULL) runs with EXECUTE. */
-static void
-find_executed(struct relay *relay, const char *chars, void (*each)(void *arg, const char *name),
-              void *arg)
-{
-    if (chars != NULL && relay->statements.count > 0 && strcasestr(chars, "execute") != NULL) {
-        struct sql_text text = {.session = relay->client->session, .chars = chars};
-        sql_text_each_executed(&text, each, arg);
-        sql_text_deinit(&text);
-    }
-}
-
-/* sql_part_fn */
-static void
-before_name_use_here(void *arg, const struct sql_part *part)
-{
-    struct relay *relay = arg;
-    struct relay_statement *statement = named_by(relay, part);
-    if (statement != NULL && !statement->known_here) {
-        struct sql_session *session = relay->client->session;
-        struct diag diag = {0};
-        sql_prepared_close(session, statement->name);
-        STATUS_IGNORED(sql_prepare(session, statement->name, "", NULL, 0,
-                                   &diag)); /* DEALLOCATE fails then */
     }
 }
 
@@ -249,11 +221,19 @@ parse_here(struct client *client, struct relay_statement *statement)
     }
 }
 
+/* sql_part_fn */
 static void
-before_execute_here(void *arg, const char *name)
+before_name_use_here(void *arg, const struct sql_part *part)
 {
     struct client *client = arg;
-    struct relay_statement *statement = relay__find_statement(client->relay, name);
+    struct relay_statement *statement = named_by(client->relay, part);
+    if (statement != NULL && !statement->known_here) {
+        struct diag diag = {0};
+        sql_prepared_close(client->session, statement->name);
+        STATUS_IGNORED(sql_prepare(client->session, statement->name, "", NULL, 0,
+                                   &diag)); /* DEALLOCATE fails then */
+    }
+    statement = relay__find_statement(client->relay, part->executed);
     if (statement != NULL && !statement->known_here && client->state == CLIENT_IDLE &&
         sql_txn_status(client->session) != SQL_TXN_FAILED) {
         parse_here(client, statement);
@@ -267,13 +247,11 @@ relay_parse_named(struct client *client, const struct wire_message *message)
     if (relay == NULL || client->state != CLIENT_IDLE || relay_copies_in(client)) {
         return true;
     }
-    find_name_uses(relay, message, before_name_use_here, relay);
     struct relay_statement *statement =
         relay__find_statement(relay, relay__statement_named(message));
-    find_executed(relay,
-                  message->type == 'B' && statement != NULL ? statement->text
-                                                            : relay__text_in(message),
-                  before_execute_here, client);
+    find_name_uses(
+        (struct part_expansion){.relay = relay, .each = before_name_use_here, .arg = client},
+        message->type == 'B' && statement != NULL ? statement->text : relay__text_in(message));
     if (message->type == 'Q' && client->state == CLIENT_SKIPPING) {
         relay_note_message(client, message);
         UNUSED(client_step_message(client, &(struct wire_message){.type = 'S'}));
@@ -341,7 +319,10 @@ add_placeholders(struct sending *sending, struct slice unit)
     struct wire_message message;
     struct slice whole;
     while (relay__next_message(&reader, &message, &whole)) {
-        find_name_uses(relay, &message, before_name_use_there, sending);
+        find_name_uses((struct part_expansion){.relay = relay,
+                                               .each = before_name_use_there,
+                                               .arg = sending},
+                       relay__text_in(&message));
         if (message.type == 'P') {
             add_placeholder(sending,
                             relay__find_statement(relay, relay__statement_named(&message)));
@@ -364,11 +345,15 @@ supply_statement(struct sending *sending, const char *name, struct relay_stateme
     }
 }
 
+/* sql_part_fn */
 static void
-before_execute_there(void *arg, const char *name)
+before_execute_there(void *arg, const struct sql_part *part)
 {
     struct sending *sending = arg;
-    supply_statement(sending, name, relay__walk_earlier(sending->walk, name));
+    if (part->executed != NULL) {
+        supply_statement(sending, part->executed,
+                         relay__walk_earlier(sending->walk, part->executed));
+    }
 }
 
 void
@@ -384,8 +369,9 @@ relay__send_unit(struct relay *relay, struct slice unit)
         char type = walk.message.type;
         /* A failed block parses nothing, and a Query may end it before its EXECUTE. */
         if (type != 'Q' || relay->txn_status != SQL_TXN_FAILED) {
-            find_executed(relay, type == 'Q' ? relay__text_in(&walk.message) : walk.text,
-                          before_execute_there, &sending);
+            find_name_uses((struct part_expansion){relay, &walk, .each = before_execute_there,
+                                                   .arg = &sending},
+                           type == 'Q' ? relay__text_in(&walk.message) : walk.text);
         }
         if ((type == 'B' || type == 'D') && walk.name != NULL && !walk.is_changed) {
             supply_statement(&sending, walk.name, walk.earlier);

@@ -59,22 +59,39 @@ text_of(struct client *client, const struct wire_message *message, const char *b
                : relay__set_text(client, &client->relay->bound, bound);
 }
 
+/* sql_part_fn */
+static void
+add_block_end(void *said, const struct sql_part *part)
+{
+    *(unsigned *)said |= part->says & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK);
+}
+
 /* Of all its statements: enum sql_says. */
 static unsigned
 unit_says(struct client *client, struct slice unit)
 {
     struct unit_walk walk;
-    unsigned said = 0, bound_count = 0, run_count = 0;
-    for (relay__walk_init(&walk, client->relay, unit); relay__walk_next(&walk);) {
-        if (walk.message.type == 'B' || walk.message.type == 'Q') {
-            struct sql_text *text = text_of(client, &walk.message, walk.text);
+    struct relay *relay = client->relay;
+    unsigned said = 0, bound_count = 0, run_count = 0, said_before = SQL_SAYS_OTHER;
+    for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
+        char type = walk.message.type;
+        struct sql_text *text = text_of(client, &walk.message, walk.text);
+        if (type == 'B' || type == 'Q') {
             said |= text == NULL ? (unsigned)SQL_SAYS_OTHER : sql_text_says(text);
+        } else if (type == 'E') {
+            const char *bound = relay__bound_text(relay, relay__portal_named(&walk.message));
+            text = bound == NULL ? NULL : relay__set_text(client, &relay->bound, bound);
         }
-        bound_count += walk.message.type == 'B';
-        run_count += walk.message.type == 'E';
+        struct part_expansion expansion = {relay, &walk, .each = add_block_end,
+                                           .arg = type == 'E' ? &said_before : &said};
+        if (text != NULL) {
+            sql_text_each_part(text, relay__expand_part, &expansion);
+        }
+        bound_count += type == 'B';
+        run_count += type == 'E';
     }
     relay__walk_deinit(&walk);
-    return run_count > bound_count ? said | SQL_SAYS_OTHER : said; /* a portal of before */
+    return run_count > bound_count ? said | said_before : said; /* a portal of before */
 }
 
 static bool

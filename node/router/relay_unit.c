@@ -130,3 +130,32 @@ relay__walk_earlier(struct unit_walk *walk, const char *name)
                ? NULL
                : relay__find_statement(walk->relay, name);
 }
+
+static const char *
+executed_text(const struct part_expansion *expansion, const char *name)
+{
+    struct named *changed =
+        expansion->walk == NULL ? NULL : names_find(&expansion->walk->changes_by_name, name);
+    if (changed != NULL) {
+        return CONTAINER_OF(changed, struct change, named)->text;
+    }
+    const struct relay_statement *statement = relay__find_statement(expansion->relay, name);
+    return statement == NULL ? NULL : statement->text;
+}
+
+void
+relay__expand_part(void *arg, const struct sql_part *part)
+{
+    struct part_expansion inner = *(struct part_expansion *)arg;
+    inner.each(inner.arg, part);
+    if (part->executed == NULL || inner.relay == NULL ||
+        inner.depth++ == SQL_EXECUTE_DEPTH_MAX) {
+        return;
+    }
+    struct sql_text text = {.session = inner.relay->client->session,
+                            .chars = executed_text(&inner, part->executed)};
+    if (text.chars != NULL) {
+        sql_text_each_part(&text, relay__expand_part, &inner);
+    }
+    sql_text_deinit(&text);
+}

@@ -480,6 +480,21 @@ prepared__find(struct sql_session *session, const char *name)
     return named == NULL ? NULL : CONTAINER_OF(named, struct named_prepared, named);
 }
 
+struct sql_prepared *
+prepared__executed_utility(struct sql_session *session, const struct ast_statement *ast)
+{
+    const struct named_prepared *named =
+        ast->kind == AST_EXECUTE && ast->execute.args.count == 0
+            ? prepared__find(session, ast->execute.name)
+            : NULL;
+    if (named == NULL || named->prepared->count == 0) {
+        return NULL;
+    }
+    const struct compiled *compiled = &named->prepared->statements[0];
+    return statement__is_query(compiled->ast) || compiled->params.count > 0 ? NULL
+                                                                            : named->prepared;
+}
+
 void
 prepared__remove_name(struct sql_session *session, struct named_prepared *named)
 {

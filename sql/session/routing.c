@@ -50,7 +50,9 @@ bool
 sql_name_needs_primary(struct sql_session *session, const char *name)
 {
     const struct named_prepared *named = prepared__find(session, name);
-    return named == NULL || needs_primary(session, named->prepared);
+    return named == NULL || needs_primary(session, named->prepared) ||
+           (named->prepared->count == 1 &&
+            named->prepared->statements[0].ast->kind == AST_EXECUTE);
 }
 
 /* NULL: the text does not parse. Running it reports the error. */
@@ -143,7 +145,14 @@ sql_text_says(struct sql_text *text)
 unsigned
 sql_script_says(const struct sql_script *script)
 {
-    return all_say(script->prepared);
+    unsigned said = all_say(script->prepared);
+    for (unsigned i = 0; i < script->prepared->count; i++) {
+        const struct ast_statement *ast = script->prepared->statements[i].ast;
+        if (prepared__executed_utility(script->session, ast) != NULL) {
+            said |= SQL_SAYS_COMMIT; /* it may be one */
+        }
+    }
+    return said;
 }
 
 /* What a statement makes of the session, in `part`. */
@@ -200,13 +209,22 @@ tell_own(const struct ast_statement *ast, struct sql_part *part)
     part->name = slice_from_text(name);
 }
 
+static const char *
+executed_name(const struct ast_statement *ast)
+{
+    ast = ast->kind == AST_EXPLAIN ? ast->explain.statement : ast;
+    ast = ast->kind == AST_CREATE_AS ? ast->create_as.query : ast;
+    return ast->kind == AST_EXECUTE ? ast->execute.name : NULL;
+}
+
 static struct sql_part
 part_of(const struct sql_prepared *prepared, const struct ast_statement *ast)
 {
     struct sql_part part = {.text =
                                 slice_make(prepared->text + ast->text_offset, ast->text_size),
                             .offset = ast->text_offset,
-                            .says = says(ast)};
+                            .says = says(ast),
+                            .executed = executed_name(ast)};
     tell_own(ast, &part);
     if (ast->kind == AST_TRANSACTION && ast->transaction.kind >= AST_TXN_SAVEPOINT) {
         part.savepoint = ast->transaction.kind == AST_TXN_SAVEPOINT ? SQL_SAVEPOINT_SET
@@ -245,21 +263,6 @@ const char *
 sql_script_text(const struct sql_script *script)
 {
     return script->prepared->text;
-}
-
-void
-sql_text_each_executed(struct sql_text *text, void (*each)(void *arg, const char *name),
-                       void *arg)
-{
-    const struct sql_prepared *prepared = parsed(text);
-    for (unsigned i = 0; prepared != NULL && i < prepared->count; i++) {
-        const struct ast_statement *ast = prepared->statements[i].ast;
-        ast = ast->kind == AST_EXPLAIN ? ast->explain.statement : ast;
-        ast = ast->kind == AST_CREATE_AS ? ast->create_as.query : ast;
-        if (ast->kind == AST_EXECUTE) {
-            each(arg, ast->execute.name);
-        }
-    }
 }
 
 size_t

@@ -676,6 +676,26 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
     }
 }
 
+/* A utility statement takes the place of the EXECUTE that names it, because it may end the
+ * transaction, close portals or wait for COPY data. False: the run stays as it is. */
+static bool
+replace_execute(struct sql_session *session, struct run *run)
+{
+    unsigned depth = 0;
+    while (!run->started && session->block != BLOCK_FAILED && depth < SQL_EXECUTE_DEPTH_MAX) {
+        struct sql_prepared *named = prepared__executed_utility(session, run->compiled->ast);
+        if (named == NULL) {
+            break;
+        }
+        prepared__ref(named);
+        prepared__unref(run->prepared);
+        run->prepared = named;
+        run->compiled = &named->statements[0];
+        depth++;
+    }
+    return depth > 0;
+}
+
 void
 run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
           struct sql_sink *sink, struct sql_result *result)
@@ -693,6 +713,8 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
         activity_note_statement(&session->activity);
     }
     session->read_awaited = session->read_awaited && run->is_inner;
+    const bool outer_executed = session->runs_executed;
+    session->runs_executed = replace_execute(session, run) || outer_executed;
     struct accounted_step accounted;
     int64_t begin_ns = run__start_clock(session);
     accounted_step_begin(session, run, begin_ns, &accounted);
@@ -704,6 +726,7 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     step(session, run, row_limit, sink, result);
     audited_statement(session, prepared, ast, result);
     session->sink = outer_sink;
+    session->runs_executed = outer_executed;
     int64_t duration_ns = now_ns(session) - begin_ns;
     accounted_step_end(session, &accounted, duration_ns, result);
     if (!is_inner) { /* else the statement around it gets the line */

@@ -238,6 +238,7 @@ struct sql_session {
     /* transaction */
     struct txn *txn;
     struct list open_runs;
+    bool runs_executed; /* the statement has taken the place of an EXECUTE */
     enum block block;
     bool snapshot_taken, repeatable_read;
     struct csn kept_csn;    /* of an earlier snapshot that DROP looks through again; 0: none */
@@ -464,6 +465,10 @@ MUST_CHECK enum status prepared__compile(struct sql_session *session,
                                          struct sql_prepared *prepared,
                                          struct compiled *compiled, struct diag *diag);
 struct named_prepared *prepared__find(struct sql_session *session, const char *name);
+/* What an EXECUTE without arguments names, if that has no parameters and is not a query; else
+ * NULL. Only Parse gives such a statement a name. */
+struct sql_prepared *prepared__executed_utility(struct sql_session *session,
+                                                const struct ast_statement *ast);
 /* 53200 when the session's statements and portals would take too much with these. */
 MUST_CHECK enum status session__take_named(struct sql_session *session, size_t bytes,
                                            struct diag *diag);

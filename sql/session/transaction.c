@@ -536,6 +536,7 @@ session__in_block(const struct sql_session *session)
 {
     const struct sql_script *script = &session->script;
     return session->block == BLOCK_OPEN || session->routine_call != NULL ||
+           session->runs_executed ||
            (session->block == BLOCK_IMPLICIT && script->open && script->prepared->count > 1);
 }
 

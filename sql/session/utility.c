@@ -301,16 +301,17 @@ utility__init_execute(struct sql_session *session, const struct ast_execute *exe
         return STATUS_OK;
     }
     struct compiled *compiled = &prepared->statements[0];
-    if (!statement__is_query(compiled->ast)) { /* only the protocol's Parse can have named it */
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "EXECUTE of a statement that PREPARE does not take is not supported");
-    }
     unsigned count = compiled->params.count;
     if (execute->args.count != count) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                   "wrong number of parameters for prepared statement \"%s\"", execute->name);
         diag_detail(cx->diag, "Expected %u parameters but got %u.", count, execute->args.count);
         return STATUS_INVALID;
+    }
+    if (!statement__is_query(compiled->ast)) { /* only the protocol's Parse can have named it */
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "EXECUTE of a utility statement is not supported with parameters, "
+                         "EXPLAIN or CREATE TABLE AS");
     }
     struct value *values = arena_array(cx->arena, struct value, count + 1);
     const struct type **types = arena_array(cx->arena, const struct type *, count + 1);
@@ -333,6 +334,11 @@ statement__execute(struct sql_session *session, struct run *run, struct sql_sink
                    struct sql_result *result)
 {
     struct run inner;
+    if (prepared__executed_utility(session, run->compiled->ast) != NULL) {
+        /* run__step() has followed as many names as it may. */
+        return diag_fail(&result->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
+                         "stack depth limit exceeded");
+    }
     TRY(utility__init_execute(session, &run->compiled->ast->execute, &inner));
     if (inner.compiled != NULL) {
         inner.is_inner = true;
@@ -638,11 +644,12 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
         count = 1;
     } else if (ast->kind == AST_EXECUTE) {
         struct named_prepared *named = prepared__find(session, ast->execute.name);
-        if (named != NULL && named->prepared->count > 0 &&
-            named->prepared->statements[0].unit != NULL) {
-            const struct plan_unit *unit = named->prepared->statements[0].unit;
-            copy_columns(arena, unit->has_result ? unit->columns : NULL, unit->column_count,
-                         compiled);
+        if (named != NULL) {
+            const struct type *const *params;
+            const struct sql_column *executed;
+            unsigned param_count;
+            sql_prepared_describe(named->prepared, &params, &param_count, &executed, &count);
+            copy_columns(arena, executed, count, compiled);
         }
         return STATUS_OK;
     }
