@@ -238,6 +238,7 @@ relay_new(struct client *client)
     relay->client = client;
     relay->txn_status = SQL_TXN_IDLE;
     names_init(&relay->statements);
+    names_init(&relay->portals);
     list_init(&relay->notes);
     list_init(&relay->block_notes);
     list_init(&relay->bound_texts);
@@ -287,6 +288,8 @@ relay_delete(struct relay *relay)
         relay__drop_statement(relay, CONTAINER_OF(named, struct relay_statement, named));
     }
     names_deinit(&relay->statements);
+    relay__forget_portals(relay);
+    names_deinit(&relay->portals);
     relay_delete(relay->cancel_link);
     buf_deinit(&relay->batch);
     buf_deinit(&relay->closes);

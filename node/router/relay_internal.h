@@ -28,6 +28,8 @@ struct relay {
 
     /* runner */
     struct names statements;
+    struct names portals;     /* bound by the parts here and not executed: relay_portals.c */
+    struct buf rebinds;       /* messages that make those there, before the unit under way */
     struct buf closes;        /* Close messages that the session there has yet to get */
     struct buf sent_own;      /* a byte for each message of the unit there; 1: we added it */
     uint64_t unit_no;         /* counts the units and parts sent */
@@ -187,6 +189,13 @@ void relay__note_own_query(struct relay *relay, bool ran_there);
 void relay__unsend_statements(struct relay *relay);
 /* Sends a unit with the statements that the session there lacks, and fills relay->sent_own. */
 void relay__send_unit(struct relay *relay, struct slice unit);
+
+/* ---- relay_portals.c ---- */
+/* A message of a part has succeeded here, outside a block. */
+void relay__note_portal_here(struct relay *relay, const struct wire_message *message);
+/* The unit goes on at the primary: fills relay->rebinds. */
+void relay__take_portals(struct relay *relay);
+void relay__forget_portals(struct relay *relay);
 
 /* ---- relay_there.c ---- */
 /* One unit on the primary, whoever that is by then. False: it is to run here: this node is the

@@ -134,6 +134,9 @@ run_unit_here(struct client *client, struct slice unit)
             put_back(client, reader.rest);
             return;
         }
+        if (client->relay->here == HERE_READ && client->state == CLIENT_IDLE) {
+            relay__note_portal_here(client->relay, &message);
+        }
     }
 }
 
@@ -316,6 +319,7 @@ leave_part_here(struct client *client)
 {
     struct diag *diag = &client->result.diag;
     diag_clear(diag);
+    relay__take_portals(client->relay);
     sql_sync(client->session, false, &client->sink, &client->result);
     relay_block_ended(client, client->result.state != SQL_FAILED);
     relay__move_here(client->relay, HERE_ON_LEAVE);

@@ -229,6 +229,7 @@ relay_block_ended(struct client *client, bool committed)
         return;
     }
     forget_notes(&relay->bound_texts);
+    relay__forget_portals(relay);
     LIST_EACH(link, &relay->block_notes)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);

@@ -330,6 +330,25 @@ add_placeholders(struct sending *sending, struct slice unit)
     }
 }
 
+static void
+add_rebinds(struct sending *sending)
+{
+    struct relay *relay = sending->relay;
+    struct unit_reader reader = {buf_slice(&relay->rebinds)};
+    struct wire_message message;
+    struct slice whole;
+    const char *text = NULL;
+    while (reader.rest.size > 0 && relay__next_message(&reader, &message, &whole)) {
+        buf_append(&sending->bytes, whole.data, whole.size);
+        count_message(sending, true);
+        if (message.type == 'P') {
+            relay__note_own_query(relay, true);
+        }
+        relay__note_portal(relay->client, &message, text, false);
+        text = relay__text_in(&message);
+    }
+}
+
 /* Before a Bind or Describe of a name that the unit has not parsed or closed. */
 static void
 supply_statement(struct sending *sending, const char *name, struct relay_statement *statement)
@@ -364,6 +383,7 @@ relay__send_unit(struct relay *relay, struct slice unit)
     const uint8_t *unsent = unit.data;
     relay->unit_no++;
     buf_clear(&relay->sent_own);
+    add_rebinds(&sending);
     add_placeholders(&sending, unit);
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
         char type = walk.message.type;

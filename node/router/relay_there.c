@@ -660,6 +660,7 @@ relay__run_there(struct client *client, struct slice unit)
         }
     }
     relay__set_text(client, &client->relay->bound, NULL);
+    buf_deinit(&client->relay->rebinds);
     if (verdict == UNIT_HERE) {
         client->relay->shows_activity = false; /* ReadyForQuery of this node ends it */
     }

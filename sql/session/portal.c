@@ -564,8 +564,8 @@ struct sql_prepared *
 sql_portal_hold_statement(struct sql_session *session, const char *portal_name)
 {
     struct portal *portal = portal__find(session, portal_name);
-    bool is_new = portal != NULL && portal->run.compiled != NULL &&
-                  (!portal->run.started || portal->run.is_bound);
+    bool is_new = portal != NULL && (!portal->run.started || portal->run.is_bound) &&
+                  (portal->run.compiled != NULL || portal->run.prepared->count == 0);
     return is_new ? prepared__ref(portal->run.prepared) : NULL;
 }
 

@@ -33,7 +33,17 @@ def converse(port, steps):
     client, said = Client(port), []
     with client.socket:
         try:
-            client.socket.sendall(b"".join(map(encode, steps + ["X"])))
+            unsent = b""
+            for step in steps:
+                if step.startswith("W "):  # W KIND waits for an answer of that kind.
+                    client.socket.sendall(unsent)
+                    unsent, kind = b"", None
+                    while kind != step[2:]:
+                        kind, body = client.message()
+                        said += [] if kind in "SN" else [word(kind, body)]
+                else:
+                    unsent += encode(step)
+            client.socket.sendall(unsent + encode("X"))
             while True:
                 kind, body = client.message()
                 if kind not in "SN":
