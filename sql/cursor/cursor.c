@@ -238,7 +238,7 @@ statement__fetch(struct sql_session *session, struct run *run, struct sql_sink *
     TRY(find_cursor(session, ast->name, &portal, &result->diag));
     TRY(portal->cursor != NULL ? STATUS_OK : make_cursor_of_portal(session, portal, result));
     if (!ast->is_move) {
-        sink->binary = portal->cursor->is_binary;
+        sink->binary = portal->cursor->is_binary && !session->runs_executed;
         sink->columns(sink, portal->run.unit->columns, portal->run.unit->column_count);
     }
     enum status status =

@@ -344,6 +344,15 @@ start_portal(struct sql_session *session, struct portal *portal, struct diag *di
     return status;
 }
 
+/* The statement does not suit the definitions any more. Privileges count as part of its start. */
+static bool
+is_planning_error(const struct diag *diag)
+{
+    return strcmp(diag->sqlstate, SQLSTATE_FEATURE_NOT_SUPPORTED) == 0 ||
+           (strncmp(diag->sqlstate, "42", 2) == 0 &&
+            strcmp(diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0);
+}
+
 static enum status
 bind(struct sql_session *session, const char *portal_name, const char *prepared_name,
      const struct sql_param *params, unsigned param_count, struct diag *diag)
@@ -376,15 +385,17 @@ bind(struct sql_session *session, const char *portal_name, const char *prepared_
     portal->run.cx.params = portal->params;
     portal->run.cx.param_types = portal->param_types;
     portal->run.cx.param_count = portal->param_count;
+    bool lacks_plan = status != STATUS_OK;
     if (status == STATUS_OK && compiled != NULL) {
         status = start_portal(session, portal, diag);
+        lacks_plan = status != STATUS_OK && is_planning_error(diag);
+    }
+    if (lacks_plan && session->block == BLOCK_OPEN) {
+        portal->run.compiled = NULL; /* as in PostgreSQL, it stays, empty, until the rollback */
+    } else if (lacks_plan) {
+        portal__close(session, portal);
     }
     if (status != STATUS_OK) {
-        /* As in PostgreSQL, a portal that got no plan stays, empty, until the rollback. */
-        if (portal->run.unit == NULL &&
-            strcmp(diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0) {
-            portal->run.compiled = NULL;
-        }
         session__fail(session);
     }
     return status;
