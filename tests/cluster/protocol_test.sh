@@ -18,7 +18,7 @@ for port in $(all_ports); do [ "$port" = "$primary" ] || standby=$port; done
 
 case_is named_portals "ALTER TABLE I
 ERROR 22012 I
-ERROR 0A000 I
+ERROR 54001 I
 brief SELECT 1 I" "$primary"
 case_is parameters "application_name=
 client_encoding=UTF8
