@@ -171,7 +171,7 @@ struct part_expansion {
     void *arg;
     unsigned depth; /* private */
 };
-/* sql_part_fn, with a struct part_expansion: `each` gets the part and then those it executes. */
+/* sql_part_fn, with a struct part_expansion: `each` gets the part, then those it executes. */
 void relay__expand_part(void *arg, const struct sql_part *part);
 
 /* ---- relay_statements.c ---- */

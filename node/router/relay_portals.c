@@ -1,8 +1,8 @@
-/* relay_portals.c: portals that were bound here before a Flush follow their unit to the primary.
+/* relay_portals.c: portals that were bound here follow their unit to the primary.
  *
- * The router keeps the Parse and the Bind of each portal that has not been executed, and repeats
- * them there before the rest of the unit. A portal that has begun to run cannot follow, because
- * another node would not give the rest of the same rows.
+ * The router keeps the Parse and the Bind of each portal that has not been executed, and
+ * repeats them there before the rest of the unit. A portal that has begun to run cannot follow,
+ * because another node might not give the rest of the same rows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "node/node_internal.h"

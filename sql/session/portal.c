@@ -344,7 +344,7 @@ start_portal(struct sql_session *session, struct portal *portal, struct diag *di
     return status;
 }
 
-/* The statement does not suit the definitions any more. Privileges count as part of its start. */
+/* The statement does not suit the definitions any more. Privileges belong to its start. */
 static bool
 is_planning_error(const struct diag *diag)
 {
@@ -460,7 +460,8 @@ own_columns(struct sql_session *session, const struct portal *portal, unsigned *
         *count_out = portal->run.unit->column_count;
         return portal->run.unit->columns;
     }
-    if (portal->run.compiled == NULL) {
+    bool bind_failed = portal->run.is_bound && !portal->run.started;
+    if (portal->run.compiled == NULL || bind_failed) {
         *count_out = 0;
         return NULL;
     }

@@ -17,7 +17,7 @@ def encode(step):
     kind, name = head[:1], head[2:] + b"\0"
     limit = int(text or 0) if kind in b"ER" else 0
     bodies = {b"P": name + text + bytes(3), b"B": portal + b"\0" + name + bytes(6), b"E": portal + b"\0" + limit.to_bytes(4, "big"),
-              b"C": b"S" + name, b"D": b"S" + name,
+              b"C": b"S" + name, b"D": b"P" + portal + b"\0" if portal else b"S" + name,
               b"Q": text + b"\0", b"F": bytes(10), b"d": text and text + b"\n", b"f": b"\0"}
     return b"".join(message(one, bodies.get(one, b"")) for one in ([b"B", b"E"] if kind == b"R" else [kind]))
 
