@@ -399,7 +399,7 @@ check_result_formats(struct client *client, const char *portal, size_t format_co
         return STATUS_OK;
     }
     TRY(sql_portal_describe(client->session, portal, &columns, &count, diag));
-    return format_count == count
+    return columns == NULL || format_count == count
                ? STATUS_OK
                : diag_fail(diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION,
                            "bind message has %zu result formats but query has %u columns",

@@ -452,6 +452,19 @@ sql_portal_formats(struct sql_session *session, const char *portal_name)
     return portal == NULL ? slice_make(NULL, 0) : portal->formats;
 }
 
+/* It is empty, its Bind has failed, or what its FETCH or EXECUTE names does not exist. */
+static bool
+has_nothing_to_run(struct sql_session *session, const struct run *run)
+{
+    if (run->compiled == NULL || run->started) {
+        return run->compiled == NULL;
+    }
+    const struct ast_statement *ast = run->compiled->ast;
+    return run->is_bound ||
+           (ast->kind == AST_FETCH && portal__find(session, ast->fetch.name) == NULL) ||
+           (ast->kind == AST_EXECUTE && prepared__find(session, ast->execute.name) == NULL);
+}
+
 static const struct sql_column *
 own_columns(struct sql_session *session, const struct portal *portal, unsigned *count_out)
 {
@@ -460,8 +473,7 @@ own_columns(struct sql_session *session, const struct portal *portal, unsigned *
         *count_out = portal->run.unit->column_count;
         return portal->run.unit->columns;
     }
-    bool bind_failed = portal->run.is_bound && !portal->run.started;
-    if (portal->run.compiled == NULL || bind_failed) {
+    if (has_nothing_to_run(session, &portal->run)) {
         *count_out = 0;
         return NULL;
     }
