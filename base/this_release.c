@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 
-const struct release this_release = {.version = RELEASE_NUMBER(0, 6, 0),
+const struct release this_release = {.version = RELEASE_NUMBER(0, 6, 1),
                                      .upgrades_from = RELEASE_FIRST,
                                      .entry_formats = &first_format,
                                      .page_formats = &first_format};

@@ -26,7 +26,7 @@ harness(maps_bench maps rustydb_storage_checkpoint)
 harness(ledger cluster rustydb_base PkgConfig::LIBPQ Threads::Threads)
 harness(commit_latency bench rustydb_base PkgConfig::LIBPQ)
 harness(steps sql rustydb_base PkgConfig::LIBPQ)
-test_release(0.6.1 rusty-db-server node/main.c)
+test_release(0.6.2 rusty-db-server node/main.c)
 test_release(1.0.0 rusty-db-server node/main.c rusty-db-upgrade node/upgrade_main.c
              rusty-db-restore backup/restore_main.c)
 fuzz_target(parse_fuzz LINK rustydb_tests_lib rustydb_sql)

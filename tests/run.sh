@@ -14,6 +14,7 @@ trap '! idle_work_runs || kill -- "-$idle_pid"; rm -rf "$work"' EXIT
 passed=0
 failed=0
 failures=()
+skipped=()
 
 note() {
     if [ "$2" = 0 ]; then passed=$((passed + 1)); else
@@ -34,11 +35,15 @@ run() {
     echo "$rc" >"$log.status"
 }
 
-# report NAME: how that test ended. Its output is shown only if it failed.
+# report NAME: how that test ended. Its output is shown only if it failed. Status 77 means that it was skipped.
 report() {
     local log rc
     log=$(log_of "$1")
     rc=$(cat "$log.status")
+    if [ "$rc" = 77 ]; then
+        skipped+=("$1: $(sed -n 's/.*SKIPPED: //p' "$log" | tail -n 1)")
+        return 0
+    fi
     note "$1" "$rc"
     if [ "$rc" != 0 ]; then
         printf -- '--- %s failed (status %s) ---\n' "$1" "$rc"
@@ -173,6 +178,7 @@ process_test() {
 
 stage_cluster() {
     local test
+    try 'build release 0.6.0' tests/releases/build_first.sh
     for test in tests/cluster/*_test.sh; do
         grep -q '^# Not a stage' "$test" ||
             start "cluster $(basename "$test" _test.sh)" timeout 600 bash "$test"
@@ -222,6 +228,7 @@ for stage in "${stages[@]}"; do
     fi
 done
 sort -rn "$work/seconds" | head -n 20 | sed 's/^/slowest: /'
+[ ${#skipped[@]} = 0 ] || { printf 'skipped: %s\n' "${skipped[@]}" && printf '%d skipped\n' ${#skipped[@]}; }
 [ ${#failures[@]} = 0 ] || printf 'failed: %s\n' "${failures[@]}"
 printf '%d passed, %d failed\n' "$passed" "$failed"
 [ "$failed" = 0 ]

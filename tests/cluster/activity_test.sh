@@ -108,7 +108,7 @@ wait_for 30 shows "$REPLICA" "SELECT pg_last_wal_replay_lsn() >= '$POSITION', pg
 equal "pg_current_wal_lsn() on a standby" 55000 "$(sqlstate_of "$REPLICA" "SELECT pg_current_wal_lsn()")"
 wait_for 30 shows "$PRIMARY" "SELECT (SELECT count(*) FROM v_replication_lag WHERE lag_seconds < 30 AND last_wal_replay_time <= now()),
     (SELECT count(*) FROM v_replication_status WHERE status = 'streaming' AND lag_bytes = 0),
-    (SELECT count(*) FROM v_cluster_nodes WHERE status = 'healthy' AND version = '0.6.0'), failure_tolerance,
+    (SELECT count(*) FROM v_cluster_nodes WHERE status = 'healthy' AND version = '0.6.1'), failure_tolerance,
     (SELECT count(*) FROM v_component_health WHERE component = 'database' AND status = 'healthy'),
     (SELECT applied_index >= '$POSITION'::pg_lsn - '0/0' FROM v_raft_status),
     (SELECT max_connections + min_connections FROM v_connection_pool_stats) FROM v_cluster_status" "2|2|3|1|1|t|500"

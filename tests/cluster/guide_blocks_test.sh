@@ -1,35 +1,14 @@
 #!/usr/bin/env bash
 # guide_blocks_test.sh: the blocks of the maintenance guide (tests/guide) run byte for byte, and have their effect, on a machine
 # on which the Debian packages are installed. The routine blocks run on one node, and again through a replica of a cluster.
-# Blocks 46 to 49 need a machine for each node: upgrade_checks_test.sh runs them.
+# guide_upgrade_test.sh runs blocks 41 to 45. Blocks 46 to 49 need a machine for each node: upgrade_checks_test.sh runs them.
 source "$(dirname "$0")/guide_machine.sh"
-source "$(dirname "$0")/lib.sh"
-source "$(dirname "$0")/guide_lib.sh"
-source "$(dirname "$0")/guide_routine.sh"
-export MACHINE='' RUSTYDB_DIR='' DOWNLOADS=$WORK/download
-DIR=/var/lib/rustydb/instances
-INSTANCE=$DIR/default P=5432
-cd "$WORK" || fail "cd"
+source "$(dirname "$0")/guide_service.sh"
+source "$ROOT/tests/cluster/guide_routine.sh"
 
-systemctl() { timeout 100 "$STAND_INS/systemctl" "$@" || fail "systemctl $*"; }
-as_service() { setpriv --reuid rustydb --regid rustydb --clear-groups "$@"; }
-also_clean_up() { [ -n "${PASSED:-}" ] || tail -n 5 /events /journal >&2; }
-server_pid() { cat "$INSTANCE/run/rustydb.pid"; }
 restart() { systemctl stop rustydb && systemctl start rustydb && wait_for 30 answers $P; }
-version_is() { [ "$(sql $P 'SELECT version()')" = "PostgreSQL 15.0 (RustyDB $1)" ]; }
-
-# The tests' later releases have only the programs that differ.
-gather_release() { mkdir -p "$2" && cp "$BIN"/* "$2" && cp "$BUILD/releases/$1"/bin/* "$2" || fail "release $1"; }
-
-install_packages() {
-    gather_release 0.6.1 "$WORK/0.6.1"
-    gather_release 1.0.0 /opt/rustydb/1.0.0/bin
-    "$ROOT/deploy/package.sh" tar "$WORK/0.6.1" "$DOWNLOADS" >/dev/null &
-    "$ROOT/deploy/package.sh" deb "$BIN" debs >/dev/null && wait $! || fail "package.sh"
-    dpkg --force-unsafe-io -i debs/*.deb >dpkg.out 2>&1 || fail "dpkg: $(cat dpkg.out)"
-    printf '127.0.0.1 localhost dr-site.company.com\n' >/etc/hosts
-    BIN=/usr/bin
-}
+server_pid() { cat "$INSTANCE/run/rustydb.pid"; }
+as_service() { setpriv --reuid rustydb --regid rustydb --clear-groups "$@"; }
 
 # days_ago DAYS SQL [USER]: the server runs on that day for one statement.
 days_ago() {
@@ -93,20 +72,7 @@ volume_block() {
     [ "$(du -sm /var/lib/rustydb/data2 | cut -f 1)" -ge 5 ] && mountpoint -q /var/lib/rustydb/data2 || fail "the bytes have not moved"
 }
 
-upgrade_blocks() {
-    local rows="SELECT (SELECT count(*) FROM customers), (SELECT count(*) FROM large_table)" before
-    before=$(must $P "$rows")
-    run_block 41 && rusty-db-backup --verify /backups/pre-upgrade-0.6.1.backup >/dev/null || fail "block 41"
-    run_block 42
-    run_block 43 && block_shows 'RustyDB 0.6.1' 'database *\| *healthy'
-    AFTER_STOP="ln -sfn 1.0.0 /opt/rustydb/current" run_block 44 # the guide has no step that installs 1.0
-    version_is 1.0.0 && grep -q 'CREATE TABLE public.customers' schema-0.6.sql || fail "block 44"
-    equal "rows after block 44" "$before" "$(must $P "$rows")"
-    must $P "TRUNCATE customers, large_table"
-    run_block 45
-    wait_for 30 version_is 0.6.0
-    equal "rows after block 45" "$before" "$(must $P "$rows")"
-    ln -sfn 0.6.0 /opt/rustydb/current
+scaling_block() {
     AFTER_STOP="printf '[storage]\nbuffer_pool_pages = 524288\n[server]\nmax_connections = 1000\n' >$INSTANCE/conf/overrides.d/54.toml" \
         run_block 54
     block_shows '^ *connections .*\| *1000 ' '^ *buffer_pool .*\| *524288 '
@@ -121,14 +87,15 @@ join() {
     rusty-db-cluster wait --timeout 60 >/dev/null || fail "$1 does not join"
 }
 
-install_packages
+install_packages "$BIN"
+printf '127.0.0.1 localhost dr-site.company.com\n' >/etc/hosts
 make_history
 configuration_blocks
 history_blocks
 say "one node"
 routine_blocks
 volume_block
-upgrade_blocks
+scaling_block
 
 say "through a replica"
 join standby-1 1

@@ -37,6 +37,6 @@ if [ -z "${IN_GUIDE_MACHINE:-}" ]; then
         TESTS=$TESTS "${apart[@]}" bash -c "umask 022; $(declare -f enter_machine); enter_machine \"\$@\"" - "$machine" "$(realpath "$0")"
         status=$?
     fi
-    [ $status != 77 ] || { echo "$(basename "$0" .sh): SKIPPED: no namespaces or overlays here; it needs root"; exit 0; }
+    [ $status != 77 ] || echo "$(basename "$0" .sh): SKIPPED: no namespaces or overlays here; it needs root"
     exit $status
 fi

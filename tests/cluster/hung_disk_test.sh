@@ -40,7 +40,7 @@ for verb in remove-node demote replace; do
     refused "would lose its quorum" "$BIN/rusty-db-cluster" $verb "${replicas[1]}" --dry-run -p "$port"
 done
 refused "only 1 of 3 voters are ready" curl -sS --noproxy '*' --fail-with-body -H 'Content-Type: application/json' \
-    -d '{"version": "0.6.1", "dry_run": true}' "http://127.0.0.1:$(($(port_of "${replicas[1]}") + 1000))/api/v1/cluster/upgrade-node"
+    -d '{"version": "0.6.2", "dry_run": true}' "http://127.0.0.1:$(($(port_of "${replicas[1]}") + 1000))/api/v1/cluster/upgrade-node"
 refused "has a disk that hangs.*--to ${replicas[1]}" "$BIN/rusty-db-cluster" switchover --from "$primary" --to "${replicas[0]}" -p "$port"
 cluster remove-node "${replicas[0]}" --dry-run -p "$port" >/dev/null || fail "removing the node whose disk hangs"
 recover

@@ -7,7 +7,7 @@ PATH=$PATH:/usr/sbin
 if [ -z "${OWN_NETWORK:-}" ]; then
     apart=(unshare --map-root-user --net --mount)
     "${apart[@]}" sh -ec 'ip link add type veth; ip link add type bridge; ip address add fd77::9 dev lo; mount -t tmpfs run /run' ||
-        { echo "network_test: SKIPPED: no network namespaces with IPv6 here"; exit 0; }
+        { echo "network_test: SKIPPED: no network namespaces with IPv6 here"; exit 77; }
     OWN_NETWORK=1 exec "${apart[@]}" bash "$0"
 fi
 source "$(dirname "$0")/access_lib.sh"

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # package_test.sh: the Debian packages and the tarball, unpacked into a scratch root and run from there by a stand-in
 # for systemd: units, user, notifications, journal, archive, log rotation, and both ways to change the version. Blocks 03, 08
-# and 42 of the guide run with that root before their paths. Nothing is installed on this machine.
+# and 42 of the guide run with that root before their paths, and from this release to the tests' next one. Nothing is installed on this machine.
+[ "$(id -u)" = 0 ] || { echo "package_test: SKIPPED: only root can give files to the service's user"; exit 77; }
 source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/guide_lib.sh"
-[ "$(id -u)" = 0 ] || { say "skipped: only root can give files to the service's user"; exit 0; }
 export MACHINE=$WORK/machine
 INSTANCE=$MACHINE/var/lib/rustydb/instances/default
 LOGS=$INSTANCE/logs
@@ -23,7 +23,7 @@ also_clean_up() {
 maintainer_script() { DPKG_ROOT=$MACHINE "$WORK/control/$1/$2" "$3" >"$WORK/script.out" 2>&1; }
 # run_block_in_machine NUMBER [SHELL OPTIONS]
 run_block_in_machine() {
-    sed -E "s# (/opt/|/var/|/archive/)# $MACHINE\\1#g" "$ROOT"/tests/guide/"$1"-*.sh >"$WORK/block-$1.sh"
+    sed -E "s# (/opt/|/var/|/archive/)# $MACHINE\\1#g; s/0\.6\.1/0.6.2/g; s/0\.6\.0/0.6.1/g" "$ROOT"/tests/guide/"$1"-*.sh >"$WORK/block-$1.sh"
     run_script "$WORK/block-$1.sh" "${2:--eu}"
 }
 events_are() { [ "$(sed -n "s/^$1 //p" "$MACHINE/events" | paste -sd' ')" = "$2" ]; }
@@ -35,21 +35,21 @@ configure() {
 } >>"$1/conf/rustydb.toml"
 
 # ---- the packages ----
-"$ROOT/deploy/package.sh" tar "$BUILD/releases/0.6.1/bin" "$WORK/download" >/dev/null &
+"$ROOT/deploy/package.sh" tar "$BUILD/releases/0.6.2/bin" "$WORK/download" >/dev/null &
 tar_pid=$!
 "$ROOT/deploy/package.sh" deb "$BIN" "$WORK/debs" >"$WORK/debs.list" && wait $tar_pid || fail "package.sh"
 mkdir -p "$WORK/control" "$MACHINE"/{etc,archive/logs}
 while read -r deb; do
     dpkg-deb -x "$deb" "$MACHINE" && dpkg-deb -e "$deb" "$WORK/control/$(dpkg-deb -f "$deb" Package)" || fail "unpacking $deb"
 done <"$WORK/debs.list"
-grep -q '^Depends: .*libpq5 (>= .*libuv1' "$WORK/control/rustydb-0.6.0/control" || fail "the libraries are not among the dependencies"
-equal "the programs" "$(ls "$BIN")" "$(ls "$MACHINE/opt/rustydb/0.6.0/bin")"
+grep -q '^Depends: .*libpq5 (>= .*libuv1' "$WORK/control/rustydb-0.6.1/control" || fail "the libraries are not among the dependencies"
+equal "the programs" "$(ls "$BIN")" "$(ls "$MACHINE/opt/rustydb/0.6.1/bin")"
 equal "the programs on the PATH" "$(ls "$BIN")" "$(ls "$MACHINE/usr/bin")"
 cmp "$WORK/profile.sh" "$MACHINE/etc/profile.d/rustydb.sh" || fail "the profile snippet"
 maintainer_script rustydb postinst configure || fail "postinst: $(cat "$WORK/script.out")"
 owner=$(awk -F: '$1 == "rustydb" { print $3 ":" $4 }' "$MACHINE/etc/passwd")
 equal "the owner of the home" "$owner" "$(find "$MACHINE/var/lib/rustydb" -printf '%U:%G\n' | sort -u)"
-BIN=$MACHINE/opt/rustydb/0.6.0/bin
+BIN=$MACHINE/opt/rustydb/0.6.1/bin
 
 # systemd's own judgement. It looks for the programs of a unit on this machine.
 mkdir "$WORK/units"
@@ -114,17 +114,17 @@ cd "$WORK" || fail "cd"
 DOWNLOADS=$WORK/download run_block_in_machine 42
 wait_for 30 events_are "$pid" "READY=1 STOPPING=1 EXIT=0"
 [ -n "$(ls "$MACHINE/archive/wal")" ] || fail "the stop has archived no log"
-wait_for 30 version_is 0.6.1
+wait_for 30 version_is 0.6.2
 
 # Configuring the package again keeps the operator's version and configuration.
 maintainer_script rustydb postinst configure || fail "postinst again: $(cat "$WORK/script.out")"
-equal "the chosen version" "$MACHINE/opt/rustydb/0.6.1" "$(readlink "$MACHINE/opt/rustydb/current")"
+equal "the chosen version" "$MACHINE/opt/rustydb/0.6.2" "$(readlink "$MACHINE/opt/rustydb/current")"
 grep -q "listen_port = $P" "$INSTANCE/conf/rustydb.toml" || fail "postinst replaced the configuration"
 
 # In place: the same process reports twice that it is ready, and never that it stops.
 pid=$(cat "$INSTANCE/run/rustydb.pid")
 timeout 100 "$BIN/rusty-db-cluster" upgrade --rollback --accept-downtime >"$WORK/rollback" 2>&1 || fail "$(cat "$WORK/rollback")"
-wait_for 30 version_is 0.6.0
+wait_for 30 version_is 0.6.1
 wait_for 30 events_are "$pid" "READY=1 READY=1"
 equal "the data" 42 "$(must "$P" 'SELECT n FROM kept')"
 
@@ -134,9 +134,9 @@ block_shows "SLOW QUERY.*of today"
 equal "lines with the word error" "" "$(grep -i error "$WORK/block.out")"
 
 # ---- removal ----
-! maintainer_script rustydb-0.6.0 prerm remove || fail "the running release could be removed"
+! maintainer_script rustydb-0.6.1 prerm remove || fail "the running release could be removed"
 grep -q 'instances/default/current points to it' "$WORK/script.out" || fail "$(cat "$WORK/script.out")"
 systemctl stop rustydb || fail "stop"
-maintainer_script rustydb prerm remove && maintainer_script rustydb-0.6.0 prerm remove || fail "removal: $(cat "$WORK/script.out")"
+maintainer_script rustydb prerm remove && maintainer_script rustydb-0.6.1 prerm remove || fail "removal: $(cat "$WORK/script.out")"
 [ -d "$INSTANCE/data/pages" ] || fail "the removal took the data"
 PASSED=yes

@@ -2,9 +2,9 @@
 # shellcheck shell=bash
 source "$(dirname "${BASH_SOURCE[0]}")/runbook_lib.sh"
 OPT=$WORK/opt
-mkdir -p "$OPT/0.6.0"
-ln -s "$(realpath "$BIN")" "$OPT/0.6.0/bin"
-for version in 0.6.1 1.0.0; do
+mkdir -p "$OPT/0.6.1"
+ln -s "$(realpath "$BIN")" "$OPT/0.6.1/bin"
+for version in 0.6.2 1.0.0; do
     [ -x "$BUILD/releases/$version/bin/rusty-db-server" ] || fail "no release $version; build the target releases"
     ln -s "$(realpath "$BUILD/releases/$version")" "$OPT/$version"
 done

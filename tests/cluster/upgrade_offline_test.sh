@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # upgrade_offline_test.sh [--rounds N]: rusty-db-upgrade converts an encrypted node to the pages of 1.0.0, though it is killed on its way,
-# and refuses what is wrong. The node then serves beside 0.6.0, and cannot go back. No checkpoint is sent to a binary
+# and refuses what is wrong. The node then serves beside 0.6.1, and cannot go back. No checkpoint is sent to a binary
 # that could not read it, and a checkpoint brings the cluster version along. The long form adds N kills at random moments.
 source "$(dirname "$0")/upgrade_lib.sh"
 (umask 077 && openssl rand -hex 32 >"$WORK/master.key")
@@ -23,8 +23,8 @@ cluster local stop n3 >/dev/null || fail "stopping n3"
 root_sum() { cksum <"$DIR/n3/data/pages/root"; }
 before=$(root_sum)
 refused 'Usage' "$UPGRADE" --from 0.6 --to 1.0
-refused 'has cluster version 0.6.0, not 0.5' "$UPGRADE" --from 0.5 --to 1.0 "${where[@]}"
-refused 'converts to 0.6.0, not to 1.0' "$BIN/rusty-db-upgrade" --from 0.6 --to 1.0 "${where[@]}"
+refused 'has cluster version 0.6.1, not 0.5' "$UPGRADE" --from 0.5 --to 1.0 "${where[@]}"
+refused 'converts to 0.6.1, not to 1.0' "$BIN/rusty-db-upgrade" --from 0.6 --to 1.0 "${where[@]}"
 refused 'is no data directory' "$UPGRADE" --from 0.6 --to 1.0 "${where[@]}" --data-dir "$WORK"
 equal "the root after refusals" "$before" "$(root_sum)"
 
@@ -59,7 +59,7 @@ refused 'needs RustyDB 1.0.0 or newer' "$BIN/rusty-db-server" --home "$DIR/n3"
 "$UPGRADE" --from 0.6.x --to 1.0.0 "${where[@]}" | grep -q 'page format 2; 0 pages' || fail "a third conversion found work"
 
 start_as n3 1.0.0
-n3_is_converted() { [ "$(sql "$1" "SELECT version, cluster_version, page_format, status FROM v_cluster_nodes WHERE node_name = 'n3'")" = '1.0.0|0.6.0|2|healthy' ]; }
+n3_is_converted() { [ "$(sql "$1" "SELECT version, cluster_version, page_format, status FROM v_cluster_nodes WHERE node_name = 'n3'")" = '1.0.0|0.6.1|2|healthy' ]; }
 for port in $(all_ports); do wait_for 60 n3_is_converted "$port"; done
 equal "rows of n3" "$(must "$P" "$digest")" "$(must "$(port_of n3)" "$digest")"
 refused 'node "n3" has pages of format 2, which need RustyDB 1.0.0' "$BIN/rusty-db-cluster" upgrade --rollback
@@ -70,7 +70,7 @@ all_vote() { [ "$(sql "$P" "SELECT count(*) FROM v_cluster_nodes WHERE membershi
 
 # The primary is asked for a checkpoint, though a standby is usually preferred.
 lose_n2
-start_as n2 0.6.0
+start_as n2 0.6.1
 wait_for 60 n2_says 'took the place of what this data directory had'
 equal "page formats of n2" 1 "$(formats_on_disk n2)"
 wait_for 60 all_vote
@@ -80,7 +80,7 @@ cluster local stop n1 >/dev/null || fail "stopping n1"
 start_as n1 1.0.0
 wait_for 60 all_vote
 lose_n2
-start_as n2 0.6.0
+start_as n2 0.6.1
 wait_for 60 n2_says 'its checkpoint needs RustyDB 1.0.0 or newer'
 kill_node n2
 start_as n2 1.0.0

@@ -1,13 +1,17 @@
 #!/usr/bin/env bash
-# upgrade_test.sh: the runbooks take a cluster from 0.6.0 to 0.6.1 and back, under load on all nodes; an upgrade that is
-# interrupted is repeated, and finalized. No statement fails, and only a restarting node ends connections. The history
+# upgrade_test.sh: the runbooks take a cluster from the real 0.6.0 to this release and back, under load on all nodes; an upgrade
+# that is interrupted is repeated, and finalized. No statement fails, and only a restarting node ends connections. The history
 # has every step. LOAD_RATE=N sets the transactions a second at each node.
+"$(dirname "$0")/../releases/build_first.sh" || exit
 source "$(dirname "$0")/upgrade_lib.sh"
 CLUSTER=$BIN/rusty-db-cluster
-up_installed 3
+ln -s "$(realpath "$BUILD/releases/0.6.0")" "$OPT/0.6.0"
+BIN=$OPT/0.6.0/bin up_installed 3
+wait_for 30 versions_are "0.6.0 0.6.0 1"
 steady_load_start
 
-VERSION=0.6.1 FINALIZE=no run_runbook rolling-upgrade
+# The programs on an operator's PATH are still the old ones.
+BIN=$OPT/0.6.0/bin VERSION=0.6.1 FINALIZE=no run_runbook rolling-upgrade
 wait_for 30 versions_are "0.6.1 0.6.0 1"
 [[ $(must "$P" 'SELECT version()') == *'RustyDB 0.6.1'* ]] || fail "version() names another version"
 refused 'upgrade to 0.6.1, which node "n." runs, is not finalized.*--rollback' "$CLUSTER" upgrade --to 1.0.0
@@ -46,3 +50,7 @@ for name in $(node_names); do
         "runs 0.6.0: first start, runs 0.6.1: upgrade from 0.6.0, runs 0.6.0: rollback from 0.6.1, runs 0.6.1: upgrade from 0.6.0"
 done
 wait_for 30 history_is "(cluster)" "has cluster version 0.6.1: finalize by postgres"
+
+cluster local stop n3 >/dev/null || fail "stopping n3"
+rm "$DIR/n3/current"
+refused 'needs RustyDB 0.6.1 or newer, and this is RustyDB 0.6.0' "$OPT/0.6.0/bin/rusty-db-server" --home "$DIR/n3"

@@ -31,8 +31,10 @@ property() { systemctl show --value --property "$2" "$1"; }
 journal_has() { journalctl --unit rustydb --priority warning | grep -E -- "$1" >/dev/null; }
 apt_do() { apt-get --yes -o Dpkg::Use-Pty=0 "$@"; }
 
-# block NUMBER [SHELL OPTIONS]: a block of the guide in a login shell. Only the web is played by stand-ins.
+# block NUMBER [SHELL OPTIONS]: a block of the guide in a login shell. Only the web is played by stand-ins. The guide
+# upgrades 0.6.0 to 0.6.1; here this release is upgraded to the tests' next one.
 block() {
     mkdir -p /usr/local/bin && ln -sf /files/tests/guide/bin/{curl,wget} /usr/local/bin
-    ok bash --login -c 'exec bash "$1" "$0"' /files/tests/guide/"$1"-*.sh "${2:--eu}"
+    sed 's/0\.6\.1/0.6.2/g; s/0\.6\.0/0.6.1/g' /files/tests/guide/"$1"-*.sh >/tmp/block.sh
+    ok bash --login -c 'exec bash "$1" "$0"' /tmp/block.sh "${2:--eu}"
 }

@@ -10,15 +10,15 @@ equal "starts before the volume was mounted" 0 "$(property rustydb NRestarts)"
 
 say "the guide's minor upgrade"
 block 41 && block 42
-wait_for version_is 0.6.1
+wait_for version_is 0.6.2
 timeout 600 bash --login /files/tests/guide/43-*.sh >$SAID 2>&1 </dev/null &
-wait_for grep 'RustyDB 0.6.1 serves SQL' $SAID
+wait_for grep 'RustyDB 0.6.2 serves SQL' $SAID
 kill $!
 
 say "a newer package restarts nothing"
 pid=$(property rustydb MainPID)
 ok apt_do install /files/debs/rustydb-1.0.0_*.deb /files/debs/rustydb_1.0.0_all.deb
-equal "the service" "$pid enabled /opt/rustydb/0.6.1" \
+equal "the service" "$pid enabled /opt/rustydb/0.6.2" \
     "$(property rustydb MainPID) $(property rustydb UnitFileState) $(readlink /opt/rustydb/current)"
 
 say "the guide's major upgrade, and its rollback"
@@ -27,10 +27,10 @@ block 44
 version_is 1.0.0 && has_rows || fail "block 44"
 ok sql "TRUNCATE large_table"
 block 45
-wait_for version_is 0.6.0
+wait_for version_is 0.6.1
 has_rows || fail "block 45"
-ln -sfn 0.6.0 /opt/rustydb/current
-refused apt_do remove rustydb-0.6.0 && said 'is in use'
+ln -sfn 0.6.1 /opt/rustydb/current
+refused apt_do remove rustydb-0.6.1 && said 'is in use'
 
 say "a second instance joins"
 (umask 077 && echo 'a secret of this cluster' >"$INSTANCE/secret") && chown rustydb "$INSTANCE/secret"
@@ -43,7 +43,7 @@ ok systemctl enable --now rustydb@second
 ok rusty-db-cluster wait --timeout 300
 
 say "a purge stops the services, and leaves data and user"
-ok apt_do purge rustydb rustydb-0.6.0 rustydb-1.0.0
+ok apt_do purge rustydb rustydb-0.6.1 rustydb-1.0.0
 equal "servers" "" "$(pgrep -u rustydb)"
 equal "files" "" "$(find /etc /usr /lib/ -name 'rusty*' ! -name '*.service.d')"
 for name in default second; do

@@ -3,7 +3,7 @@
 source "$(dirname "$0")/machine_lib.sh"
 
 say "the packages start nothing"
-ok apt_do install /files/debs/rustydb-0.6.0_*.deb /files/debs/rustydb_0.6.0_all.deb
+ok apt_do install /files/debs/rustydb-0.6.1_*.deb /files/debs/rustydb_0.6.1_all.deb
 equal "the service" "inactive disabled" "$(property rustydb ActiveState) $(property rustydb UnitFileState)"
 
 say "a wrong configuration is not tried again"

@@ -26,11 +26,11 @@ for program in qemu-system-x86_64 ssh buildah; do command -v $program >/dev/null
 # The tests' later releases have only the programs that differ.
 make_packages() {
     local version
-    for version in 0.6.1 1.0.0; do
+    for version in 0.6.2 1.0.0; do
         mkdir "$RUN/$version" && cp "$BUILD"/bin/* "$RUN/$version" && cp "$BUILD/releases/$version"/bin/* "$RUN/$version"
         "$ROOT/deploy/package.sh" deb "$RUN/$version" "$RUN/files/debs"
     done
-    "$ROOT/deploy/package.sh" tar "$RUN/0.6.1" "$RUN/files/download"
+    "$ROOT/deploy/package.sh" tar "$RUN/0.6.2" "$RUN/files/download"
     "$ROOT/deploy/package.sh" deb "$BUILD/bin" "$RUN/files/debs"
 } >/dev/null
 
@@ -40,7 +40,7 @@ make_system() {
     mount -t proc proc "$TREE/proc"
     DEBIAN_FRONTEND=noninteractive chroot "$TREE" sh -ec 'apt-get update; apt-get satisfy -y --no-install-recommends "$@"' - \
         'systemd-sysv, dbus, udev, linux-image-cloud-amd64, openssh-server, sudo, procps, iproute2, e2fsprogs, curl, jq' \
-        'podman, crun, netavark, iptables, postgresql-client-15' "$(dpkg-deb -f "$RUN"/files/debs/rustydb-0.6.0_*.deb Depends)"
+        'podman, crun, netavark, iptables, postgresql-client-15' "$(dpkg-deb -f "$RUN"/files/debs/rustydb-0.6.1_*.deb Depends)"
     umount "$TREE/proc"
     printf '[Match]\nName=e*\n[Network]\nAddress=10.0.2.15/24\n' >"$TREE/etc/systemd/network/all.network"
     mkdir -p "$TREE/etc/systemd/system.conf.d" # emulation on a busy host is slow

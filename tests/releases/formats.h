@@ -20,14 +20,14 @@ second_checksum(const void *data, size_t size)
                                     .before = &first_format})
 
 /* Initializers of struct release, for the programs and for the simulator. */
-#define RELEASE_0_6_1                                                                          \
+#define RELEASE_0_6_2                                                                          \
     {                                                                                          \
-        .version = RELEASE_NUMBER(0, 6, 1), .upgrades_from = RELEASE_FIRST,                    \
-        .entry_formats = SECOND_FORMAT(RELEASE_NUMBER(0, 6, 1)), .page_formats = &first_format \
+        .version = RELEASE_NUMBER(0, 6, 2), .upgrades_from = RELEASE_FIRST,                    \
+        .entry_formats = SECOND_FORMAT(RELEASE_NUMBER(0, 6, 2)), .page_formats = &first_format \
     }
 #define RELEASE_1_0_0                                                                          \
     {                                                                                          \
         .version = RELEASE_NUMBER(1, 0, 0), .upgrades_from = RELEASE_FIRST,                    \
-        .entry_formats = SECOND_FORMAT(RELEASE_NUMBER(0, 6, 1)),                               \
+        .entry_formats = SECOND_FORMAT(RELEASE_NUMBER(0, 6, 2)),                               \
         .page_formats = SECOND_FORMAT(RELEASE_NUMBER(1, 0, 0))                                 \
     }

@@ -228,7 +228,7 @@ simulation_run(const struct simulation_options *options, struct simulation_resul
     ASSERT(simulation != NULL);
     simulation->options = *options;
     simulation->result = result_out;
-    simulation->finalized_version = RELEASE_FIRST;
+    simulation->finalized_version = this_release.version;
     simulation->world = sim_world_new(options->seed);
     simulation->rng = sim_world_rng(simulation->world);
     simulation->machine_count =

@@ -1,4 +1,4 @@
-/* upgrades.c: machines change between 0.6.0, 0.6.1 and 1.0.0, and the cluster is finalized.
+/* upgrades.c: machines change between 0.6.1, 0.6.2 and 1.0.0, and the cluster is finalized.
  *
  * A node knows only the formats of its machine's release, so it fails at any other as that
  * binary would. This file excuses one such failure: the node is older than a version that was
@@ -13,10 +13,10 @@
 #define POLL_NS (50 * NS_PER_MS)
 #define POLLS_MOST 20U
 
-static const struct release minor = RELEASE_0_6_1, major = RELEASE_1_0_0;
+static const struct release minor = RELEASE_0_6_2, major = RELEASE_1_0_0;
 static const struct release *const releases[] = {&this_release, &minor, &major};
 
-/* The canaries: releases that take their new format for one that 0.6.0 reads. */
+/* The canaries: releases that take their new format for one that 0.6.1 reads. */
 static const struct release early_entries = {.version = RELEASE_NUMBER(1, 0, 0),
                                              .upgrades_from = RELEASE_FIRST,
                                              .entry_formats = SECOND_FORMAT(RELEASE_FIRST),
@@ -36,7 +36,7 @@ release_at(const struct simulation *simulation, size_t place)
 }
 
 /* A run is short, so it mostly begins in the middle of an upgrade. A cluster is founded at the
- * version of its oldest founder. Spare machines have 0.6.0. */
+ * version of its oldest founder. Spare machines have 0.6.1. */
 void
 upgrades_draw_founders(struct simulation *simulation)
 {
