@@ -195,7 +195,8 @@ main() {
     --tests)
         packages+=(prometheus libfaketime)
         packages+=(libcmocka-dev postgresql-15 postgresql-contrib clang-14
-            clang-format-14 clang-tidy-14 cppcheck libclang-rt-14-dev strace ccache python3 flake8 procps
+            clang-format-14 clang-tidy-14 cppcheck libclang-rt-14-dev strace ccache python3 procps
+            flake8 shellcheck
             openssl curl iproute2 jq chromium chromium-driver python3-selenium fonts-dejavu-core
             dpkg-dev systemd iputils-ping e2fsprogs mount)
         ;;
