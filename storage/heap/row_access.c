@@ -8,10 +8,12 @@ void
 row_access_begin(struct row_access *access, const struct heap *heap)
 {
     access->heap = heap;
-    access->lock = (struct row_request){.txn = access->txn,
-                                        .only_locks = access->kind == ACCESS_LOCK,
-                                        .table = heap->table,
-                                        .row = access->read.row};
+    access->lock =
+        (struct row_request){.txn = access->txn,
+                             .only_locks = access->kind == ACCESS_LOCK,
+                             .has_waited = access->is_exact, /* in the search for its key */
+                             .table = heap->table,
+                             .row = access->read.row};
 }
 
 static bool

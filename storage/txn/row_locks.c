@@ -61,8 +61,9 @@ must_wait(const struct row_request *request, struct lock_entry *entry)
         .entry = entry,
         .txn = request->txn,
         .mode = request->mode,
-        .passes = request->has_turn || request->is_writer || request->has_writer ||
-                  !list_empty(&request->txn->row_locks) || is_locked(entry),
+        .passes = request->has_turn || request->has_waited || request->is_writer ||
+                  request->has_writer || !list_empty(&request->txn->row_locks) ||
+                  is_locked(entry),
     };
     return locks__is_blocked(&probe) || is_overtaken(request, entry);
 }

@@ -25,6 +25,7 @@ struct row_request {
     struct row_id row;
     enum row_lock_mode mode;
     bool only_locks;  /* SELECT .. FOR UPDATE and its kin, as against an update or delete */
+    bool has_waited;  /* for the row's writer, elsewhere and without a turn */
     bool is_writer;   /* the transaction itself has written the newest version */
     bool has_writer;  /* another running one has, in a mode that `mode` gets along with */
     bool has_changed; /* the row got a new version while this request waited for its turn */
