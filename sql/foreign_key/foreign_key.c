@@ -82,7 +82,8 @@ run_statement(struct looker *l, enum key_text kind, const struct key_values *val
         .param_count = values->count,
         .param_types = values->types,
         .params = values->values,
-        .newest = kind != KEY_TEXT_FIND_PARENT,
+        /* PostgreSQL looks for the key of a partitioned table among the newest rows, too. */
+        .newest = kind != KEY_TEXT_FIND_PARENT || l->t.parent->partitioning != NULL,
         .acting = {l->t.child->owner, {l->t.child->id.v, l->t.parent->id.v}}};
     prepared__ref(prepared); /* its place may be taken meanwhile */
     enum status status = nested__run_prepared(session, prepared, &statement, NULL, count_out);
