@@ -77,7 +77,7 @@ cluster_recover(struct cluster *cluster, const char *site, uint64_t last_index,
     self->stays_learner = false;
     const struct timeline *parent = &cluster->newest.members.timeline;
     members.timeline = (struct timeline){.count = parent->count + 1,
-                                         .term = core_distant_term(cluster->core),
+                                         .term = core_distant_term(cluster->core, parent->term),
                                          .parent_term = parent->term,
                                          .fork_index = last_index,
                                          .fork_term = wal_term_of(cluster->wal, last_index),

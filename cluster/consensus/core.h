@@ -101,8 +101,9 @@ MUST_CHECK enum status core_transfer(struct core *core, uint64_t id, struct diag
 /* Logs `members`, whose only voter is this member, without a leader's consent and in the term
  * of their timeline. This member then elects itself. */
 void core_force(struct core *core, const struct members *members);
-/* A term above all that a part of the cluster that is cut off may reach. */
-uint64_t core_distant_term(struct core *core);
+/* A term above all that a part of the cluster that is cut off may reach. That part may be on a
+ * timeline that began in `known_term`, which this member has heard of but never joined. */
+uint64_t core_distant_term(struct core *core, uint64_t known_term);
 /* This member becomes a follower that knows no leader. */
 void core_step_down(struct core *core);
 /* Stops taking part: no message, vote or acknowledgement leaves any more. */

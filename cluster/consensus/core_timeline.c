@@ -37,9 +37,9 @@ core_step_down(struct core *core)
 }
 
 uint64_t
-core_distant_term(struct core *core)
+core_distant_term(struct core *core, uint64_t known_term)
 {
-    return core->term + TERM_DISTANCE + core__term_step(core);
+    return MAX(core->term, known_term) + TERM_DISTANCE + core__term_step(core);
 }
 
 void
