@@ -705,6 +705,7 @@ run_end(struct sql_session *session, const struct ast_transaction *statement,
     note_chain(session, statement->chain);
     if (commits && session->block != BLOCK_FAILED) {
         result->state = session__commit(session, tag, &result->diag);
+        session->chain = session->chain && result->state != SQL_FAILED;
         return;
     }
     session__abort(session, BLOCK_NONE);
