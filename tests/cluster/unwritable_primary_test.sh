@@ -6,7 +6,11 @@ up 3
 primary=$(primary_name)
 pid=$(node_pid "$primary")
 open_session 1 "$(port_of "$primary")"
-expect 1 "CREATE TABLE t AS SELECT 1 AS a" "SELECT 1"
+# The files of the data directory are open already. A new tablespace gets its first file at the next checkpoint.
+mkdir "$WORK/space"
+must "$P" "CREATE TABLESPACE space LOCATION '$WORK/space'" >/dev/null
+must "$P" CHECKPOINT >/dev/null # None is under way afterwards that could open that file early.
+expect 1 "CREATE TABLE t TABLESPACE space AS SELECT 1 AS a" "SELECT 1"
 prlimit --pid "$pid" --nofile=3:
 expect 1 "CHECKPOINT" "ERROR:  53"
 wait_for 30 grep -q 'hands over.*it cannot write a checkpoint' "$DIR/$primary/logs/rustydb.log"
