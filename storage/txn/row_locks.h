@@ -8,11 +8,16 @@
  *          ^                                                          |
  *          +----------------------------------------------------------+
  *
- * A turn is no lock. It only keeps later waiters behind this one.
+ * A turn is no lock. It only keeps later waiters behind this one. While nobody holds the row,
+ * it also keeps most newcomers behind it (must_wait() in row_locks.c).
  *
- * Promises: PostgreSQL's four modes and its conflict table; waiters get their turns in order.
- *           Locks go when their transaction ends or its savepoint is rolled back.
+ * Promises: PostgreSQL's four modes and its conflict table. Waiters get their turns in order,
+ *           but holders of the row go first, and a new version can change the order as it does
+ *           in PostgreSQL. Locks go when their transaction ends or its savepoint is rolled
+ *           back.
+ * Owns:     nothing; locks belong to the store, and a request lies on its caller's stack.
  * Thread:   sessions.
+ * Fails:    40P01, 55P03, 57014 or 53200, as each function says.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
