@@ -20,6 +20,8 @@ MUST_CHECK enum status execution_open(struct sql_context *cx, const struct plan 
 MUST_CHECK enum status execution_next(struct execution *execution, struct batch **batch_out);
 /* Rows changed (INSERT, UPDATE, DELETE) so far. */
 uint64_t execution_changed_count(const struct execution *execution);
+/* Will a query in WITH change more rows? It is too early to check foreign keys then. */
+bool execution_has_changes_left(const struct execution *execution);
 /* From now on what each operator does is added to counts[number of the operator]. */
 void execution_measure(struct execution *execution, struct clock *clock,
                        struct plan_counts *counts);

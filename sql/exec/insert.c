@@ -191,7 +191,7 @@ static enum status
 insert_next(struct node *node, struct batch **batch_out)
 {
     struct insert_node *insert = (struct insert_node *)node;
-    while (!insert->changed) {
+    while (!insert->changed && !returning__is_due(&insert->returning, node)) {
         struct batch *in;
         TRY(exec__next(node->left, &in));
         if (in == NULL) {
@@ -232,6 +232,7 @@ struct row_inserter {
     unsigned check_count;
     struct plan_check *checks;
     struct px *where;       /* NULL: all rows are taken */
+    bool by_row;            /* a call in a default or in WHERE may read the rows before */
     uint64_t flushed_count; /* rows before those in `rows`, also those that were left out */
 };
 
@@ -281,8 +282,10 @@ plan_expressions(struct row_inserter *inserter, struct expr *where, struct px_sc
     }
     TRY(plan_over_row(cx, table, all, scope));
     inserter->where = where == NULL ? NULL : scope->px->args[all->arg_count - 1];
+    inserter->by_row = inserter->where != NULL && inserter->where->is_ordered;
     for (unsigned i = 0; i < inserter->default_count; i++) {
         inserter->defaults[i].px = scope->px->args[i];
+        inserter->by_row |= scope->px->args[i]->is_ordered;
     }
     inserter->checks =
         arena_array(&inserter->arena, struct plan_check, MAX(inserter->check_count, 1U));
@@ -380,7 +383,7 @@ row_inserter_insert(struct row_inserter *inserter, const struct value *values, b
     if (inserter->rows.count == 0) { /* it had long values */
         inserter->flushed_count += before + 1;
     }
-    return STATUS_OK;
+    return inserter->by_row ? row_inserter_flush(inserter) : STATUS_OK;
 }
 
 enum status

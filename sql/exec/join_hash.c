@@ -217,7 +217,8 @@ collect_pairs(struct hash_join_node *join)
     struct hashed_keys keys = left_keys(join);
     bool tests = is_test(join), first_only = tests && join->node.plan->join.on == NULL;
     bool reserves = keeps_unmatched_in_place(join);
-    unsigned count = 0, room = BATCH_ROWS_MAX, row = join->left_row;
+    unsigned count = 0, row = join->left_row;
+    unsigned room = join->node.plan->join.is_paced ? 1 : BATCH_ROWS_MAX;
     while (row < keys.row_count && room > 0) {
         uint32_t partner = join->partners[row];
         if (partner == ROW_NONE || (tests && join->left_matched[row])) {

@@ -102,6 +102,12 @@ open_inner(struct nest_loop_node *loop)
     return STATUS_OK;
 }
 
+static unsigned
+batch_rows(const struct node *node)
+{
+    return node->plan->join.is_paced ? 1 : BATCH_ROWS_MAX;
+}
+
 /* Inner rows for the outer one, behind the outer columns; row_count 0 at the end. */
 static enum status
 next_inner(struct nest_loop_node *loop)
@@ -119,8 +125,7 @@ next_inner(struct nest_loop_node *loop)
         }
         return STATUS_OK;
     }
-    unsigned count =
-        (unsigned)MIN(loop->inner.count - loop->inner_next, (uint32_t)BATCH_ROWS_MAX);
+    unsigned count = MIN(loop->inner.count - loop->inner_next, batch_rows(node));
     for (unsigned i = 0; count > 0 && i < right_count; i++) {
         rows__window(&loop->inner, i, loop->inner_next, &columns[i]);
     }
@@ -233,7 +238,7 @@ static enum status
 nest_loop_next(struct node *node, struct batch **batch_out)
 {
     struct nest_loop_node *loop = (struct nest_loop_node *)node;
-    uint64_t full = MIN(node->bound, (uint64_t)BATCH_ROWS_MAX);
+    uint64_t full = MIN(node->bound, (uint64_t)batch_rows(node));
     start_batch(node);
     while (!loop->ended && node->out.row_count < full) {
         if (loop->selected_at < loop->selected_count) {

@@ -36,6 +36,12 @@ returning__add(struct returning *returning, struct node *node, const struct batc
     return rows__append(&returning->rows, columns, in->row_count);
 }
 
+bool
+returning__is_due(const struct returning *returning, const struct node *node)
+{
+    return node->plan->modify.is_paced && returning->next < returning->rows.count;
+}
+
 void
 returning__next(struct returning *returning, struct node *node, struct batch **batch_out)
 {

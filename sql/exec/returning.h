@@ -17,5 +17,7 @@ void returning__restart(struct returning *returning);
 /* The node's RETURNING list over `in`. */
 MUST_CHECK enum status returning__add(struct returning *returning, struct node *node,
                                       const struct batch *in);
+/* Must a row be given out before the next one is changed? */
+bool returning__is_due(const struct returning *returning, const struct node *node);
 /* NULL at the end. */
 void returning__next(struct returning *returning, struct node *node, struct batch **batch_out);

@@ -7,7 +7,7 @@
  * A call gives its rows in chunks. A full chunk of a lone call is passed on as it is; smaller
  * ones are put together, for most calls give a few rows for each of many.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/exec/exec_internal.h"
+#include "sql/exec/spill.h"
 #include "sql/types/record.h"
 
 struct call_state {
@@ -18,6 +18,12 @@ struct call_state {
     struct vector *chunk;
     unsigned count, at; /* rows of the chunk, and how many of them are given out */
     bool ended;
+    struct { /* plan->keeps_rows */
+        struct row_store rows;
+        struct store_reader reader;
+        uint64_t next;            /* row to give */
+        uint64_t run_no, made_at; /* the execution's run and moment; 0: there are no rows */
+    } kept;
 };
 
 struct set_calls_node {
@@ -40,11 +46,16 @@ set_calls_open(struct node *node)
     sets->one.row_count = 1;
     sets->first = node->left != NULL ? node->left->plan->column_count : 0;
     sets->calls = arena_array(&node->ex->arena, struct call_state, plan->sets.call_count);
-    for (unsigned i = 0; i < plan->sets.call_count; i++) {
+    for (unsigned i = 0, column = sets->first; i < plan->sets.call_count; i++) {
         struct call_state *state = &sets->calls[i];
         state->plan = &plan->sets.calls[i];
         state->chunk =
             arena_array(&node->ex->arena, struct vector, state->plan->column_count + 1);
+        if (state->plan->keeps_rows) {
+            row_store__init(&state->kept.rows, node->ex, &plan->types[column],
+                            state->plan->column_count);
+        }
+        column += state->plan->column_count;
     }
     return STATUS_OK;
 }
@@ -69,13 +80,18 @@ set_calls_close(struct node *node)
     for (unsigned i = 0; sets->calls != NULL && i < node->plan->sets.call_count; i++) {
         scratch__deinit(&sets->calls[i].memory);
         scratch__deinit(&sets->calls[i].rows);
+        if (sets->calls[i].plan->keeps_rows) {
+            store_reader__deinit(&sets->calls[i].kept.reader);
+            row_store__deinit(&sets->calls[i].kept.rows);
+        }
     }
 }
 
 /* ---- one call ---- */
 
 static enum status
-start_call(struct set_calls_node *sets, struct call_state *state, const struct type *type)
+start_call(struct set_calls_node *sets, struct call_state *state,
+           const struct type *const *types_of_columns)
 {
     struct execution *ex = sets->node.ex;
     const struct plan_set_call *plan = state->plan;
@@ -101,7 +117,7 @@ start_call(struct set_calls_node *sets, struct call_state *state, const struct t
     state->call = (struct set_func_call){
         .call = {.cx = ex->cx,
                  .diag = ex->cx->diag,
-                 .result_type = type,
+                 .result_type = plan->row != NULL ? plan->row : types_of_columns[0],
                  .arg_count = plan->arg_count,
                  .typmod = -1,
                  .state_arena = arena},
@@ -194,6 +210,75 @@ next_chunk(struct set_calls_node *sets, struct call_state *state,
     return STATUS_OK;
 }
 
+/* ---- a call whose rows are kept ---- */
+
+static bool
+reads_newer_row(const struct execution *ex, const struct px *px, uint64_t moment)
+{
+    bool found = px->kind == EXPR_PARAM && px->of_executor && ex->param_set_at[px->no] > moment;
+    for (unsigned i = 0; !found && px->subplan != NULL && i < px->subplan->param_count; i++) {
+        found = ex->param_set_at[px->subplan->params[i]] > moment;
+    }
+    for (unsigned i = 0; !found && i < px->arg_count; i++) {
+        found = reads_newer_row(ex, px->args[i], moment);
+    }
+    return found;
+}
+
+static bool
+has_kept_rows(const struct execution *ex, const struct call_state *state)
+{
+    const struct plan_set_call *plan = state->plan;
+    bool has =
+        state->kept.run_no == ex->run_no &&
+        (plan->scalar == NULL || !reads_newer_row(ex, plan->scalar, state->kept.made_at));
+    for (unsigned i = 0; has && i < plan->arg_count; i++) {
+        has = !reads_newer_row(ex, plan->args[i], state->kept.made_at);
+    }
+    return has;
+}
+
+static enum status
+start_kept_call(struct set_calls_node *sets, struct call_state *state,
+                const struct type *const *types)
+{
+    struct execution *ex = sets->node.ex;
+    if (!has_kept_rows(ex, state)) {
+        state->kept.run_no = 0;
+        store_reader__deinit(&state->kept.reader);
+        row_store__reset(&state->kept.rows);
+        TRY(start_call(sets, state, types));
+        while (!state->ended) {
+            TRY(next_chunk(sets, state, types));
+            TRY(state->count == 0
+                    ? STATUS_OK
+                    : row_store__add(&state->kept.rows, state->chunk, state->count));
+        }
+        state->kept.run_no = ex->run_no;
+        state->kept.made_at = ex->moment;
+    }
+    state->kept.next = state->count = state->at = 0;
+    state->ended = row_store__count(&state->kept.rows) == 0;
+    return STATUS_OK;
+}
+
+static enum status
+next_kept_chunk(struct call_state *state)
+{
+    const struct rows *rows;
+    uint32_t first;
+    TRY(row_store__find(&state->kept.rows, &state->kept.reader, state->kept.next, &rows,
+                        &first));
+    state->at = 0;
+    state->count = (unsigned)MIN(rows->count - first, (uint32_t)BATCH_ROWS_MAX);
+    for (unsigned c = 0; c < state->plan->column_count; c++) {
+        rows__window(rows, c, first, &state->chunk[c]);
+    }
+    state->kept.next += state->count;
+    state->ended = state->kept.next == row_store__count(&state->kept.rows);
+    return STATUS_OK;
+}
+
 /* ---- all of them ---- */
 
 static enum status
@@ -220,9 +305,10 @@ open_row(struct set_calls_node *sets)
 {
     const struct plan_node *plan = sets->node.plan;
     for (unsigned i = 0, column = sets->first; i < plan->sets.call_count; i++) {
-        const struct type *row = sets->calls[i].plan->row;
-        TRY(start_call(sets, &sets->calls[i], row != NULL ? row : plan->types[column]));
-        column += sets->calls[i].plan->column_count;
+        struct call_state *state = &sets->calls[i];
+        TRY(state->plan->keeps_rows ? start_kept_call(sets, state, &plan->types[column])
+                                    : start_call(sets, state, &plan->types[column]));
+        column += state->plan->column_count;
     }
     sets->is_row_open = true;
     return STATUS_OK;
@@ -237,7 +323,8 @@ rows_at_hand(struct set_calls_node *sets, unsigned *count_out)
     for (unsigned i = 0, column = sets->first; i < plan->sets.call_count; i++) {
         struct call_state *state = &sets->calls[i];
         if (state->at == state->count && !state->ended) {
-            TRY(next_chunk(sets, state, &plan->types[column]));
+            TRY(state->plan->keeps_rows ? next_kept_chunk(state)
+                                        : next_chunk(sets, state, &plan->types[column]));
         }
         unsigned left = state->count - state->at;
         *count_out =

@@ -220,7 +220,7 @@ static enum status
 change_next(struct node *node, struct batch **batch_out)
 {
     struct change_node *change = (struct change_node *)node;
-    while (!change->changed) {
+    while (!change->changed && !returning__is_due(&change->returning, node)) {
         struct batch *in;
         TRY(exec__next(node->left, &in));
         if (in == NULL) {

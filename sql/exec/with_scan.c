@@ -157,6 +157,17 @@ with__finish_changes(struct execution *ex)
     return finish(ex, ex->plan->with);
 }
 
+bool
+execution_has_changes_left(const struct execution *ex)
+{
+    bool has = false;
+    for (const struct plan_with *with = ex->plan->with; with != NULL; with = with->next) {
+        const struct with_state *state = ex->with[with->no];
+        has |= with->changes && (state == NULL || state->begun_at == 0 || !state->is_complete);
+    }
+    return has;
+}
+
 static enum status
 with_scan_next(struct node *node, struct batch **batch_out)
 {

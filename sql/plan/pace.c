@@ -8,6 +8,7 @@
 struct pacing {
     struct planner *pl;
     bool copies; /* the operators belong to another plan and must stay as they are */
+    bool reaches_changes;
     bool has_changed;
 };
 
@@ -19,14 +20,6 @@ has_volatile(struct px *const *exprs, unsigned count)
         found |= exprs[i] != NULL && exprs[i]->is_volatile;
     }
     return found;
-}
-
-static bool
-is_volatile_call(const struct plan_set_call *call)
-{
-    return call->function == NULL ? call->scalar->is_volatile
-                                  : call->function->func.volatility == VOLATILITY_VOLATILE ||
-                                        has_volatile(call->args, call->arg_count);
 }
 
 static bool runs_volatile(const struct plan_node *node);
@@ -42,7 +35,7 @@ computes_volatile(const struct plan_node *node)
     case PLAN_FUNCTION_SCAN:
     case PLAN_PROJECT_SET:
         for (unsigned i = 0; i < node->sets.call_count; i++) {
-            found |= is_volatile_call(&node->sets.calls[i]);
+            found |= node->sets.calls[i].is_volatile;
         }
         return found;
     case PLAN_VALUES_SCAN:
@@ -53,6 +46,7 @@ computes_volatile(const struct plan_node *node)
     case PLAN_NEST_LOOP:
     case PLAN_HASH_JOIN:
         return has_volatile(&node->join.on, 1) ||
+               has_volatile(node->join.left_keys, node->join.key_count) ||
                (node->join.depends && runs_volatile(node->right));
     default:
         return false;
@@ -63,6 +57,7 @@ static bool
 runs_volatile(const struct plan_node *node)
 {
     return node != NULL && (has_volatile(&node->filter, 1) || computes_volatile(node) ||
+                            (node->kind == PLAN_WITH_SCAN && node->with.query->is_ordered) ||
                             runs_volatile(node->left) || runs_volatile(node->right));
 }
 
@@ -102,14 +97,42 @@ one_by_one(struct pacing *pacing, struct plan_node *input)
     return plan__filter_above(pacing->pl, input, NULL);
 }
 
-/* A volatile condition of *link moves to an operator above it that gets single rows. */
+/* The terms of an AND from `first` to before `end`, or NULL if there are none. */
+static struct px *
+terms_of(struct planner *pl, const struct px *and, unsigned first, unsigned end)
+{
+    if (end - first <= 1) {
+        return end == first ? NULL : and->args[first];
+    }
+    struct px *part = arena_new(pl->cx->arena, struct px);
+    *part = *and;
+    part->args += first;
+    part->arg_count = end - first;
+    part->slot_count = 0;
+    part->is_volatile = part->is_ordered = false;
+    px__note_slots(pl->cx->arena, part);
+    return part;
+}
+
+/* A volatile condition of *link moves to an operator above it that gets single rows. Its terms
+ * before the first volatile one stay, and keep their batches. */
 static void
 lift_condition(struct pacing *pacing, struct plan_node **link, struct px **condition)
 {
-    if (has_volatile(condition, 1) && !gives_single_rows(*link)) {
-        *link = plan__filter_above(pacing->pl, one_by_one(pacing, *link), *condition);
-        *condition = NULL;
+    if (!has_volatile(condition, 1) || gives_single_rows(*link)) {
+        return;
     }
+    struct px *lifted = *condition;
+    *condition = NULL;
+    if (lifted->kind == EXPR_AND) {
+        unsigned first = 0;
+        while (!lifted->args[first]->is_volatile) {
+            first++;
+        }
+        *condition = terms_of(pacing->pl, lifted, 0, first);
+        lifted = terms_of(pacing->pl, lifted, first, lifted->arg_count);
+    }
+    *link = plan__filter_above(pacing->pl, one_by_one(pacing, *link), lifted);
 }
 
 static void *
@@ -131,7 +154,13 @@ pace_with(struct pacing *pacing, struct plan_node *scan)
         }
         scan->with.query = with;
     }
-    if (!with->is_paced) {
+    if (with->changes && !pacing->reaches_changes) {
+        return;
+    }
+    if (with->changes && !with->is_paced) {
+        with->is_paced = with->root->modify.is_paced = true;
+        plan__pace_rows(pacing->pl, &with->root->left);
+    } else if (!with->is_paced) {
         with->is_paced = true;
         pace(pacing, &with->root);
     }
@@ -147,6 +176,15 @@ pace_partitions(struct pacing *pacing, struct plan_node *node)
     }
     for (unsigned i = 0; i < append->count; i++) {
         pace(pacing, &append->scans[i]);
+    }
+}
+
+static void
+pace_pairs(struct pacing *pacing, struct plan_node *join)
+{
+    pacing->has_changed = join->join.is_paced = true;
+    if (join->join.depends && has_volatile(&join->join.on, 1)) {
+        join->right = one_by_one(pacing, join->right);
     }
 }
 
@@ -168,6 +206,9 @@ pace_operator(struct pacing *pacing, struct plan_node **link)
         pacing->has_changed |= computes_volatile(node);
     } else if (computes_volatile(node)) {
         node->left = one_by_one(pacing, node->left);
+        if (is_join) {
+            pace_pairs(pacing, node);
+        }
     }
     if (node->kind == PLAN_SET_OPERATION) {
         pace(pacing, &node->right);
@@ -196,6 +237,19 @@ void
 plan__pace(struct planner *pl, struct plan_node **link)
 {
     pace(&(struct pacing){.pl = pl}, link);
+}
+
+void
+plan__pace_calls(struct planner *pl, struct plan_node **link)
+{
+    pace(&(struct pacing){.pl = pl, .reaches_changes = true}, link);
+}
+
+void
+plan__pace_rows(struct planner *pl, struct plan_node **link)
+{
+    plan__pace_calls(pl, link);
+    *link = one_by_one(&(struct pacing){.pl = pl}, *link);
 }
 
 const struct plan *

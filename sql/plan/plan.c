@@ -721,6 +721,7 @@ plan_query(struct sql_context *cx, const struct query *query, struct plan **plan
         *plan_out = plan->refusal != NULL ? plan : NULL;
         return plan->refusal != NULL ? STATUS_OK : status;
     }
+    (void)plan__order_calls(&pl, &plan->root);
     if (query->is_cursor) {
         plan__pace(&pl, &plan->root);
     }

@@ -32,6 +32,7 @@ struct px {
     enum physical physical;
     bool is_safe;     /* cannot fail and is cheap: may be evaluated on rows nobody asks for */
     bool is_volatile; /* two rows may differ though the arguments do not */
+    bool is_ordered;  /* volatile, and must run row by row: call_order.c */
     bool of_executor; /* EXPR_PARAM */
     bool cast_explicit, negated;
     bool has_operand;      /* CASE: the last argument is what the conditions read as a slot */
@@ -88,9 +89,10 @@ struct plan_with {
     unsigned *params;
     bool is_passed_on; /* one scan reads it, once: its rows are not kept */
     unsigned
-        round_of;  /* work_no + 1 of the recursion it is in: void with each round; 0: none */
-    bool changes;  /* it runs to its end, whatever is read of it */
-    bool is_paced; /* by pace.c */
+        round_of;    /* work_no + 1 of the recursion it is in: void with each round; 0: none */
+    bool changes;    /* it runs to its end, whatever is read of it */
+    bool is_paced;   /* by pace.c */
+    bool is_ordered; /* it has an ordered call: call_order.c */
 };
 
 /* Slots whose row depends on a locked one: the nullable side of an outer join, or a LATERAL
@@ -236,7 +238,10 @@ struct plan_set_call {
     struct px **args;
     const struct type *
         row; /* the call gives values of this type, and their fields are the columns; or NULL */
-    struct px *check; /* of the domains in what `function` gives; or NULL */
+    struct px *check;             /* of the domains in what `function` gives; or NULL */
+    bool is_volatile, is_ordered; /* as of a px, with the arguments */
+    /* In FROM: it runs to its end at once, and again only for another row in its arguments. */
+    bool keeps_rows;
 };
 
 struct plan_sort_key {
@@ -326,6 +331,7 @@ struct plan_node {
             struct param_set *sets; /* over left's row, before right is run again */
             bool depends;           /* right depends on parameters: no keeping of its rows */
             struct px *on;          /* what the keys do not say */
+            bool is_paced;          /* one pair of rows at a time */
             unsigned key_count;
             struct px **left_keys, **right_keys;
         } join;
@@ -378,9 +384,10 @@ struct plan_node {
             enum row_lock_mode row_lock;
             unsigned value_count; /* UPDATE: assigned columns; INSERT: all columns */
             unsigned *column_nos;
-            struct px **values;     /* over the input; NULL: NULL */
-            bool by_row;            /* as of PROJECT */
-            struct px **returning;  /* column_count; over the input and, INSERT: the new row */
+            struct px **values;    /* over the input; NULL: NULL */
+            bool by_row;           /* as of PROJECT */
+            bool is_paced;         /* gives a row of RETURNING before it changes the next row */
+            struct px **returning; /* column_count; over the input and, INSERT: the new row */
             int *new_value_of_slot; /* UPDATE RETURNING: index into values, or -1 */
             const struct plan_conflict *conflict; /* INSERT; NULL: 23505 */
             unsigned check_count;
@@ -434,6 +441,7 @@ struct plan {
     unsigned round_scan_count; /* scans whose rows change with each round of a recursion */
     unsigned tested_count;     /* sub-queries that were planned as a join, too */
     unsigned range_count;      /* of all its queries */
+    unsigned ordered_count;    /* calls that must run row by row */
     unsigned lock_count;
     struct plan_lock *locks;
     const struct scanned_index *indexes;

@@ -368,6 +368,17 @@ MUST_CHECK enum status plan__recheck(struct planner *pl, const struct layout *ro
 /* ---- pace.c ---- */
 void plan__pace(struct planner *pl, struct plan_node **root);
 void plan__pace_volatile(struct planner *pl, struct plan_node *limit);
+/* As plan__pace(), and changes in WITH go only as far as their rows are read. */
+void plan__pace_calls(struct planner *pl, struct plan_node **root);
+/* The same, and *root gives single rows. */
+void plan__pace_rows(struct planner *pl, struct plan_node **root);
+
+/* ---- call_order.c ---- */
+/* Counts a call of `func`, which may be NULL. Returns whether the call is ordered. */
+bool plan__note_call(struct planner *pl, const struct func *func);
+/* For the finished operators of a statement, a WITH query or a sub-query in a scalar. Returns
+ * whether they have an ordered call. */
+bool plan__order_calls(struct planner *pl, struct plan_node **root);
 
 /* ---- sequence_order.c: of a projection, aggregate, row lock or change with its input ---- */
 void plan__order_sequences(struct planner *pl, struct plan_node *node);

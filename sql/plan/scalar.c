@@ -200,7 +200,7 @@ struct planned_subquery {
     const struct expr *expr;
     struct subplan subplan; /* without its sets, which depend on the layout */
     struct outer_refs outer;
-    bool is_volatile, reads_round;
+    bool is_volatile, is_ordered, reads_round;
 };
 
 static enum status
@@ -226,7 +226,9 @@ plan_subquery(struct planner *pl, const struct expr *expr, struct planned_subque
     }
     planned->expr = expr;
     planned->outer = child.outer;
-    planned->is_volatile = !subplan->is_constant && query__is_volatile(query);
+    planned->is_ordered = plan__order_calls(pl, &subplan->root) && !subplan->is_constant;
+    planned->is_volatile =
+        planned->is_ordered || (!subplan->is_constant && query__is_volatile(query));
     planned->reads_round = pl->plan->round_scan_count > round_scans_before;
     return STATUS_OK;
 }
@@ -251,7 +253,8 @@ compile_subquery(struct planner *pl, const struct expr *expr, const struct layou
     *subplan = planned->subplan;
     TRY(plan__param_sets(pl, &planned->outer, layout, &subplan->set_count, &subplan->sets));
     px->is_safe = false;
-    px->is_volatile = planned->is_volatile;
+    px->is_volatile |= planned->is_volatile;
+    px->is_ordered |= planned->is_ordered;
     subplan->is_reusable =
         subplan->is_constant ||
         (subplan->set_count == 0 && !planned->is_volatile && !planned->reads_round);
@@ -275,6 +278,7 @@ px__note_slots(struct arena *arena, struct px *px)
             i < px->arg_count ? px->args[i] : px->subplan->sets[i - px->arg_count].px;
         px->is_safe = px->is_safe && part->is_safe;
         px->is_volatile = px->is_volatile || part->is_volatile;
+        px->is_ordered = px->is_ordered || part->is_ordered;
         for (unsigned s = 0; s < part->slot_count; s++) {
             unsigned at = 0;
             while (at < px->slot_count && px->slots[at] != part->slots[s]) {
@@ -334,6 +338,7 @@ take_operation(struct planner *pl, const struct expr *expr, struct px *px)
     if (uses_func(expr->kind)) {
         px->func = expr->op.func;
         px->is_volatile = px->func != NULL && px->func->volatility == VOLATILITY_VOLATILE;
+        px->is_ordered = plan__note_call(pl, px->func);
         px->is_safe = px->func != NULL && func_operator_name(px->func) != NULL;
         px->state_no = pl->plan->state_count++;
     }
@@ -363,6 +368,8 @@ plan__domain(struct planner *pl, const struct domain_check *check, struct px *px
     for (unsigned i = 0; i < check->check_count; i++) {
         domain->names[i] = check->checks[i].constraint->name;
         TRY(plan__scalar(pl, check->checks[i].condition, &value, &domain->conditions[i]));
+        px->is_ordered |= domain->conditions[i]->is_ordered;
+        px->is_volatile |= px->is_ordered;
     }
     px->domain = domain;
     return STATUS_OK;

@@ -25,17 +25,14 @@ static bool
 reads_sequence(const struct func *func)
 {
     return func->volatility == VOLATILITY_VOLATILE &&
-           (strcmp(func->name, "currval") == 0 || strcmp(func->name, "lastval") == 0 ||
-            strcmp(func->name, "pg_sequence_last_value") == 0);
+           (strcmp(func->name, "currval") == 0 || strcmp(func->name, "lastval") == 0);
 }
 
-/* Of the call itself, without its arguments. A volatile sub-query or function of a user may do
- * anything. */
+/* Of the call itself, without its arguments. A volatile sub-query may use any sequence. */
 static struct sequence_use
 use_of_call(const struct px *px)
 {
-    if (px->subplan != NULL ||
-        (px->kind == EXPR_FUNC && strcmp(px->func->name, "user_call_volatile") == 0)) {
+    if (px->subplan != NULL) {
         return (struct sequence_use){.used = ANY_SEQUENCE, .moved = ANY_SEQUENCE};
     }
     if (px->kind != EXPR_FUNC || !(px->func->has_effects || reads_sequence(px->func))) {

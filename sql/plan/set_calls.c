@@ -20,7 +20,10 @@ compile_call(struct planner *pl, const struct expr *expr, const struct layout *l
 {
     *out = (struct plan_set_call){.column_count = 1};
     if (expr->kind != EXPR_SET_CALL) {
-        return plan__scalar(pl, expr, layout, &out->scalar);
+        TRY(plan__scalar(pl, expr, layout, &out->scalar));
+        out->is_volatile = out->scalar->is_volatile;
+        out->is_ordered = out->scalar->is_ordered;
+        return STATUS_OK;
     }
     if (expr->op.domain != NULL) {
         out->check = arena_new(pl->cx->arena, struct px);
@@ -30,10 +33,14 @@ compile_call(struct planner *pl, const struct expr *expr, const struct layout *l
     TRY(plan__require_call(pl, expr));
     out->function = expr->op.set_func;
     out->column_count = MAX(out->function->column_count, 1U);
+    out->is_volatile = out->function->func.volatility == VOLATILITY_VOLATILE;
+    out->is_ordered = plan__note_call(pl, &out->function->func);
     out->arg_count = expr->arg_count;
     out->args = arena_array(pl->cx->arena, struct px *, MAX(expr->arg_count, 1U));
     for (unsigned i = 0; i < expr->arg_count; i++) {
         TRY(plan__scalar(pl, expr->args[i], layout, &out->args[i]));
+        out->is_volatile |= out->args[i]->is_volatile;
+        out->is_ordered |= out->args[i]->is_ordered;
     }
     return STATUS_OK;
 }
@@ -184,6 +191,8 @@ plan__function_scan(struct planner *pl, const struct range *range, struct plan_n
     node->sets.calls = arena_array(pl->cx->arena, struct plan_set_call, range->call_count);
     for (unsigned i = 0; i < range->call_count; i++) {
         TRY(compile_call(pl, range->calls[i], &none, &node->sets.calls[i]));
+        node->sets.calls[i].keeps_rows = node->sets.calls[i].is_volatile &&
+                                         (range->call_count > 1 || !plan__starts_once(pl));
         if (range->call_rows[i] != NULL) {
             node->sets.calls[i].row = range->calls[i]->type;
             node->sets.calls[i].column_count = range->call_rows[i]->field_count;

@@ -71,6 +71,7 @@ plan_kept(struct planner *owner, const struct with_query *with, struct with_plan
     struct plan *plan = owner->plan;
     struct plan_with *kept = arena_new(owner->cx->arena, struct plan_with);
     TRY(plan__child(owner, with->query, true, &child, &kept->root));
+    kept->is_ordered = plan__order_calls(owner, &kept->root);
     out->plan = kept;
     out->outer = child.outer;
     kept->name = with->name;
@@ -122,6 +123,7 @@ plan__keep_rows(struct planner *pl, const struct range *range, struct plan_node 
                                .root = *node_io,
                                .owner = node,
                                .round_of = pl->round_of};
+    kept->is_ordered = plan__order_calls(pl, &kept->root);
     pl->plan->with = kept;
     node->with.query = kept;
     node->rows = node->cost = kept->root->rows;

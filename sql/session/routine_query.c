@@ -110,6 +110,8 @@ next_of_query(struct routine_query *query, struct batch **batch_out)
     }
     if (*batch_out == NULL) {
         run__keep_execution(run);
+    } else if (execution_has_changes_left(run->execution)) {
+        return STATUS_OK;
     }
     return foreign_keys__check(session, session->cx.diag);
 }

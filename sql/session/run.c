@@ -317,11 +317,12 @@ make_tag(const struct run *run, struct sql_result *result)
     write_tag(result->tag, words[query->kind], rows);
 }
 
-/* All rows are changed, and none of RETURNING is sent yet. */
+/* As soon as all rows are changed: without WITH, none of RETURNING is sent yet. */
 static enum status
 look_at_keys(struct sql_session *session, struct run *run, struct sql_result *result)
 {
-    if (run->looks_at_keys || session->key_events.pending.size == 0) {
+    if (run->looks_at_keys || session->key_events.pending.size == 0 ||
+        execution_has_changes_left(run->execution)) {
         return STATUS_OK;
     }
     run->looks_at_keys = true;
