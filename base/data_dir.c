@@ -76,11 +76,12 @@ static const char *const own_files[] = {
     ".link?(.loose))?(.new)",
     "?(coming/)wal/@(" HEX_4 HEX_4 HEX_4 HEX_4 ".seg|spare)",
     "?(coming/)raft/@(identity|state|log|members|arrival|rewind|restored|archived)?(.new)",
-    "raft/@(damaged|diverged|repair|scrub|history)?(.new)",
+    "raft/@(damaged|diverged|repair|scrub|history|synced)?(.new)",
     "?(restoring/)temp/" NUMBER,
     "coming/origin?(.new)",
     "restoring/@(restored-from|key|root)?(.new)",
     "./@(key|restored-from|log-to-archive|backup-history|lost-commits." NUMBER ")?(.new)",
+    "./@(dropped-log|doubtful-log|doubtful-commits)." NUMBER "?(.new)",
     "./@(capacity|schedule|last-logins|failed-logins)?(.new)",
     "./counts-@(relations|statements|advice|database|functions)?(.new)",
 };

@@ -26,6 +26,10 @@ enum vfs_open_flags {
     VFS_WRITE = 2,
     VFS_CREATE = 4,    /* if missing */
     VFS_EXCLUSIVE = 8, /* with CREATE: fails when it is there */
+    /* Reads give what the device holds. After a failed sync, also one of an earlier process,
+     * Linux keeps the lost writes in its cache and reports no further error. So the cache of
+     * the file is dropped; with WRITE the file is synced first. */
+    VFS_RELOAD = 16,
 };
 
 struct vfs {

@@ -25,6 +25,26 @@ fd_of(struct vfs_file *file)
     return CONTAINER_OF(file, struct system_file, base)->fd;
 }
 
+/* Whatever the reason: the kernel has let go of what was not written, and the next sync would
+ * say that all is well. */
+static enum status
+sync_failed(int error_no, const char *what, struct diag *diag)
+{
+    return diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR, "could not sync %s: %s", what,
+                     strerror(error_no));
+}
+
+/* The kernel drops clean pages only, so the sync comes first. */
+static enum status
+reload(int fd, const char *path, unsigned flags, struct diag *diag)
+{
+    if ((flags & VFS_WRITE) != 0 && fdatasync(fd) != 0) {
+        return sync_failed(errno, path, diag);
+    }
+    int rc = posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+    return rc == 0 ? STATUS_OK : diag_errno(diag, rc, "drop the cached pages of \"%s\"", path);
+}
+
 static enum status
 system_open(struct vfs *vfs, const char *path, unsigned flags, struct vfs_file **out,
             struct diag *diag)
@@ -40,6 +60,11 @@ system_open(struct vfs *vfs, const char *path, unsigned flags, struct vfs_file *
     int fd = open(path, mode | O_CLOEXEC, 0600);
     if (fd < 0) {
         return diag_errno(diag, errno, "open \"%s\"", path);
+    }
+    enum status status = (flags & VFS_RELOAD) != 0 ? reload(fd, path, flags, diag) : STATUS_OK;
+    if (status != STATUS_OK) {
+        close(fd);
+        return status;
     }
     struct system_file *file = calloc(1, sizeof(*file));
     ASSERT(file != NULL);
@@ -135,15 +160,6 @@ system_write(struct vfs_file *file, uint64_t offset, const struct iovec *parts,
         done += (size_t)wrote;
     }
     return STATUS_OK;
-}
-
-/* Whatever the reason: the kernel has let go of what was not written, and the next sync would
- * say that all is well. */
-static enum status
-sync_failed(int error_no, const char *what, struct diag *diag)
-{
-    return diag_fail(diag, STATUS_IO, SQLSTATE_IO_ERROR, "could not sync %s: %s", what,
-                     strerror(error_no));
 }
 
 static enum status

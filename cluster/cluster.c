@@ -95,7 +95,12 @@ refuse_damaged(struct cluster *cluster, struct diag *diag)
         status = diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                            "this data directory was found damaged: %.*s", (int)bytes.size,
                            (const char *)bytes.data);
-        diag_hint(diag, "Resynchronize this node from another member.");
+        diag_hint(
+            diag, "%s",
+            memmem(bytes.data, bytes.size, CORE_LAST_COPY, strlen(CORE_LAST_COPY)) != NULL
+                ? "Save a copy of this data directory before you do anything else: it may "
+                  "be the only one that has these commits."
+                : "Resynchronize this node from another member.");
     }
     buf_deinit(&bytes);
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
@@ -150,12 +155,16 @@ open_log(struct cluster *cluster, const struct cluster_options *options, struct 
                                       .first_index =
                                           cluster->is_restored ? options->applied_index : 1,
                                       .marked_type = CORE_CHANGE,
+                                      .owner_id = cluster->identity.id,
+                                      .mark_sync_interval_ms = options->mark_sync_interval_ms,
+                                      .on_dropped = cluster__on_dropped,
                                       .on_durable = cluster__on_durable,
                                       .on_damage = cluster__on_damage,
                                       .arg = cluster};
     /* The folder's name first: the log's mark must not outlive it. */
     TRY(vfs_make_dir(cluster->env->vfs, dir, diag));
     TRY(vfs_sync_dir(cluster->env->vfs, cluster->options.data_dir, diag));
+    cluster__recall_dropped(cluster);
     TRY(wal_open(&wal_options, &cluster->wal, diag));
     if (wal_last_index(cluster->wal) == 0 && options->applied_index == 0) {
         TRY(check_log_is_new(cluster, diag));
@@ -528,6 +537,7 @@ cluster_state(struct cluster *cluster, struct cluster_state *state_out)
             member->first_index = state_out->first_index;
             member->trouble =
                 cluster__trouble(cluster) | (cluster__loop_hangs(cluster) ? TROUBLE_LOG : 0U);
+            member->dropped_commits = atomic_load(&cluster->doubtful_count) > 0;
             member->log_index = state_out->last_index;
             member->applied_index = state_out->applied_index;
             member->last_heard_us = clock_wall_us(cluster->env->clock);

@@ -129,6 +129,7 @@ struct cluster_options {
     const struct member *founders;
     unsigned founder_count;
     uint64_t segment_bytes, keep_bytes;
+    int64_t mark_sync_interval_ms; /* see cluster/log/wal.h */
     int64_t heartbeat_ms, election_timeout_ms;
     uint64_t applied_index, applied_term; /* of the store as opened: replay starts behind it */
     const struct apply_ops *apply;
@@ -244,7 +245,10 @@ enum member_trouble {
     TROUBLE_BAD_PAGES = 512,    /* its scrubber has left bad pages unrepaired */
     TROUBLE_CERTIFICATE = 1024, /* its certificate has expired or is revoked */
     TROUBLE_PAGES = 2048,       /* its disk does not finish a read, write or sync of a page */
+    TROUBLE_SHORT_LOG = 4096,   /* its disk has lost log, and it has not caught up */
 };
+/* Told beside the trouble, but no reason to avoid the member: member_state.dropped_commits. */
+#define NOTICE_DROPPED_COMMITS 8192U
 #define TROUBLE_HUNG_DISK ((unsigned)(TROUBLE_LOG | TROUBLE_PAGES))
 /* Its rows cannot be trusted: it does not serve as the primary even if no other member can, and
  * nobody copies from it. */
@@ -262,6 +266,8 @@ struct member_state {
     int64_t heard_ns;               /* the same on the monotonic clock, for how long ago */
     int64_t applied_commit_time_us; /* as last told: commit time of its newest applied txn */
     unsigned trouble;               /* as last told: enum member_trouble, joined */
+    bool dropped_commits;           /* as last told: they may have been acknowledged */
+    bool has_last_copy;             /* of agreed entries, which the primary lacks */
     uint64_t due_index;             /* see member_behind_ns() */
     int64_t due_ns;
 };

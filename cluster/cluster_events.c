@@ -89,6 +89,10 @@ core_changed(void *arg)
     struct cluster *cluster = arg;
     bool leader = core_role(cluster->core) == CORE_LEADER;
     uint64_t term = core_term(cluster->core);
+    bool has_leader = core_leader_id(cluster->core) != 0;
+    if (has_leader || cluster->shown.leader_id != 0) { /* else the last run's term stands */
+        wal_note_served_term(cluster->wal, has_leader ? term : 0);
+    }
     show(cluster);
     if (cluster->led_term != 0 && (!leader || term != cluster->led_term)) {
         lose_leadership(cluster);
@@ -148,6 +152,7 @@ const struct core_ops cluster__core_ops = {.send = core_send,
                                            .members_agreed = cluster__members_agreed,
                                            .committed = core_committed,
                                            .left_behind = core_left_behind,
+                                           .has_last_copy = cluster__tell_last_copy,
                                            .failed = core_failed};
 
 /* ---- from the log ---- */
@@ -235,7 +240,8 @@ cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
         .log_index = wal_durable_index(cluster->wal),
         .applied_index = apply_index(cluster->apply),
         .commit_time_us = atomic_load(&cluster->commit_time_us),
-        .trouble = cluster__trouble(cluster),
+        .trouble = cluster__trouble(cluster) |
+                   (atomic_load(&cluster->doubtful_count) > 0 ? NOTICE_DROPPED_COMMITS : 0U),
         .cluster_version = atomic_load(&cluster->cluster_version),
         .page_format = atomic_load(&cluster->page_format),
         .needs_index = cluster->taker == NULL ? 0 : taker_index(cluster->taker),
@@ -287,7 +293,8 @@ cluster__note_state(struct cluster *cluster, uint64_t from_id,
         state->first_index = message->first_index;
         state->log_index = message->log_index;
         cluster__note_applied(cluster, state, message->applied_index);
-        state->trouble = message->trouble;
+        state->trouble = message->trouble & ~NOTICE_DROPPED_COMMITS;
+        state->dropped_commits = (message->trouble & NOTICE_DROPPED_COMMITS) != 0;
         state->cluster_version = message->cluster_version;
         state->page_format = message->page_format;
         state->applied_commit_time_us = message->commit_time_us;
@@ -496,5 +503,6 @@ cluster__tick(void *arg)
     if (cluster->tick_count % RETAIN_TICKS == 0) {
         wal_note_agreed(cluster->wal, core_commit_index(cluster->core));
         retain(cluster);
+        cluster__review_dropped(cluster);
     }
 }

@@ -197,7 +197,9 @@ struct cluster {
 
     _Atomic(int64_t) commit_time_us;
     _Atomic(uint32_t) cluster_version, page_format;
-    _Atomic(unsigned) trouble; /* what the node told; cluster__trouble() has all of it */
+    _Atomic(unsigned) trouble;   /* what the node told; cluster__trouble() has all of it */
+    atomic_uint doubtful_count;  /* above 0: the alarm of cluster_dropped.c */
+    atomic_bool log_is_replaced; /* as `arrived`, for the log writer */
     peer_request_fn on_request;
     void *request_arg;
 };
@@ -257,7 +259,15 @@ void cluster__change_agreed(struct cluster *cluster, const struct members *befor
                             uint64_t index);
 void cluster__abandon_change(struct cluster *cluster);
 
+/* ---- cluster_dropped.c ---- */
+/* Log writer. */
+void cluster__on_dropped(void *cluster, struct wal_item *const *items, size_t count);
+void cluster__recall_dropped(struct cluster *cluster); /* at open: is there an alarm? */
+void cluster__review_dropped(struct cluster *cluster); /* now and then: has it been lifted? */
+
 /* ---- cluster_tail.c ---- */
+/* Counts the commits of an entry, and gives each a line unless `lines` is NULL. */
+uint64_t cluster__commits_of(const struct wal_item *item, struct buf *lines);
 /* Writes lost-commits.TIMELINE: the commits behind entry `shared`, as far as the log still has
  * them. 0 stands for a fork that is unknown, and lists none. Not on the cluster loop. */
 MUST_CHECK enum status cluster__list_lost_commits(struct cluster *cluster, uint64_t timeline,
@@ -298,6 +308,8 @@ bool cluster__compare_logs(struct cluster *cluster, uint64_t key,
                            const struct peer_message *message);
 void cluster__handle_parted(struct cluster *cluster, uint64_t key,
                             const struct peer_message *message);
+/* The primary lacks entry `index`, which this member knows as agreed: tells all members. */
+void cluster__tell_last_copy(void *cluster, uint64_t index);
 /* May consensus hear that directory, and be heard by it? */
 bool cluster__shares_log(const struct cluster *cluster, uint64_t id);
 

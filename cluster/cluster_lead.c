@@ -67,7 +67,8 @@ unsigned
 cluster__trouble(const struct cluster *cluster)
 {
     bool waits = apply_waits(cluster->apply);
-    return atomic_load(&cluster->trouble) | (waits ? TROUBLE_APPLY : 0U);
+    return atomic_load(&cluster->trouble) | (waits ? TROUBLE_APPLY : 0U) |
+           (wal_is_short(cluster->wal, NULL) ? TROUBLE_SHORT_LOG : 0U);
 }
 
 /* ---- a better one ---- */

@@ -66,7 +66,7 @@ show_member(struct cluster *cluster, unsigned i, const struct member *member)
     if (state->member.id != id) {
         state->first_index = state->log_index = state->applied_index = 0;
         state->applied_commit_time_us = 0;
-        state->expelled = false;
+        state->expelled = state->dropped_commits = state->has_last_copy = false;
     }
     struct member shown = *member;
     shown.id = id;
@@ -223,6 +223,7 @@ cluster__heard(void *arg, uint64_t key, const struct peer_hello *hello)
     contact->linked_ns = loop_now_ns(cluster->loop);
     mutex_lock(&cluster->mu);
     if (hello != NULL) {
+        state->has_last_copy &= contact->told_id == hello->raft_id;
         contact->told_id = hello->raft_id;
         contact->cluster_id = hello->cluster_id;
         snprintf(state->version, sizeof(state->version), "%s", hello->version);
@@ -279,7 +280,10 @@ cluster__handle_forgot(struct cluster *cluster, uint64_t index)
 {
     struct diag diag = {0};
     uint64_t last = wal_last_index(cluster->wal);
-    if (!cluster->begun || index <= last) {
+    struct wal_end lost;
+    /* A member that knows what its log has lost votes accordingly, and can catch up. */
+    bool is_known = wal_is_short(cluster->wal, &lost) && index <= lost.index;
+    if (!cluster->begun || index <= last || is_known) {
         return;
     }
     diag_fail(

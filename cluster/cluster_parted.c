@@ -56,6 +56,23 @@ part(struct cluster *cluster, struct contact *contact, uint64_t index, bool othe
     contact->parted = true;
     if (other_leads && cluster->led_term == 0) {
         core_keep_last_copy(cluster->core, index);
+    } else if (!other_leads && core_leader_id(cluster->core) != 0 &&
+               core_leader_id(cluster->core) != contact->told_id) {
+        mutex_lock(&cluster->mu);
+        cluster->members[contact - cluster->contacts].has_last_copy = true;
+        mutex_unlock(&cluster->mu);
+    }
+}
+
+void
+cluster__tell_last_copy(void *arg, uint64_t index)
+{
+    struct cluster *cluster = arg;
+    struct peer_message message = {.kind = PEER_PARTED, .number = index};
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        if (!cluster->members[i].self) {
+            cluster__send(cluster, cluster->contacts[i].told_id, &message);
+        }
     }
 }
 

@@ -249,6 +249,8 @@ cluster__fetched(void *arg)
     }
     cluster->arrived = true;
     core_halt(cluster->core);
+    atomic_store(&cluster->log_is_replaced, true);
+    wal_set_aside(cluster->wal, cluster__agreed_index(cluster) + 1);
     status = arrival_note(cluster->env, cluster->options.data_dir, &arrival, &diag);
     if (status != STATUS_OK) { /* then the node comes back as it was */
         log_warning(cluster->env->log, "cluster", "the checkpoint cannot be noted: %s",

@@ -12,8 +12,8 @@
 #define READ_ITEMS 256U
 #define READ_BYTES ((size_t)4 << 20)
 
-static uint64_t
-commits_of(const struct wal_item *item, struct buf *lines)
+uint64_t
+cluster__commits_of(const struct wal_item *item, struct buf *lines)
 {
     struct entry_view entry;
     struct txn_record record;
@@ -44,7 +44,7 @@ commits_behind(struct wal *wal, uint64_t index, struct buf *lines)
          wal_read(wal, index + 1, READ_ITEMS, READ_BYTES, items, &got, NULL) == STATUS_OK;
          index += got) {
         for (unsigned i = 0; i < got; i++) {
-            count += commits_of(items[i], lines);
+            count += cluster__commits_of(items[i], lines);
             wal_item_unref(items[i]);
         }
     }

@@ -322,6 +322,7 @@ open_cluster(struct node *node, struct diag *diag)
         .founder_count = founder_count,
         .segment_bytes = segment_bytes(node),
         .keep_bytes = keep_bytes(node),
+        .mark_sync_interval_ms = settings->wal_mark_sync_interval_ms,
         .heartbeat_ms = settings->clustering_heartbeat_ms,
         .election_timeout_ms = settings->clustering_election_timeout_ms,
         .applied_index = store_applied_index(node->store),

@@ -24,6 +24,9 @@ struct core;
 /* Types of log entries as stored; those of libraft. */
 enum core_entry_type { CORE_COMMAND = 1, CORE_BARRIER = 2, CORE_CHANGE = 3 };
 
+/* The message of core_keep_last_copy() begins so. */
+#define CORE_LAST_COPY "the other members have lost log that was agreed"
+
 enum core_role { CORE_FOLLOWER, CORE_CANDIDATE, CORE_LEADER };
 
 struct core_ops {
@@ -43,6 +46,8 @@ struct core_ops {
     void (*committed)(void *arg, uint64_t index);
     /* A follower needs entries that the log has no more. */
     void (*left_behind)(void *arg, uint64_t id);
+    /* See core_keep_last_copy(); `failed` follows. */
+    void (*has_last_copy)(void *arg, uint64_t index);
     void (*failed)(void *arg, const struct diag *diag);
 };
 

@@ -69,7 +69,8 @@ void core__send(struct core *core, const struct raft_message *raft);
 void core__note_refusal(struct core *core, uint64_t from_id);
 
 /* ---- core_timeline.c ---- */
-/* Rule 14: this member knows of a timeline that its log has not reached, and must not lead. */
+/* This member must not lead: its log is short, or has not reached a timeline that the member
+ * knows of (rule 14). */
 bool core__abstains(const struct core *core);
 bool core__is_sole_voter(const struct core *core);
 void core__follow_in(struct core *core, uint64_t term); /* a higher one */

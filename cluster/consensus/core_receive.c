@@ -122,9 +122,12 @@ core_keep_last_copy(struct core *core, uint64_t index)
 {
     struct diag diag = {0};
     (void)diag_fail(&diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
-                    "the other members have lost log that was agreed: this data directory has "
-                    "it, from entry %" PRIu64 " or an earlier one on; keep it",
+                    CORE_LAST_COPY ": this data directory has "
+                                   "it, from entry %" PRIu64 " or an earlier one on; keep it",
                     index);
+    if (!core->halted) {
+        core->options.ops->has_last_copy(core->options.arg, index);
+    }
     core__fail(core, &diag);
 }
 
@@ -212,6 +215,15 @@ answer_vote(struct core *core, struct raft_event *event)
     }
 }
 
+/* A member whose disk has lost the end of the log judges candidates by the log that it had.
+ * Else it could elect one that lacks entries which this member has acknowledged. */
+static bool
+lacks_lost_entries(struct core *core, const struct peer_message *vote)
+{
+    struct wal_end lost, offered = {.term = vote->last_term, .index = vote->last_index};
+    return wal_is_short(core->options.wal, &lost) && wal_end_precedes(offered, lost);
+}
+
 /* libraft orders the target of a transfer to take over at the target's first confirmation of
  * any entry, and only once. The target ignores that order until the last entry is on its disk.
  * So the order is repeated when the target confirms the whole log. */
@@ -250,6 +262,9 @@ core_receive(struct core *core, uint64_t from_id, const struct peer_message *m)
         }
         break;
     case PEER_VOTE:
+        if (lacks_lost_entries(core, m)) {
+            return;
+        }
         message.type = RAFT_REQUEST_VOTE;
         message.request_vote = (struct raft_request_vote){.version = RAFT_VERSION_VOTE,
                                                           .term = m->term,

@@ -122,6 +122,30 @@ raise_term_of_sole_voter(struct core *core, const struct start *start,
     return hard_state_write(core->options.env->vfs, core->options.state_dir, state, diag);
 }
 
+/* A leader never sends again what a follower has acknowledged in its term. So a member whose
+ * log is short begins in the next term, which ends the term of that leader. */
+static enum status
+prepare_catching_up(struct core *core, struct hard_state *state, struct diag *diag)
+{
+    struct wal_end lost;
+    if (!wal_is_short(core->options.wal, &lost)) {
+        return STATUS_OK;
+    }
+    if (core__is_sole_voter(core)) {
+        diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+                  "the disk has lost the end of the log: it was synced up to entry %" PRIu64
+                  ", and ends at %" PRIu64,
+                  lost.index, wal_last_index(core->options.wal));
+        diag_hint(diag,
+                  "No other voter has these entries. Restore a backup, or remove \"%s/synced\" "
+                  "to go on without them.",
+                  core->options.state_dir);
+        return STATUS_CORRUPT;
+    }
+    *state = (struct hard_state){.term = state->term + 1};
+    return hard_state_write(core->options.env->vfs, core->options.state_dir, state, diag);
+}
+
 static enum status
 start_step(struct core *core, struct start *start, struct raft_snapshot_metadata *metadata,
            const struct hard_state *state, struct diag *diag)
@@ -192,6 +216,9 @@ core_start(struct core *core, struct diag *diag)
     }
     if (status == STATUS_OK) {
         status = raise_term_of_sole_voter(core, &start, &metadata, &state, diag);
+    }
+    if (status == STATUS_OK) {
+        status = prepare_catching_up(core, &state, diag);
     }
     if (status == STATUS_OK) {
         status = start_step(core, &start, &metadata, &state, diag);

@@ -9,8 +9,9 @@
 bool
 core__abstains(const struct core *core)
 {
-    return core->options.membership != NULL &&
-           !membership_precedes(core->options.membership, &core->members, UINT64_MAX);
+    return wal_is_short(core->options.wal, NULL) ||
+           (core->options.membership != NULL &&
+            !membership_precedes(core->options.membership, &core->members, UINT64_MAX));
 }
 
 bool

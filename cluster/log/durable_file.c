@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #define PREFIX_BYTES 16U
+#define SECTOR_BYTES 512U
 #define CONTENT_BYTES_MAX ((size_t)64 << 20)
 #define STATE_MAGIC "RDBSTAT1"
 
@@ -19,6 +20,25 @@ checksum(const char *magic, struct slice content)
     return crc32c(crc32c(0, head, sizeof(head)), content.data, content.size);
 }
 
+static void
+encode_prefix(const char *magic, struct slice content, uint8_t prefix[PREFIX_BYTES])
+{
+    memcpy(prefix, magic, 8);
+    put_u32(prefix + 8, (uint32_t)content.size);
+    put_u32(prefix + 12, checksum(magic, content));
+}
+
+enum status
+durable_file_overwrite(struct vfs_file *file, const char *magic, struct slice content,
+                       struct diag *diag)
+{
+    uint8_t bytes[SECTOR_BYTES];
+    ASSERT(content.size <= sizeof(bytes) - PREFIX_BYTES);
+    encode_prefix(magic, content, bytes);
+    memcpy(bytes + PREFIX_BYTES, content.data, content.size);
+    return vfs_write(file, 0, bytes, PREFIX_BYTES + content.size, diag);
+}
+
 enum status
 durable_file_write(struct vfs *vfs, const char *dir, const char *name, const char *magic,
                    struct slice content, struct diag *diag)
@@ -29,9 +49,7 @@ durable_file_write(struct vfs *vfs, const char *dir, const char *name, const cha
                          "\"%s/%s\" would be larger than %zu bytes", dir, name,
                          CONTENT_BYTES_MAX);
     }
-    buf_append(&bytes, magic, 8);
-    buf_u32(&bytes, (uint32_t)content.size);
-    buf_u32(&bytes, checksum(magic, content));
+    encode_prefix(magic, content, buf_extend(&bytes, PREFIX_BYTES));
     buf_append(&bytes, content.data, content.size);
     enum status status = vfs_write_file(vfs, dir, name, bytes.data, bytes.size, diag);
     buf_deinit(&bytes);
@@ -71,7 +89,7 @@ durable_file_read(struct vfs *vfs, const char *dir, const char *name, const char
     snprintf(path, sizeof(path), "%s/%s", dir, name);
     buf_clear(content_out);
     struct vfs_file *file = NULL;
-    enum status status = vfs_open(vfs, path, VFS_READ, &file, &quiet);
+    enum status status = vfs_open(vfs, path, VFS_READ | VFS_RELOAD, &file, &quiet);
     if (status == STATUS_NOT_FOUND) {
         return status;
     }

@@ -15,6 +15,10 @@
 MUST_CHECK enum status durable_file_write(struct vfs *vfs, const char *dir, const char *name,
                                           const char *magic, struct slice content,
                                           struct diag *diag);
+/* Writes new content of the same size in place, and does not sync. The whole file must fit one
+ * sector: a power loss then leaves the old content or the new one. */
+MUST_CHECK enum status durable_file_overwrite(struct vfs_file *file, const char *magic,
+                                              struct slice content, struct diag *diag);
 /* STATUS_NOT_FOUND when there is none. */
 MUST_CHECK enum status durable_file_read(struct vfs *vfs, const char *dir, const char *name,
                                          const char *magic, struct buf *content_out,

@@ -279,11 +279,61 @@ wal__segment_unref(struct wal *wal, struct wal_segment *segment)
     }
 }
 
+/* ---- entries that are dropped ---- */
+
+/* mu held. */
+static void
+set_aside(struct wal *wal, uint64_t index)
+{
+    struct wal_items *items = &wal->dropped;
+    uint64_t first = MAX(index, wal->cache_first);
+    if (wal->on_dropped == NULL || first > wal->last_index) {
+        return;
+    }
+    size_t count = items->count + (size_t)(wal->last_index + 1 - first);
+    items->list = realloc(items->list, count * sizeof(struct wal_item *));
+    ASSERT(items->list != NULL);
+    for (uint64_t i = first; i <= wal->last_index; i++) {
+        items->list[items->count++] = wal_item_ref(*slot(wal, i));
+    }
+}
+
+void
+wal_set_aside(struct wal *wal, uint64_t index)
+{
+    mutex_lock(&wal->mu);
+    set_aside(wal, index);
+    mutex_unlock(&wal->mu);
+}
+
+static void
+forget_items(struct wal_items *items)
+{
+    for (size_t i = 0; i < items->count; i++) {
+        wal_item_unref(items->list[i]);
+    }
+    free(items->list);
+}
+
+void
+wal__hand_over_dropped(struct wal *wal)
+{
+    mutex_lock(&wal->mu);
+    struct wal_items items = wal->dropped;
+    wal->dropped = (struct wal_items){0};
+    mutex_unlock(&wal->mu);
+    if (items.count > 0) {
+        wal->on_dropped(wal->arg, items.list, items.count);
+    }
+    forget_items(&items);
+}
+
 /* ---- lifecycle ---- */
 
 enum status
 wal_start(struct wal *wal, struct diag *diag)
 {
+    TRY(wal__synced_start(wal, diag));
     return worker_start(wal->env->workers, THREAD_LOG_WRITER, "log-writer", wal__writer_step,
                         wal, &wal->writer, diag);
 }
@@ -299,7 +349,9 @@ wal_stop(struct wal *wal)
         while (wal_durable_index(wal) < wal_last_index(wal) && !wal_damaged(wal) &&
                wal__write_step(wal)) {
         }
+        wal__hand_over_dropped(wal);
     }
+    wal__synced_stop(wal);
 }
 
 static void
@@ -327,6 +379,8 @@ wal_close(struct wal *wal)
     ASSERT(wal->writer == NULL);
     wal__forget_group(wal);
     forget_all(wal);
+    forget_items(&wal->dropped);
+    vfs_close(wal->synced_file);
     vfs_close(wal->spare);
     if (wal->retiring != NULL) {
         wal__segment_unref(wal, wal->retiring);
@@ -372,6 +426,7 @@ wal_truncate(struct wal *wal, uint64_t index)
     mutex_lock(&wal->mu);
     ASSERT(index >= wal->first_index);
     ASSERT(index <= wal->last_index);
+    set_aside(wal, index);
     wal__cache_truncate(wal, index);
     wal__runs_truncate(wal, index);
     wal__types_truncate(wal, index);

@@ -4,6 +4,7 @@
  *           synced the next one fills. wal_durable_index() never counts an entry that was
  *           truncated. At open a torn tail (bytes of a write that was never synced) is cut;
  *           anything else that fails its check, and a segment that is gone, is STATUS_CORRUPT.
+ *           A log that ends before its synced mark opens, and is short (wal_is_short()).
  *           Recent entries are in memory (bounded bytes), older ones are read from segments.
  * Does not: decide what is agreed, or look into entries.
  * Owns:     the segment files and their mark, its writer (a worker).  Borrows: env.
@@ -38,6 +39,18 @@ struct wal_past {
     unsigned count;
 };
 
+/* The last entry of a log. */
+struct wal_end {
+    uint64_t term, index;
+};
+
+/* Raft's order of logs. */
+static inline bool
+wal_end_precedes(struct wal_end a, struct wal_end b)
+{
+    return a.term < b.term || (a.term == b.term && a.index < b.index);
+}
+
 /* An entry, immutable once appended; shared by count. */
 struct wal_item {
     _Atomic(uint32_t) refs;
@@ -63,6 +76,13 @@ struct wal_options {
     uint64_t first_index;   /* of a log that is new */
     struct wal_past past;   /* of the entries before it, where a log is new */
     uint8_t marked_type;    /* see wal_marked() */
+    uint64_t owner_id; /* the Raft id that the synced mark is of; 0: there is no such mark */
+    /* The synced mark is synced in the background, with such pauses. 0: before entries count as
+     * durable. */
+    int64_t mark_sync_interval_ms;
+    /* Entries that were truncated or set aside, before the disk forgets them; they are
+     * borrowed. May be NULL. */
+    void (*on_dropped)(void *arg, struct wal_item *const *items, size_t count);
     void (*on_durable)(void *arg);
     void (*on_damage)(void *arg, const struct diag *diag);
     void *arg;
@@ -85,6 +105,11 @@ void wal_flush(struct wal *wal);
 MUST_CHECK bool wal_write_here(struct wal *wal);
 /* Forgets `index` and all behind it; they were never agreed. */
 void wal_truncate(struct wal *wal, uint64_t index);
+/* Gives the entries from `index` on to on_dropped(), as far as they are in memory; they stay in
+ * the log. wal_truncate() does so by itself. */
+void wal_set_aside(struct wal *wal, uint64_t index);
+/* The term whose leader this member is or follows; 0: none. The synced mark keeps it. */
+void wal_note_served_term(struct wal *wal, uint64_t term);
 /* Writes what was appended, on the calling thread. Before wal_start() only. */
 MUST_CHECK enum status wal_write_now(struct wal *wal, struct diag *diag);
 /* Forgets all behind `index`, durably, though it was agreed (rule 14). Before wal_start()
@@ -124,6 +149,12 @@ uint64_t wal_bytes(struct wal *wal); /* of its segments on disk */
 /* How many bytes of log follow entry `index`. The figure is exact for a few recent entries, and
  * else within two groups. Entries that the log has let go do not count. */
 uint64_t wal_bytes_after(struct wal *wal, uint64_t index);
+/* True: the disk has lost entries that were synced, and the durable log has not come as far
+ * again. That holds across restarts. `end_out`, which may be NULL: where the log ended. */
+bool wal_is_short(struct wal *wal, struct wal_end *end_out);
+/* The term that the last run served when it ended, and how far its log is known to have been
+ * synced. Entries up to there may have been acknowledged unbeknown to this run. */
+struct wal_end wal_last_served(const struct wal *wal);
 bool wal_damaged(struct wal *wal);
 /* STATUS_IO once damage is latched. */
 MUST_CHECK enum status wal_wait_durable(struct wal *wal, uint64_t index, struct diag *diag);

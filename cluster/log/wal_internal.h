@@ -11,6 +11,8 @@
 #include "cluster/log/wal.h"
 #include "cluster/log/wal_counts.h"
 
+#include <stdatomic.h>
+
 #define WAL_BLOCK_BYTES 512U
 #define WAL_BLOCK_HEADER_BYTES 16U
 #define WAL_BLOCK_PAYLOAD_BYTES (WAL_BLOCK_BYTES - WAL_BLOCK_HEADER_BYTES)
@@ -52,6 +54,20 @@ struct wal_group {
     int64_t write_ns, sync_ns;
 };
 
+/* data/raft/synced: see wal_synced.c. */
+struct wal_synced {
+    uint64_t owner_id;
+    uint64_t next_batch_no; /* all batches before it were synced */
+    struct wal_end end;     /* of the log after them */
+    uint64_t served_term;
+    bool is_short; /* the log has lost `end`, and its batches are other ones by now */
+};
+
+struct wal_items {
+    struct wal_item **list; /* references */
+    size_t count;
+};
+
 struct wal {
     struct env *env;
     char *dir, *mark_dir;
@@ -59,8 +75,14 @@ struct wal {
     size_t cache_bytes;
     void (*on_durable)(void *arg);
     void (*on_damage)(void *arg, const struct diag *diag);
+    void (*on_dropped)(void *arg, struct wal_item *const *items, size_t count);
     void *arg;
     struct worker *writer;
+    struct wal_end last_served;
+    struct vfs_file *synced_file; /* NULL: the log has no synced mark */
+    int64_t mark_sync_interval_ms;
+    struct worker *mark_syncer; /* NULL: the writer syncs the mark itself */
+    atomic_bool mark_sync_is_due, mark_fails;
 
     struct mutex mu;
     struct cond durable_changed;
@@ -87,10 +109,15 @@ struct wal {
     size_t marked_count, marked_capacity;
     bool rewriting; /* the next marker begins what a truncation rewrote */
     struct wal_counts counts;
+    struct wal_end lost_end; /* index 0: the log is not short */
+    uint64_t served_term;
+    struct wal_items dropped; /* for on_dropped() */
 
     /* whoever does the writer's work (and open) */
     uint64_t next_block; /* of the last segment */
     uint64_t next_batch_no;
+    uint64_t before_last_batch; /* at open: the last entry before the newest batch */
+    struct wal_synced synced;   /* as last written */
     struct buf stream, blocks;
     struct vfs_file *spare;       /* a file to become the next segment */
     uint64_t spare_bytes;         /* prepared so far */
@@ -170,6 +197,17 @@ MUST_CHECK enum status wal__spare_take(struct wal *wal, uint64_t no, struct vfs_
 /* True: retention let the oldest segment go. */
 bool wal__drop_oldest(struct wal *wal);
 
+/* ---- wal_synced.c ---- */
+/* The log has been read: compares it with the mark, and makes the mark durable. */
+MUST_CHECK enum status wal__synced_open(struct wal *wal, uint64_t owner_id, struct diag *diag);
+MUST_CHECK enum status wal__synced_start(struct wal *wal, struct diag *diag);
+void wal__synced_stop(struct wal *wal);
+/* All batches so far are synced, and the log ends there. */
+MUST_CHECK enum status wal__synced_advance(struct wal *wal, struct wal_end end,
+                                           struct diag *diag);
+/* Writes the served term, if that is news. */
+void wal__synced_refresh(struct wal *wal);
+
 /* ---- wal_open.c, wal.c, wal_writer.c ---- */
 void wal__cache_push(struct wal *wal, struct wal_item *item); /* takes item */
 void wal__cache_evict(struct wal *wal);
@@ -189,5 +227,6 @@ void wal__segment_push(struct wal *wal, struct wal_segment *segment);
 void wal__segment_unref(struct wal *wal, struct wal_segment *segment);
 bool wal__write_step(struct wal *wal);
 bool wal__writer_step(void *wal); /* of the worker */
+void wal__hand_over_dropped(struct wal *wal);
 void wal__forget_group(struct wal *wal);
 void wal__latch_damage(struct wal *wal, const struct diag *diag);

@@ -14,6 +14,7 @@
 #include "base/cipher.h"
 #include "base/data_dir.h"
 #include "base/errors.h"
+#include "base/fault.h"
 #include "cluster/log/wal_internal.h"
 
 #include <inttypes.h>
@@ -48,16 +49,19 @@ damage(struct diag *diag, uint64_t no, const char *what)
                      "log segment %" PRIx64 " is damaged: %s", no, what);
 }
 
-/* Opens the file and syncs it: what the page cache holds may be there by luck only. */
+/* Opens the file and syncs it: what the page cache holds may be there by luck only. A failed
+ * sync ends the log, so only the newest segment can have lost writes in the cache. */
 static enum status
-open_segment(struct wal *wal, uint64_t no, struct wal_header *header_out,
+open_segment(struct wal *wal, uint64_t no, bool is_newest, struct wal_header *header_out,
              struct vfs_file **file_out, struct diag *diag)
 {
     char path[4096];
     struct vfs_file *file = NULL;
     wal__segment_path(wal, no, path, sizeof(path));
-    TRY(vfs_open(wal->env->vfs, path, VFS_READ | VFS_WRITE, &file, diag));
-    enum status status = vfs_sync(file, diag);
+    bool reloads = is_newest && !fault_fires(wal->env->faults, FAULT_CANARY_CACHE_TRUSTED);
+    TRY(vfs_open(wal->env->vfs, path, VFS_READ | VFS_WRITE | (reloads ? VFS_RELOAD : 0U), &file,
+                 diag));
+    enum status status = reloads ? STATUS_OK : vfs_sync(file, diag);
     if (status == STATUS_OK) {
         status = wal__header_read(file, header_out, diag);
     }
@@ -123,6 +127,7 @@ apply_batch(struct wal *wal, const struct wal_scan *scan, uint64_t first_block,
 {
     struct reader reader = reader_make(buf_slice(&scan->stream));
     struct wal_marker at = {.segment_no = scan->generation, .block = first_block};
+    wal->before_last_batch = wal->last_index;
     for (;;) {
         struct wal_record record;
         enum status status = wal__record_decode(&reader, &record, diag);
@@ -239,7 +244,8 @@ read_headers(struct wal *wal, const struct names *names, struct wal_header *head
 {
     for (size_t i = 0; i < names->count; i++) {
         struct vfs_file *file = NULL;
-        TRY(open_segment(wal, names->numbers[i], &headers[i], &file, diag));
+        TRY(open_segment(wal, names->numbers[i], i + 1 == names->count, &headers[i], &file,
+                         diag));
         struct wal_segment *segment = calloc(1, sizeof(*segment));
         ASSERT(segment != NULL);
         *segment = (struct wal_segment){.no = names->numbers[i],
@@ -320,7 +326,9 @@ wal_open(const struct wal_options *options, struct wal **wal_out, struct diag *d
     wal->marked_type = options->marked_type;
     wal->on_durable = options->on_durable;
     wal->on_damage = options->on_damage;
+    wal->on_dropped = options->on_dropped;
     wal->arg = options->arg;
+    wal->mark_sync_interval_ms = options->mark_sync_interval_ms;
     mutex_init(&wal->mu, LOCK_RANK_LOG);
     cond_init(&wal->durable_changed);
     wal->first_index = wal->cache_first = options->first_index;
@@ -339,6 +347,9 @@ wal_open(const struct wal_options *options, struct wal **wal_out, struct diag *d
     }
     if (status == STATUS_OK) {
         status = wal__spare_open(wal, diag);
+    }
+    if (status == STATUS_OK && options->owner_id != 0) {
+        status = wal__synced_open(wal, options->owner_id, diag);
     }
     free(names.numbers);
     wal->write_next = wal->last_index + 1;

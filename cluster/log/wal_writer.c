@@ -152,6 +152,18 @@ sync_group(struct wal *wal, struct diag *diag)
     return vfs_sync(growing(wal)->file, diag);
 }
 
+static struct wal_end
+end_after(const struct wal *wal, const struct wal_group *group)
+{
+    struct wal_end end = {.index = group->last};
+    if (wal->group_count > 0) {
+        end.term = wal->group[wal->group_count - 1]->term;
+    } else if (group->past.count > 0) {
+        end.term = group->past.runs[group->past.count - 1].term;
+    }
+    return end;
+}
+
 /* Makes the group count as durable, less what was truncated meanwhile. */
 static void
 publish(struct wal *wal, const struct wal_group *group, uint64_t block)
@@ -241,6 +253,9 @@ finish_group(struct wal *wal)
     struct diag diag = {0};
     int64_t begun_ns = clock_monotonic_ns(wal->env->clock);
     enum status status = sync_group(wal, &diag);
+    if (status == STATUS_OK) {
+        status = wal__synced_advance(wal, end_after(wal, &wal->written_group), &diag);
+    }
     wal->written_group.sync_ns = clock_monotonic_ns(wal->env->clock) - begun_ns;
     if (status == STATUS_OK) {
         publish(wal, &wal->written_group, wal->written_block);
@@ -259,7 +274,10 @@ wal__write_step(struct wal *wal)
         return finish_group(wal);
     }
     struct wal_group group;
-    if (!take_group(wal, &group)) {
+    bool has_group = take_group(wal, &group);
+    wal__hand_over_dropped(wal); /* before the group's truncation reaches the disk */
+    wal__synced_refresh(wal);
+    if (!has_group) {
         wal__forget_group(wal);
         return keep_house(wal);
     }

@@ -42,6 +42,7 @@ integrity_alarm(unsigned trouble)
     return (trouble & TROUBLE_HASH_DIFFERS) != 0    ? "state hash differs"
            : (trouble & TROUBLE_HASH_DISPUTED) != 0 ? "state hash disputed"
            : (trouble & TROUBLE_REPAIR) != 0        ? "repairing pages"
+           : (trouble & TROUBLE_SHORT_LOG) != 0     ? "end of log lost"
            : (trouble & TROUBLE_BAD_PAGES) != 0     ? "bad pages"
            : (trouble & TROUBLE_CERTIFICATE) != 0   ? "certificate not valid"
                                                     : NULL;

@@ -83,7 +83,9 @@ check_wal(struct examination *e)
 static void
 check_replication(struct examination *e)
 {
-    if (e->m.cluster_unhealthy_members > 0) {
+    if (e->m.lost_log_alarms > 0) {
+        say(e, HEALTH_DEGRADED, "Commits may have been lost; see v$cluster_nodes.alarm.");
+    } else if (e->m.cluster_unhealthy_members > 0) {
         say(e, HEALTH_DEGRADED, "Unhealthy members: %.0f of %.0f; see v$cluster_status.",
             e->m.cluster_unhealthy_members, e->m.cluster_members);
     } else if (e->m.cluster_members <= 1) {

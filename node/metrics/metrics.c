@@ -95,6 +95,18 @@ has_own_trouble(const struct cluster_state *cluster, unsigned trouble)
 }
 
 static unsigned
+count_log_alarms(const struct cluster_state *cluster)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        const struct member_state *member = &cluster->members[i];
+        count += (member->trouble & TROUBLE_SHORT_LOG) != 0 || member->dropped_commits ||
+                 member->has_last_copy;
+    }
+    return count;
+}
+
+static unsigned
 count_troubled(const struct cluster_state *cluster, unsigned trouble)
 {
     unsigned count = 0;

@@ -10,7 +10,9 @@ struct outlook {
     const struct member_state *primary; /* or NULL, as the next two */
     const struct member_state *ailing;  /* the member that most needs an operator */
     const struct member_state *learner; /* a healthy one of the primary's site */
-    const char *standby_site;           /* one with a healthy member; or NULL */
+    /* A member with each of these alarms; or NULL. */
+    const struct member_state *short_log, *last_copy, *dropped_commits;
+    const char *standby_site; /* one with a healthy member; or NULL */
     int voters, able_voters;
     int spare_voters;      /* beyond a quorum; negative: missing */
     int tolerance;         /* how many voters may fail, so that a quorum and a primary remain */
@@ -39,6 +41,9 @@ look(struct node *node, struct outlook *out)
         const struct member_state *row = &out->state.members[i];
         const struct member *member = &row->member;
         const char *health = node_member_health(node, &out->state, i);
+        out->short_log = (row->trouble & TROUBLE_SHORT_LOG) != 0 ? row : out->short_log;
+        out->last_copy = row->has_last_copy ? row : out->last_copy;
+        out->dropped_commits = row->dropped_commits ? row : out->dropped_commits;
         out->voters += member->voter;
         out->able_voters += acknowledges(row, out);
         sound_voters +=
@@ -111,15 +116,28 @@ remedy(const struct outlook *outlook, struct arena *arena)
     if ((row->trouble & TROUBLE_DISK) != 0) {
         return arena_printf(arena, "make room on the disk of %s", name);
     }
-    return row->trouble != 0 ? arena_printf(arena, "read the log of %s", name)
-                             : arena_printf(arena, "wait until %s has caught up", name);
+    return (row->trouble & ~(unsigned)TROUBLE_SHORT_LOG) != 0
+               ? arena_printf(arena, "read the log of %s", name)
+               : arena_printf(arena, "wait until %s has caught up", name);
 }
 
 static const char *
 next_step(const struct outlook *outlook, struct arena *arena)
 {
+    if (outlook->last_copy != NULL) {
+        return arena_printf(arena,
+                            "%s has acknowledged commits that the other nodes have lost, so "
+                            "save its data directory, which is their only copy",
+                            outlook->last_copy->member.name);
+    }
     if (outlook->ailing != NULL) {
         return remedy(outlook, arena);
+    }
+    if (outlook->dropped_commits != NULL) {
+        return arena_printf(arena,
+                            "%s has dropped commits that may have been acknowledged, so check "
+                            "those in its data/doubtful-commits.* and remove these files",
+                            outlook->dropped_commits->member.name);
     }
     if (outlook->voters >= 3) {
         return "nothing needs to be done";
@@ -130,8 +148,9 @@ next_step(const struct outlook *outlook, struct arena *arena)
                : "three voters would, so run `rusty-db-cluster add-node`";
 }
 
+/* NULL: none. */
 static const char *
-without_quorum(const struct outlook *outlook, struct arena *arena)
+absent_voters(const struct outlook *outlook, struct arena *arena)
 {
     const char *names = NULL;
     for (unsigned i = 0; i < outlook->state.member_count; i++) {
@@ -141,6 +160,27 @@ without_quorum(const struct outlook *outlook, struct arena *arena)
                                   : arena_printf(arena, "%s, %s", names, row->member.name);
         }
     }
+    return names;
+}
+
+/* An absent voter may have the only copy of the lost entries, so nothing here gives it up. */
+static const char *
+waiting_for_lost_log(const struct outlook *outlook, struct arena *arena)
+{
+    const char *names = absent_voters(outlook, arena);
+    return arena_printf(
+        arena,
+        "The disk of %s has lost the end of the log, and the cluster takes no writes until a "
+        "node that has those entries is elected; %s.",
+        outlook->short_log->member.name,
+        names != NULL ? arena_printf(arena, "start or reconnect %s", names)
+                      : "if that lasts, run `rusty-db-cluster recover`");
+}
+
+static const char *
+without_quorum(const struct outlook *outlook, struct arena *arena)
+{
+    const char *names = absent_voters(outlook, arena);
     return arena_printf(
         arena,
         "The cluster has no quorum that this node can reach, and takes no writes "
@@ -152,6 +192,9 @@ without_quorum(const struct outlook *outlook, struct arena *arena)
 static const char *
 summary(const struct outlook *outlook, struct arena *arena)
 {
+    if (outlook->primary == NULL && outlook->short_log != NULL) {
+        return waiting_for_lost_log(outlook, arena);
+    }
     if (outlook->spare_voters < 0) {
         return without_quorum(outlook, arena);
     }

@@ -125,7 +125,9 @@ choose_survivor(const struct cluster_state *state, const struct peer_replies *re
         bool in_site = strcmp(member_site(member), plan->site) == 0;
         /* After a rewind, the list may still name this node's former directory. */
         uint64_t id = state->members[i].self ? state->id : member->id;
-        reached_voters += member->voter && member->id == id;
+        /* A voter whose log is short may wait for entries that no node has any more. */
+        reached_voters += member->voter && member->id == id &&
+                          (state->members[i].trouble & TROUBLE_SHORT_LOG) == 0;
         has_primary |= log.leader_id != 0;
         site_is_reached |= in_site || plan->site[0] == '\0';
         has_sound_rows |= (state->members[i].trouble & TROUBLE_UNSOUND) == 0;

@@ -68,6 +68,14 @@ node_worst_lag(struct node *node, const struct cluster_state *cluster, double *s
 }
 
 static const char *
+alarm_of(const struct member_state *state)
+{
+    const char *alarm =
+        state->has_last_copy ? "last copy of commits" : integrity_alarm(state->trouble);
+    return alarm == NULL && state->dropped_commits ? "dropped commits" : alarm;
+}
+
+static const char *
 health(const struct view_of_member *view, const struct cluster_state *cluster)
 {
     bool is_unfit = (view->state->trouble & (TROUBLE_HASH_DIFFERS | TROUBLE_HUNG_DISK)) != 0;
@@ -156,7 +164,7 @@ fill_cluster_node(struct view_writer *out, const struct view_of_member *view,
     view_put_text(out, state->cluster_version == 0 ? NULL : version.text);
     view_put(out,
              (struct value){.is_null = state->page_format == 0, .i64 = state->page_format});
-    view_put_text(out, integrity_alarm(state->trouble));
+    view_put_text(out, alarm_of(state));
 }
 
 static enum status

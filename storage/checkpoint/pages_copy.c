@@ -130,6 +130,7 @@ pages_copy_open(struct env *env, const char *dir, struct slice record,
     copy->image = malloc(decoded.page_size);
     ASSERT(copy->dir != NULL && copy->image != NULL);
     slots_init(&copy->slots, env, copy->dir, decoded.page_size);
+    copy->slots.reloads = true; /* an earlier try may have ended with a failed sync */
     root_walk_init(&copy->walk, &decoded);
     enum status status = take_layout(
         copy, slice_make(record.data + ROOT_RECORD_BYTES, record.size - ROOT_RECORD_BYTES),

@@ -117,7 +117,7 @@ read_file(struct pages *pages, struct buf *bytes_out, struct diag *diag)
     struct vfs_file *file = NULL;
     uint64_t size = 0;
     snprintf(path, sizeof(path), "%s/" PINS_NAME, pages->dir);
-    TRY(vfs_open(pages->slots.vfs, path, VFS_READ, &file, diag));
+    TRY(vfs_open(pages->slots.vfs, path, VFS_READ | VFS_RELOAD, &file, diag));
     enum status status = vfs_size(file, &size, diag);
     if (status == STATUS_OK && size > 0) {
         status = vfs_read(file, 0, buf_extend(bytes_out, size), size, diag);

@@ -266,7 +266,10 @@ root_open(struct root_file *root, struct vfs *vfs, const char *dir, uint32_t pag
     TRY(find_or_create(vfs, dir, page_size, diag));
     int length = snprintf(path, sizeof(path), "%s/root", dir);
     ASSERT(length > 0 && (size_t)length < sizeof(path));
-    TRY(vfs_open(vfs, path, VFS_READ | VFS_WRITE, &root->file, diag));
+    /* The run that begins here reuses the slots of older roots. So the root that it starts
+     * from, and the names beside it, must be on the device and not just in the cache. */
+    TRY(vfs_sync_dir(vfs, dir, diag));
+    TRY(vfs_open(vfs, path, VFS_READ | VFS_WRITE | VFS_RELOAD, &root->file, diag));
     root->page_size = page_size;
     for (unsigned i = 0; i < BLOCK_COUNT; i++) {
         blocks[i] = read_block(root->file, i);

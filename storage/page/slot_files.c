@@ -57,7 +57,8 @@ slots__open_file(struct slots *slots, uint32_t segment_no, unsigned flags,
         unsigned area_no = atomic_load(&segment->area_no);
         snprintf(path, sizeof(path), "%s/" SLOT_FILE_FORMAT, slots_area_dir(slots, area_no),
                  segment_no);
-        status = vfs_open(slots->vfs, path, VFS_READ | VFS_WRITE | flags, file_out, diag);
+        unsigned mode = VFS_READ | VFS_WRITE | (slots->reloads ? VFS_RELOAD : 0U);
+        status = vfs_open(slots->vfs, path, mode | flags, file_out, diag);
         if (status == STATUS_OK && (flags & VFS_CREATE) != 0) { /* before others write to it */
             atomic_store(&slots->areas[area_no].names_dirty, true);
         }

@@ -69,6 +69,7 @@ struct slots {
     const struct cipher *cipher; /* callers see only plain pages */
     const char *dir;
     uint32_t page_size, segment_slots;
+    bool reloads; /* pages that no sync has covered are read: files open with VFS_RELOAD */
     struct slot_segment *segments; /* SLOT_SEGMENTS_MAX */
     struct slot_area *areas;       /* SLOT_AREAS_MAX */
     atomic_uint area_end;          /* no area from here on was ever in use */

@@ -58,8 +58,8 @@ void
 sim_vfs_power_on(struct sim_vfs *sim)
 {
     mutex_lock(&sim->mu);
-    sim->off = false;
-    sim->crash_sync = sim->crash_write = 0;
+    sim->off = sim->broken = false;
+    sim->crash_sync = sim->crash_write = sim->break_sync = 0;
     sim->fail_write = sim->fail_sync = sim->fail_read = 0;
     mutex_unlock(&sim->mu);
 }
@@ -123,6 +123,21 @@ sim_vfs_fail_sync(struct sim_vfs *sim, uint64_t count)
 }
 
 void
+sim_vfs_break_at_sync(struct sim_vfs *sim, uint64_t count)
+{
+    set_locked(sim, &sim->break_sync, count);
+}
+
+bool
+sim_vfs_is_broken(struct sim_vfs *sim)
+{
+    mutex_lock(&sim->mu);
+    bool broken = sim->broken;
+    mutex_unlock(&sim->mu);
+    return broken;
+}
+
+void
 sim_vfs_fail_read(struct sim_vfs *sim, uint64_t count)
 {
     set_locked(sim, &sim->fail_read, count);
@@ -169,6 +184,20 @@ sim_vfs_corrupt(struct sim_vfs *sim, const char *path, uint64_t offset, uint64_t
     ASSERT(name != NULL);
     flip_bits(&name->inode->now, offset, size);
     flip_bits(&name->inode->durable, offset, size);
+    mutex_unlock(&sim->mu);
+    free(clean);
+}
+
+void
+sim_vfs_lose_writes(struct sim_vfs *sim, const char *path, uint64_t offset, uint64_t size)
+{
+    char *clean = disk__clean_path(path);
+    mutex_lock(&sim->mu);
+    struct name *name = disk__find_name(&sim->now, clean);
+    ASSERT(name != NULL);
+    disk__take_changes(name->inode, UINT64_MAX, true);
+    sim_content_punch(&name->inode->durable, offset, size);
+    disk__drop_cache(name->inode);
     mutex_unlock(&sim->mu);
     free(clean);
 }

@@ -8,7 +8,7 @@
  *           is not covered. A name that is lost loses its file; a lost directory all in
  *           it. Equal seed and equal calls give equal outcomes.
  *           After a sync that failed, the writes it covered stay readable but are never
- *           durable, as on Linux.
+ *           durable, as on Linux. VFS_RELOAD or a power loss takes them away.
  * Does not: take time. Directories "", ".", and "/" are there; others are made by
  *           vfs_make_dir().
  * Owns:     all content. Handles that are open at a power loss answer STATUS_IO until closed.
@@ -28,7 +28,8 @@ struct sim_vfs;
 enum sim_loss {
     SIM_LOSS_BY_SEED, /* each kept, lost or torn */
     SIM_LOSS_ALL,     /* all lost */
-    SIM_LOSS_NONE,    /* all kept: as if only the process died */
+    SIM_LOSS_NONE,    /* all kept, and durable */
+    SIM_LOSS_PROCESS, /* only the process dies: all stay in the cache, still not synced */
 };
 
 struct sim_vfs *sim_vfs_new(uint64_t seed);
@@ -53,11 +54,17 @@ void sim_vfs_power_on(struct sim_vfs *sim);
 void sim_vfs_fail_write(struct sim_vfs *sim, uint64_t count);
 void sim_vfs_fail_sync(struct sim_vfs *sim, uint64_t count);
 void sim_vfs_fail_read(struct sim_vfs *sim, uint64_t count);
+/* The same for a sync, and from then on every write and sync fails, until the power is switched
+ * on again. */
+void sim_vfs_break_at_sync(struct sim_vfs *sim, uint64_t count);
+bool sim_vfs_is_broken(struct sim_vfs *sim);
 /* Content beyond `bytes` in all files together is refused with 53100 (UINT64_MAX: no limit).
  * Holes do not count. */
 void sim_vfs_limit(struct sim_vfs *sim, uint64_t bytes);
 /* Damages bytes of a file as a bad sector would: flips every bit of the range, durably. */
 void sim_vfs_corrupt(struct sim_vfs *sim, const char *path, uint64_t offset, uint64_t size);
+/* The device has lost the writes to this range, synced or not: it reads as zeros. */
+void sim_vfs_lose_writes(struct sim_vfs *sim, const char *path, uint64_t offset, uint64_t size);
 
 /* Calls `before` ahead of each content write, on the thread that writes and without our lock,
  * so that a test of one thread can act in the middle of things. NULL: no more. */

@@ -44,8 +44,9 @@ admit_write(struct sim_vfs *sim, struct diag *diag)
         disk__power_off(sim);
     }
     TRY(refuse_off(sim, diag));
-    return due(&sim->fail_write) ? diag_errno(diag, EIO, "write (an ordered failure)")
-                                 : STATUS_OK;
+    return due(&sim->fail_write) || sim->broken
+               ? diag_errno(diag, EIO, "write (an ordered failure)")
+               : STATUS_OK;
 }
 
 static enum status
@@ -56,7 +57,8 @@ admit_sync(struct sim_vfs *sim, bool *fail_out, struct diag *diag)
     if (due(&sim->crash_sync)) {
         disk__power_off(sim);
     }
-    *fail_out = due(&sim->fail_sync);
+    sim->broken |= due(&sim->break_sync);
+    *fail_out = due(&sim->fail_sync) || sim->broken;
     return refuse_off(sim, diag);
 }
 
@@ -108,8 +110,8 @@ find_or_make(struct sim_vfs *sim, const char *path, unsigned flags, struct inode
 }
 
 static enum status
-sim_open(struct vfs *vfs, const char *path, unsigned flags, struct vfs_file **out,
-         struct diag *diag)
+open_handle(struct vfs *vfs, const char *path, unsigned flags, struct vfs_file **out,
+            struct diag *diag)
 {
     struct sim_vfs *sim = sim_of(vfs);
     struct sim_file *file = calloc(1, sizeof(*file));
@@ -299,6 +301,26 @@ sim_sync(struct vfs_file *base, struct diag *diag)
     }
     mutex_unlock(&sim->mu);
     return status;
+}
+
+static enum status
+sim_open(struct vfs *vfs, const char *path, unsigned flags, struct vfs_file **out,
+         struct diag *diag)
+{
+    struct vfs_file *file = NULL;
+    TRY(open_handle(vfs, path, flags & ~(unsigned)VFS_RELOAD, &file, diag));
+    if ((flags & VFS_RELOAD) != 0) {
+        enum status status = (flags & VFS_WRITE) != 0 ? sim_sync(file, diag) : STATUS_OK;
+        if (status != STATUS_OK) {
+            sim_close(file);
+            return status;
+        }
+        mutex_lock(&sim_of(vfs)->mu);
+        disk__drop_cache(file_of(file)->inode);
+        mutex_unlock(&sim_of(vfs)->mu);
+    }
+    *out = file;
+    return STATUS_OK;
 }
 
 static enum status

@@ -67,9 +67,10 @@ struct sim_vfs {
     struct mutex mu; /* guards all below */
     struct rng rng;
     enum sim_loss loss;
-    bool off;
+    bool off, broken;
     uint64_t boot;
     uint64_t crash_sync, crash_write, fail_write, fail_sync, fail_read; /* counts; 0: never */
+    uint64_t break_sync;
     uint64_t limit_bytes;
     uint64_t sync_count, write_count;
     uint64_t change_no; /* of the newest change of content or names */
@@ -107,6 +108,8 @@ void disk__apply_change(struct sim_content *content, const struct change *change
 void disk__free_change(struct change *change);
 /* Changes with numbers up to that one become durable, or are dropped. */
 void disk__take_changes(struct inode *inode, uint64_t up_to, bool durable);
+/* Reads see only what is durable or may yet become so. */
+void disk__drop_cache(struct inode *inode);
 struct inode *disk__new_inode(struct sim_vfs *sim, bool is_dir);
 void disk__delete_inode(struct inode *inode);
 bool disk__inode_needed(struct sim_vfs *sim, const struct inode *inode);

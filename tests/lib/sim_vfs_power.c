@@ -48,6 +48,16 @@ disk__take_changes(struct inode *inode, uint64_t up_to, bool durable)
     }
 }
 
+void
+disk__drop_cache(struct inode *inode)
+{
+    sim_content_copy(&inode->now, &inode->durable);
+    LIST_EACH(it, &inode->changes)
+    {
+        disk__apply_change(&inode->now, LIST_ITEM(it, struct change, link));
+    }
+}
+
 /* Each sector of the write is there or not, by a coin each. */
 static void
 apply_torn(struct sim_vfs *sim, struct sim_content *content, const struct change *change)
@@ -80,7 +90,6 @@ settle_inode(struct sim_vfs *sim, struct inode *inode)
         disk__free_change(change);
     }
     sim_content_copy(&inode->now, &inode->durable);
-    inode->lock_holder = NULL;
 }
 
 /* ---- inodes ---- */
@@ -155,6 +164,13 @@ disk__power_off(struct sim_vfs *sim)
     }
     sim->off = true;
     sim->boot++;
+    LIST_EACH(it, &sim->inodes)
+    {
+        LIST_ITEM(it, struct inode, link)->lock_holder = NULL;
+    }
+    if (sim->loss == SIM_LOSS_PROCESS) {
+        return;
+    }
     LIST_EACH(it, &sim->name_changes)
     {
         struct name_change *change = LIST_ITEM(it, struct name_change, link);

@@ -146,6 +146,7 @@ fixture_new(int64_t election_timeout_ms)
                                         .members_agreed = ignore_agreed,
                                         .committed = ignore_index,
                                         .left_behind = ignore_index,
+                                        .has_last_copy = ignore_index,
                                         .failed = on_failure};
     struct diag diag = {0};
     struct fixture *f = calloc(1, sizeof(*f));

@@ -29,6 +29,7 @@ open_log(struct wal_fixture *f, struct diag *diag)
                                   .cache_bytes = 64 << 10,
                                   .first_index = 1,
                                   .marked_type = 3,
+                                  .owner_id = f->owner_id,
                                   .on_durable = no_durable,
                                   .on_damage = count_damage,
                                   .arg = f};

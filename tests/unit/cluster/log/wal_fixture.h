@@ -17,6 +17,7 @@ struct wal_fixture {
     uint64_t term[4096];
     unsigned size[4096];
     unsigned damage_count;
+    uint64_t owner_id; /* for the next open; 0: as a release without the synced mark */
 };
 
 struct wal_fixture *fixture_new(uint64_t seed); /* with an open, empty log */

@@ -189,10 +189,32 @@ root__other_page_size__is_refused(void **state)
     sim_vfs_delete(sim);
 }
 
+/* A root whose sync failed stays in the cache, and a power loss would take it away. */
+static void
+root__sync_failed__next_start_takes_the_one_on_disk(void **state)
+{
+    (void)state;
+    struct sim_vfs *sim = sim_vfs_new(1);
+    struct root_file root;
+    struct root_record record, lost = {.sequence = 2, .page_size = PAGE_BYTES};
+    bool found = false;
+    assert_int_equal(vfs_make_dir(sim_vfs_base(sim), "d", NULL), STATUS_OK);
+    assert_int_equal(open_root(sim, &root, &record, &found), STATUS_OK);
+    write_root(&root, 1);
+    sim_vfs_fail_sync(sim, 1);
+    assert_int_equal(root_write(&root, &lost, NULL), STATUS_IO);
+    root_close(&root);
+    assert_int_equal(open_root(sim, &root, &record, &found), STATUS_OK);
+    assert_int_equal(record.sequence, 1);
+    root_close(&root);
+    sim_vfs_delete(sim);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(root__sync_failed__next_start_takes_the_one_on_disk),
         cmocka_unit_test(root__written__comes_back_whole),
         cmocka_unit_test(root__damaged_blocks__newest_or_refused),
         cmocka_unit_test(root__of_a_newer_format__names_the_version_it_takes),
