@@ -18,7 +18,7 @@ struct teller {
 
 /* What the weather explains: lost primaries, conflicts, shutdowns, full houses. */
 static bool
-excusable(const char *sqlstate)
+excusable(const struct simulation *simulation, const char *sqlstate)
 {
     static const char *const good[] = {"40001", "40P01", "08007", "08006", "57P01", "57P03",
                                        "57P02", "25006", "53300", "57014", "55P03"};
@@ -27,7 +27,7 @@ excusable(const char *sqlstate)
             return true;
         }
     }
-    return false;
+    return simulation->result->full_disk_count > 0 && strcmp(sqlstate, "53100") == 0;
 }
 
 /* Runs a statement; an error that nothing explains is a violation. */
@@ -37,7 +37,7 @@ run(struct simulation *simulation, struct sim_client *client, const char *sql)
     enum sim_answer answer = chance(simulation, 3) && strchr(sql, ';') == NULL
                                  ? sim_client_execute(client, sql, NULL)
                                  : sim_client_query(client, sql);
-    if (answer == SIM_ERROR && !excusable(client->sqlstate)) {
+    if (answer == SIM_ERROR && !excusable(simulation, client->sqlstate)) {
         violate(simulation, "\"%.100s\" failed with %s: %s", sql, client->sqlstate,
                 client->message);
     }
@@ -353,8 +353,8 @@ replace_index(struct simulation *simulation, struct sim_client *client)
 {
     static const char create[] = "CREATE INDEX IF NOT EXISTS history_id ON history (id)";
     if (run(simulation, client, "DROP INDEX IF EXISTS history_id") == SIM_DONE &&
-        sim_client_query(client, create) == SIM_ERROR && !excusable(client->sqlstate) &&
-        strcmp(client->sqlstate, "23505") != 0) {
+        sim_client_query(client, create) == SIM_ERROR &&
+        !excusable(simulation, client->sqlstate) && strcmp(client->sqlstate, "23505") != 0) {
         violate(simulation, "\"%s\" failed with %s: %s", create, client->sqlstate,
                 client->message);
     }

@@ -117,14 +117,21 @@ roster_unsettled(const struct simulation *simulation)
         const struct member *listed = roster_find(simulation, i);
         const struct machine *machine = &simulation->machines[i];
         bool is_up = simulation->members[i].node != NULL;
-        if (listed != NULL &&
-            (!has_its_directory(simulation, i) || listed->voter == listed->stays_learner ||
-             machine->has_open_change || listed->peer_port != machine->port ||
-             (is_up && machine->timeline != roster_timeline(simulation)))) {
+        if (listed != NULL && (!has_its_directory(simulation, i) || machine->has_lost_log ||
+                               listed->voter == listed->stays_learner ||
+                               machine->has_open_change || listed->peer_port != machine->port ||
+                               (is_up && machine->timeline != roster_timeline(simulation)))) {
             return i + 1;
         }
     }
     return 0;
+}
+
+bool
+roster_spares_a_disk(const struct simulation *simulation)
+{
+    return !simulation->operator_is_busy && roster_unsettled(simulation) == 0 &&
+           members_voter_count(&simulation->roster.members) >= 3;
 }
 
 /* ---- making machines fit ---- */

@@ -46,7 +46,9 @@ static const char *const canary_names[] = {[CANARY_NONE] = "none",
                                            [CANARY_WRONG_MAJORITY] = "wrong-majority",
                                            [CANARY_NO_REWIND] = "no-rewind",
                                            [CANARY_EARLY_ENTRY_FORMAT] = "early-entry-format",
-                                           [CANARY_EARLY_PAGE_FORMAT] = "early-page-format"};
+                                           [CANARY_EARLY_PAGE_FORMAT] = "early-page-format",
+                                           [CANARY_CACHE_TRUSTED] = "cache-trusted",
+                                           [CANARY_SHORT_LOG_VOTES] = "short-log-votes"};
 static const char *const plan_names[] = {[PLAN_FIXED] = "fixed",
                                          [PLAN_MEMBERS] = "members",
                                          [PLAN_SITES] = "sites",
@@ -68,7 +70,8 @@ usage(const char *name)
             "       [--plan fixed|members|sites|upgrades] [--no-proof] [--twice] [--verbose]\n"
             "       [--canary early-ack|apply-skips|early-root|root-ahead|old-id|\n"
             "                 old-checkpoint|wrong-majority|no-rewind|\n"
-            "                 early-entry-format|early-page-format]\n",
+            "                 early-entry-format|early-page-format|\n"
+            "                 cache-trusted|short-log-votes]\n",
             name);
     return 2;
 }
@@ -180,6 +183,8 @@ print_counts(uint64_t seed, struct shape shape, const struct simulation_result *
            result->commit_count, result->refused_count, result->doubt_count, result->read_count,
            result->leader_count, result->switchover_count, result->crash_count,
            result->disk_loss_count, result->renewal_count, result->partition_count);
+    printf(" failed_syncs=%" PRIu64 " full_disks=%" PRIu64 " lost_writes=%" PRIu64,
+           result->failed_sync_count, result->full_disk_count, result->lost_write_count);
     if (shape.plan != PLAN_FIXED) {
         printf(" changes=%" PRIu64 " dismissals=%" PRIu64 " site_switches=%" PRIu64
                " recoveries=%" PRIu64 " rewinds=%" PRIu64 " resyncs=%" PRIu64

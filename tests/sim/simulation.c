@@ -49,6 +49,7 @@ watch(struct simulation *simulation)
     weather_watch(simulation);
     for (unsigned i = 0; i < simulation->machine_count; i++) {
         struct sim_member *member = &simulation->members[i];
+        disks_watch(simulation, member);
         upgrades_watch(simulation, member);
         roster_watch(simulation, member);
         timelines_watch(simulation, member);
@@ -93,6 +94,7 @@ draw_world(struct simulation *simulation, struct sim_member_options *options)
         .pool_pages = pool_pages[rng_below(rng, ARRAY_SIZE(pool_pages))],
         .checkpoint_ms = 1000,
         .lane_count = 1 + (unsigned)rng_below(rng, 3),
+        .mark_sync_interval_ms = chance(simulation, 4) ? 0 : 50,
         .segment_bytes = (uint64_t)1 << 20,
         .keep_bytes = (uint64_t)8 << 20, /* few segments, which end early */
         .verbose = simulation->options.verbose};
@@ -133,6 +135,12 @@ set_canary(struct simulation *simulation, struct sim_member *member)
         break;
     case CANARY_NO_REWIND:
         member->faults.chance[FAULT_CANARY_NO_REWIND] = 1;
+        break;
+    case CANARY_CACHE_TRUSTED:
+        member->faults.chance[FAULT_CANARY_CACHE_TRUSTED] = 1;
+        break;
+    case CANARY_SHORT_LOG_VOTES:
+        member->faults.chance[FAULT_CANARY_SHORT_LOG_VOTES] = 1;
         break;
     default:
         break;

@@ -6,7 +6,8 @@
  *   - a session reads its own acknowledged transfer, on whatever node it is;
  *   - statements fail only for reasons that the weather explains;
  *   - no member takes itself for damaged, and none stops unless it was removed or replaced;
- *   - no member refuses to start, unless it has no root from before a forced recovery;
+ *   - no member refuses to start, unless it has no root from before a forced recovery
+ *     (a member whose disk fails a sync, is full or has lost log is excused from these two);
  *   - the cluster version rises only by a finalize at which all members ran that version;
  *   - a member that is older than such a version may stop or refuse to start, if it names it;
  *   - each refused change of members has a hint;
@@ -42,6 +43,8 @@ enum canary {
     CANARY_NO_REWIND,      /* a member keeps what a forced recovery gave up (rule 14) */
     CANARY_EARLY_ENTRY_FORMAT, /* a release writes its new entries before finalize */
     CANARY_EARLY_PAGE_FORMAT,  /* or its new pages */
+    CANARY_CACHE_TRUSTED,      /* a start takes the page cache for the log on disk */
+    CANARY_SHORT_LOG_VOTES, /* a member whose disk has lost log votes as if it never had it */
 };
 
 /* What the operator does; the weather is the same in all plans. */
@@ -69,6 +72,7 @@ struct simulation_result {
     uint64_t commit_count, doubt_count, refused_count, read_count;
     uint64_t crash_count, disk_loss_count, renewal_count, partition_count, leader_count,
         switchover_count;
+    uint64_t failed_sync_count, full_disk_count, lost_write_count;
     uint64_t change_count, dismissal_count, site_switch_count, recovery_count;
     uint64_t upgrade_count, rollback_count, too_old_count; /* of single nodes */
     uint32_t cluster_version;                              /* the highest that a member had */

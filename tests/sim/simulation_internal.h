@@ -3,6 +3,7 @@
  *   simulation.c   the run: set up, let it happen, heal, end
  *   bank.c         clients and what they know of their transfers
  *   weather.c      faults
+ *   disks.c        faults of disks
  *   operator.c     changes of members and sites
  *   upgrades.c     changes of releases, and nodes that are too old
  *   roster.c       the list of members, and machines that fit it
@@ -72,7 +73,8 @@ struct machine {
     uint64_t hashed_index;          /* checked up to here, in this life */
     uint64_t root_index;
     bool has_open_change, was_primary;
-    bool survives; /* the split that is under way */
+    bool has_lost_log; /* and has not caught up yet */
+    bool survives;     /* the split that is under way */
 };
 
 struct simulation {
@@ -91,12 +93,13 @@ struct simulation {
     bool loaded;   /* the bank is open */
     bool is_built; /* the operator has prepared what the plan needs */
     bool operator_is_busy;
-    bool force_is_open;         /* a forced recovery was asked for, and may yet take effect */
-    bool is_split;              /* no link joins survivors and other machines */
-    bool under_weather;         /* faults have begun */
-    bool healing;               /* no more faults, no more clients */
-    int64_t partition_end_ns;   /* of the longest so far */
-    unsigned client_count;      /* still at work */
+    bool force_is_open;       /* a forced recovery was asked for, and may yet take effect */
+    bool is_split;            /* no link joins survivors and other machines */
+    bool under_weather;       /* faults have begun */
+    bool healing;             /* no more faults, no more clients */
+    int64_t partition_end_ns; /* of the longest so far */
+    unsigned lagging;         /* the machine that is cut off before another one loses writes */
+    unsigned client_count;    /* still at work */
     int64_t think_ns, fault_ns; /* most between two turns */
 };
 
@@ -126,9 +129,20 @@ void weather_watch(struct simulation *simulation);
 
 /* Nothing happens to a member that is down. */
 void weather_crash(struct simulation *simulation, struct sim_member *member);
+void weather_crash_all(struct simulation *simulation);
+void weather_isolate(struct simulation *simulation, unsigned lonely); /* for a while */
 /* Cuts the machines that survive off from the others; partitions that end leave this cut. */
 void weather_split(struct simulation *simulation);
 void weather_end_split(struct simulation *simulation);
+
+/* ---- disks.c ---- */
+void disks_fail_sync(struct simulation *simulation, struct sim_member *member);
+void disks_fill(struct simulation *simulation, struct sim_member *member);
+void disks_lose_writes(struct simulation *simulation, struct sim_member *lagging);
+/* Like kill -9: what was not synced stays in the cache. */
+void disks_end_process(struct simulation *simulation, struct sim_member *member);
+void disks_watch(struct simulation *simulation, struct sim_member *member); /* each step */
+void disks_clear(struct simulation *simulation, struct sim_member *member);
 
 /* ---- operator.c ---- */
 void operator_run(void *simulation); /* a thread, to the end of the run */
@@ -153,6 +167,9 @@ struct sim_member *roster_primary(struct simulation *simulation);
 bool roster_voters_have_disks(const struct simulation *simulation);
 /* The number, from 1, of a node that is still on its way to what the list says; 0: none. */
 unsigned roster_unsettled(const struct simulation *simulation);
+/* May a disk lose what it has? One at a time, and only with three voters or more, because each
+ * commit is sure of two copies only. */
+bool roster_spares_a_disk(const struct simulation *simulation);
 void roster_lose_disk(struct simulation *simulation,
                       struct sim_member *member); /* it is down */
 /* Sets machines up, moves and starts them as the list says. */

@@ -52,8 +52,8 @@ weather_crash(struct simulation *simulation, struct sim_member *member)
     }
 }
 
-static void
-crash_all(struct simulation *simulation)
+void
+weather_crash_all(struct simulation *simulation)
 {
     for (unsigned i = 0; i < simulation->machine_count; i++) {
         weather_crash(simulation, &simulation->members[i]);
@@ -61,18 +61,16 @@ crash_all(struct simulation *simulation)
 }
 
 /* A node goes down and comes back with an empty data directory, alone or with all others: then
- * the copies that are left decide. One disk at a time, and only with three voters or more, for
- * each commit is sure of two copies only. */
+ * the copies that are left decide. */
 static void
 lose_disk(struct simulation *simulation, struct sim_member *member)
 {
-    if (simulation->operator_is_busy || roster_unsettled(simulation) != 0 ||
-        members_voter_count(&simulation->roster.members) < 3) {
+    if (!roster_spares_a_disk(simulation)) {
         return;
     }
     weather_crash(simulation, member);
     if (chance(simulation, 2)) {
-        crash_all(simulation);
+        weather_crash_all(simulation);
     }
     roster_lose_disk(simulation, member);
     simulation->result->disk_loss_count++;
@@ -89,7 +87,6 @@ root_is_new(struct simulation *simulation, const struct sim_member *member)
 }
 
 static void restart(struct simulation *simulation, struct sim_member *member);
-static void isolate(struct simulation *simulation, unsigned lonely);
 
 /* A list of members that is logged and not agreed is open for milliseconds; faults at random
  * times would seldom meet one. */
@@ -105,7 +102,7 @@ strike_at_open_change(struct simulation *simulation, struct sim_member *member)
     if (chance(simulation, 2)) {
         weather_crash(simulation, member);
     } else {
-        isolate(simulation, member->number);
+        weather_isolate(simulation, member->number);
     }
 }
 
@@ -208,8 +205,8 @@ partition_over(void *arg)
 }
 
 /* One member alone, and any other links at all. */
-static void
-isolate(struct simulation *simulation, unsigned lonely)
+void
+weather_isolate(struct simulation *simulation, unsigned lonely)
 {
     unsigned count = simulation->machine_count;
     for (unsigned a = 0; a < count; a++) {
@@ -303,7 +300,7 @@ static void
 one_fault(struct simulation *simulation)
 {
     struct sim_member *member = any_member(simulation);
-    switch (rng_below(simulation->rng, 11)) {
+    switch (rng_below(simulation->rng, 16)) {
     case 0:
         weather_crash(simulation, member);
         break;
@@ -313,7 +310,7 @@ one_fault(struct simulation *simulation)
                                     1 + rng_below(simulation->rng, 30));
         break;
     case 3:
-        isolate(simulation, member->number);
+        weather_isolate(simulation, member->number);
         break;
     case 4:
         member->faults.chance[FAULT_MESSAGE_DROPPED] = rng_double(simulation->rng) * 0.2;
@@ -333,10 +330,23 @@ one_fault(struct simulation *simulation)
     case 9:
         lose_disk(simulation, member);
         break;
+    case 10:
+        disks_fail_sync(simulation, member);
+        break;
+    case 11:
+        disks_fill(simulation, member);
+        break;
+    case 12:
+    case 13:
+        disks_lose_writes(simulation, member);
+        break;
+    case 14:
+        disks_end_process(simulation, member);
+        break;
     default:
         member->faults.chance[FAULT_MESSAGE_DROPPED] = 0;
         if (chance(simulation, 4)) {
-            crash_all(simulation);
+            weather_crash_all(simulation);
         }
         break;
     }
@@ -367,7 +377,7 @@ sure_partition(void *arg)
 {
     struct simulation *simulation = arg;
     if (!simulation->healing && simulation->result->partition_count == 0) {
-        isolate(simulation, any_member(simulation)->number);
+        weather_isolate(simulation, any_member(simulation)->number);
     }
 }
 
@@ -405,6 +415,7 @@ weather_clear(struct simulation *simulation)
         member->faults.chance[FAULT_LOG_SYNC_SLOW] = 0;
         sim_world_disk_delay(simulation->world, i, NS_PER_MS);
         sim_world_power_off_at_sync(simulation->world, i, 0);
+        disks_clear(simulation, member);
         if (simulation->machines[i].is_in_service) {
             come_back(member);
         }

@@ -24,6 +24,7 @@ print_configuration(const struct sim_member *member, struct buf *out)
     buf_printf(out, "max_connections = 50\n[storage]\nbuffer_pool_pages = %u\n",
                options->pool_pages);
     buf_printf(out, "[wal]\ncheckpoint_interval_ms = %u\n", options->checkpoint_ms);
+    buf_printf(out, "mark_sync_interval_ms = %u\n", options->mark_sync_interval_ms);
     buf_printf(out, "[clustering]\nelection_timeout_ms = 250\nlisten_port = %d\nseeds = [",
                self != NULL ? self->peer_port : SIM_PEER_PORT);
     for (unsigned i = 0; i < member->seeds.count; i++) {
@@ -160,6 +161,7 @@ sim_members_found(struct sim_member *members, unsigned count, struct sim_world *
                                                .pool_pages = 512,
                                                .checkpoint_ms = 1000,
                                                .lane_count = 1,
+                                               .mark_sync_interval_ms = 50,
                                                .segment_bytes = (uint64_t)1 << 20,
                                                .keep_bytes = (uint64_t)8 << 20};
     sim_world_delay(world, 50000, 500000);
@@ -191,6 +193,19 @@ sim_member_lose_disk(struct sim_member *member)
 {
     ASSERT(member->state == SIM_DOWN);
     member->disk_lost = true;
+}
+
+void
+sim_member_lose_log_end(struct sim_member *member, unsigned block_count)
+{
+    char path[128];
+    const struct wal *wal = member->node->cluster->wal;
+    const struct wal_segment *segment = wal->segments[wal->segment_count - 1];
+    uint64_t first_block = wal->next_block - MIN((uint64_t)block_count, wal->next_block - 1);
+    wal__segment_path(wal, segment->no, path, sizeof(path));
+    sim_world_power_off(member->world, member->number);
+    sim_vfs_lose_writes(sim_world_disk(member->world, member->number), path,
+                        first_block * WAL_BLOCK_BYTES, segment->size_bytes);
 }
 
 void
@@ -244,6 +259,12 @@ bool
 sim_member_is_damaged(const struct sim_member *member)
 {
     return member->node != NULL && member->node->damaged; /* one thread runs: no lock */
+}
+
+bool
+sim_member_log_is_short(const struct sim_member *member)
+{
+    return member->node->cluster->wal->lost_end.index != 0; /* one thread runs: no lock */
 }
 
 bool

@@ -28,6 +28,7 @@ enum sim_member_state {
 struct sim_member_options {
     unsigned member_count; /* founders: members 0 to member_count - 1 */
     unsigned pool_pages, checkpoint_ms, lane_count;
+    unsigned mark_sync_interval_ms;
     uint64_t segment_bytes, keep_bytes;
     bool verbose;
 };
@@ -59,6 +60,9 @@ void sim_member_stop(struct sim_member *member);
 void sim_member_power_off(struct sim_member *member);
 /* It is down: its next start finds an empty data directory. */
 void sim_member_lose_disk(struct sim_member *member);
+/* It is up: its power goes, and its disk loses the last blocks of the log, though they were
+ * synced. */
+void sim_member_lose_log_end(struct sim_member *member, unsigned block_count);
 /* From its next start on it has these seeds, and listens where they say. */
 void sim_member_configure(struct sim_member *member, const struct members *seeds);
 /* Runs a function on a thread of the member; not when it goes down first. */
@@ -74,6 +78,7 @@ bool sim_member_is_dismissed(const struct sim_member *member);
 /* It holds what a forced recovery gave up; it is renewed, too. */
 bool sim_member_must_rewind(const struct sim_member *member);
 bool sim_member_is_damaged(const struct sim_member *member);
+bool sim_member_log_is_short(const struct sim_member *member); /* needs a node */
 /* It has agreed to a step of an upgrade: it is to be stopped and started. */
 bool sim_member_changes_release(const struct sim_member *member);
 uint32_t sim_member_cluster_version(const struct sim_member *member); /* 0 while it is down */
