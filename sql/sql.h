@@ -126,8 +126,6 @@ struct sql_sink {
     void (*copy_in_begin)(struct sql_sink *sink, unsigned column_count);
     /* NOTICE, WARNING: severity, then a diag with its texts. */
     void (*notice)(struct sql_sink *sink, const char *severity, const struct diag *diag);
-    /* A setting that clients are told of has changed. */
-    void (*parameter)(struct sql_sink *sink, const char *name, const char *value);
 };
 
 /* Appends the text of a result's value, with regclass and its like by name. While its statement
@@ -294,10 +292,16 @@ void sql_prepared_each_part(const struct sql_prepared *prepared, sql_part_fn eac
 /* The whole text, lent until the script is closed. */
 const char *sql_script_text(const struct sql_script *script);
 /* ---- */
-/* SHOW's value; NULL: unknown. For ParameterStatus. */
+/* SHOW's value; NULL: unknown. */
 const char *sql_setting(struct sql_session *session, const char *name);
 MUST_CHECK enum status sql_set(struct sql_session *session, const char *name, const char *value,
                                struct diag *diag); /* start-up packet options */
+/* Calls `each` for the settings that ParameterStatus reports. */
+void sql_each_reported_setting(struct sql_session *session,
+                               void (*each)(void *arg, const char *name, const char *value),
+                               void *arg);
+/* Differs from its last result whenever one of those may have changed. Never 0. */
+uint64_t sql_settings_version(struct sql_session *session);
 /* Calls `each` for the settings that the start-up packet brought. */
 void sql_each_startup_setting(const struct sql_session *session,
                               void (*each)(void *arg, const char *name, const char *value),

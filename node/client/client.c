@@ -555,6 +555,7 @@ client_delete(struct client *client)
     clients_remove(&client->node->clients, client);
     hold_leave(client);
     relay_close(client->relay);
+    parameters_deinit(&client->told);
     if (client->script != NULL) {
         sql_script_close(client->script);
     }

@@ -14,6 +14,7 @@
 #include "base/wait.h"
 #include "node/client/client_state.h"
 #include "node/client/clients.h"
+#include "node/client/parameters.h"
 #include "node/lane.h"
 #include "node/wire.h"
 #include "sql/monitor.h"
@@ -90,6 +91,8 @@ struct client {
     size_t script_out;      /* of `out`, before its first answer */
     int64_t waits_since_ns; /* the text at hand, for a primary that serves it; 0: it does not */
     bool copies_out;        /* CopyDone is due before the tag */
+    struct parameters told; /* by ParameterStatus */
+    uint64_t told_version;  /* sql_settings_version() that `told` agrees with; 0: none */
     struct sql_sink sink;
     struct diag diag;
     struct sql_result result;
@@ -177,6 +180,13 @@ void client_terminate(void *arg);
 int64_t client_patience_end(const struct client *client);
 /* The voters answered node_ask_read(); any thread. */
 void client_read_answered(struct client *client, bool admitted);
+
+/* ---- client_report.c; runner ---- */
+/* ReadyForQuery of this node's session, behind the settings that have changed. */
+void client_say_ready(struct client *client, enum sql_txn_status txn_status);
+void client_report_settings(struct client *client);
+/* The same before a ReadyForQuery that the router passes on. */
+void client_report_parameters(struct client *client, const struct parameters *of_primary);
 
 /* ---- client_tls.c ---- */
 /* Runner: an SSLRequest has come, and the node has TLS. */

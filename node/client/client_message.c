@@ -37,7 +37,7 @@ ready_for_query(struct client *client, bool failed)
     waiter_reset_cancel(&client->waiter); /* a cancel that came too late hits nothing */
     client->waiter.limit_ns = WAIT_FOREVER;
     relay_tell_position(client);
-    wire_ready(&client->out, sql_txn_status(client->session));
+    client_say_ready(client, sql_txn_status(client->session));
     sql_activity_end(client->session, sql_txn_status(client->session));
 }
 

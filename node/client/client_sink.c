@@ -82,12 +82,6 @@ sink_notice(struct sql_sink *sink, const char *severity, const struct diag *diag
     }
 }
 
-static void
-sink_parameter(struct sql_sink *sink, const char *name, const char *value)
-{
-    wire_parameter(&of(sink)->out, name, value);
-}
-
 void
 client_sink_init(struct client *client)
 {
@@ -96,6 +90,5 @@ client_sink_init(struct client *client)
                                      .copy_out_begin = sink_copy_out_begin,
                                      .copy_out = sink_copy_out,
                                      .copy_in_begin = sink_copy_in_begin,
-                                     .notice = sink_notice,
-                                     .parameter = sink_parameter};
+                                     .notice = sink_notice};
 }

@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #define OPTIONS_MAX 64
+#define ROUTER_TLS_OPTION "_pq_.rustydb.tls"
 #define OPERATORS_PLACES 3U /* beyond max_connections */
 
 struct startup {
@@ -53,6 +54,12 @@ check_replication(const char *value, struct diag *diag)
                               "replication connections are not supported");
 }
 
+static bool
+is_protocol_option(const char *name)
+{
+    return strncmp(name, "_pq_.", 5) == 0;
+}
+
 static enum status
 read_parameters(struct slice body, struct startup *startup, struct diag *diag)
 {
@@ -77,11 +84,11 @@ read_parameters(struct slice body, struct startup *startup, struct diag *diag)
             startup->role_id = (uint32_t)strtoul(end, &end, 10);
             startup->pid = (uint32_t)strtoul(end, &end, 10) & INT32_MAX;
             startup->peer = end + strspn(end, " ");
-        } else if (strcmp(name, "_pq_.rustydb.tls") == 0) {
+        } else if (strcmp(name, ROUTER_TLS_OPTION) == 0) {
             startup->tls = value;
         } else if (strcmp(name, "replication") == 0) {
             startup->replication = value;
-        } else if (strncmp(name, "_pq_.", 5) != 0) {
+        } else if (!is_protocol_option(name)) {
             startup->options[startup->option_count].name = name;
             startup->options[startup->option_count++].value = value;
         }
@@ -238,34 +245,6 @@ check_serving(const struct client *client, struct diag *diag)
 }
 
 static void
-send_parameters(struct client *client)
-{
-    static const char *const names[] = {
-        "application_name",
-        "client_encoding",
-        "DateStyle",
-        "default_transaction_read_only",
-        "in_hot_standby",
-        "integer_datetimes",
-        "IntervalStyle",
-        "is_superuser",
-        "server_encoding",
-        "server_version",
-        "session_authorization",
-        "standard_conforming_strings",
-        "TimeZone",
-    };
-    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
-        const char *value = sql_setting(client->session, names[i]);
-        if (client->is_relayed && strcmp(names[i], "in_hot_standby") == 0) {
-            value = "off"; /* the router's client is where it is */
-        }
-        ASSERT(value != NULL);
-        wire_parameter(&client->out, names[i], value);
-    }
-}
-
-static void
 warn_of_certificate(struct client *client)
 {
     struct diag warning = {0};
@@ -333,7 +312,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     }
     wire_authentication_ok(&client->out);
     warn_of_certificate(client);
-    send_parameters(client);
+    client_report_settings(client);
     wire_key_data(&client->out, client->pid, client->secret);
     wire_ready(&client->out, SQL_TXN_IDLE);
     sql_activity_end(client->session, SQL_TXN_IDLE);
@@ -341,16 +320,29 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     return STATUS_OK;
 }
 
-/* A newer minor version or unknown _pq_ options: we say what we speak and go on. */
+/* A newer minor version, or protocol options other than the router's: the client is told the
+ * version that is served and the names of those options. `body` has been checked. */
 static void
-negotiate(struct client *client, uint32_t code)
+negotiate(struct client *client, uint32_t code, struct slice body)
 {
-    if (code != WIRE_PROTOCOL_3) {
+    struct reader reader = reader_make(body);
+    struct buf names = BUF_EMPTY;
+    uint32_t count = 0;
+    for (const char *name; (name = read_cstring(&reader)) != NULL && name[0] != '\0';) {
+        UNUSED(read_cstring(&reader));
+        if (is_protocol_option(name) && strcmp(name, ROUTER_TLS_OPTION) != 0) {
+            wire_cstring(&names, name);
+            count++;
+        }
+    }
+    if (code != WIRE_PROTOCOL_3 || count > 0) {
         size_t start = wire_begin(&client->out, 'v');
         buf_be32(&client->out, WIRE_PROTOCOL_3);
-        buf_be32(&client->out, 0);
+        buf_be32(&client->out, count);
+        buf_append(&client->out, names.data, names.size);
         wire_end(&client->out, start);
     }
+    buf_deinit(&names);
 }
 
 static enum status
@@ -365,7 +357,7 @@ begin_login(struct client *client, uint32_t code, struct slice body, struct diag
     struct startup *startup = arena_new(arena, struct startup);
     client->login->startup = startup;
     TRY(read_parameters(arena_copy(arena, body), startup, diag));
-    negotiate(client, code);
+    negotiate(client, code, body);
     /* Long names are cut once, here, so that rules and catalogs see the same ones. */
     snprintf(client->user, sizeof(client->user), "%s", startup->user);
     snprintf(client->database, sizeof(client->database), "%s", startup->database);

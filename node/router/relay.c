@@ -539,6 +539,8 @@ note_login_message(struct relay *relay, const struct buf *message, struct diag *
     struct slice body = slice_make(message->data + HEADER_BYTES, message->size - HEADER_BYTES);
     if (type == 'K' && body.size == sizeof(relay->cancel_key)) {
         memcpy(relay->cancel_key, body.data, body.size);
+    } else if (type == 'S') {
+        relay__note_parameter(relay, body);
     } else if (type == 'R' && body.size == 4 + PROOF_BYTES &&
                get_be32(body.data) == WIRE_AUTH_ROUTER) {
         send_proof(relay, body.data + 4);

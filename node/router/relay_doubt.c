@@ -92,7 +92,7 @@ relay__answer_commit(struct client *client, struct slice unit, unsigned said)
             break;
         }
     }
-    wire_ready(out, SQL_TXN_IDLE);
     relay_block_ended(client, true);
+    client_say_ready(client, SQL_TXN_IDLE);
     return true;
 }

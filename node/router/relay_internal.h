@@ -48,6 +48,7 @@ struct relay {
     enum relay_there there;   /* changed by relay__move_there() alone */
     enum relay_here here;     /* changed by relay__move_here() alone */
     char txn_status;          /* of the session there: I, T or E */
+    struct parameters parameters;  /* the settings that it has reported */
     char roles[SQL_ROLE_TEXT_MAX]; /* sql_role_statements() of it; "": not known */
     char own_error[6];         /* the SQLSTATE of the last error that the client does not see */
     bool lacks_role;           /* the session here could not take the role that is set there */
@@ -246,3 +247,5 @@ void relay__adopt_roles(struct relay *relay);
 /* The session there is gone, and its block. */
 void relay__untell(struct relay *relay);
 void relay__forget_session(struct relay *relay);
+/* Takes the body of a ParameterStatus about a setting of the session on the primary. */
+void relay__note_parameter(struct relay *relay, struct slice body);

@@ -252,7 +252,7 @@ step_relayed(struct client *client, const struct wire_message *message)
                      "this node is not the primary any more"));
     if (message->type == 'Q' || message->type == 'F') {
         client_fail(client, "ERROR", &diag);
-        wire_ready(&client->out, sql_txn_status(client->session));
+        client_say_ready(client, sql_txn_status(client->session));
     } else {
         client_fail_extended(client, &diag);
     }
@@ -351,7 +351,7 @@ run_query(struct client *client, const struct wire_message *message, struct slic
             sql_fail(client->session);
             relay_block_ended(client, false);
         }
-        wire_ready(&client->out, sql_txn_status(client->session));
+        client_say_ready(client, sql_txn_status(client->session));
         return true;
     }
     if (client->relay != NULL || block_is_here(client)) {
@@ -413,7 +413,7 @@ skip_message(struct client *client, char type)
     struct relay *relay = client->relay;
     if (type == 'S') {
         relay__move_there(relay, THERE_ON_SYNC);
-        wire_ready(&client->out, sql_txn_status(client->session));
+        client_say_ready(client, sql_txn_status(client->session));
     }
 }
 

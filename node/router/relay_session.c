@@ -129,6 +129,7 @@ relay__untell(struct relay *relay)
 {
     relay->roles[0] = '\0';
     relay->customs_told = 0;
+    parameters_deinit(&relay->parameters);
     forget_notes(&relay->bound_texts);
     LIST_EACH(link, &relay->block_notes)
     {
@@ -154,6 +155,21 @@ relay__forget_session(struct relay *relay)
     forget_notes(&relay->bound_texts);
     forget_notes(&relay->configured);
     forget_notes(&relay->notes);
+    parameters_deinit(&relay->parameters);
+}
+
+void
+relay__note_parameter(struct relay *relay, struct slice body)
+{
+    struct reader reader = reader_make(body);
+    const char *name = read_cstring(&reader), *value = read_cstring(&reader);
+    if (name == NULL || value == NULL || strncmp(name, "rustydb.", 8) == 0) {
+        return;
+    }
+    /* These two describe the node, and the client is connected to this one. */
+    if (strcmp(name, "in_hot_standby") != 0 && strcmp(name, "server_version") != 0) {
+        UNUSED(parameters_put(&relay->parameters, name, value));
+    }
 }
 
 /* ---- running here what ran there ---- */

@@ -191,8 +191,9 @@ note_position(struct node *node, uint64_t index)
     }
 }
 
-/* ParameterStatus: our own is noted, a role is the router's to say, others are passed on. */
-static bool
+/* ParameterStatus. The client hears of settings only before a ReadyForQuery, because earlier
+ * answers of a unit may be taken back. */
+static void
 take_parameter(struct relay *relay, const struct buf *message)
 {
     const char *value = strchr((const char *)message->data + 5, '\0') + 1;
@@ -209,9 +210,8 @@ take_parameter(struct relay *relay, const struct buf *message)
     } else if (message_is(message, "rustydb.idle_timeout_ns")) {
         relay->idle_timeout_ns = strtoll(value, NULL, 10);
     } else {
-        return message_is(message, "in_hot_standby");
+        relay__note_parameter(relay, slice_make(message->data + 5, message->size - 5));
     }
-    return true;
 }
 
 static bool
@@ -260,7 +260,8 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
 {
     char type = (char)message->data[0];
     if (type == 'S') {
-        return take_parameter(relay, message);
+        take_parameter(relay, message);
+        return true;
     }
     bool is_own = attempt->own.size > 0 && attempt->own.data[0] != 0;
     if (attempt->own.size > 0 && strchr(LAST_ANSWERS, type) != NULL) {
@@ -305,6 +306,7 @@ take_answer(struct relay *relay, const struct buf *message, struct attempt *atte
         if (attempt->not_primary) {
             return;
         }
+        client_report_parameters(relay->client, &relay->parameters);
     }
     if (type == 'G') {
         relay__move_there(relay, THERE_ON_COPY);
@@ -439,7 +441,7 @@ end_unit(struct relay *relay, bool is_part, enum sql_txn_status txn_status)
     if (is_part) {
         relay__move_there(relay, THERE_ON_PART_LOSS);
     } else {
-        wire_ready(&relay->client->out, txn_status);
+        client_say_ready(relay->client, txn_status);
     }
 }
 

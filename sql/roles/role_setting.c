@@ -58,10 +58,9 @@ static enum status
 check_value(struct sql_session *session, struct role_setting *setting)
 {
     struct settings *settings = &session->settings;
-    const char *reported;
     size_t mark = settings_mark(settings);
     if (settings_role_id(setting->name) != SETTING_ROLE) { /* that is checked at the login */
-        TRY(settings_set(settings, setting->name, setting->value, true, true, &reported,
+        TRY(settings_set(settings, setting->name, setting->value, true, true,
                          session->cx.diag));
         settings_rollback(settings, mark);
     }

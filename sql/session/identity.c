@@ -114,13 +114,12 @@ session__read_setting(struct sql_context *cx, const char *name, const char **val
 
 enum status
 session__set(struct sql_context *cx, const char *name, const char *value,
-             enum setting_scope scope, const char **reported_out)
+             enum setting_scope scope)
 {
     struct settings *settings = &cx->session->settings;
     enum setting_id id = settings_role_id(name);
     bool may = true;
     if (id != SETTING_COUNT) {
-        *reported_out = setting_table[id].report ? setting_table[id].name : NULL;
         return set_role(cx, id, value, scope);
     }
     TRY(session__is_superuser_setting(name)
@@ -140,9 +139,9 @@ session__set(struct sql_context *cx, const char *name, const char *value,
         diag_hint(cx->diag, "Write names with their schemas, or leave the SET clause out.");
         return STATUS_UNSUPPORTED;
     }
-    return scope == SCOPE_STARTUP ? settings_set_startup(settings, name, value, cx->diag)
-                                  : settings_set(settings, name, value, scope == SCOPE_LOCAL,
-                                                 true, reported_out, cx->diag);
+    return scope == SCOPE_STARTUP
+               ? settings_set_startup(settings, name, value, cx->diag)
+               : settings_set(settings, name, value, scope == SCOPE_LOCAL, true, cx->diag);
 }
 
 /* A stored value that is not valid any more must not lock the role out. */

@@ -162,16 +162,6 @@ pass_notice(struct sql_sink *sink, const char *severity, const struct diag *diag
     }
 }
 
-static void
-pass_parameter(struct sql_sink *sink, const char *name, const char *value)
-{
-    struct sql_sink *client =
-        CONTAINER_OF(sink, struct routine_query, sink)->call->session->sink;
-    if (client != NULL && client->parameter != NULL) {
-        client->parameter(client, name, value);
-    }
-}
-
 /* These end the transaction, talk to the client, or make an object of the session that would
  * keep the role and the search path of the routine. */
 static const char *
@@ -236,12 +226,8 @@ run_utility(struct routine_query *query, struct sql_result *result)
     bool defines = (statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0 ||
                    (ast->kind == AST_EXPLAIN && ast->explain.statement->kind == AST_CREATE_AS);
     TRY(check_utility(query, defines, &result->diag));
-    /* The client would not be told that a SET LOCAL has ended, so it is not told of one. */
-    bool is_local = ast->kind == AST_SET && ast->set.local;
-    query->sink = (struct sql_sink){.columns = keep_columns,
-                                    .rows = keep_rows,
-                                    .notice = pass_notice,
-                                    .parameter = is_local ? NULL : pass_parameter};
+    query->sink =
+        (struct sql_sink){.columns = keep_columns, .rows = keep_rows, .notice = pass_notice};
     session->definition_count += defines;
     if (defines) {
         catalog_release_previous(session->cx.catalog);

@@ -286,8 +286,9 @@ sql_block_begin_statement(const struct sql_session *session)
         session->savepoints != NULL || txn_read_only(session->txn)) {
         return NULL;
     }
-    return session->repeatable_read ? "BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE"
-                                    : "BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE";
+    return session->repeatable_read    ? "BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE"
+           : session->says_uncommitted ? "BEGIN ISOLATION LEVEL READ UNCOMMITTED, READ WRITE"
+                                       : "BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE";
 }
 
 struct part_counts {

@@ -215,7 +215,9 @@ session__settings(struct sql_session *session)
                                  .reads_strong =
                                      session__read_level(session) == SETTINGS_READS_STRONG};
     if (session->txn != NULL) {
-        now->isolation = session->repeatable_read ? "repeatable read" : "read committed";
+        now->isolation = session->repeatable_read    ? "repeatable read"
+                         : session->says_uncommitted ? "read uncommitted"
+                                                     : "read committed";
         now->read_only = txn_read_only(session->txn) ? "on" : "off";
     }
     return &session->settings;
@@ -230,7 +232,6 @@ sql_setting(struct sql_session *session, const char *name)
 enum status
 sql_set(struct sql_session *session, const char *name, const char *value, struct diag *diag)
 {
-    const char *reported;
     if (settings_role_id(name) == SETTING_SESSION_AUTHORIZATION) {
         return STATUS_OK; /* the login overrides it, as in PostgreSQL */
     }
@@ -241,8 +242,21 @@ sql_set(struct sql_session *session, const char *name, const char *value, struct
         return STATUS_OK; /* a router repeats what ALTER ROLE .. SET has given */
     }
     TRY(begin_startup(session, diag));
-    return end_startup(session,
-                       session__set(&session->cx, name, value, SCOPE_STARTUP, &reported));
+    return end_startup(session, session__set(&session->cx, name, value, SCOPE_STARTUP));
+}
+
+void
+sql_each_reported_setting(struct sql_session *session,
+                          void (*each)(void *arg, const char *name, const char *value),
+                          void *arg)
+{
+    settings_each_reported(session__settings(session), each, arg);
+}
+
+uint64_t
+sql_settings_version(struct sql_session *session)
+{
+    return session->settings.change_count * 2 + session__in_recovery(&session->cx);
 }
 
 void
@@ -386,7 +400,6 @@ hook_session_no(struct sql_context *cx)
 static enum status
 hook_set_setting(struct sql_context *cx, const char *name, const char *value, bool is_local)
 {
-    const char *reported;
     bool is_mode = false;
     if (value != NULL) {
         TRY(session__set_mode_by_name(cx, name, value, &is_mode));
@@ -394,8 +407,7 @@ hook_set_setting(struct sql_context *cx, const char *name, const char *value, bo
     if (is_mode) {
         return STATUS_OK;
     }
-    enum status status =
-        session__set(cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION, &reported);
+    enum status status = session__set(cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION);
     if (settings_role_id(name) != SETTING_COUNT) {
         audited_call(cx, "set_config", status, name);
     } else if (status == STATUS_OK && !is_local) { /* roles: see sql_role_statements() */

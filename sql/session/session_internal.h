@@ -241,6 +241,7 @@ struct sql_session {
     bool runs_executed; /* the statement has taken the place of an EXECUTE */
     enum block block;
     bool snapshot_taken, repeatable_read;
+    bool says_uncommitted;  /* READ COMMITTED was asked for as READ UNCOMMITTED */
     struct csn kept_csn;    /* of an earlier snapshot that DROP looks through again; 0: none */
     struct buf configured;  /* names that set_config() has set, each with a zero byte */
     bool is_audited;        /* the audit log waits for the end of this transaction */
@@ -261,7 +262,7 @@ struct sql_session {
     struct gtid doubt;     /* of a commit given up; number 0: none */
     bool chain;            /* COMMIT AND CHAIN */
     enum isolation chain_isolation;
-    bool chain_read_only;
+    bool chain_read_only, chain_says_uncommitted;
 
     /* routines (routine.h, vantage.h) */
     struct list routines; /* those that are kept, the newest first */
@@ -330,7 +331,7 @@ MUST_CHECK enum status session__read_setting(struct sql_context *cx, const char 
 MUST_CHECK enum status session__apply_role_settings(struct sql_session *session);
 /* settings_set() with the checks of privileges. `value` NULL: the default. */
 MUST_CHECK enum status session__set(struct sql_context *cx, const char *name, const char *value,
-                                    enum setting_scope scope, const char **reported_out);
+                                    enum setting_scope scope);
 
 /* ---- alter_system.c ---- */
 /* Brings settings.in_maintenance up to date. The session has a snapshot. */

@@ -46,25 +46,14 @@ pass_notice(struct sql_sink *sink, const char *severity, const struct diag *diag
     }
 }
 
-static void
-pass_parameter(struct sql_sink *sink, const char *name, const char *value)
-{
-    struct sql_sink *client = spooling_of(sink)->client;
-    if (client->parameter != NULL) {
-        client->parameter(client, name, value);
-    }
-}
-
 void
 spooled__run(struct sql_session *session, struct run *run, struct sql_sink *sink,
              struct sql_result *result)
 {
-    struct spooling_sink spooling = {.sink = {.columns = skip_columns,
-                                              .rows = keep_rows,
-                                              .notice = pass_notice,
-                                              .parameter = pass_parameter},
-                                     .client = sink,
-                                     .run = run};
+    struct spooling_sink spooling = {
+        .sink = {.columns = skip_columns, .rows = keep_rows, .notice = pass_notice},
+        .client = sink,
+        .run = run};
     run__step(session, run, 0, &spooling.sink, result);
 }
 

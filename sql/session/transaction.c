@@ -105,6 +105,7 @@ session__begin_at(struct sql_session *session, enum block block, int64_t start_u
     ASSERT(session->txn == NULL);
     ASSERT(session->block == BLOCK_NONE);
     session->repeatable_read = session->settings.repeatable_read;
+    session->says_uncommitted = session->settings.says_uncommitted;
     struct txn_options options = {
         .isolation =
             session->repeatable_read ? ISOLATION_REPEATABLE_READ : ISOLATION_READ_COMMITTED,
@@ -366,6 +367,7 @@ start_next_of_chain(struct sql_session *session, struct diag *diag)
     }
     txn_set_isolation(session->txn, session->chain_isolation);
     session->repeatable_read = session->chain_isolation == ISOLATION_REPEATABLE_READ;
+    session->says_uncommitted = session->chain_says_uncommitted;
     txn_set_read_only(session->txn, session->chain_read_only);
     return SQL_DONE;
 }
@@ -580,7 +582,11 @@ set_isolation(struct sql_session *session, enum ast_isolation isolation, struct 
                          "isolation level SERIALIZABLE is not supported");
     }
     bool repeatable_read = isolation == AST_ISOLATION_REPEATABLE_READ;
-    if (isolation == AST_ISOLATION_DEFAULT || repeatable_read == session->repeatable_read) {
+    if (isolation == AST_ISOLATION_DEFAULT) {
+        return STATUS_OK;
+    }
+    session->says_uncommitted = isolation == AST_ISOLATION_READ_UNCOMMITTED;
+    if (repeatable_read == session->repeatable_read) {
         return STATUS_OK;
     }
     if (session->snapshot_taken) {
@@ -637,12 +643,12 @@ session__set_modes(struct sql_session *session, const struct ast_transaction_mod
         return refuse_mode(diag,
                            "SET TRANSACTION [NOT] DEFERRABLE must be called before any query");
     }
-    const char *reported; /* as in PostgreSQL, the mode changes nothing below SERIALIZABLE */
+    /* As in PostgreSQL, the mode changes nothing below SERIALIZABLE. */
     return modes->deferrable == AST_CHOICE_DEFAULT
                ? STATUS_OK
                : settings_set(&session->settings, "transaction_deferrable",
                               modes->deferrable == AST_CHOICE_YES ? "on" : "off", true, true,
-                              &reported, diag);
+                              diag);
 }
 
 static void
@@ -676,6 +682,7 @@ note_chain(struct sql_session *session, bool chain)
     if (chain) {
         session->chain_isolation =
             session->repeatable_read ? ISOLATION_REPEATABLE_READ : ISOLATION_READ_COMMITTED;
+        session->chain_says_uncommitted = session->says_uncommitted;
         session->chain_read_only = session->txn != NULL && txn_read_only(session->txn);
     }
 }

@@ -14,15 +14,12 @@
 
 /* ---- SET, SHOW ---- */
 static enum status
-apply_setting(struct sql_session *session, const char *name, const char *value, bool is_local,
-              struct sql_sink *sink)
+apply_setting(struct sql_session *session, const char *name, const char *value, bool is_local)
 {
-    const char *reported = NULL;
     bool is_first = false;
     TRY(ddl__check_default_tablespace(session, name, value));
     TRY(session__guards_setting(name) ? session__begin_lookup(session, &is_first) : STATUS_OK);
-    TRY(session__set(&session->cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION,
-                     &reported));
+    TRY(session__set(&session->cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION));
     session__end_lookup(session, is_first);
     /* The router repeats the text of a SET. It does not see one in a routine. And 'ISO' keeps
      * the order of day and month, so that text is not the whole value. */
@@ -30,13 +27,7 @@ apply_setting(struct sql_session *session, const char *name, const char *value, 
     if (!is_local && (is_unseen || (value != NULL && strcasecmp(name, "datestyle") == 0))) {
         session__note_configured(session, name);
     }
-    if (settings_role_id(name) != SETTING_COUNT && sink->parameter != NULL) {
-        sink->parameter(sink, "is_superuser", sql_setting(session, "is_superuser"));
-    }
     txn_set_lock_timeout(session->txn, session->settings.lock_timeout_ns);
-    if (reported != NULL && sink->parameter != NULL) {
-        sink->parameter(sink, reported, sql_setting(session, reported));
-    }
     return STATUS_OK;
 }
 
@@ -61,25 +52,26 @@ utility__set_text(struct arena *arena, const struct ast_set *set)
 }
 
 static enum status
-set_defaults(struct sql_session *session, const struct ast_transaction_modes *modes,
-             struct sql_sink *sink)
+set_defaults(struct sql_session *session, const struct ast_transaction_modes *modes)
 {
     if (modes->isolation == AST_ISOLATION_SERIALIZABLE) {
         return diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "isolation level SERIALIZABLE is not supported");
     }
     if (modes->isolation != AST_ISOLATION_DEFAULT) {
-        bool repeatable = modes->isolation == AST_ISOLATION_REPEATABLE_READ;
-        TRY(apply_setting(session, "default_transaction_isolation",
-                          repeatable ? "repeatable read" : "read committed", false, sink));
+        const char *level =
+            modes->isolation == AST_ISOLATION_REPEATABLE_READ  ? "repeatable read"
+            : modes->isolation == AST_ISOLATION_READ_COMMITTED ? "read committed"
+                                                               : "read uncommitted";
+        TRY(apply_setting(session, "default_transaction_isolation", level, false));
     }
     if (modes->deferrable != AST_CHOICE_DEFAULT) {
         TRY(apply_setting(session, "default_transaction_deferrable",
-                          modes->deferrable == AST_CHOICE_YES ? "on" : "off", false, sink));
+                          modes->deferrable == AST_CHOICE_YES ? "on" : "off", false));
     }
     if (modes->read_only != AST_CHOICE_DEFAULT) {
         TRY(apply_setting(session, "default_transaction_read_only",
-                          modes->read_only == AST_CHOICE_YES ? "on" : "off", false, sink));
+                          modes->read_only == AST_CHOICE_YES ? "on" : "off", false));
     }
     return STATUS_OK;
 }
@@ -184,10 +176,10 @@ statement__set(struct sql_session *session, struct run *run, struct sql_sink *si
     case AST_SET_VALUE:
         TRY(check_one_value(&session->cx, set));
         return apply_setting(session, set->name, utility__set_text(session->cx.arena, set),
-                             set->local, sink);
+                             set->local);
     case AST_SET_DEFAULT:
     case AST_SET_RESET:
-        return apply_setting(session, set->name, NULL, set->local, sink);
+        return apply_setting(session, set->name, NULL, set->local);
     case AST_SET_CURRENT:
         return diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "SET FROM CURRENT is not supported");
@@ -197,7 +189,7 @@ statement__set(struct sql_session *session, struct run *run, struct sql_sink *si
     case AST_SET_TRANSACTION:
         return set_transaction(session, &set->modes, sink);
     case AST_SET_SESSION_CHARACTERISTICS:
-        return set_defaults(session, &set->modes, sink);
+        return set_defaults(session, &set->modes);
     }
     return STATUS_OK;
 }

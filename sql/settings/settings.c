@@ -242,9 +242,9 @@ static void
 note_change(struct settings *settings)
 {
     settings->read_only = !is_off(settings, SETTING_DEFAULT_TRANSACTION_READ_ONLY);
-    settings->repeatable_read =
-        strcmp(value_of(settings, SETTING_DEFAULT_TRANSACTION_ISOLATION), "repeatable read") ==
-        0;
+    const char *isolation = value_of(settings, SETTING_DEFAULT_TRANSACTION_ISOLATION);
+    settings->repeatable_read = strcmp(isolation, "repeatable read") == 0;
+    settings->says_uncommitted = strcmp(isolation, "read uncommitted") == 0;
     const char *tracked = value_of(settings, SETTING_TRACK_FUNCTIONS);
     settings->tracks_plpgsql = strcmp(tracked, "none") != 0;
     settings->tracks_sql = strcmp(tracked, "all") == 0;
@@ -386,9 +386,8 @@ keep_shown(const struct settings *settings, size_t slot, const char *value, stru
 
 enum status
 settings_set(struct settings *settings, const char *name, const char *value, bool is_local,
-             bool in_transaction, const char **reported_out, struct diag *diag)
+             bool in_transaction, struct diag *diag)
 {
-    *reported_out = NULL;
     size_t slot;
     TRY(take_slot(settings, name, &slot, diag));
     const struct setting *setting = row_of(slot);
@@ -413,7 +412,6 @@ settings_set(struct settings *settings, const char *name, const char *value, boo
     }
     replace_value(settings, slot, memory_strdup_anyway(value));
     note_change(settings);
-    *reported_out = setting->report ? setting->name : NULL;
     return STATUS_OK;
 }
 
@@ -421,8 +419,7 @@ enum status
 settings_set_startup(struct settings *settings, const char *name, const char *value,
                      struct diag *diag)
 {
-    const char *reported;
-    TRY(settings_set(settings, name, value, false, false, &reported, diag));
+    TRY(settings_set(settings, name, value, false, false, diag));
     struct setting_slot *slot = &settings->slots[find_slot(settings, name)];
     memory_free(slot->startup);
     slot->startup = slot->value;
@@ -541,6 +538,17 @@ settings_each(const struct settings *settings, bool with_restricted, settings_ea
         }
     }
     return STATUS_OK;
+}
+
+void
+settings_each_reported(const struct settings *settings,
+                       void (*each)(void *arg, const char *name, const char *value), void *arg)
+{
+    for (size_t i = 0; i < SETTING_COUNT; i++) {
+        if (setting_table[i].report) {
+            each(arg, setting_table[i].name, value_of(settings, i));
+        }
+    }
 }
 
 void

@@ -73,7 +73,7 @@ struct settings {
     const char *search_path; /* borrowed from its slot */
     struct text_style style;
     struct disabled_methods disabled;
-    bool read_only, repeatable_read;
+    bool read_only, repeatable_read, says_uncommitted;
     bool tracks_plpgsql, tracks_sql; /* track_functions */
     enum settings_reads reads;
     int64_t max_staleness_ns;
@@ -88,10 +88,10 @@ void settings_init(struct settings *settings, const struct settings_facts *facts
 void settings_deinit(struct settings *settings);
 /* NULL: unknown. Borrowed until the next change. */
 const char *settings_get(const struct settings *settings, const char *name);
-/* `value` NULL: back to the default. *reported_out: a client wants to be told. */
+/* `value` NULL: back to the default. */
 MUST_CHECK enum status settings_set(struct settings *settings, const char *name,
                                     const char *value, bool is_local, bool in_transaction,
-                                    const char **reported_out, struct diag *diag);
+                                    struct diag *diag);
 /* A start-up packet's: RESET goes back to it. */
 MUST_CHECK enum status settings_set_startup(struct settings *settings, const char *name,
                                             const char *value, struct diag *diag);
@@ -114,6 +114,10 @@ typedef enum status (*settings_each_fn)(void *arg, const char *name, const char 
                                         const char *about);
 MUST_CHECK enum status settings_each(const struct settings *settings, bool with_restricted,
                                      settings_each_fn each, void *arg);
+/* Calls `each` for those that a client is told of. */
+void settings_each_reported(const struct settings *settings,
+                            void (*each)(void *arg, const char *name, const char *value),
+                            void *arg);
 /* Calls `each` for those that settings_set_startup() brought. */
 void settings_each_startup(const struct settings *settings,
                            void (*each)(void *arg, const char *name, const char *value),

@@ -99,6 +99,34 @@ def parameters(port):
         print(name + "=" + ("15.*" if name == "server_version" and value.startswith("15.") else value))
 
 
+def reports(port):
+    """Prints each statement after which the client believes another value than SHOW gives."""
+    client = Client(port, TimeZone="Europe/Oslo")
+    client.query("CREATE ROLE reported")
+    names = ("TimeZone", "DateStyle", "IntervalStyle", "application_name", "is_superuser", "session_authorization")
+    texts = ("SELECT set_config('TimeZone', 'Asia/Tokyo', false)", "RESET ALL", "SET DateStyle = German", "DISCARD ALL",
+             "BEGIN", "SET IntervalStyle = iso_8601", "SAVEPOINT s", "SET application_name = inner_part", "ROLLBACK TO s",
+             "ROLLBACK", "BEGIN", "SET LOCAL TimeZone = 'Asia/Tokyo'", "SET LOCAL ROLE reported", "COMMIT",
+             "BEGIN READ ONLY", "SET LOCAL DateStyle = SQL", "ROLLBACK; BEGIN", "COMMIT",
+             "SET TimeZone = 'America/Lima'; SELECT 1 / 0", "DO 'BEGIN SET application_name = routine; END'",
+             "BEGIN", "SET SESSION AUTHORIZATION reported", "ROLLBACK", "SET TimeZone = 'UTC'", "DROP ROLE reported")
+    for text in texts:
+        client.query(text)
+        believed = dict(client.parameters)
+        for name in names:
+            if client.query("SHOW " + name)[:-len(" SHOW I")] != believed[name]:
+                print(text, name, believed[name])
+    client.query("BEGIN; SET TimeZone = 'Asia/Tokyo'")
+    print(client.query("SELECT 1 / 0"), client.parameters["TimeZone"])
+
+
+def protocol_options(port):
+    client = Client(port, start=False)
+    client.packet(struct.pack("!i", PROTOCOL) + b"user\0postgres\0_pq_.one\0x\0_pq_.two\0\0\0")
+    kind, body = client.message()
+    print(kind, *struct.unpack("!ii", body[:8]), *body[8:-1].decode().split("\0"), client.until_ready())
+
+
 def requests(port):
     """SSLRequest and GSSENCRequest are answered N, and the connection goes on."""
     client = Client(port, start=False)

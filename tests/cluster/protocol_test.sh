@@ -35,6 +35,9 @@ standard_conforming_strings=on
 TimeZone=UTC" "$primary"
 equal "in_hot_standby of a standby" on "$(must "$standby" 'SHOW in_hot_standby')"
 
+for port in $primary $standby; do case_is reports "ERROR 22012 E UTC" "$port"; done
+case_is protocol_options "v 196608 2 _pq_.one _pq_.two I" "$primary"
+
 case_is requests "N
 N
 I" "$primary"

@@ -484,14 +484,6 @@ on_notice(struct sql_sink *sink, const char *severity, const struct diag *diag)
 }
 
 static void
-on_parameter(struct sql_sink *sink, const char *name, const char *value)
-{
-    if (!of_sink(sink)->brief) {
-        buf_printf(&of_sink(sink)->out, "parameter %s=%s\n", name, value);
-    }
-}
-
-static void
 on_committed(void *arg)
 {
     struct lab_session *session = arg;
@@ -512,8 +504,7 @@ lab_connect(struct lab *lab, struct lab_session *session)
                                       .copy_out_begin = on_copy_begin,
                                       .copy_out = on_copy_out,
                                       .copy_in_begin = on_copy_begin,
-                                      .notice = on_notice,
-                                      .parameter = on_parameter};
+                                      .notice = on_notice};
     struct sql_session_options options = {.user = "postgres",
                                           .database = "postgres",
                                           .waiter = &session->waiter,

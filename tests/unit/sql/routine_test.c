@@ -255,15 +255,6 @@ function__with_set_clause__shows_and_keeps_its_path(void **state)
                  "0A000");
 }
 
-static void
-body__set_local__client_is_not_told(void **state)
-{
-    struct fixture *f = *state;
-    expect(&f->a, "DO 'BEGIN SET LOCAL DateStyle = German; END'", "DO\n");
-    expect(&f->a, "DO 'BEGIN SET application_name = x; END'",
-           "parameter application_name=x\nDO\n");
-}
-
 int
 main(void)
 {
@@ -279,7 +270,6 @@ main(void)
         CASE(function__uses_a_table_being_altered__0a000),
         CASE(function__fails_after_a_write__statement_fails),
         CASE(function__with_set_clause__shows_and_keeps_its_path),
-        CASE(body__set_local__client_is_not_told),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -30,7 +30,7 @@ settings__set_and_shown__follow_the_transaction(void **state)
          "BEGIN\nSET\nROLLBACK\n[lock_timeout]\n0\nSHOW\n"},
         {"SET extra_float_digits = 3", "SET\n"},
         {"SET client_encoding TO 'utf-8'; SHOW client_encoding",
-         "parameter client_encoding=UTF8\nSET\n[client_encoding]\nUTF8\nSHOW\n"},
+         "SET\n[client_encoding]\nUTF8\nSHOW\n"},
         {"SET client_encoding TO 'latin1'",
          "ERROR 0A000: value \"latin1\" of parameter \"client_encoding\" is not supported\n"},
         {"SELECT current_setting('extra_float_digits')", "[current_setting]\n3\nSELECT 1\n"},

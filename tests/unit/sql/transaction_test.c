@@ -57,8 +57,7 @@ savepoint__rolled_back__restores(void **state)
         {"SAVEPOINT a", "ERROR 25P01: SAVEPOINT can only be used in transaction blocks\n"},
         {"BEGIN; INSERT INTO t VALUES (1, 1); SAVEPOINT a; INSERT INTO t VALUES (2, 2)",
          "BEGIN\nINSERT 0 1\nSAVEPOINT\nINSERT 0 1\n"},
-        {"SET application_name = 'x'; CREATE TABLE u (a int)",
-         "parameter application_name=x\nSET\nCREATE TABLE\n"},
+        {"SET application_name = 'x'; CREATE TABLE u (a int)", "SET\nCREATE TABLE\n"},
         {"INSERT INTO t VALUES (2, 3)",
          "ERROR 23505: duplicate key value violates unique constraint \"t_pkey\"\n"
          "DETAIL: Key (id)=(2) already exists.\n"},
@@ -201,8 +200,7 @@ read_only__changes__refused(void **state)
          "START TRANSACTION\nERROR 25006: cannot execute CREATE TABLE in a read-only "
          "transaction\n"},
         {"ROLLBACK", "ROLLBACK\n"},
-        {"SET default_transaction_read_only = on",
-         "parameter default_transaction_read_only=on\nSET\n"},
+        {"SET default_transaction_read_only = on", "SET\n"},
         {"DELETE FROM t", "ERROR 25006: cannot execute DELETE in a read-only transaction\n"},
         {"BEGIN READ WRITE; DELETE FROM t; COMMIT", "BEGIN\nDELETE 0\nCOMMIT\n"},
     };

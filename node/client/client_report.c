@@ -1,0 +1,49 @@
+/* client_report.c: ParameterStatus for each setting that differs from what the client was told.
+ *
+ * Values are compared before ReadyForQuery, so it does not matter what has changed them: SET,
+ * set_config(), a rollback, the end of a SET LOCAL, or the loss of a session on the primary.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/client/client.h"
+
+static bool
+report(struct client *client, const char *name, const char *value)
+{
+    bool is_new = parameters_put(&client->told, name, value);
+    if (is_new) {
+        wire_parameter(&client->out, name, value);
+    }
+    return is_new;
+}
+
+static void
+report_own(void *arg, const char *name, const char *value)
+{
+    UNUSED(report(arg, name, value));
+}
+
+void
+client_report_settings(struct client *client)
+{
+    uint64_t version = sql_settings_version(client->session);
+    if (version != client->told_version) {
+        client->told_version = version;
+        sql_each_reported_setting(client->session, report_own, client);
+    }
+}
+
+void
+client_report_parameters(struct client *client, const struct parameters *of_primary)
+{
+    for (unsigned i = 0; i < of_primary->count; i++) {
+        if (report(client, of_primary->items[i].name, of_primary->items[i].value)) {
+            client->told_version = 0;
+        }
+    }
+}
+
+void
+client_say_ready(struct client *client, enum sql_txn_status txn_status)
+{
+    client_report_settings(client);
+    wire_ready(&client->out, txn_status);
+}
