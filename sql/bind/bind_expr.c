@@ -824,65 +824,6 @@ bind_nullif(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     return STATUS_OK;
 }
 
-static enum status
-no_array_type(struct binder *b, const struct type *element, int position)
-{
-    return bind__fail_at(b, position,
-                         diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                                   "could not find array type for data type %s",
-                                   bind__type_text(b, element)));
-}
-
-/* Elements that are arrays make an array of more dimensions, which has their type. */
-static enum status
-bind_elements(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-              const struct type *element, struct expr *expr, bool *nested_out)
-{
-    *nested_out = false;
-    for (unsigned i = 0; i < ast->args.count; i++) {
-        const struct ast_expr *item = ast->args.items[i];
-        TRY(item->kind == AST_ARRAY ? bind__array(b, scope, item, element, &expr->args[i])
-                                    : bind__expr(b, scope, item, &expr->args[i]));
-        *nested_out |=
-            item->kind == AST_ARRAY || type_named(expr->args[i]->type) != expr->args[i]->type;
-    }
-    return STATUS_OK;
-}
-
-enum status
-bind__array(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-            const struct type *element, struct expr **expr_out)
-{
-    struct expr *expr = bind__new(b, EXPR_ARRAY, TYPE_INVALID, ast->position);
-    bool nested;
-    expr->arg_count = ast->args.count;
-    expr->args = arena_array(b->arena, struct expr *, ast->args.count);
-    TRY(bind_elements(b, scope, ast, element, expr, &nested));
-    if (element != TYPE_INVALID) { /* ARRAY[..]::int[]: each element is cast */
-        expr->type = element->array_type;
-        for (unsigned i = 0; i < expr->arg_count; i++) {
-            TRY(bind__coerce(b, expr->args[i], nested ? element->array_type : element, -1,
-                             CAST_EXPLICIT, ast->position, &expr->args[i]));
-        }
-    } else if (expr->arg_count == 0) {
-        enum status status =
-            diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INDETERMINATE_DATATYPE,
-                      "cannot determine type of empty array");
-        diag_hint(b->cx->diag,
-                  "Explicitly cast to the desired type, for example ARRAY[]::integer[].");
-        return bind__fail_at(b, ast->position, status);
-    } else {
-        const struct type *common;
-        TRY(bind__common(b, expr->arg_count, expr->args, "ARRAY types", ast->position,
-                         &common));
-        element = nested ? common->element_type : common;
-        expr->type = nested ? common : common->array_type;
-        expr->typmod = bind__common_typmod(expr->arg_count, expr->args);
-    }
-    *expr_out = expr;
-    return expr->type != TYPE_INVALID ? STATUS_OK : no_array_type(b, element, ast->position);
-}
-
 /* ---- casts ---- */
 
 static enum status
@@ -893,13 +834,13 @@ bind_cast(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     int32_t typmod;
     TRY(bind__type_name(b, &ast->type, &type, &typmod));
     const struct ast_expr *arg_ast = ast->args.items[0];
-    const struct type *info = type;
+    bool is_vector = type == TYPE_OIDVECTOR || type == TYPE_INT2VECTOR;
     struct expr *arg = NULL;
     if (arg_ast->kind == AST_STRING && bind__is_stored_type(b, &ast->type)) {
         return bind__stored_value(b, arg_ast, type, expr_out);
     }
-    if (arg_ast->kind == AST_ARRAY && type_is_array(info)) {
-        TRY(bind__array(b, scope, arg_ast, info->element_type, &arg));
+    if (arg_ast->kind == AST_ARRAY && (type_is_array(type) || is_vector)) {
+        TRY(bind__array_as(b, scope, arg_ast, type, &arg));
     } else {
         TRY(bind__expr(b, scope, arg_ast, &arg));
     }

@@ -206,6 +206,28 @@ new_call(struct binder *b, const struct ast_expr *ast, const struct func_match *
     return expr;
 }
 
+/* JDBC passes the OUT parameters of a function as parameters of the type void. */
+static const struct ast_expr *
+without_void_params(struct binder *b, const struct ast_expr *ast)
+{
+    if (b->params == NULL || b->params->variables != NULL || ast->op.within_group) {
+        return ast;
+    }
+    struct ast_expr *call = arena_new(b->arena, struct ast_expr);
+    *call = *ast;
+    call->args = (struct ast_expr_list){
+        .items = arena_array(b->arena, struct ast_expr *, ast->args.count)};
+    for (unsigned i = 0; i < ast->args.count; i++) {
+        struct ast_expr *arg = ast->args.items[i];
+        bool is_void = arg->kind == AST_PARAM && arg->param_no - 1 < b->params->count &&
+                       b->params->types[arg->param_no - 1] == TYPE_VOID;
+        if (!is_void) {
+            call->args.items[call->args.count++] = arg;
+        }
+    }
+    return call->args.count == ast->args.count ? ast : call;
+}
+
 enum status
 bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                struct expr **expr_out)
@@ -218,6 +240,7 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
         TRY(bind__procedure_call(b, scope, ast, expr_out));
         return refuse_aggregate_syntax(b, ast);
     }
+    ast = without_void_params(b, ast);
     struct user_function *of_users;
     TRY(bind__user_functions(b, ast, &of_users));
     bool is_user_aggregate = bind__means_user_aggregate(of_users, ast);

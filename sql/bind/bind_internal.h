@@ -396,6 +396,10 @@ void bind__simplify_row_tests(struct expr *where);
 MUST_CHECK enum status bind__array(struct binder *b, struct scope *scope,
                                    const struct ast_expr *ast, const struct type *element,
                                    struct expr **expr_out);
+/* ARRAY[..]::type, where the type is an array, oidvector or int2vector. */
+MUST_CHECK enum status bind__array_as(struct binder *b, struct scope *scope,
+                                      const struct ast_expr *ast, const struct type *type,
+                                      struct expr **expr_out);
 const char *bind__column_name(const struct ast_expr *ast); /* "?column?" if nothing better */
 const char *bind__clause_name(enum clause clause);
 
@@ -555,6 +559,11 @@ unsigned bind__add_target(struct binder *b, struct query *query, struct target t
 /* Is it sure that a target may be replaced by a cast of it? Not where it orders, groups or is
  * made distinct, nor of a set operation. */
 bool bind__targets_are_free(const struct query *query);
+/* A target that is a parameter without a type takes the type that another use has given it.
+ * PostgreSQL may answer 42P08 instead, but release 0.6.0 accepted this in a query that sorts or
+ * groups. */
+MUST_CHECK enum status bind__adopt_param_type(struct binder *b, struct query *query,
+                                              unsigned target_no);
 /* A query around it: SELECT * FROM (query), to hang casts on. */
 struct query *bind__wrap(struct binder *b, struct query *query);
 

@@ -316,16 +316,21 @@ static enum status
 bind_insert_select(struct binder *b, struct scope *outer, const struct ast_insert *ast,
                    struct query *insert)
 {
-    const struct ast_select *select = ast->source;
-    bool keeps_unknown = select->order_by.count == 0 && select->group_by.count == 0 &&
-                         !select->distinct && select->set_operation == AST_SET_NONE;
     struct query *source = NULL;
-    TRY(bind__select(b, outer, outer->with, select, keeps_unknown, &source));
+    TRY(bind__select(b, outer, outer->with, ast->source, true, &source));
     unsigned count = bind__visible_count(source);
     int extra = count > insert->insert_column_count
                     ? source->targets[insert->insert_column_count].expr->position
                     : 0;
     TRY(match_value_count(b, ast, insert, count, extra));
+    for (unsigned i = 0; i < count; i++) { /* before a query is wrapped around them */
+        if (source->targets[i].expr->type == TYPE_UNKNOWN) {
+            const struct column_def *column =
+                &insert->table->columns[insert->insert_columns[i]];
+            TRY(bind__adopt_param_type(b, source, i));
+            TRY(bind__assign(b, source->targets[i].expr, column, &source->targets[i].expr));
+        }
+    }
     for (unsigned i = 0; i < count; i++) {
         const struct column_def *column = &insert->table->columns[insert->insert_columns[i]];
         if (!needs_assignment(source->targets[i].expr, column)) {

@@ -84,6 +84,12 @@ find_expression(struct binder *b, struct scope *scope, const struct ast_expr *as
     struct query *query = scope->query;
     struct expr *expr = NULL;
     TRY(bind__expr(b, scope, ast, &expr));
+    for (unsigned i = 0; expr->type == TYPE_UNKNOWN && i < query->target_count; i++) {
+        if (expr_equal(query->targets[i].expr, expr)) {
+            *target_no_out = i;
+            return STATUS_OK;
+        }
+    }
     TRY(bind__resolve_unknown(b, &expr));
     for (unsigned i = 0; i < query->target_count; i++) {
         if (expr_equal(query->targets[i].expr, expr)) {
@@ -111,6 +117,14 @@ bind__check_comparable(struct binder *b, const struct expr *expr, bool orders, i
         diag_hint(b->cx->diag, "Use an explicit ordering operator or modify the query.");
     }
     return bind__fail_at(b, position, STATUS_INVALID);
+}
+
+/* A literal that sorts or groups is text; other targets may get their types later. */
+static enum status
+make_key(struct binder *b, struct query *query, unsigned target_no, bool orders, int position)
+{
+    TRY(bind__resolve_unknown(b, &query->targets[target_no].expr));
+    return bind__check_comparable(b, query->targets[target_no].expr, orders, position);
 }
 
 /* ---- ORDER BY ---- */
@@ -207,7 +221,7 @@ bind_distinct_on(struct binder *b, struct scope *scope, const struct ast_select 
         if (!found) {
             TRY(find_expression(b, scope, item, &targets[i]));
         }
-        TRY(bind__check_comparable(b, query->targets[targets[i]].expr, false, begin_of(item)));
+        TRY(make_key(b, query, targets[i], false, begin_of(item)));
         if (!is_distinct_on(query, targets[i])) {
             query->distinct_on[query->distinct_on_count++] = targets[i];
         }
@@ -243,8 +257,7 @@ bind__order_by(struct binder *b, struct scope *scope, const struct ast_select *a
                           "for SELECT DISTINCT, ORDER BY expressions must appear in select "
                           "list"));
         }
-        TRY(bind__check_comparable(b, query->targets[target_no].expr, true,
-                                   begin_of(sort->expr)));
+        TRY(make_key(b, query, target_no, true, begin_of(sort->expr)));
         add_sort_key(query, sort, target_no);
     }
     for (unsigned i = 0;
@@ -355,7 +368,7 @@ bind__group(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     if (!found) {
         TRY(find_expression(b, scope, ast, &target_no));
     }
-    TRY(bind__check_comparable(b, query->targets[target_no].expr, false, begin_of(ast)));
+    TRY(make_key(b, query, target_no, false, begin_of(ast)));
     return add_group(b, query, target_no, group_no_out);
 }
 

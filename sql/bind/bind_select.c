@@ -141,6 +141,19 @@ resolve_targets(struct binder *b, struct query *query)
 
 /* ---- casts of a whole query's columns ---- */
 
+enum status
+bind__adopt_param_type(struct binder *b, struct query *query, unsigned target_no)
+{
+    struct expr **expr = &query->targets[target_no].expr;
+    if ((*expr)->kind != EXPR_PARAM || bind__targets_are_free(query)) {
+        return STATUS_OK;
+    }
+    const struct type *known = b->params->types[(*expr)->param_no - 1];
+    return known == TYPE_INVALID
+               ? STATUS_OK
+               : bind__coerce(b, *expr, known, -1, CAST_IMPLICIT, (*expr)->position, expr);
+}
+
 bool
 bind__targets_are_free(const struct query *query)
 {
@@ -219,6 +232,17 @@ set_operation_name(enum ast_set_operation operation)
                                             : "EXCEPT";
 }
 
+/* A target without a type is no key of its query, so it gets its type in place. */
+static enum status
+close_literal(struct binder *b, struct query *branch, unsigned i, const struct type *type)
+{
+    struct expr **expr = &branch->targets[i].expr;
+    TRY((*expr)->type != TYPE_UNKNOWN ? STATUS_OK : bind__adopt_param_type(b, branch, i));
+    return (*expr)->type != TYPE_UNKNOWN
+               ? STATUS_OK
+               : bind__coerce(b, *expr, type, -1, CAST_IMPLICIT, (*expr)->position, expr);
+}
+
 /* Casts column `i` of a branch; *query may become a query around it. */
 static enum status
 cast_branch(struct binder *b, struct query **query, unsigned i, const struct type *type,
@@ -275,18 +299,14 @@ join_branches(struct binder *b, const struct ast_select *ast, struct query *quer
         if (query->set_operation != SET_UNION_ALL) {
             TRY(bind__check_comparable(b, query->targets[i].expr, false, left->expr->position));
         }
-        TRY(cast_branch(b, &query->left, i, type, what));
-        TRY(cast_branch(b, &query->right, i, type, what));
+        TRY(close_literal(b, query->left, i, type));
+        TRY(close_literal(b, query->right, i, type));
+    }
+    for (unsigned i = 0; i < count; i++) {
+        TRY(cast_branch(b, &query->left, i, query->targets[i].expr->type, what));
+        TRY(cast_branch(b, &query->right, i, query->targets[i].expr->type, what));
     }
     return STATUS_OK;
-}
-
-/* Literals stay open in a branch whose targets nothing else looks at. */
-static bool
-may_keep_unknown(const struct ast_select *ast)
-{
-    return ast->set_operation == AST_SET_NONE && ast->order_by.count == 0 &&
-           ast->group_by.count == 0 && !ast->distinct;
 }
 
 static enum status
@@ -300,13 +320,11 @@ bind_set_operation(struct binder *b, struct scope *scope, const struct ast_selec
         [AST_SET_EXCEPT] = {SET_EXCEPT, SET_EXCEPT_ALL},
     };
     query->set_operation = operations[ast->set_operation][ast->set_all];
-    TRY(bind__select(b, scope, scope->with, ast->left, may_keep_unknown(ast->left),
-                     &query->left));
+    TRY(bind__select(b, scope, scope->with, ast->left, true, &query->left));
     if (recursion != NULL) {
         TRY(bind__begin_right_side(b, recursion, query->left));
     }
-    TRY(bind__select(b, scope, scope->with, ast->right, may_keep_unknown(ast->right),
-                     &query->right));
+    TRY(bind__select(b, scope, scope->with, ast->right, true, &query->right));
     TRY(join_branches(b, ast, query));
     TRY(bind__set_order_by(b, ast, query));
     return bind__limit(b, scope, ast);
@@ -399,7 +417,7 @@ bind_core(struct binder *b, struct scope *scope, const struct ast_select *ast,
     TRY(bind__condition(b, scope, ast->where, "WHERE", &query->where));
     scope->clause = CLAUSE_HAVING;
     TRY(bind__condition(b, scope, ast->having, "HAVING", &query->having));
-    if (!keep_unknown) {
+    if (!keep_unknown || (ast->distinct && ast->distinct_on.count == 0)) {
         TRY(resolve_targets(b, query));
     }
     query->distinct = ast->distinct;

@@ -174,14 +174,30 @@ op_equal(const struct expr *a, const struct expr *b)
            may_cut(a) == may_cut(b);
 }
 
+const struct value *
+expr_constant(const struct expr *expr)
+{
+    while (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_RELABEL &&
+           expr->typmod < 0) {
+        expr = expr->args[0];
+    }
+    return expr->kind == EXPR_CONST ? &expr->constant : NULL;
+}
+
 bool
 expr_equal(const struct expr *a, const struct expr *b)
 {
     if (a == b) {
         return true;
     }
-    if (a->kind != b->kind || a->type != b->type || a->typmod != b->typmod ||
-        a->arg_count != b->arg_count) {
+    if (a->type != b->type || a->typmod != b->typmod) {
+        return false;
+    }
+    if (a->kind != b->kind) { /* the stored text of IN over varchar has casts of its literals */
+        const struct value *of_a = expr_constant(a), *of_b = expr_constant(b);
+        return of_a != NULL && of_b != NULL && value_equal(a->type, of_a, of_b);
+    }
+    if (a->arg_count != b->arg_count) {
         return false;
     }
     bool same;

@@ -13,7 +13,8 @@ struct comparison {
 static bool
 is_constant(const struct expr *expr)
 {
-    return expr->kind == EXPR_CONST && !expr->constant.is_null;
+    const struct value *value = expr_constant(expr);
+    return value != NULL && !value->is_null;
 }
 
 static bool
@@ -41,12 +42,13 @@ static bool
 compare_constants(const struct expr *a, const struct expr *b, int *order_out)
 {
     if (type_is_integer(a->type) && type_is_integer(b->type)) {
-        int64_t x = value_integer(a->type, &a->constant);
-        int64_t y = value_integer(b->type, &b->constant);
+        int64_t x = value_integer(a->type, expr_constant(a));
+        int64_t y = value_integer(b->type, expr_constant(b));
         *order_out = (x > y) - (x < y);
         return true;
     }
-    *order_out = a->type == b->type ? value_compare(a->type, &a->constant, &b->constant) : 0;
+    *order_out =
+        a->type == b->type ? value_compare(a->type, expr_constant(a), expr_constant(b)) : 0;
     return a->type == b->type;
 }
 
@@ -88,7 +90,7 @@ read_truth(const struct expr *expr, bool *value_out)
     struct comparison c;
     if (read_comparison(expr, &c) && c.constant->type == TYPE_BOOL &&
         (c.sign == '=' || c.sign == '!')) {
-        *value_out = (c.constant->constant.b != 0) == (c.sign == '=');
+        *value_out = (expr_constant(c.constant)->b != 0) == (c.sign == '=');
         return c.value;
     }
     *value_out = expr->kind != EXPR_NOT;
@@ -129,6 +131,44 @@ rejects_null(const struct expr *condition, const struct expr *value)
     }
     bool is_any = condition->kind == EXPR_ANY_ARRAY && !condition->op.negated;
     return is_strict_in(is_any ? condition->args[0] : condition, value);
+}
+
+/* ---- x = ANY (ARRAY[a, b]) ---- */
+/* pg_dump writes IN in this form, and a restored index must serve the same statements. The
+ * array may have a cast, which gives it the element type of the operator. */
+static const struct expr *
+listed_array(const struct expr *expr)
+{
+    if (expr->kind != EXPR_ANY_ARRAY || expr->op.negated) {
+        return NULL;
+    }
+    const struct expr *array = expr->args[1];
+    while (array->kind == EXPR_CAST && array->op.cast.method == CAST_RELABEL &&
+           array->typmod < 0) {
+        array = array->args[0];
+    }
+    bool is_flat = array->kind == EXPR_ARRAY && array->arg_count > 0 &&
+                   array->args[0]->type == array->type->element_type;
+    return is_flat ? array : NULL;
+}
+
+/* Does `given` imply the comparison with one of the elements? */
+static bool
+is_in_array(const struct expr *any, const struct expr *given)
+{
+    const struct expr *array = listed_array(any);
+    struct expr test = {.kind = EXPR_FUNC, .type = TYPE_BOOL, .typmod = -1, .arg_count = 2};
+    test.op.func = any->op.func;
+    for (unsigned i = 0; array != NULL && i < array->arg_count; i++) {
+        struct expr element = *array->args[i];
+        element.type = any->args[1]->type->element_type;
+        struct expr *args[] = {any->args[0], &element};
+        test.args = args;
+        if (is_constant(&element) && comparison_implied(&test, given)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- all ---- */
@@ -181,11 +221,23 @@ implied_by_one(const struct expr *wanted, const struct expr *given)
         return rejects_null(given, wanted->args[0]);
     case EXPR_IS_TRUE:
         return expr_equal(wanted->args[0], given);
+    case EXPR_ANY_ARRAY:
+        return is_in_array(wanted, given);
     case EXPR_IN_LIST:
         return !wanted->op.negated && is_in_list(wanted, given);
     default:
         return given->kind == EXPR_IS_TRUE && expr_equal(wanted, given->args[0]);
     }
+}
+
+static bool
+implied_by_each(const struct expr *wanted, const struct expr *alternatives)
+{
+    bool is_implied = true;
+    for (unsigned i = 0; is_implied && i < alternatives->arg_count; i++) {
+        is_implied = implied_by_one(wanted, alternatives->args[i]);
+    }
+    return is_implied;
 }
 
 bool
@@ -203,6 +255,9 @@ expr_is_implied(const struct expr *wanted, const struct expr *const *given, unsi
         }
     }
     for (unsigned i = 0; i < count; i++) {
+        if (given[i]->kind == EXPR_OR && implied_by_each(wanted, given[i])) {
+            return true;
+        }
         if (given[i]->kind == EXPR_AND
                 ? expr_is_implied(wanted, (const struct expr *const *)given[i]->args,
                                   given[i]->arg_count)

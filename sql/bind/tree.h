@@ -433,6 +433,8 @@ bool expr_makes_row(const struct expr *expr);
 struct expr *set_call_column(struct arena *arena, const struct expr *call, unsigned no);
 /* Do they mean the same, for one row? Sub-queries are compared by `subquery_text`. */
 bool expr_equal(const struct expr *a, const struct expr *b);
+/* The value of a constant, also behind casts that keep its bytes; NULL: it is none. */
+const struct value *expr_constant(const struct expr *expr);
 /* The aggregate of `query` that `expr`, `depth` queries further in, stands for; or NULL. */
 struct expr *query_lifted_aggregate(const struct query *query, const struct expr *expr,
                                     unsigned depth);

@@ -458,3 +458,21 @@ string_to_table(SET_PARAMETERS)
     }
     return set__next_elements(call, result, count_out);
 }
+
+/* ARRAY[..]::oidvector or int2vector: the same elements, numbered from 0. */
+DEFINE_ROWS_OF(vector_of_array, 1)
+{
+    struct array array = array_open(types[0], v[0].bytes);
+    if (array.shape.dimensions > 1 || array.nulls != NULL) {
+        return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                         "array is not a valid %s", call->result_type->name);
+    }
+    struct array_builder builder;
+    array_begin(&builder, array.element);
+    for (struct value element; array_next(&array, &element);) {
+        array_add(&builder, &element);
+    }
+    array.shape.lower[0] = 0;
+    out->bytes = array_finish_shaped(&builder, &array.shape, call->arena);
+    return STATUS_OK;
+}
