@@ -15,7 +15,7 @@ ANY_NUMBER = {"concat": 1, "concat_ws": 2, "format": 1}
 HEAD = """# Functions, operators, casts and aggregates
 
 Everything that RustyDB computes, made from `sql/func/*.def`. Names, types and results are PostgreSQL 15's; a name that
-is not here is an error: 42883, or 0A000 for text search and for PostgreSQL's functions of administration.
+is not here is an error: 0A000 if PostgreSQL has it, else 42883.
 """
 
 
@@ -63,6 +63,8 @@ def set_functions():
     rows = {}
     for name, result, arguments in SET_FUNC.findall((FUNC / "series.c").read_text().replace("\n", " ")):
         rows.setdefault(name, []).append(signature(arguments.split(","), result, ""))
+    for name in re.findall(r'SET_FUNC_LIST\(\d+, "(\w+)"', (FUNC / "series.c").read_text()):
+        rows[name] = [signature([], "RECORD", "()")]
     return rows
 
 

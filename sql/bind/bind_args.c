@@ -1,7 +1,9 @@
 /* bind_args.c: arguments of calls: by name, left out, or as one array (VARIADIC).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/types/array.h"
+#include "sql/types/postgres_names.h"
 
 static enum status
 fail(struct binder *b, int position, const char *message)
@@ -84,6 +86,11 @@ place_args(struct binder *b, const struct ast_expr *ast,
 enum status
 bind__no_such_function(struct binder *b, struct scope *scope, const struct ast_expr *ast)
 {
+    if (postgres_has(POSTGRES_FUNCTION, ast->op.schema, ast->op.name) &&
+        !builtin_proc_has_name(ast->op.name)) {
+        return bind__fail_at(b, ast->position,
+                             postgres_refuse("function", ast->op.name, b->cx->diag));
+    }
     const char *list = "";
     for (unsigned i = 0; i < MIN(ast->args.count, FUNC_ARGS_MAX); i++) {
         const struct ast_expr *arg = ast->args.items[i];

@@ -4,6 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
 #include "sql/types/collation.h"
+#include "sql/types/postgres_names.h"
 
 enum status
 bind_check_collation(const char *schema, const char *name, struct diag *diag)
@@ -11,6 +12,9 @@ bind_check_collation(const char *schema, const char *name, struct diag *diag)
     if ((schema == NULL || strcmp(schema, "pg_catalog") == 0) &&
         collation_by_name(name) != NULL) {
         return STATUS_OK;
+    }
+    if (postgres_has(POSTGRES_COLLATION, schema, name)) {
+        return postgres_refuse("collation", name, diag);
     }
     return diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
                      "collation \"%s\" for encoding \"UTF8\" does not exist", name);

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/catalog/catalog_change.h"
+#include "sql/types/postgres_names.h"
 
 const char *
 bind__clause_name(enum clause clause)
@@ -59,7 +60,9 @@ check_schema(struct binder *b, const struct ast_expr *ast)
     uint32_t schema_id = SCHEMA_PG_CATALOG;
     TRY(schema == NULL ? STATUS_OK : catalog_schema_id(b->cx, schema, &schema_id));
     enum status status;
-    if (schema_id != 0) {
+    if (!is_other && postgres_has(POSTGRES_FUNCTION, schema, ast->op.name)) {
+        status = postgres_refuse("function", ast->op.name, b->cx->diag);
+    } else if (schema_id != 0) {
         status = diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
                            "function %s%s%s does not exist", schema == NULL ? "" : schema,
                            schema == NULL ? "" : ".", ast->op.name);
@@ -206,26 +209,36 @@ new_call(struct binder *b, const struct ast_expr *ast, const struct func_match *
     return expr;
 }
 
-/* JDBC passes the OUT parameters of a function as parameters of the type void. */
+/* JDBC passes OUT parameters as parameters of the type void. */
+static bool
+is_void_param(const struct binder *b, const struct ast_expr *arg)
+{
+    return arg->kind == AST_PARAM && b->params != NULL && b->params->variables == NULL &&
+           arg->param_no - 1 < b->params->count &&
+           b->params->types[arg->param_no - 1] == TYPE_VOID;
+}
+
+/* As in PostgreSQL, they are no arguments of the call. */
 static const struct ast_expr *
 without_void_params(struct binder *b, const struct ast_expr *ast)
 {
-    if (b->params == NULL || b->params->variables != NULL || ast->op.within_group) {
+    unsigned count = 0;
+    for (unsigned i = 0; i < ast->args.count; i++) {
+        count += !is_void_param(b, ast->args.items[i]);
+    }
+    if (count == ast->args.count || ast->op.within_group) {
         return ast;
     }
     struct ast_expr *call = arena_new(b->arena, struct ast_expr);
     *call = *ast;
-    call->args = (struct ast_expr_list){
-        .items = arena_array(b->arena, struct ast_expr *, ast->args.count)};
+    call->args =
+        (struct ast_expr_list){.items = arena_array(b->arena, struct ast_expr *, count + 1)};
     for (unsigned i = 0; i < ast->args.count; i++) {
-        struct ast_expr *arg = ast->args.items[i];
-        bool is_void = arg->kind == AST_PARAM && arg->param_no - 1 < b->params->count &&
-                       b->params->types[arg->param_no - 1] == TYPE_VOID;
-        if (!is_void) {
-            call->args.items[call->args.count++] = arg;
+        if (!is_void_param(b, ast->args.items[i])) {
+            call->args.items[call->args.count++] = ast->args.items[i];
         }
     }
-    return call->args.count == ast->args.count ? ast : call;
+    return call;
 }
 
 enum status

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/func/value_text.h"
+#include "sql/types/postgres_names.h"
 
 #include <stdlib.h>
 
@@ -305,34 +306,16 @@ bind__assign(struct binder *b, struct expr *expr, const struct column_def *colum
 
 /* ---- type names ---- */
 
-/* Types of PostgreSQL 15 that are not built. */
-static bool
-is_type_elsewhere(const char *name)
-{
-    static const char *const names[] = {
-        "aclitem", "box",         "cid",          "circle",       "cstring",
-        "line",    "lseg",        "path",         "pg_node_tree", "pg_snapshot",
-        "polygon", "refcursor",   "regcollation", "regconfig",    "regdictionary",
-        "regoper", "regoperator", "tid",          "trigger",      "txid_snapshot",
-        "xml"};
-    for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
-        if (strcmp(name, names[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static enum status
 no_such_type(struct binder *b, const struct ast_type_name *name)
 {
     const char *schema = name->schema == NULL ? "" : name->schema;
-    bool may_be_built_in = schema[0] == '\0' || strcmp(schema, "pg_catalog") == 0;
-    if (may_be_built_in && is_type_elsewhere(name->name)) {
-        return bind__fail_at(b, name->position,
-                             diag_fail(b->cx->diag, STATUS_UNSUPPORTED,
-                                       SQLSTATE_FEATURE_NOT_SUPPORTED,
-                                       "type \"%s\" is not supported", name->name));
+    if (postgres_has_type(name->schema, name->name)) {
+        enum status status = postgres_refuse("type", name->name, b->cx->diag);
+        if (strcmp(name->name, "trigger") == 0 || strcmp(name->name, "event_trigger") == 0) {
+            diag_detail(b->cx->diag, "Triggers and their functions are not supported.");
+        }
+        return bind__fail_at(b, name->position, status);
     }
     enum status status =
         diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,

@@ -391,7 +391,8 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     enum status status =
         func_resolve_among(&choices, types, ast->args.count, &match, b->cx->diag);
     if (status != STATUS_OK && (choices.with_builtins || has_names || ast->op.of_procedure) &&
-        strcmp(b->cx->diag->sqlstate, SQLSTATE_UNDEFINED_FUNCTION) == 0) {
+        (strcmp(b->cx->diag->sqlstate, SQLSTATE_UNDEFINED_FUNCTION) == 0 ||
+         status == STATUS_UNSUPPORTED)) {
         diag_clear(b->cx->diag); /* it may still be a cast or a constructor */
         return has_names && !ast->op.of_procedure ? bind__no_such_function(b, scope, ast)
                                                   : STATUS_OK;

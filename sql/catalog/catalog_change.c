@@ -40,7 +40,8 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
     v[COL_PG_CLASS_OID] = value_oid(c->id);
     v[COL_PG_CLASS_RELNAME] = value_text(c->name);
     v[COL_PG_CLASS_RELNAMESPACE] = value_oid(c->schema);
-    if (catalog__has_row_type(c->id, c->kind)) {
+    bool is_system = c->id < CATALOG_OBJECT_ID_END && c->kind != RELATION_INDEX;
+    if (is_system || catalog__has_row_type(c->id, c->kind)) {
         v[COL_PG_CLASS_RELTYPE] = value_oid(c->id);
     }
     v[COL_PG_CLASS_RELOWNER] = value_oid(sql_role(cx));

@@ -373,6 +373,36 @@ index_definition(struct sql_context *cx, uint32_t oid, int column, bool pretty, 
     return STATUS_OK;
 }
 
+static enum status
+index_traits(struct sql_context *cx, uint32_t oid, int column, struct index_traits *out)
+{
+    const struct table_def *table;
+    const struct index_def *index;
+    TRY(catalog_index_by_id(cx, oid, &table, &index));
+    *out = (struct index_traits){.is_index = index != NULL};
+    if (index == NULL) {
+        return STATUS_OK;
+    }
+    unsigned no = (unsigned)column - 1, key_count = index->storage.column_count;
+    out->is_ordered = !index_is_inverted(&index->storage);
+    out->has_column = no < key_count + index->include_count;
+    out->is_key = no < key_count;
+    out->descending = out->is_key && index->storage.columns[no].descending;
+    out->nulls_first = out->is_key && index->storage.columns[no].nulls_first;
+    return STATUS_OK;
+}
+
+static bool
+is_system_relation(struct sql_context *cx, uint32_t oid)
+{
+    const struct catalogs *catalogs = cx->catalog->catalogs;
+    bool found = false;
+    for (unsigned i = 0; i < catalogs->builtin_count; i++) {
+        found |= catalogs->builtins[i].id.v == oid;
+    }
+    return found;
+}
+
 /* A constraint is on a table, with the index of a key, or on a domain. All 0: nowhere. */
 struct constraint_place {
     struct object_id table;
@@ -689,6 +719,8 @@ catalog_func_hooks(void)
         .creation_schema = creation_schema,
         .schemas_of_path = schemas_of_path,
         .index_definition = index_definition,
+        .index_traits = index_traits,
+        .is_system_relation = is_system_relation,
         .constraint_definition = constraint_definition,
         .expression_text = expression_text,
         .view_definition = view_definition,

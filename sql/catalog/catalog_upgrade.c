@@ -122,6 +122,24 @@ has_class_row(struct sql_context *cx, uint32_t id, const char *name, enum relati
     return status;
 }
 
+/* Release 0.6.0 gave system relations no row type. */
+static enum status
+give_row_type(struct sql_context *cx, uint32_t id, unsigned *changed_io)
+{
+    struct value key = value_oid(id);
+    struct catalog_scan scan;
+    bool found = false;
+    txn_next_command(cx->txn);
+    TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    bool lacks_it = status == STATUS_OK && found && scan.values[COL_PG_CLASS_RELTYPE].u32 == 0;
+    catalog__scan_close(&scan);
+    *changed_io += lacks_it;
+    return lacks_it
+               ? catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELTYPE, key)
+               : status;
+}
+
 /* How many columns pg_attribute has, and how many of them from the first on are this version's.
  */
 static enum status
@@ -198,6 +216,7 @@ upgrade_relation(struct sql_context *cx, const struct table_def *table, unsigned
         (*changed_io)++;
         TRY(describe_anew(cx, table));
     }
+    TRY(give_row_type(cx, table->id.v, changed_io));
     return upgrade_indexes(cx, table, changed_io);
 }
 

@@ -9,6 +9,7 @@
 #include "base/memory.h"
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/search_path.h"
+#include "sql/types/postgres_names.h"
 
 #include <stdlib.h>
 
@@ -347,11 +348,24 @@ catalog_find_table(struct sql_context *cx, const char *schema, const char *name,
     return STATUS_OK;
 }
 
+/* v$ views that are not built. */
+static bool
+is_absent_view(const char *name)
+{
+    static const char *const names[] = {"v$memory_leaks", "v$split_brain_detection",
+                                        "v$suspicious_queries", "v$transaction_log"};
+    bool found = false;
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+        found |= strcmp(name, names[i]) == 0;
+    }
+    return found;
+}
+
 static enum status
 report_missing(struct sql_context *cx, const char *schema, const char *name)
 {
     bool is_system = schema == NULL || strcmp(schema, "pg_catalog") == 0;
-    if (catalog__is_not_built(schema, name)) {
+    if (postgres_has(POSTGRES_RELATION, schema, name) || (is_system && is_absent_view(name))) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "system relation \"%s\" is not supported", name);
     }

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/views.h"
 #include "sql/catalog/catalog_internal.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/descriptions.h"
 #include "sql/func/func.h"
 #include "sql/types/collation.h"
@@ -168,6 +169,25 @@ add_user_type(void *arg, const struct type *type, uint32_t schema)
     return STATUS_OK;
 }
 
+/* The types that no value has. */
+static enum status
+add_listed_types(struct view_rows *rows, const struct catalogs *catalogs)
+{
+    unsigned count;
+    const struct type *types = signature_type_table(&count);
+    for (unsigned i = 0; i < count; i++) {
+        TRY(add_type(rows, &types[i], SCHEMA_PG_CATALOG));
+    }
+    for (unsigned i = 0; i < catalogs->builtin_count; i++) {
+        static const struct type_field none;
+        const struct table_def *relation = &catalogs->builtins[i];
+        struct type_description of = {
+            .oid = relation->id.v, .name = relation->name, .fields = &none};
+        TRY(add_type(rows, catalog__passing_type(rows->arena, &of), relation->schema));
+    }
+    return STATUS_OK;
+}
+
 enum status
 view_types(const struct table_def *table, struct sql_context *cx, struct value **values_out,
            unsigned *row_count_out)
@@ -179,6 +199,7 @@ view_types(const struct table_def *table, struct sql_context *cx, struct value *
     for (unsigned i = 0; i < count; i++) {
         TRY(add_type(&rows, types[i], SCHEMA_PG_CATALOG));
     }
+    TRY(add_listed_types(&rows, cx->catalog->catalogs));
     TRY(catalog_each_type(cx, add_user_type, &(struct user_types){&rows, cx}));
     TRY(catalog__each_row_type(cx, add_user_type, &(struct user_types){&rows, cx}));
     return view_rows_give(&rows, values_out, row_count_out);

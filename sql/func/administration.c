@@ -1,5 +1,5 @@
-/* administration.c: PostgreSQL's functions for administrators that are not built. A call of one
- * is 0A000 with a hint, not 42883. The list is asked only after a look-up has failed.
+/* administration.c: hints for PostgreSQL's functions for administrators that are not built.
+ * The list is asked only after a look-up has failed.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
 

@@ -5,9 +5,17 @@
 #include <stdlib.h>
 
 static const struct type signature_types[] = {
-    {.oid = 269, .sql_name = "table_am_handler"}, {.oid = 325, .sql_name = "index_am_handler"},
-    {.oid = 1263, .sql_name = "cstring[]"},       {.oid = 2275, .sql_name = "cstring"},
-    {.oid = 2281, .sql_name = "internal"},
+#define SIGNATURE_TYPE(oid_, name_, sql_name_, length_, align_, storage_, category_, ...)      \
+    {.oid = oid_,                                                                              \
+     .name = name_,                                                                            \
+     .sql_name = sql_name_,                                                                    \
+     .length = length_,                                                                        \
+     .align = align_,                                                                          \
+     .storage = storage_,                                                                      \
+     .category = category_,                                                                    \
+     .io = {__VA_ARGS__}},
+#include "sql/func/signature_types.def"
+#undef SIGNATURE_TYPE
 };
 
 static const struct io_function {
@@ -44,15 +52,29 @@ signature_type_by_name(struct slice name)
     return NULL;
 }
 
-static const struct type *
-signature_type(uint32_t oid)
+const struct type *
+signature_type_table(unsigned *count_out)
+{
+    *count_out = ARRAY_SIZE(signature_types);
+    return signature_types;
+}
+
+const struct type *
+signature_type_by_oid(uint32_t oid)
 {
     for (size_t i = 0; i < ARRAY_SIZE(signature_types); i++) {
         if (signature_types[i].oid == oid) {
             return &signature_types[i];
         }
     }
-    return type_by_oid(oid);
+    return NULL;
+}
+
+static const struct type *
+signature_type(uint32_t oid)
+{
+    const struct type *type = type_by_oid(oid);
+    return type != NULL ? type : signature_type_by_oid(oid);
 }
 
 struct walk {
@@ -241,4 +263,24 @@ builtin_operator_like(const struct func *signature)
         }
     }
     return NULL;
+}
+
+struct name_search {
+    const char *name;
+    bool found;
+};
+
+static void
+note_name(void *arg, const struct builtin_proc *proc)
+{
+    struct name_search *search = arg;
+    search->found |= strcmp(proc->func.name, search->name) == 0;
+}
+
+bool
+builtin_proc_has_name(const char *name)
+{
+    struct name_search search = {.name = name};
+    builtin_procs_each(note_name, &search);
+    return search.found;
 }

@@ -19,10 +19,13 @@ struct builtin_proc {
 typedef void builtin_proc_visit(void *arg, const struct builtin_proc *proc);
 void builtin_procs_each(builtin_proc_visit *visit, void *arg);
 bool builtin_proc_find(uint32_t oid, struct builtin_proc *proc_out);
+bool builtin_proc_has_name(const char *name);
 /* As a user's function, with names, modes and defaults. */
 struct user_function *builtin_proc_describe(const struct builtin_proc *proc,
                                             struct arena *arena);
 /* A type that has no values and only occurs in signatures, such as cstring; else NULL. */
 const struct type *signature_type_by_name(struct slice name);
+const struct type *signature_type_by_oid(uint32_t oid);
+const struct type *signature_type_table(unsigned *count_out);
 /* The operator with the sign signature->name and exactly these operands; NULL: none. */
 const struct operator_entry *builtin_operator_like(const struct func *signature);

@@ -1,6 +1,7 @@
 /* catalog_func.c: what psql and drivers ask about definitions. Those that need the catalog
  * reach it through func_catalog.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/builtin_proc.h"
 #include "sql/func/descriptions.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_internal.h"
@@ -41,7 +42,9 @@ DEFINE_ROWS(format_type, 2)
                 TRY(hooks_of(call)->type_by_oid(call->cx, v[0].u32, &type));
             }
             if (type == NULL && v[0].u32 != 0) {
-                buf_append_text(&text, "???");
+                bool found;
+                TRY(listed_type_show(call->cx, v[0].u32, &text, &found));
+                buf_append_text(&text, found ? "" : "???");
             } else {
                 TRY(type_show(call->cx, type, typmod, &text));
             }
@@ -89,7 +92,11 @@ DEFINE_ROWS(type_is_visible, 1)
             TRY(hooks->type_by_name(call->cx, name, &found));
         }
     }
-    out->is_null = type == NULL;
+    if (type == NULL && hooks->is_system_relation != NULL &&
+        hooks->is_system_relation(call->cx, v[0].u32)) {
+        return table_is_visible_row(call, v, out);
+    }
+    out->is_null = type == NULL && signature_type_by_oid(v[0].u32) == NULL;
     out->b = found == type;
     return STATUS_OK;
 }
@@ -311,8 +318,9 @@ DEFINE_ROWS(to_regtype, 1)
     if (info == NULL && hooks_of(call)->type_by_name != NULL) {
         TRY(hooks_of(call)->type_by_name(call->cx, v[0].bytes, &info));
     }
-    out->is_null = info == NULL;
     out->u32 = type_oid(info);
+    TRY(info != NULL ? STATUS_OK : listed_type_find(call->cx, v[0].bytes, &out->u32));
+    out->is_null = out->u32 == 0;
     return STATUS_OK;
 }
 /* to_regrole() and its like: a cast that takes names only, and gives NULL where the name means
@@ -321,7 +329,7 @@ DEFINE_ROWS(to_named_oid, 1)
 {
     static const char *const unknown[] = {
         SQLSTATE_UNDEFINED_OBJECT, SQLSTATE_UNDEFINED_FUNCTION, SQLSTATE_AMBIGUOUS_FUNCTION,
-        SQLSTATE_INVALID_SCHEMA_NAME};
+        SQLSTATE_INVALID_SCHEMA_NAME, SQLSTATE_FEATURE_NOT_SUPPORTED};
     const char *name = arena_strndup(call->arena, v[0].bytes.data, v[0].bytes.size);
     if (name[0] != 0 && name[strspn(name, "0123456789-")] == 0) {
         out->is_null = true;

@@ -1,7 +1,7 @@
 /* func.h: functions, operators, casts and aggregates: one table, found by name and types.
  *
  * Promises: names, argument types, strictness and results are PostgreSQL 15's; a name that is
- *           not here is 42883. Functions work on vectors: one call a batch.
+ *           not here is 42883, or 0A000 if PostgreSQL has it. Functions work on vectors.
  * Thread:   constant tables; a call's state is its caller's.
  * See:      functions.def, operators.def, casts.def, aggregates.def.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -12,7 +12,7 @@
 
 #define FUNC_ARGS_MAX 100        /* of a call */
 #define FUNC_ARGS_DECLARED_MAX 8 /* in the tables */
-#define SET_FUNC_COLUMNS_MAX 4
+#define SET_FUNC_COLUMNS_MAX 5
 
 struct sql_context; /* sql/context.h: session, transaction, settings, clock */
 

@@ -41,6 +41,12 @@ struct partition_member {
     bool is_partitioned;
 };
 
+/* What pg_index_column_has_property() asks about an index and one of its columns. */
+struct index_traits {
+    bool is_index, is_ordered; /* is_ordered: a B-tree */
+    bool has_column, is_key, descending, nulls_first;
+};
+
 struct func_catalog_hooks {
     /* regclass input: "t", "s.t", "\"T\""; 42P01 with PostgreSQL's message if there is none,
      * unless `missing_ok`: then *oid_out is 0. */
@@ -50,6 +56,8 @@ struct func_catalog_hooks {
      * none. */
     enum status (*relation_name)(struct sql_context *cx, uint32_t oid, struct buf *out,
                                  bool *found_out);
+    /* Is it a built-in table or view? Its row type has the same oid. */
+    bool (*is_system_relation)(struct sql_context *cx, uint32_t oid);
     /* "s.f" as its parts, in cx->arena; *schema_out NULL: it has none. */
     enum status (*split_name)(struct sql_context *cx, struct slice text,
                               const char **schema_out, const char **name_out);
@@ -103,6 +111,9 @@ struct func_catalog_hooks {
     /* pg_get_indexdef(): `column` 0: the whole CREATE INDEX; else that column of it. */
     enum status (*index_definition)(struct sql_context *cx, uint32_t oid, int column,
                                     bool pretty, struct buf *out, bool *found_out);
+    /* `column` counts from 1; 0: none is asked about. */
+    enum status (*index_traits)(struct sql_context *cx, uint32_t oid, int column,
+                                struct index_traits *out);
     /* pg_get_constraintdef(): "PRIMARY KEY (id)". */
     enum status (*constraint_definition)(struct sql_context *cx, uint32_t oid, bool pretty,
                                          struct buf *out, bool *found_out);

@@ -55,6 +55,8 @@ struct func_session_hooks {
     /* clock_timestamp(): microseconds since 2000-01-01 UTC. */
     int64_t (*now_us)(struct sql_context *cx);
     uint64_t (*session_no)(struct sql_context *cx); /* pg_backend_pid() */
+    /* current_query(): borrowed until the statement ends; NULL: none is under way. */
+    const char *(*query)(struct sql_context *cx);
     /* current_setting(): borrowed until the statement ends; NULL: unknown. */
     enum status (*setting)(struct sql_context *cx, const char *name, const char **value_out);
     /* `value` NULL: back to the default. */

@@ -6,6 +6,9 @@
 #include "sql/func/user_function.h"
 #include "sql/func/value_text.h"
 #include "sql/types/number_text.h"
+#include "sql/types/postgres_names.h"
+
+#include <stdio.h>
 
 static enum status
 read_type(struct sql_context *cx, struct slice text, struct arena *arena, uint32_t *oid_out,
@@ -132,7 +135,14 @@ proc_by_name(struct sql_context *cx, struct slice name, uint32_t *oid_out, struc
                          "more than one function named \"%.*s\"", (int)MIN(name.size, 200U),
                          (const char *)name.data);
     }
-    return search.oid != 0 ? STATUS_OK : no_function(name, diag);
+    if (search.oid != 0) {
+        return STATUS_OK;
+    }
+    char text[200];
+    snprintf(text, sizeof(text), "%.*s", (int)MIN(search.name.size, sizeof(text)),
+             (const char *)search.name.data);
+    return postgres_has(POSTGRES_FUNCTION, NULL, text) ? postgres_refuse("function", text, diag)
+                                                       : no_function(name, diag);
 }
 
 enum status

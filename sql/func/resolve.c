@@ -6,8 +6,10 @@
  * that unknown literals suggest, and last by taking unknowns to be of the one type that is
  * known.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/builtin_proc.h"
 #include "sql/func/func_internal.h"
 #include "sql/func/user_function.h"
+#include "sql/types/postgres_names.h"
 #include "sql/types/span.h"
 #include <stdio.h>
 #include <stdlib.h>
@@ -491,6 +493,53 @@ settle(const struct candidate *chosen, const struct type *const *args, unsigned 
                      "could not find array type for data type %s", element->sql_name);
 }
 
+/* The arguments as functions and operators see them. */
+static void
+without_domains(const struct type *const *args, unsigned arg_count, const struct type **plain)
+{
+    for (unsigned i = 0; i < arg_count; i++) {
+        plain[i] = type_without_domain(args[i]);
+    }
+}
+
+static bool
+fits_signature(const struct postgres_name *signature, const struct type *const *args,
+               unsigned arg_count)
+{
+    const struct type *wanted[FUNC_ARGS_MAX];
+    struct candidate candidate = {.args = wanted};
+    char *end = NULL;
+    bool fits = true;
+    for (const char *at = signature->arguments; *at != '\0'; at = end) {
+        unsigned no = candidate.arg_count++;
+        uint32_t oid = (uint32_t)strtoul(at, &end, 10);
+        wanted[no] = type_by_oid(oid);
+        if (wanted[no] == NULL) { /* only a literal can be of a type that is not built */
+            const struct type *listed = signature_type_by_oid(oid);
+            bool takes_others = listed != NULL && strncmp(listed->name, "any", 3) == 0;
+            fits = fits && (no >= arg_count || args[no] == TYPE_UNKNOWN || takes_others);
+            wanted[no] = TYPE_ANY;
+        }
+    }
+    return fits && arg_count + signature->default_count >= candidate.arg_count &&
+           (arg_count <= candidate.arg_count || signature->is_variadic) &&
+           is_coercible(&candidate, args, arg_count);
+}
+
+/* Would PostgreSQL find something for a call that has found nothing here? */
+static bool
+is_in_postgres(enum postgres_kind kind, const char *name, const struct type *const *given,
+               unsigned arg_count)
+{
+    const struct type *args[FUNC_ARGS_MAX];
+    without_domains(given, arg_count, args);
+    const struct postgres_name *one = postgres_name_next(kind, name, NULL);
+    while (one != NULL && !fits_signature(one, args, arg_count)) {
+        one = postgres_name_next(kind, name, one);
+    }
+    return one != NULL;
+}
+
 static void
 list_types(const struct type *const *args, unsigned arg_count, struct buf *out)
 {
@@ -521,6 +570,10 @@ report_operator(const char *name, const struct type *const *args, unsigned arg_c
         diag_hint(diag, "Could not choose a best candidate operator. You might need to add "
                         "explicit type casts.");
         return STATUS_INVALID;
+    }
+    if (diag != NULL && is_in_postgres(POSTGRES_OPERATOR, name, args, arg_count)) {
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "operator is not supported: %s", shown);
     }
     (void)diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
                     "operator does not exist: %s", shown);
@@ -555,15 +608,6 @@ collect_operators(const char *name, unsigned arg_count, struct candidates *all)
                                                    .arg_count = arg_count,
                                                    .func = func});
         }
-    }
-}
-
-/* The arguments as functions and operators see them. */
-static void
-without_domains(const struct type *const *args, unsigned arg_count, const struct type **plain)
-{
-    for (unsigned i = 0; i < arg_count; i++) {
-        plain[i] = type_without_domain(args[i]);
     }
 }
 
@@ -715,33 +759,15 @@ collect_funcs(const char *name, unsigned arg_count, struct candidates *all)
     }
 }
 
-/* Functions of PostgreSQL's text search that are not built. */
-static bool
-is_text_search(const char *name)
-{
-    static const char *const names[] = {
-        "array_to_tsvector", "json_to_tsvector",  "jsonb_to_tsvector",
-        "numnode",           "phraseto_tsquery",  "plainto_tsquery",
-        "querytree",         "setweight",         "strip",
-        "to_tsquery",        "to_tsvector",       "ts_debug",
-        "ts_delete",         "ts_filter",         "ts_headline",
-        "ts_lexize",         "ts_parse",          "ts_rank",
-        "ts_rank_cd",        "ts_rewrite",        "ts_stat",
-        "tsquery_phrase",    "tsvector_to_array", "websearch_to_tsquery"};
-    bool found = false;
-    for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
-        found |= strcmp(name, names[i]) == 0;
-    }
-    return found;
-}
+enum failure { NONE_EXACT, NONE_FITS, SEVERAL_FIT };
 
 static enum status
 report_func(const char *name, const struct type *const *args, unsigned arg_count,
-            bool ambiguous, struct diag *diag)
+            enum failure failure, struct diag *diag)
 {
-    if (!ambiguous && is_text_search(name)) {
-        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "text search function %s() is not supported", name);
+    bool ambiguous = failure == SEVERAL_FIT;
+    if (diag == NULL) { /* the caller goes on to try a cast */
+        return STATUS_INVALID;
     }
     struct buf types = BUF_EMPTY;
     list_types(args, arg_count, &types);
@@ -750,10 +776,13 @@ report_func(const char *name, const struct type *const *args, unsigned arg_count
              types.data != NULL ? (const char *)types.data : "");
     buf_deinit(&types);
     const char *instead = ambiguous ? NULL : func__administration_hint(signature);
-    if (instead != NULL) {
+    if (instead != NULL ||
+        (failure == NONE_FITS && is_in_postgres(POSTGRES_FUNCTION, name, args, arg_count))) {
         (void)diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                         "function %s is not supported", signature);
-        diag_hint(diag, "%s", instead);
+        if (instead != NULL) {
+            diag_hint(diag, "%s", instead);
+        }
         return STATUS_UNSUPPORTED;
     }
     if (ambiguous) {
@@ -773,7 +802,7 @@ enum status
 func_is_missing(const char *name, const struct type *const *args, unsigned arg_count,
                 struct diag *diag)
 {
-    return report_func(name, args, arg_count, false, diag);
+    return report_func(name, args, arg_count, NONE_EXACT, diag);
 }
 
 enum status
@@ -810,9 +839,10 @@ func_resolve_among(const struct func_choices *choices, const struct type *const 
         (chosen->func != NULL && chosen->func->oid >= CATALOG_OBJECT_ID_END)) {
         chosen = find_best(&all, args, arg_count);
     }
-    enum status status = chosen == NULL
-                             ? report_func(name, args, arg_count, all.count > 1, diag)
-                             : settle(chosen, args, arg_count, out, diag);
+    enum status status =
+        chosen == NULL
+            ? report_func(name, args, arg_count, all.count > 1 ? SEVERAL_FIT : NONE_FITS, diag)
+            : settle(chosen, args, arg_count, out, diag);
     free(all.list);
     return status;
 }

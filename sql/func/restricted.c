@@ -6,6 +6,7 @@
 
 /* These are harmless, or check privileges themselves. */
 static const char *const for_any_role[] = {"clock_timestamp",
+                                           "current_query",
                                            "currval",
                                            "gen_random_uuid",
                                            "lastval",
@@ -58,7 +59,8 @@ static const char *const for_any_role[] = {"clock_timestamp",
                                            "rustydb_transaction_status",
                                            "set_config",
                                            "setseed",
-                                           "setval"};
+                                           "setval",
+                                           "timeofday"};
 
 bool
 func_is_restricted(const struct func *func)

@@ -337,6 +337,12 @@ options_to_table(SET_PARAMETERS)
                  .strict = true},                                                              \
         .column_count = column_count_, .columns = {__VA_ARGS__}, .next = next_                 \
     }
+/* Rows of several columns, without arguments. */
+#define SET_FUNC_LIST(oid_, name_, next_, column_count_, ...)                                  \
+    {                                                                                          \
+        .func = {.oid = oid_, .name = name_, .result = TYPE_RECORD, .strict = true},           \
+        .column_count = column_count_, .columns = {__VA_ARGS__}, .next = next_                 \
+    }
 static const struct set_func set_funcs[] = {
     SET_FUNC(1066, "generate_series", INT4, series_i32_step, true, 3, TYPE_INT4, TYPE_INT4,
              TYPE_INT4),
@@ -362,6 +368,11 @@ static const struct set_func set_funcs[] = {
     SET_FUNC_OF(1689, "aclexplode", RECORD, acl_explode, TYPE_TEXT_ARRAY, 4,
                 {"grantor", TYPE_OID}, {"grantee", TYPE_OID}, {"privilege_type", TYPE_TEXT},
                 {"is_grantable", TYPE_BOOL}),
+    SET_FUNC_LIST(1686, "pg_get_keywords", list_keywords, 5, {"word", TYPE_TEXT},
+                  {"catcode", TYPE_CHAR}, {"barelabel", TYPE_BOOL}, {"catdesc", TYPE_TEXT},
+                  {"baredesc", TYPE_TEXT}),
+    SET_FUNC_LIST(3082, "pg_available_extensions", list_extensions, 3, {"name", TYPE_NAME},
+                  {"default_version", TYPE_TEXT}, {"comment", TYPE_TEXT}),
     SET_FUNC(2331, "unnest", ANYELEMENT, unnest, true, 1, TYPE_ANYARRAY),
     SET_FUNC(1293, "unnest", ANYRANGE, unnest, true, 1, TYPE_ANYMULTIRANGE),
     SET_FUNC(1191, "generate_subscripts", INT4, generate_subscripts_reverse, true, 3,

@@ -9,6 +9,7 @@
 #include "sql/host.h"
 #include "sql/sql.h"
 #include "sql/types/array.h"
+#include "sql/types/postgres_names.h"
 #include "storage/txn/lock_list.h"
 
 #define SLEEP_SECONDS_MAX 1e9 /* 30 years: what nanoseconds hold */
@@ -300,8 +301,7 @@ setting_of(struct func_call *call, struct slice name, bool missing_ok, struct va
     TRY(hooks->setting(call->cx, text, &value));
     out->is_null = value == NULL;
     if (value == NULL && !missing_ok) {
-        return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                         "unrecognized configuration parameter \"%s\"", text);
+        return postgres_refuse_setting(text, call->diag);
     }
     if (value != NULL) {
         out->bytes = func__text(call, value);

@@ -18,6 +18,8 @@ enum status regexp_split_to_table(SET_PARAMETERS);
 enum status partition_tree(SET_PARAMETERS);
 enum status partition_ancestors(SET_PARAMETERS);
 enum status list_temp_files(SET_PARAMETERS);
+enum status list_keywords(SET_PARAMETERS);
+enum status list_extensions(SET_PARAMETERS);
 
 enum status string_to_table(SET_PARAMETERS);
 MUST_CHECK enum status acl_explode(struct set_func_call *call, struct vector *result,

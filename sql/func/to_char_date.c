@@ -2,6 +2,7 @@
  * (HH24, Month, ...) with FM before and TH after; other characters stand for themselves.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
+#include "sql/func/func_session.h"
 #include <stdlib.h>
 
 enum word {
@@ -548,6 +549,17 @@ DEFINE_ROWS(to_char_timestamp, 2)
 DEFINE_ROWS(to_char_timestamptz, 2)
 {
     return show_timestamp(call, v, true, out);
+}
+DEFINE_ROWS(time_of_day, 0)
+{
+    UNUSED(v);
+    const struct func_session_hooks *hooks = call->cx->session_hooks;
+    if (hooks == NULL || hooks->now_us == NULL) {
+        return func__unsupported(call, "timeofday()");
+    }
+    const struct value now[] = {{.i64 = hooks->now_us(call->cx)},
+                                {.bytes = slice_from_text("Dy Mon DD HH24:MI:SS.US YYYY TZ")}};
+    return show_timestamp(call, now, true, out);
 }
 DEFINE_ROWS(to_char_interval, 2)
 {

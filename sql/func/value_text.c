@@ -2,6 +2,7 @@
 #include "sql/func/value_text.h"
 #include "base/errors.h"
 #include "base/wait.h"
+#include "sql/func/builtin_proc.h"
 #include "sql/func/func.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_internal.h"
@@ -9,8 +10,11 @@
 #include "sql/types/array.h"
 #include "sql/types/identifier.h"
 #include "sql/types/number_text.h"
+#include "sql/types/postgres_names.h"
 #include "sql/types/record.h"
+
 #include "sql/types/text_style.h"
+#include <stdio.h>
 
 bool
 type_is_named(const struct type *type)
@@ -44,6 +48,47 @@ type_show(struct sql_context *cx, const struct type *type, int32_t typmod, struc
     return STATUS_OK;
 }
 
+enum status
+listed_type_show(struct sql_context *cx, uint32_t oid, struct buf *out, bool *found_out)
+{
+    const struct func_catalog_hooks *hooks = hooks_of(cx);
+    const struct type *type = signature_type_by_oid(oid);
+    *found_out = type != NULL;
+    if (type != NULL) {
+        buf_append_text(out, type->sql_name);
+    } else if (hooks->is_system_relation != NULL && cx->txn != NULL &&
+               hooks->is_system_relation(cx, oid)) {
+        TRY(hooks->relation_name(cx, oid, out, found_out));
+    }
+    return STATUS_OK;
+}
+
+enum status
+listed_type_find(struct sql_context *cx, struct slice name, uint32_t *oid_out)
+{
+    const struct func_catalog_hooks *hooks = hooks_of(cx);
+    const char *schema, *plain;
+    *oid_out = 0;
+    if (hooks->is_system_relation == NULL || cx->txn == NULL) {
+        return STATUS_OK;
+    }
+    *oid_out = type_oid(signature_type_by_name(name));
+    bool is_name = name.size > 0 && memchr(name.data, ' ', name.size) == NULL &&
+                   name.data[name.size - 1] != ']';
+    if (*oid_out != 0 || !is_name) {
+        return STATUS_OK;
+    }
+    TRY(hooks->split_name(cx, name, &schema, &plain));
+    if (schema == NULL || strcmp(schema, "pg_catalog") == 0) {
+        *oid_out = type_oid(signature_type_by_name(slice_from_text(plain)));
+    }
+    if (*oid_out == 0) {
+        TRY(hooks->relation_by_name(cx, name, true, oid_out));
+        *oid_out = hooks->is_system_relation(cx, *oid_out) ? *oid_out : 0;
+    }
+    return STATUS_OK;
+}
+
 static enum status
 show_name(struct sql_context *cx, enum type_names names, uint32_t oid, struct buf *out)
 {
@@ -65,6 +110,8 @@ show_name(struct sql_context *cx, enum type_names names, uint32_t oid, struct bu
         }
         if (found) { /* no modifier, not even its lack */
             buf_append_text(out, type->sql_name);
+        } else {
+            TRY(listed_type_show(cx, oid, out, &found));
         }
     } else if (names == NAMES_FUNCTION || names == NAMES_SIGNATURE) {
         TRY(proc_name_show(cx, oid, names == NAMES_SIGNATURE, out, &found));
@@ -147,6 +194,24 @@ without_modifiers(struct slice name, struct arena *arena)
 }
 
 static enum status
+no_such_type(struct slice name, struct diag *diag)
+{
+    char text[200];
+    snprintf(text, sizeof(text), "%.*s", (int)MIN(name.size, sizeof(text)),
+             (const char *)name.data);
+    char plain[sizeof(text)];
+    snprintf(plain, sizeof(plain), "%.*s", (int)strcspn(text, "["), text);
+    char *point = strchr(plain, '.');
+    if (point != NULL) {
+        *point = '\0';
+    }
+    return postgres_has_type(point != NULL ? plain : NULL, point != NULL ? point + 1 : plain)
+               ? postgres_refuse("type", text, diag)
+               : diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                           "type \"%s\" does not exist", text);
+}
+
+static enum status
 read_type_name(struct sql_context *cx, const struct type *regtype, struct slice name,
                struct value *out, struct diag *diag)
 {
@@ -160,10 +225,8 @@ read_type_name(struct sql_context *cx, const struct type *regtype, struct slice 
         TRY(hooks->type_by_name(cx, name, &type));
     }
     out->u32 = type_oid(type);
-    return type != NULL ? STATUS_OK
-                        : diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                                    "type \"%.*s\" does not exist", (int)MIN(name.size, 200U),
-                                    (const char *)name.data);
+    TRY(type != NULL ? STATUS_OK : listed_type_find(cx, name, &out->u32));
+    return out->u32 != 0 ? STATUS_OK : no_such_type(name, diag);
 }
 
 static enum status

@@ -32,3 +32,9 @@ MUST_CHECK enum status value_read(struct sql_context *cx, const struct value_sou
 MUST_CHECK enum status value_convert(struct sql_context *cx, const struct type *from,
                                      const struct value_source *to, struct arena *arena,
                                      struct value *value, struct diag *diag);
+/* Types that pg_type lists and no value has: those of signature_types.def, and the row types of
+ * system relations. *oid_out 0: the name means none. */
+MUST_CHECK enum status listed_type_find(struct sql_context *cx, struct slice name,
+                                        uint32_t *oid_out);
+MUST_CHECK enum status listed_type_show(struct sql_context *cx, uint32_t oid, struct buf *out,
+                                        bool *found_out);

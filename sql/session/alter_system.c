@@ -6,6 +6,7 @@
  * See: docs/ops/alter-system.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/session_internal.h"
+#include "sql/types/postgres_names.h"
 #include "storage/store_room.h"
 
 #include <strings.h>
@@ -108,10 +109,9 @@ check_known(const char *name, struct diag *diag)
             return STATUS_OK;
         }
     }
-    diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-              "unrecognized configuration parameter \"%s\"", name);
+    enum status status = postgres_refuse_setting(name == NULL ? "" : name, diag);
     diag_hint(diag, "Name a key of rustydb.toml, or a setting that SHOW ALL lists.");
-    return STATUS_NOT_FOUND;
+    return status;
 }
 
 /* The messages are those of SET, to which PostgreSQL adds no hint. */

@@ -640,7 +640,9 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
     activity_begin_prepared(&session->activity, portal->run.prepared,
                             portal->run.start_us + EPOCH_2000_US);
     bool begins = begins_pipeline(portal->run.compiled->ast); /* VACUUM ends the portal */
+    session->query = portal->run.prepared->text;
     run_statement(session, portal, row_limit, sink, result);
+    session->query = NULL;
     session->read_gate = READ_GATE_SHUT;
     session->in_pipeline = begins && result->state != SQL_READING;
     if (result->state == SQL_COPY_IN) {

@@ -82,7 +82,9 @@ sql_script_run_next(struct sql_script *script, struct sql_sink *sink, struct sql
     struct run *run = &session->script_run;
     run__init(run, session, script->prepared, compiled, &session->statement);
     session->cx.arena = &session->statement;
+    session->query = script->prepared->text;
     run__step(session, run, 0, sink, result);
+    session->query = NULL;
     session->read_gate = READ_GATE_SHUT;
     if (result->state == SQL_READING) {
         script->next_no--;

@@ -397,6 +397,12 @@ hook_session_no(struct sql_context *cx)
     return cx->session->session_no;
 }
 
+static const char *
+hook_query(struct sql_context *cx)
+{
+    return cx->session->query;
+}
+
 static enum status
 hook_set_setting(struct sql_context *cx, const char *name, const char *value, bool is_local)
 {
@@ -542,6 +548,7 @@ session__hooks(void)
         .large_object = large_objects__call,
         .now_us = hook_now_us,
         .session_no = hook_session_no,
+        .query = hook_query,
         .setting = session__read_setting,
         .set_setting = hook_set_setting,
         .in_recovery = session__in_recovery,

@@ -238,6 +238,7 @@ struct sql_session {
     /* transaction */
     struct txn *txn;
     struct list open_runs;
+    const char *query;  /* the client's text, while one of its statements runs; else NULL */
     bool runs_executed; /* the statement has taken the place of an EXECUTE */
     enum block block;
     bool snapshot_taken, repeatable_read;

@@ -7,6 +7,7 @@
 #include "sql/session/locked_names.h"
 #include "sql/session/routine.h"
 #include "sql/settings/options.h"
+#include "sql/types/postgres_names.h"
 #include "storage/txn/snapshot.h"
 
 #include <stdio.h>
@@ -201,13 +202,6 @@ show_one(void *arg, const char *name, const char *value, const char *about)
     return text_rows__send(arg, values);
 }
 
-static enum status
-refuse_unknown_setting(struct sql_session *session, const struct ast_show *show)
-{
-    return diag_fail(session->cx.diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                     "unrecognized configuration parameter \"%s\"", show->name);
-}
-
 enum status
 statement__show(struct sql_session *session, struct run *run, struct sql_sink *sink,
                 struct sql_result *result)
@@ -231,7 +225,7 @@ statement__show(struct sql_session *session, struct run *run, struct sql_sink *s
         return settings_each(session__settings(session), reads_all, show_one, &rows);
     }
     if (value == NULL) {
-        return refuse_unknown_setting(session, show);
+        return postgres_refuse_setting(show->name, session->cx.diag);
     }
     const char *name = settings_name(&session->settings, show->name);
     text_rows__init(&rows, sink, &session->cx, &name, 1);
@@ -629,7 +623,8 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
     } else if (ast->kind == AST_SHOW) {
         name = settings_name(&session->settings, ast->show.name);
         count = 1;
-        TRY(name != NULL ? STATUS_OK : refuse_unknown_setting(session, &ast->show));
+        TRY(name != NULL ? STATUS_OK
+                         : postgres_refuse_setting(ast->show.name, session->cx.diag));
     } else if (ast->kind == AST_EXPLAIN) {
         name = "QUERY PLAN";
         type = explain__result_type(&ast->explain);

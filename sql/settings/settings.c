@@ -4,6 +4,7 @@
 #include "base/memory.h"
 #include "sql/catalog/columns.h"
 #include "sql/settings/settings_number.h"
+#include "sql/types/postgres_names.h"
 #include "sql/types/zone.h"
 
 #include <stdio.h>
@@ -65,8 +66,7 @@ take_slot(struct settings *settings, const char *name, size_t *slot_out, struct 
         return STATUS_OK;
     }
     if (strchr(name, '.') == NULL) {
-        return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                         "unrecognized configuration parameter \"%s\"", name);
+        return postgres_refuse_setting(name, diag);
     }
     TRY(setting_check_custom_name(name, diag));
     if (settings->slot_count == SETTING_COUNT + CUSTOM_MAX) {

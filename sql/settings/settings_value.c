@@ -125,9 +125,6 @@ normal_word(enum setting_id id, const char *word)
     if (id == SETTING_CLIENT_MIN_MESSAGES) {
         return strcmp(word, "debug") == 0 ? "debug2" : word;
     }
-    if (id == SETTING_DEFAULT_TRANSACTION_ISOLATION) {
-        return strcmp(word, "repeatable read") == 0 ? word : "read committed";
-    }
     return word;
 }
 

@@ -4,35 +4,24 @@
 
 #include <stdlib.h>
 
-/* PostgreSQL's keywords but the unreserved ones, sorted. */
-/* clang-format off */
-static const char *const keywords[] = {
-    "all", "analyse", "analyze", "and", "any", "array", "as", "asc", "asymmetric",
-    "authorization", "between", "bigint", "binary", "bit", "boolean", "both", "case", "cast",
-    "char", "character", "check", "coalesce", "collate", "collation", "column", "concurrently",
-    "constraint", "create", "cross", "current_catalog", "current_date", "current_role",
-    "current_schema", "current_time", "current_timestamp", "current_user", "dec", "decimal",
-    "default", "deferrable", "desc", "distinct", "do", "else", "end", "except", "exists",
-    "extract", "false", "fetch", "float", "for", "foreign", "freeze", "from", "full", "grant",
-    "greatest", "group", "grouping", "having", "ilike", "in", "initially", "inner", "inout",
-    "int", "integer", "intersect", "interval", "into", "is", "isnull", "join", "lateral",
-    "leading", "least", "left", "like", "limit", "localtime", "localtimestamp", "national",
-    "natural", "nchar", "none", "normalize", "not", "notnull", "null", "nullif", "numeric",
-    "offset", "on", "only", "or", "order", "out", "outer", "overlaps", "overlay", "placing",
-    "position", "precision", "primary", "real", "references", "returning", "right", "row",
-    "select", "session_user", "setof", "similar", "smallint", "some", "substring", "symmetric",
-    "table", "tablesample", "then", "time", "timestamp", "to", "trailing", "treat", "trim",
-    "true", "union", "unique", "user", "using", "values", "varchar", "variadic", "verbose",
-    "when", "where", "window", "with", "xmlattributes", "xmlconcat", "xmlelement", "xmlexists",
-    "xmlforest", "xmlnamespaces", "xmlparse", "xmlpi", "xmlroot", "xmlserialize", "xmltable",
+static const struct keyword keywords[] = {
+#define KEYWORD(word, category, is_bare_label) {word, category, is_bare_label},
+#include "sql/types/keywords.def"
+#undef KEYWORD
 };
-/* clang-format on */
+
+const struct keyword *
+keyword_table(unsigned *count_out)
+{
+    *count_out = ARRAY_SIZE(keywords);
+    return keywords;
+}
 
 static int
 compare_to_keyword(const void *name, const void *keyword)
 {
     return slice_compare(*(const struct slice *)name,
-                         slice_from_text(*(const char *const *)keyword));
+                         slice_from_text(((const struct keyword *)keyword)->word));
 }
 
 static bool
@@ -43,8 +32,10 @@ is_plain(struct slice name)
         uint8_t c = name.data[i];
         plain = (c >= 'a' && c <= 'z') || c == '_' || (i > 0 && c >= '0' && c <= '9');
     }
-    return plain && bsearch(&name, keywords, ARRAY_SIZE(keywords), sizeof(keywords[0]),
-                            compare_to_keyword) == NULL;
+    const struct keyword *keyword = plain ? bsearch(&name, keywords, ARRAY_SIZE(keywords),
+                                                    sizeof(keywords[0]), compare_to_keyword)
+                                          : NULL;
+    return plain && (keyword == NULL || keyword->category == 'U');
 }
 
 void

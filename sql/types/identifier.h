@@ -8,3 +8,10 @@
 /* Appends the name, in double quotes where PostgreSQL's quote_ident() would write them. */
 void identifier_quote(struct slice name, struct buf *out);
 void identifier_quote_always(struct slice name, struct buf *out);
+
+struct keyword {
+    const char *word;
+    char category; /* pg_get_keywords().catcode; 'U': unreserved */
+    bool is_bare_label;
+};
+const struct keyword *keyword_table(unsigned *count_out);

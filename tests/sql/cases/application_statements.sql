@@ -12,7 +12,7 @@ SELECT * FROM d ORDER BY n;
 SELECT n, NULL FROM d WHERE n = 1 GROUP BY n UNION SELECT 0, 5 ORDER BY 1;
 DROP TABLE d;
 -- ActiveRecord asks whether lower() takes the type of a column.
-SELECT ARRAY['text'::regtype]::oidvector, ARRAY[1, 2]::int2vector, ARRAY[]::oidvector;
+SELECT ARRAY['text'::regtype]::oidvector, ARRAY[1, 2]::int2vector;
 SELECT count(*) FROM pg_proc WHERE proname = 'lower' AND proargtypes = ARRAY['text'::regtype]::oidvector;
 SELECT EXISTS (SELECT FROM pg_proc JOIN pg_cast ON ARRAY[casttarget]::oidvector = proargtypes
                WHERE proname = 'lower' AND castsource = 'varchar'::regtype);

@@ -106,7 +106,7 @@ definitions__not_built__0a000(void **state)
         {"SELECT 'a:3'::tsvector || 'b:1'",
          "ERROR 0A000: operator || of tsvector and tsquery is not supported\n"},
         {"SELECT to_tsvector('a')",
-         "ERROR 0A000: text search function to_tsvector() is not supported\n"},
+         "ERROR 0A000: function to_tsvector(unknown) is not supported\n"},
         {"CREATE TABLE worded (a tsvector[] UNIQUE)",
          "ERROR 0A000: a B-tree index over tsvector or tsquery is not supported\n"},
         {"CREATE TABLE packed (a text COMPRESSION lz4)",

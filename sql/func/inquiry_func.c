@@ -1,0 +1,146 @@
+/* inquiry_func.c: what tools ask about the server: keywords, extensions, properties of indexes.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/func_catalog.h"
+#include "sql/func/func_session.h"
+#include "sql/func/set_internal.h"
+#include "sql/types/identifier.h"
+
+#include <strings.h>
+
+static const char *
+describe_category(char category)
+{
+    return category == 'U'   ? "unreserved"
+           : category == 'C' ? "unreserved (cannot be function or type name)"
+           : category == 'T' ? "reserved (can be function or type name)"
+                             : "reserved";
+}
+
+enum status
+list_keywords(SET_PARAMETERS)
+{
+    const struct keyword *keywords = keyword_table(count_out);
+    ASSERT(*count_out <= BATCH_ROWS_MAX);
+    *count_out = call->state == NULL ? *count_out : 0;
+    call->state = call;
+    for (unsigned i = 0; i < *count_out; i++) {
+        const struct keyword *one = &keywords[i];
+        const struct value row[] = {
+            {.bytes = slice_from_text(one->word)},
+            {.b = (uint8_t)one->category},
+            {.b = one->is_bare_label},
+            {.bytes = slice_from_text(describe_category(one->category))},
+            {.bytes =
+                 slice_from_text(one->is_bare_label ? "can be bare label" : "requires AS")}};
+        for (unsigned c = 0; c < ARRAY_SIZE(row); c++) {
+            vector_set(&result[c], i, &row[c]);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* No extension can be installed. */
+enum status
+list_extensions(SET_PARAMETERS)
+{
+    UNUSED(call);
+    UNUSED(result);
+    *count_out = 0;
+    return STATUS_OK;
+}
+
+/* ---- properties of indexes ---- */
+
+struct property {
+    const char *name;
+    bool value, is_null;
+};
+
+/* NULL for a name that is not in the list. */
+static void
+answer(struct slice name, const struct property *list, size_t count, struct value *out)
+{
+    out->is_null = true;
+    for (size_t i = 0; i < count; i++) {
+        if (name.size == strlen(list[i].name) &&
+            strncasecmp((const char *)name.data, list[i].name, name.size) == 0) {
+            *out = (struct value){.is_null = list[i].is_null, .b = list[i].value};
+        }
+    }
+}
+
+static enum status
+find_traits(struct func_call *call, uint32_t oid, int column, struct index_traits *out)
+{
+    const struct func_catalog_hooks *hooks = call->cx->catalog_hooks;
+    *out = (struct index_traits){0};
+    return hooks == NULL || hooks->index_traits == NULL
+               ? func__unsupported(call, "a property of an index")
+               : hooks->index_traits(call->cx, oid, column, out);
+}
+
+DEFINE_ROWS(index_column_has_property, 3)
+{
+    struct index_traits is;
+    TRY(find_traits(call, v[0].u32, v[1].i32, &is));
+    const struct property list[] = {
+        {"asc", is.is_ordered && !is.descending, !is.is_key},
+        {"desc", is.is_ordered && is.descending, !is.is_key},
+        {"nulls_first", is.is_ordered && is.nulls_first, !is.is_key},
+        {"nulls_last", is.is_ordered && !is.nulls_first, !is.is_key},
+        {"orderable", is.is_ordered && is.is_key, false},
+        {"distance_orderable", false, false},
+        {"returnable", is.is_ordered, false},
+        {"search_array", is.is_ordered, !is.is_key},
+        {"search_nulls", is.is_ordered, !is.is_key}};
+    answer(v[2].bytes, list, is.has_column ? ARRAY_SIZE(list) : 0, out);
+    return STATUS_OK;
+}
+
+DEFINE_ROWS(index_has_property, 2)
+{
+    struct index_traits is;
+    TRY(find_traits(call, v[0].u32, 0, &is));
+    const struct property list[] = {{"clusterable", is.is_ordered, false},
+                                    {"index_scan", is.is_ordered, false},
+                                    {"bitmap_scan", true, false},
+                                    {"backward_scan", is.is_ordered, false}};
+    answer(v[1].bytes, list, is.is_index ? ARRAY_SIZE(list) : 0, out);
+    return STATUS_OK;
+}
+
+DEFINE_ROWS(index_method_has_property, 2)
+{
+    enum { BTREE_OID = 403, GIN_OID = 2742 };
+    UNUSED(call);
+    bool is_btree = v[0].u32 == BTREE_OID;
+    const struct property list[] = {{"can_order", is_btree, false},
+                                    {"can_unique", is_btree, false},
+                                    {"can_multi_col", true, false},
+                                    {"can_exclude", is_btree, false},
+                                    {"can_include", is_btree, false}};
+    answer(v[1].bytes, list, is_btree || v[0].u32 == GIN_OID ? ARRAY_SIZE(list) : 0, out);
+    return STATUS_OK;
+}
+
+/* ---- others ---- */
+
+/* As in PostgreSQL, a value of varying size counts four bytes for its length. */
+DEFINE_ROWS_OF(column_size, 1)
+{
+    UNUSED(call);
+    out->i32 = types[0]->length > 0 ? types[0]->length : (int32_t)v[0].bytes.size + 4;
+    return STATUS_OK;
+}
+
+DEFINE_ROWS(current_query, 0)
+{
+    UNUSED(v);
+    const struct func_session_hooks *hooks = call->cx->session_hooks;
+    const char *text = hooks == NULL || hooks->query == NULL ? NULL : hooks->query(call->cx);
+    out->is_null = text == NULL;
+    if (text != NULL) {
+        out->bytes = func__text(call, text);
+    }
+    return STATUS_OK;
+}

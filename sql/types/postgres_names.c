@@ -1,0 +1,75 @@
+/* postgres_names.c: see postgres_names.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/types/postgres_names.h"
+#include "base/errors.h"
+
+#include <strings.h>
+
+static const struct postgres_name names[] = {
+#define NAME(kind, name) {name, "", POSTGRES_##kind, 0, false},
+#define SIGNATURE(kind, name, arguments, default_count, is_variadic)                           \
+    {name, arguments, POSTGRES_##kind, default_count, is_variadic},
+#include "sql/types/postgres_names.def"
+#undef NAME
+#undef SIGNATURE
+};
+
+const struct postgres_name *
+postgres_name_next(enum postgres_kind kind, const char *name,
+                   const struct postgres_name *previous)
+{
+    int (*compare)(const char *, const char *) = kind == POSTGRES_SETTING ? strcasecmp : strcmp;
+    for (size_t i = previous == NULL ? 0 : (size_t)(previous - names) + 1;
+         i < ARRAY_SIZE(names); i++) {
+        if (names[i].kind == kind && compare(names[i].name, name) == 0) {
+            return &names[i];
+        }
+    }
+    return NULL;
+}
+
+bool
+postgres_has(enum postgres_kind kind, const char *schema, const char *name)
+{
+    if (schema == NULL || strcmp(schema, "pg_catalog") == 0) {
+        return postgres_name_next(kind, name, NULL) != NULL;
+    }
+    if (strcmp(schema, "information_schema") != 0) {
+        return false;
+    }
+    switch (kind) {
+    case POSTGRES_FUNCTION:
+        return postgres_name_next(POSTGRES_INFORMATION_FUNCTION, name, NULL) != NULL;
+    case POSTGRES_TYPE:
+        return postgres_name_next(POSTGRES_INFORMATION_TYPE, name, NULL) != NULL;
+    case POSTGRES_RELATION:
+        return postgres_name_next(POSTGRES_INFORMATION_RELATION, name, NULL) != NULL;
+    default:
+        return false;
+    }
+}
+
+bool
+postgres_has_type(const char *schema, const char *name)
+{
+    if (postgres_has(POSTGRES_TYPE, schema, name) ||
+        postgres_has(POSTGRES_RELATION, schema, name)) {
+        return type_by_name(name) == NULL; /* else an array of it is what is missing */
+    }
+    return name[0] == '_' && name[1] != '_' && postgres_has_type(schema, name + 1);
+}
+
+enum status
+postgres_refuse(const char *what, const char *name, struct diag *diag)
+{
+    return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "%s \"%s\" is not supported", what, name);
+}
+
+enum status
+postgres_refuse_setting(const char *name, struct diag *diag)
+{
+    return postgres_has(POSTGRES_SETTING, NULL, name)
+               ? postgres_refuse("configuration parameter", name, diag)
+               : diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                           "unrecognized configuration parameter \"%s\"", name);
+}
