@@ -476,6 +476,7 @@ strip_text(struct func_call *call, const struct json *json, struct buf *out)
 DEFINE_ROWS(json_strip_nulls, 1)
 {
     struct json document = json_open(false, v[0].bytes);
+    TRY(func__json_check(call, &document));
     struct buf text = BUF_EMPTY;
     enum status status = strip_text(call, &document, &text);
     if (status == STATUS_OK) {

@@ -62,6 +62,7 @@ field(struct func_call *call, const struct type *type, const struct value *v, bo
       struct value *out)
 {
     struct json document = func__json(type, &v[0]), found;
+    TRY(func__json_check(call, &document));
     bool has =
         document.kind == JSON_OBJECT && json_field(&document, v[1].bytes, call->arena, &found);
     return give(call, has, &found, as_text, out);
@@ -80,6 +81,7 @@ element(struct func_call *call, const struct type *type, const struct value *v, 
         struct value *out)
 {
     struct json document = func__json(type, &v[0]), found;
+    TRY(func__json_check(call, &document));
     bool has =
         document.kind == JSON_ARRAY && json_element(&document, v[1].i32, call->arena, &found);
     if (document.is_binary && document.kind < JSON_ARRAY) { /* as an array of one */
@@ -119,6 +121,7 @@ follow(struct func_call *call, const struct type *type, const struct value *v, b
        struct value *out)
 {
     struct json document = func__json(type, &v[0]);
+    TRY(func__json_check(call, &document));
     struct array path = array_open(TYPE_TEXT_ARRAY, v[1].bytes);
     struct value name;
     bool found = true;
@@ -142,6 +145,7 @@ extract(struct func_call *call, const struct type *type, const struct value *v, 
         struct value *out)
 {
     struct json document = func__json(type, &v[0]);
+    TRY(func__json_check(call, &document));
     bool found = true;
     for (unsigned i = 1; found && i < call->arg_count; i++) {
         found = step(call, &document, v[i].bytes);

@@ -12,6 +12,12 @@ func__json(const struct type *type, const struct value *value)
 {
     return json_open(type == TYPE_JSONB, value->bytes);
 }
+/* Must come before the strings or keys of the document are read. */
+static inline MUST_CHECK enum status
+func__json_check(const struct func_call *call, const struct json *document)
+{
+    return document->is_binary ? STATUS_OK : json_check_escapes(document->raw, call->diag);
+}
 /* As ->> gives it: a string without quotes; JSON's null is NULL. */
 MUST_CHECK enum status func__json_text(struct func_call *call, const struct json *json,
                                        struct value *out);

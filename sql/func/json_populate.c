@@ -193,6 +193,7 @@ DEFINE_ROWS_OF(json_populate_record, call->arg_count)
 {
     struct populate_args args;
     TRY(read_args(call, types, v, "record", &args));
+    TRY(args.has_document ? func__json_check(call, &args.document) : STATUS_OK);
     *out = args.base;
     return args.has_document ? fill_row(call, &args.document, call->result_type, out)
                              : STATUS_OK;
@@ -217,6 +218,7 @@ json_populate_recordset(SET_PARAMETERS)
                                                                : "a scalar");
     }
     if (call->state == NULL) {
+        TRY(func__json_check(plain, &args.document));
         struct json_items *items = call->state =
             arena_new(plain->state_arena, struct json_items);
         *items = json_items(&args.document);

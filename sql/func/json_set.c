@@ -59,13 +59,15 @@ next_items(struct set_func_call *call, struct vector *keys, struct vector *value
 }
 
 static enum status
-start(struct set_func_call *call, bool is_binary, bool of_array, const char *name)
+start(struct set_func_call *call, bool is_binary, bool of_array, bool reads_strings,
+      const char *name)
 {
     if (call->state != NULL) {
         return STATUS_OK;
     }
     struct json document = json_open(is_binary, call->args[0].bytes);
     TRY(check_kind(call, &document, of_array, name));
+    TRY(reads_strings ? func__json_check(&call->call, &document) : STATUS_OK);
     struct json_items *items = arena_new(call->call.state_arena, struct json_items);
     *items = json_items(&document);
     call->state = items;
@@ -76,7 +78,8 @@ start(struct set_func_call *call, bool is_binary, bool of_array, const char *nam
     enum status name(SET_PARAMETERS)                                                           \
     {                                                                                          \
         *count_out = 0;                                                                        \
-        TRY(start(call, is_binary, of_array, #name));                                          \
+        TRY(start(call, is_binary, of_array, !(of_array) || result->type == TYPE_TEXT,         \
+                  #name));                                                                     \
         return next_items(call, of_array ? NULL : &result[0], &result[of_array ? 0 : 1],       \
                           count_out);                                                          \
     }
@@ -101,7 +104,7 @@ next_keys(struct set_func_call *call, bool is_binary, const char *name, struct v
                           document.kind == JSON_ARRAY ? " on an array" : " on a scalar");
         }
     }
-    TRY(start(call, is_binary, false, name));
+    TRY(start(call, is_binary, false, true, name));
     return next_items(call, result, NULL, count_out);
 }
 enum status

@@ -52,7 +52,7 @@ bool json_field(const struct json *object, struct slice key, struct arena *arena
 /* Numbers from 0; negative ones count from the end. */
 bool json_element(const struct json *array, int64_t number, struct arena *arena,
                   struct json *value_out);
-/* The text that a STRING stands for. */
+/* The text that a STRING stands for. See json_check_escapes(). */
 struct slice json_unquoted(const struct json *string, struct arena *arena);
 /* The numeric of a jsonb NUMBER. */
 struct slice json_number(const struct json *number);
@@ -84,3 +84,6 @@ MUST_CHECK enum status json_check_depth(struct slice document, struct diag *diag
 /* Checks a text; with `node_out` also makes the document. 22P02 with PostgreSQL's detail. */
 MUST_CHECK enum status json_parse(struct slice text, struct arena *arena,
                                   struct json_node **node_out, struct diag *diag);
+/* A json may have escapes that stand for no character. Call this on a valid text before its
+ * strings or keys are read: 22P02 for half of a surrogate pair, 22P05 for \u0000. */
+MUST_CHECK enum status json_check_escapes(struct slice text, struct diag *diag);

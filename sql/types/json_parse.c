@@ -28,7 +28,7 @@ struct parser {
     const uint8_t *token_start, *token_end;
     unsigned line, depth;
     enum token token;
-    bool builds; /* escapes must have a meaning, and `string` is wanted */
+    bool builds, unescapes; /* the document is wanted; escapes must stand for characters */
     struct arena *arena;
     struct diag *diag;
 };
@@ -174,7 +174,7 @@ read_unicode(struct parser *p, const uint8_t **at, unsigned *high)
         code =
             code << 4 | (*digit <= '9' ? *digit - (unsigned)'0' : (*digit | 0x20U) - 'a' + 10U);
     }
-    if (!p->builds) {
+    if (!p->unescapes) {
         return STATUS_OK;
     }
     p->token_end = *at + 1;
@@ -392,9 +392,9 @@ read_value(struct parser *p, struct json_node **out)
     }
 }
 
-enum status
-json_parse(struct slice text, struct arena *arena, struct json_node **node_out,
-           struct diag *diag)
+static enum status
+parse(struct slice text, bool unescapes, struct arena *arena, struct json_node **node_out,
+      struct diag *diag)
 {
     const uint8_t *begin = text.data != NULL ? text.data : (const uint8_t *)"";
     struct parser p = {.text = text,
@@ -403,10 +403,32 @@ json_parse(struct slice text, struct arena *arena, struct json_node **node_out,
                        .token_end = begin,
                        .line = 1,
                        .builds = node_out != NULL,
+                       .unescapes = unescapes,
                        .arena = arena,
                        .diag = diag};
     struct json_node *ignored = NULL;
     TRY(advance(&p));
     TRY(read_value(&p, node_out != NULL ? node_out : &ignored));
     return p.token == TOKEN_END ? STATUS_OK : expected(&p, "end of input");
+}
+
+enum status
+json_parse(struct slice text, struct arena *arena, struct json_node **node_out,
+           struct diag *diag)
+{
+    return parse(text, node_out != NULL, arena, node_out, diag);
+}
+
+/* Only a text with a surrogate or a zero is parsed again. */
+enum status
+json_check_escapes(struct slice text, struct diag *diag)
+{
+    const uint8_t *at = text.data, *end = at + text.size;
+    while ((at = memchr(at, '\\', (size_t)(end - at))) != NULL) {
+        if (at[1] == 'u' && ((at[2] | 0x20U) == 'd' || memcmp(at + 2, "0000", 4) == 0)) {
+            return parse(text, true, NULL, NULL, diag);
+        }
+        at += 2;
+    }
+    return STATUS_OK;
 }
