@@ -154,7 +154,7 @@ make_row(struct pl_frame *f, const struct routine_query *query, const struct bat
     for (unsigned i = 0; status == STATUS_OK && i < query->column_count; i++) {
         struct record_field field = {.name = slice_from_text(query->columns[i].name),
                                      .type = query->columns[i].type,
-                                     .typmod = -1,
+                                     .typmod = query->columns[i].typmod,
                                      .value.is_null = true};
         if (batch != NULL) {
             vector_get(&batch->columns[i], row, &field.value);

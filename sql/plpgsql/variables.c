@@ -57,8 +57,8 @@ convert_row(struct pl_frame *f, struct typed_value *row_io, const struct type *t
         struct typed_value field = next_field(&row);
         status = pl__cast(f, &field, &type->fields[i]);
         if (status == STATUS_OK) {
-            record_add(&builder,
-                       &(struct record_field){.type = field.type, .value = field.value});
+            record_add(&builder, &(struct record_field){
+                                     .type = field.type, .typmod = -1, .value = field.value});
         }
     }
     row_io->type = type;
@@ -99,7 +99,8 @@ has_shape(struct slice bytes, const struct row_shape *shape)
     bool same = row.left == shape->count;
     for (const struct type_field *one = shape->fields; same && record_next(&row, &field);
          one++) {
-        same = field.type == one->type && slice_equal(field.name, slice_from_text(one->name));
+        same = field.type == one->type && field.typmod == one->typmod &&
+               slice_equal(field.name, slice_from_text(one->name));
     }
     return same;
 }
@@ -128,7 +129,7 @@ find_shape(struct pl_frame *f, struct slice bytes, const struct row_shape **shap
             shape->fields[shape->count++] = (struct type_field){
                 .name = arena_strndup(arena, field.name.data, field.name.size),
                 .type = field.type,
-                .typmod = -1};
+                .typmod = field.typmod};
         }
         shape->next = f->program->shapes;
         f->program->shapes = shape;

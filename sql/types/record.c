@@ -64,7 +64,7 @@ record_next(struct record *record, struct record_field *out)
     } else {
         memcpy(&out->type, read_slice(reader, sizeof(void *)).data, sizeof(void *));
         out->name = read_slice(reader, (size_t)read_varint(reader));
-        out->typmod = -1;
+        out->typmod = (int32_t)((uint32_t)read_varint(reader) - 1);
         if (read_u8(reader) == 0) {
             column = read_column(reader, out->type->column_kind);
         }
@@ -112,6 +112,7 @@ record_add(struct record_builder *builder, const struct record_field *field)
         buf_append(out, &field->type, sizeof(void *));
         buf_varint(out, field->name.size);
         buf_append(out, field->name.data, field->name.size);
+        buf_varint(out, (uint32_t)field->typmod + 1);
         buf_u8(out, column.is_null);
     } else if (!column.is_null) {
         const struct type_field *declared = &builder->type->fields[builder->count];

@@ -3,7 +3,7 @@
  * Layout: a composite value holds its fields that are not NULL (docs/format/tuple.md).
  *         A `record` describes itself and is never stored: u32 number of fields, u8 depth
  *         of nesting; of each field the address of its type, a varint size and its name,
- *         u8 (1: NULL), and the value as an array holds it.
+ *         a varint of its typmod + 1, u8 (1: NULL), and the value as an array holds it.
  * Thread: pure functions.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

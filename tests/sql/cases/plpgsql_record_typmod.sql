@@ -1,0 +1,10 @@
+-- the fields of a record variable keep their length and precision
+DO $$DECLARE r record; s record; BEGIN
+    SELECT 10::numeric(8,2) price INTO r; r.price := r.price / 3; RAISE NOTICE '%', r.price;
+    s := r; s.price := 1.005; RAISE NOTICE '%', s;
+    SELECT 10::numeric(8,1) price INTO r; r.price := r.price / 3; RAISE NOTICE '%', r.price;
+    FOR r IN EXECUTE 'SELECT ''{1}''::numeric(3,1)[] a, now()::timestamp(0) t' LOOP
+        r.a[2] := 2.25; r.t := '2020-01-01 00:00:00.7'; RAISE NOTICE '%', r;
+    END LOOP;
+END$$;
+DO $$DECLARE r record; BEGIN SELECT 'a'::varchar(3) v INTO r; r.v := 'long'; EXCEPTION WHEN others THEN RAISE NOTICE '%', SQLERRM; END$$;
