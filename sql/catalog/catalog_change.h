@@ -103,6 +103,10 @@ MUST_CHECK enum status catalog_check_rules_unchanged(struct sql_context *cx,
                                                      const struct table_def *table);
 
 /* ---- look-ups beside catalog.h ---- */
+/* The domains of the table's columns, and their count. A writer locks them in ROW SHARE mode
+ * before the table. So ALTER DOMAIN waits for all writers at one lock, holding no table. */
+unsigned catalog_domains_of(const struct table_def *table, struct arena *arena,
+                            struct object_id **ids_out);
 /* 0: no such schema. */
 MUST_CHECK enum status catalog_schema_id(struct sql_context *cx, const char *name,
                                          uint32_t *id_out);

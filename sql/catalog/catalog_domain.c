@@ -12,6 +12,25 @@ catalog__domain_default(const struct type *base, const char *default_sql)
     return value_text(default_sql == NULL && base->base != NULL ? NO_DEFAULT : default_sql);
 }
 
+unsigned
+catalog_domains_of(const struct table_def *table, struct arena *arena,
+                   struct object_id **ids_out)
+{
+    struct buf ids = BUF_EMPTY;
+    for (unsigned i = 0; i < table->column_count; i++) {
+        const struct type *type = table->columns[i].dropped ? NULL : table->columns[i].type;
+        for (; type != NULL && type->base != NULL; type = type->base) {
+            if (type->oid >= CATALOG_OBJECT_ID_END) {
+                buf_append(&ids, &(struct object_id){type->oid}, sizeof(struct object_id));
+            }
+        }
+    }
+    unsigned count = (unsigned)(ids.size / sizeof(struct object_id));
+    *ids_out = count == 0 ? NULL : memcpy(arena_alloc(arena, ids.size), ids.data, ids.size);
+    buf_deinit(&ids);
+    return count;
+}
+
 /* The schema, NOT NULL and the stored default. */
 static enum status
 read_row(struct sql_context *cx, const struct type *domain, uint32_t *schema_out,

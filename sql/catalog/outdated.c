@@ -142,7 +142,7 @@ catalog_hold_domains(struct sql_context *cx, const struct type *type)
     }
     TRY(thread_check_stack(cx->diag));
     TRY(txn_check(cx->txn, cx->diag));
-    if (type->base != NULL) { /* ALTER DOMAIN takes EXCLUSIVE */
+    if (type->base != NULL) { /* ALTER DOMAIN takes EXCLUSIVE before it checks rows */
         TRY(table_lock(cx->txn, (struct object_id){type->oid}, TABLE_LOCK_ROW_SHARE, LOCK_WAIT,
                        cx->diag));
         TRY(catalog_refuse_changed(cx, type->oid, txn_snapshot_csn(cx->txn)));

@@ -278,6 +278,16 @@ rename_check(struct sql_session *session, const struct ast_alter_domain *stateme
     return catalog_rename_domain_check(cx, check, statement->new_name);
 }
 
+/* A statement that checks rows keeps writers out at the domain: see catalog_domains_of(). */
+static enum table_lock_mode
+lock_mode_of(const struct ast_alter_domain *statement)
+{
+    bool checks_rows = statement->kind == AST_DOMAIN_SET_NOT_NULL ||
+                       statement->kind == AST_DOMAIN_VALIDATE ||
+                       (statement->kind == AST_DOMAIN_ADD_CHECK && !statement->check.not_valid);
+    return checks_rows ? TABLE_LOCK_EXCLUSIVE : TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE;
+}
+
 enum status
 statement__alter_domain(struct sql_session *session, struct run *run, struct sql_sink *sink,
                         struct sql_result *result)
@@ -287,7 +297,7 @@ statement__alter_domain(struct sql_session *session, struct run *run, struct sql
     struct sql_context *cx = &session->cx;
     const struct type *type;
     const struct table_def *domain;
-    TRY(ddl__lock_type(session, &statement->name, TABLE_LOCK_EXCLUSIVE, &type));
+    TRY(ddl__lock_type(session, &statement->name, lock_mode_of(statement), &type));
     TRY(ddl__find_type(cx, &statement->name, &type));
     if (type->base == NULL) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,

@@ -1,6 +1,7 @@
 /* plan.c: from a query to its operators: FROM, WHERE, groups, targets, order, limit.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
+#include "sql/catalog/catalog_change.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -92,6 +93,16 @@ refuse_lock_of_past(struct planner *pl, const struct table_def *table)
     return STATUS_UNSUPPORTED;
 }
 
+static void
+lock_domains(struct planner *pl, const struct table_def *table)
+{
+    struct object_id *domains;
+    unsigned count = catalog_domains_of(table, pl->cx->arena, &domains);
+    for (unsigned i = 0; i < count; i++) {
+        plan__lock_table(pl, domains[i], TABLE_LOCK_ROW_SHARE);
+    }
+}
+
 enum status
 plan__note_ranges(struct planner *pl)
 {
@@ -128,6 +139,9 @@ plan__note_ranges(struct planner *pl)
         }
         pl->needs_id[i] = pl->needs_row[i] = locked || (changed && query->kind != QUERY_INSERT);
         pl->needs_partition[i] = pl->needs_row[i] && range->table->partitioning != NULL;
+        if (changed) {
+            lock_domains(pl, range->table);
+        }
         plan__lock_table(pl, range->table->id, plan__lock_mode(pl, i));
     }
     pl->plan->range_count += query->range_count;

@@ -33,11 +33,25 @@ ddl__bind_source(struct sql_session *session, const struct ast_statement *source
     }
 }
 
+static enum status
+lock_domains(struct sql_context *cx, struct object_id id)
+{
+    const struct table_def *table;
+    struct object_id *domains = NULL;
+    TRY(catalog_find_table_by_id(cx, id, &table));
+    unsigned count = table == NULL ? 0 : catalog_domains_of(table, cx->arena, &domains);
+    for (unsigned i = 0; i < count; i++) {
+        TRY(table_lock(cx->txn, domains[i], TABLE_LOCK_ROW_SHARE, LOCK_WAIT, cx->diag));
+    }
+    return STATUS_OK;
+}
+
 enum status
 ddl__lock_for_rows(struct sql_session *session, struct object_id id)
 {
     const struct table_def *table = NULL;
     TRY(thread_check_stack(session->cx.diag));
+    TRY(lock_domains(&session->cx, id));
     TRY(ddl__lock(session, id, TABLE_LOCK_ROW_EXCLUSIVE));
     TRY(catalog_find_table_by_id(&session->cx, id, &table));
     if (table == NULL) {

@@ -126,10 +126,28 @@ temporary_table__session_ends__holds_nothing(void **state)
     expect_state(&f->b, "DROP DOMAIN d", NULL);
 }
 
+/* If it waited for one table while it held another, a writer of both would deadlock. */
+static void
+alter_domain__beside_a_writer__waits_before_any_table(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a,
+                 "CREATE DOMAIN d AS int; CREATE TABLE one (v d); CREATE TABLE two (v d);"
+                 "INSERT INTO one VALUES (NULL)",
+                 NULL);
+    expect_state(&f->a, "BEGIN; DELETE FROM two", NULL);
+    expect_state(&f->b, "SET lock_timeout = '10ms'; ALTER DOMAIN d SET NOT NULL", "55P03");
+    expect_state(&f->b, "ALTER DOMAIN d SET DEFAULT 1", NULL);
+    expect_state(&f->a, "COMMIT", NULL);
+    expect_state(&f->b, "ALTER DOMAIN d SET NOT NULL", "23502");
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(alter_domain__beside_a_writer__waits_before_any_table,
+                                        fixture_open, fixture_close),
         cmocka_unit_test_setup_teardown(definitions__two_sessions__stay_whole, fixture_open,
                                         fixture_close),
         cmocka_unit_test_setup_teardown(temporary_table__session_ends__holds_nothing,
