@@ -84,7 +84,8 @@ exec__set_bound(struct node *node, uint64_t rows)
         exec__set_bound(node->left, rows);
         return;
     case PLAN_FILTER:
-        if (node->plan->filter == NULL) { /* it only passes rows on */
+        if (node->plan->filter == NULL ||
+            node->plan->filters_once) { /* it only passes rows on */
             exec__set_bound(node->left, rows);
         }
         return;

@@ -47,12 +47,15 @@ struct filter_node {
     struct node node;
     struct batch *in; /* whose rows are passed on one at a time */
     uint16_t next_row;
+    bool was_asked, holds; /* filters_once */
 };
 
 static void
 filter_restart(struct node *node)
 {
-    ((struct filter_node *)node)->in = NULL;
+    struct filter_node *filter = (struct filter_node *)node;
+    filter->in = NULL;
+    filter->was_asked = false;
     exec__restart(node->left);
 }
 
@@ -75,8 +78,24 @@ pass_one_row(struct filter_node *filter, struct batch **batch_out)
 }
 
 static enum status
+pass_all_or_none(struct filter_node *filter, struct batch **batch_out)
+{
+    struct node *node = &filter->node;
+    if (!filter->was_asked) {
+        scratch__reset(&node->scratch);
+        TRY(px__holds(node->ex, node->plan->filter, &(struct batch){.row_count = 1},
+                      &node->scratch.arena, &filter->holds));
+        filter->was_asked = true;
+    }
+    return filter->holds ? exec__next(node->left, batch_out) : STATUS_OK;
+}
+
+static enum status
 filter_next(struct node *node, struct batch **batch_out)
 {
+    if (node->plan->filters_once) {
+        return pass_all_or_none((struct filter_node *)node, batch_out);
+    }
     if (node->plan->filter == NULL) {
         return pass_one_row((struct filter_node *)node, batch_out);
     }

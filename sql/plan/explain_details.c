@@ -253,7 +253,7 @@ explain__details(struct explainer *e, const struct plan_node *top)
     const struct plan_node *node = explain__shown_node(top);
     const struct plan_counts *counts = e->options->counts;
     bool qualified = e->options->verbose || (node->range == NULL && e->plan->range_count > 1);
-    struct text_list bounds = {0}, filters = {0};
+    struct text_list bounds = {0}, filters = {0}, once = {0};
     if (node->kind == PLAN_INDEX_SCAN) {
         write_index_bounds(e, node, &bounds);
     } else if (node->kind == PLAN_GIN_SEARCH) {
@@ -273,10 +273,12 @@ explain__details(struct explainer *e, const struct plan_node *top)
         write_keys(e, node, qualified);
     }
     for (const struct plan_node *at = top; at != node->left; at = at->left) {
-        add_conditions(e, &filters, at->filter,
-                       &(struct explain_row){.left = at, .qualified = qualified}, &bounds);
+        add_conditions(e, at->filters_once || node->kind == PLAN_RESULT ? &once : &filters,
+                       at->filter, &(struct explain_row){.left = at, .qualified = qualified},
+                       &bounds);
     }
-    write_conditions(e, node->kind == PLAN_RESULT ? "One-Time Filter" : "Filter", &filters);
+    write_conditions(e, "One-Time Filter", &once);
+    write_conditions(e, "Filter", &filters);
     if (counts != NULL && filters.count > 0 && counts[node->no].rows_read > 0) {
         const struct plan_counts *scan = &counts[node->no];
         uint64_t before = node->kind == PLAN_GIN_FETCH ? scan->rows : scan->rows_read;

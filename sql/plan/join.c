@@ -401,6 +401,35 @@ join_parts(struct planner *pl, const struct rel *parts, unsigned count,
     return STATUS_OK;
 }
 
+/* The terms of rel's filter that are the same for all rows become a filter of their own. If
+ * they fail, nothing below it runs. */
+static void
+ask_constants_once(struct planner *pl, struct rel *rel)
+{
+    struct plan_node *node = rel->node;
+    bool is_and = node->filter->kind == EXPR_AND;
+    unsigned count = is_and ? node->filter->arg_count : 1, once_count = 0, other_count = 0;
+    struct px **terms = is_and ? node->filter->args : &node->filter;
+    struct px **once = arena_array(pl->cx->arena, struct px *, count);
+    struct px **others = arena_array(pl->cx->arena, struct px *, count);
+    for (unsigned i = 0; i < count; i++) {
+        if (terms[i]->slot_count == 0 && !terms[i]->is_volatile) {
+            once[once_count++] = terms[i];
+        } else {
+            others[other_count++] = terms[i];
+        }
+    }
+    if (once_count == 0) {
+        return;
+    }
+    if (other_count > 0) {
+        node->filter = plan__all_of(pl, others, other_count);
+        rel->node = plan__filter_above(pl, node, NULL);
+    }
+    rel->node->filter = plan__all_of(pl, once, once_count);
+    rel->node->filters_once = true;
+}
+
 static enum status
 plan_group(struct planner *pl, struct from_item *const *items, unsigned item_count,
            struct conjuncts *conds, struct rel *rel_out)
@@ -433,7 +462,11 @@ plan_group(struct planner *pl, struct from_item *const *items, unsigned item_cou
     }
     struct conjunct *rest;
     unsigned rest_count = unplaced(pl, conds, UINT64_MAX, &rest);
-    return plan__filter(pl, rest, rest_count, rel_out);
+    TRY(plan__filter(pl, rest, rest_count, rel_out));
+    if (rest_count > 0) {
+        ask_constants_once(pl, rel_out);
+    }
+    return STATUS_OK;
 }
 
 enum status

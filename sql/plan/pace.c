@@ -97,23 +97,6 @@ one_by_one(struct pacing *pacing, struct plan_node *input)
     return plan__filter_above(pacing->pl, input, NULL);
 }
 
-/* The terms of an AND from `first` to before `end`, or NULL if there are none. */
-static struct px *
-terms_of(struct planner *pl, const struct px *and, unsigned first, unsigned end)
-{
-    if (end - first <= 1) {
-        return end == first ? NULL : and->args[first];
-    }
-    struct px *part = arena_new(pl->cx->arena, struct px);
-    *part = *and;
-    part->args += first;
-    part->arg_count = end - first;
-    part->slot_count = 0;
-    part->is_volatile = part->is_ordered = false;
-    px__note_slots(pl->cx->arena, part);
-    return part;
-}
-
 /* A volatile condition of *link moves to an operator above it that gets single rows. Its terms
  * before the first volatile one stay, and keep their batches. */
 static void
@@ -129,8 +112,8 @@ lift_condition(struct pacing *pacing, struct plan_node **link, struct px **condi
         while (!lifted->args[first]->is_volatile) {
             first++;
         }
-        *condition = terms_of(pacing->pl, lifted, 0, first);
-        lifted = terms_of(pacing->pl, lifted, first, lifted->arg_count);
+        *condition = plan__all_of(pacing->pl, lifted->args, first);
+        lifted = plan__all_of(pacing->pl, lifted->args + first, lifted->arg_count - first);
     }
     *link = plan__filter_above(pacing->pl, one_by_one(pacing, *link), lifted);
 }

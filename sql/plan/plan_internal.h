@@ -295,6 +295,7 @@ struct plan_node {
     const struct type **types;
     struct plan_node *left, *right; /* outer and inner; the only input is `left` */
     struct px *filter;              /* on the rows given out */
+    bool filters_once; /* FILTER: its condition reads no slot, and is asked before any row */
     union {
         struct { /* scans */
             const struct table_def *table;

@@ -157,6 +157,8 @@ void layout__add_table(struct planner *pl, struct layout *layout, unsigned range
 struct px *plan__slot(struct planner *pl, unsigned slot, const struct type *type,
                       int32_t typmod);
 struct px *plan__and(struct planner *pl, struct px *a, struct px *b); /* either may be NULL */
+/* The AND of the terms, which it borrows; NULL if there are none. */
+struct px *plan__all_of(struct planner *pl, struct px **terms, unsigned count);
 void layout__add(struct planner *pl, struct layout *layout, struct slot_ref slot);
 /* -1: not there. */
 int layout__find(const struct layout *layout, unsigned range_no, unsigned column_no);

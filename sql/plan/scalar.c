@@ -455,6 +455,19 @@ plan__and(struct planner *pl, struct px *a, struct px *b)
 }
 
 struct px *
+plan__all_of(struct planner *pl, struct px **terms, unsigned count)
+{
+    if (count <= 1) {
+        return count == 0 ? NULL : terms[0];
+    }
+    struct px *px = new_px(pl, EXPR_AND, TYPE_BOOL, -1);
+    px->arg_count = count;
+    px->args = terms;
+    px__note_slots(pl->cx->arena, px);
+    return px;
+}
+
+struct px *
 plan__in_row(struct planner *pl, const struct expr *in, struct px *left, struct px *right,
              bool unknown)
 {
