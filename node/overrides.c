@@ -11,6 +11,7 @@
 #include "node/interval.h"
 #include "node/node_internal.h"
 #include "sql/settings/settings_value.h"
+#include "sql/types/postgres_names.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -302,8 +303,7 @@ refuse_slip(const char *name, struct diag *diag)
     if (guess.hint[0] == '\0') {
         return STATUS_NOT_FOUND;
     }
-    UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                     "unrecognized configuration parameter \"%s\"", name));
+    UNUSED(postgres_refuse_setting(name, diag));
     diag_hint(diag, "%s", guess.hint);
     return STATUS_INVALID;
 }

@@ -25,6 +25,7 @@ SELECT line FROM (
     UNION SELECT format('NAME(%sRELATION, "%s")', prefix, relname)
           FROM pg_class JOIN schema ON schema.oid = relnamespace WHERE relkind IN ('r', 'v')
     UNION SELECT format('NAME(SETTING, "%s")', name) FROM pg_settings WHERE name NOT LIKE '%.%'
+    UNION VALUES ('NAME(SETTING, "seed")'), ('NAME(SETTING, "ssl_renegotiation_limit")') -- pg_settings hides them
     UNION SELECT format('NAME(COLLATION, "%s")', collname) FROM pg_collation WHERE collprovider = 'i'
 ) AS lines (line) ORDER BY line COLLATE "C"
 """

@@ -3,8 +3,11 @@
 #include "base/release.h"
 #include "node/rest/rest_internal.h"
 #include "node/rest/sql_session.h"
+#include "sql/settings/settings_value.h"
+#include "sql/types/postgres_names.h"
 
 #include <stdio.h>
+#include <strings.h>
 
 #define LOG_LINES 100
 #define LOG_LINES_MAX 10000
@@ -89,6 +92,17 @@ alter_system(struct rest_call *call, const char *name, json_t *value, json_t *no
     return status;
 }
 
+static bool
+is_only_in_postgres(const char *name)
+{
+    for (unsigned id = 0; id < SETTING_COUNT; id++) {
+        if (strcasecmp(setting_table[id].name, name) == 0) {
+            return false;
+        }
+    }
+    return postgres_has(POSTGRES_SETTING, NULL, name);
+}
+
 /* Stops at the first setting that is refused. */
 static enum status
 change_settings(struct rest_call *call, json_t *settings, struct diag *diag)
@@ -105,7 +119,9 @@ change_settings(struct rest_call *call, json_t *settings, struct diag *diag)
         if (status == STATUS_OK) {
             continue;
         }
-        if (strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) == 0) {
+        if (strcmp(diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) == 0 ||
+            (strcmp(diag->sqlstate, SQLSTATE_FEATURE_NOT_SUPPORTED) == 0 &&
+             is_only_in_postgres(name))) {
             call->code = MHD_HTTP_BAD_REQUEST;
             call->error_code = "INVALID_INPUT";
         }

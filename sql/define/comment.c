@@ -3,6 +3,7 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
+#include "sql/types/postgres_names.h"
 
 static enum status
 find_constraint(struct sql_context *cx, const struct ast_comment *ast,
@@ -95,6 +96,9 @@ find_place(struct sql_session *session, const struct ast_comment *ast,
     case AST_COMMENT_TYPE:
         place->class_id = COMMENT_ON_TYPE;
         TRY(catalog_find_type(cx, ast->relation.schema, ast->relation.name, &type));
+        if (type == NULL && postgres_has_type(ast->relation.schema, ast->relation.name)) {
+            return postgres_refuse("type", ast->relation.name, cx->diag);
+        }
         if (type == NULL) {
             return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                              "type \"%s\" does not exist", ast->relation.name);

@@ -2,6 +2,7 @@
  * SET SCHEMA of all types.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/dependents.h"
+#include "sql/types/postgres_names.h"
 
 enum status
 ddl__check_free_type(struct sql_context *cx, uint32_t schema, const char *name)
@@ -22,6 +23,9 @@ ddl__find_type(struct sql_context *cx, const struct ast_relation *name,
                const struct type **type_out)
 {
     TRY(catalog_find_type(cx, name->schema, name->name, type_out));
+    if (*type_out == NULL && postgres_has_type(name->schema, name->name)) {
+        return postgres_refuse("type", name->name, cx->diag);
+    }
     return *type_out != NULL ? access_require_type(cx, *type_out, RIGHT_OWNER)
                              : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                                          "type \"%s%s%s\" does not exist",

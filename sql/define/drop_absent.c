@@ -137,7 +137,8 @@ find_type(struct sql_context *cx, const struct ast_type_name *name,
     TRY(find_schema(cx, name->schema, notice_out));
     enum status status =
         *notice_out != NULL ? STATUS_OK : bind_type_name(cx, name, type_out, &typmod);
-    if (status == STATUS_OK || strcmp(cx->diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) != 0) {
+    if (status == STATUS_OK || (status != STATUS_UNSUPPORTED &&
+                                strcmp(cx->diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) != 0)) {
         return status;
     }
     diag_clear(cx->diag);

@@ -5,6 +5,7 @@
 #include "sql/define/dependents.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/session/routine.h"
+#include "sql/types/postgres_names.h"
 
 static enum status
 unsupported(struct sql_context *cx, const char *what)
@@ -373,6 +374,20 @@ ddl__refuse_ambiguous(struct sql_context *cx, const struct ast_signature *ast)
     return STATUS_INVALID;
 }
 
+static bool
+names_builtin(const struct ast_signature *ast)
+{
+    return ast->kind != ROUTINE_PROCEDURE &&
+           postgres_has(POSTGRES_FUNCTION, ast->name.schema, ast->name.name);
+}
+
+static enum status
+refuse_builtin(struct sql_context *cx, const char *written)
+{
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "this use of PostgreSQL's function %s is not supported", written);
+}
+
 static enum status
 find_by_name(struct sql_context *cx, const struct ast_signature *ast, bool missing_ok,
              struct user_function **function_io)
@@ -384,6 +399,9 @@ find_by_name(struct sql_context *cx, const struct ast_signature *ast, bool missi
             return ddl__refuse_ambiguous(cx, ast);
         }
         *function_io = routine_is_called(one, ast->kind) ? one : *function_io;
+    }
+    if (*function_io == NULL && !missing_ok && names_builtin(ast)) {
+        return refuse_builtin(cx, ast->name.name);
     }
     return *function_io != NULL || missing_ok
                ? STATUS_OK
@@ -408,8 +426,9 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
     }
     enum status status = read_signature(cx, ast, NULL, &wanted);
     if (status != STATUS_OK && missing_ok &&
-        strcmp(cx->diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) == 0) {
-        diag_clear(cx->diag); /* nothing has a parameter of a type that does not exist */
+        (status == STATUS_UNSUPPORTED ||
+         strcmp(cx->diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) == 0)) {
+        diag_clear(cx->diag); /* nothing has a parameter of a type that is not here */
         *function_out = NULL;
         return STATUS_OK;
     }
@@ -426,6 +445,10 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
     }
     const char *noun = routine_kind_name(ast->kind != 0 ? ast->kind : ROUTINE_FUNCTION);
     const char *written = written_signature(cx, ast, &wanted.func);
+    if (*function_out == NULL && names_builtin(ast) &&
+        builtin_proc_is_in_postgres(ast->name.name, wanted.func.args, wanted.func.arg_count)) {
+        return refuse_builtin(cx, written);
+    }
     if (*function_out == NULL) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
                          search.of_operators ? "%s does not exist: %s" : "%s %s does not exist",

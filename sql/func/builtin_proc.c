@@ -1,6 +1,7 @@
 /* builtin_proc.c: see builtin_proc.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/builtin_proc.h"
 #include "sql/func/func_internal.h"
+#include "sql/types/postgres_names.h"
 
 #include <stdlib.h>
 
@@ -283,4 +284,15 @@ builtin_proc_has_name(const char *name)
     struct name_search search = {.name = name};
     builtin_procs_each(note_name, &search);
     return search.found;
+}
+
+bool
+builtin_proc_is_in_postgres(const char *name, const struct type *const *args,
+                            unsigned arg_count)
+{
+    uint32_t oids[FUNC_ARGS_MAX];
+    for (unsigned i = 0; i < arg_count; i++) {
+        oids[i] = args[i]->oid;
+    }
+    return postgres_has_signature(POSTGRES_FUNCTION, name, oids, arg_count);
 }

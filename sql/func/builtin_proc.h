@@ -19,6 +19,9 @@ struct builtin_proc {
 typedef void builtin_proc_visit(void *arg, const struct builtin_proc *proc);
 void builtin_procs_each(builtin_proc_visit *visit, void *arg);
 bool builtin_proc_find(uint32_t oid, struct builtin_proc *proc_out);
+/* Has PostgreSQL a function with this name and exactly these arguments? */
+bool builtin_proc_is_in_postgres(const char *name, const struct type *const *args,
+                                 unsigned arg_count);
 bool builtin_proc_has_name(const char *name);
 /* As a user's function, with names, modes and defaults. */
 struct user_function *builtin_proc_describe(const struct builtin_proc *proc,

@@ -123,6 +123,18 @@ no_function(struct slice name, struct diag *diag)
                      (const char *)name.data);
 }
 
+static enum status
+not_found(const struct search *search, struct slice written, struct diag *diag)
+{
+    char name[200];
+    snprintf(name, sizeof(name), "%.*s", (int)MIN(search->name.size, sizeof(name)),
+             (const char *)search->name.data);
+    bool is_unbuilt = search->by_args ? postgres_has_signature(POSTGRES_FUNCTION, name,
+                                                               search->args, search->arg_count)
+                                      : postgres_has(POSTGRES_FUNCTION, NULL, name);
+    return is_unbuilt ? postgres_refuse("function", name, diag) : no_function(written, diag);
+}
+
 enum status
 proc_by_name(struct sql_context *cx, struct slice name, uint32_t *oid_out, struct diag *diag)
 {
@@ -135,14 +147,7 @@ proc_by_name(struct sql_context *cx, struct slice name, uint32_t *oid_out, struc
                          "more than one function named \"%.*s\"", (int)MIN(name.size, 200U),
                          (const char *)name.data);
     }
-    if (search.oid != 0) {
-        return STATUS_OK;
-    }
-    char text[200];
-    snprintf(text, sizeof(text), "%.*s", (int)MIN(search.name.size, sizeof(text)),
-             (const char *)search.name.data);
-    return postgres_has(POSTGRES_FUNCTION, NULL, text) ? postgres_refuse("function", text, diag)
-                                                       : no_function(name, diag);
+    return search.oid != 0 ? STATUS_OK : not_found(&search, name, diag);
 }
 
 enum status
@@ -173,5 +178,5 @@ proc_by_signature(struct sql_context *cx, struct slice text, struct arena *arena
     builtin_procs_each(consider_builtin, &search);
     TRY(search_user_functions(cx, name, &search));
     *oid_out = search.oid;
-    return search.oid != 0 ? STATUS_OK : no_function(text, diag);
+    return search.oid != 0 ? STATUS_OK : not_found(&search, text, diag);
 }

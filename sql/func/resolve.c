@@ -776,8 +776,11 @@ report_func(const char *name, const struct type *const *args, unsigned arg_count
              types.data != NULL ? (const char *)types.data : "");
     buf_deinit(&types);
     const char *instead = ambiguous ? NULL : func__administration_hint(signature);
-    if (instead != NULL ||
-        (failure == NONE_FITS && is_in_postgres(POSTGRES_FUNCTION, name, args, arg_count))) {
+    bool is_unbuilt =
+        failure == NONE_EXACT
+            ? builtin_proc_is_in_postgres(name, args, arg_count)
+            : !ambiguous && is_in_postgres(POSTGRES_FUNCTION, name, args, arg_count);
+    if (instead != NULL || is_unbuilt) {
         (void)diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                         "function %s is not supported", signature);
         if (instead != NULL) {

@@ -73,12 +73,11 @@ listed_type_find(struct sql_context *cx, struct slice name, uint32_t *oid_out)
         return STATUS_OK;
     }
     *oid_out = type_oid(signature_type_by_name(name));
-    bool is_name = name.size > 0 && memchr(name.data, ' ', name.size) == NULL &&
-                   name.data[name.size - 1] != ']';
-    if (*oid_out != 0 || !is_name) {
+    struct sql_context quiet = *cx; /* the text of a type need not be a name */
+    quiet.diag = &(struct diag){0};
+    if (*oid_out != 0 || hooks->split_name(&quiet, name, &schema, &plain) != STATUS_OK) {
         return STATUS_OK;
     }
-    TRY(hooks->split_name(cx, name, &schema, &plain));
     if (schema == NULL || strcmp(schema, "pg_catalog") == 0) {
         *oid_out = type_oid(signature_type_by_name(slice_from_text(plain)));
     }

@@ -2,6 +2,7 @@
 #include "sql/types/postgres_names.h"
 #include "base/errors.h"
 
+#include <stdlib.h>
 #include <strings.h>
 
 static const struct postgres_name names[] = {
@@ -56,6 +57,23 @@ postgres_has_type(const char *schema, const char *name)
         return type_by_name(name) == NULL; /* else an array of it is what is missing */
     }
     return name[0] == '_' && name[1] != '_' && postgres_has_type(schema, name + 1);
+}
+
+bool
+postgres_has_signature(enum postgres_kind kind, const char *name, const uint32_t *args,
+                       unsigned arg_count)
+{
+    const struct postgres_name *one = NULL;
+    bool is_same = false;
+    while (!is_same && (one = postgres_name_next(kind, name, one)) != NULL) {
+        const char *at = one->arguments;
+        unsigned count = 0;
+        for (char *end; count < arg_count && strtoul(at, &end, 10) == args[count]; at = end) {
+            count++;
+        }
+        is_same = count == arg_count && *at == '\0';
+    }
+    return is_same;
 }
 
 enum status

@@ -38,6 +38,9 @@ const struct postgres_name *postgres_name_next(enum postgres_kind kind, const ch
 bool postgres_has(enum postgres_kind kind, const char *schema, const char *name);
 /* The same for a type, which may be an array type ("_xml") or the row type of a catalog. */
 bool postgres_has_type(const char *schema, const char *name);
+/* The same for a function or operator with exactly these arguments, given as oids. */
+bool postgres_has_signature(enum postgres_kind kind, const char *name, const uint32_t *args,
+                            unsigned arg_count);
 /* 0A000: `what` "name" is not supported. */
 enum status postgres_refuse(const char *what, const char *name, struct diag *diag);
 /* The error of a setting that the session does not know: 0A000 or 42704. */

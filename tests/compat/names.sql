@@ -30,4 +30,6 @@ SELECT format('PREPARE p%s AS SELECT %s;', row_number() OVER (), expression) FRO
     UNION SELECT format('%I FROM %s', attname, attrelid::regclass)
           FROM pg_attribute JOIN relation ON oid = attrelid WHERE attnum > 0
 ) AS all_of_them (expression);
-SELECT format('SHOW %I;', name) FROM pg_settings;
+SELECT format('SELECT %L::regprocedure;', oid::regprocedure) FROM pg_proc
+WHERE pronamespace = 'pg_catalog'::regnamespace AND provariadic = 0 AND pronargs <= 8;
+SELECT format('SHOW %I;', name) FROM (SELECT name FROM pg_settings UNION VALUES ('seed')) AS settings;

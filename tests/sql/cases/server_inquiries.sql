@@ -34,6 +34,7 @@ SELECT array_append(ARRAY[1], 'a'::text);
 SELECT 1 ## 2;
 SELECT ARRAY[1] = ARRAY['a'];
 SELECT 'no_type'::regtype;
+SELECT 'pg_notify(int)'::regprocedure;
 SELECT 'a' COLLATE "no-x-such-icu";
 SELECT FROM public.pg_rules;
 SHOW no_setting;

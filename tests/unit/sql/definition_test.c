@@ -107,6 +107,19 @@ definitions__not_built__0a000(void **state)
          "ERROR 0A000: operator || of tsvector and tsquery is not supported\n"},
         {"SELECT to_tsvector('a')",
          "ERROR 0A000: function to_tsvector(unknown) is not supported\n"},
+        {"SELECT pg_notify('a', 'b')",
+         "ERROR 0A000: function pg_notify(unknown, unknown) is not supported\n"},
+        {"SELECT 'xml'::regtype", "ERROR 0A000: type \"xml\" is not supported\n"},
+        {"SHOW shared_buffers",
+         "ERROR 0A000: configuration parameter \"shared_buffers\" is not supported\n"},
+        {"GRANT ALL ON FUNCTION pg_read_file(text) TO PUBLIC",
+         "ERROR 0A000: this use of PostgreSQL's function pg_read_file(text) is not "
+         "supported\n"},
+        {"CREATE FUNCTION kept() RETURNS int LANGUAGE sql AS 'SELECT 1'; SET LOCAL "
+         "client_min_messages = error; DROP FUNCTION IF EXISTS kept(internal); DROP FUNCTION "
+         "kept",
+         "CREATE FUNCTION\nSET\nDROP FUNCTION\nDROP FUNCTION\n"},
+        {"SELECT to_regtype('\"a') IS NULL AS none", "[none]\nt\nSELECT 1\n"},
         {"CREATE TABLE worded (a tsvector[] UNIQUE)",
          "ERROR 0A000: a B-tree index over tsvector or tsquery is not supported\n"},
         {"CREATE TABLE packed (a text COMPRESSION lz4)",
