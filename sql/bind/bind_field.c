@@ -67,10 +67,10 @@ describe_made(struct binder *b, const struct expr *maker, struct described_row *
     struct value name;
     for (out->fields = fields; array_next(&names, &name); out->count++) {
         struct expr **field = &maker->args[out->count + 1];
-        TRY(bind__resolve_unknown(b, field));
+        TRY((*field)->kind == EXPR_CONST ? STATUS_OK : bind__resolve_unknown(b, field));
         fields[out->count] = (struct type_field){
             .name = arena_strndup(b->arena, name.bytes.data, name.bytes.size),
-            .type = (*field)->type,
+            .type = (*field)->type == TYPE_UNKNOWN ? TYPE_TEXT : (*field)->type,
             .typmod = (*field)->typmod};
     }
     return STATUS_OK;
@@ -127,7 +127,7 @@ static struct expr *
 select_field(struct binder *b, struct expr *row, const struct type_field *fields, unsigned no)
 {
     if (expr_makes_row(row)) {
-        return row->args[no + 1];
+        return row_field_as_typed(b->arena, row, no);
     }
     struct expr *args[] = {row, bind__int(b, no), bind__new(b, EXPR_CONST, TYPE_TEXT, 0)};
     args[2]->constant.bytes = slice_from_text(fields[no].name);

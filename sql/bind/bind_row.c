@@ -100,7 +100,7 @@ bind__row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     for (unsigned i = 0; i < fields.count; i++) {
         if (fields.items[i]->kind == EXPR_PARAM) {
             note_field_param(b, fields.items[i]);
-        } else {
+        } else if (fields.items[i]->collation != NULL) { /* other literals keep no type */
             TRY(bind__resolve_unknown(b, &(*expr_out)->args[i + 1]));
         }
     }

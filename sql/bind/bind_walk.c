@@ -27,6 +27,19 @@ expr_makes_row(const struct expr *expr)
 }
 
 struct expr *
+row_field_as_typed(struct arena *arena, const struct expr *row, unsigned no)
+{
+    struct expr *field = row->args[no + 1];
+    if (field->type != TYPE_UNKNOWN || field->kind != EXPR_CONST) {
+        return field;
+    }
+    struct expr *text = arena_new(arena, struct expr);
+    *text = *field;
+    text->type = TYPE_TEXT;
+    return text;
+}
+
+struct expr *
 query_lifted_aggregate(const struct query *query, const struct expr *expr, unsigned depth)
 {
     if (query == NULL || !query->has_aggregates || expr->kind != EXPR_COLUMN ||

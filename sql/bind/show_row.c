@@ -28,7 +28,8 @@ show_stored_row(struct shower *s, const struct expr *row)
                 arena_strndup(s->cx->arena, name.bytes.data, name.bytes.size), s->out);
         }
         buf_append_text(s->out, " => ");
-        TRY(show__expr(s, row->args[i + 1], !type_is_composite(row->type)));
+        TRY(show__expr(s, row_field_as_typed(s->cx->arena, row, i),
+                       !type_is_composite(row->type)));
     }
     return STATUS_OK;
 }

@@ -429,6 +429,8 @@ struct query {
 bool expr_calls(const struct expr *expr, const char *name);
 /* ROW(..) or a whole row: args[0] holds the names of the fields, and the fields follow. */
 bool expr_makes_row(const struct expr *expr);
+/* Field `no`, from 0, of such a call. A literal is text here, and has no type in the call. */
+struct expr *row_field_as_typed(struct arena *arena, const struct expr *row, unsigned no);
 /* A SET_CALL of its own for column `no` of the rows that `call` gives. */
 struct expr *set_call_column(struct arena *arena, const struct expr *call, unsigned no);
 /* Do they mean the same, for one row? Sub-queries are compared by `subquery_text`. */

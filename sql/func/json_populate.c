@@ -39,7 +39,7 @@ fill_dimension(struct array_filler *f, const struct json *json, unsigned depth)
 {
     if (depth > 0 && depth == f->shape.dimensions) {
         struct record_field element = {
-            f->field->name, f->builder.element, f->field->typmod, {.is_null = true}};
+            f->field->name, f->builder.element, f->field->typmod, {.is_null = true}, false};
         TRY(fill_value(f->call, json, &element));
         array_add(&f->builder, &element.value);
         return STATUS_OK;

@@ -24,7 +24,10 @@ DEFINE_ROWS_OF(row_make, call->arg_count)
     TRY(func__check_room(call, call->arena, size));
     record_begin(&builder, call->result_type);
     for (unsigned i = 1; i < call->arg_count && array_next(&names, &name); i++) {
-        record_add(&builder, &(struct record_field){name.bytes, types[i], -1, v[i]});
+        bool is_literal = types[i] == TYPE_UNKNOWN;
+        record_add(&builder,
+                   &(struct record_field){name.bytes, is_literal ? TYPE_TEXT : types[i], -1,
+                                          v[i], is_literal});
     }
     return finish(call, &builder, out);
 }

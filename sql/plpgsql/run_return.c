@@ -65,7 +65,7 @@ give_record(struct pl_frame *f, const struct value *values)
     for (unsigned i = 0; i < function->output_count; i++) {
         const struct type_field *output = &function->outputs[i];
         record_add(&builder, &(struct record_field){slice_from_text(output->name), output->type,
-                                                    -1, values[i]});
+                                                    -1, values[i], false});
     }
     TRY(record_finish(&builder, STATUS_OK, &f->scratch, &row.bytes, f->cx->diag));
     return routine__give(f->call, &row);

@@ -5,6 +5,8 @@
 #include "base/errors.h"
 #include "sql/types/record.h"
 
+#define FIELD_IS_NULL 1U
+#define FIELD_IS_LITERAL 2U
 #define DEPTH_AT 4 /* in the header of a `record` */
 
 struct record
@@ -59,13 +61,16 @@ record_next(struct record *record, struct record_field *out)
             &record->type->fields[record->type->field_count - record->left];
         out->name = slice_from_text(field->name);
         out->type = field->type;
+        out->is_literal = false;
         out->typmod = type_base_typmod(field->type, field->typmod);
         column = find_stored(reader, field);
     } else {
         memcpy(&out->type, read_slice(reader, sizeof(void *)).data, sizeof(void *));
         out->name = read_slice(reader, (size_t)read_varint(reader));
         out->typmod = (int32_t)((uint32_t)read_varint(reader) - 1);
-        if (read_u8(reader) == 0) {
+        uint8_t flags = read_u8(reader);
+        out->is_literal = (flags & FIELD_IS_LITERAL) != 0;
+        if ((flags & FIELD_IS_NULL) == 0) {
             column = read_column(reader, out->type->column_kind);
         }
     }
@@ -113,7 +118,8 @@ record_add(struct record_builder *builder, const struct record_field *field)
         buf_varint(out, field->name.size);
         buf_append(out, field->name.data, field->name.size);
         buf_varint(out, (uint32_t)field->typmod + 1);
-        buf_u8(out, column.is_null);
+        buf_u8(out, (uint8_t)((column.is_null ? FIELD_IS_NULL : 0) |
+                              (field->is_literal ? FIELD_IS_LITERAL : 0)));
     } else if (!column.is_null) {
         const struct type_field *declared = &builder->type->fields[builder->count];
         buf_varint(out, declared->attribute_no);

@@ -3,7 +3,8 @@
  * Layout: a composite value holds its fields that are not NULL (docs/format/tuple.md).
  *         A `record` describes itself and is never stored: u32 number of fields, u8 depth
  *         of nesting; of each field the address of its type, a varint size and its name,
- *         a varint of its typmod + 1, u8 (1: NULL), and the value as an array holds it.
+ *         a varint of its typmod + 1,
+ *         u8 (1: NULL, 2: a literal), and the value as an array holds it.
  * Thread: pure functions.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -17,6 +18,7 @@ struct record_field {
     const struct type *type;
     int32_t typmod;
     struct value value;
+    bool is_literal; /* of ROW(..): it is text, but the binary form calls it unknown */
 };
 
 /* A row that is being read. Bytes are borrowed. */

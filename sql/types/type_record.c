@@ -247,7 +247,7 @@ record_send(const struct type *type, const struct value *value, struct buf *out,
     struct record_field field;
     buf_be32(out, record.left);
     while (record_next(&record, &field)) {
-        buf_be32(out, field.type->oid);
+        buf_be32(out, field.is_literal ? TYPE_UNKNOWN->oid : field.type->oid);
         size_t start = out->size;
         buf_be32(out, SIZE_OF_NULL);
         if (!field.value.is_null) {

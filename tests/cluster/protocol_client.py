@@ -120,6 +120,18 @@ def reports(port):
     print(client.query("SELECT 1 / 0"), client.parameters["TimeZone"])
 
 
+def literal_field(port):
+    """The type of the second field of a row in binary form."""
+    client = Client(port)
+    client.send("P", b"\0SELECT ROW(1, 'a')" + bytes(3))
+    client.send("B", bytes(6) + struct.pack("!hh", 1, 1))
+    client.send("E", bytes(5))
+    client.send("S")
+    while (message := client.message())[0] != "D":
+        pass
+    print(*struct.unpack("!i", message[1][22:26]))
+
+
 def protocol_options(port):
     client = Client(port, start=False)
     client.packet(struct.pack("!i", PROTOCOL) + b"user\0postgres\0_pq_.one\0x\0_pq_.two\0\0\0")

@@ -36,6 +36,7 @@ TimeZone=UTC" "$primary"
 equal "in_hot_standby of a standby" on "$(must "$standby" 'SHOW in_hot_standby')"
 
 for port in $primary $standby; do case_is reports "ERROR 22012 E UTC" "$port"; done
+case_is literal_field 705 "$primary"
 case_is protocol_options "v 196608 2 _pq_.one _pq_.two I" "$primary"
 
 case_is requests "N
