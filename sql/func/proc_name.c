@@ -107,12 +107,15 @@ search_user_functions(struct sql_context *cx, struct slice name, struct search *
     return STATUS_OK;
 }
 
+/* Without pg_catalog, and without the quotes of a name like "substring". */
 static struct slice
-without_schema(struct slice name)
+builtin_name(struct slice name)
 {
     static const struct slice schema = {(const uint8_t *)"pg_catalog.", 11};
     bool has_one = name.size > schema.size && memcmp(name.data, schema.data, schema.size) == 0;
-    return has_one ? slice_make(name.data + schema.size, name.size - schema.size) : name;
+    name = has_one ? slice_make(name.data + schema.size, name.size - schema.size) : name;
+    bool is_quoted = name.size > 2 && name.data[0] == '"' && name.data[name.size - 1] == '"';
+    return is_quoted ? slice_make(name.data + 1, name.size - 2) : name;
 }
 
 static enum status
@@ -138,7 +141,7 @@ not_found(const struct search *search, struct slice written, struct diag *diag)
 enum status
 proc_by_name(struct sql_context *cx, struct slice name, uint32_t *oid_out, struct diag *diag)
 {
-    struct search search = {.name = without_schema(name)};
+    struct search search = {.name = builtin_name(name)};
     builtin_procs_each(consider_builtin, &search);
     TRY(search_user_functions(cx, name, &search));
     *oid_out = search.oid;
@@ -163,7 +166,7 @@ proc_by_signature(struct sql_context *cx, struct slice text, struct arena *arena
                                       : "expected a right parenthesis");
     }
     struct slice name = number_text_trim(slice_make(text.data, (size_t)(open - text.data)));
-    struct search search = {.name = without_schema(name), .by_args = true};
+    struct search search = {.name = builtin_name(name), .by_args = true};
     end--;
     for (const uint8_t *at = open + 1; at < end;) {
         const uint8_t *comma = memchr(at, ',', (size_t)(end - at));
