@@ -75,7 +75,17 @@ struct catalog *catalogs_at(struct catalogs *catalogs, struct csn csn);
 /* One of nobody else's: for a snapshot older than the newest catalog, and after DDL. Takes the
  * reference to `previous` (NULL is fine). */
 struct catalog *catalogs_private(struct catalogs *catalogs, struct catalog *previous);
-/* The same for a session that has temporary objects: theirs are its own, the others shared. */
+/* The same for REPEATABLE READ, which reads definitions as of `csn`, later than its rows. */
+struct catalog *catalogs_ahead(struct catalogs *catalogs, struct catalog *previous,
+                               struct csn csn);
+struct csn catalog_ahead_csn(const struct catalog *catalog); /* 0: it is not ahead */
+/* The context reads the definitions that were committed up to this CSN. */
+struct csn catalog_seen_csn(const struct sql_context *cx);
+bool catalog_has_changes(const struct catalog *catalog); /* by its own transaction */
+/* Calls view->view_rows. A computed catalog shows the snapshot, as the stored ones do. */
+MUST_CHECK enum status catalog_view_rows(struct sql_context *cx, const struct table_def *view,
+                                         struct value **values_out, unsigned *row_count_out);
+/* One for a session that has temporary objects: theirs are its own, the others shared. */
 struct catalog *catalogs_with_temporary(struct catalogs *catalogs, struct csn csn);
 bool catalog_has_temporary(const struct catalog *catalog);
 struct catalog *catalog_ref(struct catalog *catalog);
@@ -89,7 +99,7 @@ void catalog_touch(struct sql_context *cx);
  * reference to them. NULL is fine. */
 void catalog_release_previous(struct catalog *catalog);
 /* In REPEATABLE READ, before rows or indexes of `table` are written, with a lock on it: 40001
- * if others changed its columns or indexes after the transaction's snapshot, 42P01 if they
+ * if others changed its columns or indexes since its definition was read, 42P01 if they
  * dropped it. A load while no definition at all was changed. */
 MUST_CHECK enum status catalog_check_unchanged(struct sql_context *cx,
                                                const struct table_def *table);

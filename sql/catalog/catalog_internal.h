@@ -134,6 +134,7 @@ struct catalog {
     _Atomic(unsigned) reference_count;
     uint64_t version;
     struct csn csn;           /* shared ones: the catalog CSN it holds for */
+    struct csn ahead_csn;     /* private: see catalogs_ahead(); else 0 */
     bool is_private;          /* of one transaction; not in catalogs->current */
     bool is_past;             /* private: of a named snapshot */
     bool has_changes;         /* private: the transaction has changed definitions */
@@ -141,6 +142,8 @@ struct catalog {
     /* Where a session with temporary objects has all other definitions; a reference. NULL: they
      * are here. */
     struct catalog *shared;
+    struct catalog
+        *behind; /* of one that is ahead: that of the snapshot; a reference, or NULL */
     _Atomic(bool) has_no_functions; /* false: it has some, or nobody has looked */
     _Atomic(enum operator_use) operator_use;
     _Atomic(uint32_t) public_schema; /* its id; 0: not looked up yet, or dropped */

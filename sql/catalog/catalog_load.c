@@ -3,6 +3,7 @@
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/views.h"
 #include "sql/types/array.h"
+#include "storage/txn/snapshot.h"
 
 static const char *
 keep_text(struct arena *arena, const struct value *value)
@@ -412,8 +413,8 @@ is_of_other_version(const struct value *values)
 }
 
 static enum status
-load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
-            unsigned key_count, struct cached_table **out)
+load_as_seen(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+             unsigned key_count, struct cached_table **out)
 {
     *out = NULL;
     struct catalog_scan scan;
@@ -436,6 +437,65 @@ load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
         return status;
     }
     return load_rest(cx, table, out);
+}
+
+static bool
+has_columns_of(const struct table_def *old, const struct table_def *newest)
+{
+    bool has = old->column_count == newest->column_count;
+    for (unsigned i = 0; has && i < newest->column_count; i++) {
+        const struct column_def *a = &old->columns[i], *b = &newest->columns[i];
+        has = b->dropped || (a->type == b->type && a->typmod == b->typmod);
+    }
+    return has;
+}
+
+/* The snapshot shows rows that TRUNCATE or a rewrite has replaced since. If they do not fit the
+ * newest columns, the transaction goes on with the new rows, which it does not see. */
+static enum status
+check_old_rows(struct sql_context *cx, const struct table_def *newest)
+{
+    struct sql_context behind = *cx;
+    struct value key = value_oid(newest->id.v);
+    struct cached_table *old;
+    behind.catalog = catalogs_private(cx->catalog->catalogs, NULL);
+    enum status status = load_as_seen(&behind, CLASS_OID_INDEX, &key, 1, &old);
+    catalog_unref(behind.catalog);
+    TRY(status);
+    if (old == NULL || !has_columns_of(&old->def, newest)) {
+        txn_leave_replaced_rows(cx->txn, newest->id);
+    }
+    if (old != NULL) {
+        catalog__cached_free(old);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+            unsigned key_count, struct cached_table **out)
+{
+    TRY(load_as_seen(cx, index_id, keys, key_count, out));
+    struct cached_table *newest = *out;
+    if (cx->catalog->ahead_csn.v == 0 || newest == NULL ||
+        !relation_stores_rows(&newest->def)) {
+        return STATUS_OK;
+    }
+    const struct snapshot snapshot = txn_snapshot(cx->txn);
+    const bool looks_at_newest = txn_looks_at_newest(cx->txn);
+    enum status status = STATUS_OK;
+    txn_look_again(cx->txn);
+    if (txn_sees_replaced_rows(cx->txn, newest->def.id)) {
+        status = check_old_rows(cx, &newest->def);
+    }
+    if (status != STATUS_OK) {
+        catalog__cached_free(newest);
+        *out = NULL;
+    }
+    if (looks_at_newest) {
+        txn_look_at_newest_again(cx->txn, snapshot);
+    }
+    return status;
 }
 
 enum status

@@ -233,7 +233,7 @@ catalog__check_key_type(struct sql_context *cx, const struct type *type)
     }
     const struct object_id id = {type->oid}; /* its lock keeps DROP ATTRIBUTE out */
     TRY(table_lock(cx->txn, id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
-    TRY(catalog_refuse_changed(cx, id.v, txn_snapshot_csn(cx->txn)));
+    TRY(catalog_refuse_changed(cx, id.v, catalog_seen_csn(cx)));
     TRY(catalog_table_by_id(cx, id, &relation));
     if (relation->column_count != type->field_count) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,

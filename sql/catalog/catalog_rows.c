@@ -2,6 +2,7 @@
 #include "base/hash.h"
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/stored_value.h"
+#include "storage/txn/snapshot.h"
 
 #define FIXED_BYTES                                                                            \
     16 /* of a value that lies in its tuple at full length (value_to_column)                   \
@@ -14,6 +15,27 @@ builtin_table(struct sql_context *cx, uint32_t id)
     ASSERT(table != NULL);
     ASSERT(table->kind == RELATION_TABLE);
     return table;
+}
+
+/* Definitions may be read as of a later CSN than rows: catalogs_ahead(). Large objects are no
+ * definitions. Returns the snapshot for look_back(). */
+static struct snapshot
+look_ahead(struct sql_context *cx, uint32_t table_id)
+{
+    const struct snapshot own = txn_snapshot(cx->txn);
+    if (cx->catalog->ahead_csn.v > own.csn.v && table_id != LARGE_OBJECT_OID &&
+        table_id != PG_LARGEOBJECT_OID) {
+        txn_look_through(cx->txn, (struct snapshot){cx->catalog->ahead_csn, own.command});
+    }
+    return own;
+}
+
+static void
+look_back(struct sql_context *cx, struct snapshot own)
+{
+    if (txn_snapshot_csn(cx->txn).v != own.csn.v) {
+        txn_look_through(cx->txn, own);
+    }
 }
 
 static void
@@ -66,6 +88,7 @@ catalog__scan(struct sql_context *cx, uint32_t index_id, const struct value *key
                                 .high = buf_slice(&key),
                                 .low_inclusive = true,
                                 .high_inclusive = true};
+    const struct snapshot own = look_ahead(cx, scan->table->id.v);
     enum status status =
         index_scan_open(cx->txn, index->storage.index, &range, &scan->index, cx->diag);
     const struct temporary_copy *copy = temporary__find(cx, scan->table->id);
@@ -73,6 +96,7 @@ catalog__scan(struct sql_context *cx, uint32_t index_id, const struct value *key
         status = index_scan_open(cx->txn, copy->indexes[index - scan->table->indexes], &range,
                                  &scan->copy_index, cx->diag);
     }
+    look_back(cx, own);
     buf_deinit(&key);
     if (status != STATUS_OK) {
         catalog__scan_close(scan);
@@ -137,8 +161,8 @@ decode_row(struct sql_context *cx, const struct table_def *table, struct object_
     return STATUS_OK;
 }
 
-enum status
-catalog__scan_next(struct sql_context *cx, struct catalog_scan *scan, bool *found_out)
+static enum status
+next_row(struct sql_context *cx, struct catalog_scan *scan, bool *found_out)
 {
     *found_out = false;
     if (scan->next_row == scan->row_count) {
@@ -154,6 +178,15 @@ catalog__scan_next(struct sql_context *cx, struct catalog_scan *scan, bool *foun
     scan->row.v = view->row.v | (scan->in_copy ? ROW_OF_COPY : 0);
     *found_out = true;
     return STATUS_OK;
+}
+
+enum status
+catalog__scan_next(struct sql_context *cx, struct catalog_scan *scan, bool *found_out)
+{
+    const struct snapshot own = look_ahead(cx, scan->table->id.v);
+    enum status status = next_row(cx, scan, found_out);
+    look_back(cx, own);
+    return status;
 }
 
 void
@@ -311,8 +344,10 @@ update_row(struct sql_context *cx, const struct table_def *table, struct row_ver
     struct change_result result = {0};
     struct row_version read = *read_io;
     struct object_id place = place_of(cx, table->id, &read.row);
+    const struct snapshot own = look_ahead(cx, table->id.v);
     enum status status =
         table_update(cx->txn, place, read, buf_slice(&tuple), &newest, &result, cx->diag);
+    look_back(cx, own);
     *outcome_out = result.outcome;
     if (status == STATUS_OK && result.outcome == ROW_CHANGED) {
         read_io->csn = result.csn;
@@ -404,8 +439,10 @@ catalog__delete(struct sql_context *cx, uint32_t table_id, struct row_id row)
     struct buf newest = BUF_EMPTY;
     struct change_result result = {0};
     struct object_id place = place_of(cx, (struct object_id){table_id}, &row);
+    const struct snapshot own = look_ahead(cx, table_id);
     enum status status =
         table_delete(cx->txn, place, row_in_snapshot(row), &newest, &result, cx->diag);
+    look_back(cx, own);
     buf_deinit(&newest);
     return status == STATUS_OK ? check_outcome(cx, result.outcome) : status;
 }

@@ -123,7 +123,50 @@ catalogs_private(struct catalogs *catalogs, struct catalog *previous)
     catalog->is_private = true;
     catalog->previous = previous;
     catalog->has_changes = previous != NULL;
+    catalog->ahead_csn = previous != NULL ? previous->ahead_csn : (struct csn){0};
     return catalog;
+}
+
+struct catalog *
+catalogs_ahead(struct catalogs *catalogs, struct catalog *previous, struct csn csn)
+{
+    struct catalog *catalog = catalogs_private(catalogs, previous);
+    catalog->ahead_csn = csn;
+    return catalog;
+}
+
+struct csn
+catalog_ahead_csn(const struct catalog *catalog)
+{
+    return catalog->ahead_csn;
+}
+
+struct csn
+catalog_seen_csn(const struct sql_context *cx)
+{
+    return (struct csn){MAX(cx->catalog->ahead_csn.v, txn_snapshot_csn(cx->txn).v)};
+}
+
+bool
+catalog_has_changes(const struct catalog *catalog)
+{
+    return catalog->has_changes;
+}
+
+enum status
+catalog_view_rows(struct sql_context *cx, const struct table_def *view,
+                  struct value **values_out, unsigned *row_count_out)
+{
+    if (cx->catalog->ahead_csn.v == 0 || !relation_is_computed_catalog(view)) {
+        return view->view_rows(view, cx, values_out, row_count_out);
+    }
+    struct catalog *ahead = cx->catalog;
+    if (ahead->behind == NULL) {
+        ahead->behind = catalogs_private(ahead->catalogs, NULL);
+    }
+    struct sql_context behind = *cx;
+    behind.catalog = ahead->behind;
+    return view->view_rows(view, &behind, values_out, row_count_out);
 }
 
 struct catalog *
@@ -155,6 +198,7 @@ catalog_unref(struct catalog *catalog)
         }
         struct catalog *previous = catalog->previous;
         catalog_unref(catalog->shared);
+        catalog_unref(catalog->behind);
         mutex_deinit(&catalog->mu);
         memory_free(catalog);
         catalog = previous;

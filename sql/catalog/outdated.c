@@ -1,7 +1,7 @@
 /* outdated.c: see outdated.h.
  *
- * The transaction reads the rows of a definition twice: with its own snapshot, and with the
- * newest one. Both show its own changes, so only the changes of others make a difference.
+ * The transaction reads the rows of a definition twice: as its statement sees them, and with
+ * the newest snapshot. Both show its own changes, so only those of others make a difference.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/outdated.h"
 #include "base/thread.h"
@@ -41,7 +41,7 @@ bool
 catalog_may_be_outdated(struct sql_context *cx)
 {
     return txn_isolation(cx->txn) == ISOLATION_REPEATABLE_READ &&
-           store_catalog_csn(cx->store) > txn_snapshot_csn(cx->txn).v;
+           store_catalog_csn(cx->store) > catalog_seen_csn(cx).v;
 }
 
 /* `objects_io` has the ids that are to be compared, each once. */
@@ -129,7 +129,7 @@ enum status
 catalog_refuse_outdated(struct sql_context *cx, uint32_t object)
 {
     return catalog_may_be_outdated(cx)
-               ? catalog_refuse_changed(cx, object, txn_snapshot_csn(cx->txn))
+               ? catalog_refuse_changed(cx, object, catalog_seen_csn(cx))
                : STATUS_OK;
 }
 
@@ -145,7 +145,7 @@ catalog_hold_domains(struct sql_context *cx, const struct type *type)
     if (type->base != NULL) { /* ALTER DOMAIN takes EXCLUSIVE before it checks rows */
         TRY(table_lock(cx->txn, (struct object_id){type->oid}, TABLE_LOCK_ROW_SHARE, LOCK_WAIT,
                        cx->diag));
-        TRY(catalog_refuse_changed(cx, type->oid, txn_snapshot_csn(cx->txn)));
+        TRY(catalog_refuse_changed(cx, type->oid, catalog_seen_csn(cx)));
         return catalog_hold_domains(cx, type->base);
     }
     for (unsigned i = 0; i < type->field_count; i++) {

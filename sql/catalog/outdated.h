@@ -1,7 +1,7 @@
 /* outdated.h: the rule for definitions that a REPEATABLE READ transaction changes or builds on.
  *
  * Promises: a statement does not build on a definition that others have changed since the
- *           transaction's snapshot. The catalog rows themselves are compared, so the rule needs
+ *           statement began. The catalog rows themselves are compared, so the rule needs
  *           no list of the changes that matter. What ANALYZE notes is no part of a definition.
  * Does not: look for new dependents (references.h), or decide whether rows may still be
  *           written (unchanged.c, which lets harmless changes pass).
@@ -11,11 +11,11 @@
 
 #include "sql/catalog/catalog.h"
 
-/* Is this REPEATABLE READ, and has any catalog table changed since the snapshot? */
+/* Is this REPEATABLE READ, and has any catalog table changed since the statement began? */
 bool catalog_may_be_outdated(struct sql_context *cx);
 
 /* To be called with a lock on the relation, type or function. 40001 if others have changed or
- * dropped it since a REPEATABLE READ snapshot, or one of its indexes, or a type inside it. */
+ * dropped it during a REPEATABLE READ statement, or one of its indexes, or a type inside it. */
 MUST_CHECK enum status catalog_refuse_outdated(struct sql_context *cx, uint32_t object);
 /* The same in READ COMMITTED, too, for a statement that cannot look again after its wait.
  * `since` is the CSN of a snapshot that the transaction still keeps. */

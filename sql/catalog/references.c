@@ -140,8 +140,8 @@ hold(struct sql_context *cx, const struct object_kind *kind, struct reference re
         return STATUS_OK;
     }
     TRY(read_oid(cx, newest, ATTRIBUTE_INDEX, reference, &now));
-    TRY(read_oid(cx, (struct snapshot){txn_snapshot_csn(cx->txn), newest.command},
-                 ATTRIBUTE_INDEX, reference, &seen));
+    TRY(read_oid(cx, (struct snapshot){catalog_seen_csn(cx), newest.command}, ATTRIBUTE_INDEX,
+                 reference, &seen));
     return now == seen ? STATUS_OK : catalog__report_outdated(cx);
 }
 
@@ -260,7 +260,7 @@ references_hold_commented(struct sql_context *cx, uint32_t class_id, uint32_t ob
 static bool
 sees_newest_catalog(struct sql_context *cx)
 {
-    return store_catalog_csn(cx->store) <= txn_snapshot_csn(cx->txn).v;
+    return store_catalog_csn(cx->store) <= catalog_seen_csn(cx).v;
 }
 
 /* ---- all references ---- */
@@ -380,7 +380,7 @@ enum status
 references_check_seen(struct sql_context *cx, struct object_id object)
 {
     struct snapshot newest = txn_newest_snapshot(cx->txn),
-                    own = {txn_snapshot_csn(cx->txn), newest.command};
+                    own = {catalog_seen_csn(cx), newest.command};
     uint64_t seen, now;
     if (sees_newest_catalog(cx) || object_is_temporary(object)) {
         return STATUS_OK;

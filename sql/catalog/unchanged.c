@@ -1,10 +1,10 @@
 /* unchanged.c: is a definition that a REPEATABLE READ transaction goes by still the newest?
  *
- * Such a transaction reads definitions with its one snapshot. What others changed since is kept
+ * Such a transaction reads definitions as a statement begins. What others change since is kept
  * by the rows and indexes there are now, not by what the transaction knows: it would write
  * rows without a new column's NOT NULL or DEFAULT, or look for them in an index that is gone.
  *
- * Two committed states are compared: `then`, at the transaction's snapshot, and `now`. So only
+ * Two committed states are compared: `then`, when the definition was read, and `now`. So only
  * the changes of others count, whatever the transaction has changed or locked itself.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
@@ -161,7 +161,7 @@ begin_states(struct sql_context *cx, struct states *states_out)
     *states_out = (struct states){.then = *cx, .has_own_changes = cx->catalog->has_changes};
     TRY(begin_state(cx, (struct csn){0}, &states_out->now));
     enum status status = states_out->has_own_changes
-                             ? begin_state(cx, txn_snapshot_csn(cx->txn), &states_out->then)
+                             ? begin_state(cx, catalog_seen_csn(cx), &states_out->then)
                              : STATUS_OK;
     if (status != STATUS_OK) {
         end_state(&states_out->now);
@@ -275,7 +275,7 @@ compare_states(struct states *states, const struct table_def *table, bool rules_
 static bool
 snapshot_has_newest(const struct sql_context *cx)
 {
-    return store_catalog_csn(cx->store) <= txn_snapshot_csn(cx->txn).v;
+    return store_catalog_csn(cx->store) <= catalog_seen_csn(cx).v;
 }
 
 static enum status

@@ -33,7 +33,7 @@ note_start(struct dependents *d)
 {
     struct sql_session *session = d->session;
     if (d->cascade && d->since.v == 0) {
-        d->since = txn_snapshot_csn(session->txn);
+        d->since = catalog_seen_csn(&session->cx);
         session->kept_csn = session->kept_csn.v == 0 ? d->since : session->kept_csn;
     }
 }

@@ -84,7 +84,7 @@ act_all(struct sql_session *session)
 {
     struct on_commit *items = (struct on_commit *)(void *)session->on_commit.data;
     size_t count = session->on_commit.size / sizeof(*items), kept = 0;
-    TRY(session__snapshot(session, session->cx.diag));
+    TRY(session__refresh_latest(session, session->cx.diag));
     for (size_t i = 0; i < count; i++) {
         const struct table_def *table;
         enum status status = catalog_table_by_id(&session->cx, items[i].table, &table);
@@ -140,7 +140,7 @@ temporary__discard(struct sql_session *session)
         return STATUS_OK;
     }
     struct buf ids = BUF_EMPTY;
-    TRY(session__snapshot(session, session->cx.diag));
+    TRY(session__refresh_latest(session, session->cx.diag));
     enum status status = catalog_each_table(&session->cx, note_temporary, &ids);
     size_t count = ids.size / sizeof(struct object_id);
     if (status == STATUS_OK && count > 0) {

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/scan.h"
 #include "sql/catalog/as_of.h"
+#include "sql/catalog/catalog_change.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/advice.h"
 
@@ -384,7 +385,7 @@ view_scan_fetch(struct view_scan_node *view)
     struct execution *ex = view->node.ex;
     const struct table_def *table = view->node.plan->scan.table;
     if (view->run_no != ex->run_no) {
-        TRY(table->view_rows(table, ex->cx, &view->values, &view->row_count));
+        TRY(catalog_view_rows(ex->cx, table, &view->values, &view->row_count));
         view->run_no = ex->run_no;
     }
     return STATUS_OK;

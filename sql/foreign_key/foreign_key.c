@@ -407,8 +407,8 @@ hold_partitions(struct sql_context *cx, const struct table_def *parent)
     return catalog_check_unchanged(cx, parent);
 }
 
-/* REPEATABLE READ has the definitions of its snapshot. The key may have been dropped since, and
- * the newest rows of the child may not fit them. */
+/* REPEATABLE READ has the definitions of its statement. The key may have been dropped since,
+ * and the newest rows of the child may not fit them. */
 static enum status
 check_key(struct looker *l, bool reads_child, bool *found_out)
 {
@@ -442,7 +442,7 @@ lock_other_table(struct looker *l, const struct key_event *event, bool *found_ou
                    reads ? TABLE_LOCK_ROW_SHARE : TABLE_LOCK_ROW_EXCLUSIVE, LOCK_WAIT,
                    session->cx.diag));
     *found_out = true;
-    if (session__definitions_moved(session)) {
+    if (!session->repeatable_read && session__definitions_moved(session)) {
         TRY(session__snapshot(session, session->cx.diag));
         return find_tables(l, event, found_out);
     }
@@ -548,7 +548,7 @@ run_looker(struct sql_session *session, struct diag *diag,
     bool keeps = session->old_catalogs.keep, checked = session->checks_keys;
     session->checks_keys = true;
     session__keep_catalogs(session); /* it holds definitions while its statements run */
-    enum status status = session__snapshot(session, diag);
+    enum status status = session__refresh_latest(session, diag);
     if (status == STATUS_OK) {
         status = look(&looker);
     }

@@ -141,7 +141,8 @@ write_name(const struct compiled *compiled)
  * have changed them, or their rows behind a LOCK TABLE: then plan and snapshot are taken anew,
  * as PostgreSQL takes both after locking. */
 static enum status
-open_execution(struct sql_session *session, struct run *run, struct sql_result *result)
+open_execution(struct sql_session *session, struct run *run, bool may_renew,
+               struct sql_result *result)
 {
     for (unsigned attempt = 0;; attempt++) {
         struct compiled *compiled = run->compiled;
@@ -161,13 +162,9 @@ open_execution(struct sql_session *session, struct run *run, struct sql_result *
         TRY(open_or_restart(run));
         run->snapshot = txn_snapshot(session->txn);
         list_push_back(&session->open_runs, &run->link);
-        TRY(session__check_changed_tables(session, &run->cx, compiled->unit->query));
-        if (session->repeatable_read && changes_rows(compiled->unit->query)) {
-            return STATUS_OK;
-        }
-        if (attempt == RESTARTS_MAX || run->keeps_snapshot ||
+        if (attempt == RESTARTS_MAX || !may_renew ||
             (!session__definitions_moved(session) && !txn_snapshot_outlived(session->txn))) {
-            return STATUS_OK;
+            return session__check_changed_tables(session, &run->cx, compiled->unit->query);
         }
         run__stop(run);
         plan_unit__unref(run->unit);
@@ -180,7 +177,7 @@ open_execution(struct sql_session *session, struct run *run, struct sql_result *
 enum status
 run__open(struct sql_session *session, struct run *run, struct sql_result *result)
 {
-    TRY(open_execution(session, run, result));
+    TRY(open_execution(session, run, !run->keeps_snapshot, result));
     if (!run->unit->query->reads_only) {
         TRY(session__forbid_maintenance(session, write_name(run->compiled)));
     }
@@ -394,14 +391,14 @@ static enum status
 open_nested(struct sql_session *session, struct run *run, bool newest,
             struct sql_result *result)
 {
-    TRY(session__snapshot(session, &result->diag));
+    TRY(session__refresh_latest(session, &result->diag));
     refresh_context(session, run, result);
     if (newest && session->repeatable_read) {
         TRY(prepared__compile(session, run->prepared, run->compiled, &result->diag));
         TRY(session__check_changed_tables(session, &run->cx, run->compiled->unit->query));
         txn_look_at_newest(session->txn);
     }
-    return open_execution(session, run, result);
+    return open_execution(session, run, !session->repeatable_read, result);
 }
 
 enum status

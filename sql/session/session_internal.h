@@ -256,6 +256,7 @@ struct sql_session {
     struct large_descriptors *large_descriptors; /* in txn_arena; NULL: none was opened */
     struct savepoint *savepoints;                /* innermost first */
     uint64_t catalog_seen;                       /* catalog CSN when the catalog was chosen */
+    struct catalog *catalog_ahead;               /* the last of catalogs_ahead(), or NULL */
     struct old_catalogs old_catalogs;            /* what the statement under way had before */
     struct pending_commit *commit, *spare_commit;
     char commit_tag[96];
@@ -390,7 +391,7 @@ void session__forget_snapshot(struct sql_session *session);
 void session__keep_catalogs(struct sql_session *session);
 void session__drop_catalogs(struct sql_session *session);
 /* Have others changed definitions since, so that a statement that has waited for a lock should
- * look again with a new snapshot? Never where the transaction keeps its snapshot. */
+ * look again with a new snapshot? */
 bool session__definitions_moved(const struct sql_session *session);
 /* Ends the transaction: SQL_DONE, SQL_COMMITTING (session->commit_tag is the tag), SQL_FAILED.
  */
@@ -442,7 +443,8 @@ bool session__in_block(const struct sql_session *session);
 /* 25001 inside a block. */
 MUST_CHECK enum status session__forbid_block(struct sql_session *session, const char *what,
                                              struct diag *diag);
-/* After a change of definitions: session->cx.catalog is the run's, private now. */
+/* As session__snapshot(), within a statement: REPEATABLE READ stays with the definitions that
+ * others had committed when the statement began. */
 MUST_CHECK enum status session__refresh_latest(struct sql_session *session, struct diag *diag);
 
 /* ---- prepared.c ---- */

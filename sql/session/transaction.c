@@ -8,7 +8,8 @@
  * The catalog that goes with a snapshot: the catalog CSN is published before the visible one,
  * so that no snapshot sees a change which a catalog CSN read after it does not tell of. If that
  * CSN is not above the snapshot, its shared generation shows what the snapshot shows. Otherwise
- * a private one is read with the snapshot itself.
+ * a private one is read with the snapshot itself. REPEATABLE READ keeps its snapshot for rows
+ * only: once others have changed a definition, its next statement gets a catalog that is ahead.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
 #include "sql/cursor/cursor.h"
@@ -203,7 +204,7 @@ keep_open_snapshots(struct sql_session *session)
 }
 
 enum status
-session__snapshot(struct sql_session *session, struct diag *diag)
+session__refresh_latest(struct sql_session *session, struct diag *diag)
 {
     UNUSED(diag);
     ASSERT(session->txn != NULL);
@@ -229,24 +230,60 @@ session__snapshot(struct sql_session *session, struct diag *diag)
     return STATUS_OK;
 }
 
+static void
+forget_catalog_ahead(struct sql_session *session)
+{
+    catalog_unref(session->catalog_ahead);
+    session->catalog_ahead = NULL;
+}
+
 void
 session__forget_snapshot(struct sql_session *session)
 {
     txn_forget_snapshot(session->txn);
+    forget_catalog_ahead(session);
     session->snapshot_taken = false;
 }
 
 bool
 session__definitions_moved(const struct sql_session *session)
 {
-    return !session->repeatable_read &&
-           store_catalog_csn(session->cx.store) != session->catalog_seen;
+    uint64_t newest = store_catalog_csn(session->cx.store);
+    if (!session->repeatable_read) {
+        return newest != session->catalog_seen;
+    }
+    return session->txn != NULL && session->snapshot_taken &&
+           newest > catalog_seen_csn(&session->cx).v;
+}
+
+/* The session keeps the catalog, too: each call of a function returns to that of its caller,
+ * and the next call would read and plan everything again. */
+static void
+catch_up_with_definitions(struct sql_session *session)
+{
+    struct catalogs *catalogs = session->engine->catalogs;
+    const struct csn now = txn_newest_snapshot(session->txn).csn;
+    if (catalog_has_changes(session->cx.catalog)) {
+        session->cx.catalog = catalogs_ahead(catalogs, session->cx.catalog, now);
+        return;
+    }
+    if (session->catalog_ahead == NULL ||
+        catalog_ahead_csn(session->catalog_ahead).v < store_catalog_csn(session->cx.store)) {
+        catalog_unref(session->catalog_ahead);
+        session->catalog_ahead = catalogs_ahead(catalogs, NULL, now);
+    }
+    set_catalog(session, catalog_ref(session->catalog_ahead));
 }
 
 enum status
-session__refresh_latest(struct sql_session *session, struct diag *diag)
+session__snapshot(struct sql_session *session, struct diag *diag)
 {
-    return session__snapshot(session, diag);
+    const bool keeps_rows = session->repeatable_read && session->snapshot_taken;
+    TRY(session__refresh_latest(session, diag));
+    if (keeps_rows && session__definitions_moved(session)) {
+        catch_up_with_definitions(session);
+    }
+    return STATUS_OK;
 }
 
 static void
@@ -275,6 +312,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     foreign_keys__forget(session);
     advisory_release_since(session, 0);
     arena_reset(&session->txn_arena);
+    forget_catalog_ahead(session);
     if (session->cx.catalog != NULL && catalog_is_private(session->cx.catalog)) {
         set_catalog(session, NULL);
     }

@@ -69,6 +69,18 @@ start(struct index_scan *scan, const struct index_range *range)
     scan->next_entry = 0;
 }
 
+/* A REPEATABLE READ transaction may have made an index over a column that others have added
+ * since its snapshot. */
+static struct generation *
+with_newest_columns(struct txn *txn, struct generation *seen)
+{
+    if (txn_isolation(txn) != ISOLATION_REPEATABLE_READ) {
+        return seen;
+    }
+    const struct table_view *newest = objects_table_write(txn, seen->id);
+    return newest != NULL && newest->table->body == seen->body ? newest->table : seen;
+}
+
 enum status
 index_scan_open(struct txn *txn, struct object_id index, const struct index_range *range,
                 struct index_scan **scan_out, struct diag *diag)
@@ -86,7 +98,7 @@ index_scan_open(struct txn *txn, struct object_id index, const struct index_rang
     ASSERT(scan != NULL);
     scan->txn = txn;
     scan->index = found;
-    scan->table = view->table;
+    scan->table = with_newest_columns(txn, view->table);
     generation_pin(scan->table);
     scan->heap = heap_of(txn_store(txn), scan->table);
     scan->usage = usage_begin_scan(txn);

@@ -8,6 +8,7 @@
 #include "storage/heap/long_value.h"
 #include "storage/heap/row_access.h"
 #include "storage/store_room.h"
+#include "storage/txn/snapshot.h"
 #include "storage/txn/txn_internal.h"
 
 struct change {
@@ -421,9 +422,8 @@ index_was_replaced(struct txn *txn, struct object_id table)
     }
 }
 
-/* TRUNCATE or a rewrite: the ids of the snapshot's rows now stand for others. */
-static bool
-rows_were_replaced(struct txn *txn, struct object_id table)
+bool
+txn_sees_replaced_rows(struct txn *txn, struct object_id table)
 {
     const struct table_view *view = objects_table_read(txn, table);
     const struct body *seen = view == NULL ? NULL : view->table->body;
@@ -435,7 +435,7 @@ enum status
 table_check_current(struct txn *txn, struct object_id table, struct diag *diag)
 {
     return txn->isolation != ISOLATION_READ_COMMITTED &&
-                   (rows_were_replaced(txn, table) || index_was_replaced(txn, table))
+                   (txn_sees_replaced_rows(txn, table) || index_was_replaced(txn, table))
                ? row_access_conflict(diag, "update")
                : STATUS_OK;
 }
@@ -621,7 +621,8 @@ lock(struct change *change, struct object_id table, struct buf *newest_out,
     struct txn *txn = change->access.txn;
     /* Also in READ COMMITTED: table_insert_or_find() gives ids of the newest rows, and a
      * statement may have locked the table after it took its snapshot. */
-    if (store_catalog_csn(txn->store) > txn->snapshot.csn.v && rows_were_replaced(txn, table)) {
+    if (store_catalog_csn(txn->store) > txn->snapshot.csn.v &&
+        txn_sees_replaced_rows(txn, table)) {
         return row_access_conflict(diag, "update");
     }
     change->access.kind = ACCESS_LOCK;

@@ -260,7 +260,13 @@ look(struct store *store, struct txn *txn, struct xid xid, enum view_mode mode,
 const struct table_view *
 objects_table_read(struct txn *txn, struct object_id table)
 {
-    return look(txn->store, txn, (struct xid){0}, VIEW_READ, &txn->views, table);
+    enum view_mode mode = VIEW_READ;
+    if (UNLIKELY(txn->isolation == ISOLATION_REPEATABLE_READ)) {
+        bool is_missing =
+            look(txn->store, txn, (struct xid){0}, mode, &txn->views, table) == NULL;
+        mode = txn__reads_newest(txn, table, is_missing) ? VIEW_WRITE : mode;
+    }
+    return look(txn->store, txn, (struct xid){0}, mode, &txn->views, table);
 }
 
 const struct table_view *

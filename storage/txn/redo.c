@@ -298,5 +298,6 @@ redo_free(struct txn *txn)
     redo_reset(txn);
     buf_deinit(&txn->redo);
     buf_deinit(&txn->rolled_back);
+    buf_deinit(&txn->left_tables);
     free(txn->chunks);
 }

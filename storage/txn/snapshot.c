@@ -114,6 +114,28 @@ txn_look_again(struct txn *txn)
     }
 }
 
+void
+txn_leave_replaced_rows(struct txn *txn, struct object_id table)
+{
+    buf_u32(&txn->left_tables, table.v);
+}
+
+/* It sees only its own rows in such a table. A newer index of any other table would lack the
+ * keys of versions that it sees. */
+bool
+txn__reads_newest(struct txn *txn, struct object_id id, bool is_missing)
+{
+    if (!is_missing && txn->left_tables.size == 0) {
+        return false;
+    }
+    const struct table_view *view = objects_table_write(txn, id);
+    bool reads = view != NULL && is_missing && view->table->kind == OBJECT_TABLE;
+    for (size_t at = 0; view != NULL && at < txn->left_tables.size; at += sizeof(uint32_t)) {
+        reads |= get_u32(txn->left_tables.data + at) == view->table->table.v;
+    }
+    return reads;
+}
+
 struct csn
 txn_snapshot_csn(const struct txn *txn)
 {

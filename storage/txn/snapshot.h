@@ -32,6 +32,10 @@ uint64_t txn_write_count(const struct txn *txn);
 /* The oldest CSN that the transaction may look through again; 0: none. Vacuum leaves alone what
  * it shows. Counts when the next snapshot is taken: call it before. */
 void txn_keep_from(struct txn *txn, struct csn oldest);
+/* After TRUNCATE or a rewrite: the ids of the snapshot's rows now stand for others. */
+bool txn_sees_replaced_rows(struct txn *txn, struct object_id table);
+/* From now on the transaction reads the newest rows and indexes of that table instead. */
+void txn_leave_replaced_rows(struct txn *txn, struct object_id table);
 
 void txn_look_at_newest(struct txn *txn);
 /* Goes back to what an earlier txn_look_at_newest() showed. */

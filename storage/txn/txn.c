@@ -94,6 +94,7 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
     txn->usage = options->usage;
     txn->has_snapshot = txn->may_use_reserve = false;
     txn->own_csn = txn->keep_from = 0;
+    buf_clear(&txn->left_tables);
     txn->lock_timeout_ns = 0;
     txn->command = txn->last_command = txn->snapshot.command = 1;
     txn->depth = 0;

@@ -117,6 +117,7 @@ struct txn {
     size_t chunk_count, chunk_capacity;
     uint64_t redo_number;   /* savepoint number last said in redo */
     struct buf rolled_back; /* varints */
+    struct buf left_tables; /* u32 ids: txn_leave_replaced_rows() */
     uint64_t *part_indexes; /* under txns.mu: apply adds */
     size_t part_count, part_capacity;
     bool shipped;     /* a part was proposed: it may be in the log whatever the answer was */
@@ -269,3 +270,7 @@ MUST_CHECK enum status txn__woken(struct txn *txn, enum status status, struct di
  * sleeper is woken otherwise. */
 MUST_CHECK enum status txn__sleep_until_end(struct txn *txn, struct txn *owner,
                                             int64_t deadline_ns, struct diag *diag);
+
+/* Does REPEATABLE READ read the newest generation of a table or index? So it does if the table
+ * is newer than the snapshot (`is_missing`), or after txn_leave_replaced_rows(). */
+bool txn__reads_newest(struct txn *txn, struct object_id id, bool is_missing);

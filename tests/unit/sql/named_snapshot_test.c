@@ -473,13 +473,14 @@ restore__beside_a_read_committed_statement__refuses_its_writes(void **state)
 
 /* The old transaction looks into the newest catalogs first, for the maintenance mode. */
 static void
-restore__of_the_catalogs__leaves_older_transactions_theirs(void **state)
+restore__of_the_catalogs__counts_in_older_transactions(void **state)
 {
     struct fixture *f = with_snapshot(state);
     run(&f->a, "CREATE TABLE later AS SELECT 1");
     run(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
     run(&f->a, "RESTORE SNAPSHOT s");
-    expect(&f->b, "TABLE later; COMMIT", "1\n");
+    expect(&f->b, "SELECT count(*) FROM pg_class WHERE relname = 'later'", "1\n");
+    expect_state(&f->b, "TABLE later", "42P01");
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_open, fixture_close)
@@ -504,7 +505,7 @@ main(void)
         TEST(restore__in_maintenance_mode__leaves_the_mode_alone),
         TEST(restore__beside_other_transactions__waits_or_refuses_them),
         TEST(restore__beside_a_read_committed_statement__refuses_its_writes),
-        TEST(restore__of_the_catalogs__leaves_older_transactions_theirs),
+        TEST(restore__of_the_catalogs__counts_in_older_transactions),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,6 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/cases.h"
 
+#include <stdlib.h>
+
 #define ORDERS                                                                                 \
     "CREATE TABLE orders (id bigint, day date NOT NULL) PARTITION BY RANGE (day) ("            \
     "PARTITION orders_2020 VALUES LESS THAN ('2021-01-01'), "                                  \
@@ -125,14 +127,16 @@ maintenance__of_the_parent__reaches_partitions(void **state)
 }
 
 static void
-create_index__partition_newer_than_the_snapshot__40001(void **state)
+create_index__partition_newer_than_the_snapshot__counts(void **state)
 {
     struct fixture *f = *state;
     expect_state(&f->a, ORDERS, NULL);
     expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
     expect_state(&f->a, "ALTER TABLE orders ADD PARTITION later VALUES LESS THAN (MAXVALUE)",
                  NULL);
-    expect_state(&f->b, "CREATE UNIQUE INDEX ON orders (day)", "40001");
+    expect_state(&f->b, "CREATE UNIQUE INDEX ON orders (day)", NULL);
+    expect_state(&f->b, "INSERT INTO orders (day) VALUES ('2999-01-01'), ('2999-01-01')",
+                 "23505");
     expect_state(&f->b, "ROLLBACK", NULL);
     expect_state(&f->b,
                  "BEGIN ISOLATION LEVEL REPEATABLE READ; CREATE UNIQUE INDEX ON orders (day);"
@@ -142,7 +146,7 @@ create_index__partition_newer_than_the_snapshot__40001(void **state)
 
 /* The new partition has a row that refers to the key, at the first level or at the second. */
 static void
-foreign_key__partition_newer_than_the_snapshot__40001(void **state)
+foreign_key__partition_newer_than_the_snapshot__counts(void **state)
 {
     static const char *const additions[] = {
         "CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2); INSERT INTO p VALUES (2, 1)",
@@ -158,7 +162,7 @@ foreign_key__partition_newer_than_the_snapshot__40001(void **state)
         expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
         expect_state(&f->a, additions[i], NULL);
         expect_state(&f->b, i == 0 ? "DELETE FROM r WHERE b = 1" : "DELETE FROM r WHERE b = 2",
-                     "40001");
+                     "23503");
         expect_state(&f->b, "ROLLBACK", NULL);
     }
     expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
@@ -169,6 +173,24 @@ foreign_key__partition_newer_than_the_snapshot__40001(void **state)
                  NULL);
 }
 
+/* `text` follows a change that is newer than its snapshot. `is_refused`: with 40001. */
+static void
+expect_as_in_read_committed(struct fixture *f, const char *change, const char *text,
+                            bool is_refused)
+{
+    expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
+    expect_state(&f->a, change, NULL);
+    if (is_refused) {
+        expect_state(&f->b, text, "40001");
+    } else {
+        char *answer = strdup(lab_run(&f->b, text));
+        expect_state(&f->b, "ROLLBACK; BEGIN", NULL);
+        expect(&f->b, text, answer);
+        free(answer);
+    }
+    expect_state(&f->b, "ROLLBACK", NULL);
+}
+
 #define OWN_CHANGE "CREATE TABLE own (a dm);"
 #define LOCKED OWN_CHANGE "LOCK p IN SHARE UPDATE EXCLUSIVE MODE;"
 #define REBOUND                                                                                \
@@ -177,31 +199,35 @@ foreign_key__partition_newer_than_the_snapshot__40001(void **state)
 /* Each write would misplace a row, break a constraint, or miss an index that the snapshot
  * reads. Neither own changes and locks nor the action of a foreign key may hide that. */
 static void
-write__definition_changed_since_the_snapshot__40001(void **state)
+write__definition_changed_since_the_snapshot__goes_by_it(void **state)
 {
     static const struct {
         const char *change, *write;
+        bool is_refused;
     } cases[] = {
-        {REBOUND, LOCKED "INSERT INTO p VALUES (2)"},
-        {REBOUND, LOCKED "INSERT INTO p2 VALUES (2)"},
-        {REBOUND, "INSERT INTO p VALUES (3)"},
-        {REBOUND, "INSERT INTO rest VALUES (3)"},
-        {REBOUND, "UPDATE r SET a = 2"},
+        {REBOUND, LOCKED "INSERT INTO p VALUES (2)", false},
+        {REBOUND, LOCKED "INSERT INTO p2 VALUES (2)", false},
+        {REBOUND, "INSERT INTO p VALUES (3)", false},
+        {REBOUND, "INSERT INTO rest VALUES (3)", false},
+        {REBOUND, "UPDATE r SET a = 2", false},
         {"CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3)",
-         "ANALYZE p; INSERT INTO rest VALUES (3)"},
-        {"ALTER TABLE c ENABLE TRIGGER ALL", OWN_CHANGE "LOCK c; INSERT INTO c VALUES (9)"},
-        {"ALTER DOMAIN dm ADD CHECK (value > 0)", OWN_CHANGE "INSERT INTO own VALUES (0)"},
-        {"ALTER TABLE p2 ADD CHECK (a <> 2)", "UPDATE r SET a = 2"},
+         "ANALYZE p; INSERT INTO rest VALUES (3)", false},
+        {"ALTER TABLE c ENABLE TRIGGER ALL", OWN_CHANGE "LOCK c; INSERT INTO c VALUES (9)",
+         false},
+        {"ALTER DOMAIN dm ADD CHECK (value > 0)", OWN_CHANGE "INSERT INTO own VALUES (0)",
+         false},
+        {"ALTER TABLE p2 ADD CHECK (a <> 2)", "UPDATE r SET a = 2", false},
         {"CREATE UNIQUE INDEX ON p1 (a); CREATE TABLE z (a int REFERENCES p1 (a))",
-         "DELETE FROM r"},
-        {"DROP INDEX of_p1", "INSERT INTO p VALUES (1)"},
-        {"DROP INDEX of_p1", "SET LOCAL enable_seqscan = off; DELETE FROM r"},
-        {"ALTER TABLE p ALTER a SET NOT NULL", "ALTER TABLE p1 ALTER a DROP NOT NULL"},
-        {"ALTER INDEX of_p ATTACH PARTITION of_p1", "ALTER TABLE p DETACH PARTITION p1"},
-        {"ALTER TABLE p RENAME a TO b", "CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3)"},
-        {"TRUNCATE p", "CREATE INDEX ON p1 (a DESC)"},
-        {"ALTER TABLE p1 ALTER a DROP NOT NULL", "ALTER TABLE p1 ADD PRIMARY KEY (a)"},
-        {"DROP INDEX of_c", OWN_CHANGE "INSERT INTO c VALUES (1)"},
+         "DELETE FROM r", false},
+        {"DROP INDEX of_p1", "INSERT INTO p VALUES (1)", true},
+        {"DROP INDEX of_p1", "SET LOCAL enable_seqscan = off; DELETE FROM r", true},
+        {"ALTER TABLE p ALTER a SET NOT NULL", "ALTER TABLE p1 ALTER a DROP NOT NULL", false},
+        {"ALTER INDEX of_p ATTACH PARTITION of_p1", "ALTER TABLE p DETACH PARTITION p1", false},
+        {"ALTER TABLE p RENAME a TO b", "CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3)",
+         false},
+        {"TRUNCATE p", "CREATE INDEX ON p1 (a DESC)", true},
+        {"ALTER TABLE p1 ALTER a DROP NOT NULL", "ALTER TABLE p1 ADD PRIMARY KEY (a)", false},
+        {"DROP INDEX of_c", OWN_CHANGE "INSERT INTO c VALUES (1)", true},
     };
     struct fixture *f = *state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -217,10 +243,7 @@ write__definition_changed_since_the_snapshot__40001(void **state)
                      "CREATE INDEX of_p ON ONLY p (a);"
                      "CREATE INDEX of_p1 ON p1 (a); INSERT INTO p VALUES (1)",
                      NULL);
-        expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
-        expect_state(&f->a, cases[i].change, NULL);
-        expect_state(&f->b, cases[i].write, "40001");
-        expect_state(&f->b, "ROLLBACK", NULL);
+        expect_as_in_read_committed(f, cases[i].change, cases[i].write, cases[i].is_refused);
         expect_state(&f->a, "DROP TABLE IF EXISTS z, p, c, r; DROP DOMAIN dm", NULL);
     }
 }
@@ -237,7 +260,7 @@ write__definition_changed_since_the_snapshot__40001(void **state)
 
 /* Each definition would disagree with the one that it builds on. */
 static void
-define__on_an_outdated_definition__40001(void **state)
+define__on_a_definition_newer_than_the_snapshot__goes_by_it(void **state)
 {
     static const struct {
         const char *change, *define;
@@ -259,10 +282,7 @@ define__on_an_outdated_definition__40001(void **state)
     expect_state(&f->a, "CREATE ROLE other", NULL);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         expect_state(&f->a, DEFINED, NULL);
-        expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
-        expect_state(&f->a, cases[i].change, NULL);
-        expect_state(&f->b, cases[i].define, "40001");
-        expect_state(&f->b, "ROLLBACK", NULL);
+        expect_as_in_read_committed(f, cases[i].change, cases[i].define, false);
         expect_state(&f->a, "DROP SCHEMA s CASCADE", NULL);
     }
 }
@@ -396,10 +416,10 @@ main(void)
         CASE(less_than__wrong__refused_and_nothing_left),
         CASE(explain__conditions_on_the_key__leave_partitions_out),
         CASE(maintenance__of_the_parent__reaches_partitions),
-        CASE(create_index__partition_newer_than_the_snapshot__40001),
-        CASE(foreign_key__partition_newer_than_the_snapshot__40001),
-        CASE(write__definition_changed_since_the_snapshot__40001),
-        CASE(define__on_an_outdated_definition__40001),
+        CASE(create_index__partition_newer_than_the_snapshot__counts),
+        CASE(foreign_key__partition_newer_than_the_snapshot__counts),
+        CASE(write__definition_changed_since_the_snapshot__goes_by_it),
+        CASE(define__on_a_definition_newer_than_the_snapshot__goes_by_it),
         CASE(define__after_analyze_since_the_snapshot__goes_on),
         CASE(write__own_definitions_beside_newer_ones__goes_on),
         CASE(foreign_key__referenced_partition_detached_since_the_snapshot__40001),

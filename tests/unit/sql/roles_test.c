@@ -89,7 +89,7 @@ roles__stale_snapshot_or_missing_feature__is_refused(void **state)
     expect(&a, "CREATE ROLE x; CREATE ROLE y", "CREATE ROLE");
     expect(&b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", "SELECT 1");
     expect(&a, "GRANT x TO y", "GRANT ROLE");
-    expect(&b, "GRANT y TO x", "40001");
+    expect(&b, "GRANT y TO x", "0LP01");
     expect(&b, "ROLLBACK", "ROLLBACK");
     expect(&a, "ALTER ROLE postgres NOLOGIN", "0A000");
     expect(&a, "REVOKE ALL ON FUNCTION sum(int) FROM PUBLIC", "0A000");
@@ -107,12 +107,12 @@ roles__stale_snapshot_or_missing_feature__is_refused(void **state)
     expect(&a, "SET ROLE x; SELECT pg_get_expr('''00''::\"$\".\"1007\"', 0)", "42501");
     expect(&b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", "SELECT 1");
     expect(&a, "ALTER ROLE y RENAME TO z", "ALTER ROLE");
-    expect(&b, "GRANT SELECT ON t TO y", "40001");
+    expect(&b, "GRANT SELECT ON t TO y", "42704");
     expect(&b, "ROLLBACK", "ROLLBACK");
     expect(&b, "ALTER ROLE z SUPERUSER; SET ROLE z", "SET");
     expect(&b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", "SELECT 1");
     expect(&a, "ALTER ROLE z NOSUPERUSER", "ALTER ROLE");
-    expect(&b, "GRANT SELECT ON pg_authid TO z", "40001");
+    expect(&b, "GRANT SELECT ON pg_authid TO z", "42501");
     lab_disconnect(&a);
     lab_disconnect(&b);
     lab_close(&lab);
