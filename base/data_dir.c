@@ -76,7 +76,7 @@ static const char *const own_files[] = {
     ".link?(.loose))?(.new)",
     "?(coming/)wal/@(" HEX_4 HEX_4 HEX_4 HEX_4 ".seg|spare)",
     "?(coming/)raft/@(identity|state|log|members|arrival|rewind|restored|archived)?(.new)",
-    "raft/@(damaged|diverged|repair|scrub|history|synced)?(.new)",
+    "raft/@(damaged|diverged|repair|scrub|history|synced|last-copies)?(.new)",
     "?(restoring/)temp/" NUMBER,
     "coming/origin?(.new)",
     "restoring/@(restored-from|key|root)?(.new)",

@@ -225,6 +225,7 @@ cluster_open(const struct cluster_options *options, struct cluster **cluster_out
         ASSERT(status != STATUS_NOT_FOUND); /* cluster_identity() comes first */
     }
     if (status == STATUS_OK) {
+        cluster__recall_last_copies(cluster);
         status = know_members(cluster, options, diag);
     }
     if (status == STATUS_OK) {
@@ -398,6 +399,7 @@ cluster_close(struct cluster *cluster)
     givers_delete(cluster->givers);
     wal_close(cluster->wal);
     buf_deinit(&cluster->newest_bytes);
+    buf_deinit(&cluster->last_copies);
     reads_deinit(&cluster->reads);
     read_list_deinit(&cluster->question.waiting);
     read_list_deinit(&cluster->question.asked);

@@ -247,8 +247,6 @@ enum member_trouble {
     TROUBLE_PAGES = 2048,       /* its disk does not finish a read, write or sync of a page */
     TROUBLE_SHORT_LOG = 4096,   /* its disk has lost log, and it has not caught up */
 };
-/* Told beside the trouble, but no reason to avoid the member: member_state.dropped_commits. */
-#define NOTICE_DROPPED_COMMITS 8192U
 #define TROUBLE_HUNG_DISK ((unsigned)(TROUBLE_LOG | TROUBLE_PAGES))
 /* Its rows cannot be trusted: it does not serve as the primary even if no other member can, and
  * nobody copies from it. */

@@ -240,8 +240,8 @@ cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
         .log_index = wal_durable_index(cluster->wal),
         .applied_index = apply_index(cluster->apply),
         .commit_time_us = atomic_load(&cluster->commit_time_us),
-        .trouble = cluster__trouble(cluster) |
-                   (atomic_load(&cluster->doubtful_count) > 0 ? NOTICE_DROPPED_COMMITS : 0U),
+        .trouble = cluster__trouble(cluster),
+        .dropped_commits = atomic_load(&cluster->doubtful_count) > 0,
         .cluster_version = atomic_load(&cluster->cluster_version),
         .page_format = atomic_load(&cluster->page_format),
         .needs_index = cluster->taker == NULL ? 0 : taker_index(cluster->taker),
@@ -293,8 +293,8 @@ cluster__note_state(struct cluster *cluster, uint64_t from_id,
         state->first_index = message->first_index;
         state->log_index = message->log_index;
         cluster__note_applied(cluster, state, message->applied_index);
-        state->trouble = message->trouble & ~NOTICE_DROPPED_COMMITS;
-        state->dropped_commits = (message->trouble & NOTICE_DROPPED_COMMITS) != 0;
+        state->trouble = message->trouble;
+        state->dropped_commits = message->dropped_commits;
         state->cluster_version = message->cluster_version;
         state->page_format = message->page_format;
         state->applied_commit_time_us = message->commit_time_us;

@@ -143,6 +143,7 @@ struct cluster {
     struct membership
         newest; /* agreed, by the log or by another member's word: cluster_lists.c */
     struct buf newest_bytes;
+    struct buf last_copies;     /* the content of data/raft/last-copies */
     struct change_job *job;     /* an operator's change that is not agreed yet; or NULL */
     uint64_t told_agreed_index; /* the most that another member has called agreed */
     struct contact contacts[CLUSTER_MEMBERS_MAX]; /* in the places of `members` */
@@ -310,6 +311,8 @@ void cluster__handle_parted(struct cluster *cluster, uint64_t key,
                             const struct peer_message *message);
 /* The primary lacks entry `index`, which this member knows as agreed: tells all members. */
 void cluster__tell_last_copy(void *cluster, uint64_t index);
+void cluster__recall_last_copies(struct cluster *cluster); /* at open */
+bool cluster__has_last_copy(const struct cluster *cluster, uint64_t id);
 /* May consensus hear that directory, and be heard by it? */
 bool cluster__shares_log(const struct cluster *cluster, uint64_t id);
 

@@ -66,8 +66,9 @@ show_member(struct cluster *cluster, unsigned i, const struct member *member)
     if (state->member.id != id) {
         state->first_index = state->log_index = state->applied_index = 0;
         state->applied_commit_time_us = 0;
-        state->expelled = state->dropped_commits = state->has_last_copy = false;
+        state->expelled = state->dropped_commits = false;
     }
+    state->has_last_copy = cluster__has_last_copy(cluster, id);
     struct member shown = *member;
     shown.id = id;
     shown.voter = member->voter && member->id != 0;
@@ -223,7 +224,6 @@ cluster__heard(void *arg, uint64_t key, const struct peer_hello *hello)
     contact->linked_ns = loop_now_ns(cluster->loop);
     mutex_lock(&cluster->mu);
     if (hello != NULL) {
-        state->has_last_copy &= contact->told_id == hello->raft_id;
         contact->told_id = hello->raft_id;
         contact->cluster_id = hello->cluster_id;
         snprintf(state->version, sizeof(state->version), "%s", hello->version);

@@ -19,6 +19,9 @@
 
 #include <inttypes.h>
 
+#define LAST_COPIES_NAME "last-copies"
+#define LAST_COPIES_MAGIC "RDBLAST1"
+
 uint64_t
 cluster__agreed_index(struct cluster *cluster)
 {
@@ -42,7 +45,68 @@ cluster__tell_agreed(struct cluster *cluster, struct peer_message *state)
     state->commit_index = cluster__agreed_index(cluster);
     state->last_term = wal_past_term_of(cluster->wal, state->commit_index);
     state->granted = cluster->led_term != 0;
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        if (cluster->members[i].has_last_copy) {
+            state->last_copy_id = cluster->members[i].member.id;
+        }
+    }
 }
+
+/* ---- who has the last copy ---- */
+
+/* That member stops and then tells nobody any more, so the others keep it in a file,
+ * and tell each other. */
+static void
+note_last_copy(struct cluster *cluster, struct member_state *holder)
+{
+    struct diag diag = {0};
+    if (holder->has_last_copy) {
+        return;
+    }
+    mutex_lock(&cluster->mu);
+    holder->has_last_copy = true;
+    mutex_unlock(&cluster->mu);
+    buf_clear(&cluster->last_copies);
+    buf_u64(&cluster->last_copies, cluster->identity.id);
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        if (cluster->members[i].has_last_copy) {
+            buf_u64(&cluster->last_copies, cluster->members[i].member.id);
+        }
+    }
+    if (durable_file_write(cluster->env->vfs, cluster->raft_dir, LAST_COPIES_NAME,
+                           LAST_COPIES_MAGIC, buf_slice(&cluster->last_copies),
+                           &diag) != STATUS_OK) {
+        log_warning(cluster->env->log, "cluster",
+                    "a restart will forget that member=%s has the last copy: %s",
+                    holder->member.name, diag.message);
+    }
+}
+
+/* The file only raises an alarm, so it keeps no member from starting. */
+void
+cluster__recall_last_copies(struct cluster *cluster)
+{
+    if (durable_file_read(cluster->env->vfs, cluster->raft_dir, LAST_COPIES_NAME,
+                          LAST_COPIES_MAGIC, &cluster->last_copies, NULL) != STATUS_OK) {
+        buf_clear(&cluster->last_copies);
+    }
+}
+
+bool
+cluster__has_last_copy(const struct cluster *cluster, uint64_t id)
+{
+    struct reader reader = reader_make(buf_slice(&cluster->last_copies));
+    bool is_own =
+        read_u64(&reader) == cluster->identity.id; /* else the log is another one now */
+    while (is_own && reader_left(&reader) >= sizeof(id)) {
+        if (read_u64(&reader) == id) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- comparing ---- */
 
 static void
 part(struct cluster *cluster, struct contact *contact, uint64_t index, bool other_leads)
@@ -55,12 +119,13 @@ part(struct cluster *cluster, struct contact *contact, uint64_t index, bool othe
     }
     contact->parted = true;
     if (other_leads && cluster->led_term == 0) {
-        core_keep_last_copy(cluster->core, index);
+        /* The primary must learn why this member stops. Its next ping leads here again. */
+        if (cluster__can_send(cluster, contact->told_id)) {
+            core_keep_last_copy(cluster->core, index);
+        }
     } else if (!other_leads && core_leader_id(cluster->core) != 0 &&
                core_leader_id(cluster->core) != contact->told_id) {
-        mutex_lock(&cluster->mu);
-        cluster->members[contact - cluster->contacts].has_last_copy = true;
-        mutex_unlock(&cluster->mu);
+        note_last_copy(cluster, &cluster->members[contact - cluster->contacts]);
     }
 }
 
@@ -93,6 +158,13 @@ cluster__compare_logs(struct cluster *cluster, uint64_t key, const struct peer_m
                                       .granted = cluster->led_term != 0};
         cluster__send(cluster, contact->told_id, &answer);
         part(cluster, contact, message->commit_index, message->granted);
+    }
+    for (unsigned i = 0; i < cluster->member_count && !contact->parted; i++) {
+        struct member_state *state = &cluster->members[i];
+        if (message->last_copy_id != 0 && state->member.id == message->last_copy_id &&
+            !state->self) {
+            note_last_copy(cluster, state);
+        }
     }
     return !contact->parted;
 }

@@ -92,6 +92,8 @@ header_fill(Rustydb__Proto__PeerHeader *out, const struct peer_message *message)
     out->first_index = message->first_index;
     out->commit_time_us = message->commit_time_us;
     out->trouble = message->trouble;
+    out->last_copy_id = message->last_copy_id;
+    out->dropped_commits = message->dropped_commits;
     out->cluster_version = message->cluster_version;
     out->page_format = message->page_format;
     out->binary_version = message->binary_version;
@@ -228,6 +230,8 @@ header_read(const Rustydb__Proto__PeerHeader *header, struct slice payload, stru
                                  .first_index = header->first_index,
                                  .commit_time_us = header->commit_time_us,
                                  .trouble = header->trouble,
+                                 .last_copy_id = header->last_copy_id,
+                                 .dropped_commits = header->dropped_commits,
                                  .cluster_version = header->cluster_version,
                                  .page_format = header->page_format,
                                  .binary_version = header->binary_version,

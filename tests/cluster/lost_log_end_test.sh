@@ -124,7 +124,13 @@ say "a node that knows the rows as agreed stops, and the status does not offer t
 lose_log_end_and_mark 2
 wait_for 30 stopped "$primary"
 wait_for 30 status_says "$primary has acknowledged commits.*their only copy"
-has_alarm "$late" "$primary" "last copy of commits" || fail "no alarm"
+for name in "$hurt" "$late"; do wait_for 30 has_alarm "$name" "$primary" "last copy of commits"; done
+kill_node "$hurt" "$late"
+start_node "$hurt"
+start_node "$late"
+for name in "$hurt" "$late"; do wait_for 30 has_alarm "$name" "$primary" "last copy of commits"; done
+cluster resync "$primary" --dir "$DIR" >/dev/null || fail "resync"
+wait_for 30 status_says "nothing needs to be done"
 
 say "a single node starts only when its operator gives the rows up"
 fresh_cluster 1
