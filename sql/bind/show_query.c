@@ -234,6 +234,18 @@ show_column_names(struct shower *s, const struct range *range)
     buf_append_text(s->out, shown ? ")" : "");
 }
 
+static bool
+is_name_of_with(const struct shower *s, const char *name)
+{
+    bool found = false;
+    for (const struct show_frame *frame = s->frames; frame != NULL; frame = frame->outer) {
+        for (unsigned i = 0; i < frame->query->with_count; i++) {
+            found |= strcmp(frame->query->with[i]->name, name) == 0;
+        }
+    }
+    return found;
+}
+
 static enum status
 show_table(struct shower *s, const struct range *range)
 {
@@ -252,6 +264,12 @@ show_table(struct shower *s, const struct range *range)
             note_key(s, range->table);
         }
         buf_printf(s->out, "\"$\".\"%u\"", range->table->id.v);
+        return STATUS_OK;
+    }
+    if (is_name_of_with(s, range->table->name)) {
+        catalog_quote_identifier(range->table->schema_name, s->out);
+        buf_append_text(s->out, ".");
+        catalog_quote_identifier(range->table->name, s->out);
         return STATUS_OK;
     }
     return value_show(s->cx, TYPE_REGCLASS, &(struct value){.u32 = range->table->id.v}, s->out);

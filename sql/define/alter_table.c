@@ -45,21 +45,37 @@ fill_column(struct sql_session *session, struct rewrite *rewrite, struct object_
     return rewrite_rows(rewrite, table, values);
 }
 
+static enum status
+bind_new_default(struct sql_context *cx, const struct new_column *column,
+                 struct expr **expr_out)
+{
+    const struct column_def def = {.name = column->name,
+                                   .type = column->type,
+                                   .typmod = column->typmod,
+                                   .default_sql = column->default_sql};
+    return stored_bind_default(cx, &def, expr_out);
+}
+
+/* The role needs EXECUTE on the default's functions, also if no row gets a value. */
+static enum status
+require_calls(struct sql_context *cx, const struct new_column *column)
+{
+    struct expr *expr;
+    TRY(bind_new_default(cx, column, &expr));
+    return expr_require_calls(cx, expr);
+}
+
 /* A short default that is the same for all rows is computed once, into column->missing, and no
  * row is touched. *rewrites_out: each row has to be written with its value. */
 static enum status
 compute_missing(struct sql_context *cx, const struct table_def *table,
                 struct new_column *column, bool *rewrites_out)
 {
-    const struct column_def def = {.name = column->name,
-                                   .type = column->type,
-                                   .typmod = column->typmod,
-                                   .default_sql = column->default_sql};
     struct expr *expr;
     struct value value;
     struct column_value stored;
     uint8_t scratch[16];
-    TRY(stored_bind_default(cx, &def, &expr));
+    TRY(bind_new_default(cx, column, &expr));
     *rewrites_out = expr__is_volatile(expr);
     if (*rewrites_out) {
         return STATUS_OK;
@@ -94,6 +110,8 @@ add_new_column(struct sql_session *session, const struct table_def *table,
     }
     if (is_filled && column->identity == 0 && generated == NULL) {
         TRY(compute_missing(cx, table, column, &is_filled));
+    } else if (column->default_sql != NULL && generated == NULL) {
+        TRY(require_calls(cx, column));
     }
     enum status status = is_filled ? rewrite_begin(cx, table, &rewrite) : STATUS_OK;
     if (status == STATUS_OK) {

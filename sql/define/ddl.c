@@ -320,11 +320,17 @@ add_table(struct sql_session *session, const struct ast_create_table *statement,
     struct new_column *columns =
         arena_array(cx->arena, struct new_column, statement->column_count + 1);
     for (unsigned i = 0; i < statement->column_count; i++) {
-        TRY(ddl__bind_columns(session, &statement->columns[i], &columns[i]));
+        struct ast_column_def column = statement->columns[i];
+        column.default_expr = column.serial_bytes == 0 ? NULL : column.default_expr;
+        TRY(ddl__bind_columns(session, &column, &columns[i]));
     }
     struct object_id *sequences =
         arena_array(cx->arena, struct object_id, statement->column_count + 1);
     TRY(ddl__add_serial_sequences(session, statement, schema, columns, sequences));
+    for (unsigned i = 0; i < statement->column_count; i++) { /* they may name the sequences */
+        const struct ast_expr *given = statement->columns[i].default_expr;
+        TRY(given == NULL ? STATUS_OK : ddl__store_default(cx, given, &columns[i]));
+    }
     mark_primary_columns(statement, columns);
     uint32_t tablespace;
     TRY(ddl__choose_tablespace(session, statement->tablespace, schema, &tablespace));
@@ -454,7 +460,7 @@ tell_cascade(const struct emptied *emptied, const struct table_def *table)
                     "truncate cascades to table \"%s\"", table->name);
 }
 
-/* The privilege on a partitioned table counts for its partitions. */
+/* The privilege on a partitioned table counts for its partitions, except by CASCADE. */
 static enum status
 add_partitions(struct emptied *emptied, const struct table_def *table, bool by_cascade)
 {
@@ -467,6 +473,8 @@ add_partitions(struct emptied *emptied, const struct table_def *table, bool by_c
         }
         note_emptied(emptied, tree.tables[i]->id);
         if (by_cascade) {
+            TRY(access_require(&emptied->session->cx, ACL_RELATION, tree.tables[i]->id.v,
+                               RIGHT_TRUNCATE));
             tell_cascade(emptied, tree.tables[i]);
         }
     }

@@ -282,6 +282,13 @@ execution_restart(struct execution *ex, struct sql_context *cx)
 }
 
 enum status
+expr_require_calls(struct sql_context *cx, const struct expr *expr)
+{
+    struct px_scope scope;
+    return plan_scalar(cx, expr, &scope);
+}
+
+enum status
 expr_evaluate(struct sql_context *cx, const struct expr *expr, struct value *value_out)
 {
     struct px_scope scope;

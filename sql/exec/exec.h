@@ -35,6 +35,8 @@ bool execution_is_worth_keeping(const struct execution *execution);
  * prepared statements: no allocation in the common case. */
 MUST_CHECK enum status execution_restart(struct execution *execution, struct sql_context *cx);
 
+/* 42501 unless the role may call all functions of a scalar without columns. Runs none. */
+MUST_CHECK enum status expr_require_calls(struct sql_context *cx, const struct expr *expr);
 /* A scalar without columns (defaults, LIMIT, EXECUTE arguments). */
 MUST_CHECK enum status expr_evaluate(struct sql_context *cx, const struct expr *expr,
                                      struct value *value_out);

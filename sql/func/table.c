@@ -208,7 +208,8 @@ cast_find(const struct type *from, const struct type *to, enum cast_context cont
     if (type_is_composite(from) && to == TYPE_RECORD) {
         return (struct cast){CAST_FUNC, func_behind_syntax("record_of_composite")};
     }
-    if ((from->category == 'P' && from != TYPE_RECORD) || to->category == 'P') {
+    if ((from->category == 'P' && from != TYPE_RECORD && from != TYPE_VOID) ||
+        to->category == 'P') {
         return (struct cast){.method = CAST_NONE};
     }
     if (from == TYPE_UNKNOWN) {

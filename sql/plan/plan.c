@@ -744,6 +744,12 @@ plan_query(struct sql_context *cx, const struct query *query, struct plan **plan
     return STATUS_OK;
 }
 
+bool
+plan_has_zoned_constant(const struct plan *plan)
+{
+    return plan->has_zoned_constant;
+}
+
 enum status
 plan_check_allowed(const struct plan *plan, struct diag *diag)
 {

@@ -24,6 +24,9 @@ const struct plan *plan_paced(struct sql_context *cx, const struct plan *plan);
 /* 42501 if the role that it was made for may not run or see it. */
 MUST_CHECK enum status plan_check_allowed(const struct plan *plan, struct diag *diag);
 
+/* Was a cast between dates and times computed while planning, in the session's time zone? */
+bool plan_has_zoned_constant(const struct plan *plan);
+
 /* Does it lock, and so read or change, this table? */
 bool plan_locks(const struct plan *plan, struct object_id table);
 bool plan_scans_index(const struct plan *plan, struct object_id index);

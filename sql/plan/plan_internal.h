@@ -446,7 +446,8 @@ struct plan {
     unsigned lock_count;
     struct plan_lock *locks;
     const struct scanned_index *indexes;
-    bool changes; /* INSERT, UPDATE, DELETE */
+    bool changes;            /* INSERT, UPDATE, DELETE */
+    bool has_zoned_constant; /* see plan_has_zoned_constant() */
 };
 
 /* A scalar without a plan around it; `plan` counts its states and subqueries. */

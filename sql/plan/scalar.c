@@ -404,6 +404,8 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
     }
     px__note_slots(pl->cx->arena, px);
     plan__fold(pl->cx, px);
+    pl->plan->has_zoned_constant |= expr->kind == EXPR_CAST && px->kind == EXPR_CONST &&
+                                    px->cast.method == CAST_FUNC && px->type->category == 'D';
     *px_out = px;
     return STATUS_OK;
 }

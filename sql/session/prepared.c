@@ -66,10 +66,12 @@ static bool
 unit_stands(const struct sql_session *session, const struct plan_unit *unit,
             const struct catalog *catalog)
 {
+    uint64_t ignored =
+        unit->keeps_literals ? session->settings.style_changes - unit->style_changes : 0;
     return catalog_number(unit->catalog) == catalog_number(catalog) &&
            is_for_role(unit, &session->cx) &&
            unit->index_changes == store_index_changes(session->cx.store) &&
-           unit->meaning_changes == session->settings.meaning_changes;
+           unit->meaning_changes + ignored == session->settings.meaning_changes;
 }
 
 bool
@@ -360,6 +362,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     unit->catalog = catalog_ref(session->cx.catalog);
     unit->index_changes = store_index_changes(session->cx.store); /* before it looks at them */
     unit->meaning_changes = session->settings.meaning_changes;
+    unit->style_changes = session->settings.style_changes;
     unit->acting = session->cx.acting;
     unit->acting.role = sql_role(&session->cx);
     struct sql_context cx = session->cx;
@@ -394,6 +397,8 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     }
     describe_unit(unit);
     unit->now_was_read = cx.now_was_read;
+    /* is_current() checks a text that is sent again, but not after a SET within the text. */
+    unit->keeps_literals = prepared->count == 1 && !plan_has_zoned_constant(unit->plan);
     if (params.count > compiled->params.capacity) {
         compiled->params.types =
             arena_array(&prepared->arena, const struct type *, params.count);

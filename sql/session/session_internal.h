@@ -64,7 +64,9 @@ struct plan_unit {
     struct catalog *catalog;  /* reference: definitions that the plan borrows */
     uint64_t index_changes;   /* store_index_changes() when it was planned */
     uint64_t meaning_changes; /* settings.meaning_changes when it was planned */
-    struct acting acting;     /* the role that it was planned for */
+    uint64_t style_changes;
+    bool keeps_literals;  /* as they were read, when TimeZone or DateStyle changes */
+    struct acting acting; /* the role that it was planned for */
     struct query *query;
     struct plan *plan;
     const struct plan *paced; /* plan_paced() of `plan`; NULL until a run asks for it */

@@ -274,10 +274,11 @@ note_change(struct settings *settings)
 static void
 replace_value(struct settings *settings, size_t slot, char *value)
 {
-    bool has_meaning = slot == SETTING_SEARCH_PATH || slot == SETTING_TIMEZONE ||
-                       slot == SETTING_DATESTYLE || slot == SETTING_INTERVALSTYLE ||
-                       slot == SETTING_BYTEA_OUTPUT || slot == SETTING_ROW_SECURITY;
-    settings->meaning_changes += has_meaning;
+    bool is_style =
+        slot == SETTING_TIMEZONE || slot == SETTING_DATESTYLE || slot == SETTING_INTERVALSTYLE;
+    settings->style_changes += is_style;
+    settings->meaning_changes += is_style || slot == SETTING_SEARCH_PATH ||
+                                 slot == SETTING_BYTEA_OUTPUT || slot == SETTING_ROW_SECURITY;
     settings->role_changes += holds_role(slot) && value != settings->slots[slot].value;
     memory_free(settings->slots[slot].value);
     settings->slots[slot].value = value;

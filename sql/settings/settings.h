@@ -66,6 +66,7 @@ struct settings {
     /* Counts changes of what a statement's meaning or plan depends on: search_path, the style
      * of texts, and `disabled`. A plan made before such a change is made anew. */
     uint64_t meaning_changes;
+    uint64_t style_changes; /* those of them that only change how a literal is read */
     uint64_t role_changes;
     uint64_t change_count; /* rises when any value may have changed */
     /* read on every statement */

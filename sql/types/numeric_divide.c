@@ -37,6 +37,9 @@ numeric_multiply(const struct numeric *a, const struct numeric *b, struct arena 
     int count = a->count + b->count;
     uint16_t *digits = arena_zalloc(arena, 2 * (size_t)count);
     for (int i = a->count - 1; i >= 0; i--) {
+        if (a->digits[i] == 0) {
+            continue;
+        }
         if (waiter_work((uint64_t)b->count)) {
             *out = (struct numeric){0};
             return;
