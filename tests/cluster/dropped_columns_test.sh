@@ -36,7 +36,7 @@ before_kb=$(size_kb "$primary")
 
 say "an older transaction on one replica still reads the values, and that node says so"
 open_session 1 "$late"
-ask 1 "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SELECT count(*) FROM t"
+ask 1 "BEGIN READ ONLY; DECLARE older CURSOR FOR SELECT md5(string_agg(t::text, '' ORDER BY id)) FROM t"
 must "$primary" "ALTER TABLE t DROP fixed, DROP short, DROP packed, DROP long"
 rest=$(content "$primary")
 position=$(log_position)
@@ -45,7 +45,7 @@ answer=$(told "$primary" "VACUUM FULL t")
 [ $(($(log_position) - position)) -le 4 ] || fail "the rows went through the log"
 [ "$(size_kb "$primary")" -lt $((before_kb / 4)) ] || fail "the primary has $(size_kb "$primary") of $before_kb KiB"
 [ "$(size_kb "$late")" -gt $((before_kb * 3 / 4)) ] || fail "the replica has erased"
-ask 1 "SELECT md5(string_agg(t::text, '' ORDER BY id)) FROM t"
+ask 1 "FETCH older"
 [[ $GOT == *"$whole"* ]] || fail "the older transaction reads: $GOT"
 ask 1 COMMIT
 close_session 1
