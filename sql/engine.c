@@ -9,6 +9,7 @@
 #include "sql/cursor/cursor.h"
 #include "sql/exec/key_text.h"
 #include "sql/session/session_internal.h"
+#include "sql/types/identifier.h"
 #include "sql/types/zone.h"
 
 #include <stdlib.h>
@@ -174,6 +175,38 @@ sql_engine_tablespaces(struct sql_engine *engine, struct waiter *waiter, struct 
     enum status status = catalog_tablespaces(&cx, list_out);
     catalog_unref(cx.catalog);
     txn_abort(cx.txn);
+    return status;
+}
+
+static enum status
+append_index_name(struct sql_context *cx, struct object_id table_id, struct object_id index,
+                  struct buf *out)
+{
+    const struct table_def *table;
+    TRY(catalog_find_table_by_id(cx, table_id, &table));
+    for (unsigned i = 0; table != NULL && i < table->index_count; i++) {
+        if (table->indexes[i].id.v == index.v) {
+            identifier_quote(slice_from_text(table->schema_name), out);
+            buf_append_text(out, ".");
+            identifier_quote(slice_from_text(table->indexes[i].name), out);
+            return STATUS_OK;
+        }
+    }
+    return STATUS_NOT_FOUND;
+}
+
+enum status
+sql_engine_index_name(struct sql_engine *engine, struct waiter *waiter, struct object_id table,
+                      struct object_id index, struct buf *out, struct diag *diag)
+{
+    struct arena arena;
+    struct sql_context cx;
+    arena_init(&arena);
+    TRY(open_context(engine, waiter, &arena, &cx, diag));
+    enum status status = append_index_name(&cx, table, index, out);
+    catalog_unref(cx.catalog);
+    txn_abort(cx.txn);
+    arena_deinit(&arena);
     return status;
 }
 

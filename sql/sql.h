@@ -46,6 +46,12 @@ MUST_CHECK enum status sql_engine_tablespaces(struct sql_engine *engine, struct 
                                               struct tablespace_list *list_out,
                                               struct diag *diag);
 
+/* Appends the qualified name of a committed index, as SQL text. STATUS_NOT_FOUND, without a
+ * diag: it has been dropped. */
+MUST_CHECK enum status sql_engine_index_name(struct sql_engine *engine, struct waiter *waiter,
+                                             struct object_id table, struct object_id index,
+                                             struct buf *out, struct diag *diag);
+
 /* This node is not the primary any more: sessions that have temporary tables or advisory locks
  * end, for their next statements would run elsewhere, without them. Any thread. */
 void sql_engine_end_temporary(struct sql_engine *engine);

@@ -428,6 +428,7 @@ jobs_close(struct node *node)
         job__delete(LIST_ITEM(it, struct job, link));
     }
     buf_deinit(&node->jobs->due_tables);
+    buf_deinit(&node->jobs->stale_indexes);
     cond_deinit(&node->jobs->has_order);
     mutex_deinit(&node->jobs->mu);
     free(node->jobs);

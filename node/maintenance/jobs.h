@@ -52,3 +52,7 @@ MUST_CHECK enum status jobs_submit(struct node *node, const struct job_order *or
  * job queued or running. */
 MUST_CHECK enum status jobs_cancel(struct node *node, uint64_t id, struct waiter *waiter,
                                    struct diag *diag);
+
+/* Is there an index that this node cannot use and has not been able to rebuild? Then `message`
+ * gets a sentence about it. Any thread. */
+bool jobs_index_trouble(struct node *node, char *message, size_t size);

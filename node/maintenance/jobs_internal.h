@@ -143,6 +143,8 @@ struct jobs {
     int64_t analyze_from_us;    /* wall clock: the interval of auto-analyze counts from here */
     bool schedule_is_stored;    /* the runner's */
     struct buf due_tables;      /* the vacuum thread's; see auto_vacuum.c */
+    struct buf stale_indexes;   /* the runner's; see stale_indexes.c */
+    char index_trouble[JOB_TEXT_BYTES]; /* guarded by mu; see jobs_index_trouble() */
 };
 
 /* ---- jobs.c ---- */
@@ -213,6 +215,10 @@ void workers__stop(struct node *node);
 /* ---- runner.c ---- */
 /* Runs a queued job on the runner's thread. Takes job. `sink` gets the statements' notices. */
 MUST_CHECK enum status runner__run(struct job *job, struct sql_sink *sink, struct diag *diag);
+
+/* ---- stale_indexes.c ---- */
+/* On the runner's thread: rebuilds one index, if one needs that. False: none was tried. */
+bool stale__rebuild_next(struct node *node);
 
 /* ---- schedule.c ---- */
 /* For v$scheduled_jobs. `ran` false: nothing was done after all. */

@@ -157,8 +157,11 @@ jobs_run(void *arg)
 {
     struct node *node = arg;
     struct job *job = NULL;
-    while (upkeep_next_turn(node, UPKEEP_JOBS, job != NULL ? 0 : JOB_SECOND_NS)) {
+    bool has_rebuilt = false;
+    while (
+        upkeep_next_turn(node, UPKEEP_JOBS, job != NULL || has_rebuilt ? 0 : JOB_SECOND_NS)) {
         schedule__analyze_if_due(node);
+        has_rebuilt = stale__rebuild_next(node);
         mutex_lock(&node->jobs->mu);
         if (count_queued(node->jobs, &job) > 0) {
             job->parts[0].status = JOB_RUNNING; /* a cancel leaves it to this thread now */

@@ -1,5 +1,6 @@
 /* health.c: see health.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/metrics/health.h"
+#include "node/maintenance/jobs.h"
 #include "node/node_internal.h"
 
 #include <assert.h>
@@ -62,6 +63,8 @@ check_storage(struct examination *e)
         say(e, HEALTH_DEGRADED, "Bad pages are left unrepaired; see v$scrub_status.");
     } else if (e->m.checkpoint_failing != 0) {
         say(e, HEALTH_UNHEALTHY, "The newest checkpoint failed; read the node's log.");
+    } else if (jobs_index_trouble(e->node, e->check->message, sizeof(e->check->message))) {
+        e->check->health = HEALTH_DEGRADED;
     } else {
         say(e, HEALTH_HEALTHY, "Tables and indexes take %.1f MiB, and no damage is known.",
             (e->m.data_bytes + e->m.index_bytes) / MIB);

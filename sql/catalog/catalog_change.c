@@ -481,13 +481,12 @@ describe_duplicate(struct sql_context *cx, const struct table_def *table,
     buf_deinit(&text);
 }
 
+/* Gives a duplicate that the build has met PostgreSQL's words. */
 static enum status
-build_index(struct sql_context *cx, const struct table_def *table,
-            const struct index_definition *definition, const struct new_index *index)
+report_build(struct sql_context *cx, const struct table_def *table,
+             const struct index_def *index, enum status status,
+             const struct change_result *result)
 {
-    struct change_result result = {0};
-    enum status status = (index->concurrently ? index_create_concurrently : index_create)(
-        cx->txn, definition, &result, cx->diag);
     if (status == STATUS_CONFLICT &&
         strcmp(cx->diag->sqlstate, SQLSTATE_UNIQUE_VIOLATION) == 0) {
         diag_clear(cx->diag);
@@ -496,13 +495,32 @@ build_index(struct sql_context *cx, const struct table_def *table,
         catalog_name_table(cx->diag, table);
         snprintf(cx->diag->constraint_name, sizeof(cx->diag->constraint_name), "%s",
                  index->name);
-        if (result.conflicting_row.v != 0) {
-            struct index_def *def = arena_new(cx->arena, struct index_def);
-            describe_new_index(index, definition, def);
-            describe_duplicate(cx, table, def, result.conflicting_row);
+        if (result->conflicting_row.v != 0) {
+            describe_duplicate(cx, table, index, result->conflicting_row);
         }
     }
     return status;
+}
+
+static enum status
+build_index(struct sql_context *cx, const struct table_def *table,
+            const struct index_definition *definition, const struct new_index *index)
+{
+    struct change_result result = {0};
+    enum status status = (index->concurrently ? index_create_concurrently : index_create)(
+        cx->txn, definition, &result, cx->diag);
+    struct index_def *def = arena_new(cx->arena, struct index_def);
+    describe_new_index(index, definition, def);
+    return report_build(cx, table, def, status, &result);
+}
+
+enum status
+catalog_rebuild_index(struct sql_context *cx, const struct table_def *table,
+                      const struct index_def *index)
+{
+    struct change_result result = {0};
+    enum status status = index_rebuild(cx->txn, table->id, index->id, &result, cx->diag);
+    return report_build(cx, table, index, status, &result);
 }
 
 /* The columns of an index are called as those of the table, or as what they compute. */

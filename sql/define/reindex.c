@@ -94,7 +94,7 @@ rebuild(struct reindexing *r, const struct table_def *table, const struct index_
         maintenance_follow_commit(session, "REINDEX", r->target,
                                   (struct work){WORK_AWAIT_INDEX, table->id, index->id});
         maintenance_begin_work(m, (struct work){WORK_BUILD_INDEX, table->id, index->id});
-        TRY(index_rebuild(session->cx.txn, table->id, index->id, session->cx.diag));
+        TRY(catalog_rebuild_index(&session->cx, table, index));
         if (r->verbose) {
             session__notice(session, session->sink, "INFO", SQLSTATE_SUCCESS,
                             "index \"%s\" was reindexed", index->name);

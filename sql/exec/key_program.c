@@ -8,6 +8,7 @@
 #include "sql/types/datetime.h"
 #include "sql/types/text_style.h"
 #include "sql/types/zone.h"
+#include "storage/page/pages_versions.h"
 
 #include <stdlib.h>
 
@@ -33,8 +34,34 @@ struct key_program {
     struct arena arena;
     struct key_program_parts parts;
     struct plan plan; /* of scalars alone */
+    bool is_outdated;
     _Atomic(struct machine *) idle[MACHINES_KEPT];
 };
+
+/* ---- what the keys depend on ---- */
+static void
+note_functions(const struct px *px, struct key_basis *basis)
+{
+    key_basis_add(basis, px->func);
+    key_basis_add(basis, px->cast.func);
+    for (unsigned i = 0; i < px->arg_count; i++) {
+        note_functions(px->args[i], basis);
+    }
+}
+
+/* The basis on which queries of this node compute these expressions. */
+static struct key_basis
+basis_of_queries(const struct key_program_parts *parts)
+{
+    struct key_basis basis = key_basis_first;
+    for (unsigned i = 0; i < parts->expr_count; i++) {
+        note_functions(parts->exprs[i], &basis);
+    }
+    if (parts->condition != NULL) {
+        note_functions(parts->condition, &basis);
+    }
+    return basis;
+}
 
 /* ---- making ---- */
 static bool
@@ -91,6 +118,17 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
     }
     TRY(refuse_zone_rules(cx, parts.exprs, parts.expr_count));
     TRY(refuse_zone_rules(cx, &parts.condition, 1));
+    struct key_basis wanted = basis_of_queries(&parts);
+    parts.basis = cx->store == NULL
+                      ? wanted
+                      : key_basis_at(wanted, pages_versions(store_pages(cx->store)).cluster);
+    if (strcmp(parts.basis.c_library, wanted.c_library) != 0) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "this mathematical function in an index needs cluster version %s",
+                  release_text(KEY_BASIS_SINCE).text);
+        diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
+        return STATUS_UNSUPPORTED;
+    }
     struct buf out = BUF_EMPTY;
     struct key_program *opened = NULL;
     struct diag ignored;
@@ -116,6 +154,7 @@ machine_new(struct key_program *program)
 {
     struct machine *machine = calloc(1, sizeof(*machine));
     ASSERT(machine != NULL);
+    machine->cx.key_release = program->parts.basis.release;
     machine->ex = execution__make(&machine->cx, &program->plan);
     machine->columns =
         arena_array(&machine->ex->arena, struct vector, MAX(program->parts.read_count, 1U));
@@ -188,9 +227,41 @@ program_open(struct slice bytes, struct key_program **program_out, struct diag *
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "an index computes what this version does not know");
     }
+    const struct key_basis *stored = &program->parts.basis;
+    struct key_basis here = basis_of_queries(&program->parts);
+    if (stored->release > here.release || strcmp(stored->c_library, here.c_library) != 0) {
+        enum status status = diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                                       "an index computes as RustyDB %s with glibc %s does",
+                                       release_text(stored->release).text, stored->c_library);
+        program_close(program);
+        return status;
+    }
+    program->is_outdated = stored->release < here.release;
     program->plan.state_count = program->parts.state_count;
     *program_out = program;
     return STATUS_OK;
+}
+
+static bool
+program_is_outdated(const struct key_program *program)
+{
+    return program->is_outdated;
+}
+
+static void
+program_renew(struct slice bytes, uint32_t cluster_version, struct buf *out)
+{
+    struct arena arena;
+    struct key_program_parts parts;
+    arena_init(&arena);
+    if (key_program__decode(bytes, &arena, &parts)) {
+        parts.basis = key_basis_at(basis_of_queries(&parts), cluster_version);
+        bool is_written = key_program__encode(&parts, out);
+        ASSERT(is_written); /* it was written before */
+    } else {
+        buf_append(out, bytes.data, bytes.size);
+    }
+    arena_deinit(&arena);
 }
 
 /* Gives the number of their bytes. */
@@ -302,5 +373,8 @@ program_run(struct key_program *program, const struct column_value *values, stru
     return fits ? status : too_much_work(diag);
 }
 
-const struct key_program_ops sql_key_programs = {
-    .open = program_open, .close = program_close, .run = program_run};
+const struct key_program_ops sql_key_programs = {.open = program_open,
+                                                 .close = program_close,
+                                                 .run = program_run,
+                                                 .is_outdated = program_is_outdated,
+                                                 .renew = program_renew};

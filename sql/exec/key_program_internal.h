@@ -4,8 +4,8 @@
 
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/key_program.h"
+#include "sql/func/key_basis.h"
 
-#define KEY_PROGRAM_VERSION 1
 #define KEY_PROGRAM_DEPTH_MAX 100U /* no thread's stack is too small for it */
 
 /* What a program consists of; px lie in somebody's arena. */
@@ -14,6 +14,7 @@ struct key_program_parts {
     const struct type **read_types;
     struct px **exprs;
     struct px *condition; /* NULL: all rows */
+    struct key_basis basis;
 };
 /* False: there is something that cannot be written. */
 bool key_program__encode(const struct key_program_parts *parts, struct buf *out);

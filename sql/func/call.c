@@ -198,11 +198,3 @@ func__numeric_result(struct func_call *call, const struct numeric *n, struct val
 {
     return numeric_encode(n, call->arena, &out->bytes, call->diag);
 }
-
-locale_t
-func__utf8_locale(void)
-{
-    locale_t locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
-    ASSERT(locale != (locale_t)0); /* built into glibc */
-    return locale;
-}

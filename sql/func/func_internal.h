@@ -17,7 +17,6 @@
 #include "sql/types/numeric.h"
 #include "sql/types/utf8.h"
 #include "sql/types/zone.h"
-#include <locale.h>
 
 #define FUNC_PARAMETERS                                                                        \
     struct func_call *call, const struct vector *args, unsigned count, struct vector *result
@@ -220,8 +219,6 @@ MUST_CHECK enum status func__add_in_zone(struct func_call *call, int64_t timesta
 MUST_CHECK enum status func__interval_divide(struct func_call *call, const struct interval *x,
                                              double divisor, struct interval *out);
 
-/* C.UTF-8, whose case rules PostgreSQL uses here; the caller frees it. */
-locale_t func__utf8_locale(void);
 void func__md5(struct slice bytes, uint8_t digest[16]);
 /* Appends a value's text as concat() shows it: like its output function. */
 MUST_CHECK enum status func__append_value(struct func_call *call, const struct vector *arg,

@@ -5,7 +5,7 @@
  * its work is at most text times pattern.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
-#include <wctype.h>
+#include "sql/types/unicode.h"
 
 /* What a pattern without _ and \ comes down to. */
 enum shape { SHAPE_GENERAL, SHAPE_EXACT, SHAPE_PREFIX, SHAPE_SUFFIX, SHAPE_CONTAINS };
@@ -149,7 +149,6 @@ lower(struct func_call *call, struct slice text)
 {
     uint8_t *bytes = arena_alloc(call->arena, text.size * 2 + 4);
     size_t size = 0;
-    locale_t locale = utf8_is_ascii(text) ? (locale_t)0 : func__utf8_locale();
     for (size_t at = 0; at < text.size; at += utf8_size(text.data[at])) {
         uint8_t c = text.data[at];
         if (c < 0x80) {
@@ -158,12 +157,8 @@ lower(struct func_call *call, struct slice text)
             if (waiter_work(WIDE_STEPS)) {
                 break;
             }
-            wint_t code = towlower_l(utf8_decode(text.data + at), locale);
-            size += utf8_encode((uint32_t)code, bytes + size);
+            size += utf8_encode(unicode_lower(utf8_decode(text.data + at)), bytes + size);
         }
-    }
-    if (locale != (locale_t)0) {
-        freelocale(locale);
     }
     return slice_make(bytes, size);
 }

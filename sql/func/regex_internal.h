@@ -4,12 +4,9 @@
 #pragma once
 
 #include "sql/func/func_internal.h"
-#include "sql/func/regex_translate.h"
+#include "sql/regex/pattern.h"
 
 struct regex;
-struct match_place { /* of bytes */
-    size_t begin, end;
-};
 
 /* The pattern compiled, from the last call if it was the same. */
 MUST_CHECK enum status regex__get(struct func_call *call, struct slice pattern,

@@ -531,50 +531,6 @@ take_bar(struct translation *t)
 
 /* ---- the whole ---- */
 
-bool
-regex_option(struct regex_options *options, uint8_t letter, bool *basic_out)
-{
-    switch (letter) {
-    case 'b':
-    case 'e':
-        *basic_out = true;
-        break;
-    case 'c':
-        options->caseless = false;
-        break;
-    case 'i':
-        options->caseless = true;
-        break;
-    case 'm':
-    case 'n':
-        options->dot_excludes_newline = options->multiline = true;
-        break;
-    case 'p':
-        options->dot_excludes_newline = true;
-        options->multiline = false;
-        break;
-    case 'q':
-        options->literal = true;
-        break;
-    case 's':
-        options->dot_excludes_newline = options->multiline = false;
-        break;
-    case 't':
-        options->extended = false;
-        break;
-    case 'w':
-        options->dot_excludes_newline = false;
-        options->multiline = true;
-        break;
-    case 'x':
-        options->extended = true;
-        break;
-    default:
-        return false;
-    }
-    return true;
-}
-
 static bool
 starts_with(const struct translation *t, const char *text)
 {
@@ -586,7 +542,6 @@ static void
 take_prefix(struct translation *t)
 {
     struct regex_options *options = &t->source->options;
-    bool basic = false;
     if (starts_with(t, "***=") || starts_with(t, "***:")) {
         options->literal = t->pattern.data[3] == '=';
         t->at = 4;
@@ -597,7 +552,7 @@ take_prefix(struct translation *t)
         return;
     }
     for (t->at += 2; peek(t, 0) >= 0 && peek(t, 0) != ')'; t->at++) {
-        if (!regex_option(options, t->pattern.data[t->at], &basic)) {
+        if (!pattern_option(options, t->pattern.data[t->at])) {
             fault(t, "invalid embedded option");
         }
     }
@@ -605,7 +560,7 @@ take_prefix(struct translation *t)
         fault(t, "invalid embedded option");
     }
     t->at++;
-    if (basic) {
+    if (options->syntax != REGEX_ADVANCED) {
         t->source->unsupported = "a basic or extended regular expression (?b) (?e)";
     }
 }

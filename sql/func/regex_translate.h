@@ -9,14 +9,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "base/slice.h"
-
-/* regexp_replace() and its like take these as letters, patterns as (?letters). */
-struct regex_options {
-    bool caseless, literal, extended;
-    bool dot_excludes_newline; /* . and [^..] do not match a newline */
-    bool multiline;            /* ^ and $ match at newlines, too */
-};
+#include "sql/regex/pattern.h"
 
 struct regex_source {
     struct buf text;
@@ -28,9 +21,6 @@ struct regex_source {
     unsigned count_max;      /* the largest number in a quantifier; 0: none has one */
 };
 
-/* Changes the options by one letter of a flags argument or of (?..). false: no such letter;
- * *basic_out: it asks for a basic or extended expression, which is not built. */
-bool regex_option(struct regex_options *options, uint8_t letter, bool *basic_out);
 /* fault and unsupported tell how it went. */
 void regex_translate(struct slice pattern, struct regex_options options,
                      struct regex_source *out);

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_internal.h"
 #include "sql/types/lookup3.h"
-#include <wctype.h>
+#include "sql/types/unicode.h"
 
 static enum status
 too_long(struct func_call *call)
@@ -85,18 +85,15 @@ change_case(struct func_call *call, struct slice text, int mode, struct value *o
     uint8_t *bytes = arena_alloc(call->arena, text.size * 2 + 4); /* at most 2 -> 3 bytes */
     size_t size = 0;
     bool in_word = false;
-    locale_t locale = func__utf8_locale();
     for (size_t at = 0; at < text.size; at += utf8_size(text.data[at])) {
         if (waiter_work(WIDE_STEPS)) {
             break;
         }
-        wint_t code = utf8_decode(text.data + at);
+        uint32_t code = utf8_decode(text.data + at);
         bool upper = mode == CASE_UPPER || (mode == CASE_TITLE && !in_word);
-        wint_t changed = upper ? towupper_l(code, locale) : towlower_l(code, locale);
-        in_word = iswalnum_l(code, locale);
-        size += utf8_encode((uint32_t)changed, bytes + size);
+        in_word = mode == CASE_TITLE && unicode_is(UNICODE_ALNUM, code);
+        size += utf8_encode(upper ? unicode_upper(code) : unicode_lower(code), bytes + size);
     }
-    freelocale(locale);
     out->bytes = slice_make(bytes, size);
     return STATUS_OK;
 }

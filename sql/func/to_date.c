@@ -4,11 +4,12 @@
  * eats one of the input if there is one; a number has as many digits as its word has letters,
  * or any number of them when no number follows it in the format. With FX nothing is skipped.
  *
- * The standard mode serves .datetime() of jsonpath. Indexes may hold its results, so it keeps
- * the rules of release 0.6.0 where those differ from PostgreSQL's: see `is_standard`.
+ * The standard mode serves .datetime() of jsonpath. In a key program of release 0.6.0 it has
+ * that release's rules (key_basis.h): see `is_of_0_6_0`.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/to_date.h"
 #include "sql/func/func_internal.h"
+#include "sql/func/key_basis.h"
 #include "sql/types/utf8.h"
 
 #include <ctype.h>
@@ -135,7 +136,7 @@ struct reading {
     struct func_call *call;
     const char *at; /* of the input, which ends with a zero */
     int64_t fields[FIELD_COUNT];
-    bool zone_is_west, is_fixed, is_standard, is_iso, is_gregorian, has_half_hours;
+    bool zone_is_west, is_fixed, is_standard, is_of_0_6_0, is_iso, is_gregorian, has_half_hours;
     int skipped;   /* blanks and separators of the input beyond those of the format */
     int precision; /* FF1 to FF6; 0: none */
     unsigned year_digits;
@@ -151,7 +152,7 @@ is_separator(char c)
 
 /* A word is written in capitals or in small letters; names also as Month, Mon, Day and Dy. */
 static bool
-begins_with(const char *at, const char *word, bool is_standard)
+begins_with(const char *at, const char *word, bool is_of_0_6_0)
 {
     size_t size = strlen(word);
     if (strncasecmp(at, word, size) != 0) {
@@ -163,14 +164,14 @@ begins_with(const char *at, const char *word, bool is_standard)
         has_capital |= isupper((uint8_t)at[i]) != 0;
         has_small |= islower((uint8_t)at[i]) != 0;
     }
-    return is_standard || !has_capital || !has_small;
+    return is_of_0_6_0 || !has_capital || !has_small;
 }
 
 static const struct word *
-find_word(const char *at, bool is_standard)
+find_word(const char *at, bool is_of_0_6_0)
 {
     for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
-        if (begins_with(at, words[i].text, is_standard)) {
+        if (begins_with(at, words[i].text, is_of_0_6_0)) {
             return &words[i];
         }
     }
@@ -179,15 +180,15 @@ find_word(const char *at, bool is_standard)
 
 /* Reads what stands at `at`, behind a word; gives the size of the suffix. */
 static size_t
-read_suffix(const char *at, bool is_standard, struct node *node)
+read_suffix(const char *at, bool is_of_0_6_0, struct node *node)
 {
     enum field field = node->word->field;
     bool counts_letters =
-        !is_standard && (field == FIELD_JULIAN || field == FIELD_SECOND_OF_DAY);
+        !is_of_0_6_0 && (field == FIELD_JULIAN || field == FIELD_SECOND_OF_DAY);
     node->width = counts_letters ? (unsigned)strlen(node->text) : node->word->digits;
-    node->is_ordinal = begins_with(at, "TH", is_standard);
-    node->skips_ordinal = node->is_ordinal && (is_standard || field < FIELD_ZONE_HOUR);
-    return node->is_ordinal || (!is_standard && strncmp(at, "SP", 2) == 0) ? 2 : 0;
+    node->is_ordinal = begins_with(at, "TH", is_of_0_6_0);
+    node->skips_ordinal = node->is_ordinal && (is_of_0_6_0 || field < FIELD_ZONE_HOUR);
+    return node->is_ordinal || (!is_of_0_6_0 && strncmp(at, "SP", 2) == 0) ? 2 : 0;
 }
 
 static enum status
@@ -199,9 +200,10 @@ bad_format(struct func_call *call, const char *message)
 
 /* The last node has no text. */
 static enum status
-read_format(struct func_call *call, struct slice format, bool is_standard,
-            struct node **nodes_out)
+read_format(const struct reading *reading, struct slice format, struct node **nodes_out)
 {
+    struct func_call *call = reading->call;
+    bool is_standard = reading->is_standard, is_of_0_6_0 = reading->is_of_0_6_0;
     TRY(func__check_room(call, call->arena, format.size * 2 * sizeof(struct node)));
     struct node *node = *nodes_out = arena_array(call->arena, struct node, format.size + 1);
     bool quoted = false;
@@ -209,18 +211,18 @@ read_format(struct func_call *call, struct slice format, bool is_standard,
     for (const char *at = arena_strndup(call->arena, format.data, format.size); *at != '\0';) {
         if (*at == '"') {
             quoted = !quoted;
-            node->fills &= is_standard;
+            node->fills &= is_of_0_6_0;
             at++;
             continue;
         }
-        if (!quoted && (is_standard || at != prefix_end) &&
-            (begins_with(at, "FM", is_standard) || begins_with(at, "TM", is_standard))) {
+        if (!quoted && (is_of_0_6_0 || at != prefix_end) &&
+            (begins_with(at, "FM", is_of_0_6_0) || begins_with(at, "TM", is_of_0_6_0))) {
             node->fills = toupper((uint8_t)*at) == 'F';
             at += 2;
             prefix_end = at;
             continue;
         }
-        node->word = quoted ? NULL : find_word(at, is_standard);
+        node->word = quoted ? NULL : find_word(at, is_of_0_6_0);
         at += *at == '\\' && (quoted ? at[1] != '\0' : at[1] == '"');
         size_t size = node->word == NULL ? strnlen(at, utf8_size((uint8_t)*at))
                                          : strlen(node->word->text);
@@ -232,7 +234,7 @@ read_format(struct func_call *call, struct slice format, bool is_standard,
                                                  "invalid datetime format separator: \"%s\"",
                                                  node->text));
         }
-        at += size + (node->word != NULL ? read_suffix(at + size, is_standard, node) : 0);
+        at += size + (node->word != NULL ? read_suffix(at + size, is_of_0_6_0, node) : 0);
         node++;
         TRY(func__row_done(call, ROW_STEPS));
     }
@@ -292,7 +294,7 @@ adjust_number(const struct reading *reading, const struct node *node, unsigned d
 {
     unsigned width = node->word->digits;
     if (node->word->field == FIELD_YEAR && width < 4 && digits < 4 &&
-        (*value >= 0 || !reading->is_standard)) {
+        (*value >= 0 || !reading->is_of_0_6_0)) {
         *value += *value < 70     ? 2000
                   : *value < 100  ? 1900
                   : *value < 520  ? 2000
@@ -306,7 +308,7 @@ adjust_number(const struct reading *reading, const struct node *node, unsigned d
         *value *= 10;
     }
     if (strcmp(node->word->text, "ID") == 0) { /* Sunday is 1 */
-        *value = reading->is_standard ? *value % 7 + 1 : *value < 7 ? *value + 1 : 1;
+        *value = reading->is_of_0_6_0 ? *value % 7 + 1 : *value < 7 ? *value + 1 : 1;
     }
 }
 
@@ -338,7 +340,7 @@ read_number(struct reading *reading, const struct node *node, bool exact, int64_
     reading->as_written = *value_out;
     /* With FX, blanks before a number count as digits. */
     adjust_number(reading, node,
-                  (unsigned)(reading->at - (reading->is_standard ? start : blanks)), value_out);
+                  (unsigned)(reading->at - (reading->is_of_0_6_0 ? start : blanks)), value_out);
     return STATUS_OK;
 }
 
@@ -430,12 +432,12 @@ read_behind_comma(struct reading *reading, int64_t *year_io)
     char copy[4] = "", *end = copy;
     const char *at = reading->at;
     if (*at == ',') {
-        at += 1 + (reading->is_standard ? 0 : strspn(at + 1, BLANKS));
+        at += 1 + (reading->is_of_0_6_0 ? 0 : strspn(at + 1, BLANKS));
         memcpy(copy, at, strnlen(at, 3));
         *year_io = *year_io * 1000 + strtol(copy, &end, 10);
     }
     reading->at = at + (end - copy);
-    return (reading->is_standard ? strspn(copy, "0123456789") == 3 : end > copy)
+    return (reading->is_of_0_6_0 ? strspn(copy, "0123456789") == 3 : end > copy)
                ? STATUS_OK
                : bad_format(reading->call, "invalid input string for \"Y,YYY\"");
 }
@@ -477,7 +479,7 @@ may_replace(const struct reading *reading, enum field field, int64_t earlier)
 {
     bool is_void =
         field == FIELD_QUARTER || ((field == FIELD_HALF || field == FIELD_ERA) && earlier == 1);
-    return !reading->is_standard && (is_void || earlier == reading->as_written);
+    return !reading->is_of_0_6_0 && (is_void || earlier == reading->as_written);
 }
 
 static enum status
@@ -566,7 +568,7 @@ static int64_t
 year_of(const struct reading *reading)
 {
     int64_t year = reading->fields[FIELD_YEAR], century = reading->fields[FIELD_CENTURY];
-    if (century != 0 && year % 100 < 0 && reading->year_digits <= 2 && !reading->is_standard) {
+    if (century != 0 && year % 100 < 0 && reading->year_digits <= 2 && !reading->is_of_0_6_0) {
         bool is_bc = (century < 0) != (reading->fields[FIELD_ERA] == 2);
         year = (llabs(century) - 1) * 100 + year % 100; /* may cross the start of the era */
         return is_bc ? 1 - year : year;
@@ -584,7 +586,7 @@ year_of(const struct reading *reading)
 
 /* A day is looked up in its month only where a year was given: 30 February is then 1 March. */
 static enum status
-make_standard_date_of(struct reading *reading, const char *text)
+make_date_of_0_6_0(struct reading *reading, const char *text)
 {
     const int64_t *fields = reading->fields;
     int64_t year = year_of(reading), date, week = fields[FIELD_WEEK];
@@ -719,8 +721,7 @@ make_moment(struct reading *reading, const char *text)
                   "Use the 24-hour clock, or give an hour between 1 and 12.");
         return status;
     }
-    TRY(reading->is_standard ? make_standard_date_of(reading, text)
-                             : make_date_of(reading, text));
+    TRY(reading->is_of_0_6_0 ? make_date_of_0_6_0(reading, text) : make_date_of(reading, text));
     hour = reading->has_half_hours ? hour % 12 + (fields[FIELD_HALF] == 2 ? 12 : 0) : hour;
     if ((uint64_t)hour > 23 || (uint64_t)minute > 59 || (uint64_t)second > 59 ||
         (uint64_t)fraction >= SECOND_US) {
@@ -740,15 +741,25 @@ make_moment(struct reading *reading, const char *text)
     return STATUS_OK;
 }
 
+static struct reading
+new_reading(struct func_call *call, bool is_standard)
+{
+    return (struct reading){
+        .call = call,
+        .is_standard = is_standard,
+        .is_fixed = is_standard,
+        .is_of_0_6_0 = is_standard && !func_follows_release(call, RELEASE_NUMBER(0, 6, 1))};
+}
+
 static enum status
 read_by_format(struct func_call *call, struct slice input, struct slice format,
                bool is_standard, struct formatted_moment *out)
 {
     const char *text = arena_strndup(call->arena, input.data, input.size);
     struct node *nodes = NULL;
-    struct reading reading = {
-        .call = call, .at = text, .is_standard = is_standard, .is_fixed = is_standard};
-    TRY(read_format(call, format, is_standard, &nodes));
+    struct reading reading = new_reading(call, is_standard);
+    reading.at = text;
+    TRY(read_format(&reading, format, &nodes));
     TRY(read_fields(&reading, nodes));
     TRY(make_moment(&reading, text));
     *out = reading.moment;
@@ -766,7 +777,8 @@ enum status
 to_date__check_format(struct func_call *call, struct slice format)
 {
     struct node *nodes;
-    return read_format(call, format, true, &nodes);
+    const struct reading reading = new_reading(call, true);
+    return read_format(&reading, format, &nodes);
 }
 
 DEFINE_ROWS(to_date, 2)

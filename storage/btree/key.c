@@ -263,8 +263,7 @@ key__run_program(const struct index_definition *definition, const struct column_
     struct column_value reads[INDEX_READS_MAX];
     if (definition->opened == NULL) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "this version cannot compute the keys of index %u",
-                         definition->index.v);
+                         "this node cannot compute the keys of index %u", definition->index.v);
     }
     for (unsigned i = 0; i < definition->read_count; i++) {
         reads[i] = values[definition->reads[i]];

@@ -205,6 +205,32 @@ store_rebuild_index(struct store *store, struct object_id index, struct waiter *
     return status;
 }
 
+static void
+note_if_stale(void *arg, struct generation *g)
+{
+    if (g->kind != OBJECT_INDEX || g->index_def->program.size == 0 || g->created_aborted ||
+        g->created_by.v != 0 || g->dropped_csn.v != 0 || object_is_temporary(g->id)) {
+        return;
+    }
+    struct stale_index stale = {g->id, g->table, STALE_INVALID};
+    if (g->index_def->opened == NULL) {
+        stale.reason = STALE_FOREIGN;
+    } else if (generation_index_state(g) != INDEX_INVALID) {
+        stale.reason = STALE_OUTDATED;
+    }
+    if (stale.reason != STALE_OUTDATED || index_is_outdated(g->index_def)) {
+        buf_append(arg, &stale, sizeof(stale));
+    }
+}
+
+void
+store_stale_indexes(struct store *store, struct buf *out)
+{
+    mutex_lock(&store->objects.mu);
+    objects__foreach(store, note_if_stale, out);
+    mutex_unlock(&store->objects.mu);
+}
+
 enum status
 store_await_index(struct store *store, struct object_id index, struct waiter *waiter,
                   struct diag *diag)

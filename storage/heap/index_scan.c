@@ -36,7 +36,8 @@ bool
 index_usable(struct txn *txn, struct object_id index)
 {
     const struct generation *found = objects_index_read(txn, index);
-    return found != NULL && generation_index_state(found) == INDEX_COMPLETE;
+    return found != NULL && generation_index_state(found) == INDEX_COMPLETE &&
+           !index_is_outdated(found->index_def);
 }
 
 enum status

@@ -82,6 +82,12 @@ index_is_inverted(const struct index_definition *definition)
 {
     return definition->columns[0].terms != TERMS_NONE;
 }
+/* See key_program_ops.is_outdated. */
+static inline bool
+index_is_outdated(const struct index_definition *definition)
+{
+    return definition->opened != NULL && definition->ops->is_outdated(definition->opened);
+}
 /* Does an update of its columns take the row lock FOR UPDATE, which foreign keys wait for? */
 static inline bool
 index_is_key(const struct index_definition *definition)
@@ -137,7 +143,8 @@ struct index_range {
 };
 
 /* May it be read on this node, by this snapshot? False while it is filled in the background,
- * and when it failed here. What it answered is good while store_index_changes() stands. */
+ * when it failed here, and when it is outdated. What it answered is good while
+ * store_index_changes() stands. */
 bool index_usable(struct txn *txn, struct object_id index);
 
 struct index_scan;
@@ -273,9 +280,10 @@ MUST_CHECK enum status index_create_concurrently(struct txn *txn,
                                                  struct change_result *result_out,
                                                  struct diag *diag);
 /* Gives the index a new generation, built as by index_create() without a look at the old one.
- * The caller holds SHARE. */
+ * Its program is renewed (key_program.h). The caller holds SHARE. */
 MUST_CHECK enum status index_rebuild(struct txn *txn, struct object_id table,
-                                     struct object_id index, struct diag *diag);
+                                     struct object_id index, struct change_result *result_out,
+                                     struct diag *diag);
 /* Later columns (ALTER TABLE ADD COLUMN): the kinds only. Discarded columns stay so. */
 MUST_CHECK enum status table_alter(struct txn *txn, struct object_id table,
                                    const struct table_definition *definition,

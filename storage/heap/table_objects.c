@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/heap/index_build.h"
+#include "storage/page/pages_versions.h"
 #include "storage/page/tablespaces.h"
 #include "storage/store_room.h"
 #include "storage/txn/txn_internal.h"
@@ -221,15 +222,29 @@ index_create_concurrently(struct txn *txn, const struct index_definition *defini
     return create_index(txn, definition, true, result_out, diag);
 }
 
+static enum status
+create_renewed(struct txn *txn, struct index_definition definition,
+               struct change_result *result_out, struct diag *diag)
+{
+    struct buf program = BUF_EMPTY;
+    if (definition.program.size > 0 && definition.ops != NULL) {
+        definition.ops->renew(definition.program, pages_versions(txn_store(txn)->pages).cluster,
+                              &program);
+        definition.program = buf_slice(&program);
+    }
+    enum status status = index_create(txn, &definition, result_out, diag);
+    buf_deinit(&program);
+    return status;
+}
+
 enum status
 index_rebuild(struct txn *txn, struct object_id table, struct object_id index,
-              struct diag *diag)
+              struct change_result *result_out, struct diag *diag)
 {
     const struct table_view *view = objects_table_write(txn, table);
     for (unsigned i = 0; view != NULL && i < view->index_count; i++) {
-        struct change_result result;
         if (view->indexes[i]->id.v == index.v) {
-            return index_create(txn, view->indexes[i]->index_def, &result, diag);
+            return create_renewed(txn, *view->indexes[i]->index_def, result_out, diag);
         }
     }
     return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,

@@ -400,16 +400,19 @@ note(struct store *store, struct txn *txn, struct xid xid, struct generation *g,
     changed(store);
 }
 
-/* A program that this version cannot read is no damage: the index alone cannot be had here. */
+/* A program that this node cannot run is no damage: the index alone cannot be had here. It is
+ * invalid from now on, so that its tree never gets keys of two kinds. */
 static void
-open_program(struct store *store, struct index_definition *definition)
+open_program(struct store *store, struct generation *g)
 {
+    struct index_definition *definition = g->index_def;
     struct diag ignored;
     diag_clear(&ignored);
     definition->ops = store->options.key_programs;
-    if (definition->program.size > 0 && definition->ops != NULL) {
-        STATUS_IGNORED(
-            definition->ops->open(definition->program, &definition->opened, &ignored));
+    if (definition->program.size > 0 && definition->ops != NULL &&
+        definition->ops->open(definition->program, &definition->opened, &ignored) !=
+            STATUS_OK) {
+        atomic_store(&g->index_state, INDEX_INVALID);
     }
 }
 
@@ -425,7 +428,7 @@ decode_definition(struct store *store, struct generation *g, struct diag *diag)
         g->index_def = calloc(1, sizeof(*g->index_def));
         ASSERT(g->index_def != NULL);
         TRY(index_definition_decode(g->definition, g->index_def, diag));
-        open_program(store, g->index_def);
+        open_program(store, g);
     }
     return STATUS_OK;
 }

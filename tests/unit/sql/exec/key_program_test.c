@@ -33,7 +33,8 @@ make_program(struct fixture *f)
                                           .expr_count = 1,
                                           .read_types = reads,
                                           .exprs = exprs,
-                                          .condition = &there};
+                                          .condition = &there,
+                                          .basis = key_basis_first};
     assert_true(key_program__encode(&f->parts, &f->bytes));
 }
 

@@ -1,0 +1,52 @@
+/* key_basis.c: see key_basis.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/key_basis.h"
+#include "sql/func/func_internal.h"
+
+#include <gnu/libc-version.h>
+#include <string.h>
+
+const struct key_basis key_basis_first = {.release = RELEASE_FIRST, .c_library = "2.36"};
+
+static const struct {
+    func_fn run;
+    uint32_t corrected_in;
+    bool uses_c_library;
+} dependencies[] = {
+#define CORRECTED(run_, major, minor, patch)                                                   \
+    {.run = (run_), .corrected_in = RELEASE_NUMBER(major, minor, patch)},
+#define USES_C_LIBRARY(run_) {.run = (run_), .uses_c_library = true},
+#include "sql/func/key_basis.def"
+#undef CORRECTED
+#undef USES_C_LIBRARY
+};
+
+void
+key_basis_add(struct key_basis *basis, const struct func *func)
+{
+    for (size_t i = 0; func != NULL && i < ARRAY_SIZE(dependencies); i++) {
+        if (dependencies[i].run == func->run) {
+            basis->release = MAX(basis->release, dependencies[i].corrected_in);
+            basis->c_library =
+                dependencies[i].uses_c_library ? gnu_get_libc_version() : basis->c_library;
+        }
+    }
+}
+
+struct key_basis
+key_basis_at(struct key_basis basis, uint32_t cluster_version)
+{
+    basis.release = MIN(basis.release, cluster_version);
+    return cluster_version < KEY_BASIS_SINCE ? key_basis_first : basis;
+}
+
+bool
+key_basis_equal(const struct key_basis *a, const struct key_basis *b)
+{
+    return a->release == b->release && strcmp(a->c_library, b->c_library) == 0;
+}
+
+bool
+func_follows_release(const struct func_call *call, uint32_t release)
+{
+    return call->cx == NULL || call->cx->key_release == 0 || call->cx->key_release >= release;
+}

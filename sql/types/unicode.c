@@ -1,0 +1,101 @@
+/* unicode.c: see unicode.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/types/unicode.h"
+#include "base/macros.h"
+
+#include <stddef.h>
+
+/* The code points from `first` to `last`, at a step of 1 or 2. */
+struct run {
+    uint32_t first, last, step;
+    int32_t distance;
+};
+
+#include "sql/types/unicode.def"
+
+static const struct run *
+find_run(const struct run *runs, size_t count, uint32_t code)
+{
+    size_t low = 0, high = count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (runs[middle].last < code) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    bool is_inside = low < count && runs[low].first <= code &&
+                     ((code - runs[low].first) & (runs[low].step - 1)) == 0;
+    return is_inside ? &runs[low] : NULL;
+}
+#define FIND_RUN(runs, code) find_run(runs, ARRAY_SIZE(runs), code)
+
+static bool
+is_digit(uint32_t code)
+{
+    return code - '0' < 10;
+}
+
+static bool
+is_alpha(uint32_t code)
+{
+    return code < 0x80 ? (code | 0x20) - 'a' < 26 : FIND_RUN(alpha_runs, code) != NULL;
+}
+
+bool
+unicode_is(enum unicode_class class, uint32_t code)
+{
+    switch (class) {
+    case UNICODE_ALNUM:
+        return is_digit(code) || is_alpha(code);
+    case UNICODE_ALPHA:
+        return is_alpha(code);
+    case UNICODE_ASCII:
+        return code < 0x80;
+    case UNICODE_BLANK:
+        return code == ' ' || code == '\t';
+    case UNICODE_CNTRL:
+        return code < 0x20 || (code >= 0x7f && code < 0xa0);
+    case UNICODE_DIGIT:
+        return is_digit(code);
+    case UNICODE_GRAPH:
+        return FIND_RUN(print_runs, code) != NULL && FIND_RUN(space_runs, code) == NULL;
+    case UNICODE_LOWER:
+        return FIND_RUN(lower_runs, code) != NULL;
+    case UNICODE_PRINT:
+        return FIND_RUN(print_runs, code) != NULL;
+    case UNICODE_PUNCT:
+        return FIND_RUN(punct_runs, code) != NULL;
+    case UNICODE_SPACE:
+        return FIND_RUN(space_runs, code) != NULL;
+    case UNICODE_UPPER:
+        return FIND_RUN(upper_runs, code) != NULL;
+    case UNICODE_WORD:
+        return code == '_' || is_digit(code) || is_alpha(code);
+    case UNICODE_XDIGIT:
+        return is_digit(code) || (code | 0x20) - 'a' < 6;
+    case UNICODE_CLASS_COUNT:
+        break;
+    }
+    return false;
+}
+
+static uint32_t
+other_case(const struct run *run, uint32_t code)
+{
+    return run == NULL ? code : code + (uint32_t)run->distance;
+}
+
+uint32_t
+unicode_lower(uint32_t code)
+{
+    return code < 0x80 ? (code - 'A' < 26 ? code | 0x20 : code)
+                       : other_case(FIND_RUN(to_lower, code), code);
+}
+
+uint32_t
+unicode_upper(uint32_t code)
+{
+    return code < 0x80 ? (code - 'a' < 26 ? code ^ 0x20 : code)
+                       : other_case(FIND_RUN(to_upper, code), code);
+}

@@ -1,0 +1,32 @@
+/* unicode.h: classes and cases of characters, as PostgreSQL has them in the locale C.UTF-8.
+ *
+ * Promises: the answers come from RustyDB's own tables. They are the same on every system, so
+ *           indexes may hold them.
+ * Thread:   pure functions.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum unicode_class {
+    UNICODE_ALNUM,
+    UNICODE_ALPHA,
+    UNICODE_ASCII,
+    UNICODE_BLANK,
+    UNICODE_CNTRL,
+    UNICODE_DIGIT,
+    UNICODE_GRAPH,
+    UNICODE_LOWER,
+    UNICODE_PRINT,
+    UNICODE_PUNCT,
+    UNICODE_SPACE,
+    UNICODE_UPPER,
+    UNICODE_WORD, /* UNICODE_ALNUM and the underscore */
+    UNICODE_XDIGIT,
+    UNICODE_CLASS_COUNT,
+};
+
+bool unicode_is(enum unicode_class class, uint32_t code);
+uint32_t unicode_lower(uint32_t code);
+uint32_t unicode_upper(uint32_t code);

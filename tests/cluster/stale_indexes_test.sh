@@ -1,0 +1,87 @@
+#!/usr/bin/env bash
+# stale_indexes_test.sh: indexes whose keys a corrected function or another C library changes. No query reads stale keys, a
+# rollback to 0.6.0 finds its own, the indexes are rebuilt by themselves, and a duplicate is reported without the loss of a row.
+"$(dirname "$0")/../releases/build_first.sh" || exit
+source "$(dirname "$0")/upgrade_lib.sh"
+ln -s "$(realpath "$BUILD/releases/0.6.0")" "$OPT/0.6.0"
+
+SURNAME="regexp_replace(name, '^(Mr|Mrs)\\s*(.*)\$', '\\2')" # 0.6.0 gives "s Smith" for "Mrs Smith"
+# by_index PORT QUERY
+by_index() { must "$1" "SET enable_seqscan = off; $2"; }
+uses() { by_index "$1" "EXPLAIN $3" | grep -qw "$2"; }
+named() { echo "SELECT string_agg(id::text, ' ' ORDER BY id) FROM people WHERE $SURNAME = '$1'"; }
+storage_health() { must "$1" "SELECT status || ': ' || message FROM v_database_health WHERE component = 'storage'"; }
+health_says() { storage_health "$1" | grep -qE "$2"; }
+
+say "a corrected function"
+BIN=$OPT/0.6.0/bin up_installed 3
+must "$P" "CREATE TABLE people (id int, name text); CREATE TABLE members (name text);
+           CREATE INDEX by_surname ON people ($SURNAME); CREATE INDEX by_lower ON people (lower(name));
+           CREATE UNIQUE INDEX one_surname ON members ($SURNAME);
+           INSERT INTO people VALUES (1, 'Mr Smith'), (2, 'Mrs Smith'); INSERT INTO members SELECT name FROM people"
+equal "0.6.0" 1 "$(by_index "$P" "$(named Smith)")"
+
+cluster upgrade --to 0.6.1 >/dev/null || fail "upgrade"
+must "$P" "INSERT INTO people VALUES (3, 'Mrs Smith'); CREATE INDEX words ON people (id) WHERE name ~ '^\\w+ \\w+\$'"
+for port in $(all_ports); do
+    equal "before finalize" "1 2 3" "$(by_index "$port" "$(named Smith)")"
+    uses "$port" by_lower "SELECT id FROM people WHERE lower(name) = 'x'" || fail "an index without a corrected function is not used"
+done
+equal "uniqueness by the earlier keys" 23505 "$(sqlstate_of "$P" "INSERT INTO members VALUES ('Mr  Smith')")"
+
+cluster upgrade --rollback >/dev/null || fail "rollback"
+for port in $(all_ports); do
+    uses "$port" by_surname "$(named Smith)" || fail "0.6.0 does not use its index"
+    equal "after the rollback" "2 3" "$(by_index "$port" "$(named 's Smith')")"
+done
+must "$P" "INSERT INTO people VALUES (4, 'Mrs Smith')"
+
+cluster upgrade --to 0.6.1 >/dev/null || fail "the second upgrade"
+cluster finalize >/dev/null || fail "finalize"
+for port in $(all_ports); do
+    wait_for 60 uses "$port" by_surname "$(named Smith)"
+    wait_for 60 uses "$port" words "SELECT id FROM people WHERE id = 1 AND name ~ '^\\w+ \\w+\$'"
+    equal "after finalize" "1 2 3 4" "$(by_index "$port" "$(named Smith)")"
+done
+primary=$(port_of "$(primary_name)")
+wait_for 60 health_says "$primary" '^degraded.*public.one_surname.*\(Smith\) is duplicated'
+equal "both rows stay" 2 "$(by_index "$P" "SELECT count(*) FROM members WHERE $SURNAME = 'Smith'")"
+must "$P" "DELETE FROM members WHERE name = 'Mr Smith'; REINDEX INDEX one_surname"
+equal "uniqueness by the corrected keys" 23505 "$(sqlstate_of "$P" "INSERT INTO members VALUES ('Mr Smith')")"
+wait_for 30 health_says "$primary" '^healthy'
+
+say "another C library"
+cc -shared -fPIC -o "$WORK/library.so" -x c - <<'C' || fail "building the other library"
+const char *gnu_get_libc_version(void) { return "9.9"; }
+double cbrt(double x) { return x + 1000; }
+C
+must "$P" "CREATE TABLE cubes (x float8); CREATE INDEX by_root ON cubes (cbrt(x)); INSERT INTO cubes VALUES (1)"
+ROOTS="SELECT count(*) FROM cubes WHERE cbrt(x) = cbrt(1::float8)"
+# restart NAME [LIBRARY]
+restart() {
+    cluster local stop "$1" >/dev/null || fail "stopping $1"
+    LD_PRELOAD=${2:-} up_again
+    wait_for 60 all_healthy
+}
+replica=$(node_names | grep -vx "$(primary_name)" | head -n 1)
+port=$(port_of "$replica")
+restart "$replica" "$WORK/library.so"
+must "$P" "INSERT INTO cubes VALUES (1)"
+equal "a replica with the other library" 2 "$(by_index "$port" "$ROOTS")"
+wait_for 30 health_says "$port" '^degraded.*public.by_root.*another C library'
+
+restart "$replica"
+wait_for 60 uses "$port" by_root "$ROOTS"
+equal "a replica with its library again" 2 "$(by_index "$port" "$ROOTS")"
+
+for name in $(node_names); do
+    restart "$name" "$WORK/library.so"
+    must "$P" "INSERT INTO cubes VALUES (1)"
+done
+for port in $(all_ports); do
+    wait_for 60 uses "$port" by_root "$ROOTS"
+    equal "all nodes with the other library" 5 "$(by_index "$port" "$ROOTS")"
+    wait_for 30 health_says "$port" '^healthy'
+done
+cluster scrub --wait >/dev/null || fail "scrub"
+expect_one_hash
