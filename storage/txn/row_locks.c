@@ -49,10 +49,16 @@ is_overtaken(const struct row_request *request, const struct lock_entry *entry)
     return false;
 }
 
+static bool
+has_locked_in_statement(const struct txn *txn)
+{
+    return txn->locking_command == txn->command && !list_empty(&txn->row_locks);
+}
+
 /* Waiters count only while nobody holds the row. They are about to wake then, and a newcomer
- * that went first would send them back to sleep, perhaps again and again. But a transaction
- * with other row locks does go first: the waiter may want one of those rows next, and
- * deadlock. */
+ * that went first would send them back to sleep, perhaps again and again. But a statement that
+ * has locked other rows does go first. One commit may have woken it together with the waiter,
+ * and if the waiter wanted one of those rows next, the two would deadlock every time. */
 static bool
 must_wait(const struct row_request *request, struct lock_entry *entry)
 {
@@ -62,7 +68,7 @@ must_wait(const struct row_request *request, struct lock_entry *entry)
         .txn = request->txn,
         .mode = request->mode,
         .passes = request->has_turn || request->has_waited || request->is_writer ||
-                  request->has_writer || !list_empty(&request->txn->row_locks) ||
+                  request->has_writer || has_locked_in_statement(request->txn) ||
                   is_locked(entry),
     };
     return locks__is_blocked(&probe) || is_overtaken(request, entry);
@@ -87,6 +93,7 @@ take(struct row_request *request, struct lock_entry *entry, bool keeps, struct d
     if (adds) {
         holder->modes |= 1U << request->mode;
         request->held = request->added = request->mode;
+        txn->locking_command = txn->command;
     }
     if (request->has_turn) {
         request->has_turn = false;

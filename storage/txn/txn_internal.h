@@ -99,6 +99,7 @@ struct txn {
     uint64_t keep_from;       /* oldest CSN that it will look through again; 0: none */
     uint32_t command;         /* what it writes carries it */
     uint32_t last_command;    /* the newest; see txn_resume_command() */
+    uint32_t locking_command; /* that took the newest of `row_locks` */
     uint64_t write_count;     /* see txn_write_count() */
     uint64_t strong_ended;    /* the store's, before the snapshot was taken */
     struct txn_level *levels;
