@@ -82,7 +82,7 @@ static const char *const own_files[] = {
     "restoring/@(restored-from|key|root)?(.new)",
     "./@(key|restored-from|log-to-archive|backup-history|lost-commits." NUMBER ")?(.new)",
     "./@(dropped-log|doubtful-log|doubtful-commits)." NUMBER "?(.new)",
-    "./@(capacity|schedule|last-logins|failed-logins)?(.new)",
+    "./@(capacity|schedule|last-logins|failed-logins|crashed-statements|last-crash)?(.new)",
     "./counts-@(relations|statements|advice|database|functions)?(.new)",
 };
 

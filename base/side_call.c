@@ -5,6 +5,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/side_call.h"
+#include "base/crash_context.h"
 #include "base/thread.h"
 #include "base/wait.h"
 
@@ -21,6 +22,7 @@ struct side_seat {
         SEAT_ABANDONED
     } state; /* guarded by calls->mu */
     struct side_work work;
+    struct crash_context context; /* a copy of the statement's */
     struct thread thread;
     bool has_thread; /* the next user of the seat joins it */
 };
@@ -65,7 +67,9 @@ run(void *arg)
 {
     struct side_seat *seat = arg;
     struct side_work work = seat->work;
+    crash_context_enter(&seat->context);
     work.run(work.arg);
+    crash_context_leave(&seat->context);
     mutex_lock(&seat->calls->mu);
     bool abandoned = seat->state == SEAT_ABANDONED;
     seat->state = abandoned ? SEAT_FREE : SEAT_DONE;
@@ -114,6 +118,7 @@ await_end(struct side_calls *calls, struct side_seat *seat)
     while (seat->has_thread && seat->state == SEAT_RUNNING && wait_a_little(calls)) {
     }
     bool ended = !seat->has_thread || seat->state == SEAT_DONE;
+    atomic_store(&seat->context.has_ended, true);
     seat->state = ended ? SEAT_FREE : SEAT_ABANDONED;
     mutex_unlock(&calls->mu);
     return ended;
@@ -135,6 +140,8 @@ side_call(struct side_work work, struct diag *diag)
     if (seat->has_thread) {
         thread_join(&seat->thread);
     }
+    const struct crash_context *context = crash_context_current();
+    seat->context = context != NULL ? *context : (struct crash_context){.has_ended = true};
     seat->work = work;
     seat->has_thread = thread_start(&seat->thread, THREAD_BACKGROUND, "side call", run, seat,
                                     NULL) == STATUS_OK;

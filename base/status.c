@@ -3,21 +3,9 @@
 #include "base/errors.h"
 
 #include <errno.h>
-#include <execinfo.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
-
-void
-assert_failed(const char *condition, const char *file, int line)
-{
-    void *frames[64];
-    fprintf(stderr, "assertion failed: %s (%s:%d)\n", condition, file, line);
-    fflush(stderr);
-    backtrace_symbols_fd(frames, backtrace(frames, 64), STDERR_FILENO);
-    abort();
-}
 
 void
 diag_clear(struct diag *diag)

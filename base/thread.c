@@ -10,14 +10,42 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#define SIGNAL_STACK_BYTES ((size_t)64 << 10)
+
 static _Thread_local enum thread_role my_role;
 static _Thread_local uintptr_t
     stack_floor; /* lowest address that recursion may reach; 0: ask */
+
+bool
+thread_takes_signal(int signal_no)
+{
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+    UNUSED(signal_no);
+    return false;
+#else
+    return signal_no == SIGSEGV || signal_no == SIGBUS || signal_no == SIGFPE ||
+           signal_no == SIGILL || signal_no == SIGABRT;
+#endif
+}
+
+/* `stack` NULL: the thread has none from now on. */
+static void
+set_signal_stack(void *stack)
+{
+    const stack_t setting = {.ss_sp = stack,
+                             .ss_size = SIGNAL_STACK_BYTES,
+                             .ss_flags = stack == NULL ? SS_DISABLE : 0};
+    if (thread_takes_signal(SIGSEGV)) {
+        (void)sigaltstack(&setting, NULL);
+    }
+}
 
 static void *
 thread_main(void *arg)
 {
     struct thread *thread = arg;
+    uint8_t signal_stack[SIGNAL_STACK_BYTES]; /* a stack overflows at its other end */
+    set_signal_stack(signal_stack);
     my_role = thread->role;
     pthread_setname_np(pthread_self(), thread->name);
     struct sched *sched = sched_mine = thread->sched;
@@ -29,6 +57,7 @@ thread_main(void *arg)
     if (sched != NULL) {
         sched->ops->end(sched, seat);
     }
+    set_signal_stack(NULL);
     return NULL;
 }
 
@@ -45,8 +74,13 @@ thread_start(struct thread *thread, enum thread_role role, const char *name,
     pthread_attr_t attributes;
     pthread_attr_init(&attributes);
     pthread_attr_setstacksize(&attributes, THREAD_STACK_BYTES);
-    sigset_t all, before; /* signals belong to the main thread */
+    sigset_t all, before;
     sigfillset(&all);
+    for (int signal_no = 1; signal_no < SIGRTMIN; signal_no++) {
+        if (thread_takes_signal(signal_no)) {
+            sigdelset(&all, signal_no);
+        }
+    }
     pthread_sigmask(SIG_SETMASK, &all, &before);
     int rc = pthread_create(&thread->native, &attributes, thread_main, thread);
     pthread_sigmask(SIG_SETMASK, &before, NULL);

@@ -39,6 +39,9 @@ struct thread {
 MUST_CHECK enum status thread_start(struct thread *thread, enum thread_role role,
                                     const char *name, void (*run)(void *arg), void *arg,
                                     struct diag *diag);
+/* Signals belong to the main thread, but for the fatal ones that a thread causes itself. For
+ * their handlers each thread has a second stack. None under a sanitizer, which has its own. */
+bool thread_takes_signal(int signal_no);
 void thread_join(struct thread *thread);
 void thread_assert(enum thread_role role);
 /* The calling thread does another one's work from here on; returns the role it had. */

@@ -17,6 +17,7 @@
 #include "node/backup/restore_install.h"
 #include "node/backup/sources.h"
 #include "node/certificate.h"
+#include "node/crashed_statements.h"
 #include "node/data_key.h"
 #include "node/file_modes.h"
 #include "node/maintenance/jobs.h"
@@ -431,6 +432,7 @@ open_parts(struct node *node, struct diag *diag)
     clients_init(&node->clients, connections_max(node),
                  node->world != NULL ? node->env.seed | 1 : 0);
     node->clients_made = true;
+    crashed_statements_open(node);
     TRY(open_store(node, diag));
     TRY(open_cluster(node, diag));
     TRY(open_engine(node, diag));
@@ -566,6 +568,7 @@ node_free(struct node *node)
     }
     keeper_close(node);
     jobs_close(node);
+    crashed_statements_close(node);
     history_close(node);
     backup_records_close(node);
     login_history_close(node);

@@ -3,6 +3,7 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "node/accounting/keeper.h"
+#include "node/crashed_statements.h"
 #include "node/maintenance/jobs.h"
 #include "node/node_internal.h"
 #include "node/operate/history.h"
@@ -264,6 +265,8 @@ node_host_init(struct node *node)
                                    .alter_node_key = overrides_alter,
                                    .check_location = tablespaces_check_location,
                                    .reload = reload,
+                                   .check_statement = crashed_statements_check,
+                                   .allow_statement = crashed_statements_allow,
                                    .reset_counts = keeper_reset,
                                    .txn_outcome = txn_outcome,
                                    .terminate_relayed = relayed_terminate,

@@ -109,6 +109,7 @@ struct node {
     struct rest *rest;
     struct history *history;
     struct jobs *jobs;
+    struct crashed_statements *crashed_statements;
     struct backup_records *backup_records;
     struct backup_sources *backup_sources;
     struct archiver *archiver;                    /* NULL: the log is not archived */

@@ -9,6 +9,7 @@
 #include "node/backup/sources.h"
 #include "node/certificate.h"
 #include "node/checkpoint_timer.h"
+#include "node/crashed_statements.h"
 #include "node/maintenance/jobs.h"
 #include "node/maintenance/turns.h"
 #include "node/node_internal.h"
@@ -272,6 +273,7 @@ watch_run(void *arg)
         upkeep_call(node, UPKEEP_CHECKPOINT); /* more often when room is short */
         overrides_serve(node);
         jobs_watch(node);
+        crashed_statements_watch(node);
         leave_failing_disk(node);
         operate_watch(node, &listed_index);
         relayed_look(node, &silent);

@@ -83,6 +83,12 @@ struct sql_host {
     /* Fails if this node knows that its rows are wrong. Asked before a statement reads a table
      * of a user; views of the node stay readable. Never blocks. NULL: the rows are right. */
     enum status (*check_rows)(void *host_arg, struct diag *diag);
+    /* Fails for a statement of this role that has crashed a node. Never blocks. May be NULL. */
+    enum status (*check_statement)(void *host_arg, const char *role, struct slice statement,
+                                   struct diag *diag);
+    /* Lifts such a refusal on all nodes. May be NULL. */
+    enum status (*allow_statement)(void *host_arg, struct waiter *waiter, int64_t id,
+                                   bool *was_refused_out, struct diag *diag);
     bool (*is_primary)(void *host_arg);
     struct node_progress (*progress)(void *host_arg); /* may be NULL */
     /* All host views. */

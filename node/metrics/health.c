@@ -1,5 +1,6 @@
 /* health.c: see health.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/metrics/health.h"
+#include "node/crashed_statements.h"
 #include "node/maintenance/jobs.h"
 #include "node/node_internal.h"
 
@@ -45,6 +46,8 @@ check_database(struct examination *e)
         say(e, HEALTH_UNHEALTHY, "There is no primary, so no write succeeds.");
     } else if (!sql_engine_ready(e->node->engine) || !node_has_caught_up(e->node)) {
         say(e, HEALTH_DEGRADED, "The node is starting up.");
+    } else if (crashed_statements_count(e->node) > 0) {
+        say(e, HEALTH_DEGRADED, "A statement has crashed a node; see v$refused_statements.");
     } else {
         say(e, HEALTH_HEALTHY, "Node %s serves as %s; it started at %.19sZ.",
             e->node->settings.instance_name, e->m.is_primary != 0 ? "the primary" : "a standby",

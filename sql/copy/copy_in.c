@@ -6,6 +6,7 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/copy/copy.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/crash_scope.h"
 #include "sql/session/locked_names.h"
 #include "sql/types/utf8.h"
 
@@ -639,8 +640,12 @@ sql_copy_data(struct sql_session *session, struct slice data, struct sql_result 
     session->cx.diag = run->cx.diag = &result->diag;
     run->copy_in->progress.bytes += data.size;
     activity_note_copy(&session->activity, &run->copy_in->progress);
-    if (check_clock(session, &result->diag) != STATUS_OK ||
-        take_data(run->copy_in, data) != STATUS_OK) {
+    struct crash_context scope;
+    crash_scope_of_statement(session, run->prepared, run->compiled, &scope);
+    bool is_taken = check_clock(session, &result->diag) == STATUS_OK &&
+                    take_data(run->copy_in, data) == STATUS_OK;
+    crash_context_leave(&scope);
+    if (!is_taken) {
         fail_copy(session, result);
     }
 }
@@ -676,8 +681,12 @@ sql_copy_end(struct sql_session *session, const char *failure, struct sql_sink *
         diag_while(&result->diag, "COPY %s, line %llu", run->copy_in->table->name,
                    (unsigned long long)run->copy_in->line_no + 1);
     }
-    if (failure != NULL || finish_copy(run->copy_in) != STATUS_OK ||
-        foreign_keys__check(session, &result->diag) != STATUS_OK) {
+    struct crash_context scope;
+    crash_scope_of_statement(session, run->prepared, run->compiled, &scope);
+    bool is_done = failure == NULL && finish_copy(run->copy_in) == STATUS_OK &&
+                   foreign_keys__check(session, &result->diag) == STATUS_OK;
+    crash_context_leave(&scope);
+    if (!is_done) {
         fail_copy(session, result);
         return;
     }

@@ -49,3 +49,19 @@ DEFINE_ROWS(reload_configuration, 0)
     }
     return status;
 }
+
+DEFINE_ROWS(allow_statement, 1)
+{
+    struct sql_context *cx = call->cx;
+    bool was_refused = false;
+    if (cx->host == NULL || cx->host->allow_statement == NULL) {
+        return func__unsupported(call, "rustydb_allow_statement()");
+    }
+    enum status status = cx->host->allow_statement(cx->host_arg, txn_waiter(cx->txn), v[0].i64,
+                                                   &was_refused, call->diag);
+    if (cx->session != NULL) {
+        cx->session_hooks->audit(cx, "rustydb_allow_statement", status, NULL);
+    }
+    out->b = was_refused;
+    return status;
+}

@@ -74,14 +74,9 @@ accounted_transaction_end(struct sql_session *session, bool committed)
 static struct normalizing
 statement_of(const struct accounted_step *step)
 {
-    const struct ast_statement *ast = step->compiled->ast, *whole = ast;
-    const struct sql_prepared *owner = step->prepared->owner;
-    for (unsigned i = 0; owner != NULL && i < owner->count; i++) {
-        const struct ast_statement *other = owner->statements[i].ast;
-        whole = other->kind == AST_PREPARE && other->prepare.statement == ast ? other : whole;
-    }
+    const struct ast_statement *ast = step->compiled->ast;
     return (struct normalizing){
-        .text = slice_make(step->prepared->text + whole->text_offset, whole->text_size),
+        .text = prepared__statement_text(step->prepared, step->compiled),
         .is_utility = statement__query(ast) == NULL && ast->kind != AST_CREATE_AS &&
                       ast->kind != AST_COPY,
         .param_count = step->compiled->params.count};

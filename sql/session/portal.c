@@ -4,6 +4,7 @@
 #include "base/memory.h"
 #include "sql/cursor/cursor.h"
 #include "sql/func/func_session.h"
+#include "sql/session/crash_scope.h"
 #include "sql/session/spooled.h"
 
 #include <stdio.h>
@@ -354,13 +355,13 @@ is_planning_error(const struct diag *diag)
 }
 
 static enum status
-bind(struct sql_session *session, const char *portal_name, const char *prepared_name,
-     const struct sql_param *params, unsigned param_count, struct diag *diag)
+bind_prepared(struct sql_session *session, const char *portal_name, const char *prepared_name,
+              struct sql_prepared *prepared, const struct sql_param *params,
+              unsigned param_count, struct diag *diag)
 {
-    struct sql_prepared *prepared = NULL;
-    TRY(sql_prepared_find(session, prepared_name, &prepared, diag));
     enum status status =
         check_bind(session, portal_name, prepared_name, prepared, param_count, diag);
+    status = status == STATUS_OK ? crash_scope_admit(session, diag) : status;
     if (status != STATUS_OK) {
         session__fail(session);
         return status;
@@ -398,6 +399,24 @@ bind(struct sql_session *session, const char *portal_name, const char *prepared_
     if (status != STATUS_OK) {
         session__fail(session);
     }
+    return status;
+}
+
+static enum status
+bind(struct sql_session *session, const char *portal_name, const char *prepared_name,
+     const struct sql_param *params, unsigned param_count, struct diag *diag)
+{
+    struct sql_prepared *prepared = NULL;
+    struct crash_context scope;
+    TRY(sql_prepared_find(session, prepared_name, &prepared, diag));
+    crash_scope_of_text(session,
+                        prepared->count == 0
+                            ? slice_from_text("")
+                            : prepared__statement_text(prepared, &prepared->statements[0]),
+                        &scope);
+    enum status status =
+        bind_prepared(session, portal_name, prepared_name, prepared, params, param_count, diag);
+    crash_context_leave(&scope);
     return status;
 }
 

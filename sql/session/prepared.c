@@ -5,6 +5,7 @@
  * on; one that still runs keeps its unit (a reference).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
+#include "sql/session/crash_scope.h"
 #include "sql/session/session_internal.h"
 
 #include <stdlib.h>
@@ -51,6 +52,18 @@ prepared__unref(struct sql_prepared *prepared)
     struct arena arena = prepared->arena;
     arena_deinit(&arena);
     prepared__unref(owner);
+}
+
+struct slice
+prepared__statement_text(const struct sql_prepared *prepared, const struct compiled *compiled)
+{
+    const struct ast_statement *ast = compiled->ast, *whole = ast;
+    const struct sql_prepared *owner = prepared->owner;
+    for (unsigned i = 0; owner != NULL && i < owner->count; i++) {
+        const struct ast_statement *other = owner->statements[i].ast;
+        whole = other->kind == AST_PREPARE && other->prepare.statement == ast ? other : whole;
+    }
+    return slice_make(prepared->text + whole->text_offset, whole->text_size);
 }
 
 static bool
@@ -252,7 +265,13 @@ prepared__read(struct sql_session *session, const char *text, const uint32_t *pa
     prepared->text = arena_strndup(&arena, text, size);
     prepared->text_no = ++session->last_text_no;
     struct parsed_script script = {0};
-    enum status status = parse_script(prepared->text, &arena, &script, diag);
+    struct crash_context scope;
+    crash_scope_of_text(session, slice_make(text, size), &scope);
+    enum status status = crash_scope_admit(session, diag);
+    if (status == STATUS_OK) {
+        status = parse_script(prepared->text, &arena, &script, diag);
+    }
+    crash_context_leave(&scope);
     if (status != STATUS_OK) {
         arena_deinit(&arena);
         return status;
@@ -670,7 +689,11 @@ prepare(struct sql_session *session, const char *name, const char *text,
                            "cannot insert multiple commands into a prepared statement");
     }
     if (status == STATUS_OK && prepared->count == 1) {
-        status = compile_in_transaction(session, prepared, diag);
+        struct crash_context scope;
+        crash_scope_of_statement(session, prepared, &prepared->statements[0], &scope);
+        status = crash_scope_admit(session, diag);
+        status = status == STATUS_OK ? compile_in_transaction(session, prepared, diag) : status;
+        crash_context_leave(&scope);
     }
     if (status == STATUS_OK && there != NULL && name[0] != 0) {
         status = diag_fail(diag, STATUS_INVALID, SQLSTATE_DUPLICATE_PREPARED_STATEMENT,

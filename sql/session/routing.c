@@ -1,6 +1,7 @@
 /* routing.c: what a text is to the router of another node: where it has to run, what it does to
  * transactions, and what of it belongs to the session.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/crash_scope.h"
 #include "sql/session/session_internal.h"
 
 #include <stdio.h>
@@ -18,7 +19,11 @@ needs_primary(struct sql_session *session, struct sql_prepared *prepared)
             return true;
         }
     }
-    return prepared__calls_writer(session, prepared);
+    struct crash_context scope;
+    crash_scope_of_text(session, slice_from_text(prepared->text), &scope);
+    bool calls_writer = prepared__calls_writer(session, prepared);
+    crash_context_leave(&scope);
+    return calls_writer;
 }
 
 bool

@@ -7,6 +7,7 @@
 #include "sql/exec/spool.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/audited.h"
+#include "sql/session/crash_scope.h"
 #include "sql/session/maintenance.h"
 #include "sql/session/routine.h"
 
@@ -526,6 +527,7 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
     if (session->block == BLOCK_FAILED || ast->kind == AST_TRANSACTION) {
         return STATUS_OK;
     }
+    TRY(crash_scope_admit(session, &result->diag));
     TRY(txn_check(session->txn, &result->diag));
     txn_set_lock_timeout(session->txn, session->settings.lock_timeout_ns);
     if (session->read_gate == READ_GATE_REFUSED) {
@@ -721,7 +723,10 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     struct sql_sink *outer_sink = session->sink;
     bool is_inner = run->is_inner;
     session->sink = sink;
+    struct crash_context scope;
+    crash_scope_of_statement(session, prepared, run->compiled, &scope);
     step(session, run, row_limit, sink, result);
+    crash_context_leave(&scope);
     audited_statement(session, prepared, ast, result);
     session->sink = outer_sink;
     session->runs_executed = outer_executed;

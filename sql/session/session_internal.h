@@ -465,6 +465,9 @@ struct sql_prepared *prepared__within(struct sql_session *session, struct sql_pr
                                       const uint32_t *param_types, unsigned param_count);
 struct sql_prepared *prepared__ref(struct sql_prepared *prepared);
 void prepared__unref(struct sql_prepared *prepared); /* NULL is fine */
+/* Of a statement that PREPARE has named, it is that whole PREPARE. */
+struct slice prepared__statement_text(const struct sql_prepared *prepared,
+                                      const struct compiled *compiled);
 /* Binds and plans if it is not done or stale. The session has a snapshot. A statement that is
  * not supported is refused, and so is one whose parameters have no type (42P18). */
 MUST_CHECK enum status prepared__compile(struct sql_session *session,

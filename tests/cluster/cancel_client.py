@@ -26,7 +26,7 @@ STATEMENTS = {
     "groups": "SELECT count(*) FROM (SELECT g FROM generate_series(1, 9000000) g GROUP BY g) s",
     "repeat": "SELECT count(md5(repeat('x', 100000000 + g))) FROM generate_series(1, 100) g",
     "regexp": "SELECT regexp_replace(repeat('ab', 20000000), '(a|b)', 'xyz', 'g')",
-    "wide regexp": "SELECT repeat('a', 60000) ~ '(a{1,250}){1,40}[bc]'",
+    "wide regexp": "SELECT repeat('a', 60000) ~ '(a{1,250}){1,250}[bc]'",
     "replace": "SELECT length(replace(repeat('ab', 50000000), 'b', 'xyz'))",
     "numeric": "SELECT length((7::numeric ^ 100000)::text)",
     "text of a row": "SELECT length((%s'\"'%s)::text)" % ("ROW(" * 40, ")" * 40),
@@ -46,7 +46,7 @@ STATEMENTS = {
     "IN with long keys": ON_LONG_VALUE % "bool_and(%s IN (SELECT b FROM big WHERE a < 9))" % EACH_ROW,
     "join of long keys": ON_LONG_VALUE % "count(*)" + ", big WHERE big.a < 9000 AND big.b = " + EACH_ROW.replace(" a ", " s.a "),
     "sort of long keys": ON_LONG_VALUE % "g" + " ORDER BY " + EACH_ROW,
-    "regexp of each row": "SELECT count(*) FROM generate_series(1, 100000) g WHERE 'a' ~* (repeat('[\\S]', 7) || g)",
+    "regexp of each row": "SELECT count(*) FROM generate_series(1, 100000) g WHERE 'a' ~* (repeat('[!-\\uffff]', 7) || g)",
     "index expression": "CREATE TABLE slow (a text); CREATE INDEX ON slow ((a LIKE '%' || repeat('a_', 500) || 'b'));"
                         "INSERT INTO slow SELECT repeat('a', 3000) FROM generate_series(1, 100000)",
     "string_agg": "SELECT length(string_agg(g::text, ',')) FROM generate_series(1, 50000000) g",

@@ -8,7 +8,7 @@ must "$P" "CREATE TABLE t (a int)"
 # A regular expression asks now and then whether it is to end, also on its way through one long text.
 begun=$SECONDS
 equal "a regular expression" 57014 "$(PGOPTIONS='-c statement_timeout=1000' sqlstate_of "$P" \
-    "SELECT length(regexp_replace(repeat('ab', 20000000), '(a|ab)*c', 'x'))")"
+    "SELECT length(regexp_replace(repeat('ab', 20000000), '(?=.*c)', 'x'))")"
 [ $((SECONDS - begun)) -lt 15 ] || fail "a regular expression ended $((SECONDS - begun)) s after its start"
 
 for ((i = 0; i <= $(nproc); i++)); do

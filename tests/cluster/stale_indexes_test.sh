@@ -8,7 +8,7 @@ ln -s "$(realpath "$BUILD/releases/0.6.0")" "$OPT/0.6.0"
 SURNAME="regexp_replace(name, '^(Mr|Mrs)\\s*(.*)\$', '\\2')" # 0.6.0 gives "s Smith" for "Mrs Smith"
 # by_index PORT QUERY
 by_index() { must "$1" "SET enable_seqscan = off; $2"; }
-uses() { by_index "$1" "EXPLAIN $3" | grep -qw "$2"; }
+uses() { grep -qw "$2" <<<"$(by_index "$1" "EXPLAIN $3")"; }
 named() { echo "SELECT string_agg(id::text, ' ' ORDER BY id) FROM people WHERE $SURNAME = '$1'"; }
 storage_health() { must "$1" "SELECT status || ': ' || message FROM v_database_health WHERE component = 'storage'"; }
 health_says() { storage_health "$1" | grep -qE "$2"; }

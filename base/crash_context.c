@@ -1,0 +1,49 @@
+/* crash_context.c: see crash_context.h. It also ends the process after a failed assertion.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/crash_context.h"
+
+#include <execinfo.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+static _Thread_local struct crash_context *current;
+static _Thread_local char assertion[256];
+
+void
+crash_context_enter(struct crash_context *context)
+{
+    context->outer = current;
+    if (current == NULL || current->gives_way) {
+        current = context;
+    }
+}
+
+void
+crash_context_leave(const struct crash_context *context)
+{
+    current = context->outer;
+}
+
+struct crash_context *
+crash_context_current(void)
+{
+    return current != NULL && !atomic_load(&current->has_ended) ? current : NULL;
+}
+
+const char *
+crash_assertion(void)
+{
+    return assertion;
+}
+
+_Noreturn void
+assert_failed(const char *condition, const char *file, int line)
+{
+    void *frames[64];
+    snprintf(assertion, sizeof(assertion), "%s (%s:%d)", condition, file, line);
+    fprintf(stderr, "assertion failed: %s\n", assertion);
+    fflush(stderr);
+    backtrace_symbols_fd(frames, backtrace(frames, 64), STDERR_FILENO);
+    abort();
+}

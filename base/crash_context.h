@@ -1,0 +1,32 @@
+/* crash_context.h: what a thread is doing, for the report of a crash on that thread.
+ *
+ * Promises: crash_context_current() and crash_assertion() may be called in a signal handler.
+ * Owns:     nothing. A context lies on its caller's stack, and borrows its texts.
+ * Thread:   each thread has its own.
+ * See:      node/crash_report.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/slice.h"
+
+#include <stdatomic.h>
+
+struct crash_context {
+    const char *role;
+    struct slice statement;
+    bool is_of_client;     /* else the node runs the statement for itself */
+    bool gives_way;        /* to the statement that it runs, as EXECUTE does */
+    bool is_admitted;      /* the statement has been found not to be refused */
+    atomic_bool has_ended; /* for a copy on another thread: its texts may be gone */
+    struct crash_context *outer;
+};
+
+/* The outermost statement counts: the statements of the functions that it calls do not. Each
+ * call is paired with crash_context_leave(). */
+void crash_context_enter(struct crash_context *context);
+void crash_context_leave(const struct crash_context *context);
+/* NULL: the thread runs no statement. */
+struct crash_context *crash_context_current(void);
+
+/* The text of the assertion that has failed on this thread; "" if none has. */
+const char *crash_assertion(void);
