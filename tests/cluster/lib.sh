@@ -38,8 +38,11 @@ cluster() { "$BIN/rusty-db-cluster" "$@"; }
 
 say() { printf '%s: %s\n' "$NAME" "$*"; }
 
+# In $(...) or a pipeline, exit ends only that subshell. So it leaves a file, and the test fails at its end. A condition of
+# wait_for may fail, because it is tried again.
 fail() {
     printf '%s: FAILED: %s (seed=%s)\n' "$NAME" "$*" "$SEED" >&2
+    [ -n "${IS_WAITING:-}" ] || echo "$*" >>"$WORK/failures"
     exit 1
 }
 
@@ -60,6 +63,10 @@ is_child() { [ -n "$1" ] && [ "$(sed -n 's/^PPid:[^0-9]*//p' "/proc/$1/status" 2
 clean_up() {
     local rc=$? pid name
     trap - EXIT INT TERM
+    if [ "$rc" = 0 ] && [ -e "$WORK/failures" ]; then
+        echo "$NAME: FAILED in a subshell: $(head -n 3 "$WORK/failures")" >&2
+        rc=1
+    fi
     for pid in "${HELPERS[@]:-}"; do
         is_child "$pid" && kill -9 "$pid" 2>/dev/null
     done
@@ -221,7 +228,7 @@ equal() { [ "$2" = "$3" ] || fail "$1: expected \"$2\", got \"$3\""; }
 wait_for() {
     local end=$((SECONDS + $1))
     shift
-    until "$@" >/dev/null 2>&1; do
+    until IS_WAITING=yes "$@" >/dev/null 2>&1; do
         [ $SECONDS -lt "$end" ] || fail "waited in vain for: $*"
         sleep 0.1
     done
