@@ -1,8 +1,57 @@
 /* stored.c: see stored.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "base/release.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/show.h"
 #include "sql/catalog/policy.h"
+#include "storage/page/pages_versions.h"
+
+/* ---- functions that not every binary of the cluster has ---- */
+
+static const struct added_function {
+    const char *name;
+    uint32_t release;
+} added_functions[] = {
+#define ADDED(name, major, minor, patch) {name, RELEASE_NUMBER(major, minor, patch)},
+#include "sql/func/added.def"
+#undef ADDED
+};
+
+/* Keeps the newest added function that is called. */
+static void
+note_added(void *newest_io, struct expr *expr, unsigned depth)
+{
+    struct added_function *newest = newest_io;
+    UNUSED(depth);
+    if ((expr->kind != EXPR_FUNC && expr->kind != EXPR_SET_CALL) ||
+        expr->op.user_call != NULL) {
+        return;
+    }
+    const struct func *func =
+        expr->kind == EXPR_FUNC ? expr->op.func : &expr->op.set_func->func;
+    for (size_t i = 0; i < ARRAY_SIZE(added_functions); i++) {
+        if (added_functions[i].release > newest->release &&
+            strcmp(added_functions[i].name, func->name) == 0) {
+            *newest = added_functions[i];
+        }
+    }
+}
+
+static enum status
+check_finalized(struct sql_context *cx, struct added_function newest)
+{
+    if (newest.name == NULL || cx->store == NULL ||
+        newest.release <= pages_versions(store_pages(cx->store)).cluster) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "%s() in a definition needs cluster version %s", newest.name,
+              release_text(newest.release).text);
+    diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
+    return STATUS_UNSUPPORTED;
+}
+
+/* ---- making and binding ---- */
 
 static void
 note_column(void *arg, struct expr *expr, unsigned depth)
@@ -32,7 +81,10 @@ enum status
 stored_make(struct sql_context *cx, struct expr *expr, const struct table_def *table,
             struct stored_expr *out)
 {
+    struct added_function newest = {0};
     *out = (struct stored_expr){0};
+    expr_walk(expr, 0, note_added, &newest);
+    TRY(check_finalized(cx, newest));
     if (table != NULL) {
         out->attributes = arena_array(cx->arena, uint16_t, MAX(table->column_count, 1U));
         const struct tree_copy copy = {cx->arena, without_whole_row, (void *)table};
@@ -184,6 +236,9 @@ enum status
 stored_make_query(struct sql_context *cx, const struct query *query, const char **text_out,
                   struct buf *needs)
 {
+    struct added_function newest = {0};
+    query_walk(query, 0, note_added, &newest);
+    TRY(check_finalized(cx, newest));
     struct sql_context stored = sql_context_of_stored_text(cx);
     struct buf text = BUF_EMPTY;
     bool shown = false;

@@ -8,6 +8,8 @@ CLUSTER=$BIN/rusty-db-cluster
 ln -s "$(realpath "$BUILD/releases/0.6.0")" "$OPT/0.6.0"
 BIN=$OPT/0.6.0/bin up_installed 3
 wait_for 30 versions_are "0.6.0 0.6.0 1"
+functions() { must "$P" 'SELECT DISTINCT proname FROM pg_proc WHERE oid < 16384' | sort; }
+functions >"$WORK/functions"
 steady_load_start
 
 # The programs on an operator's PATH are still the old ones.
@@ -15,6 +17,10 @@ BIN=$OPT/0.6.0/bin VERSION=0.6.1 FINALIZE=no run_runbook rolling-upgrade
 wait_for 30 versions_are "0.6.1 0.6.0 1"
 [[ $(must "$P" 'SELECT version()') == *'RustyDB 0.6.1'* ]] || fail "version() names another version"
 refused 'upgrade to 0.6.1, which node "n." runs, is not finalized.*--rollback' "$CLUSTER" upgrade --to 1.0.0
+equal "new functions that sql/func/added.def lacks" "" \
+    "$(functions | comm -13 "$WORK/functions" - | grep -vxFf <(cut -s -d '"' -f 2 "$ROOT/sql/func/added.def"))"
+refused 'timeofday.. in a definition needs cluster version 0.6.1.*finalize' sql "$P" 'CREATE TABLE t (a text DEFAULT timeofday())'
+refused 'needs cluster version 0.6.1' sql "$P" 'CREATE VIEW v AS WITH w AS (SELECT * FROM pg_get_keywords()) TABLE w'
 await_steady_load
 
 run_runbook rollback
@@ -37,6 +43,7 @@ cluster finalize --dry-run >/dev/null || fail "finalize --dry-run"
 versions_are "0.6.1 0.6.0 1" || fail "a dry run has changed the versions"
 cluster finalize || fail "finalize"
 wait_for 30 versions_are "0.6.1 0.6.1 1"
+must "$P" 'CREATE TABLE t (a text DEFAULT timeofday())'
 cluster finalize | grep -q already || fail "a second finalize"
 refused 'cluster version is 0.6.1, so no node can go back to 0.6.0' "$CLUSTER" upgrade --to 0.6.0
 steady_load_end 3
