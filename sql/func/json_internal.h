@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sql/func/func_internal.h"
+#include "sql/func/key_basis.h"
 #include "sql/func/set_internal.h"
 #include "sql/types/json.h"
 
@@ -12,11 +13,15 @@ func__json(const struct type *type, const struct value *value)
 {
     return json_open(type == TYPE_JSONB, value->bytes);
 }
-/* Must come before the strings or keys of the document are read. */
+/* Must come before the strings or keys of the document are read. An index must go on computing
+ * the keys of rows that release 0.6.0 has stored. No key changes, so none is rebuilt for
+ * this. */
 static inline MUST_CHECK enum status
 func__json_check(const struct func_call *call, const struct json *document)
 {
-    return document->is_binary ? STATUS_OK : json_check_escapes(document->raw, call->diag);
+    return document->is_binary || !func_follows_release(call, RELEASE_NUMBER(0, 6, 1))
+               ? STATUS_OK
+               : json_check_escapes(document->raw, call->diag);
 }
 /* As ->> gives it: a string without quotes; JSON's null is NULL. */
 MUST_CHECK enum status func__json_text(struct func_call *call, const struct json *json,

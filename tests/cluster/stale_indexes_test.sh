@@ -19,6 +19,8 @@ must "$P" "CREATE TABLE people (id int, name text); CREATE TABLE members (name t
            CREATE INDEX by_surname ON people ($SURNAME); CREATE INDEX by_lower ON people (lower(name));
            CREATE UNIQUE INDEX one_surname ON members ($SURNAME);
            INSERT INTO people VALUES (1, 'Mr Smith'), (2, 'Mrs Smith'); INSERT INTO members SELECT name FROM people"
+must "$P" "CREATE TABLE documents (j json); CREATE UNIQUE INDEX ON documents ((j ->> 'id'));
+           INSERT INTO documents VALUES ('{\"id\": 1, \"cut\": \"\\ud83d\"}')"
 equal "0.6.0" 1 "$(by_index "$P" "$(named Smith)")"
 
 cluster upgrade --to 0.6.1 >/dev/null || fail "upgrade"
@@ -43,6 +45,7 @@ for port in $(all_ports); do
     wait_for 60 uses "$port" words "SELECT id FROM people WHERE id = 1 AND name ~ '^\\w+ \\w+\$'"
     equal "after finalize" "1 2 3 4" "$(by_index "$port" "$(named Smith)")"
 done
+equal "the key of a json with a bad escape" 23505 "$(sqlstate_of "$P" "INSERT INTO documents VALUES ('{\"id\": 1}')")"
 primary=$(port_of "$(primary_name)")
 wait_for 60 health_says "$primary" '^degraded.*public.one_surname.*\(Smith\) is duplicated'
 equal "both rows stay" 2 "$(by_index "$P" "SELECT count(*) FROM members WHERE $SURNAME = 'Smith'")"

@@ -16,3 +16,8 @@ SELECT regexp_substr('abcdef', 'c.'), regexp_substr('abcabd', 'ab.', 1, 2), rege
 SELECT regexp_substr('abc', '(b)', 1, 1, '', -1);
 SELECT regexp_like('Steven', '^ste'), regexp_like('Steven', '^ste', 'i');
 SELECT regexp_like('a', 'a', 'z');
+-- Earlier groups take the longest text, and classes are those of C.UTF-8.
+SELECT regexp_replace('Mrs Smith', '^(Mr|Mrs)\s*(.*)$', '\2'), regexp_match('https://x.org', '^(http|https)(.*)$'), 'भारत' ~ '^\w+$';
+SELECT 'x7999' ~ ('^(' || string_agg('x' || g, '|') || ')$') FROM generate_series(1, 8000) g;
+SELECT regexp_match('aa{b}', '\(a\{2\}\){b}', 'b'), regexp_match('ab)', '(?e)(a|ab))'), regexp_match('aaab', '(?<=a+)(b)');
+SELECT regexp_instr(repeat('a', 2000) || 'b', 'a*c|b'), length((regexp_match(repeat('ab', 1000), '^(a|ab|b)*$'))[1]);
