@@ -4,6 +4,7 @@
  * The duties of node/integrity/ and node/maintenance/ have threads here, too.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/fault.h"
 #include "base/process.h"
 #include "node/accounting/keeper.h"
 #include "node/backup/sources.h"
@@ -17,6 +18,7 @@
 #include "node/operate/upgrade.h"
 #include "storage/page/pages_need.h"
 #include "storage/snapshot/named_snapshot.h"
+#include "storage/store_parts.h"
 #include "storage/store_room.h"
 
 #include <malloc.h>
@@ -30,6 +32,18 @@
 #define FREE_BYTES_MAX ((size_t)64 << 20)         /* kept for the next statements */
 #define CHECKPOINT_ENTRIES_MAX ((uint64_t)200000) /* bounds replay when entries are small */
 
+/* Do open transactions keep more log of others than makes a checkpoint due? Their own parts do
+ * not count: a copy would take the same room, and slow every large load down. */
+static bool
+parts_keep_much_log(struct node *node)
+{
+    struct logged_parts parts = store_logged_parts(node->store);
+    uint64_t bytes_max = parts.bytes_max + ((uint64_t)node->settings.wal_keep_mb << 20) / 2;
+    return parts.oldest_index != 0 &&
+           (cluster_log_bytes_after(node->cluster, parts.oldest_index) > bytes_max ||
+            fault_fires(node->env.faults, FAULT_PARTS_COPIED));
+}
+
 /* One at a time. */
 static enum status
 take_checkpoint(struct node *node, bool is_timed, struct diag *diag)
@@ -42,7 +56,9 @@ take_checkpoint(struct node *node, bool is_timed, struct diag *diag)
                      1);
     jobs_note_checkpoint_begin(node);
     rewind_keep_root(node);
-    enum status status = store_checkpoint(node->store, &result, diag);
+    enum status status = parts_keep_much_log(node)
+                             ? store_checkpoint_with_parts(node->store, &result, diag)
+                             : store_checkpoint(node->store, &result, diag);
     if (status == STATUS_CANCELLED) {
         jobs_note_checkpoint_end(node, false, NULL);
         log_info(&node->log, "storage",

@@ -261,7 +261,7 @@ store__read_part(struct store *store, struct gtid gtid, uint64_t index,
     struct buf *part = &store->apply->part;
     ASSERT(store->options.read_entry != NULL);
     buf_clear(part);
-    TRY(store->options.read_entry(store->options.log_arg, index, part, diag));
+    TRY(part_copies_read(store, index, part, diag));
     struct entry_view view;
     TRY(entry_decode(buf_slice(part), &view, diag));
     struct gtid owner = {0};

@@ -9,6 +9,7 @@
 #include "storage/store.h"
 #include "storage/txn/gtids.h"
 #include "storage/txn/objects.h"
+#include "storage/txn/part_copies.h"
 #include "storage/txn/parts.h"
 #include "storage/txn/xids.h"
 
@@ -105,6 +106,7 @@ struct store {
     struct hash128 hash;
     struct gtids gtids;
     struct parts parts;
+    struct part_copies part_copies; /* guarded by state_mu; written by the checkpoint */
 
     _Atomic(uint64_t) checkpoint_index; /* of the newest durable root */
     _Atomic(uint64_t) checkpoint_needs; /* oldest log index that root needs (parts); 0: none */

@@ -7,13 +7,15 @@
 #include "storage/page/spaces.h"
 #include "storage/snapshot/snapshot_internal.h"
 #include "storage/store_apply.h"
+#include "storage/store_parts.h"
 #include "storage/txn/txn_internal.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#define META_VERSION 5
+#define META_VERSION 6
+#define META_VERSION_OLDEST 5 /* still written where no part has a copy */
 #define PINNED_POOL_PAGES 1024u
 
 /* ---- meta: what a root says besides pages ---- */
@@ -22,8 +24,9 @@
 static void
 save_meta(struct store *store, struct buf *out)
 {
-    buf_u8(out, META_VERSION);
-    buf_u8(out, META_VERSION); /* min_reader */
+    uint8_t version = store->part_copies.count > 0 ? META_VERSION : META_VERSION_OLDEST;
+    buf_u8(out, version);
+    buf_u8(out, version); /* min_reader */
     buf_u64(out, store->hash.low);
     buf_u64(out, store->hash.high);
     buf_u64(out, (uint64_t)atomic_load(&store->applied_commit_time_us));
@@ -31,6 +34,15 @@ save_meta(struct store *store, struct buf *out)
     objects_save(store, out);
     gtids_save(&store->gtids_image, &store->gtids, out);
     parts_save(&store->parts, out);
+    if (version > META_VERSION_OLDEST) {
+        part_copies_save(&store->part_copies, out);
+    }
+}
+
+static struct parts_span
+parts_without_copy(const struct store *store)
+{
+    return parts_after(&store->parts, part_copies_last(&store->part_copies));
 }
 
 static enum status
@@ -39,10 +51,10 @@ load_meta(struct store *store, struct slice meta, struct diag *diag)
     struct reader in = reader_make(meta);
     uint8_t version = read_u8(&in);
     uint8_t min_reader = read_u8(&in);
-    if (version < META_VERSION) {
+    if (version < META_VERSION_OLDEST) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "checkpoint has meta format %u, this binary reads %d and later",
-                         version, META_VERSION);
+                         version, META_VERSION_OLDEST);
     }
     if (min_reader > META_VERSION) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -56,6 +68,9 @@ load_meta(struct store *store, struct slice meta, struct diag *diag)
     TRY(objects_load(store, &in, diag));
     TRY(gtids_load(&store->gtids, &in, diag));
     TRY(parts_load(&store->parts, &in, diag));
+    if (version > META_VERSION_OLDEST) {
+        TRY(part_copies_load(&store->part_copies, &in, diag));
+    }
     bool good = version > META_VERSION ? !in.failed : reader_done(&in); /* more may follow */
     return good ? STATUS_OK
                 : diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
@@ -127,7 +142,8 @@ store_space_use(struct store *store, struct space_id space)
     if (search.owner != NULL) {
         bool is_heap = search.owner->kind == OBJECT_TABLE && search.body->heap.v == space.v;
         use = is_heap ? SPACE_OF_ROWS : SPACE_DERIVED;
-    } else if (holds_xids(store, space) || space_is_hidden(space.v)) {
+    } else if (holds_xids(store, space) || space_is_hidden(space.v) ||
+               part_copies_use(store, space)) {
         use = SPACE_OF_STORE;
     }
     mutex_unlock(&store->objects.mu);
@@ -144,7 +160,9 @@ describe_space(void *arg, struct space_id space, char *text, size_t size)
     const struct generation *owner = search.owner;
     if (owner == NULL) {
         snprintf(text, size, "%s",
-                 holds_xids(store, space) ? "transactions' outcomes" : "of no object");
+                 holds_xids(store, space)        ? "transactions' outcomes"
+                 : part_copies_use(store, space) ? "part of an open transaction"
+                                                 : "of no object");
     } else if (owner->kind == OBJECT_INDEX) {
         snprintf(text, size, "index %u of table %u", owner->id.v, owner->table.v);
     } else {
@@ -193,6 +211,7 @@ store_close(struct store *store)
     gtids_deinit(&store->gtids);
     gtids_image_deinit(&store->gtids_image);
     parts_deinit(&store->parts);
+    part_copies_deinit(&store->part_copies);
     store__apply_deinit(store);
     mutex_deinit(&store->state_mu);
     mutex_deinit(&store->sequences_mu);
@@ -264,7 +283,7 @@ store_open(const struct store_options *options, struct store **store_out, struct
     atomic_store(&store->catalog_csn, store->applied_index);
     atomic_store(&store->visible_csn, store->applied_index);
     atomic_store(&store->checkpoint_index, store->applied_index);
-    atomic_store(&store->checkpoint_needs, parts_oldest(&store->parts));
+    atomic_store(&store->checkpoint_needs, parts_without_copy(store).oldest);
     *store_out = store;
     return STATUS_OK;
 fail:
@@ -303,7 +322,7 @@ cut(void *arg, uint64_t *applied_index_out, uint64_t *applied_term_out, struct b
     mutex_unlock(&store->sequences_mu);
     *applied_index_out = store->cut_index = store->applied_index;
     *applied_term_out = store->applied_term;
-    store->cut_needs = parts_oldest(&store->parts);
+    store->cut_needs = parts_without_copy(store).oldest;
 }
 
 /* Rule 10. */
@@ -332,8 +351,9 @@ encode_outcomes(struct store *store)
     }
 }
 
-enum status
-store__checkpoint(struct store *store, struct checkpoint_result *result_out, struct diag *diag)
+static enum status
+write_checkpoint(struct store *store, bool copies_parts, struct checkpoint_result *result_out,
+                 struct diag *diag)
 {
     if (atomic_load(&store->damaged)) {
         return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
@@ -341,16 +361,28 @@ store__checkpoint(struct store *store, struct checkpoint_result *result_out, str
     }
     objects_collect(store);
     store__forget_xids(store);
+    part_copies_sweep(store);
+    if (copies_parts) {
+        part_copies_make(store);
+    }
     TRY(xids_flush(&store->xids, store->pages, diag));
     encode_outcomes(store);
     TRY(pages_checkpoint(store->pages, cut, log_durable, store, result_out, diag));
+    part_copies_note_root(store);
     atomic_store(&store->checkpoint_needs, store->cut_needs);
     atomic_store(&store->checkpoint_index, store->cut_index);
     return snapshots__pin(store, store->cut_index, diag);
 }
 
 enum status
-store_checkpoint(struct store *store, struct checkpoint_result *result_out, struct diag *diag)
+store__checkpoint(struct store *store, struct checkpoint_result *result_out, struct diag *diag)
+{
+    return write_checkpoint(store, false, result_out, diag);
+}
+
+static enum status
+checkpoint_alone(struct store *store, bool copies_parts, struct checkpoint_result *result_out,
+                 struct diag *diag)
 {
     *result_out = (struct checkpoint_result){0};
     TRY(store__refuse_under_repair(store, diag));
@@ -358,12 +390,35 @@ store_checkpoint(struct store *store, struct checkpoint_result *result_out, stru
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_OBJECT_IN_USE,
                          "a checkpoint is being taken already");
     }
-    enum status status = store__checkpoint(store, result_out, diag);
+    enum status status = write_checkpoint(store, copies_parts, result_out, diag);
     if (status != STATUS_CANCELLED) {
         atomic_store(&store->checkpoint_failed, status != STATUS_OK);
     }
     atomic_store(&store->checkpoint_running, false);
     return status;
+}
+
+enum status
+store_checkpoint(struct store *store, struct checkpoint_result *result_out, struct diag *diag)
+{
+    return checkpoint_alone(store, false, result_out, diag);
+}
+
+enum status
+store_checkpoint_with_parts(struct store *store, struct checkpoint_result *result_out,
+                            struct diag *diag)
+{
+    return checkpoint_alone(store, true, result_out, diag);
+}
+
+struct logged_parts
+store_logged_parts(struct store *store)
+{
+    mutex_lock(&store->state_mu);
+    struct parts_span span = parts_without_copy(store);
+    mutex_unlock(&store->state_mu);
+    return (struct logged_parts){.oldest_index = span.oldest,
+                                 .bytes_max = span.count * ENTRY_BYTES_MAX};
 }
 
 uint64_t

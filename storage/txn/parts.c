@@ -81,15 +81,34 @@ parts_drop_older_terms(struct parts *parts, uint64_t term)
     }
 }
 
-uint64_t
-parts_oldest(const struct parts *parts)
+static size_t
+count_up_to(const struct pending_parts *item, uint64_t index)
 {
-    uint64_t oldest = 0;
-    for (size_t i = 0; i < parts->count; i++) {
-        uint64_t first = parts->items[i].indexes[0];
-        oldest = oldest == 0 ? first : MIN(oldest, first);
+    size_t low = 0, high = item->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (item->indexes[middle] <= index) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
     }
-    return oldest;
+    return low;
+}
+
+struct parts_span
+parts_after(const struct parts *parts, uint64_t index)
+{
+    struct parts_span span = {0};
+    for (size_t i = 0; i < parts->count; i++) {
+        const struct pending_parts *item = &parts->items[i];
+        size_t at = count_up_to(item, index);
+        if (at < item->count) {
+            span.oldest = MIN(span.count == 0 ? UINT64_MAX : span.oldest, item->indexes[at]);
+            span.count += item->count - at;
+        }
+    }
+    return span;
 }
 
 void

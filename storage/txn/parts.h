@@ -26,6 +26,9 @@ const struct pending_parts *parts_find(const struct parts *parts,
                                        struct gtid gtid); /* or NULL */
 void parts_drop(struct parts *parts, struct gtid gtid);
 void parts_drop_older_terms(struct parts *parts, uint64_t term);
-uint64_t parts_oldest(const struct parts *parts); /* 0: none */
+struct parts_span {
+    uint64_t oldest, count; /* oldest 0: none */
+};
+struct parts_span parts_after(const struct parts *parts, uint64_t index);
 void parts_save(const struct parts *parts, struct buf *out);
 MUST_CHECK enum status parts_load(struct parts *parts, struct reader *in, struct diag *diag);

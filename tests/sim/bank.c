@@ -330,6 +330,9 @@ replace_bulk(struct simulation *simulation, struct sim_client *client)
     for (unsigned i = 0; i < ARRAY_SIZE(block) && answer == SIM_DONE; i++) {
         answer = run(simulation, client, block[i]);
     }
+    if (answer == SIM_DONE && chance(simulation, 2)) { /* checkpoints copy its parts */
+        sleep_ns(draw_ns(simulation, 2 * NS_PER_S));
+    }
     if (client->stream != NULL) {
         UNUSED(run(simulation, client, chance(simulation, 3) ? "ROLLBACK" : "COMMIT"));
     }
