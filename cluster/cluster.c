@@ -539,7 +539,7 @@ cluster_state(struct cluster *cluster, struct cluster_state *state_out)
             member->first_index = state_out->first_index;
             member->trouble =
                 cluster__trouble(cluster) | (cluster__loop_hangs(cluster) ? TROUBLE_LOG : 0U);
-            member->dropped_commits = atomic_load(&cluster->doubtful_count) > 0;
+            member->dropped_commits = atomic_load(&cluster->doubt.has_alarm);
             member->log_index = state_out->last_index;
             member->applied_index = state_out->applied_index;
             member->last_heard_us = clock_wall_us(cluster->env->clock);

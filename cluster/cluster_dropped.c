@@ -4,8 +4,9 @@
  * acknowledged. A member that sees its primary go knows what was agreed until then, and never
  * drops that (cluster_parted.c). A member that went down while its primary served, itself or
  * another one, does not know: the last entries of that term may have been acknowledged. If
- * commits among them are dropped, they are doubtful. The member lists them, and raises an alarm
- * until an operator removes the list.
+ * commits among them are dropped, they are doubtful, unless witnesses prove that they were
+ * never agreed (cluster_witness.c). The member lists doubtful commits, and raises an alarm
+ * until the proof comes or an operator removes the list.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/cluster_internal.h"
 #include "cluster/log/dropped_file.h"
@@ -26,7 +27,8 @@ list_doubtful(struct cluster *cluster, struct wal_item *const *items, size_t cou
     mutex_lock(&cluster->mu);
     bool is_given_up = cluster->membership.members.timeline.term > served.term;
     mutex_unlock(&cluster->mu);
-    if (is_given_up || atomic_load(&cluster->log_is_replaced)) {
+    if (is_given_up || atomic_load(&cluster->log_is_replaced) ||
+        atomic_load(&cluster->doubt.is_refuted)) {
         return 0;
     }
     uint64_t commit_count = 0;
@@ -59,15 +61,11 @@ cluster__on_dropped(void *arg, struct wal_item *const *items, size_t count)
     }
     if (commit_count > 0) {
         name.kind = DOUBTFUL_COMMITS;
-        log_warning(env->log, "cluster",
-                    "%" PRIu64
-                    " commits are dropped that may have been acknowledged, if another "
-                    "member has lost log; %s/%s.%016" PRIu64 " lists them",
-                    commit_count, name.dir, name.kind, name.number);
         if (dropped_file_write_text(env, name, buf_slice(&lines), &diag) != STATUS_OK) {
             status = diag.status;
+            atomic_store(&cluster->doubt.is_unlisted, true);
         }
-        atomic_fetch_add(&cluster->doubtful_count, 1);
+        atomic_store(&cluster->doubt.number, name.number);
     }
     if (status != STATUS_OK) {
         log_warning(env->log, "cluster", "dropped entries cannot be kept aside: %s",
@@ -85,14 +83,53 @@ has_list(const struct cluster *cluster)
 void
 cluster__recall_dropped(struct cluster *cluster)
 {
-    atomic_store(&cluster->doubtful_count, has_list(cluster) ? 1U : 0U);
+    atomic_store(&cluster->doubt.has_alarm, has_list(cluster));
+}
+
+/* The entries stay aside, as all dropped ones do. */
+static void
+withdraw_list(struct cluster *cluster, uint64_t number)
+{
+    struct dropped_name name = {
+        .dir = cluster->options.data_dir, .kind = DOUBTFUL_COMMITS, .number = number};
+    dropped_file_remove(cluster->env, name);
+    name.kind = DOUBTFUL_LOG;
+    dropped_file_rename(cluster->env, name, DROPPED_LOG);
+    atomic_store(&cluster->doubt.is_unlisted, false);
+    log_info(
+        cluster->env->log, "cluster",
+        "a majority never had the dropped commits, so none was acknowledged; %s/" DROPPED_LOG
+        ".%016" PRIu64 " keeps them",
+        name.dir, number);
 }
 
 void
 cluster__review_dropped(struct cluster *cluster)
 {
-    unsigned seen = atomic_load(&cluster->doubtful_count);
-    if (seen > 0 && !has_list(cluster)) { /* a list that comes meanwhile keeps its alarm */
-        atomic_fetch_sub(&cluster->doubtful_count, seen);
+    struct doubt *doubt = &cluster->doubt;
+    uint64_t number = atomic_load(&doubt->number);
+    bool had_alarm = atomic_load(&doubt->has_alarm);
+    bool is_refuted = atomic_load(&doubt->is_refuted);
+    if (number == 0 && !had_alarm) {
+        return;
     }
+    if (number != 0 && is_refuted) {
+        withdraw_list(cluster, number);
+    } else if (number != doubt->seen_number) {
+        doubt->seen_number = number; /* the witnesses have until the next review */
+        return;
+    }
+    bool has_alarm = atomic_load(&doubt->is_unlisted) || has_list(cluster);
+    if (has_alarm && !had_alarm) {
+        log_warning(
+            cluster->env->log, "cluster",
+            "commits are dropped that may have been acknowledged, if another member has "
+            "lost log; see %s/" DOUBTFUL_COMMITS ".*",
+            cluster->options.data_dir);
+    }
+    if (!has_alarm || is_refuted) { /* a newer list keeps its number */
+        doubt->seen_number = 0;
+        atomic_compare_exchange_strong(&doubt->number, &number, 0);
+    }
+    atomic_store(&doubt->has_alarm, has_alarm);
 }

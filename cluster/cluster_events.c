@@ -241,12 +241,13 @@ cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
         .applied_index = apply_index(cluster->apply),
         .commit_time_us = atomic_load(&cluster->commit_time_us),
         .trouble = cluster__trouble(cluster),
-        .dropped_commits = atomic_load(&cluster->doubtful_count) > 0,
+        .dropped_commits = atomic_load(&cluster->doubt.has_alarm),
         .cluster_version = atomic_load(&cluster->cluster_version),
         .page_format = atomic_load(&cluster->page_format),
         .needs_index = cluster->taker == NULL ? 0 : taker_index(cluster->taker),
         .sending = cluster->givers == NULL ? 0 : givers_busy(cluster->givers)};
     cluster__tell_agreed(cluster, &state);
+    cluster__testify(cluster, &state);
     return state;
 }
 
@@ -372,6 +373,7 @@ received(void *arg, uint64_t key, const struct peer_message *message)
         if (!cluster__compare_logs(cluster, key, message)) {
             return;
         }
+        cluster__hear_witness(cluster, from_id, message);
     }
     if (from_id == core_leader_id(cluster->core) &&
         (message->kind == PEER_PING || message->kind == PEER_TIMEOUT_NOW)) {

@@ -119,6 +119,23 @@ struct stall {
     int64_t waited_ns; /* since it last had nothing to write, or finished a write */
 };
 
+/* This member as a witness, and its own witnesses: cluster_witness.c. */
+struct witness {
+    uint64_t since_term; /* the first that it has led or caught up with in this run; 0: none */
+    struct wal_end goal; /* of catching up */
+    uint64_t unheard_ids[CLUSTER_MEMBERS_MAX]; /* of the voters at the start; 0: no such one */
+    unsigned lacking_count;                    /* for a majority */
+};
+
+/* Dropped commits that may have been acknowledged: cluster_dropped.c. */
+struct doubt {
+    _Atomic(uint64_t) number; /* of the newest list of this run; 0: none */
+    uint64_t seen_number;     /* at the last review; the cluster loop's */
+    atomic_bool is_unlisted;  /* a list could not be written */
+    atomic_bool is_refuted;   /* by witnesses */
+    atomic_bool has_alarm;
+};
+
 struct cluster {
     struct cluster_options options; /* strings are ours */
     struct env *env;
@@ -158,6 +175,7 @@ struct cluster {
     unsigned tick_count;
     struct pace pace;
     struct stall stall;
+    struct witness witness;
     int64_t page_waited_ns; /* for the oldest call on a page; cluster_stall.c */
     atomic_bool is_stalled; /* cluster_is_stalled() */
     uint64_t watched_term;  /* led, but not served yet, since watched_ns; cluster_lead.c */
@@ -199,8 +217,8 @@ struct cluster {
     _Atomic(int64_t) commit_time_us;
     _Atomic(uint32_t) cluster_version, page_format;
     _Atomic(unsigned) trouble;   /* what the node told; cluster__trouble() has all of it */
-    atomic_uint doubtful_count;  /* above 0: the alarm of cluster_dropped.c */
     atomic_bool log_is_replaced; /* as `arrived`, for the log writer */
+    struct doubt doubt;
     peer_request_fn on_request;
     void *request_arg;
 };
@@ -264,7 +282,14 @@ void cluster__abandon_change(struct cluster *cluster);
 /* Log writer. */
 void cluster__on_dropped(void *cluster, struct wal_item *const *items, size_t count);
 void cluster__recall_dropped(struct cluster *cluster); /* at open: is there an alarm? */
-void cluster__review_dropped(struct cluster *cluster); /* now and then: has it been lifted? */
+void cluster__review_dropped(struct cluster *cluster); /* now and then: raises or ends it */
+
+/* ---- cluster_witness.c ---- */
+void cluster__call_witnesses(struct cluster *cluster); /* once consensus has begun */
+/* For each ping and pong that is sent, and that comes. */
+void cluster__testify(struct cluster *cluster, struct peer_message *state);
+void cluster__hear_witness(struct cluster *cluster, uint64_t from_id,
+                           const struct peer_message *state);
 
 /* ---- cluster_tail.c ---- */
 /* Counts the commits of an entry, and gives each a line unless `lines` is NULL. */

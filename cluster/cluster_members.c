@@ -345,7 +345,9 @@ begin(struct cluster *cluster, struct diag *diag)
     TRY(cluster__found_restored(cluster, diag));
     cluster->begun = true;
     TRY(wal_start(cluster->wal, diag));
-    return core_start(cluster->core, diag);
+    TRY(core_start(cluster->core, diag));
+    cluster__call_witnesses(cluster);
+    return STATUS_OK;
 }
 
 enum status

@@ -37,6 +37,32 @@ dropped_file_exists(struct env *env, const char *dir, const char *kind)
     return vfs_list(env->vfs, dir, note_name, &census, NULL) == STATUS_OK && census.count > 0;
 }
 
+static void
+path_of(struct dropped_name name, char path[PATH_MAX])
+{
+    snprintf(path, PATH_MAX, "%s/%s.%016" PRIu64, name.dir, name.kind, name.number);
+}
+
+void
+dropped_file_remove(struct env *env, struct dropped_name name)
+{
+    char path[PATH_MAX];
+    path_of(name, path);
+    if (vfs_remove(env->vfs, path, NULL) == STATUS_OK) {
+        STATUS_IGNORED(vfs_sync_dir(env->vfs, name.dir, NULL)); /* else it may come back */
+    }
+}
+
+void
+dropped_file_rename(struct env *env, struct dropped_name name, const char *new_kind)
+{
+    char from[PATH_MAX], to[PATH_MAX];
+    path_of(name, from);
+    name.kind = new_kind;
+    path_of(name, to);
+    STATUS_IGNORED(vfs_rename(env->vfs, from, to, NULL)); /* the old name keeps it, too */
+}
+
 /* Removes the oldest files until one more may come, and gives its name. */
 static enum status
 make_room(struct vfs *vfs, struct dropped_name name, char file_name[NAME_MAX],

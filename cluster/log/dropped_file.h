@@ -24,4 +24,7 @@ MUST_CHECK enum status dropped_file_write(struct env *env, struct dropped_name n
                                           struct diag *diag);
 MUST_CHECK enum status dropped_file_write_text(struct env *env, struct dropped_name name,
                                                struct slice text, struct diag *diag);
+/* These two do nothing where the file is missing, or where the disk refuses. */
+void dropped_file_remove(struct env *env, struct dropped_name name);
+void dropped_file_rename(struct env *env, struct dropped_name name, const char *new_kind);
 bool dropped_file_exists(struct env *env, const char *dir, const char *kind);

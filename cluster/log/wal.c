@@ -306,6 +306,15 @@ wal_set_aside(struct wal *wal, uint64_t index)
     mutex_unlock(&wal->mu);
 }
 
+uint64_t
+wal_dropped_term(struct wal *wal)
+{
+    mutex_lock(&wal->mu);
+    uint64_t term = wal->dropped_term;
+    mutex_unlock(&wal->mu);
+    return term;
+}
+
 static void
 forget_items(struct wal_items *items)
 {
@@ -427,6 +436,7 @@ wal_truncate(struct wal *wal, uint64_t index)
     ASSERT(index >= wal->first_index);
     ASSERT(index <= wal->last_index);
     set_aside(wal, index);
+    wal->dropped_term = MAX(wal->dropped_term, wal__term_of(wal, wal->last_index));
     wal__cache_truncate(wal, index);
     wal__runs_truncate(wal, index);
     wal__types_truncate(wal, index);

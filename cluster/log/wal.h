@@ -155,6 +155,8 @@ bool wal_is_short(struct wal *wal, struct wal_end *end_out);
 /* The term that the last run served when it ended, and how far its log is known to have been
  * synced. Entries up to there may have been acknowledged unbeknown to this run. */
 struct wal_end wal_last_served(const struct wal *wal);
+/* The highest term of the entries that this run has truncated; 0: it has truncated none. */
+uint64_t wal_dropped_term(struct wal *wal);
 bool wal_damaged(struct wal *wal);
 /* STATUS_IO once damage is latched. */
 MUST_CHECK enum status wal_wait_durable(struct wal *wal, uint64_t index, struct diag *diag);

@@ -110,7 +110,7 @@ struct wal {
     bool rewriting; /* the next marker begins what a truncation rewrote */
     struct wal_counts counts;
     struct wal_end lost_end; /* index 0: the log is not short */
-    uint64_t served_term;
+    uint64_t served_term, dropped_term;
     struct wal_items dropped; /* for on_dropped() */
 
     /* whoever does the writer's work (and open) */

@@ -93,6 +93,7 @@ header_fill(Rustydb__Proto__PeerHeader *out, const struct peer_message *message)
     out->commit_time_us = message->commit_time_us;
     out->trouble = message->trouble;
     out->last_copy_id = message->last_copy_id;
+    out->witness_term = message->witness_term;
     out->dropped_commits = message->dropped_commits;
     out->cluster_version = message->cluster_version;
     out->page_format = message->page_format;
@@ -231,6 +232,7 @@ header_read(const Rustydb__Proto__PeerHeader *header, struct slice payload, stru
                                  .commit_time_us = header->commit_time_us,
                                  .trouble = header->trouble,
                                  .last_copy_id = header->last_copy_id,
+                                 .witness_term = header->witness_term,
                                  .dropped_commits = header->dropped_commits,
                                  .cluster_version = header->cluster_version,
                                  .page_format = header->page_format,

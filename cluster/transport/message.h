@@ -75,7 +75,7 @@ struct peer_message {
     uint32_t sending;     /* checkpoints, to how many */
     int64_t commit_time_us;
     uint32_t trouble;
-    uint64_t last_copy_id;
+    uint64_t last_copy_id, witness_term;
     bool dropped_commits;
     uint32_t cluster_version, page_format, binary_version;
     struct peer_hello hello;

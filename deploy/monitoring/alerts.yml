@@ -46,6 +46,12 @@ groups:
         annotations:
           summary: "Members of {{ $labels.job }} have different rows."
           description: v$cluster_nodes.alarm names the member. See docs/ops/damage.md.
+      - alert: RustyDBLogLost
+        expr: max by (job) (rustydb_lost_log_alarms) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A member of {{ $labels.job }} has lost log, and commits may be missing."
+          description: v$cluster_nodes.alarm names the member. Replace no node before you have read docs/ops/damage.md.
       - alert: RustyDBDiskFilling
         expr: rustydb_disk_usage_percent > 80
         for: 5m

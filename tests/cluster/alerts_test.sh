@@ -94,6 +94,13 @@ wait_for 30 measures n1 cluster_has_primary 'v == 0'
 caused NoPrimary
 kill_node n1
 
+say "a member finds its list of dropped commits"
+touch "$DIR/n1/data/doubtful-commits.0000000000000001"
+launch n1
+wait_for 30 measures n1 lost_log_alarms 'v > 0'
+caused LogLost
+kill_node n1
+
 say "a single node whose disk fills up"
 rm -r "${DIR:?}"/*
 PORT=$P up 1

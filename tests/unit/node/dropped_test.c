@@ -1,0 +1,129 @@
+/* dropped_test.c: when commits that a former primary drops raise the alarm.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "cluster/log/dropped_file.h"
+#include "node/node_internal.h"
+#include "tests/lib/sim_client.h"
+#include "tests/unit/node/operated.h"
+
+#define CLIENT_HOST 11U
+
+static void
+insert_once(void *arg)
+{
+    struct operated *cluster = arg;
+    struct sim_client client;
+    sim_client_init(&client, cluster->world, CLIENT_HOST);
+    if (sim_client_connect(&client, 0, SIM_SQL_PORT)) {
+        UNUSED(sim_client_query(&client, "INSERT INTO t VALUES (1)"));
+    }
+    sim_client_deinit(&client);
+}
+
+/* Machine 0 loses its power with a commit that only it has, and machine 1 leads afterwards. */
+static struct operated *
+fail_over(void)
+{
+    struct operated *cluster = operated_found(3);
+    struct sim_member *primary = &cluster->members[0];
+    operated_run_for(cluster, OPERATED_S);
+    uint64_t index = sim_member_durable_index(primary);
+    operated_cut(cluster, 0, true);
+    sim_world_start(cluster->world, CLIENT_HOST, "client", insert_once, cluster);
+    OPERATED_WAIT(cluster, sim_member_durable_index(primary) > index);
+    operated_run_for(cluster, OPERATED_S / 10); /* for the synced mark */
+    sim_member_power_off(primary);
+    operated_sql(cluster, 1, "INSERT INTO t VALUES (2)");
+    operated_make_primary(cluster, 1);
+    return cluster;
+}
+
+struct look {
+    struct sim_member *member;
+    bool has_alarm, has_list, has_entries, is_done;
+};
+
+static void
+take_look(void *arg)
+{
+    struct look *look = arg;
+    struct cluster_state state;
+    cluster_state(look->member->node->cluster, &state);
+    look->has_alarm = state.members[0].dropped_commits;
+    look->has_list = dropped_file_exists(&look->member->env, "srv/data", "doubtful-");
+    look->has_entries = dropped_file_exists(&look->member->env, "srv/data", "dropped-log");
+    look->is_done = true;
+}
+
+/* What machine 0 shows. The alarm counts if it was raised at any time in three seconds. */
+static struct look
+watch(struct operated *cluster)
+{
+    struct look look = {0};
+    bool had_alarm = false;
+    OPERATED_WAIT(cluster, cluster->members[0].state == SIM_UP);
+    for (unsigned i = 0; i < 30; i++) {
+        look = (struct look){.member = &cluster->members[0]};
+        sim_member_run(look.member, take_look, &look);
+        OPERATED_WAIT(cluster, look.is_done);
+        had_alarm |= look.has_alarm;
+        operated_run_for(cluster, OPERATED_S / 10);
+    }
+    look.has_alarm = had_alarm;
+    return look;
+}
+
+static struct look
+come_back(struct operated *cluster)
+{
+    sim_member_start(&cluster->members[0]);
+    return watch(cluster);
+}
+
+static void
+failover__the_others_kept_running__no_alarm(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = fail_over();
+    operated_cut(cluster, 0, false);
+    struct look look = come_back(cluster);
+    assert_true(look.has_entries);
+    assert_false(look.has_alarm || look.has_list);
+}
+
+/* Its disk might have lost the commit without a trace. */
+static void
+failover__another_voter_restarted__alarm(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = fail_over();
+    operated_restart(cluster, 2);
+    operated_cut(cluster, 0, false);
+    struct look look = come_back(cluster);
+    assert_true(look.has_alarm && look.has_list);
+}
+
+static void
+failover__a_witness_is_heard_late__the_alarm_ends(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = fail_over();
+    sim_world_cut(cluster->world, 0, 1, false);
+    struct look look = come_back(cluster);
+    assert_true(look.has_alarm && look.has_list);
+    operated_cut(cluster, 0, false);
+    operated_run_for(cluster, 10 * OPERATED_S);
+    look = watch(cluster);
+    assert_true(look.has_entries);
+    assert_false(look.has_alarm || look.has_list);
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(failover__the_others_kept_running__no_alarm),
+        cmocka_unit_test(failover__another_voter_restarted__alarm),
+        cmocka_unit_test(failover__a_witness_is_heard_late__the_alarm_ends),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
