@@ -49,6 +49,14 @@ damage(struct diag *diag, uint64_t no, const char *what)
                      "log segment %" PRIx64 " is damaged: %s", no, what);
 }
 
+/* No log gets as far as 2^63 entries, so indexes behind this header cannot wrap. */
+static bool
+header_fits(const struct wal_header *header, uint64_t no)
+{
+    return header->segment_no == no && header->first_index >= 1 &&
+           header->first_index <= INT64_MAX;
+}
+
 /* Opens the file and syncs it: what the page cache holds may be there by luck only. A failed
  * sync ends the log, so only the newest segment can have lost writes in the cache. */
 static enum status
@@ -65,7 +73,7 @@ open_segment(struct wal *wal, uint64_t no, bool is_newest, struct wal_header *he
     if (status == STATUS_OK) {
         status = wal__header_read(file, header_out, diag);
     }
-    if (status == STATUS_NOT_FOUND || (status == STATUS_OK && header_out->segment_no != no)) {
+    if (status == STATUS_NOT_FOUND || (status == STATUS_OK && !header_fits(header_out, no))) {
         status = damage(diag, no, "its header cannot be read");
     }
     if (status == STATUS_OK) {
@@ -263,10 +271,11 @@ read_headers(struct wal *wal, const struct names *names, struct wal_header *head
     return STATUS_OK;
 }
 
+/* From the first entry on, the entries themselves tell their terms. */
 static void
 push_past(struct wal *wal, const struct wal_past *past)
 {
-    for (unsigned i = 0; i < past->count; i++) {
+    for (unsigned i = 0; i < past->count && past->runs[i].first_index < wal->first_index; i++) {
         wal__run_push(wal, past->runs[i].first_index, past->runs[i].term);
     }
 }

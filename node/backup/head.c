@@ -155,7 +155,8 @@ read_fields(struct reader *in, struct backup_head *head)
     if (head->type == BACKUP_LOG) {
         head->first_position = read_u64(in);
         head->previous_term = read_u64(in);
-        return !in->failed && head->first_position <= head->position;
+        return !in->failed && head->first_position >= 1 &&
+               head->first_position <= head->position && head->position <= INT64_MAX;
     }
     head->state_hash.low = read_u64(in);
     head->state_hash.high = read_u64(in);

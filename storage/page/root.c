@@ -6,6 +6,7 @@
 #include "base/errors.h"
 #include "storage/page/page_format.h"
 #include "storage/page/root_format.h"
+#include "storage/page/root_walk.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -107,13 +108,23 @@ root_record_encode(const struct root_record *record, uint8_t out[ROOT_RECORD_BYT
     encode(record, BLOCK_LIVE, out);
 }
 
+/* A record of a backup or of another member decides how much memory its reader takes. */
+static bool
+makes_sense(const struct root_record *record)
+{
+    uint32_t size = record->page_size;
+    return record->sequence > 0 && size >= PAGE_SIZE_MIN && size <= PAGE_SIZE_MAX &&
+           (size & (size - 1)) == 0 &&
+           record->directory_bytes / DIRECTORY_ENTRY_BYTES <= record->next_space_id;
+}
+
 enum status
 root_record_decode(const uint8_t bytes[ROOT_RECORD_BYTES], struct root_record *record_out,
                    struct diag *diag)
 {
     struct block block = decode(bytes);
     *record_out = block.record;
-    return block.state == BLOCK_LIVE && block.record.sequence > 0
+    return block.state == BLOCK_LIVE && makes_sense(&block.record)
                ? release_check_reads(block.record.reader_version, "the checkpoint", diag)
                : diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                            "the record of a checkpoint root cannot be read");

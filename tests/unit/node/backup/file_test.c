@@ -19,8 +19,12 @@ static const char content[] =
 static void
 write_file(struct vfs *vfs, bool compresses, bool encrypts, struct buf *bytes_out)
 {
-    struct backup_head head = {
-        .type = BACKUP_LOG, .id = 7, .version = "9.9", .is_compressed = compresses};
+    struct backup_head head = {.type = BACKUP_LOG,
+                               .id = 7,
+                               .first_position = 1,
+                               .position = 1,
+                               .version = "9.9",
+                               .is_compressed = compresses};
     struct backup_key key = {0};
     struct backup_writer writer = {.frame_bytes = FRAME_BYTES, .thread_count = 2};
     if (encrypts) {
