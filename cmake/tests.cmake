@@ -37,23 +37,38 @@ function(harness name folder)
     endif()
 endfunction()
 
-# fuzz_target(NAME libs... [SOURCES files]): tests/fuzz/NAME.c, run over the SQL texts of the tests
-# and lines made of them. With RUSTYDB_FUZZ also NAME_libfuzzer, which goes on for ever.
-function(fuzz_target name)
-    cmake_parse_arguments(ARG "" "" "LINK;SOURCES" ${ARGN})
-    file(GLOB texts CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/sql/cases/*.sql)
-    add_executable(${name} ${CMAKE_SOURCE_DIR}/tests/fuzz/${name}.c ${CMAKE_SOURCE_DIR}/tests/fuzz/replay.c ${ARG_SOURCES})
+# fuzz_programs(NAME REPLAY file [ENTRY file] LINK libs... [SOURCES files]): tests/fuzz/NAME.c with
+# a replay. With RUSTYDB_FUZZ also NAME_libfuzzer, which goes on for ever.
+function(fuzz_programs name)
+    cmake_parse_arguments(ARG "" "REPLAY;ENTRY" "LINK;SOURCES" ${ARGN})
+    add_executable(${name} fuzz/${name}.c ${ARG_REPLAY} ${ARG_SOURCES})
     target_link_libraries(${name} PRIVATE rustydb_options ${ARG_LINK})
+    target_link_options(${name} PRIVATE $<$<BOOL:${RUSTYDB_HAS_GOLD}>:-fuse-ld=gold>)
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
-    add_test(NAME ${name} COMMAND ${name} 20 ${texts} ${CMAKE_SOURCE_DIR}/tests/unit/sql/bind/bind_cases.sql)
-    set_tests_properties(${name} PROPERTIES TIMEOUT 300)
     if(RUSTYDB_FUZZ)
-        add_executable(${name}_libfuzzer ${CMAKE_SOURCE_DIR}/tests/fuzz/${name}.c ${ARG_SOURCES})
+        add_executable(${name}_libfuzzer fuzz/${name}.c ${ARG_ENTRY} ${ARG_SOURCES})
         target_compile_options(${name}_libfuzzer PRIVATE -fsanitize=fuzzer)
         target_link_options(${name}_libfuzzer PRIVATE -fsanitize=fuzzer)
         target_link_libraries(${name}_libfuzzer PRIVATE rustydb_options ${ARG_LINK})
         set_target_properties(${name}_libfuzzer PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
     endif()
+endfunction()
+
+# fuzz_target(NAME LINK libs... [SOURCES files]): run over the SQL texts of the tests and lines made
+# of them.
+function(fuzz_target name)
+    fuzz_programs(${name} REPLAY fuzz/replay.c ${ARGN})
+    file(GLOB texts CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/sql/cases/*.sql)
+    add_test(NAME ${name} COMMAND ${name} 20 ${texts} ${CMAKE_SOURCE_DIR}/tests/unit/sql/bind/bind_cases.sql)
+    set_tests_properties(${name} PROPERTIES TIMEOUT 300)
+endfunction()
+
+# fuzz_decoder(NAME LINK libs... [SOURCES files]): a target of tests/fuzz/decoder.h, run over its
+# own seeds and mutants of them.
+function(fuzz_decoder name)
+    fuzz_programs(${name} REPLAY fuzz/decoder_replay.c ENTRY fuzz/decoder_entry.c ${ARGN})
+    add_test(NAME ${name} COMMAND ${name} 5000)
+    set_tests_properties(${name} PROPERTIES TIMEOUT 300)
 endfunction()
 
 # test_release(VERSION name main.c ...): programs with tests/releases/VERSION.c in the place of

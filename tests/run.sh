@@ -136,11 +136,15 @@ no_programs() {
     return 1
 }
 
-# fuzz_programs FOLDER MUTATIONS: the fuzz targets over SQL texts, and lines made of them.
+# fuzz_programs FOLDER MUTATIONS: the fuzz targets over SQL texts, with so many mutants of each line; and those of decoders,
+# with a thousand times as many in all.
 fuzz_programs() {
     local name
-    for name in parse_fuzz bind_fuzz; do
+    for name in parse_fuzz bind_fuzz crash_key_fuzz; do
         start "$(basename "$1")/$name" timeout 900 "$1/tests/$name" "$2" tests/sql/cases/*.sql tests/unit/sql/bind/bind_cases.sql
+    done
+    for name in {entry,segment,peer,backup,json,copy,regex}_fuzz; do
+        start "$(basename "$1")/$name" timeout 900 "$1/tests/$name" $(($2 * 1000))
     done
 }
 

@@ -27,8 +27,8 @@ expect 1 "BEGIN; $(rows idle 3000); SAVEPOINT s; $(rows idle 3000); ROLLBACK TO 
 
 say "others write 160 MB"
 for _ in {1..8}; do must "$port" "$(rows busy 20000); TRUNCATE busy"; done
+must "$port" "SET client_min_messages = error; CHECKPOINT"
 for name in "$primary" "$killed"; do
-    must "$(port_of "$name")" CHECKPOINT
     wait_for 60 log_is_small "$name"
     wait_for 60 is_archived "$name"
 done
