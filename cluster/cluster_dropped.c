@@ -17,8 +17,7 @@
 #define DOUBTFUL_LOG "doubtful-log"
 #define DOUBTFUL_COMMITS "doubtful-commits"
 
-/* Gives each doubtful commit a line. A forced recovery reports by itself what it gives up, and
- * a checkpoint replaces agreed entries as well as others. */
+/* Gives each doubtful commit a line. A forced recovery reports by itself what it gives up. */
 static uint64_t
 list_doubtful(struct cluster *cluster, struct wal_item *const *items, size_t count,
               struct buf *lines)
@@ -27,13 +26,13 @@ list_doubtful(struct cluster *cluster, struct wal_item *const *items, size_t cou
     mutex_lock(&cluster->mu);
     bool is_given_up = cluster->membership.members.timeline.term > served.term;
     mutex_unlock(&cluster->mu);
-    if (is_given_up || atomic_load(&cluster->log_is_replaced) ||
-        atomic_load(&cluster->doubt.is_refuted)) {
+    if (is_given_up || atomic_load(&cluster->doubt.is_refuted)) {
         return 0;
     }
-    uint64_t commit_count = 0;
+    uint64_t commit_count = 0, kept_index = atomic_load(&cluster->doubt.kept_index);
     for (size_t i = 0; i < count; i++) {
-        if (items[i]->term == served.term && items[i]->index <= served.index) {
+        if (items[i]->term == served.term && items[i]->index > kept_index &&
+            items[i]->index <= served.index) {
             commit_count += cluster__commits_of(items[i], lines);
         }
     }
@@ -80,10 +79,21 @@ has_list(const struct cluster *cluster)
     return dropped_file_exists(cluster->env, cluster->options.data_dir, DOUBTFUL_COMMITS);
 }
 
+static void
+set_alarm(struct cluster *cluster, bool has_alarm)
+{
+    if (!atomic_exchange(&cluster->doubt.has_alarm, has_alarm) && has_alarm) {
+        log_warning(cluster->env->log, "cluster",
+                    "commits were dropped that may have been acknowledged, if another member "
+                    "has lost log; see %s/" DOUBTFUL_COMMITS ".*",
+                    cluster->options.data_dir);
+    }
+}
+
 void
 cluster__recall_dropped(struct cluster *cluster)
 {
-    atomic_store(&cluster->doubt.has_alarm, has_list(cluster));
+    set_alarm(cluster, has_list(cluster));
 }
 
 /* The entries stay aside, as all dropped ones do. */
@@ -108,9 +118,8 @@ cluster__review_dropped(struct cluster *cluster)
 {
     struct doubt *doubt = &cluster->doubt;
     uint64_t number = atomic_load(&doubt->number);
-    bool had_alarm = atomic_load(&doubt->has_alarm);
     bool is_refuted = atomic_load(&doubt->is_refuted);
-    if (number == 0 && !had_alarm) {
+    if (number == 0 && !atomic_load(&doubt->has_alarm)) {
         return;
     }
     if (number != 0 && is_refuted) {
@@ -120,16 +129,9 @@ cluster__review_dropped(struct cluster *cluster)
         return;
     }
     bool has_alarm = atomic_load(&doubt->is_unlisted) || has_list(cluster);
-    if (has_alarm && !had_alarm) {
-        log_warning(
-            cluster->env->log, "cluster",
-            "commits are dropped that may have been acknowledged, if another member has "
-            "lost log; see %s/" DOUBTFUL_COMMITS ".*",
-            cluster->options.data_dir);
-    }
     if (!has_alarm || is_refuted) { /* a newer list keeps its number */
         doubt->seen_number = 0;
         atomic_compare_exchange_strong(&doubt->number, &number, 0);
     }
-    atomic_store(&doubt->has_alarm, has_alarm);
+    set_alarm(cluster, has_alarm);
 }

@@ -134,6 +134,7 @@ struct doubt {
     atomic_bool is_unlisted;  /* a list could not be written */
     atomic_bool is_refuted;   /* by witnesses */
     atomic_bool has_alarm;
+    _Atomic(uint64_t) kept_index; /* a checkpoint has come with the entries up to here; or 0 */
 };
 
 struct cluster {
@@ -216,8 +217,7 @@ struct cluster {
 
     _Atomic(int64_t) commit_time_us;
     _Atomic(uint32_t) cluster_version, page_format;
-    _Atomic(unsigned) trouble;   /* what the node told; cluster__trouble() has all of it */
-    atomic_bool log_is_replaced; /* as `arrived`, for the log writer */
+    _Atomic(unsigned) trouble; /* what the node told; cluster__trouble() has all of it */
     struct doubt doubt;
     peer_request_fn on_request;
     void *request_arg;
@@ -286,6 +286,8 @@ void cluster__review_dropped(struct cluster *cluster); /* now and then: raises o
 
 /* ---- cluster_witness.c ---- */
 void cluster__call_witnesses(struct cluster *cluster); /* once consensus has begun */
+/* A checkpoint should wait, for the run that follows it cannot hear them any more. */
+bool cluster__awaits_witnesses(struct cluster *cluster);
 /* For each ping and pong that is sent, and that comes. */
 void cluster__testify(struct cluster *cluster, struct peer_message *state);
 void cluster__hear_witness(struct cluster *cluster, uint64_t from_id,

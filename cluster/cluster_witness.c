@@ -17,6 +17,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/cluster_internal.h"
 
+#define PATIENCE_MS 3000 /* from the start on, for the other members to connect */
+
 void
 cluster__call_witnesses(struct cluster *cluster)
 {
@@ -26,6 +28,19 @@ cluster__call_witnesses(struct cluster *cluster)
         witness->unheard_ids[i] = members->list[i].voter ? members->list[i].id : 0;
     }
     witness->lacking_count = members_voter_count(members) / 2 + 1;
+}
+
+bool
+cluster__awaits_witnesses(struct cluster *cluster)
+{
+    uint64_t term = wal_last_served(cluster->wal).term;
+    bool is_one_unheard = false;
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        is_one_unheard |= !cluster->members[i].self && !cluster->contacts[i].compared;
+    }
+    return is_one_unheard && cluster->witness.lacking_count > 0 && term != 0 &&
+           term < core_term(cluster->core) &&
+           cluster->tick_count < PATIENCE_MS / cluster->options.heartbeat_ms;
 }
 
 void

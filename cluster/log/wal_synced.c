@@ -174,13 +174,26 @@ wal__synced_advance(struct wal *wal, struct wal_end end, struct diag *diag)
     return status;
 }
 
+/* mu held. The last run's term stays in the mark while its entries may still be dropped, so
+ * that another restart does not forget the doubt about them. */
+static bool
+ends_in_doubt(const struct wal *wal)
+{
+    return wal->last_served.term != 0 && wal->synced.served_term == wal->last_served.term &&
+           (wal__term_of(wal, wal->last_index) == wal->last_served.term ||
+            wal->dropped.count > 0);
+}
+
 void
 wal__synced_refresh(struct wal *wal)
 {
     struct diag diag = {0};
     mutex_lock(&wal->mu);
-    bool is_news = wal->served_term != wal->synced.served_term && !wal->damaged;
-    wal->synced.served_term = wal->served_term;
+    bool is_news =
+        wal->served_term != wal->synced.served_term && !wal->damaged && !ends_in_doubt(wal);
+    if (is_news) {
+        wal->synced.served_term = wal->served_term;
+    }
     mutex_unlock(&wal->mu);
     if (is_news && wal->synced_file != NULL && write_mark(wal, &diag) != STATUS_OK) {
         warn_of_failure(wal, &diag);

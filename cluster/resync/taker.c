@@ -440,6 +440,18 @@ taker_index(const struct taker *taker)
     return taker->used ? atomic_load(&taker->index) : 0;
 }
 
+uint64_t
+taker_end_of_term(const struct taker *taker, uint64_t term)
+{
+    const struct wal_term_run *runs = taker->past.runs;
+    for (unsigned i = 0; i < taker->past.count; i++) {
+        if (runs[i].term > term) {
+            return i > 0 && runs[i - 1].term < term ? 0 : runs[i].first_index - 1;
+        }
+    }
+    return taker->arrival.term > term ? taker->arrival.index - 1 : UINT64_MAX;
+}
+
 void
 taker_stop(struct taker *taker)
 {

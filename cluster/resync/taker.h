@@ -48,5 +48,7 @@ bool taker_was_interrupted(const struct taker *taker);
 bool taker_runs(const struct taker *taker);
 /* Of the checkpoint under way: log from here on will be needed. 0: not known, or none. */
 uint64_t taker_index(const struct taker *taker);
+/* After a try that succeeded: the source's log has no entry of `term` behind this index. */
+uint64_t taker_end_of_term(const struct taker *taker, uint64_t term);
 void taker_stop(struct taker *taker);
 void taker_delete(struct taker *taker); /* takes taker, stopped; NULL is fine */

@@ -117,6 +117,37 @@ failover__a_witness_is_heard_late__the_alarm_ends(void **state)
     assert_false(look.has_alarm || look.has_list);
 }
 
+/* The others write more than the log keeps, so machine 0 never truncates its own. */
+static struct look
+come_back_by_checkpoint(struct operated *cluster)
+{
+    struct sim_member *member = &cluster->members[0];
+    operated_sql(cluster, 1, "CREATE TABLE large (v text)");
+    for (unsigned i = 0; i < 11; i++) {
+        operated_sql(cluster, 1,
+                     "INSERT INTO large SELECT repeat('x', 1000) FROM generate_series(1, "
+                     "4000); TRUNCATE large");
+        operated_run_for(cluster, 2 * OPERATED_S);
+    }
+    operated_cut(cluster, 0, false);
+    sim_member_start(member);
+    OPERATED_WAIT(cluster, sim_member_is_renewed(member));
+    operated_restart(cluster, 0);
+    return watch(cluster);
+}
+
+static void
+checkpoint__replaces_the_commits__alarm_only_without_witnesses(void **state)
+{
+    UNUSED(state);
+    struct look look = come_back_by_checkpoint(fail_over());
+    assert_false(look.has_alarm || look.has_list);
+    struct operated *cluster = fail_over();
+    operated_restart(cluster, 2);
+    look = come_back_by_checkpoint(cluster);
+    assert_true(look.has_alarm && look.has_list);
+}
+
 int
 main(void)
 {
@@ -124,6 +155,7 @@ main(void)
         cmocka_unit_test(failover__the_others_kept_running__no_alarm),
         cmocka_unit_test(failover__another_voter_restarted__alarm),
         cmocka_unit_test(failover__a_witness_is_heard_late__the_alarm_ends),
+        cmocka_unit_test(checkpoint__replaces_the_commits__alarm_only_without_witnesses),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

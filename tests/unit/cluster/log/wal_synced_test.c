@@ -147,6 +147,32 @@ wal_open__mark_of_another_id_or_unreadable__is_not_short(void **state)
     fixture_delete(f);
 }
 
+/* As wal_note_served_term(), which needs a writer thread. */
+static void
+serve(struct wal_fixture *f, uint64_t term)
+{
+    f->wal->served_term = term;
+    wal__synced_refresh(f->wal);
+}
+
+static void
+wal_last_served__restart_before_the_next_term_is_logged__stays(void **state)
+{
+    UNUSED(state);
+    struct wal_fixture *f = marked_log(1);
+    serve(f, 1);
+    write_entries(f, 1, 2);
+    lose_power(f);
+    serve(f, 2);
+    lose_power(f);
+    assert_int_equal(wal_last_served(f->wal).term, 1);
+    serve(f, 2);
+    write_entries(f, 2, 1);
+    lose_power(f);
+    assert_int_equal(wal_last_served(f->wal).term, 2);
+    fixture_delete(f);
+}
+
 int
 main(void)
 {
@@ -156,6 +182,7 @@ main(void)
         cmocka_unit_test(wal_open__power_loss_anywhere__is_not_short),
         cmocka_unit_test(wal_open__rollback_and_upgrade__is_not_short),
         cmocka_unit_test(wal_open__mark_of_another_id_or_unreadable__is_not_short),
+        cmocka_unit_test(wal_last_served__restart_before_the_next_term_is_logged__stays),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
