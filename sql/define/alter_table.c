@@ -680,6 +680,9 @@ lock_mode_of(const struct ast_alter_command *command, enum relation_kind kind)
     case AST_ALTER_RESET_OPTIONS:
         return kind == RELATION_VIEW ? TABLE_LOCK_ACCESS_EXCLUSIVE
                                      : TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE;
+    case AST_ALTER_ENABLE_TRIGGER:
+    case AST_ALTER_DISABLE_TRIGGER:
+        return TABLE_LOCK_SHARE_ROW_EXCLUSIVE;
     case AST_ALTER_ADD_CONSTRAINT:
         return command->constraint.kind == AST_CONSTRAINT_FOREIGN
                    ? TABLE_LOCK_SHARE_ROW_EXCLUSIVE

@@ -416,7 +416,8 @@ list_locks(struct sql_context *cx, struct gentle_lock top, struct buf *locks)
     return STATUS_OK;
 }
 
-/* Readers keep the partitions of their snapshot, so an instant without writers is enough. FOR
+/* A running statement keeps its partitions, so an instant without writers is enough. The lock
+ * also awaits readers in REPEATABLE READ, whose next statement would miss rows. FOR
  * UPDATE and its kin count as writers: they follow a row to its newest version, which may have
  * been written when the table was no partition any more. Partitions may be added while it
  * waits, so it goes on until no lock is missing. */

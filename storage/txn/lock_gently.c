@@ -21,7 +21,7 @@ await_writer(struct txn *txn, struct txn *other, struct gentle_lock lock, int64_
     mutex_lock(&store->txns.mu);
     atomic_store(&other->has_end_waiters, true); /* before the look at its locks */
     bool writes =
-        other->in_use && txn__alive(other) && locks__writes(other, lock.table, lock.mode);
+        other->in_use && txn__alive(other) && locks__holds_up(other, lock.table, lock.mode);
     mutex_unlock(&store->table_locks.mu);
     if (writes) {
         return txn__sleep_until_end(txn, other, deadline_ns, diag);
@@ -102,6 +102,21 @@ is_deadlock(enum status status, const struct diag *diag)
     return status == STATUS_CONFLICT && strcmp(diag->sqlstate, SQLSTATE_DEADLOCK_DETECTED) == 0;
 }
 
+static bool
+has_repeatable_reader(struct txn *txn, struct object_id table)
+{
+    struct store *store = txn->store;
+    bool found = false;
+    mutex_lock(&store->table_locks.mu);
+    for (struct txn *it = atomic_load(&store->txns.all); !found && it != NULL;
+         it = it->all_next) {
+        found = it != txn && it->isolation == ISOLATION_REPEATABLE_READ &&
+                locks__holds_up(it, table, TABLE_LOCK_EXCLUSIVE);
+    }
+    mutex_unlock(&store->table_locks.mu);
+    return found;
+}
+
 enum status
 tables_lock_gently(struct txn *txn, struct gentle_lock *locks, size_t count, struct diag *diag)
 {
@@ -109,6 +124,13 @@ tables_lock_gently(struct txn *txn, struct gentle_lock *locks, size_t count, str
     for (unsigned deadlock_count = 0;;) {
         for (size_t i = 0; i < count; i++) {
             TRY(await_writers(txn, locks[i], diag));
+        }
+        /* New readers in REPEATABLE READ may keep coming, so the lock must keep them out. */
+        for (size_t i = 0; i < count; i++) {
+            if (locks[i].mode == TABLE_LOCK_EXCLUSIVE &&
+                has_repeatable_reader(txn, locks[i].table)) {
+                locks[i].mode = TABLE_LOCK_ACCESS_EXCLUSIVE;
+            }
         }
         enum status status = try_lock_all(txn, locks, count, patience_ns, diag);
         if (status == STATUS_AGAIN) {

@@ -577,11 +577,14 @@ table_lock_held(struct txn *txn, struct object_id table, enum table_lock_mode mo
 }
 
 bool
-locks__writes(const struct txn *holder, struct object_id table, enum table_lock_mode mode)
+locks__holds_up(const struct txn *holder, struct object_id table, enum table_lock_mode mode)
 {
     const struct lock_entry *entry = lock_entry__find(&holder->store->table_locks, table.v, 0);
     unsigned modes = entry == NULL ? 0 : locks__modes_held(entry, holder);
-    return ((modes | fast_modes(holder, table.v)) & (RS | RX) & table_conflicts[mode]) != 0;
+    bool reads_again =
+        mode == TABLE_LOCK_EXCLUSIVE && holder->isolation == ISOLATION_REPEATABLE_READ;
+    unsigned awaited = ((AS | RS | RX) & table_conflicts[mode]) | (reads_again ? AS : 0);
+    return ((modes | fast_modes(holder, table.v)) & awaited) != 0;
 }
 
 /* Locks above ACCESS SHARE carry a term (rule 1): checked inside the gate (rule 3). */

@@ -86,7 +86,7 @@ struct txn {
 
     /* ---- the session's ---- */
     bool in_use;
-    enum isolation isolation;
+    _Atomic(enum isolation) isolation; /* locks__holds_up() reads that of others */
     bool read_only, has_snapshot, has_ddl;
     bool may_use_reserve;  /* see store_room.h */
     struct waiter *waiter; /* written under txns.mu; NULL: SUBMITTED, or not in use */
@@ -258,9 +258,10 @@ void sequences_create_builtin(struct store *store);
 void locks_init(struct store *store);
 void locks_deinit(struct store *store);
 void locks__release(struct txn *txn, unsigned depth); /* taken at that depth or deeper */
-/* Does `holder` write or lock rows of the table, so that `mode` would wait for it? Under
- * table_locks.mu; any thread. */
-bool locks__writes(const struct txn *holder, struct object_id table, enum table_lock_mode mode);
+/* Does `holder` use the table so that a gentle lock in `mode` waits for it? EXCLUSIVE also
+ * waits for readers in REPEATABLE READ. Under table_locks.mu; any thread. */
+bool locks__holds_up(const struct txn *holder, struct object_id table,
+                     enum table_lock_mode mode);
 void locks__move_up(struct txn *txn, unsigned depth); /* RELEASE SAVEPOINT */
 /* 40P01 when `txn`, about to sleep, would close a cycle of sleepers; else it is one from here
  * on, until it clears `sleeps`. Takes the three mutexes. */

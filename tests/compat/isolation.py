@@ -29,6 +29,7 @@ from schedules import report
 
 NOT_SUPPORTED = "0A000"
 ENDS_SESSION = "pg_terminate_backend"  # To a schedule, a lost connection means that the server has failed.
+SEED = "SELECT setseed(0)"  # So that random() gives both servers the same rows.
 PAUSE_SECONDS = 0.002
 POSTGRES_PARAMETERS = {"jit": "off", "deadlock_timeout": "1h"}
 
@@ -75,7 +76,7 @@ class Database:
 
     def play(self, spec: Spec, schedule: Schedule, order: Sequence[Step] | None = None) -> Trace:
         with self._control(spec) as control:
-            for sql in spec.setup:
+            for sql in [SEED, *spec.setup]:
                 control.run(sql)
             with contextlib.closing(Clients(control, self._port, self._parameters, has_session_locks=True)) as clients:
                 trace, is_complete = play_steps(clients, schedule, order, None)
@@ -101,8 +102,11 @@ def _without_explain(step: Step) -> Step:
 
 
 def _read_tables(control: wire.Connection) -> dict[str, tuple[str, ...]]:
-    names = control.run("SELECT oid::regclass FROM pg_class"
-                        " WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace")
+    """Leaves out tables of process ids or OIDs, which differ between any two servers."""
+    names = control.run("SELECT oid::regclass FROM pg_class c"
+                        " WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace"
+                        " AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0"
+                        " AND attname NOT IN ('pid', 'oid'))")
     return {str(name): tuple(sorted(map(str, control.run(f"SELECT * FROM {name}")))) for (name,) in names}
 
 
@@ -123,7 +127,8 @@ def _refused_step(theirs: Trace, ours: Trace) -> Step | None:
 def judge(theirs: Database, ours: Database, spec: Spec, steps: Sequence[Step]) -> tuple[str, str]:
     """The result of one permutation, and a report if the permutation differs."""
     result = ALIKE
-    steps = [*spec.session_setup, *map(_without_explain, steps), *spec.session_teardown]
+    seeds = [step._replace(sql=SEED) for step in steps if "random()" in step.sql]
+    steps = [*spec.session_setup, *seeds, *map(_without_explain, steps), *spec.session_teardown]
     while True:
         schedule = Schedule((), (), tuple(steps))
         their_trace = theirs.play(spec, schedule)
