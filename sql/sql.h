@@ -71,8 +71,9 @@ struct sql_session_options {
     /* Any thread: pg_terminate_backend() of this session. NULL: it is refused. */
     void (*terminate)(void *arg);
     /* Session's thread: runs a query for one number in the session that a router keeps for this
-     * one on the primary. False: there is no such session, or it failed. NULL is fine. */
-    bool (*ask_primary)(void *arg, const char *query, int64_t *number_out);
+     * one on the primary; `may_connect`: or in a new one. False: there is no such session, or
+     * it failed. NULL is fine. */
+    bool (*ask_primary)(void *arg, const char *query, bool may_connect, int64_t *number_out);
     void *arg;
     uint64_t session_no; /* pg_backend_pid() */
     struct sql_end client, server;

@@ -91,6 +91,7 @@ struct store {
     _Atomic(uint32_t) strong[STRONG_COUNTERS];
     _Atomic(uint64_t) strong_ended; /* rises when somebody lets such a lock go */
     struct mutex sequences_mu;      /* SEQUENCES: ranges and marks of all sequences */
+    uint64_t last_cache_key;        /* under sequences_mu: txn/sequence_cache.h */
     uint64_t deadlock_walks;        /* under all three lock mutexes */
 
     _Atomic(uint64_t) visible_csn; /* published last (rule 6); pairs with txn_take_snapshot */

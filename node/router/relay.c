@@ -643,37 +643,6 @@ number_in_row(struct buf *message)
                                     : 0;
 }
 
-bool
-relay_ask_primary(void *arg, const char *query, int64_t *number_out)
-{
-    struct relay *relay = ((struct client *)arg)->relay;
-    if (relay == NULL || relay->there != THERE_NOTHING || relay->txn_status != SQL_TXN_IDLE ||
-        !relay_is_up(relay)) {
-        return false;
-    }
-    struct buf message = BUF_EMPTY;
-    struct diag diag = {0};
-    bool has_number = false;
-    relay->attempt_end_ns = now(relay) + RELAY_PATIENCE_NS;
-    enum status status = prime(relay, &diag);
-    if (status == STATUS_OK) {
-        relay__note_own_query(relay, true);
-        send_query(relay, query);
-    }
-    while (status == STATUS_OK && (message.size == 0 || message.data[0] != 'Z')) {
-        status = relay_receive(relay, RELAY_WAIT_LINK, &message, &diag);
-        if (status == STATUS_OK && message.data[0] == 'D') {
-            *number_out = number_in_row(&message);
-            has_number = true;
-        }
-    }
-    buf_deinit(&message);
-    if (status != STATUS_OK) {
-        relay_hang_up(relay);
-    }
-    return has_number;
-}
-
 /* Afterwards the link is up or broken, unless the wait failed. */
 static enum status
 connect_to(struct relay *relay, const struct member *callee, struct diag *diag)
@@ -713,6 +682,55 @@ try_link(struct relay *relay, struct diag *diag)
     TRY(connect_to(relay, &primary->member, diag));
     TRY(skip_to_ready(relay, diag));
     return prime(relay, diag);
+}
+
+/* A link that is broken is left to the next statement that needs the primary. */
+static bool
+link_once(struct relay *relay)
+{
+    struct diag ignored = {0};
+    if (!relay_is_down(relay) || relay->keeps) {
+        return false;
+    }
+    relay->attempt_end_ns = now(relay) + ATTEMPT_NS;
+    bool is_up = try_link(relay, &ignored) == STATUS_OK;
+    if (!is_up && !relay_is_down(relay)) {
+        relay_hang_up(relay);
+    }
+    return is_up;
+}
+
+bool
+relay_ask_primary(void *arg, const char *query, bool may_connect, int64_t *number_out)
+{
+    struct relay *relay = may_connect ? relay_of(arg) : ((struct client *)arg)->relay;
+    if (relay == NULL || relay->there != THERE_NOTHING || relay->txn_status != SQL_TXN_IDLE) {
+        return false;
+    }
+    if (!relay_is_up(relay) && !(may_connect && link_once(relay))) {
+        return false;
+    }
+    struct buf message = BUF_EMPTY;
+    struct diag diag = {0};
+    bool has_number = false;
+    relay->attempt_end_ns = now(relay) + RELAY_PATIENCE_NS;
+    enum status status = prime(relay, &diag);
+    if (status == STATUS_OK) {
+        relay__note_own_query(relay, true);
+        send_query(relay, query);
+    }
+    while (status == STATUS_OK && (message.size == 0 || message.data[0] != 'Z')) {
+        status = relay_receive(relay, RELAY_WAIT_LINK, &message, &diag);
+        if (status == STATUS_OK && message.data[0] == 'D') {
+            *number_out = number_in_row(&message);
+            has_number = true;
+        }
+    }
+    buf_deinit(&message);
+    if (status != STATUS_OK) {
+        relay_hang_up(relay);
+    }
+    return has_number;
 }
 
 bool

@@ -70,8 +70,8 @@ void relay_block_ended(struct client *client, bool committed);
 MUST_CHECK enum status relay_run_refused(struct client *client, const char *text,
                                          struct diag *diag);
 /* Runner, within a statement that runs here: sql_session_options.ask_primary, with the client
- * as `arg`. It makes no new link, as a new session there would know nothing. */
-bool relay_ask_primary(void *arg, const char *query, int64_t *number_out);
+ * as `arg`. It tries only once to make a new link. */
+bool relay_ask_primary(void *arg, const char *query, bool may_connect, int64_t *number_out);
 /* Runner, before ReadyForQuery: tells a router the position of the log that covers all that the
  * session has read or written. */
 void relay_tell_position(struct client *client);

@@ -21,6 +21,7 @@ struct bind_params {
     const struct type **types;           /* in cx->arena; grows */
     const struct user_function *routine; /* whose parameters these are, by name too; or NULL */
     bool is_closed;                      /* there are no more than `count` */
+    bool is_ascii;                       /* texts among them have the collation "C" */
     bool gives_result; /* the statement gets one column, of the result type of `routine` */
     struct bind_variables *variables; /* their names in PL/pgSQL (variables.h); or NULL */
 };

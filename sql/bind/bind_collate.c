@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
+#include "sql/func/ascii_calls.h"
 #include "sql/types/collation.h"
 #include "sql/types/postgres_names.h"
 
@@ -52,15 +53,50 @@ enum { LOWER_OID = 870, UPPER_OID = 871, TRANSLATE_OID = 878 };
 static const char *const letters[] = {"abcdefghijklmnopqrstuvwxyz",
                                       "ABCDEFGHIJKLMNOPQRSTUVWXYZ"};
 
-/* A collation that a column was declared with takes precedence over the default one. */
+static bool
+knows_ascii_only(uint32_t oid)
+{
+    const struct collation *collation = collation_by_oid(oid);
+    return collation != NULL && collation->locale != NULL &&
+           (strcmp(collation->locale, "C") == 0 || strcmp(collation->locale, "POSIX") == 0);
+}
+
+/* A literal with COLLATE counts as text until it gets a type. */
+static uint32_t
+usual_collation(const struct expr *expr)
+{
+    bool is_text = expr->type == TYPE_UNKNOWN && expr->collation != NULL;
+    return type_collation(is_text ? TYPE_TEXT : expr->type);
+}
+
+/* The call that has the arguments: a user's function that returns a set is one level down. */
+static const struct expr *
+call_in(const struct expr *expr)
+{
+    return expr->kind == EXPR_SET_CALL && expr->op.user_call != NULL ? expr->args[0] : expr;
+}
+
+static bool
+follows_collation(const struct expr *call)
+{
+    const struct func *func = call->kind == EXPR_SET_CALL ? &call->op.set_func->func
+                              : call->kind == EXPR_FUNC || call->kind == EXPR_ANY_ARRAY
+                                  ? call->op.func
+                                  : NULL;
+    return func != NULL && func_follows_collation(func);
+}
+
+/* Any other collation takes precedence over the default one. 0: no operand has one. */
 static uint32_t
 operands_collation(const struct expr *expr)
 {
     unsigned count =
         expr->arg_count - (expr->kind == EXPR_AGGREGATE ? expr->op.order_only_count : 0);
     uint32_t found = 0;
-    for (unsigned i = 0; found == 0 && i < count; i++) {
-        found = expr_collation(expr->args[i]);
+    for (unsigned i = 0; (found == 0 || found == COLLATION_DEFAULT) && i < count; i++) {
+        uint32_t own = expr_collation(expr->args[i]);
+        own = own != 0 ? own : usual_collation(expr->args[i]);
+        found = own != 0 ? own : found;
     }
     return found;
 }
@@ -68,18 +104,24 @@ operands_collation(const struct expr *expr)
 uint32_t
 expr_collation(const struct expr *expr)
 {
-    uint32_t usual = type_collation(expr->type), found;
-    if (usual == 0) {
+    uint32_t usual = usual_collation(expr), found;
+    if (usual == 0 || (expr->collation == NULL && expr_calls(expr, "record_field"))) {
         return 0;
     }
+    const struct expr *call = call_in(expr);
     if (expr->collation != NULL) {
         found = collation_by_name(expr->collation)->oid;
     } else if (expr->kind == EXPR_COLUMN) {
         found = expr->column.collation;
+    } else if (expr->kind == EXPR_PARAM) {
+        found = expr->param_collation;
     } else if (expr->kind == EXPR_SUBQUERY || expr->kind == EXPR_ARRAY_SUBQUERY) {
         found = query_column_collation(expr->op.subquery, 0);
     } else {
-        found = operands_collation(expr);
+        found = operands_collation(call);
+        if (follows_collation(call) && call->op.is_ascii && !knows_ascii_only(found)) {
+            found = COLLATION_C; /* as its stored text said */
+        }
     }
     return found == usual ? 0 : found;
 }
@@ -96,6 +138,42 @@ query_column_collation(const struct query *query, unsigned column_no)
     return column_no < count ? expr_collation(targets[column_no].expr) : 0;
 }
 
+bool
+query_column_is_ascii(const struct query *query, unsigned column_no)
+{
+    uint32_t own = query_column_collation(query, column_no);
+    return knows_ascii_only(own != 0 ? own : usual_collation(query->targets[column_no].expr));
+}
+
+static uint32_t
+values_collation(const struct range *range, unsigned column_no)
+{
+    uint32_t found = 0;
+    for (unsigned i = 0; found == 0 && i < range->row_count; i++) {
+        found = expr_collation(range->rows[i][column_no]);
+    }
+    return found;
+}
+
+/* Only a call that gives one plain column passes its collation on. */
+static uint32_t
+calls_collation(const struct range *range, unsigned column_no)
+{
+    for (unsigned i = 0; i < range->call_count; i++) {
+        const struct expr *call = range->calls[i];
+        const struct type *row = range->call_rows[i];
+        unsigned count = row != NULL ? row->field_count
+                         : call->kind == EXPR_SET_CALL
+                             ? MAX(call->op.set_func->column_count, 1U)
+                             : 1;
+        if (column_no < count) {
+            return row == NULL && count == 1 ? expr_collation(call) : 0;
+        }
+        column_no -= count;
+    }
+    return 0;
+}
+
 uint32_t
 range_column_collation(const struct range *range, unsigned column_no)
 {
@@ -105,22 +183,24 @@ range_column_collation(const struct range *range, unsigned column_no)
     if (range->table != NULL && column_no < range->table->column_count) { /* or a view */
         return range->table->columns[column_no].collation;
     }
-    const struct query *query = range->kind == RANGE_SUBQUERY ? range->subquery
-                                : range->kind == RANGE_WITH   ? range->with->query
-                                                              : NULL;
-    return query != NULL ? query_column_collation(query, column_no) : 0;
+    switch (range->kind) {
+    case RANGE_SUBQUERY:
+        return query_column_collation(range->subquery, column_no);
+    case RANGE_WITH:
+    case RANGE_WORKING:
+        return query_column_collation(range->with->query, column_no);
+    case RANGE_VALUES:
+        return values_collation(range, column_no);
+    case RANGE_FUNCTION:
+        return calls_collation(range, column_no);
+    default:
+        return 0;
+    }
 }
 
+/* upper(), lower() and ILIKE of text. */
 static bool
-knows_ascii_only(uint32_t oid)
-{
-    const struct collation *collation = collation_by_oid(oid);
-    return collation != NULL && collation->locale != NULL &&
-           (strcmp(collation->locale, "C") == 0 || strcmp(collation->locale, "POSIX") == 0);
-}
-
-static bool
-depends_on_case(const struct expr *call)
+becomes_translate(const struct expr *call)
 {
     const struct func *func = call->kind == EXPR_FUNC ? call->op.func : NULL;
     if (func == NULL || call->arg_count == 0 || call->args[0]->type != TYPE_TEXT) {
@@ -130,10 +210,36 @@ depends_on_case(const struct expr *call)
            strcmp(func->name, "texticlike") == 0 || strcmp(func->name, "texticnlike") == 0;
 }
 
-bool
-call_overrides_collation(const struct expr *call)
+/* arg_count: there is none. */
+static unsigned
+first_collatable(const struct expr *call)
 {
-    return depends_on_case(call) && knows_ascii_only(operands_collation(call));
+    unsigned no = 0;
+    while (no < call->arg_count && type_collation(call->args[no]->type) == 0) {
+        no++;
+    }
+    return no;
+}
+
+const char *
+call_written_collation(const struct expr *expr, bool is_stored, unsigned *arg_no_out)
+{
+    *arg_no_out = 0;
+    if (!follows_collation(expr)) {
+        return NULL;
+    }
+    *arg_no_out = first_collatable(expr);
+    bool is_implied = !is_stored && knows_ascii_only(operands_collation(expr));
+    /* The text leaves out a COLLATE that the statement had. */
+    bool is_named = false;
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        is_named |= expr->args[i]->collation != NULL;
+    }
+    if (*arg_no_out == expr->arg_count ||
+        (expr->op.is_ascii == is_implied && (is_stored || !is_named))) {
+        return NULL;
+    }
+    return expr->op.is_ascii ? "C" : "default";
 }
 
 static bool
@@ -149,7 +255,7 @@ call_ascii_case_func(const struct expr *call)
     for (unsigned from = 0; call->op.func->oid == TRANSLATE_OID && from < 2; from++) {
         if (is_text_constant(call->args[1], letters[from]) &&
             is_text_constant(call->args[2], letters[1 - from]) &&
-            knows_ascii_only(expr_collation(call->args[0]))) {
+            knows_ascii_only(operands_collation(call))) {
             return func_by_oid(from == 0 ? UPPER_OID : LOWER_OID);
         }
     }
@@ -175,6 +281,10 @@ change_ascii_case(struct binder *b, struct expr *text, bool to_upper)
 static void
 restrict_to_ascii(struct binder *b, struct expr *call)
 {
+    if (!becomes_translate(call)) {
+        call->op.is_ascii = true;
+        return;
+    }
     const struct func *func = call->op.func;
     if (func->oid == LOWER_OID || func->oid == UPPER_OID) {
         *call = *change_ascii_case(b, call->args[0], func->oid == UPPER_OID);
@@ -186,28 +296,44 @@ restrict_to_ascii(struct binder *b, struct expr *call)
     call->args[1] = change_ascii_case(b, call->args[1], false);
 }
 
-/* `named` is the collation that COLLATE gave an operand, or NULL. A stored text has had the
- * collations of its columns applied before it was stored. */
-static void
-apply_collation(struct binder *b, const char *named, struct expr *call)
+static bool
+is_stored_text(const struct binder *b)
 {
-    bool is_stored = b->stored_query || b->stored_over != NULL;
-    if (depends_on_case(call) && knows_ascii_only(named != NULL ? collation_by_name(named)->oid
-                                                  : is_stored   ? 0
-                                                                : operands_collation(call))) {
-        restrict_to_ascii(b, call);
-    }
+    return b->stored_query || b->stored_over != NULL;
 }
 
-enum status
-bind__merge_collations(struct binder *b, struct expr *expr)
+/* Does a column that was declared with such a collation reach `expr`? */
+static bool
+has_ascii_column(const struct expr *expr)
 {
-    const char *found = NULL;
-    if (expr->collation != NULL || expr->kind == EXPR_AGGREGATE || expr_makes_row(expr)) {
-        return STATUS_OK;
+    bool has = expr->kind == EXPR_COLUMN && knows_ascii_only(expr->column.collation);
+    for (unsigned i = 0; !has && i < expr->arg_count; i++) {
+        has = type_collation(expr->args[i]->type) != 0 && has_ascii_column(expr->args[i]);
     }
-    for (unsigned i = 0; i < expr->arg_count; i++) {
-        const struct expr *arg = expr->args[i];
+    return has;
+}
+
+/* `named` is the collation that COLLATE gave an operand, or NULL. */
+static bool
+is_restricted(const struct binder *b, const char *named, const struct expr *call)
+{
+    if (b->collates_as_0_6_0 &&
+        (!becomes_translate(call) || (named == NULL && !has_ascii_column(call)))) {
+        return false;
+    }
+    if (named != NULL) {
+        return knows_ascii_only(collation_by_name(named)->oid);
+    }
+    return !is_stored_text(b) && knows_ascii_only(operands_collation(call));
+}
+
+/* The collation that COLLATE gave an operand of `call`; NULL: none. */
+static enum status
+find_named(struct binder *b, const struct expr *call, const char **named_out)
+{
+    const char *found = *named_out = NULL;
+    for (unsigned i = 0; i < call->arg_count; i++) {
+        const struct expr *arg = call->args[i];
         if (arg->kind == EXPR_CAST && !arg->op.cast_explicit && arg->collation == NULL) {
             arg = arg->args[0];
         }
@@ -218,7 +344,26 @@ bind__merge_collations(struct binder *b, struct expr *expr)
         }
         found = found != NULL ? found : arg->collation;
     }
-    apply_collation(b, found, expr);
-    expr->collation = found != NULL && type_collation(expr->type) != 0 ? found : NULL;
+    *named_out = found;
+    return STATUS_OK;
+}
+
+enum status
+bind__merge_collations(struct binder *b, struct expr *expr)
+{
+    const char *named;
+    if (expr->collation != NULL || expr->kind == EXPR_AGGREGATE || expr_makes_row(expr)) {
+        return STATUS_OK;
+    }
+    struct expr *call = call_in(expr) == expr ? expr : expr->args[0];
+    TRY(find_named(b, call, &named));
+    if (follows_collation(call) && is_restricted(b, named, call)) {
+        restrict_to_ascii(b, call);
+    }
+    /* In a stored text, COLLATE is a mark of one call. */
+    for (unsigned i = 0; named != NULL && is_stored_text(b) && i < call->arg_count; i++) {
+        call->args[i]->collation = NULL;
+    }
+    expr->collation = !is_stored_text(b) && type_collation(expr->type) != 0 ? named : NULL;
     return STATUS_OK;
 }

@@ -112,8 +112,11 @@ covers(struct binder *b, const struct table_def *table, const struct index_def *
 
 static enum status
 infer_arbiters(struct binder *b, struct scope *scope, const struct ast_conflict *ast,
-               const struct expr *condition, struct conflict_clause *clause)
+               struct conflict_clause *clause)
 {
+    struct expr *condition;
+    scope->clause = CLAUSE_WHERE;
+    TRY(bind__condition(b, scope, ast->predicate, "WHERE", &condition));
     const struct table_def *table = scope->query->table;
     struct conflict_target target = {
         .count = ast->column_count,
@@ -129,6 +132,22 @@ infer_arbiters(struct binder *b, struct scope *scope, const struct ast_conflict 
         if (fits) {
             clause->arbiters[clause->arbiter_count++] = table->indexes[i].id;
         }
+    }
+    return STATUS_OK;
+}
+
+/* Release 0.6.0 applied collations to fewer calls. An index that it has made keeps that
+ * meaning, and is still found by the text that made it. */
+static enum status
+infer_any_arbiters(struct binder *b, struct scope *scope, const struct ast_conflict *ast,
+                   struct conflict_clause *clause)
+{
+    TRY(infer_arbiters(b, scope, ast, clause));
+    if (clause->arbiter_count == 0) {
+        b->collates_as_0_6_0 = true;
+        enum status status = infer_arbiters(b, scope, ast, clause);
+        b->collates_as_0_6_0 = false;
+        TRY(status);
     }
     return clause->arbiter_count > 0
                ? STATUS_OK
@@ -168,10 +187,7 @@ find_arbiters(struct binder *b, struct scope *scope, const struct ast_conflict *
         return arbiter_of_constraint(b, table, ast->constraint, clause);
     }
     if (ast->column_count > 0) {
-        struct expr *predicate;
-        scope->clause = CLAUSE_WHERE;
-        TRY(bind__condition(b, scope, ast->predicate, "WHERE", &predicate));
-        return infer_arbiters(b, scope, ast, predicate, clause);
+        return infer_any_arbiters(b, scope, ast, clause);
     }
     if (ast->action == AST_CONFLICT_UPDATE) {
         enum status status =

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/variables.h"
+#include "sql/types/collation.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -87,6 +88,7 @@ bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
     struct expr *expr =
         bind__new(b, EXPR_PARAM, type == TYPE_INVALID ? TYPE_UNKNOWN : type, ast->position);
     expr->param_no = no;
+    expr->param_collation = params->is_ascii ? COLLATION_C : 0;
     *expr_out = expr;
     if (params->is_closed) { /* such values were checked when they were made */
         return STATUS_OK;

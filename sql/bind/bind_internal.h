@@ -155,6 +155,7 @@ struct binder {
     const struct open_view *views;
     uint32_t view_owner;                  /* for struct query */
     const struct user_function *function; /* whose body this is; else NULL */
+    bool collates_as_0_6_0;               /* see infer_any_arbiters() */
     bool is_default;                      /* of a column: a wrong type has another message */
 };
 

@@ -184,7 +184,7 @@ op_equal(const struct expr *a, const struct expr *b)
            a->op.window_no == b->op.window_no && a->op.window_func == b->op.window_func &&
            a->op.set_func == b->op.set_func && a->op.set_column == b->op.set_column &&
            a->op.negated == b->op.negated && a->op.distinct == b->op.distinct && same_query &&
-           may_cut(a) == may_cut(b);
+           a->op.is_ascii == b->op.is_ascii && may_cut(a) == may_cut(b);
 }
 
 const struct value *

@@ -1,7 +1,9 @@
 /* collate.h: the collation that an expression has from its columns or from COLLATE.
  *
  * The binder turns upper(), lower() and ILIKE under an ASCII-only collation into calls of
- * translate(). So stored texts, plans and index programs need no collations.
+ * translate(), which every release computes alike. Other calls that follow the collation get
+ * the flag `is_ascii`. A stored text marks those with COLLATE "C", and no other collation
+ * counts in it. So a definition keeps the meaning that it had when it was made.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -12,8 +14,12 @@ uint32_t expr_collation(const struct expr *expr);
 uint32_t query_column_collation(const struct query *query, unsigned column_no);
 uint32_t range_column_collation(const struct range *range, unsigned column_no);
 
-/* Is this a call of upper(), lower() or ILIKE that knows all letters although its operands'
- * collation does not? Its text needs COLLATE "default". */
-bool call_overrides_collation(const struct expr *call);
+/* Has this output column a collation that knows only ASCII letters? */
+bool query_column_is_ascii(const struct query *query, unsigned column_no);
+
+/* The COLLATE that the text of `expr` needs at argument *arg_no_out, to be read as the same
+ * call again. NULL: none. */
+const char *call_written_collation(const struct expr *expr, bool is_stored,
+                                   unsigned *arg_no_out);
 /* upper() or lower() if the binder makes this call of translate() out of it; else NULL. */
 const struct func *call_ascii_case_func(const struct expr *call);

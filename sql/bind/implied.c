@@ -159,6 +159,7 @@ is_in_array(const struct expr *any, const struct expr *given)
     const struct expr *array = listed_array(any);
     struct expr test = {.kind = EXPR_FUNC, .type = TYPE_BOOL, .typmod = -1, .arg_count = 2};
     test.op.func = any->op.func;
+    test.op.is_ascii = any->op.is_ascii;
     for (unsigned i = 0; array != NULL && i < array->arg_count; i++) {
         struct expr element = *array->args[i];
         element.type = any->args[1]->type->element_type;

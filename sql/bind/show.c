@@ -564,32 +564,11 @@ show_user_call(struct shower *s, const struct expr *expr)
     return STATUS_OK;
 }
 
-/* upper(), lower() or ILIKE that knows all letters, of a column whose collation does not. */
-static enum status
-show_with_default_collation(struct shower *s, const struct expr *call, const char *sign)
-{
-    if (sign == NULL) {
-        TRY(show_builtin_name(s, call->op.func, call->args, call->arg_count));
-    }
-    buf_append_text(s->out, "(((");
-    TRY(show__expr(s, call->args[0], true));
-    buf_append_text(s->out, ") COLLATE \"default\")");
-    if (call->arg_count == 2) {
-        buf_printf(s->out, "%s ", sign == NULL ? "," : arena_printf(s->cx->arena, " %s", sign));
-        TRY(show_inside(s, call->args[1], true, call));
-    }
-    buf_append_text(s->out, ")");
-    return STATUS_OK;
-}
-
 static enum status
 show_call(struct shower *s, const struct expr *expr)
 {
     const char *sign = sign_of(expr);
     struct expr written;
-    if (s->form != EXPR_TEXT_STORED && call_overrides_collation(expr)) {
-        return show_with_default_collation(s, expr, sign);
-    }
     if (s->form != EXPR_TEXT_STORED && call_ascii_case_func(expr) != NULL) {
         written = *expr;
         written.op.func = call_ascii_case_func(expr);
@@ -874,10 +853,44 @@ show_sublink(struct shower *s, const struct expr *expr)
     return STATUS_OK;
 }
 
+/* Replaces a call by a copy in which one argument has the COLLATE that the call needs. */
+static enum status
+write_collation(struct shower *s, const struct expr **call_io)
+{
+    static const struct expr postfix = {.kind = EXPR_CAST};
+    const struct expr *call = *call_io;
+    unsigned no = 0;
+    const char *name = s->form == EXPR_TEXT_LINE /* a plan has no collations of columns */
+                           ? NULL
+                           : call_written_collation(call, s->form == EXPR_TEXT_STORED, &no);
+    if (name == NULL) {
+        return STATUS_OK;
+    }
+    struct arena *arena = s->cx->arena;
+    struct buf text = BUF_EMPTY, *out = s->out;
+    s->out = &text;
+    open_form(s);
+    enum status status = show_inside(s, call->args[no], true, &postfix);
+    buf_printf(&text, " COLLATE \"%s\"", name);
+    close_form(s);
+    s->out = out;
+    struct expr *copy = arena_new(arena, struct expr), *arg = arena_new(arena, struct expr);
+    *arg = (struct expr){.kind = EXPR_CAST, .type = call->args[no]->type, .typmod = -1};
+    arg->op.words = arena_strndup(arena, text.data, text.size);
+    buf_deinit(&text);
+    *copy = *call;
+    copy->args = arena_array(arena, struct expr *, call->arg_count);
+    memcpy(copy->args, call->args, call->arg_count * sizeof(struct expr *));
+    copy->args[no] = arg;
+    *call_io = copy;
+    return status;
+}
+
 enum status
 show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
 {
     TRY(thread_check_stack(s->cx->diag));
+    TRY(write_collation(s, &expr));
     if ((expr->kind == EXPR_FUNC || expr->kind == EXPR_CAST) && expr->op.words != NULL) {
         buf_append_text(s->out, expr->op.words);
         return STATUS_OK;

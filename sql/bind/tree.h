@@ -60,7 +60,10 @@ struct expr {
     const char *collation; /* named by COLLATE, here or in an operand; NULL: none */
     union {
         struct value constant;
-        unsigned param_no; /* from 1 */
+        struct {
+            unsigned param_no;        /* from 1 */
+            uint32_t param_collation; /* the binder's: its oid; 0: that of the type */
+        };
         struct {
             unsigned level, range_no, column_no; /* column_no from 0 */
             uint32_t collation; /* the binder's: its oid; 0: that of the type */
@@ -73,6 +76,7 @@ struct expr {
             const struct domain_check *domain; /* of CAST_DOMAIN; of a SET_CALL or NULL */
             bool distinct;                     /* aggregate: count(DISTINCT x) */
             bool negated;
+            bool is_ascii;         /* FUNC, ANY_ARRAY, SET_CALL: see collate.h */
             bool sql_syntax;       /* FUNC: was written EXTRACT(a FROM b) or the like */
             struct expr **untyped; /* FUNC: the fields of ROW(..) before literals became text */
             bool is_whole_row;     /* FUNC: a row of all columns of one range, t.* */

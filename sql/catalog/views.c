@@ -5,6 +5,7 @@
 #include "sql/func/builtin_proc.h"
 #include "sql/func/descriptions.h"
 #include "sql/func/func.h"
+#include "sql/func/func_session.h"
 #include "sql/types/collation.h"
 #include "sql/types/span.h"
 
@@ -344,6 +345,9 @@ view_sequence(const struct table_def *table, struct sql_context *cx, struct valu
     int64_t last = 0;
     bool is_called = false;
     TRY(sequence_read(cx->txn, table->id, &last, &is_called, cx->diag));
+    if (is_called && cx->session_hooks != NULL) {
+        cx->session_hooks->sequence_ask_last(cx, table->id.v, &last);
+    }
     struct value *v = view_rows_add(&rows);
     v[0] = value_i64(last);
     v[1] = value_i64(0); /* nothing is fetched ahead of the log by this count */

@@ -5,6 +5,7 @@
  * run mostly allocates nothing.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/key_program_internal.h"
+#include "sql/func/ascii_calls.h"
 #include "sql/types/datetime.h"
 #include "sql/types/text_style.h"
 #include "sql/types/zone.h"
@@ -44,6 +45,9 @@ note_functions(const struct px *px, struct key_basis *basis)
 {
     key_basis_add(basis, px->func);
     key_basis_add(basis, px->cast.func);
+    if (px->is_ascii) {
+        basis->release = MAX(basis->release, ASCII_CALLS_SINCE);
+    }
     for (unsigned i = 0; i < px->arg_count; i++) {
         note_functions(px->args[i], basis);
     }

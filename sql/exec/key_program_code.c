@@ -83,7 +83,8 @@ write_px(const struct px *px, unsigned depth, struct buf *out)
     buf_u8(out, (uint8_t)px->kind);
     bool good = write_type(px->type, out);
     buf_u32(out, (uint32_t)px->typmod);
-    buf_u8(out, (uint8_t)((px->cast_explicit ? 1 : 0) | (px->negated ? 2 : 0)));
+    buf_u8(out, (uint8_t)((px->cast_explicit ? 1 : 0) | (px->negated ? 2 : 0) |
+                          (px->is_ascii ? 4 : 0)));
     if (px->kind == EXPR_CONST) {
         return write_constant(px, out) && good;
     }
@@ -304,6 +305,7 @@ read_px(struct reading *r, unsigned depth)
     unsigned flags = read_u8(&r->in);
     px->cast_explicit = (flags & 1U) != 0;
     px->negated = (flags & 2U) != 0;
+    px->is_ascii = (flags & 4U) != 0;
     r->failed = r->failed || r->in.failed || depth > KEY_PROGRAM_DEPTH_MAX;
     if (r->failed) {
         return px;

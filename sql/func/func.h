@@ -30,6 +30,7 @@ struct func_call {
     unsigned arg_count;
     int32_t typmod; /* of a cast's target, else -1 */
     bool uses_zone; /* set by the _tz functions of jsonpath for the function that they share */
+    bool is_ascii;  /* the collation of its arguments knows only ASCII letters: ascii_calls.h */
     void *state;    /* the node's memory between batches (a compiled pattern); starts NULL */
     struct arena *state_arena; /* of the statement: lives as long as `state` */
     const struct arg_order

@@ -46,8 +46,15 @@ struct large_request {
 struct func_session_hooks {
     /* 25006 if maintenance mode forbids `call`, such as "nextval()". May be NULL. */
     enum status (*sequence_check)(struct sql_context *cx, const char *call);
-    /* nextval() and setval(.., true) gave `value` of this sequence to the session. */
-    void (*sequence_note)(struct sql_context *cx, uint32_t sequence, int64_t value);
+    /* nextval(), out of the session's cache of that sequence. */
+    enum status (*sequence_draw)(struct sql_context *cx, uint32_t sequence, int64_t *value_out,
+                                 struct diag *diag);
+    /* setval() has succeeded. It empties the cache, and sets currval() if `is_called`. */
+    void (*sequence_was_set)(struct sql_context *cx, uint32_t sequence, int64_t value,
+                             bool is_called);
+    /* Corrects the last_value of a sequence that was called: a replica only knows the end of
+     * the range that the primary has reserved. */
+    void (*sequence_ask_last)(struct sql_context *cx, uint32_t sequence, int64_t *value_io);
     /* currval(): false when the session has seen none yet (55000). */
     bool (*sequence_current)(struct sql_context *cx, uint32_t sequence, int64_t *value_out);
     /* lastval(): also the sequence that was used last; 0 if the primary has checked it. */

@@ -4,6 +4,7 @@
  * tried again, for what follows it matched already (as in globs). So it needs no recursion and
  * its work is at most text times pattern.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/ascii_calls.h"
 #include "sql/func/func_internal.h"
 #include "sql/types/unicode.h"
 
@@ -157,7 +158,9 @@ lower(struct func_call *call, struct slice text)
             if (waiter_work(WIDE_STEPS)) {
                 break;
             }
-            size += utf8_encode(unicode_lower(utf8_decode(text.data + at)), bytes + size);
+            uint32_t code = utf8_decode(text.data + at);
+            size += utf8_encode(func_knows_ascii_only(call) ? code : unicode_lower(code),
+                                bytes + size);
         }
     }
     return slice_make(bytes, size);

@@ -129,13 +129,30 @@ pi_f64(FUNC_PARAMETERS)
     }
     return STATUS_OK;
 }
+static uint64_t
+rotate(uint64_t x, unsigned bits)
+{
+    return x << bits | x >> (64 - bits);
+}
+
+/* xoroshiro128** (Blackman and Vigna), over the first two words that rng_seed() fills. With
+ * that generator and 52 bits of each number, a seed gives the series of PostgreSQL 15. */
+static double
+next_random(uint64_t state[2])
+{
+    uint64_t number = rotate(state[0] * 5, 7) * 9, mixed = state[0] ^ state[1];
+    state[0] = rotate(state[0], 24) ^ mixed ^ mixed << 16;
+    state[1] = rotate(mixed, 37);
+    return (double)(number >> 12) * 0x1p-52;
+}
+
 enum status
 random_f64(FUNC_PARAMETERS)
 {
     UNUSED(args);
     ASSERT(call->cx != NULL && call->cx->rng != NULL);
     for (unsigned i = 0; i < count; i++) {
-        ((double *)result->data)[i] = rng_double(call->cx->rng);
+        ((double *)result->data)[i] = next_random(call->cx->rng->state);
     }
     return STATUS_OK;
 }
@@ -151,9 +168,7 @@ DEFINE_ROWS(setseed, 1)
         buf_deinit(&text);
         return status;
     }
-    uint64_t bits = 0;
-    memcpy(&bits, &v[0].f64, 8);
-    rng_seed(call->cx->rng, bits);
+    rng_seed(call->cx->rng, (uint64_t)(int64_t)((0x1p52 - 1) * v[0].f64));
     out->bytes = slice_make(NULL, 0);
     return STATUS_OK;
 }

@@ -1,6 +1,7 @@
 /* regex.c: ~ ~* !~ !~*, regexp_replace and friends. A compiled constant pattern is kept in
  * call->state.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/ascii_calls.h"
 #include "sql/func/key_basis.h"
 #include "sql/func/regex_internal.h"
 #include "sql/func/regex_pcre2.h"
@@ -39,8 +40,10 @@ regex__get(struct func_call *call, struct slice pattern, const struct regex_opti
     regex = arena_new(arena, struct regex);
     regex->source = arena_copy(arena, pattern);
     regex->options = *options;
+    struct regex_options collated = *options;
+    collated.ascii_only = func_knows_ascii_only(call);
     TRY(func_follows_release(call, OWN_MATCHER_SINCE)
-            ? pattern_compile(arena, regex->source, *options, &regex->pattern, call->diag)
+            ? pattern_compile(arena, regex->source, collated, &regex->pattern, call->diag)
             : regex_pcre2__compile(call, arena, regex->source, options, &regex->pcre2));
     if (keep) {
         call->state = regex;

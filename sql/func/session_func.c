@@ -408,12 +408,11 @@ DEFINE_ROWS(next_identity, 1)
     TRY(sequence_ready(call, "nextval() outside a transaction"));
     TRY(check_change(call, "nextval()"));
     struct object_id sequence = {v[0].u32};
-    TRY(name_sequence(call, v, sequence_next(call->cx->txn, sequence, &out->i64, call->diag)));
     const struct func_session_hooks *hooks = hooks_of(call);
-    if (hooks->sequence_note != NULL) {
-        hooks->sequence_note(call->cx, v[0].u32, out->i64);
-    }
-    return STATUS_OK;
+    return name_sequence(call, v,
+                         hooks->sequence_draw != NULL
+                             ? hooks->sequence_draw(call->cx, sequence.v, &out->i64, call->diag)
+                             : sequence_next(call->cx->txn, sequence, &out->i64, call->diag));
 }
 DEFINE_ROWS(nextval, 1)
 {
@@ -430,8 +429,8 @@ set_sequence(struct func_call *call, const struct value *v, bool is_called, stru
     TRY(name_sequence(call, v,
                       sequence_set(call->cx->txn, sequence, v[1].i64, is_called, call->diag)));
     const struct func_session_hooks *hooks = hooks_of(call);
-    if (is_called && hooks->sequence_note != NULL) {
-        hooks->sequence_note(call->cx, v[0].u32, v[1].i64);
+    if (hooks->sequence_was_set != NULL) {
+        hooks->sequence_was_set(call->cx, v[0].u32, v[1].i64, is_called);
     }
     out->i64 = v[1].i64;
     return STATUS_OK;
@@ -506,6 +505,9 @@ DEFINE_ROWS(sequence_last_value, 1)
     TRY(require_of_sequence(call, v[0].u32, RIGHT_USAGE | RIGHT_SELECT));
     TRY(sequence_read(call->cx->txn, (struct object_id){v[0].u32}, &out->i64, &is_called,
                       call->diag));
+    if (is_called && hooks_of(call)->sequence_ask_last != NULL) {
+        hooks_of(call)->sequence_ask_last(call->cx, v[0].u32, &out->i64);
+    }
     out->is_null = !is_called;
     return STATUS_OK;
 }

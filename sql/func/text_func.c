@@ -1,5 +1,6 @@
 /* text_func.c: functions of texts and byte strings: parts, lengths, case, trimming, padding.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/ascii_calls.h"
 #include "sql/func/func_internal.h"
 #include "sql/types/lookup3.h"
 #include "sql/types/unicode.h"
@@ -78,7 +79,8 @@ static enum status
 change_case(struct func_call *call, struct slice text, int mode, struct value *out)
 {
     TRY(func__check_room(call, call->arena, text.size * 2));
-    if (mode != CASE_TITLE && utf8_is_ascii(text)) {
+    bool ascii_only = func_knows_ascii_only(call);
+    if (mode != CASE_TITLE && (ascii_only || utf8_is_ascii(text))) {
         out->bytes = change_ascii(call, text, mode);
         return STATUS_OK;
     }
@@ -91,8 +93,10 @@ change_case(struct func_call *call, struct slice text, int mode, struct value *o
         }
         uint32_t code = utf8_decode(text.data + at);
         bool upper = mode == CASE_UPPER || (mode == CASE_TITLE && !in_word);
-        in_word = mode == CASE_TITLE && unicode_is(UNICODE_ALNUM, code);
-        size += utf8_encode(upper ? unicode_upper(code) : unicode_lower(code), bytes + size);
+        bool is_known = code < 0x80 || !ascii_only;
+        in_word = mode == CASE_TITLE && is_known && unicode_is(UNICODE_ALNUM, code);
+        code = !is_known ? code : upper ? unicode_upper(code) : unicode_lower(code);
+        size += utf8_encode(code, bytes + size);
     }
     out->bytes = slice_make(bytes, size);
     return STATUS_OK;

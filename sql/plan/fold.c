@@ -51,6 +51,7 @@ call_constant(struct sql_context *cx, const struct func *func, struct px *px, st
         .result_type = px->type,
         .arg_count = px->arg_count,
         .typmod = px->typmod,
+        .is_ascii = px->is_ascii,
         .state_arena = cx->arena,
     };
     struct vector result;

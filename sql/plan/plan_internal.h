@@ -35,6 +35,7 @@ struct px {
     bool is_ordered;  /* volatile, and must run row by row: call_order.c */
     bool of_executor; /* EXPR_PARAM */
     bool cast_explicit, negated;
+    bool is_ascii;         /* for struct func_call */
     bool has_operand;      /* CASE: the last argument is what the conditions read as a slot */
     unsigned operand_slot; /* the first behind those of the input */
     unsigned no;           /* slot or parameter, from 0 */
@@ -240,6 +241,7 @@ struct plan_set_call {
         row; /* the call gives values of this type, and their fields are the columns; or NULL */
     struct px *check;             /* of the domains in what `function` gives; or NULL */
     bool is_volatile, is_ordered; /* as of a px, with the arguments */
+    bool is_ascii;                /* for struct func_call */
     /* In FROM: it runs to its end at once, and again only for another row in its arguments. */
     bool keeps_rows;
 };

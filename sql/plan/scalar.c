@@ -337,6 +337,7 @@ take_operation(struct planner *pl, const struct expr *expr, struct px *px)
     px->negated = expr->op.negated;
     if (uses_func(expr->kind)) {
         px->func = expr->op.func;
+        px->is_ascii = expr->op.is_ascii;
         px->is_volatile = px->func != NULL && px->func->volatility == VOLATILITY_VOLATILE;
         px->is_ordered = plan__note_call(pl, px->func);
         px->is_safe = px->func != NULL && func_operator_name(px->func) != NULL;

@@ -32,6 +32,7 @@ compile_call(struct planner *pl, const struct expr *expr, const struct layout *l
     }
     TRY(plan__require_call(pl, expr));
     out->function = expr->op.set_func;
+    out->is_ascii = expr->op.is_ascii;
     out->column_count = MAX(out->function->column_count, 1U);
     out->is_volatile = out->function->func.volatility == VOLATILITY_VOLATILE;
     out->is_ordered = plan__note_call(pl, &out->function->func);

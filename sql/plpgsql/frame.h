@@ -26,8 +26,9 @@ struct pl_frame {
     /* The EXIT, CONTINUE or RETURN that statements are being left for; NULL: none. */
     const struct pl_statement *leaving;
     uint64_t row_count;
-    const struct diag *caught; /* in a handler; else NULL */
-    bool has_context;          /* the error on its way out names this call already */
+    const struct diag *caught;          /* in a handler; else NULL */
+    const struct pl_statement *running; /* the innermost; for the CONTEXT of warnings */
+    bool has_context;                   /* the error on its way out names this call already */
 };
 
 #define pl__error(frame, condition, ...)                                                       \
@@ -66,10 +67,12 @@ MUST_CHECK enum status pl__evaluate_text(struct pl_frame *f, struct pl_sql *sql,
 struct pl_rows {
     const struct pl_statement *statement;
     enum status (*take)(struct pl_frame *f, struct pl_rows *rows, struct typed_value row);
-    bool is_done;              /* set by `take` */
-    bool has_result, changes;  /* set before the first row */
-    uint64_t taken_count;      /* before this row */
-    uint64_t row_count;        /* at the end: ROW_COUNT */
+    bool is_done;                 /* set by `take` */
+    bool has_result, changes;     /* set before the first row */
+    uint64_t taken_count;         /* before this row */
+    uint64_t row_count;           /* at the end: ROW_COUNT */
+    struct bind_params arguments; /* of EXECUTE .. USING; set before the first row */
+    struct value *argument_values;
     struct typed_value no_row; /* at the end, if none was taken: NULL in each column */
 };
 MUST_CHECK enum status pl__each_row(struct pl_frame *f, struct pl_rows *rows);
@@ -78,6 +81,16 @@ MUST_CHECK enum status pl__each_row(struct pl_frame *f, struct pl_rows *rows);
 MUST_CHECK enum status pl__run_list(struct pl_frame *f, const struct pl_statement *list);
 /* Gives an error its line of CONTEXT, once. `where` is "at RAISE" or the like. */
 enum status pl__locate(struct pl_frame *f, enum status status, int line, const char *where);
+/* Sends the failure in cx->diag as a warning, and clears it. */
+void pl__warn(struct pl_frame *f);
+
+/* ---- extra_checks.c ---- */
+bool pl__checks(const struct pl_frame *f, enum extra_check check); /* as error or as warning */
+/* strict_multi_assignment, where a row goes into `target_count` variables or fields. */
+MUST_CHECK enum status pl__check_width(struct pl_frame *f, unsigned field_count,
+                                       unsigned target_count);
+/* Fails because INTO has got no row, or a second one. That may be only a warning. */
+MUST_CHECK enum status pl__report_row_count(struct pl_frame *f, const struct pl_rows *rows);
 
 /* ---- run_errors.c ---- */
 /* The body of a block that has handlers. */

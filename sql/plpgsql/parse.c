@@ -326,11 +326,29 @@ pl__statements(struct pl_parser *p, struct pl_statement **list_out)
     return STATUS_OK;
 }
 
+/* The directives of a body take precedence. */
+static void
+read_settings(struct pl_parser *p)
+{
+    const struct settings *settings = &p->session->settings;
+    const char *conflict = settings_get(settings, "plpgsql.variable_conflict");
+    p->conflict = strcmp(conflict, "use_variable") == 0 ? CONFLICT_USES_VARIABLE
+                  : strcmp(conflict, "use_column") == 0 ? CONFLICT_USES_COLUMN
+                                                        : CONFLICT_IS_ERROR;
+    p->program->prints_strict_params =
+        strcmp(settings_get(settings, "plpgsql.print_strict_params"), "on") == 0;
+}
+
 static enum status
 read_directive(struct pl_parser *p)
 {
+    if (pl__take(p, "print_strict_params")) {
+        p->program->prints_strict_params = pl__is(p->at, "on");
+        return pl__expect(p, "on off");
+    }
     if (!pl__take(p, "variable_conflict")) {
-        return pl__unsupported(p, "a directive other than #variable_conflict");
+        return pl__unsupported(
+            p, "a directive other than #variable_conflict and #print_strict_params");
     }
     p->conflict = pl__is(p->at, "use_variable") ? CONFLICT_USES_VARIABLE
                   : pl__is(p->at, "use_column") ? CONFLICT_USES_COLUMN
@@ -351,6 +369,7 @@ read_program(struct pl_parser *p)
                                 : arena_strndup(p->arena, signature.data, signature.size);
     buf_deinit(&signature);
     TRY(status);
+    read_settings(p);
     while (pl__take(p, "#")) {
         TRY(read_directive(p));
     }

@@ -170,6 +170,27 @@ read_variable(struct pl_parser *p, const char *name)
     return STATUS_OK;
 }
 
+/* As in PostgreSQL, only CREATE FUNCTION makes this check. */
+static enum status
+check_shadowing(struct pl_parser *p, const char *name)
+{
+    struct sql_session *session = p->session;
+    unsigned taken, errors = session->settings.extra_errors;
+    if (!p->routine->is_checked ||
+        ((errors | session->settings.extra_warnings) & EXTRA_SHADOWED_VARIABLES) == 0 ||
+        variable_find(p->names, &name, 1, &taken) == NULL) {
+        return STATUS_OK;
+    }
+    pl__fail(p, SQLSTATE_DUPLICATE_ALIAS,
+             "variable \"%s\" shadows a previously defined variable", name);
+    if ((errors & EXTRA_SHADOWED_VARIABLES) != 0) {
+        return STATUS_INVALID;
+    }
+    session__report(session, session->sink, "WARNING", p->diag);
+    diag_clear(p->diag);
+    return STATUS_OK;
+}
+
 static enum status
 read_declaration(struct pl_parser *p, const struct variable_name *outer)
 {
@@ -181,6 +202,7 @@ read_declaration(struct pl_parser *p, const struct variable_name *outer)
             return pl__syntax_error(p, "duplicate declaration");
         }
     }
+    TRY(check_shadowing(p, name));
     if (pl__is(p->at, "CURSOR SCROLL NO")) {
         return pl__unsupported(p, "a cursor variable");
     }

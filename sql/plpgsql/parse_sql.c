@@ -194,7 +194,7 @@ limit_rows(struct pl_parser *p, const struct pl_statement *s)
 {
     struct ast_statement *tree = tree_of(s->sql);
     if (s->targets != NULL && tree->kind == AST_SELECT && tree->select.limit == NULL) {
-        tree->select.limit = arena_new(p->arena, struct ast_expr);
+        tree->select.limit = s->sql->limit = arena_new(p->arena, struct ast_expr);
         *tree->select.limit =
             (struct ast_expr){.kind = AST_INTEGER, .integer = 1 + s->is_strict};
     }

@@ -1,4 +1,4 @@
-/* program.h: a body in PL/pgSQL as a tree. Only the plans in it change after parsing.
+/* program.h: a body in PL/pgSQL as a tree. Only plans and limits change after parsing.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -11,6 +11,7 @@ struct pl_sql {
     struct sql_prepared *prepared;
     const char *text;                /* as CONTEXT shows it */
     const char *noun;                /* "SQL statement", "SQL expression" .. */
+    struct ast_expr *limit;          /* that INTO has added; NULL: none */
     struct bind_variables variables; /* the arrays are made when it first runs */
 };
 
@@ -125,6 +126,7 @@ struct pl_program {
     struct pl_statement *block;
     struct row_shape *shapes; /* all that its records have had, each once */
     bool has_dynamic_sql;
+    bool prints_strict_params;
 };
 
 /* ---- conditions.c ---- */

@@ -21,21 +21,38 @@ pl__locate(struct pl_frame *f, enum status status, int line, const char *where)
     return status;
 }
 
-static enum status
-run_statement(struct pl_frame *f, const struct pl_statement *s)
-{
-    static const struct {
-        const char *where;
-        pl_run_fn *run;
-    } kinds[] = {
+static const struct {
+    const char *where;
+    pl_run_fn *run;
+} kinds[] = {
 #define PL_STATEMENT(kind, name, run) [PL_##kind] = {"at " name, pl__run_##run},
 #include "sql/plpgsql/statements.def"
 #undef PL_STATEMENT
-    };
+};
+
+void
+pl__warn(struct pl_frame *f)
+{
+    struct sql_session *session = f->call->session;
+    if (f->running != NULL) {
+        routine__add_context(f->cx->diag, "PL/pgSQL function %s line %d %s",
+                             f->program->signature, f->running->line,
+                             kinds[f->running->kind].where);
+    }
+    session__report(session, session->sink, "WARNING", f->cx->diag);
+    diag_clear(f->cx->diag);
+}
+
+static enum status
+run_statement(struct pl_frame *f, const struct pl_statement *s)
+{
+    const struct pl_statement *outer = f->running;
     struct arena_mark mark = arena_mark(&f->scratch);
     enum status status = thread_check_stack(f->cx->diag);
     if (status == STATUS_OK) {
+        f->running = s;
         status = kinds[s->kind].run(f, s);
+        f->running = outer;
     }
     arena_rewind(&f->scratch, mark);
     return pl__locate(f, status, s->line, kinds[s->kind].where);

@@ -125,8 +125,8 @@ enum status
 pl__run_assert(struct pl_frame *f, const struct pl_statement *s)
 {
     const char *message = NULL;
-    bool holds;
-    TRY(pl__test(f, s->sql, &holds));
+    bool holds = true;
+    TRY(f->call->session->settings.checks_asserts ? pl__test(f, s->sql, &holds) : STATUS_OK);
     if (holds) {
         return STATUS_OK;
     }

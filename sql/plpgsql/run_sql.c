@@ -38,6 +38,7 @@ describe_variables(struct pl_frame *f, struct pl_sql *sql)
                                  .capacity = count,
                                  .types = arena_array(arena, const struct type *, count),
                                  .is_closed = true,
+                                 .is_ascii = f->call->routine->is_ascii,
                                  .variables = variables};
     }
     for (unsigned i = 0; i < count; i++) {
@@ -265,22 +266,21 @@ static enum status
 run_dynamic(struct pl_frame *f, struct pl_rows *rows)
 {
     const char *text;
-    struct bind_params params;
-    struct value *values;
     struct sql_prepared *prepared;
     TRY(pl__evaluate_text(f, rows->statement->sql, &text));
     if (text == NULL) {
         return pl__error(f, "null_value_not_allowed",
                          "query string argument of EXECUTE is null");
     }
-    TRY(read_arguments(f, rows->statement->arguments, &params, &values));
+    TRY(read_arguments(f, rows->statement->arguments, &rows->arguments,
+                       &rows->argument_values));
     TRY(prepared__read(f->call->session, text, NULL, 0, &prepared, f->cx->diag));
     enum status status = STATUS_OK;
     for (unsigned i = 0; status == STATUS_OK && i < prepared->count; i++) {
         struct pl_rows skipped = {.statement = rows->statement};
-        prepared->statements[i].params = params;
+        prepared->statements[i].params = rows->arguments;
         status = run_statement(f, i + 1 == prepared->count ? rows : &skipped, prepared,
-                               &prepared->statements[i], values);
+                               &prepared->statements[i], rows->argument_values);
     }
     prepared__unref(prepared);
     return status;
@@ -302,13 +302,11 @@ static enum status
 take_first(struct pl_frame *f, struct pl_rows *rows, struct typed_value row)
 {
     const struct pl_statement *s = rows->statement;
-    bool wants_one = s->is_strict || (rows->changes && !s->is_dynamic);
+    bool wants_one = s->is_strict ||
+                     (!s->is_dynamic && (rows->changes || pl__checks(f, EXTRA_TOO_MANY_ROWS)));
     if (rows->taken_count > 0) {
-        pl__error(f, "too_many_rows", "query returned more than one row");
-        if (!s->is_dynamic) {
-            diag_hint(f->cx->diag, "Make sure the query returns a single row, or use LIMIT 1.");
-        }
-        return STATUS_INVALID;
+        rows->is_done = true;
+        return pl__report_row_count(f, rows);
     }
     buf_append(&CONTAINER_OF(rows, struct first_row, rows)->bytes, row.value.bytes.data,
                row.value.bytes.size);
@@ -325,7 +323,7 @@ store_first(struct pl_frame *f, const struct first_row *first)
         return pl__error(f, "syntax_error", "INTO used with a command that cannot return data");
     }
     if (rows->taken_count == 0 && s->is_strict) {
-        return pl__error(f, "no_data_found", "query returned no rows");
+        return pl__report_row_count(f, rows);
     }
     const struct typed_value row = {TYPE_RECORD, {.bytes = buf_slice(&first->bytes)}};
     return pl__store_row(f, s->targets, rows->taken_count > 0 ? row : rows->no_row);
@@ -342,9 +340,23 @@ refuse_rows(struct pl_frame *f, const struct pl_statement *s)
     return STATUS_INVALID;
 }
 
+/* The check too_many_rows needs a second row, and may be switched between two runs. */
+static void
+adjust_limit(const struct pl_frame *f, const struct pl_statement *s)
+{
+    int32_t wanted = 1 + (s->is_strict || pl__checks(f, EXTRA_TOO_MANY_ROWS));
+    if (s->sql->limit != NULL && s->sql->limit->integer != wanted) {
+        struct compiled *compiled = &s->sql->prepared->statements[0];
+        s->sql->limit->integer = wanted;
+        plan_unit__unref(compiled->unit);
+        compiled->unit = NULL;
+    }
+}
+
 enum status
 pl__run_sql(struct pl_frame *f, const struct pl_statement *s)
 {
+    adjust_limit(f, s);
     struct first_row first = {.rows = {s, s->targets != NULL ? take_first : NULL}};
     enum status status = pl__each_row(f, &first.rows);
     if (status == STATUS_OK && s->targets != NULL) {

@@ -233,13 +233,19 @@ pl__store(struct pl_frame *f, const struct pl_target *target, struct typed_value
 enum status
 pl__store_row(struct pl_frame *f, const struct pl_target *targets, struct typed_value row)
 {
-    if (targets->next == NULL && targets->field == NULL &&
-        type_is_row(type_without_domain(targets->variable->declared.type))) {
-        return pl__set(f, targets->variable, row);
-    }
+    const struct type *type = type_without_domain(targets->variable->declared.type);
+    bool is_whole = targets->next == NULL && targets->field == NULL && type_is_row(type);
     struct record fields = {0};
-    if (!row.value.is_null) {
+    if (!row.value.is_null && !(is_whole && type == TYPE_RECORD)) {
+        unsigned count = 0;
+        for (const struct pl_target *target = targets; target != NULL; target = target->next) {
+            count++;
+        }
         fields = record_open(type_without_domain(row.type), row.value.bytes);
+        TRY(pl__check_width(f, fields.left, is_whole ? type->field_count : count));
+    }
+    if (is_whole) {
+        return pl__set(f, targets->variable, row);
     }
     for (const struct pl_target *target = targets; target != NULL; target = target->next) {
         TRY(pl__store(f, target, next_field(&fields)));

@@ -211,11 +211,12 @@ struct step {
 static enum side
 side_of(const struct pattern *pattern, uint32_t code)
 {
-    return !pattern->has_constraints        ? SIDE_OTHER
-           : code == NO_CODE                ? SIDE_EDGE
-           : code == '\n'                   ? SIDE_NEWLINE
-           : unicode_is(UNICODE_WORD, code) ? SIDE_WORD
-                                            : SIDE_OTHER;
+    return !pattern->has_constraints ? SIDE_OTHER
+           : code == NO_CODE         ? SIDE_EDGE
+           : code == '\n'            ? SIDE_NEWLINE
+           : is_classified(code, pattern->ascii_only) && unicode_is(UNICODE_WORD, code)
+               ? SIDE_WORD
+               : SIDE_OTHER;
 }
 
 static bool

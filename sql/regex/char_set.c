@@ -25,8 +25,9 @@ add_codes(struct set_builder *builder, uint32_t first, uint32_t last)
 void
 char_set__add(struct set_builder *builder, uint32_t code)
 {
-    uint32_t lower = builder->caseless ? unicode_lower(code) : code;
-    uint32_t upper = builder->caseless ? unicode_upper(code) : code;
+    bool folds = builder->caseless && is_classified(code, builder->ascii_only);
+    uint32_t lower = folds ? unicode_lower(code) : code;
+    uint32_t upper = folds ? unicode_upper(code) : code;
     add_codes(builder, lower, lower);
     add_codes(builder, upper, upper);
 }
@@ -38,7 +39,8 @@ char_set__add_range(struct set_builder *builder, uint32_t first, uint32_t last)
     if (!builder->caseless) {
         return;
     }
-    for (uint32_t code = first; code <= MIN(last, CASED_END); code++) {
+    uint32_t last_cased = MIN(last, builder->ascii_only ? ASCII_END - 1 : CASED_END);
+    for (uint32_t code = first; code <= last_cased; code++) {
         const uint32_t cases[] = {unicode_lower(code), unicode_upper(code)};
         for (unsigned i = 0; i < ARRAY_SIZE(cases); i++) {
             if (cases[i] < first || cases[i] > last) {
@@ -59,6 +61,9 @@ char_set__add_class(struct set_builder *builder, enum unicode_class class, bool 
         if (unicode_is(class, code) != is_other) {
             add_codes(builder, code, code);
         }
+    }
+    if (builder->ascii_only && class != UNICODE_CNTRL) { /* that class is fixed */
+        class = UNICODE_ASCII;
     }
     *(is_other ? &builder->set.other_classes : &builder->set.classes) |= 1U << class;
 }
@@ -167,7 +172,7 @@ is_wide(const struct char_set *set)
 static void
 add_constraint_sets(struct pattern *pattern)
 {
-    struct set_builder builder = {0};
+    struct set_builder builder = {.ascii_only = pattern->ascii_only};
     char_set__add_class(&builder, UNICODE_WORD, false);
     UNUSED(char_set__finish(pattern, &builder, false));
     char_set__add(&builder, '\n');

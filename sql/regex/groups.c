@@ -191,7 +191,9 @@ repeats(const struct search *search, struct match_place earlier, size_t *at_io, 
     while (earlier.begin < earlier.end && *at_io < end) {
         uint32_t a = next_code(search->text, &earlier.begin),
                  b = next_code(search->text, at_io);
-        if (a != b && !(search->pattern->caseless && unicode_lower(a) == unicode_lower(b))) {
+        bool folds =
+            search->pattern->caseless && is_classified(MAX(a, b), search->pattern->ascii_only);
+        if (a != b && !(folds && unicode_lower(a) == unicode_lower(b))) {
             return false;
         }
     }

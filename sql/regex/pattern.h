@@ -23,6 +23,7 @@ struct regex_options {
     bool caseless, literal;
     bool extended;             /* blanks and comments are skipped */
     bool dot_excludes_newline; /* . and [^..] do not match a newline */
+    bool ascii_only;           /* other characters have no case and no class: COLLATE "C" */
     bool multiline;            /* ^ and $ match at newlines, too */
 };
 /* Changes the options by one letter. False: there is no such letter. */

@@ -14,6 +14,13 @@
 #define PATTERN_SIZE_MAX 1000000U /* instructions of one automaton */
 #define TOO_COMPLEX "regular expression is too complex"
 
+/* Do the case and the classes of this character count? */
+static inline bool
+is_classified(uint32_t code, bool ascii_only)
+{
+    return code < ASCII_END || !ascii_only;
+}
+
 /* ---- sets of characters: char_set.c ---- */
 
 struct code_range {
@@ -32,7 +39,7 @@ struct char_set {
 struct set_builder {
     struct char_set set;
     struct buf ranges;
-    bool caseless;
+    bool caseless, ascii_only;
 };
 void char_set__add(struct set_builder *builder, uint32_t code);
 void char_set__add_range(struct set_builder *builder, uint32_t first, uint32_t last);
@@ -146,7 +153,7 @@ struct pattern {
     struct char_set *sets;
     struct alphabet alphabet;
     unsigned group_count;
-    bool caseless, has_constraints;
+    bool caseless, ascii_only, has_constraints;
     bool is_anchored;           /* a match can only begin where the text begins */
     size_t automaton_bytes;     /* of all automata */
     struct match_place *places; /* of the last match: the whole, and each group */

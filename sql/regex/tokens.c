@@ -63,7 +63,8 @@ skip_past(struct tokens *in, uint32_t last)
 static void
 skip_blanks(struct tokens *in)
 {
-    while (in->options.extended && (unicode_is(UNICODE_SPACE, peek(in)) || peek(in) == '#')) {
+    while (in->options.extended && is_classified(peek(in), in->options.ascii_only) &&
+           (unicode_is(UNICODE_SPACE, peek(in)) || peek(in) == '#')) {
         if (take(in) == '#') {
             skip_past(in, '\n');
         }
@@ -551,5 +552,6 @@ tokens__begin(struct tokens *in)
 {
     TRY(in->options.literal ? STATUS_OK : take_options(in));
     in->pattern->caseless = in->builder.caseless = in->options.caseless;
+    in->pattern->ascii_only = in->builder.ascii_only = in->options.ascii_only;
     return tokens__next(in);
 }

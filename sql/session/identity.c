@@ -27,7 +27,7 @@ session__is_superuser_setting(const char *name)
                                         "lo_compat_privileges", "log_min_duration_statement",
                                         "log_statement",        "session_replication_role",
                                         "temp_file_limit",      "track_functions",
-                                        "track_io_timing"};
+                                        "track_io_timing",      "plpgsql.variable_conflict"};
     bool found = false;
     for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
         found |= strcasecmp(name, names[i]) == 0;

@@ -5,6 +5,7 @@
  * on; one that still runs keeps its unit (a reference).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/session/crash_scope.h"
 #include "sql/session/session_internal.h"
 
@@ -153,6 +154,8 @@ is_current(const struct sql_session *session, const struct sql_prepared *prepare
                                                                  catalog_number(own)
                                             : catalog_csn(unit->catalog).v == newest);
         current &= unit == NULL || unit->meaning_changes == session->settings.meaning_changes;
+        current &=
+            unit == NULL || unit->literals.style_changes == session->settings.style_changes;
         current &= unit == NULL || is_for_role(unit, &session->cx);
         if (!current || (unit != NULL && unit->now_was_read)) {
             return false;
@@ -368,6 +371,67 @@ describe_unit(struct plan_unit *unit)
     }
 }
 
+struct table_check {
+    struct sql_context *cx;
+    enum status status;
+    bool all_stand;
+};
+
+/* query_visit_fn */
+static void
+check_tables(void *arg, struct query *query)
+{
+    struct table_check *check = arg;
+    for (unsigned i = 0; i < query->range_count; i++) {
+        const struct table_def *table = query->ranges[i].table;
+        if (table != NULL && table->id.v >= CATALOG_OBJECT_ID_END && check->all_stand &&
+            check->status == STATUS_OK) {
+            check->status = catalog_table_stands(check->cx, table, &check->all_stand);
+        }
+    }
+    query_each_child(query, check_tables, check);
+}
+
+/* As in PostgreSQL, a statement that is planned anew keeps the values of its literals, unless
+ * search_path or one of its tables has changed. */
+static enum status
+choose_literals(struct sql_context *cx, const struct sql_prepared *prepared,
+                const struct plan_unit *old, struct literal_basis *basis_out)
+{
+    const struct settings *settings = &cx->session->settings;
+    bool keeps = old != NULL && prepared->count == 1 &&
+                 old->literals.path_changes == settings->path_changes &&
+                 (old->now_was_read || old->literals.style_changes != settings->style_changes);
+    struct table_check check = {.cx = cx, .all_stand = keeps};
+    if (keeps) {
+        check_tables(&check, old->query);
+    }
+    *basis_out = check.all_stand
+                     ? old->literals
+                     : (struct literal_basis){settings->style, cx->txn_start_us,
+                                              settings->style_changes, settings->path_changes};
+    return check.status;
+}
+
+static enum status
+bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
+          const struct compiled *compiled, struct bind_params *params, struct plan_unit *unit)
+{
+    TRY(choose_literals(cx, prepared, compiled->unit, &unit->literals));
+    struct sql_context first = *cx;
+    first.style = cx->style != NULL ? &unit->literals.style : NULL;
+    first.txn_start_us = unit->literals.now_us;
+    TRY(bind_query(&first, statement__query(compiled->ast), params, &unit->query));
+    cx->now_was_read = first.now_was_read;
+    if (compiled->ast->kind == AST_CALL) {
+        bind_as_call(cx, unit->query);
+    }
+    if (compiled->ast->kind == AST_DECLARE) {
+        bind_as_cursor(cx, unit->query);
+    }
+    return query_authorize(cx, unit->query);
+}
+
 static enum status
 make_unit(struct sql_session *session, struct compiled *compiled, struct sql_prepared *prepared,
           struct plan_unit **unit_out, struct diag *diag)
@@ -396,17 +460,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
         params.types = arena_array(&unit->arena, const struct type *, params.capacity);
         memcpy(params.types, compiled->params.types, params.count * sizeof(*params.types));
     }
-    enum status status =
-        bind_query(&cx, statement__query(compiled->ast), &params, &unit->query);
-    if (status == STATUS_OK && compiled->ast->kind == AST_CALL) {
-        bind_as_call(&cx, unit->query);
-    }
-    if (status == STATUS_OK && compiled->ast->kind == AST_DECLARE) {
-        bind_as_cursor(&cx, unit->query);
-    }
-    if (status == STATUS_OK) {
-        status = query_authorize(&cx, unit->query);
-    }
+    enum status status = bind_unit(&cx, prepared, compiled, &params, unit);
     if (status == STATUS_OK) {
         status = plan_query(&cx, unit->query, &unit->plan);
     }

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/routine.h"
 #include "base/thread.h"
+#include "sql/bind/collate.h"
 #include "sql/plpgsql/plpgsql.h"
 
 #include <stdio.h>
@@ -132,14 +133,14 @@ search_path_of(const struct sql_context *cx)
 }
 
 static struct routine *
-find_kept(struct sql_context *cx, uint32_t oid)
+find_kept(struct sql_context *cx, uint32_t oid, bool is_ascii)
 {
     struct sql_session *session = cx->session;
     LIST_EACH(it, &session->routines)
     {
         struct routine *one = LIST_ITEM(it, struct routine, link);
         if (one->function->func.oid != oid || one->caller != sql_role(cx) ||
-            strcmp(one->search_path, search_path_of(cx)) != 0) {
+            one->is_ascii != is_ascii || strcmp(one->search_path, search_path_of(cx)) != 0) {
             continue;
         }
         if (one->catalog == catalog_number(cx->catalog) &&
@@ -168,13 +169,14 @@ load(struct sql_context *caller, uint32_t oid, struct routine *routine)
 }
 
 enum status
-routine__get(struct sql_context *cx, uint32_t oid, struct routine **routine_out)
+routine__get(struct sql_context *cx, uint32_t oid, bool is_ascii, struct routine **routine_out)
 {
     struct sql_session *session = cx->session;
-    struct routine *routine = find_kept(cx, oid);
+    struct routine *routine = find_kept(cx, oid, is_ascii);
     *routine_out = NULL;
     if (routine == NULL) {
         routine = routine_new(session);
+        routine->is_ascii = is_ascii;
         enum status status = load(cx, oid, routine);
         if (status != STATUS_OK) {
             routine__unref(routine);
@@ -285,7 +287,7 @@ routine__call(struct func_call *call, uint32_t oid, const struct value *args,
 {
     struct routine_call inner = {
         .args = args, .result_arena = call->arena, .result.is_null = true};
-    TRY(routine__get(call->cx, oid, &inner.routine));
+    TRY(routine__get(call->cx, oid, call->is_ascii, &inner.routine));
     const struct func *func = &inner.routine->function->func;
     bool is_skipped = false;
     for (unsigned i = 0; func->strict && i < func->arg_count; i++) {
@@ -311,6 +313,7 @@ visit_once(struct sql_session *session, struct user_function function,
     struct sql_context *cx = &session->cx;
     struct routine_call call = {.routine = routine_new(session), .result_arena = cx->arena};
     call.routine->function = &function;
+    call.routine->is_checked = body != run_body;
     enum status status = read_body(cx, call.routine);
     if (status == STATUS_OK && body != NULL) {
         status = visit(cx, &call, body);
@@ -371,5 +374,8 @@ statement__call(struct sql_session *session, struct run *run, struct sql_sink *s
     struct value values[FUNC_ARGS_DECLARED_MAX + 1] = {0}, ignored;
     TRY(read_arguments(session, run, result, values));
     struct func_call call = {.cx = &session->cx, .arena = run->cx.arena};
+    for (unsigned i = 0; i < run->unit->column_count; i++) {
+        call.is_ascii |= query_column_is_ascii(run->unit->query, i);
+    }
     return routine__call(&call, values[0].u32, values + 1, &ignored);
 }

@@ -31,6 +31,8 @@ struct routine {
     uint64_t catalog, meaning_changes;
     uint32_t caller;
     const char *search_path; /* the caller's */
+    bool is_ascii;           /* its arguments have a collation such as "C" (bind/collate.h) */
+    bool is_checked;         /* it is read by CREATE FUNCTION */
     bool may_execute;        /* the caller is known to have the privilege */
 };
 
@@ -55,7 +57,7 @@ MUST_CHECK enum status routine__call(struct func_call *call, uint32_t oid,
 MUST_CHECK enum status routine__check(struct sql_session *session,
                                       const struct user_function *function);
 /* The parsed routine with a reference, as the role and the search path of `cx` see it. */
-MUST_CHECK enum status routine__get(struct sql_context *cx, uint32_t oid,
+MUST_CHECK enum status routine__get(struct sql_context *cx, uint32_t oid, bool is_ascii,
                                     struct routine **routine_out);
 void routine__unref(struct routine *routine); /* NULL is fine */
 void routine__forget_all(struct sql_session *session);

@@ -43,6 +43,7 @@ read_statements(struct sql_session *session, struct routine *routine)
             .types = types,
             .routine = function,
             .is_closed = true,
+            .is_ascii = routine->is_ascii,
             .gives_result = i + 1 == body->count && func->result != TYPE_VOID};
     }
     return STATUS_OK;

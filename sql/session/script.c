@@ -31,8 +31,10 @@ sql_text_open_script(struct sql_text *text, struct sql_script **script_out, stru
         session__fail(session);
         return status;
     }
-    *script = (struct sql_script){
-        .session = session, .prepared = prepared__ref(text->parsed), .open = true};
+    *script = (struct sql_script){.session = session,
+                                  .prepared = prepared__ref(text->parsed),
+                                  .start_us = session__now_us(session),
+                                  .open = true};
     *script_out = script;
     return STATUS_OK;
 }
@@ -81,6 +83,7 @@ sql_script_run_next(struct sql_script *script, struct sql_sink *sink, struct sql
     arena_reset(&session->statement);
     struct run *run = &session->script_run;
     run__init(run, session, script->prepared, compiled, &session->statement);
+    run->start_us = script->start_us;
     session->cx.arena = &session->statement;
     session->query = script->prepared->text;
     run__step(session, run, 0, sink, result);

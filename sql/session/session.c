@@ -12,6 +12,7 @@
 #include "sql/session/session_internal.h"
 #include "sql/types/zone.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 /* Before the first statement, the catalogs are read in a transaction of their own. */
@@ -113,6 +114,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     names_init(&session->portals);
     rng_seed(&session->rng, engine->options.env->seed ^ hash_word(options->session_no + 1) ^
                                 (uint64_t)clock_wall_us(engine->options.env->clock));
+    rng_seed(&session->sampling_rng, rng_next(&session->rng));
     const struct sql_host *host = engine->options.host;
     struct settings_facts facts = {
         .server_version = host->server_version == NULL
@@ -307,10 +309,9 @@ check_sequence(struct sql_context *cx, const char *call)
     return status;
 }
 
-static void
-note_sequence(struct sql_context *cx, uint32_t sequence, int64_t value)
+static struct sequence_seen *
+note_value(struct sql_session *session, uint32_t sequence, int64_t value)
 {
-    struct sql_session *session = cx->session;
     struct sequence_seen *seen = find_sequence(session, sequence);
     if (seen == NULL) {
         if (session->sequence_count == session->sequence_capacity) {
@@ -323,7 +324,47 @@ note_sequence(struct sql_context *cx, uint32_t sequence, int64_t value)
         seen->sequence = sequence;
     }
     seen->value = value;
-    session->last_sequence = sequence;
+    return seen;
+}
+
+static enum status
+draw_from_sequence(struct sql_context *cx, uint32_t sequence, int64_t *value_out,
+                   struct diag *diag)
+{
+    const struct sequence_seen *seen = find_sequence(cx->session, sequence);
+    struct sequence_cache cache = seen != NULL ? seen->cache : (struct sequence_cache){0};
+    TRY(sequence_next_cached(cx->txn, (struct object_id){sequence}, &cache, value_out, diag));
+    note_value(cx->session, sequence, *value_out)->cache = cache;
+    cx->session->last_sequence = sequence;
+    return STATUS_OK;
+}
+
+static void
+note_setval(struct sql_context *cx, uint32_t sequence, int64_t value, bool is_called)
+{
+    struct sequence_seen *seen = is_called ? note_value(cx->session, sequence, value)
+                                           : find_sequence(cx->session, sequence);
+    if (seen != NULL) {
+        seen->cache = (struct sequence_cache){0};
+    }
+}
+
+/* Without an answer the end of the range stays, which no value that was given out exceeds. */
+static void
+ask_last_value(struct sql_context *cx, uint32_t sequence, int64_t *value_io)
+{
+    struct sql_session *session = cx->session;
+    if (session->ask_primary == NULL || session->primary_is_silent ||
+        !session__in_recovery(cx) || session->settings.reads == SETTINGS_READS_LOCAL) {
+        return;
+    }
+    char query[128];
+    int64_t value;
+    snprintf(query, sizeof(query),
+             "SELECT v FROM pg_catalog.pg_sequence_last_value('%u') v WHERE v IS NOT NULL",
+             sequence);
+    session->primary_is_silent = !session->ask_primary(session->node_arg, query, true, &value);
+    *value_io = session->primary_is_silent ? *value_io : value;
 }
 
 struct asked_sequence {
@@ -353,7 +394,7 @@ value_on_primary(struct sql_session *session, uint32_t sequence, int64_t *value_
         asked = arena_new(&session->txn_arena, struct asked_sequence);
         *asked =
             (struct asked_sequence){.next = session->asked_sequences, .sequence = sequence};
-        asked->has_value = session->ask_primary(session->node_arg, query, &asked->value);
+        asked->has_value = session->ask_primary(session->node_arg, query, false, &asked->value);
         session->asked_sequences = asked;
     }
     *value_out = asked->value;
@@ -541,7 +582,9 @@ session__hooks(void)
 {
     static const struct func_session_hooks hooks = {
         .sequence_check = check_sequence,
-        .sequence_note = note_sequence,
+        .sequence_draw = draw_from_sequence,
+        .sequence_was_set = note_setval,
+        .sequence_ask_last = ask_last_value,
         .sequence_current = current_of_sequence,
         .sequence_last = last_of_sequences,
         .call_function = routine__call,

@@ -30,6 +30,7 @@
 #include "sql/session/commit.h"
 #include "sql/settings/settings.h"
 #include "sql/sql_text.h"
+#include "storage/txn/sequence_cache.h"
 #include "storage/txn/snapshot.h"
 
 #include <stdatomic.h>
@@ -55,6 +56,13 @@ struct sql_engine {
 };
 
 /* ---- statements ---- */
+/* What the literals of a statement were first read with. A new plan reads them alike. */
+struct literal_basis {
+    struct text_style style;
+    int64_t now_us;
+    uint64_t style_changes, path_changes; /* of the settings at that time */
+};
+
 /* A bound and planned query; immutable but for the count. One session's. */
 struct plan_unit {
     bool
@@ -65,6 +73,7 @@ struct plan_unit {
     uint64_t index_changes;   /* store_index_changes() when it was planned */
     uint64_t meaning_changes; /* settings.meaning_changes when it was planned */
     uint64_t style_changes;
+    struct literal_basis literals;
     bool keeps_literals;  /* as they were read, when TimeZone or DateStyle changes */
     struct acting acting; /* the role that it was planned for */
     struct query *query;
@@ -166,6 +175,7 @@ struct sql_script {
     struct sql_session *session;
     struct sql_prepared *prepared;
     unsigned next_no;
+    int64_t start_us; /* the statement_timestamp() of all its statements */
     bool open;
 };
 
@@ -197,6 +207,7 @@ struct savepoint {
 struct sequence_seen {
     uint32_t sequence;
     int64_t value;
+    struct sequence_cache cache;
 };
 
 /* A utility statement that waits for a lock looks again with a newer catalog. What it has found
@@ -226,10 +237,10 @@ struct sql_session {
     void (*committed)(void *arg);
     void (*submitting)(void *arg);
     void (*terminate)(void *arg);
-    bool (*ask_primary)(void *arg, const char *query, int64_t *number_out);
+    bool (*ask_primary)(void *arg, const char *query, bool may_connect, int64_t *number_out);
     void *node_arg; /* of the four */
     struct sql_end client, server;
-    struct rng rng;
+    struct rng rng, sampling_rng; /* of random(), and of ANALYZE */
     struct activity activity;
 
     bool is_of_node;  /* as in its options */
@@ -307,6 +318,7 @@ struct sql_session {
     struct sequence_seen *sequences;
     unsigned sequence_count, sequence_capacity;
     uint32_t last_sequence;
+    bool primary_is_silent; /* it has not told a last_value in this transaction */
     struct asked_sequence *asked_sequences; /* in txn_arena: what the primary has answered */
 };
 

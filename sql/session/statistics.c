@@ -8,6 +8,7 @@
 #include "sql/catalog/catalog_change.h"
 #include "sql/catalog/statistics.h"
 #include "sql/func/func.h"
+#include "sql/session/session_internal.h"
 
 #include <float.h>
 #include <math.h>
@@ -93,9 +94,9 @@ take_rows(struct sql_context *cx, const struct table_def *table, struct sample *
         for (unsigned i = 0; status == STATUS_OK && i < count; i++, sample->seen++) {
             if ((double)sample->seen >= next && sample->row_count < sample->capacity) {
                 add_row(sample, table, rows[i].tuple, values);
-                next += sample->distance <= 1
-                            ? 1
-                            : 1 + rng_double(cx->rng) * 2 * (sample->distance - 1);
+                next += sample->distance <= 1 ? 1
+                                              : 1 + rng_double(&cx->session->sampling_rng) * 2 *
+                                                        (sample->distance - 1);
             }
         }
         if (status == STATUS_OK) {

@@ -307,6 +307,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->savepoints = NULL;
     session->large_descriptors = NULL;
     session->asked_sequences = NULL;
+    session->primary_is_silent = false;
     buf_deinit(&session->follow_ups);
     session->temporary.others_changed = session->temporary.discarded = false;
     foreign_keys__forget(session);
@@ -400,7 +401,8 @@ start_next_of_chain(struct sql_session *session, struct diag *diag)
         return SQL_DONE;
     }
     session->chain = false;
-    if (session__begin(session, BLOCK_OPEN, diag) != STATUS_OK) {
+    if (session__begin_at(session, BLOCK_OPEN, session->cx.statement_start_us, diag) !=
+        STATUS_OK) {
         return SQL_FAILED;
     }
     txn_set_isolation(session->txn, session->chain_isolation);
@@ -699,7 +701,8 @@ run_begin(struct sql_session *session, const struct ast_transaction *statement,
                         "there is already a transaction in progress");
     } else if (session->block == BLOCK_IMPLICIT) {
         session->block = BLOCK_OPEN;
-    } else if (session__begin(session, BLOCK_OPEN, &result->diag) != STATUS_OK) {
+    } else if (session__begin_at(session, BLOCK_OPEN, session->cx.statement_start_us,
+                                 &result->diag) != STATUS_OK) {
         result->state = SQL_FAILED;
         return;
     }

@@ -142,14 +142,20 @@ session__set_mode_by_name(struct sql_context *cx, const char *name, const char *
     return session__set_modes(cx->session, &modes, cx->diag);
 }
 
-/* Only search_path and DateStyle are lists. */
+static bool
+takes_list(const char *name)
+{
+    return strcasecmp(name, "search_path") == 0 || strcasecmp(name, "datestyle") == 0 ||
+           strcasecmp(name, "plpgsql.extra_errors") == 0 ||
+           strcasecmp(name, "plpgsql.extra_warnings") == 0;
+}
+
 static enum status
 check_one_value(struct sql_context *cx, const struct ast_set *set)
 {
     const char *name = settings_name(&cx->session->settings, set->name);
     bool is_unknown = name == NULL && strchr(set->name, '.') == NULL; /* refused later */
-    if (set->value_count <= 1 || is_unknown || strcasecmp(set->name, "search_path") == 0 ||
-        strcasecmp(set->name, "datestyle") == 0) {
+    if (set->value_count <= 1 || is_unknown || takes_list(set->name)) {
         return STATUS_OK;
     }
     return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,

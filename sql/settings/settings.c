@@ -248,6 +248,11 @@ note_change(struct settings *settings)
     const char *tracked = value_of(settings, SETTING_TRACK_FUNCTIONS);
     settings->tracks_plpgsql = strcmp(tracked, "none") != 0;
     settings->tracks_sql = strcmp(tracked, "all") == 0;
+    settings->checks_asserts = !is_off(settings, SETTING_PLPGSQL_CHECK_ASSERTS);
+    settings->extra_errors =
+        setting_extra_checks(value_of(settings, SETTING_PLPGSQL_EXTRA_ERRORS));
+    settings->extra_warnings =
+        setting_extra_checks(value_of(settings, SETTING_PLPGSQL_EXTRA_WARNINGS));
     settings->reads = reads_named(set_value(settings, SETTING_READ_CONSISTENCY));
     settings->max_staleness_ns = ns_of(settings, SETTING_MAX_STALENESS);
     settings->lock_timeout_ns = ns_of(settings, SETTING_LOCK_TIMEOUT);
@@ -277,6 +282,7 @@ replace_value(struct settings *settings, size_t slot, char *value)
     bool is_style =
         slot == SETTING_TIMEZONE || slot == SETTING_DATESTYLE || slot == SETTING_INTERVALSTYLE;
     settings->style_changes += is_style;
+    settings->path_changes += slot == SETTING_SEARCH_PATH;
     settings->meaning_changes += is_style || slot == SETTING_SEARCH_PATH ||
                                  slot == SETTING_BYTEA_OUTPUT || slot == SETTING_ROW_SECURITY;
     settings->role_changes += holds_role(slot) && value != settings->slots[slot].value;

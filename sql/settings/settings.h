@@ -67,6 +67,7 @@ struct settings {
      * of texts, and `disabled`. A plan made before such a change is made anew. */
     uint64_t meaning_changes;
     uint64_t style_changes; /* those of them that only change how a literal is read */
+    uint64_t path_changes;  /* those of search_path */
     uint64_t role_changes;
     uint64_t change_count; /* rises when any value may have changed */
     /* read on every statement */
@@ -75,7 +76,9 @@ struct settings {
     struct text_style style;
     struct disabled_methods disabled;
     bool read_only, repeatable_read, says_uncommitted;
-    bool tracks_plpgsql, tracks_sql; /* track_functions */
+    bool tracks_plpgsql, tracks_sql;       /* track_functions */
+    bool checks_asserts;                   /* plpgsql.check_asserts */
+    unsigned extra_errors, extra_warnings; /* of PL/pgSQL: bits of enum extra_check */
     enum settings_reads reads;
     int64_t max_staleness_ns;
     /* 0: none */

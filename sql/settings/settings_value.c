@@ -286,6 +286,63 @@ check_zone(const struct text_style *style, const char **value, char out[SETTING_
     return STATUS_OK;
 }
 
+/* 0: there is no such check. */
+static unsigned
+extra_check_named(const char *name)
+{
+    return strcasecmp(name, "shadowed_variables") == 0        ? EXTRA_SHADOWED_VARIABLES
+           : strcasecmp(name, "too_many_rows") == 0           ? EXTRA_TOO_MANY_ROWS
+           : strcasecmp(name, "strict_multi_assignment") == 0 ? EXTRA_STRICT_MULTI_ASSIGNMENT
+                                                              : 0;
+}
+
+unsigned
+setting_extra_checks(const char *value)
+{
+    char name[NAME_TEXT_MAX];
+    unsigned checks = strcasecmp(value, "all") == 0 ? ~0U : 0;
+    for (const char *at = name_list_start(value); *at != 0 && name_list_next(&at, name);) {
+        checks |= extra_check_named(name);
+    }
+    return checks;
+}
+
+static bool
+is_all_or_none(const char *word)
+{
+    return strcasecmp(word, "all") == 0 || strcasecmp(word, "none") == 0;
+}
+
+static enum status
+check_name_list(const struct setting *setting, const char *value, struct diag *diag)
+{
+    if (name_list_is_valid(value)) {
+        return STATUS_OK;
+    }
+    enum status status = bad_value(setting, value, diag);
+    diag_detail(diag, "List syntax is invalid.");
+    return status;
+}
+
+static enum status
+check_extra_checks(const struct setting *setting, const char *value, struct diag *diag)
+{
+    char name[NAME_TEXT_MAX];
+    TRY(check_name_list(setting, value, diag));
+    for (const char *at = name_list_start(value); *at != 0 && name_list_next(&at, name);) {
+        if (extra_check_named(name) == 0 && !is_all_or_none(value)) {
+            enum status status = bad_value(setting, value, diag);
+            diag_detail(diag,
+                        is_all_or_none(name)
+                            ? "Key word \"%s\" cannot be combined with other key words."
+                            : "Unrecognized key word: \"%s\".",
+                        name);
+            return status;
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 check_text(enum setting_id id, const struct text_style *style, const char **value,
            char out[SETTING_VALUE_MAX], struct diag *diag)
@@ -298,12 +355,10 @@ check_text(enum setting_id id, const struct text_style *style, const char **valu
     case SETTING_TIMEZONE:
         return check_zone(style, value, out, diag);
     case SETTING_SEARCH_PATH:
-        if (!name_list_is_valid(*value)) {
-            enum status status = bad_value(&setting_table[id], *value, diag);
-            diag_detail(diag, "List syntax is invalid.");
-            return status;
-        }
-        return STATUS_OK;
+        return check_name_list(&setting_table[id], *value, diag);
+    case SETTING_PLPGSQL_EXTRA_ERRORS:
+    case SETTING_PLPGSQL_EXTRA_WARNINGS:
+        return check_extra_checks(&setting_table[id], *value, diag);
     default:
         return STATUS_OK;
     }

@@ -33,6 +33,15 @@ struct setting {
     const char *category, *about;
 };
 
+/* The bits of plpgsql.extra_errors and plpgsql.extra_warnings. */
+enum extra_check {
+    EXTRA_SHADOWED_VARIABLES = 1,
+    EXTRA_TOO_MANY_ROWS = 2,
+    EXTRA_STRICT_MULTI_ASSIGNMENT = 4,
+};
+/* Of a value that setting_check() has accepted. */
+unsigned setting_extra_checks(const char *value);
+
 #define SETTING_VALUE_MAX 80u /* of a value that is brought into its normal spelling */
 
 extern const struct setting setting_table[SETTING_COUNT];

@@ -7,8 +7,10 @@
 #define UTF8 6
 
 static const struct collation collations[] = {
-    {100, -1, "default", NULL},        {950, -1, "C", "C"},
-    {951, -1, "POSIX", "POSIX"},       {12340, UTF8, "ucs_basic", "C"},
+    {COLLATION_DEFAULT, -1, "default", NULL},
+    {COLLATION_C, -1, "C", "C"},
+    {951, -1, "POSIX", "POSIX"},
+    {12340, UTF8, "ucs_basic", "C"},
     {12341, UTF8, "C.utf8", "C.utf8"},
 };
 

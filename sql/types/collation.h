@@ -4,6 +4,8 @@
 
 #include <stdint.h>
 
+enum { COLLATION_DEFAULT = 100, COLLATION_C = 950 };
+
 struct collation {
     uint32_t oid;
     int encoding; /* -1: any */

@@ -9,6 +9,7 @@
  * drops or restarts it waits for them, so that no value of before comes after the restart.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/txn/sequence_cache.h"
 #include "storage/txn/txn_internal.h"
 
 #include <inttypes.h>
@@ -32,6 +33,7 @@ struct sequence_state {
     int64_t next, given;
     uint64_t left, range_size;
     bool any_given;
+    uint64_t cache_key; /* 0: no session has drawn yet */
     int64_t refilled_ns;
     bool proposing;
     struct list sleepers; /* while proposing */
@@ -179,15 +181,30 @@ fitting(const struct sequence_definition *d, int64_t first, uint64_t want)
 /* ---- drawing ---- */
 
 static uint64_t
+cache_size(const struct sequence_state *state)
+{
+    return (uint64_t)MAX(state->definition.cache, 1);
+}
+
+/* The value `count` steps after `value`; it must exist. */
+static int64_t
+step_from(const struct sequence_state *state, int64_t value, uint64_t count)
+{
+    return (int64_t)((uint64_t)value + count * (uint64_t)state->definition.increment);
+}
+
+static uint64_t
 range_size(struct store *store, struct sequence_state *state)
 {
     int64_t now = clock_monotonic_ns(store->env->clock);
     bool fast = state->refilled_ns != 0 && now - state->refilled_ns < DRAWS_FAST_NS;
-    uint64_t floor = MAX((uint64_t)RANGE_MIN, (uint64_t)MAX(state->definition.cache, 1));
+    uint64_t floor = MAX((uint64_t)RANGE_MIN, cache_size(state));
     uint64_t size = fast ? MIN(state->range_size * 2, RANGE_MAX) : floor;
     state->refilled_ns = now;
     state->range_size = MAX(size, floor);
-    return state->range_size;
+    /* Whole caches, so that each is one run of values. */
+    uint64_t cache = cache_size(state);
+    return (state->range_size + cache - 1) / cache * cache;
 }
 
 static void
@@ -249,11 +266,8 @@ refill(struct txn *txn, struct sequence_state *state, struct object_id id, uint6
     int64_t first;
     TRY(first_after(state, &first, diag));
     uint64_t count = fitting(&state->definition, first, range_size(txn->store, state));
-    int64_t step = state->definition.increment;
-    struct sequence_mark mark = {.object = id,
-                                 .value =
-                                     (int64_t)((uint64_t)first + (count - 1) * (uint64_t)step),
-                                 .called = true};
+    struct sequence_mark mark = {
+        .object = id, .value = step_from(state, first, count - 1), .called = true};
     state->proposing = true;
     TRY(propose_mark(txn, state, &mark, term, diag));
     state->range_term = term;
@@ -262,21 +276,22 @@ refill(struct txn *txn, struct sequence_state *state, struct object_id id, uint6
     return STATUS_OK;
 }
 
-static int64_t
-draw(struct sequence_state *state)
+/* The functions that draw fill `cache`. Its `last` is the first of the values. */
+static void
+draw(struct sequence_state *state, struct sequence_cache *cache)
 {
-    int64_t value = state->next;
-    ASSERT(state->left > 0);
-    state->left--;
-    state->next = (int64_t)((uint64_t)state->next + (uint64_t)state->definition.increment);
-    state->given = value;
+    uint64_t count = MIN(state->left, cache_size(state));
+    ASSERT(count > 0);
+    *cache = (struct sequence_cache){state->cache_key, count - 1, state->next};
+    state->left -= count;
+    state->given = step_from(state, state->next, count - 1);
+    state->next = step_from(state, state->given, 1);
     state->any_given = true;
-    return value;
 }
 
 static enum status
 draw_shared(struct txn *txn, struct sequence_state *state, struct object_id id,
-            int64_t *value_out, struct diag *diag)
+            struct sequence_cache *cache, struct diag *diag)
 {
     for (;;) {
         uint64_t term = atomic_load(&txn->store->writer_term);
@@ -285,7 +300,7 @@ draw_shared(struct txn *txn, struct sequence_state *state, struct object_id id,
                              "cannot draw from a sequence: this node is not the primary");
         }
         if (state->range_term == term && state->left > 0) {
-            *value_out = draw(state);
+            draw(state, cache);
             return STATUS_OK;
         }
         if (state->proposing) {
@@ -297,10 +312,13 @@ draw_shared(struct txn *txn, struct sequence_state *state, struct object_id id,
 }
 
 static enum status
-draw_own(struct sequence_state *state, int64_t *value_out, struct diag *diag)
+draw_own(struct sequence_state *state, struct sequence_cache *cache, struct diag *diag)
 {
-    TRY(first_after(state, value_out, diag));
-    state->value = *value_out;
+    int64_t first;
+    TRY(first_after(state, &first, diag));
+    uint64_t count = fitting(&state->definition, first, cache_size(state));
+    *cache = (struct sequence_cache){state->cache_key, count - 1, first};
+    state->value = step_from(state, first, count - 1);
     state->called = true;
     state->changed = true;
     return STATUS_OK;
@@ -332,7 +350,8 @@ admit(struct txn *txn, struct object_id sequence, const char *what, struct diag 
 }
 
 static enum status
-next_value(struct txn *txn, struct object_id sequence, int64_t *value_out, struct diag *diag)
+next_value(struct txn *txn, struct object_id sequence, struct sequence_cache *cache,
+           int64_t *value_out, struct diag *diag)
 {
     struct generation *g = find(txn->store, txn, sequence);
     if (g == NULL) {
@@ -340,19 +359,36 @@ next_value(struct txn *txn, struct object_id sequence, int64_t *value_out, struc
     }
     struct sequence_state *state = g->body->sequence;
     mutex_lock(&txn->store->sequences_mu);
-    enum status status = is_own(txn, g) ? draw_own(state, value_out, diag)
-                                        : draw_shared(txn, state, sequence, value_out, diag);
+    enum status status = STATUS_OK;
+    if (state->cache_key == 0) {
+        state->cache_key = ++txn->store->last_cache_key;
+    }
+    if (cache->left > 0 && cache->key == state->cache_key) {
+        cache->left--;
+        cache->last = step_from(state, cache->last, 1);
+    } else {
+        status = is_own(txn, g) ? draw_own(state, cache, diag)
+                                : draw_shared(txn, state, sequence, cache, diag);
+    }
+    *value_out = status == STATUS_OK ? cache->last : 0;
     mutex_unlock(&txn->store->sequences_mu);
     generation_unpin(g);
     return status;
 }
 
 enum status
-sequence_next(struct txn *txn, struct object_id sequence, int64_t *value_out, struct diag *diag)
+sequence_next_cached(struct txn *txn, struct object_id sequence, struct sequence_cache *cache,
+                     int64_t *value_out, struct diag *diag)
 {
     *value_out = 0;
     TRY(admit(txn, sequence, "nextval", diag));
-    return next_value(txn, sequence, value_out, diag);
+    return next_value(txn, sequence, cache, value_out, diag);
+}
+
+enum status
+sequence_next(struct txn *txn, struct object_id sequence, int64_t *value_out, struct diag *diag)
+{
+    return sequence_next_cached(txn, sequence, &(struct sequence_cache){0}, value_out, diag);
 }
 
 /* setval() of a sequence that others see takes effect at once and is not undone, as in
@@ -644,7 +680,7 @@ object_id_next(struct txn *txn, struct object_id *id_out, struct diag *diag)
 {
     int64_t value;
     id_out->v = 0;
-    TRY(next_value(txn, OBJECT_ID_SEQUENCE, &value, diag));
+    TRY(next_value(txn, OBJECT_ID_SEQUENCE, &(struct sequence_cache){0}, &value, diag));
     id_out->v = (uint32_t)value;
     return STATUS_OK;
 }

@@ -53,6 +53,11 @@ INSERT INTO numbered (words) VALUES ('a');
 SELECT currval('numbered_id_seq'), lastval();
 SQL
 )"
+equal "last_value at a standby, for a session that has not written" "1|1" "$(timeout 20 psql -XAtq -p "$(port_of "$standby")" <<'SQL'
+SET rustydb.read_consistency = strong;
+SELECT last_value, pg_sequence_last_value('numbered_id_seq') FROM numbered_id_seq;
+SQL
+)"
 equal "a large result in a block at a standby" "$(seq 400000 | sed 's/$/ and some more words, to make it a row of some length/' | md5sum)" \
     "$(echo "BEGIN; SELECT n || ' and some more words, to make it a row of some length' FROM generate_series(1, 400000) n;" |
         timeout 60 psql -XAtq -p "$(port_of "$standby")" | md5sum)"

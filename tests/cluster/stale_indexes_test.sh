@@ -21,11 +21,17 @@ must "$P" "CREATE TABLE people (id int, name text); CREATE TABLE members (name t
            INSERT INTO people VALUES (1, 'Mr Smith'), (2, 'Mrs Smith'); INSERT INTO members SELECT name FROM people"
 must "$P" "CREATE TABLE documents (j json); CREATE UNIQUE INDEX ON documents ((j ->> 'id'));
            INSERT INTO documents VALUES ('{\"id\": 1, \"cut\": \"\\ud83d\"}')"
+must "$P" "CREATE TABLE plain (w text COLLATE \"C\"); CREATE UNIQUE INDEX all_letters ON plain (initcap(w)); INSERT INTO plain VALUES ('éa')"
 equal "0.6.0" 1 "$(by_index "$P" "$(named Smith)")"
 
 cluster upgrade --to 0.6.1 >/dev/null || fail "upgrade"
 must "$P" "INSERT INTO people VALUES (3, 'Mrs Smith'); CREATE INDEX words ON people (id) WHERE name ~ '^\\w+ \\w+\$'"
+ASCII="SELECT count(*) FROM plain WHERE initcap(w) = 'éA'" # 0.6.0 gives "Éa", whatever the collation
+must "$P" "CREATE INDEX ascii_letters ON plain (initcap(w)); CREATE VIEW titles AS SELECT initcap(w) FROM plain"
+must "$P" "INSERT INTO plain VALUES ('Éa') ON CONFLICT (initcap(w)) DO NOTHING"
+equal "the meaning of an older index" 'initcap((w COLLATE "default"))' "$(must "$P" "SELECT pg_get_indexdef('all_letters'::regclass, 1, false)")"
 for port in $(all_ports); do
+    equal "a collation before finalize" 1 "$(by_index "$port" "$ASCII")"
     equal "before finalize" "1 2 3" "$(by_index "$port" "$(named Smith)")"
     uses "$port" by_lower "SELECT id FROM people WHERE lower(name) = 'x'" || fail "an index without a corrected function is not used"
 done
@@ -34,6 +40,7 @@ equal "uniqueness by the earlier keys" 23505 "$(sqlstate_of "$P" "INSERT INTO me
 cluster upgrade --rollback >/dev/null || fail "rollback"
 for port in $(all_ports); do
     uses "$port" by_surname "$(named Smith)" || fail "0.6.0 does not use its index"
+    equal "a collated view after the rollback" Éa "$(must "$port" "TABLE titles")"
     equal "after the rollback" "2 3" "$(by_index "$port" "$(named 's Smith')")"
 done
 must "$P" "INSERT INTO people VALUES (4, 'Mrs Smith')"
@@ -43,6 +50,8 @@ cluster finalize >/dev/null || fail "finalize"
 for port in $(all_ports); do
     wait_for 60 uses "$port" by_surname "$(named Smith)"
     wait_for 60 uses "$port" words "SELECT id FROM people WHERE id = 1 AND name ~ '^\\w+ \\w+\$'"
+    wait_for 60 uses "$port" ascii_letters "$ASCII"
+    equal "a collation after finalize" 1 "$(by_index "$port" "$ASCII")"
     equal "after finalize" "1 2 3 4" "$(by_index "$port" "$(named Smith)")"
 done
 equal "the key of a json with a bad escape" 23505 "$(sqlstate_of "$P" "INSERT INTO documents VALUES ('{\"id\": 1}')")"

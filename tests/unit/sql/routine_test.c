@@ -24,7 +24,7 @@ body__not_built__0a000(void **state)
         "DECLARE r record; BEGIN r.a.b := 1; END",
         "DECLARE a int[]; BEGIN FOREACH a SLICE 1 IN ARRAY a LOOP END LOOP; END",
         "DECLARE s text; BEGIN GET DIAGNOSTICS s = PG_CONTEXT; END",
-        "#print_strict_params on\nBEGIN END",
+        "#option dump\nBEGIN END",
         "BEGIN COMMIT; END",
         "BEGIN SAVEPOINT s; END",
         "BEGIN EXECUTE 'ROLLBACK'; END",
