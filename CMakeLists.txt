@@ -114,16 +114,16 @@ layer(sql/plan LINK rustydb_sql_bind)
 layer(sql/exec LINK rustydb_sql_plan)
 layer(sql SUBFOLDERS accounting session define foreign_key copy cursor settings roles plpgsql LINK rustydb_sql_exec PkgConfig::IDN)
 layer(node SUBFOLDERS accounting auth backup client integrity maintenance metrics operate rest router views LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
-      PkgConfig::GNUTLS PkgConfig::SYSTEMD MAIN main.c upgrade_main.c)
+      PkgConfig::GNUTLS PkgConfig::SYSTEMD MAIN main.c)
 layer(cli LINK rustydb_proto PkgConfig::LIBPQ PkgConfig::JANSSON MAIN
       cli_main.c cluster_main.c)
 layer(cli/console LINK rustydb_cli PkgConfig::EDIT)
-layer(backup LINK rustydb_node rustydb_cli MAIN backup_main.c export_main.c restore_main.c)
+layer(backup LINK rustydb_node rustydb_cli MAIN backup_main.c export_main.c restore_main.c upgrade_main.c)
 
 target_link_libraries(rustydb_node PRIVATE rustydb_web_files)
 
 program(rusty-db-server node/main.c rustydb_node)
-program(rusty-db-upgrade node/upgrade_main.c rustydb_node)
+program(rusty-db-upgrade backup/upgrade_main.c rustydb_backup)
 program(rusty-db-cli cli/cli_main.c rustydb_cli_console)
 program(rusty-db-cluster cli/cluster_main.c rustydb_cli)
 program(rusty-db-backup backup/backup_main.c rustydb_backup)

@@ -1,59 +1,21 @@
 /* table.c: see table.h. SPDX-License-Identifier: Apache-2.0 */
 #include "backup/table.h"
 #include "backup/dump.h"
+#include "backup/scratch_node.h"
 #include "base/errors.h"
 #include "base/thread.h"
 #include "cli/authority.h"
 #include "node/node.h"
 
-#include <errno.h>
-#include <netinet/in.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #define NAME "scratch" /* of the node and its cluster */
-#define HOST "127.0.0.1"
+#define HOST SCRATCH_HOST
 #define KEY_VARIABLE "RUSTYDB_SCRATCH_KEY"
 #define START_TRIES 1200
 #define START_RETRY_US 100000
-
-enum { PORT_SQL, PORT_REST, PORT_PEER, PORT_COUNT };
-
-/* The system chooses them; all are held at once, so that they differ. */
-static enum status
-find_ports(unsigned ports_out[PORT_COUNT], struct diag *diag)
-{
-    int sockets[PORT_COUNT], error = 0;
-    for (unsigned i = 0; i < PORT_COUNT; i++) {
-        struct sockaddr_in at = {.sin_family = AF_INET,
-                                 .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-        socklen_t size = sizeof(at);
-        sockets[i] = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        if (sockets[i] < 0 || bind(sockets[i], (struct sockaddr *)&at, size) != 0 ||
-            getsockname(sockets[i], (struct sockaddr *)&at, &size) != 0) {
-            error = errno;
-        }
-        ports_out[i] = ntohs(at.sin_port);
-    }
-    for (unsigned i = 0; i < PORT_COUNT; i++) {
-        close(sockets[i]);
-    }
-    return error == 0 ? STATUS_OK : diag_errno(diag, error, "find free ports on loopback");
-}
-
-/* The variables of an instance would give the scratch node that instance's ports and data
- * directory, and those of libpq would lead pg_dump elsewhere. */
-static void
-clear_environment(struct tool *tool)
-{
-    for (size_t i = 0; environ[i] != NULL;) {
-        const char *name = arena_strndup(&tool->arena, environ[i], strcspn(environ[i], "="));
-        bool is_ours = strncmp(name, "RUSTYDB_", 8) == 0 || strncmp(name, "PG", 2) == 0;
-        i += !is_ours || getenv(name) == NULL || unsetenv(name) != 0;
-    }
-    connect_options_init(&tool->connect);
-}
 
 static enum status
 make_secrets(struct tool *tool, const char *conf, const char *user, struct diag *diag)
@@ -92,7 +54,7 @@ make_home(struct tool *tool, const char *input, const struct table_options *opti
     TRY(status);
     TRY(vfs_make_dir(tool->env.vfs, conf, diag));
     TRY(make_secrets(tool, conf, options->user, diag));
-    TRY(find_ports(ports, diag));
+    TRY(scratch_find_ports(ports, diag));
     const char *text = arena_printf(
         &tool->arena,
         "[instance]\nname = \"" NAME "\"\n"
@@ -141,7 +103,8 @@ restore_in_scratch(struct tool *tool, struct restore_options from,
     from.home = options->scratch;
     from.without_tablespaces = true;
     from.data_dir = tool_join(tool, options->scratch, "data");
-    clear_environment(tool);
+    scratch_clear_environment(&tool->arena);
+    connect_options_init(&tool->connect);
     signal(SIGPIPE, SIG_IGN); /* for the node's connections */
     TRY(scratch_open(options->scratch, &lock, diag));
     enum status status = make_home(tool, from.input, options, ports, diag);

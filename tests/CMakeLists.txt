@@ -27,7 +27,7 @@ harness(ledger cluster rustydb_base PkgConfig::LIBPQ Threads::Threads)
 harness(commit_latency bench rustydb_base PkgConfig::LIBPQ)
 harness(steps sql rustydb_base PkgConfig::LIBPQ)
 test_release(0.6.2 rusty-db-server node/main.c)
-test_release(1.0.0 rusty-db-server node/main.c rusty-db-upgrade node/upgrade_main.c
+test_release(1.0.0 rusty-db-server node/main.c rusty-db-upgrade backup/upgrade_main.c
              rusty-db-restore backup/restore_main.c)
 fuzz_target(parse_fuzz LINK rustydb_tests_lib rustydb_sql)
 fuzz_target(bind_fuzz LINK rustydb_tests_lib rustydb_sql SOURCES ${CMAKE_SOURCE_DIR}/tests/unit/sql/bind/fake_catalog.c)

@@ -183,6 +183,7 @@ process_test() {
 stage_cluster() {
     local test
     try 'build release 0.6.0' tests/releases/build_first.sh
+    try 'build the server of format 1' tests/releases/build_first.sh format-1
     for test in tests/cluster/*_test.sh; do
         grep -q '^# Not a stage' "$test" ||
             start "cluster $(basename "$test" _test.sh)" timeout 600 bash "$test"

@@ -195,8 +195,11 @@ explain_foreign(const struct block *block, struct diag *diag)
         diag_hint(diag, "Start RustyDB %s%s.", block->writer,
                   block->format > ROOT_FORMAT ? " or newer" : "");
     } else {
-        diag_hint(diag, "Start the server that wrote this directory, and move its tables to a "
-                        "new cluster with COPY.");
+        diag_hint(diag,
+                  "Carry the data over with `rusty-db-upgrade --from 0.6 --to %s --data-dir "
+                  "DIR --config FILE --old-bindir FOLDER`, where FOLDER has the "
+                  "rusty-db-server that wrote this directory.",
+                  release_text(release_running()->version).text);
     }
 }
 

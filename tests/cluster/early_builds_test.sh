@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # early_builds_test.sh: what builds before release 0.6.0 left behind. Their data directory is refused without a change, and
-# configurations that they accepted still start. operator_test.sh has their REST calls.
+# configurations that they accepted still start. operator_test.sh has their REST calls, and carry_test.sh carries their data over.
 source "$(dirname "$0")/backup_lib.sh"
 
 say "a data directory of format 1"
@@ -10,8 +10,10 @@ files() { find "$home" -printf '%p %T@\n' -type f -exec cksum {} + | sort; }
 before=$(files)
 refused 'written by RustyDB before release 0.6.0 in format 1' rusty-db-server --home "$home"
 said 0A000
+said "rusty-db-upgrade --from 0.6"
 refused 'written by RustyDB before release 0.6.0 in format 1' \
     rusty-db-upgrade --from 0.6 --to 0.6 --data-dir "$home/data" --config "$home/conf/rustydb.toml"
+said --old-bindir
 equal "the files after the refusals" "$before" "$(files)"
 
 say "names of clusters"

@@ -2,12 +2,15 @@
  *
  * Each step ends with a checkpoint, so the directory is whole at any time, and a run that was
  * killed is simply repeated. The cluster version is replicated state, and stays as it is.
+ * With --old-bindir it carries a directory of format 1 over instead (carry.h).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "backup/carry.h"
 #include "base/clock.h"
 #include "base/errors.h"
 #include "base/inherited.h"
 #include "base/owner.h"
 #include "base/release.h"
+#include "cluster/cluster.h"
 #include "node/backup/restore_install.h"
 #include "node/data_key.h"
 #include "node/link_locks.h"
@@ -27,6 +30,8 @@ enum exit_code { EXIT_OK = 0, EXIT_REFUSED = 1, EXIT_USAGE = 2 };
 
 struct conversion {
     const char *from, *to, *data_dir, *config;
+    const char *old_bindir;
+    struct text_list member_homes;
     struct arena arena;
     struct env env;
     struct vfs_file *lock;
@@ -39,12 +44,16 @@ usage(FILE *to)
 {
     fprintf(to, "Usage: rusty-db-upgrade --from VERSION --to VERSION --data-dir DIR --config "
                 "FILE\n"
+                "                        [--old-bindir DIR [--member-home DIR]...]\n"
                 "       rusty-db-upgrade --version | --help\n\n"
                 "Converts the data directory of a stopped node to this version's page format.\n"
                 "  --from VERSION   the directory's cluster version: 0.6, 0.6.x or 0.6.1\n"
                 "  --to VERSION     the version of this program\n"
                 "  --data-dir DIR   as in /var/lib/rustydb/instances/default/data\n"
-                "  --config FILE    the node's rustydb.toml; it is checked, and not changed\n");
+                "  --config FILE    the node's rustydb.toml; it is checked, and not changed\n\n"
+                "For a directory of a build before release 0.6.0:\n"
+                "  --old-bindir DIR   the folder with the rusty-db-server that wrote it\n"
+                "  --member-home DIR  the home of another stopped member; once for each\n");
     return to == stdout ? EXIT_OK : EXIT_USAGE;
 }
 
@@ -90,15 +99,39 @@ take_directory(struct conversion *run, struct diag *diag)
 }
 
 static enum status
+read_settings(struct conversion *run, struct settings *settings_out, struct diag *diag)
+{
+    const char *conf = dirname(arena_strdup(&run->arena, run->config));
+    TRY(owner_become(run->data_dir, diag));
+    TRY(settings_load_file(run->env.vfs, arena_printf(&run->arena, "%s/..", conf), run->config,
+                           &run->arena, settings_out, diag));
+    settings_out->paths_data_dir = run->data_dir;
+    return STATUS_OK;
+}
+
+static enum status
+carry_over(struct conversion *run, struct diag *diag)
+{
+    struct settings settings;
+    if (!names_version(run->from, RELEASE_FIRST)) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "--old-bindir is for builds before release 0.6.0, not for %s", run->from);
+        diag_hint(diag, "Pass --from 0.6, or leave out --old-bindir.");
+        return STATUS_INVALID;
+    }
+    TRY(read_settings(run, &settings, diag));
+    struct carry_options options = {.settings = &settings,
+                                    .old_bindir = run->old_bindir,
+                                    .member_homes = run->member_homes};
+    return carry(&options, &run->arena, diag);
+}
+
+static enum status
 open_pages(struct conversion *run, struct diag *diag)
 {
     struct settings settings;
     struct root_info root;
-    const char *conf = dirname(arena_strdup(&run->arena, run->config));
-    TRY(owner_become(run->data_dir, diag));
-    TRY(settings_load_file(run->env.vfs, arena_printf(&run->arena, "%s/..", conf), run->config,
-                           &run->arena, &settings, diag));
-    settings.paths_data_dir = run->data_dir;
+    TRY(read_settings(run, &settings, diag));
     TRY(take_directory(run, diag));
     TRY(link_locks_take(run->env.vfs, run->data_dir, &run->link_locks, diag));
     TRY(restore_install_resume(&run->env, run->data_dir, diag));
@@ -126,6 +159,9 @@ convert(struct conversion *run, struct diag *diag)
                   "this program converts to %s, not to %s", own.text, run->to);
         diag_hint(diag, "Run the rusty-db-upgrade that comes with RustyDB %s.", run->to);
         return STATUS_INVALID;
+    }
+    if (run->old_bindir != NULL) {
+        return carry_over(run, diag);
     }
     TRY(open_pages(run, diag));
     uint32_t cluster = pages_versions(run->pages).cluster;
@@ -172,10 +208,13 @@ main(int argc, char **argv)
                                             {"to", required_argument, NULL, 1},
                                             {"data-dir", required_argument, NULL, 2},
                                             {"config", required_argument, NULL, 3},
+                                            {"old-bindir", required_argument, NULL, 'o'},
+                                            {"member-home", required_argument, NULL, 'm'},
                                             {"version", no_argument, NULL, 'v'},
                                             {"help", no_argument, NULL, 'h'},
                                             {NULL, 0, NULL, 0}};
-    struct conversion run = {0};
+    const char *homes[CLUSTER_MEMBERS_MAX];
+    struct conversion run = {.member_homes.texts = homes};
     const char **values[] = {&run.from, &run.to, &run.data_dir, &run.config};
     inherited_state_reset();
     for (int option = 0; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
@@ -183,10 +222,15 @@ main(int argc, char **argv)
             printf("rusty-db-upgrade %s\n", release_text(release_running()->version).text);
             return EXIT_OK;
         }
-        if (option >= (int)ARRAY_SIZE(values)) {
+        if (option == 'o') {
+            run.old_bindir = optarg;
+        } else if (option == 'm' && run.member_homes.count < ARRAY_SIZE(homes)) {
+            homes[run.member_homes.count++] = optarg;
+        } else if (option < (int)ARRAY_SIZE(values)) {
+            *values[option] = optarg;
+        } else {
             return usage(option == 'h' ? stdout : stderr);
         }
-        *values[option] = optarg;
     }
     for (size_t i = 0; i < ARRAY_SIZE(values); i++) {
         if (*values[i] == NULL || **values[i] == '\0') {
@@ -196,6 +240,10 @@ main(int argc, char **argv)
     }
     if (optind < argc) {
         fprintf(stderr, "rusty-db-upgrade: unexpected argument \"%s\"\n", argv[optind]);
+        return usage(stderr);
+    }
+    if (run.member_homes.count > 0 && run.old_bindir == NULL) {
+        fprintf(stderr, "rusty-db-upgrade: --member-home needs --old-bindir\n");
         return usage(stderr);
     }
     return run_conversion(&run);
