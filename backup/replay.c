@@ -89,34 +89,35 @@ has_target(struct replay_target target)
     return target.position != 0 || target.time_us != 0 || target.transaction.origin != 0;
 }
 
-/* An entry holds a batch of commits. If the target lies in the batch, the result is true, and
- * *prefix gets an entry with the commits up to the target, or stays empty. *time_us_io follows
- * the commits that count. An entry that cannot be read is left for store_apply() to refuse. */
+/* An entry holds a batch of commits, of which `size_max` bytes count unless that is 0. The
+ * result says whether the target lies among those. *kept_out is the size of the commits up to
+ * the target, or SIZE_MAX if the entry stays whole. *time_us_io follows the commits that count.
+ * An entry that cannot be read is left for store_apply() to refuse. */
 static bool
-cut_at_target(struct slice bytes, struct replay_target target, struct buf *prefix,
-              int64_t *time_us_io)
+find_cut(struct slice bytes, struct replay_target target, size_t size_max, size_t *kept_out,
+         int64_t *time_us_io)
 {
     struct entry_view entry;
     struct txn_record record;
+    *kept_out = SIZE_MAX;
     if (bytes.size == 0 || entry_decode(bytes, &entry, NULL) != STATUS_OK ||
         entry.kind != ENTRY_TXNS) {
         return false;
     }
-    struct reader in = reader_make(entry.payload);
+    size_t size = size_max != 0 ? MIN(size_max, entry.payload.size) : entry.payload.size;
+    struct reader in = reader_make(slice_make(entry.payload.data, size));
     size_t kept = 0;
     bool is_reached = false;
     while (!is_reached && txn_record_decode(&in, &record, NULL) == STATUS_OK) {
         is_reached = target.time_us != 0 && (int64_t)record.commit_time_us > target.time_us;
         if (!is_reached) {
-            kept = entry.payload.size - reader_left(&in);
+            kept = size - reader_left(&in);
             *time_us_io = MAX(*time_us_io, (int64_t)record.commit_time_us);
             is_reached =
                 target.transaction.origin != 0 && gtid_equal(record.gtid, target.transaction);
         }
     }
-    if (is_reached && kept > 0) {
-        entry_encode(prefix, ENTRY_TXNS, slice_make(entry.payload.data, kept));
-    }
+    *kept_out = is_reached || size_max != 0 ? kept : SIZE_MAX;
     return is_reached;
 }
 
@@ -170,11 +171,9 @@ check_version(const struct archived_entry *entry, struct diag *diag)
 }
 
 static enum status
-apply(struct store *store, const struct archived_entry *entry, struct replay_end *end,
-      struct diag *diag)
+apply(struct store *store, const struct archived_entry *entry, struct diag *diag)
 {
     TRY(check_version(entry, diag));
-    end->position = entry->index;
     if (store == NULL) {
         return STATUS_OK;
     }
@@ -182,43 +181,112 @@ apply(struct store *store, const struct archived_entry *entry, struct replay_end
     return entry->index % UPKEEP_ENTRIES == 0 ? keep_up(store, diag) : STATUS_OK;
 }
 
-/* STATUS_AGAIN: the archive has ended. */
 static enum status
-apply_entries(struct store *store, struct log_archive *archive, struct replay_target target,
+apply_prefix(struct store *store, struct archived_entry entry, size_t kept, struct diag *diag)
+{
+    struct entry_view whole;
+    struct buf prefix = BUF_EMPTY;
+    TRY(entry_decode(entry.bytes, &whole, diag));
+    entry_encode(&prefix, ENTRY_TXNS, slice_make(whole.payload.data, kept));
+    entry.bytes = buf_slice(&prefix);
+    enum status status = apply(store, &entry, diag);
+    buf_deinit(&prefix);
+    return status;
+}
+
+/* Of the log of one cluster. STATUS_AGAIN: that log has ended, or the history leaves it. */
+static enum status
+apply_entries(struct store *store, struct log_history *history, struct replay_target target,
               struct replay_end *end, struct diag *diag)
 {
-    while (target.position == 0 || end->position < target.position) {
+    const struct restore_point *leave = log_history_next_point(history);
+    bool is_reached = false;
+    while (!is_reached && (target.position == 0 || end->point.position < target.position)) {
         struct archived_entry entry;
-        struct buf prefix = BUF_EMPTY;
-        TRY(log_archive_next(archive, &entry, diag));
-        if (cut_at_target(entry.bytes, target, &prefix, &end->commit_time_us)) {
-            entry.bytes = buf_slice(&prefix);
-            enum status status = prefix.size == 0 ? STATUS_OK : apply(store, &entry, end, diag);
-            buf_deinit(&prefix);
-            return status;
+        size_t kept = 0;
+        if (leave != NULL && end->point.position >= leave->position) {
+            return STATUS_AGAIN;
         }
-        TRY(apply(store, &entry, end, diag));
+        TRY(log_archive_next(log_history_archive(history), &entry, diag));
+        size_t size_max =
+            leave != NULL && entry.index == leave->position ? leave->kept_bytes : 0;
+        is_reached = find_cut(entry.bytes, target, size_max, &kept, &end->commit_time_us);
+        if (kept > 0) {
+            TRY(kept == SIZE_MAX ? apply(store, &entry, diag)
+                                 : apply_prefix(store, entry, kept, diag));
+            end->point = (struct restore_point){.cluster_id = log_history_cluster_id(history),
+                                                .position = entry.index,
+                                                .term = entry.term,
+                                                .kept_bytes = kept == SIZE_MAX ? 0 : kept};
+        }
     }
     return STATUS_OK;
 }
 
+/* STATUS_AGAIN: the history has ended. */
+static enum status
+apply_history(struct store *store, struct log_history *history, struct replay_target target,
+              struct replay_end *end, struct diag *diag)
+{
+    for (;;) {
+        struct diag own = {0};
+        uint64_t position = 0;
+        enum status status = apply_entries(store, history, target, end, diag);
+        if (log_archive_check_branch(log_history_archive(history), &own) != STATUS_OK) {
+            *diag = own; /* it explains a gap, too */
+            return own.status;
+        }
+        if (store != NULL) {
+            store_state_hash(store, &position, &end->point.state_hash);
+        }
+        if (status != STATUS_AGAIN || log_history_next_point(history) == NULL) {
+            return status;
+        }
+        TRY(log_history_pass_point(history, &end->point, diag));
+    }
+}
+
+struct replay_end
+replay_start(const struct backup_head *backup)
+{
+    return (struct replay_end){.point = {.cluster_id = backup->lineage.cluster_id,
+                                         .position = backup->position,
+                                         .term = backup->term,
+                                         .state_hash = backup->state_hash},
+                               .commit_time_us = backup->commit_time_us};
+}
+
 enum status
-replay(struct store *store, struct log_archive *archive, struct replay_target target,
+replay_select(struct log_history *history, struct replay_target target, struct replay_end start,
+              struct diag *diag)
+{
+    size_t count = log_history_count(history), found = 0;
+    for (size_t rank = 0; target.transaction.origin != 0 && count > 1 && rank < count; rank++) {
+        struct replay_end end = start;
+        struct diag ignored = {0};
+        if (log_history_select(history, rank, &ignored) == STATUS_OK &&
+            apply_history(NULL, history, target, &end, &ignored) == STATUS_OK) {
+            found = rank;
+            break;
+        }
+    }
+    TRY(log_history_select(history, found, diag));
+    log_history_report(history);
+    return STATUS_OK;
+}
+
+enum status
+replay(struct store *store, struct log_history *history, struct replay_target target,
        struct replay_end *end_io, struct diag *diag)
 {
     struct checkpoint_result checkpoint;
-    struct diag own = {0};
-    enum status status = apply_entries(store, archive, target, end_io, diag);
-    if (log_archive_check_branch(archive, &own) != STATUS_OK) { /* it explains a gap, too */
-        *diag = own;
-        return own.status;
-    }
+    enum status status = apply_history(store, history, target, end_io, diag);
     bool ends_at_target = target.time_us != 0 && target.time_us == end_io->commit_time_us;
     if (status == STATUS_AGAIN && has_target(target) && !ends_at_target) {
         diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "the archive ends before the target: at position %" PRIu64
                   ", with a commit at %s",
-                  end_io->position, replay_time_text(end_io->commit_time_us).text);
+                  end_io->point.position, replay_time_text(end_io->commit_time_us).text);
         if (target.transaction.origin != 0) {
             diag_detail(diag, "The transaction may also lie before the backup, or have "
                               "committed no change.");

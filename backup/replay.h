@@ -6,7 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "backup/log_archive.h"
+#include "backup/log_history.h"
 #include "base/clock.h"
 #include "storage/store.h"
 
@@ -28,11 +28,15 @@ MUST_CHECK enum status replay_check_target(const struct backup_head *backup,
 
 /* How far a replay has come. */
 struct replay_end {
-    uint64_t position;
+    struct restore_point point; /* without its time; with `store` NULL without a state hash */
     int64_t commit_time_us;
 };
+struct replay_end replay_start(const struct backup_head *backup);
+/* Selects the newest history, or the newest one that has the target's transaction. */
+MUST_CHECK enum status replay_select(struct log_history *history, struct replay_target target,
+                                     struct replay_end start, struct diag *diag);
 /* Goes on from *end_io, and ends with a checkpoint. The store reads parts from the same
- * archive. With `store` NULL the archive is only read. */
-MUST_CHECK enum status replay(struct store *store, struct log_archive *archive,
+ * history. With `store` NULL the archive is only read. */
+MUST_CHECK enum status replay(struct store *store, struct log_history *history,
                               struct replay_target target, struct replay_end *end_io,
                               struct diag *diag);

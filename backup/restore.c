@@ -28,7 +28,7 @@ struct restoring {
     struct chain chain;
     struct mapping mapping;
     struct master_keys masters; /* for the archive */
-    struct log_archive *archive;
+    struct log_history *history;
     struct vfs_file *lock;
     struct link_locks link_locks;
 };
@@ -65,20 +65,33 @@ read_settings(struct restoring *r, struct diag *diag)
     return STATUS_INVALID;
 }
 
+static uint64_t
+wanted_cluster(const char *history, const struct backup_head *backup)
+{
+    return history == NULL || strcmp(history, "latest") == 0 ? HISTORY_LATEST
+           : strcmp(history, "current") == 0                 ? backup->lineage.cluster_id
+                                                             : backup_id_parse(history);
+}
+
 static enum status
 open_archive(struct restoring *r, struct diag *diag)
 {
     const struct restore_options *options = r->options;
     const struct backup_head *head = &r->chain.files[0].head;
     const char *raft_dir = tool_join(r->tool, options->data_dir, "raft");
+    struct log_history_options wanted = {.dir = options->archive_dir,
+                                         .backup_dir = tool_parent(r->tool, options->input),
+                                         .backup = head,
+                                         .masters = &r->masters,
+                                         .cluster_id = wanted_cluster(options->history, head),
+                                         .time_us = options->target.time_us};
     struct membership old;
-    TRY(log_archive_open(r->tool, options->archive_dir, head, &r->masters, &r->archive, diag));
-    if (membership_read(r->env.vfs, raft_dir, &old, NULL) == STATUS_OK &&
-        old.cluster_id == head->lineage.cluster_id) {
-        log_archive_note_fork(r->archive, &old.members.timeline);
+    if (membership_read(r->env.vfs, raft_dir, &old, NULL) == STATUS_OK) {
+        wanted.member_cluster_id = old.cluster_id;
+        wanted.member_timeline = old.members.timeline;
     }
-    log_archive_compare_backups(r->archive, tool_parent(r->tool, options->input));
-    return STATUS_OK;
+    TRY(log_history_open(r->tool, &wanted, &r->history, diag));
+    return replay_select(r->history, options->target, replay_start(head), diag);
 }
 
 /* The backups and --key-file are opened first, so they may be readable by root alone. */
@@ -192,10 +205,12 @@ describe_request(struct restoring *r)
     gtid_format(options->target.transaction, transaction);
     return arena_printf(&r->tool->arena,
                         "backup=%016" PRIx64 " archive=%s position=%" PRIu64 " time_us=%" PRId64
-                        " transaction=%s",
+                        " transaction=%s%s%s",
                         r->chain.files[0].head.id,
                         options->archive_dir != NULL ? options->archive_dir : "",
-                        options->target.position, options->target.time_us, transaction);
+                        options->target.position, options->target.time_us, transaction,
+                        options->history != NULL ? " history=" : "",
+                        options->history != NULL ? options->history : "");
 }
 
 /* A kill may come after the last step, so a finished restore can be repeated, too. */
@@ -285,16 +300,15 @@ work_on_store(struct restoring *r, struct restore_result *result, struct diag *d
     struct store_options options = {.env = &r->env,
                                     .dir = r->stage,
                                     .page_size = result->page_size,
-                                    .read_entry = log_archive_read_part,
-                                    .log_arg = r->archive};
+                                    .read_entry = log_history_read_part,
+                                    .log_arg = r->history};
     TRY(offline_store_open(options, &store, diag));
     enum status status = STATUS_OK;
-    if (r->archive != NULL) {
-        status = replay(store, r->archive, r->options->target, &result->end, diag);
-        store_state_hash(store, &result->end.position, &result->state_hash);
+    if (r->history != NULL) {
+        status = replay(store, r->history, r->options->target, &result->end, diag);
     }
     if (status == STATUS_OK && r->options->verify) {
-        status = offline_store_verify(store, result->state_hash, diag);
+        status = offline_store_verify(store, result->end.point.state_hash, diag);
     }
     store_close(store);
     return status;
@@ -320,8 +334,9 @@ fill_stage(struct restoring *r, struct restore_result *result, struct diag *diag
     result->is_encrypted = r->env.cipher != NULL;
     TRY(chain_extract(&r->chain, &r->env, r->stage,
                       r->options->without_tablespaces ? NULL : &r->mapping, diag));
-    return r->archive != NULL || r->options->verify ? work_on_store(r, result, diag)
-                                                    : STATUS_OK;
+    TRY(r->history != NULL || r->options->verify ? work_on_store(r, result, diag) : STATUS_OK);
+    result->end.point.restored_us = clock_wall_us(r->env.clock);
+    return restore_point_write(r->env.vfs, r->stage, &result->end.point, diag);
 }
 
 /* Hours may have passed since check_content(). */
@@ -357,7 +372,7 @@ run_dry(struct restoring *r, struct restore_result *result, struct diag *diag)
     for (size_t i = 0; i < r->chain.count; i++) {
         TRY(unpack_file(&r->chain.files[i], NULL, r->chain.thread_count, diag));
     }
-    return r->archive != NULL ? replay(NULL, r->archive, r->options->target, &result->end, diag)
+    return r->history != NULL ? replay(NULL, r->history, r->options->target, &result->end, diag)
                               : STATUS_OK;
 }
 
@@ -367,9 +382,7 @@ run(struct restoring *r, struct restore_result *result, struct diag *diag)
     TRY(check_inputs_stay(r->options, diag));
     TRY(open_inputs(r, diag));
     const struct backup_head *head = &r->chain.files[0].head;
-    *result = (struct restore_result){.end = {head->position, head->commit_time_us},
-                                      .state_hash = head->state_hash,
-                                      .page_size = head->page_size};
+    *result = (struct restore_result){.end = replay_start(head), .page_size = head->page_size};
     TRY(check_place(r, diag));
     warn_of_other_owner(r);
     if (r->options->is_dry_run) {
@@ -403,7 +416,7 @@ restore(struct tool *tool, const struct restore_options *options,
                           .env = tool->env};
     *result_out = (struct restore_result){0};
     enum status status = run(&r, result_out, diag);
-    log_archive_close(r.archive);
+    log_history_close(r.history);
     chain_close(&r.chain);
     master_keys_wipe(&r.masters);
     cipher_delete(r.env.cipher);

@@ -19,6 +19,7 @@ struct restore_options {
     const struct master_keys *masters; /* of that instance, if it is not `home` */
     const char *archive_dir;           /* NULL: no log is applied */
     struct replay_target target;
+    const char *history; /* "latest", "current" or the id of a cluster; NULL: "latest" */
     const char *tablespace_mapping; /* "OLD=NEW,OLD=NEW"; NULL: the locations stay */
     bool without_tablespaces;       /* all pages go to data_dir */
     unsigned thread_count;          /* that unpack the files */
@@ -29,7 +30,6 @@ struct restore_options {
 
 struct restore_result {
     struct replay_end end;
-    struct hash128 state_hash; /* of a dry run: the backup's */
     uint32_t page_size;
     bool is_encrypted;
 };

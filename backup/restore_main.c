@@ -24,6 +24,8 @@ static const char usage[] =
     "      --recovery-target-position N\n"
     "      --recovery-target-txid GTID   the last transaction, as rustydb_current_gtid() gave "
     "it\n"
+    "      --recovery-target-history latest|current|CLUSTER_ID\n"
+    "                              which log to follow behind an earlier restore (latest)\n"
     "      --table T               write the tables that match as SQL; may be repeated\n"
     "      --role NAME             of the backup, which reads them (postgres)\n"
     "      --scratch-dir DIR       where the backup is unpacked for that (beside the output)\n";
@@ -48,8 +50,17 @@ read_target(struct tool *tool, struct arguments *a)
     if (count > 1) {
         tool_misused(tool, "give only one recovery target");
     }
-    if (count > 0 && a->restore.archive_dir == NULL) {
+    const char *history = a->restore.history;
+    if ((count > 0 || history != NULL) && a->restore.archive_dir == NULL) {
         tool_misused(tool, "a recovery target needs --archive-dir");
+    }
+    if (history != NULL && strcmp(history, "latest") != 0 && strcmp(history, "current") != 0 &&
+        backup_id_parse(history) == 0) {
+        tool_misused(
+            tool,
+            "--recovery-target-history is latest, current, or the 16 digits that begin "
+            "the names of a cluster's files, not \"%s\"",
+            history);
     }
     if (a->time != NULL && !replay_parse_time(a->time, &target->time_us)) {
         tool_misused(tool,
@@ -99,13 +110,13 @@ report(const struct arguments *a, const struct restore_result *result)
     if (a->restore.is_dry_run) {
         printf("would restore into %s: log position %" PRIu64 ", last commit at %s\n"
                "The files are whole. Nothing was written.\n",
-               a->restore.data_dir, result->end.position, commit.text);
+               a->restore.data_dir, result->end.point.position, commit.text);
         return;
     }
     printf("restored into %s%s: log position %" PRIu64 ", state hash %s, last commit at %s\n",
            is_table ? a->table.output : a->restore.data_dir,
-           result->is_encrypted && !is_table ? " (encrypted)" : "", result->end.position,
-           backup_hash_text(result->state_hash).text, commit.text);
+           result->is_encrypted && !is_table ? " (encrypted)" : "", result->end.point.position,
+           backup_hash_text(result->end.point.state_hash).text, commit.text);
     puts(is_table ? "Load it with `rusty-db-cli --file`, after dropping the present table or "
                     "moving it to another schema, with its partitions. Load a single partition "
                     "with `psql -f`, which goes on where the parent has made an index already."
@@ -153,6 +164,7 @@ main(int argc, char **argv)
         {"recovery-target-time", .text = &a.time},
         {"recovery-target-position", .number = &o->target.position, .max = POSITION_MAX},
         {"recovery-target-txid", .text = &a.transaction},
+        {"recovery-target-history", .text = &o->history},
         {"table", .list = &a.table.tables},
         {"output", .text = &a.table.output},
         {"role", .text = &a.table.user, .modes = TABLES},

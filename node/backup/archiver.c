@@ -128,6 +128,8 @@ fill_file(struct archiver *archiver, struct vfs_file *file, struct backup_head *
     head->previous_term = cluster_term_of(archiver->node->cluster, archiver->first - 1);
     head->position = archiver->last;
     head->term = archiver->last_term;
+    TRY(restore_point_read(archiver->node->env.vfs, archiver->raft_dir, &head->restore_point,
+                           diag));
     TRY(backup_writer_begin(&writer, head, &key, diag));
     TRY(backup_writer_write(&writer, buf_slice(&archiver->entries), diag));
     return backup_writer_end(&writer, diag);

@@ -10,7 +10,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define FORMAT 1U
+#define FORMAT_FIRST 1U
+#define FORMAT 2U /* adds a restore point, which readers of the first format skip */
 #define SIZE_AT 12U
 #define FLAG_COMPRESSED 1U
 #define FLAG_ENCRYPTED 2U
@@ -82,9 +83,10 @@ void
 backup_head_encode(const struct backup_head *head, struct buf *out)
 {
     size_t start = out->size;
+    bool has_point = head->restore_point.cluster_id != 0;
     buf_append(out, BACKUP_MAGIC, BACKUP_MAGIC_BYTES);
-    buf_u16(out, FORMAT);
-    buf_u16(out, FORMAT); /* min_reader */
+    buf_u16(out, has_point ? FORMAT : FORMAT_FIRST);
+    buf_u16(out, FORMAT_FIRST); /* min_reader */
     buf_u32(out, 0);
     buf_bytes(out, slice_from_text(head->version));
     buf_bytes(out, slice_from_text(head->cluster_name));
@@ -109,6 +111,9 @@ backup_head_encode(const struct backup_head *head, struct buf *out)
         buf_u64(out, head->state_hash.high);
         buf_u32(out, head->page_size);
         buf_append(out, head->root, sizeof(head->root));
+    }
+    if (has_point) {
+        restore_point_encode(&head->restore_point, out);
     }
     size_t size = out->size - start;
     uint8_t *digest = buf_extend(out, BACKUP_DIGEST_BYTES);
@@ -135,7 +140,7 @@ read_array(struct reader *in, uint8_t *array, size_t size)
 
 /* False: they make no sense. A later format may have more fields behind these. */
 static bool
-read_fields(struct reader *in, struct backup_head *head)
+read_fields(struct reader *in, unsigned format, struct backup_head *head)
 {
     read_text(in, head->cluster_name, sizeof(head->cluster_name));
     read_text(in, head->node_name, sizeof(head->node_name));
@@ -155,6 +160,9 @@ read_fields(struct reader *in, struct backup_head *head)
     if (head->type == BACKUP_LOG) {
         head->first_position = read_u64(in);
         head->previous_term = read_u64(in);
+        if (format > FORMAT_FIRST && reader_left(in) > 0) {
+            head->restore_point = restore_point_decode(in);
+        }
         return !in->failed && head->first_position >= 1 &&
                head->first_position <= head->position && head->position <= INT64_MAX;
     }
@@ -189,7 +197,7 @@ backup_head_decode(struct slice bytes, struct backup_head *head_out, size_t *siz
         diag_hint(diag, "Name a file that rusty-db-backup wrote. psql loads SQL dumps.");
         return STATUS_INVALID;
     }
-    (void)read_u16(&in);
+    unsigned format = read_u16(&in);
     unsigned min_reader = read_u16(&in);
     size_t size = read_u32(&in);
     read_text(&in, head_out->version, sizeof(head_out->version));
@@ -210,5 +218,5 @@ backup_head_decode(struct slice bytes, struct backup_head *head_out, size_t *siz
         return STATUS_UNSUPPORTED;
     }
     *size_out = size;
-    return read_fields(&in, head_out) ? STATUS_OK : head_is_damaged(diag);
+    return read_fields(&in, format, head_out) ? STATUS_OK : head_is_damaged(diag);
 }

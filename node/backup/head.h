@@ -8,6 +8,7 @@
 
 #include "base/hash.h"
 #include "cluster/archive.h"
+#include "node/backup/restore_point.h"
 #include "node/master_keys.h"
 #include "storage/page/root.h"
 
@@ -34,6 +35,7 @@ struct backup_head {
     uint8_t root[ROOT_RECORD_BYTES];
     /* log only */
     uint64_t first_position, previous_term; /* previous_term 0: not known */
+    struct restore_point restore_point;     /* of the cluster, if this node knows one */
 };
 
 /* Each file has a key of its own. */

@@ -7,6 +7,7 @@
 #include "cluster/membership/identity.h"
 #include "cluster/membership/restore_mark.h"
 #include "cluster/resync/arrival.h"
+#include "node/backup/restore_point.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -207,6 +208,7 @@ move_new_data(struct env *env, const char *dir, struct diag *diag)
     folder_links_claim(env->vfs, path_in(dir, "pages").text);
     TRY(copy_from_stage(env, stage.text, "key", dir, diag));
     TRY(copy_from_stage(env, stage.text, RESTORE_REQUEST_NAME, dir, diag));
+    TRY(copy_from_stage(env, stage.text, RESTORE_POINT_NAME, path_in(dir, "raft").text, diag));
     TRY(copy_from_stage(env, stage.text, "root", path_in(dir, "pages").text, diag));
     if (!exists(dir, "pages/root")) {
         return refuse_unfinished(dir, diag);

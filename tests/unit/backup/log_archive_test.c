@@ -10,6 +10,7 @@
 #define CLUSTER_ID 5U
 #define BROKEN_LINK "@" /* in the place of a file's terms */
 #define UPGRADE 'Q'     /* an entry of term 1 that raises the version beyond this release */
+#define BATCH 'a'       /* an entry of term 1 with commits at the times 10 and 20 */
 
 /* A log is written as the digits of its terms. "A" is another entry of term 1. */
 struct file_case {
@@ -30,6 +31,10 @@ append_entry(struct buf *entries, char letter)
     if (letter == UPGRADE) {
         upgrade_entry_encode(&payload, UINT32_MAX);
         entry_encode(&entry, ENTRY_UPGRADE, buf_slice(&payload));
+    } else if (letter == BATCH) {
+        txn_record_encode(&payload, &(struct txn_record){.commit_time_us = 10});
+        txn_record_encode(&payload, &(struct txn_record){.commit_time_us = 20});
+        entry_encode(&entry, ENTRY_TXNS, buf_slice(&payload));
     } else {
         buf_u8(&entry, (uint8_t)letter);
     }
@@ -39,10 +44,13 @@ append_entry(struct buf *entries, char letter)
 }
 
 static void
-write_file(struct tool *tool, const char *dir, const struct file_case *file)
+write_restored(struct tool *tool, const char *dir, const struct file_case *file,
+               struct restore_point point)
 {
+    uint64_t cluster_id = point.cluster_id != 0 ? point.cluster_id + 1 : CLUSTER_ID;
     struct backup_head head = {.type = BACKUP_LOG,
-                               .lineage = {CLUSTER_ID, file->timeline},
+                               .lineage = {cluster_id, file->timeline},
+                               .restore_point = point,
                                .first_position = file->first,
                                .position = file->first + strlen(file->terms) - 2,
                                .term = last_term(file->terms),
@@ -50,7 +58,7 @@ write_file(struct tool *tool, const char *dir, const struct file_case *file)
     struct backup_writer writer = {.frame_bytes = 64};
     struct buf entries = BUF_EMPTY;
     const char *path =
-        arena_printf(&tool->arena, "%s/%s-%s-%p", dir, backup_id_text(CLUSTER_ID).text,
+        arena_printf(&tool->arena, "%s/%s-%s-%p", dir, backup_id_text(cluster_id).text,
                      backup_id_text(file->first).text, (const void *)file);
     if (strcmp(file->terms, BROKEN_LINK) == 0) {
         assert_int_equal(symlink("nowhere", path), 0);
@@ -72,6 +80,12 @@ write_file(struct tool *tool, const char *dir, const struct file_case *file)
     assert_int_equal(backup_writer_end(&writer, NULL), STATUS_OK);
     vfs_close(writer.file);
     buf_deinit(&entries);
+}
+
+static void
+write_file(struct tool *tool, const char *dir, const struct file_case *file)
+{
+    write_restored(tool, dir, file, (struct restore_point){0});
 }
 
 /* The terms behind a backup at position 2 of term 1; then "." for the end, "!" for a gap, or
@@ -156,26 +170,64 @@ next__overlaps_gaps_and_forks__follows_the_newest_timeline(void **state)
     }
 }
 
+/* A dry run from a backup at position 2 of term 1. */
+static enum status
+replay_dry(struct tool *tool, const char *dir, struct replay_target target,
+           struct replay_end *end_out, struct diag *diag)
+{
+    struct backup_head backup = {.lineage = {CLUSTER_ID, 0}, .position = 2, .term = 1};
+    struct master_keys masters = {0};
+    struct log_history_options options = {
+        .dir = dir, .backup_dir = dir, .backup = &backup, .masters = &masters};
+    struct log_history *history = NULL;
+    *end_out = replay_start(&backup);
+    assert_int_equal(log_history_open(tool, &options, &history, diag), STATUS_OK);
+    assert_int_equal(replay_select(history, target, *end_out, diag), STATUS_OK);
+    enum status status = replay(NULL, history, target, end_out, diag);
+    log_history_close(history);
+    return status;
+}
+
 static void
 replay__dry_run_into_a_newer_release__names_the_position_before(void **state)
 {
     char dir[] = "log_archive_test.XXXXXX";
     struct tool tool = {.env.vfs = vfs_system()};
-    struct backup_head backup = {.lineage = {CLUSTER_ID, 0}, .position = 2, .term = 1};
-    struct master_keys masters = {0};
-    struct log_archive *archive = NULL;
-    struct replay_end end = {.position = 2};
+    struct replay_end end;
     struct diag diag = {0};
     UNUSED(state);
     arena_init(&tool.arena);
     assert_non_null(mkdtemp(dir));
     write_file(&tool, dir, &(struct file_case){0, 1, "0111Q1"});
-    assert_int_equal(log_archive_open(&tool, dir, &backup, &masters, &archive, NULL),
-                     STATUS_OK);
-    assert_int_equal(replay(NULL, archive, (struct replay_target){0}, &end, &diag),
+    assert_int_equal(replay_dry(&tool, dir, (struct replay_target){0}, &end, &diag),
                      STATUS_UNSUPPORTED);
     assert_non_null(strstr(diag.hint, "--recovery-target-position 3."));
-    log_archive_close(archive);
+    assert_int_equal(remove_contents(dir, NULL, NULL), STATUS_OK);
+    assert_int_equal(rmdir(dir), 0);
+    arena_deinit(&tool.arena);
+}
+
+static void
+replay__restore_point_inside_a_batch__leaves_the_later_commits_out(void **state)
+{
+    char dir[] = "log_archive_test.XXXXXX";
+    struct tool tool = {.env.vfs = vfs_system()};
+    struct replay_end first, second;
+    struct diag diag = {0};
+    UNUSED(state);
+    arena_init(&tool.arena);
+    assert_non_null(mkdtemp(dir));
+    write_file(&tool, dir, &(struct file_case){0, 1, "011a111"});
+    assert_int_equal(
+        replay_dry(&tool, dir, (struct replay_target){.time_us = 15}, &first, &diag),
+        STATUS_OK);
+    first.point.restored_us = 30;
+    write_restored(&tool, dir, &(struct file_case){0, 3, "017"}, first.point);
+    assert_int_equal(replay_dry(&tool, dir, (struct replay_target){0}, &second, &diag),
+                     STATUS_OK);
+    assert_int_equal(second.point.cluster_id, CLUSTER_ID + 1);
+    assert_int_equal(second.point.position, 4);
+    assert_int_equal(second.commit_time_us, 10);
     assert_int_equal(remove_contents(dir, NULL, NULL), STATUS_OK);
     assert_int_equal(rmdir(dir), 0);
     arena_deinit(&tool.arena);
@@ -215,6 +267,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(next__overlaps_gaps_and_forks__follows_the_newest_timeline),
         cmocka_unit_test(replay__dry_run_into_a_newer_release__names_the_position_before),
+        cmocka_unit_test(replay__restore_point_inside_a_batch__leaves_the_later_commits_out),
         cmocka_unit_test(parse_time__forms__give_the_instant),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

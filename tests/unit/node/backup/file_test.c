@@ -103,7 +103,7 @@ open__other_keys_or_newer_format__says_what_is_needed(void **state)
     assert_int_equal(read_file(vfs, buf_slice(&bytes), &wrong, &diag), STATUS_INVALID);
     assert_non_null(strstr(diag.hint, "--key-file"));
     size_t digest_at = get_u32(bytes.data + 12) - BACKUP_DIGEST_BYTES;
-    put_u16(bytes.data + 10, 2); /* min_reader */
+    put_u16(bytes.data + 10, 3); /* min_reader */
     SHA256(bytes.data, digest_at, bytes.data + digest_at);
     diag_clear(&diag);
     assert_int_equal(read_file(vfs, buf_slice(&bytes), &masters, &diag), STATUS_UNSUPPORTED);
