@@ -1,14 +1,14 @@
 # Libraries that need more than a pkg-config line.
 
-# libraft: linked statically; the version check is in cluster/consensus (RAFT_VERSION_NUMBER).
+# libraft: linked statically; exactly this release, because others differ in who owns memory (ADR 0005).
 find_library(RAFT_STATIC NAMES libraft.a REQUIRED)
 add_library(rustydb_raft INTERFACE)
 target_link_libraries(rustydb_raft INTERFACE ${RAFT_STATIC} PkgConfig::UV)
 file(STRINGS /usr/include/raft.h raft_version_lines REGEX "define RAFT_VERSION_(MAJOR|MINOR|RELEASE) ")
 string(REGEX MATCHALL "[0-9]+" raft_version "${raft_version_lines}")
 list(JOIN raft_version "." raft_version)
-if(raft_version VERSION_LESS 0.22.1)
-    message(FATAL_ERROR "libraft ${raft_version} is too old: RustyDB needs 0.22.1 (deploy/setup.sh installs it)")
+if(NOT raft_version VERSION_EQUAL 0.22.1)
+    message(FATAL_ERROR "libraft ${raft_version} does not fit: RustyDB needs exactly 0.22.1 (deploy/setup.sh installs it)")
 endif()
 
 # libpg_query exports 2,125 symbols (list_free, hash_search, protobuf_c_*, ...): one relocatable

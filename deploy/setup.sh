@@ -3,11 +3,11 @@
 # --tests what its tests need. As root, or with sudo. May be run again at any time: it does nothing, and
 # needs no rights, when nothing is missing.
 #
-# libraft: a configured candidate of 0.22.1 or newer is taken. Otherwise bookworm-backports is
+# libraft: a configured candidate of exactly 0.22.1 is taken. Otherwise bookworm-backports is
 # added from the very archive that serves bookworm here: its URI and key are copied.
 set -euo pipefail
 
-readonly RAFT_MIN=0.22.1
+readonly RAFT_VERSION=0.22.1
 readonly APT_ETC=/etc/apt
 readonly BACKPORTS_FILE=$APT_ETC/sources.list.d/rustydb-backports.sources
 
@@ -22,7 +22,7 @@ check_system() {
     # shellcheck disable=SC1091
     . /etc/os-release
     [ "${ID:-}" = debian ] && [ "${VERSION_ID:-}" = 12 ] && return
-    die "this is ${PRETTY_NAME:-an unknown system}; RustyDB is built on Debian 12. Elsewhere install by hand: gcc, cmake >= 3.25, ninja, pkg-config, libuv, protobuf-c and its compiler, libpg_query 15, libmicrohttpd, libraft >= $RAFT_MIN (static), libpq, psql 15, xxhash, lz4, pcre2, libidn, jansson, libsystemd, libedit, Chart.js 3, cmocka, tzdata."
+    die "this is ${PRETTY_NAME:-an unknown system}; RustyDB is built on Debian 12. Elsewhere install by hand: gcc, cmake >= 3.25, ninja, pkg-config, libuv, protobuf-c and its compiler, libpg_query 15, libmicrohttpd, libraft $RAFT_VERSION (static), libpq, psql 15, xxhash, lz4, pcre2, libidn, jansson, libsystemd, libedit, Chart.js 3, cmocka, tzdata."
 }
 
 # ---- apt ----
@@ -75,12 +75,12 @@ raft_candidate() {
     LC_ALL=C apt-cache policy libraft-dev | awk '/Candidate:/ { print $2 }'
 }
 
-raft_is_new() {
-    dpkg --compare-versions "$1" ge "$RAFT_MIN" 2>/dev/null
+raft_fits() {
+    case $1 in "$RAFT_VERSION" | "$RAFT_VERSION"-*) true ;; *) false ;; esac
 }
 
 raft_is_there() {
-    [ -z "$(missing_of libraft0 libraft-dev)" ] && raft_is_new "$(dpkg-query -W -f '${Version}' libraft-dev)"
+    [ -z "$(missing_of libraft0 libraft-dev)" ] && raft_fits "$(dpkg-query -W -f '${Version}' libraft-dev)"
 }
 
 # The archive of Debian's own bookworm, as apt knows it: never a third party's list.
@@ -152,11 +152,11 @@ has_backports() {
 add_backports() {
     local uri key stanza
     uri=$(debian_uri)
-    [ -n "$uri" ] || die "no configured source serves Debian's bookworm main; libraft $RAFT_MIN comes from bookworm-backports beside it"
+    [ -n "$uri" ] || die "no configured source serves Debian's bookworm main; libraft $RAFT_VERSION comes from bookworm-backports beside it"
     key=$(key_of "$uri")
     stanza=$(printf 'Types: deb\nURIs: %s\nSuites: bookworm-backports\nComponents: main\n' "$uri")
     [ -z "$key" ] || stanza=$(printf '%s\nSigned-By: %s' "$stanza" "$key")
-    say "adding bookworm-backports beside bookworm, for libraft $RAFT_MIN"
+    say "adding bookworm-backports beside bookworm, for libraft $RAFT_VERSION"
     printf '%s\n' "$stanza" | as_root tee "$BACKPORTS_FILE" >/dev/null
     if ! update_lists || ! has_backports; then
         as_root rm -f "$BACKPORTS_FILE"
@@ -166,7 +166,7 @@ add_backports() {
 
 install_raft() {
     raft_is_there && return
-    if raft_is_new "$(raft_candidate)"; then
+    if raft_fits "$(raft_candidate)"; then
         install_packages libraft0 libraft-dev
         raft_is_there || apt_install libraft0 libraft-dev # an older one was there
     else
@@ -174,7 +174,7 @@ install_raft() {
         say "installing libraft of bookworm-backports"
         apt_install -t bookworm-backports libraft0 libraft-dev || die "apt-get could not install libraft"
     fi
-    raft_is_there || die "the archives have no libraft $RAFT_MIN or newer"
+    raft_is_there || die "the archives have no libraft $RAFT_VERSION"
 }
 
 # The tests need only promtool, but its package would start a server. One that is installed already is left alone.

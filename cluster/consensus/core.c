@@ -21,8 +21,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#if RAFT_VERSION_NUMBER < 2201
-#error "libraft 0.22.1 or newer is needed"
+#if RAFT_VERSION_NUMBER != 2201
+#error "exactly libraft 0.22.1 is needed"
 #endif
 
 #define INFLIGHT_ENTRIES_MIN 4

@@ -127,7 +127,7 @@ works --tests # a second run: nothing to do, no rights needed
 [ ! -s "$W/calls" ] || fail "apt-get was called: $(cat "$W/calls")"
 
 begin new_candidate
-echo 0.23.0-1 >"$W/candidate"
+echo 0.22.1-2 >"$W/candidate"
 works
 [ ! -e "$W/apt/sources.list.d/rustydb-backports.sources" ] || fail "a source was added without need"
 
@@ -137,10 +137,15 @@ works
 grep -q '^libraft-dev 0.22.1' "$W/installed" || fail "libraft is not newer"
 
 begin old_libraft_new_candidate
-echo 0.23.0-1 >"$W/candidate"
+echo 0.22.1-2 >"$W/candidate"
 printf 'libraft0 0.15.0-1\nlibraft-dev 0.15.0-1\n' >"$W/installed"
 works
-grep -q '^libraft-dev 0.23.0' "$W/installed" || fail "libraft is not newer"
+grep -q '^libraft-dev 0.22.1-2' "$W/installed" || fail "libraft is not newer"
+
+begin candidate_of_later_release
+echo 0.23.0-1 >"$W/candidate"
+works
+grep -q '^libraft-dev 0.22.1' "$W/installed" || fail "libraft is another release"
 
 begin locked
 echo 3 >"$W/locked"

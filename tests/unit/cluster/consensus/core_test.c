@@ -15,6 +15,7 @@
 #include <setjmp.h>
 #include <cmocka.h>
 // clang-format on
+#include <raft.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -500,6 +501,107 @@ core_leader__member_is_cut_off__gets_entries_when_it_is_back(void **state)
     fixture_delete(f);
 }
 
+/* libraft's allocator; `data` points to the number of blocks that are not freed. */
+static void *
+counted(void *data, void *block)
+{
+    *(long *)data += block != NULL;
+    return block;
+}
+
+static void *
+counting_malloc(void *data, size_t size)
+{
+    return counted(data, malloc(size));
+}
+
+static void *
+counting_calloc(void *data, size_t count, size_t size)
+{
+    return counted(data, calloc(count, size));
+}
+
+static void *
+counting_realloc(void *data, void *block, size_t size)
+{
+    *(long *)data -= block != NULL;
+    return counted(data, realloc(block, size));
+}
+
+static void *
+counting_aligned_alloc(void *data, size_t alignment, size_t size)
+{
+    return counted(data, aligned_alloc(alignment, size));
+}
+
+static void
+counting_free(void *data, void *block)
+{
+    *(long *)data -= block != NULL;
+    free(block);
+}
+
+static void
+counting_aligned_free(void *data, size_t alignment, void *block)
+{
+    UNUSED(alignment);
+    counting_free(data, block);
+}
+
+static void
+make_durable(struct fixture *f)
+{
+    while (wal_durable_index(f->wal) < wal_last_index(f->wal)) {
+        thread_sleep_us(1000);
+    }
+    core_persisted(f->core);
+    confirm_all(f, FOLLOWER);
+}
+
+/* Goal: the core frees all that libraft leaves to it, and nothing else. A build of the library
+ * with other rules of ownership fails here. Method: a counting allocator, while a member
+ * starts, leads, changes the members, compacts its log and follows. */
+static void
+core__each_kind_of_event__leaks_nothing(void **state)
+{
+    UNUSED(state);
+    long live_count = 0;
+    struct raft_heap heap = {.data = &live_count,
+                             .malloc = counting_malloc,
+                             .free = counting_free,
+                             .calloc = counting_calloc,
+                             .realloc = counting_realloc,
+                             .aligned_alloc = counting_aligned_alloc,
+                             .aligned_free = counting_aligned_free};
+    raft_heap_set(&heap);
+    struct fixture *f = leader_new(ELECTION_TIMEOUT_MS);
+    assert_true(live_count > 0);
+    submit(f);
+    make_durable(f);
+    struct members members = f->membership.members;
+    members.list[LEADER - 1].peer_port++;
+    assert_int_equal(core_change(f->core, &members), STATUS_OK);
+    make_durable(f);
+    assert_int_equal(core_commit_index(f->core), wal_last_index(f->wal));
+    core_compacted(f->core, core_commit_index(f->core));
+
+    uint64_t term = core_term(f->core);
+    struct peer_entry entry = {
+        .term = term + 1, .type = CORE_COMMAND, .bytes = slice_from_text("x")};
+    struct peer_message append = {.kind = PEER_APPEND,
+                                  .term = term + 1,
+                                  .prev_index = wal_last_index(f->wal),
+                                  .prev_term = term,
+                                  .entries = &entry,
+                                  .entry_count = 1};
+    core_receive(f->core, LEADER, &append);
+    core_receive(f->core, LEADER, &append); /* the library wants none of its entries */
+    assert_int_equal(wal_last_index(f->wal), append.prev_index + 1);
+    fixture_delete(f);
+    raft_heap_set_default();
+    assert_int_equal(live_count, 0);
+}
+
 int
 main(void)
 {
@@ -514,6 +616,7 @@ main(void)
         cmocka_unit_test(core_leader__follower_is_long_silent__repeats_only_what_it_refuses),
         cmocka_unit_test(core_leader__nobody_answers__steps_down_after_election_timeout),
         cmocka_unit_test(core_leader__member_is_cut_off__gets_entries_when_it_is_back),
+        cmocka_unit_test(core__each_kind_of_event__leaks_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
