@@ -161,6 +161,8 @@ struct sql_prepared;
 MUST_CHECK enum status sql_prepare(struct sql_session *session, const char *name,
                                    const char *text, const uint32_t *param_types,
                                    unsigned param_count, struct diag *diag);
+/* After sql_prepare() has succeeded: the notices of the grammar about the text. */
+void sql_prepare_notices(struct sql_session *session, const char *name, struct sql_sink *sink);
 /* 26000 when there is none. Borrowed until it is closed or replaced. */
 MUST_CHECK enum status sql_prepared_find(struct sql_session *session, const char *name,
                                          struct sql_prepared **prepared_out, struct diag *diag);

@@ -348,6 +348,7 @@ parse(struct client *client, struct reader *body, struct diag *diag)
         free(types);
     }
     if (status == STATUS_OK) {
+        sql_prepare_notices(client->session, name, &client->sink);
         wire_empty(&client->out, '1');
     }
     return status;

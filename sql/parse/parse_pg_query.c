@@ -12,6 +12,8 @@
 #include "sql/parse/parse_limits.h"
 #include "sql/parse/pg_query_adapter.h"
 
+#include <fnmatch.h>
+
 /* ---- what all files of the adapter share ---- */
 
 int
@@ -368,35 +370,55 @@ alias_hint(struct reader *reader, const char *message)
     }
 }
 
+/* The library drops the SQLSTATE. These are the errors of PostgreSQL's scanner and grammar that
+ * have another than 42601, as patterns of their messages. */
+static const struct {
+    const char *pattern, *sqlstate;
+} grammar_errors[] = {
+    {"memory exhausted*", SQLSTATE_PROGRAM_LIMIT_EXCEEDED},
+    {"out of memory*", SQLSTATE_OUT_OF_MEMORY},
+    {"invalid byte sequence*", SQLSTATE_CHARACTER_NOT_IN_REPERTOIRE},
+    {"* at or near \"*", SQLSTATE_SYNTAX_ERROR}, /* the user's text may have any words */
+    {"role name \"*", SQLSTATE_RESERVED_NAME},
+    {"* cannot be used as a role name here", SQLSTATE_RESERVED_NAME},
+    {"precision for type float must be *", SQLSTATE_INVALID_PARAMETER_VALUE},
+    {"column number must be in range *", SQLSTATE_INVALID_PARAMETER_VALUE},
+    {"* for hash partition provided more than once", SQLSTATE_DUPLICATE_OBJECT},
+    {"frame * cannot *", SQLSTATE_WINDOWING_ERROR},
+    {"* not yet implemented", SQLSTATE_FEATURE_NOT_SUPPORTED},
+    {"* not implemented*", SQLSTATE_FEATURE_NOT_SUPPORTED},
+    {"* is no longer *", SQLSTATE_FEATURE_NOT_SUPPORTED},
+    {"* not supported*", SQLSTATE_FEATURE_NOT_SUPPORTED},
+    {"* is only supported for *", SQLSTATE_FEATURE_NOT_SUPPORTED},
+    {"* constraints cannot be marked *", SQLSTATE_FEATURE_NOT_SUPPORTED},
+    {"CREATE SCHEMA IF NOT EXISTS cannot *", SQLSTATE_FEATURE_NOT_SUPPORTED},
+    {"aggregates cannot have output arguments", SQLSTATE_FEATURE_NOT_SUPPORTED},
+    {"an ordered-set aggregate with a VARIADIC *", SQLSTATE_FEATURE_NOT_SUPPORTED},
+    {"current database cannot be changed", SQLSTATE_FEATURE_NOT_SUPPORTED},
+    {"unsafe use of string constant *", SQLSTATE_FEATURE_NOT_SUPPORTED},
+};
+
+static const char *
+sqlstate_of(const PgQueryError *error)
+{
+    /* The same words are a syntax error in U&'..', which another function reads. */
+    if (strcmp(error->message, "invalid Unicode escape") == 0 &&
+        strcmp(error->funcname, "core_yylex") == 0) {
+        return SQLSTATE_INVALID_ESCAPE_SEQUENCE;
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(grammar_errors); i++) {
+        if (fnmatch(grammar_errors[i].pattern, error->message, 0) == 0) {
+            return grammar_errors[i].sqlstate;
+        }
+    }
+    return SQLSTATE_SYNTAX_ERROR;
+}
+
 static enum status
 syntax_error(struct reader *reader, const PgQueryError *error)
 {
-    /* PostgreSQL raises few others while it parses; their texts tell them apart. */
-    const char *sqlstate = SQLSTATE_SYNTAX_ERROR;
-    static const struct {
-        const char *start, *sqlstate;
-    } others[] = {
-        {"memory exhausted", SQLSTATE_PROGRAM_LIMIT_EXCEEDED},
-        {"out of memory", SQLSTATE_OUT_OF_MEMORY},
-        {"invalid Unicode", SQLSTATE_SYNTAX_ERROR},
-        {"role name \"", SQLSTATE_RESERVED_NAME},
-        {"CURRENT_ROLE cannot be used", SQLSTATE_RESERVED_NAME},
-        {"CURRENT_USER cannot be used", SQLSTATE_RESERVED_NAME},
-        {"SESSION_USER cannot be used", SQLSTATE_RESERVED_NAME},
-        {"unsafe use of", SQLSTATE_INVALID_PARAMETER_VALUE},
-        {"invalid byte sequence", SQLSTATE_CHARACTER_NOT_IN_REPERTOIRE},
-        {"interval precision specified twice", SQLSTATE_SYNTAX_ERROR},
-    };
-    for (size_t i = 0; i < ARRAY_SIZE(others); i++) {
-        if (strncmp(error->message, others[i].start, strlen(others[i].start)) == 0) {
-            sqlstate = others[i].sqlstate;
-        }
-    }
-    size_t size = strlen(error->message);
-    bool is_missing = size > 24 && strstr(error->message, "not implemented") != NULL;
     enum status status =
-        diag_fail(reader->diag, STATUS_INVALID,
-                  is_missing ? SQLSTATE_FEATURE_NOT_SUPPORTED : sqlstate, "%s", error->message);
+        diag_fail(reader->diag, STATUS_INVALID, sqlstate_of(error), "%s", error->message);
     diag_position(reader->diag, error_position(reader, error));
     alias_hint(reader, error->message);
     return status;

@@ -6,6 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/parse/long_names.h"
 #include "sql/session/crash_scope.h"
 #include "sql/session/session_internal.h"
 
@@ -279,6 +280,7 @@ prepared__read(struct sql_session *session, const char *text, const uint32_t *pa
         arena_deinit(&arena);
         return status;
     }
+    prepared->long_names = parse_long_names(slice_make(prepared->text, size), &arena);
     prepared->arena = arena;
     fill_statements(session, prepared, &script, param_types, param_count);
     *prepared_out = prepared;
@@ -309,6 +311,23 @@ prepared__parse(struct sql_session *session, const char *text, const uint32_t *p
     }
     *prepared_out = prepared;
     return STATUS_OK;
+}
+
+void
+prepared__give_notices(struct sql_session *session, const struct sql_prepared *prepared,
+                       struct sql_sink *sink)
+{
+    for (const struct long_name *cut = prepared->long_names; cut != NULL; cut = cut->next) {
+        session__notice(session, sink, "NOTICE", SQLSTATE_NAME_TOO_LONG,
+                        "identifier \"%s\" will be truncated to \"%.*s\"", cut->name,
+                        cut->kept_bytes, cut->name);
+    }
+}
+
+void
+sql_prepare_notices(struct sql_session *session, const char *name, struct sql_sink *sink)
+{
+    prepared__give_notices(session, prepared__find(session, name)->prepared, sink);
 }
 
 void

@@ -79,6 +79,10 @@ sql_script_run_next(struct sql_script *script, struct sql_sink *sink, struct sql
         return;
     }
     ASSERT(script->next_no < script->prepared->count);
+    if (!script->has_begun) {
+        script->has_begun = true;
+        prepared__give_notices(session, script->prepared, sink);
+    }
     struct compiled *compiled = &script->prepared->statements[script->next_no++];
     arena_reset(&session->statement);
     struct run *run = &session->script_run;

@@ -102,6 +102,7 @@ struct sql_prepared {
     unsigned reference_count; /* names, portals, scripts, the list */
     struct arena arena;       /* text and tree */
     const char *text;
+    const struct long_name *long_names; /* of the text */
     uint64_t text_hash;
     uint64_t text_no;     /* from 1; its session gives no other text the same */
     unsigned given_count; /* parameter types given by the client */
@@ -177,6 +178,7 @@ struct sql_script {
     unsigned next_no;
     int64_t start_us; /* the statement_timestamp() of all its statements */
     bool open;
+    bool has_begun; /* a statement was tried, though it may have to be tried again */
 };
 
 /* ---- transactions ---- */
@@ -467,6 +469,9 @@ MUST_CHECK enum status prepared__parse(struct sql_session *session, const char *
                                        struct sql_prepared **prepared_out, struct diag *diag);
 /* The same into text->parsed, unless that is there and its plans are current. */
 MUST_CHECK enum status prepared__of_text(struct sql_text *text, struct diag *diag);
+/* The notices of the grammar about the text. */
+void prepared__give_notices(struct sql_session *session, const struct sql_prepared *prepared,
+                            struct sql_sink *sink);
 /* As prepared__parse(), not kept by its text. */
 MUST_CHECK enum status prepared__read(struct sql_session *session, const char *text,
                                       const uint32_t *param_types, unsigned param_count,
