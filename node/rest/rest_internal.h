@@ -28,6 +28,9 @@ struct rest_route {
 
 /* NULL if there is none. */
 const struct rest_route *rest__route(const char *method, const char *path);
+/* For OpenAPI: the `responses` of a call, and the response of an error. New references. */
+json_t *rest__describe_answers(const struct rest_route *route);
+json_t *rest__describe_error(void);
 bool rest__has_body(const struct rest_route *route);
 /* Whether the call takes a body without its content type, and ignores foreign fields. */
 bool rest__is_lenient(const struct rest_route *route);

@@ -314,21 +314,21 @@ describe_body(const struct rest_route *route)
             json_array_append_new(required, json_string(field->name));
         }
     }
-    return json_pack("{s:{s:{s:{s:s, s:o, s:o*}}}}", "content", "application/json", "schema",
-                     "type", "object", "properties", properties, "required", required);
+    return json_pack("{s:b, s:{s:{s:{s:s, s:o, s:o*}}}}", "required", required != NULL,
+                     "content", "application/json", "schema", "type", "object", "properties",
+                     properties, "required", required);
 }
 
 static json_t *
 describe_route(const struct rest_route *route)
 {
     bool has_body = rest__has_body(route);
-    return json_pack("{s:s, s:o, s:o, s:{s:{s:s}, s:{s:s}}}", "summary", route->summary,
+    return json_pack("{s:s, s:o, s:o, s:o}", "summary", route->summary,
                      has_body ? "requestBody" : "parameters",
                      has_body ? describe_body(route) : describe_query(route), "security",
                      rest__needs_login(route->access) ? json_pack("[{s:[]}]", "role")
                                                       : json_array(),
-                     "responses", "2XX", "description", "The result.", "default", "description",
-                     "An object with code, sqlstate, message, details and hint.");
+                     "responses", rest__describe_answers(route));
 }
 
 enum status
@@ -347,9 +347,9 @@ rest__openapi(struct rest_call *call, struct diag *diag)
         json_object_set_new(json_object_get(paths, routes[i].path), method,
                             describe_route(&routes[i]));
     }
-    call->answer =
-        json_pack("{s:s, s:{s:s, s:s}, s:o, s:{s:{s:{s:s, s:s}}}}", "openapi", "3.0.3", "info",
-                  "title", "RustyDB", "version", "1", "paths", paths, "components",
-                  "securitySchemes", "role", "type", "http", "scheme", "basic");
+    call->answer = json_pack(
+        "{s:s, s:{s:s, s:s}, s:o, s:{s:{s:o}, s:{s:{s:s, s:s}}}}", "openapi", "3.0.3", "info",
+        "title", "RustyDB", "version", "1", "paths", paths, "components", "responses", "error",
+        rest__describe_error(), "securitySchemes", "role", "type", "http", "scheme", "basic");
     return STATUS_OK;
 }

@@ -4,6 +4,7 @@
 #include "node/rest/rest_internal.h"
 #include "node/rest/sql_session.h"
 
+#include <ctype.h>
 #include <float.h>
 #include <stdlib.h>
 
@@ -55,14 +56,16 @@ fits_double(const char *text)
     return significant <= REST_REAL_DIGITS && strlen(text) < DBL_MAX_10_EXP;
 }
 
+/* NaN and the infinities are no numbers of JSON. */
 static bool
 is_json_text(const struct type *type, const char *text)
 {
-    if (type == TYPE_NUMERIC) {
-        return fits_double(text);
+    if (type == TYPE_JSON || type == TYPE_JSONB) {
+        return true;
     }
-    return type_is_integer(type) || type == TYPE_OID || type == TYPE_FLOAT4 ||
-           type == TYPE_FLOAT8 || type == TYPE_JSON || type == TYPE_JSONB;
+    bool is_number = type_is_integer(type) || type == TYPE_OID || type == TYPE_FLOAT4 ||
+                     type == TYPE_FLOAT8 || (type == TYPE_NUMERIC && fits_double(text));
+    return is_number && isdigit((unsigned char)text[text[0] == '-']);
 }
 
 static int
@@ -72,17 +75,17 @@ append_dump(const char *bytes, size_t size, void *out)
     return 0;
 }
 
-/* A text that is JSON already is copied, because a double would round its numbers. */
+/* A text that is JSON already is copied unparsed: jansson would round its numbers, and refuses
+ * large ones and \u0000. */
 static void
 write_value(struct buf *out, const struct type *type, const char *text)
 {
-    json_t *value = is_json_text(type, text) ? json_loads(text, JSON_DECODE_ANY, NULL) : NULL;
-    if (value != NULL) {
-        buf_append(out, text, strlen(text));
-    } else {
-        value = type == TYPE_BOOL ? json_boolean(text[0] == 't') : rest__string(text);
-        json_dump_callback(value, append_dump, out, JSON_ENCODE_ANY);
+    if (is_json_text(type, text)) {
+        buf_append_text(out, text);
+        return;
     }
+    json_t *value = type == TYPE_BOOL ? json_boolean(text[0] == 't') : rest__string(text);
+    json_dump_callback(value, append_dump, out, JSON_ENCODE_ANY);
     json_decref(value);
 }
 

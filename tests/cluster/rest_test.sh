@@ -122,6 +122,32 @@ for path in $(curl -s "$api/openapi.json" | jq -r '.paths | to_entries[] | selec
     equal "GET $path" 200 "$(curl -sm 60 -o /dev/null -w '%{http_code}' "$api/$path")"
 done
 
+# fits PATH METHOD [ARGUMENTS OF CURL]: the answer has only fields that its schema names, with their types.
+fits() {
+    curl -sm 60 "${@:3}" "${api%/api/v1}$1" | jq -e --slurpfile all "$WORK/openapi.json" --arg path "$1" --arg method "$2" '
+        def fits($schema): if $schema.type == null then $schema != null elif . == null then $schema.nullable == true
+            elif type == "array" then $schema.type == "array" and all(fits($schema.items))
+            elif type == "object" and $schema.properties then to_entries | all(.key as $key | .value | fits($schema.properties[$key]))
+            else type == ($schema.type | sub("integer"; "number")) end;
+        $all[0] as $api | fits(if type == "object" and .sqlstate then $api.components.responses.error
+            else $api.paths[$path][$method].responses["2XX"] end | .content["application/json"].schema)' >/dev/null ||
+        fail "the answer of $2 $1 does not fit its schema"
+}
+curl -s "$api/openapi.json" >"$WORK/openapi.json"
+equal "calls without a described result, or with a required field in an optional body" '[]' "$(jq -c '[.paths[][] |
+    select(.responses["2XX"] == null or (.requestBody | . != null and .required != (.content[].schema.required != null))) |
+    .summary]' "$WORK/openapi.json")"
+for path in $(jq -r '.paths | to_entries[] | select(.value.get.responses["2XX"].content["application/json"]) | .key' "$WORK/openapi.json"); do
+    fits "$path" get
+done
+fits /api/v1/query post -H 'Content-Type: application/json' -d '{"sql": "SELECT 1, NULL"}'
+fits /api/v1/admin/config/reload post -H 'Content-Type: application/json' -d '{}'
+
+values='{"a": 123456789012345678901234567890, "b": 1e400, "c": "\u0000"}'
+curl -sm 60 -H 'Content-Type: application/json' "$api/query" \
+    -d "$(jq -n --arg sql "SELECT '$values'::json, 'NaN'::float8, '-Infinity'::numeric, -1.5::real" '{$sql}')" |
+    grep -qF "[[$values,\"NaN\",\"-Infinity\",-1.5]]" || fail "values that a JSON library may refuse"
+
 # ---- configuration ----
 
 put() { call "$1" "$2" -X PUT -d "$3"; }
