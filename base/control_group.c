@@ -8,23 +8,69 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Versions 2 and 1 of control groups. A line of /proc/self/cgroup is ID:CONTROLLER:GROUP. */
-static const struct hierarchy {
-    const char *controller, *mount, *limit_file;
-} hierarchies[] = {{"::", "/sys/fs/cgroup", "memory.max"},
-                   {":memory:", "/sys/fs/cgroup/memory", "memory.limit_in_bytes"}};
+/* Versions 2 and 1 of control groups. A line of /proc/self/cgroup is ID:CONTROLLERS:GROUP, and
+ * names no controller in version 2. */
+struct hierarchy {
+    const char *controller, *mount;
+    size_t (*limit_of)(const char *group_dir); /* SIZE_MAX: none */
+};
 
-/* SIZE_MAX: the file says "max", or is missing. */
-static size_t
-read_limit(const char *path)
+/* How many of two numbers the file has: none if it says "max" or -1, or is missing. */
+static int
+read_numbers(const char *dir, const char *name, intmax_t numbers_out[2])
 {
+    char path[3 * PATH_MAX];
+    snprintf(path, sizeof(path), "%s/%s", dir, name);
     FILE *file = fopen(path, "re");
-    uintmax_t bytes = 0;
-    bool found = file != NULL && fscanf(file, "%" SCNuMAX, &bytes) == 1;
-    if (file != NULL) {
-        (void)fclose(file); /* it was only read */
+    if (file == NULL) {
+        return 0;
     }
-    return found ? (size_t)bytes : SIZE_MAX;
+    int count = fscanf(file, "%" SCNdMAX " %" SCNdMAX, &numbers_out[0], &numbers_out[1]);
+    (void)fclose(file); /* it was only read */
+    return count > 0 && numbers_out[0] >= 0 ? count : 0;
+}
+
+static size_t
+read_limit(const char *dir, const char *name)
+{
+    intmax_t numbers[2];
+    return read_numbers(dir, name, numbers) > 0 ? (size_t)numbers[0] : SIZE_MAX;
+}
+
+static size_t
+memory_of_version_2(const char *dir)
+{
+    return read_limit(dir, "memory.max");
+}
+
+static size_t
+memory_of_version_1(const char *dir)
+{
+    return read_limit(dir, "memory.limit_in_bytes");
+}
+
+static size_t
+processors_for(size_t quota_us, size_t period_us)
+{
+    return quota_us == SIZE_MAX || period_us == SIZE_MAX || period_us == 0
+               ? SIZE_MAX
+               : MAX((quota_us + period_us - 1) / period_us, (size_t)1);
+}
+
+static size_t
+processors_of_version_2(const char *dir)
+{
+    intmax_t numbers[2];
+    return read_numbers(dir, "cpu.max", numbers) == 2
+               ? processors_for((size_t)numbers[0], (size_t)numbers[1])
+               : SIZE_MAX;
+}
+
+static size_t
+processors_of_version_1(const char *dir)
+{
+    return processors_for(read_limit(dir, "cpu.cfs_quota_us"),
+                          read_limit(dir, "cpu.cfs_period_us"));
 }
 
 /* Shortens `group` step by step. A container may see only the top of the mount. */
@@ -33,18 +79,31 @@ least_limit_from(const char *root, const struct hierarchy *hierarchy, char *grou
 {
     size_t least = SIZE_MAX;
     for (char *end = group + strcspn(group, "\n"); end != NULL; end = strrchr(group, '/')) {
-        char path[2 * PATH_MAX];
+        char dir[2 * PATH_MAX];
         *end = '\0';
-        snprintf(path, sizeof(path), "%s%s%s/%s", root, hierarchy->mount, group,
-                 hierarchy->limit_file);
-        size_t limit = read_limit(path);
+        snprintf(dir, sizeof(dir), "%s%s%s", root, hierarchy->mount, group);
+        size_t limit = hierarchy->limit_of(dir);
         least = MIN(least, limit);
     }
     return least;
 }
 
-size_t
-control_group_memory_limit(const char *root)
+/* `controllers` has commas between its names, and is taken apart. */
+static const struct hierarchy *
+find_hierarchy(const struct hierarchy hierarchies[2], char *controllers)
+{
+    for (const char *name; (name = strsep(&controllers, ",")) != NULL;) {
+        for (size_t i = 0; i < 2; i++) {
+            if (strcmp(name, hierarchies[i].controller) == 0) {
+                return &hierarchies[i];
+            }
+        }
+    }
+    return NULL;
+}
+
+static size_t
+least_limit(const char *root, const struct hierarchy hierarchies[2])
 {
     char path[PATH_MAX], line[PATH_MAX];
     size_t least = SIZE_MAX;
@@ -54,15 +113,32 @@ control_group_memory_limit(const char *root)
         return least;
     }
     while (fgets(line, sizeof(line), file) != NULL) {
-        char *rest = line + strspn(line, "0123456789");
-        for (size_t i = 0; i < ARRAY_SIZE(hierarchies); i++) {
-            size_t size = strlen(hierarchies[i].controller);
-            if (strncmp(rest, hierarchies[i].controller, size) == 0) {
-                size_t limit = least_limit_from(root, &hierarchies[i], rest + size);
-                least = MIN(least, limit);
-            }
+        char *group = line;
+        (void)strsep(&group, ":");
+        const struct hierarchy *hierarchy = find_hierarchy(hierarchies, strsep(&group, ":"));
+        if (hierarchy != NULL && group != NULL) {
+            size_t limit = least_limit_from(root, hierarchy, group);
+            least = MIN(least, limit);
         }
     }
     (void)fclose(file); /* it was only read */
     return least;
+}
+
+size_t
+control_group_memory_limit(const char *root)
+{
+    static const struct hierarchy hierarchies[] = {
+        {"", "/sys/fs/cgroup", memory_of_version_2},
+        {"memory", "/sys/fs/cgroup/memory", memory_of_version_1}};
+    return least_limit(root, hierarchies);
+}
+
+size_t
+control_group_processor_limit(const char *root)
+{
+    static const struct hierarchy hierarchies[] = {
+        {"", "/sys/fs/cgroup", processors_of_version_2},
+        {"cpu", "/sys/fs/cgroup/cpu", processors_of_version_1}};
+    return least_limit(root, hierarchies);
 }

@@ -66,6 +66,12 @@ loop_uv_native(struct loop *loop)
     return &of(loop)->uv;
 }
 
+struct list *
+loop_uv_pendings(struct loop *loop)
+{
+    return &of(loop)->pending;
+}
+
 void
 loop_uv_add_pending(struct loop *loop, struct loop_uv_pending *pending)
 {

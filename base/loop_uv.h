@@ -17,3 +17,4 @@ struct loop_uv_pending {
     void (*end)(struct loop_uv_pending *pending);
 };
 void loop_uv_add_pending(struct loop *loop, struct loop_uv_pending *pending);
+struct list *loop_uv_pendings(struct loop *loop);

@@ -3,6 +3,7 @@
  * Readiness instead of uv_tcp's completions: a session reads into and writes from its own
  * buffers, and a statement that ran on a spare thread can be answered by one write() here.
  * A connect tries the addresses of a name in turn, each for NET_CONNECT_TIMEOUT_MS at most.
+ * If the look-up fails or is slow, it tries the address where this loop last reached the name.
  *
  *   net_connect -> [resolving] -> [connecting] -> on_connect(stream)
  *        | numeric ^     | failed     | next address, or on_connect(NULL)
@@ -28,6 +29,8 @@
 
 #define ACCEPTS_MAX 16U /* in one turn: a flood of connections must not occupy the loop */
 #define NET_CONNECT_TIMEOUT_MS 2000
+#define NET_LOOKUP_PATIENCE_MS 500
+#define TARGET_BYTES (NI_MAXHOST + 8)
 #define NET_ACCEPT_PAUSE_MS 100
 #define KEEPALIVE_IDLE_S 30
 #define KEEPALIVE_INTERVAL_S 10
@@ -408,17 +411,50 @@ tcp_listen(struct net *net, struct loop *loop, const char *host, uint16_t port,
 
 /* ---- connecting ---- */
 
+/* Where a loop has last reached a name and port. It lasts as long as the loop. */
+struct last_good {
+    struct loop_uv_pending pending;
+    char target[TARGET_BYTES];
+    struct sockaddr_storage address;
+    socklen_t address_size;
+};
+
+static void
+forget_last_good(struct loop_uv_pending *pending)
+{
+    list_remove(&pending->link);
+    free(CONTAINER_OF(pending, struct last_good, pending));
+}
+
+static struct last_good *
+find_last_good(struct loop *loop, const char *target)
+{
+    LIST_EACH(it, loop_uv_pendings(loop))
+    {
+        struct loop_uv_pending *pending = LIST_ITEM(it, struct loop_uv_pending, link);
+        if (pending->end == forget_last_good &&
+            strcmp(CONTAINER_OF(pending, struct last_good, pending)->target, target) == 0) {
+            return CONTAINER_OF(pending, struct last_good, pending);
+        }
+    }
+    return NULL;
+}
+
 struct connecting {
     struct loop_uv_pending pending;
     struct loop *loop;
-    char target[NI_MAXHOST + 8];
+    char target[TARGET_BYTES];
     struct addrinfo *found, *next; /* addresses; the next one to try */
     int fd;                        /* -1: none */
+    const struct last_good
+        *fallback; /* NULL: there is none, or it is not to be tried any more */
     struct sockaddr_storage address;
+    socklen_t address_size;
     uv_getaddrinfo_t resolve;
     uv_poll_t poll;
     uv_timer_t timer;
-    bool resolving, poll_open, ended;
+    bool is_name, resolving, poll_open, ended;
+    bool is_idle; /* no address is being tried, so the look-up has to take the next step */
     unsigned open_count; /* handles and requests that libuv still holds */
     int last_error;
     net_connect_fn on_connect;
@@ -448,6 +484,21 @@ close_poll(struct connecting *c)
         c->poll_open = false;
         uv_close((uv_handle_t *)&c->poll, poll_gone);
     }
+}
+
+static void
+note_last_good(const struct connecting *c)
+{
+    struct last_good *good = find_last_good(c->loop, c->target);
+    if (good == NULL) {
+        good = calloc(1, sizeof(*good));
+        ASSERT(good != NULL);
+        good->pending.end = forget_last_good;
+        memcpy(good->target, c->target, sizeof(good->target));
+        loop_uv_add_pending(c->loop, &good->pending);
+    }
+    good->address = c->address;
+    good->address_size = c->address_size;
 }
 
 /* The one answer; takes fd into a stream, or reports last_error. */
@@ -492,6 +543,9 @@ on_connected(uv_poll_t *uv, int status, int events)
         error_no = -status;
     }
     if (error_no == 0) {
+        if (c->is_name) {
+            note_last_good(c);
+        }
         end_connect(c, true);
         return;
     }
@@ -507,6 +561,20 @@ on_timeout(uv_timer_t *timer)
     try_next(c);
 }
 
+static void
+take_address(struct connecting *c)
+{
+    if (c->next != NULL) {
+        c->address_size = MIN(c->next->ai_addrlen, (socklen_t)sizeof(c->address));
+        memcpy(&c->address, c->next->ai_addr, c->address_size);
+        c->next = c->next->ai_next;
+    } else {
+        c->address = c->fallback->address;
+        c->address_size = c->fallback->address_size;
+        c->fallback = NULL;
+    }
+}
+
 /* One handle serves one address: while libuv still closes the last one, the timer (0 ms) brings
  * us back. */
 static void
@@ -517,20 +585,23 @@ try_next(struct connecting *c)
         close(c->fd);
         c->fd = -1;
     }
-    if (c->next == NULL) {
+    c->is_idle = c->next == NULL && c->fallback == NULL;
+    if (c->is_idle && c->resolving) {
+        ASSERT(uv_timer_stop(&c->timer) == 0);
+        return;
+    }
+    if (c->is_idle) {
         end_connect(c, false);
         return;
     }
-    if (c->open_count > 1) {
+    if (c->open_count > (c->resolving ? 2U : 1U)) {
         ASSERT(uv_timer_start(&c->timer, on_timeout, 0, 0) == 0);
         return;
     }
-    const struct addrinfo *address = c->next;
-    c->next = address->ai_next;
-    memcpy(&c->address, address->ai_addr, MIN(address->ai_addrlen, sizeof(c->address)));
-    c->fd = socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (c->fd < 0 ||
-        (connect(c->fd, address->ai_addr, address->ai_addrlen) != 0 && errno != EINPROGRESS)) {
+    take_address(c);
+    c->fd = socket(c->address.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (c->fd < 0 || (connect(c->fd, (struct sockaddr *)&c->address, c->address_size) != 0 &&
+                      errno != EINPROGRESS)) {
         c->last_error = -errno;
         ASSERT(uv_timer_start(&c->timer, on_timeout, 0, 0) == 0);
         return;
@@ -555,8 +626,11 @@ on_resolved(uv_getaddrinfo_t *resolve, int status, struct addrinfo *found)
     }
     c->open_count--;
     c->found = c->next = found;
-    c->last_error = status;
-    try_next(c);
+    c->fallback = found != NULL ? NULL : c->fallback;
+    if (c->is_idle) {
+        c->last_error = status;
+        try_next(c);
+    }
 }
 
 static void
@@ -600,7 +674,8 @@ tcp_connect(struct net *net, struct loop *loop, const char *host, uint16_t port,
             free(c);
             return diag_errno(diag, -rc, "find the address of \"%s\"", host);
         }
-        c->resolving = true;
+        c->is_name = c->resolving = c->is_idle = true;
+        c->fallback = find_last_good(loop, c->target);
         c->open_count++;
     }
     c->next = c->found;
@@ -608,9 +683,8 @@ tcp_connect(struct net *net, struct loop *loop, const char *host, uint16_t port,
     c->timer.data = c;
     c->open_count++;
     loop_uv_add_pending(loop, &c->pending);
-    if (!c->resolving) {
-        ASSERT(uv_timer_start(&c->timer, on_begin, 0, 0) == 0);
-    }
+    uint64_t delay_ms = c->resolving ? NET_LOOKUP_PATIENCE_MS : 0;
+    ASSERT(uv_timer_start(&c->timer, on_begin, delay_ms, 0) == 0);
     return STATUS_OK;
 }
 

@@ -1,5 +1,7 @@
 /* process.c: see process.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/process.h"
+#include "base/control_group.h"
+#include "base/macros.h"
 
 #include <stdio.h>
 #include <sys/resource.h>
@@ -14,6 +16,13 @@ seconds_of(struct timeval time)
     return (double)time.tv_sec + (double)time.tv_usec / 1e6;
 }
 
+unsigned
+process_cpu_count(void)
+{
+    size_t allowed = uv_available_parallelism(), quota = control_group_processor_limit("");
+    return (unsigned)MIN(allowed, quota);
+}
+
 struct process_usage
 process_usage(void)
 {
@@ -23,7 +32,7 @@ process_usage(void)
                                       seconds_of(usage.ru_utime) + seconds_of(usage.ru_stime),
                                   .read_bytes = (uint64_t)usage.ru_inblock * BLOCK_BYTES,
                                   .written_bytes = (uint64_t)usage.ru_oublock * BLOCK_BYTES,
-                                  .cpu_count = uv_available_parallelism()};
+                                  .cpu_count = process_cpu_count()};
 }
 
 uint64_t

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/toml.h"
 #include "base/byte_order_mark.h"
+#include "base/codec.h"
 #include "base/errors.h"
 
 #include <ctype.h>
@@ -75,6 +76,85 @@ is_bare(char ch)
     return isalnum((unsigned char)ch) || ch == '_' || ch == '-';
 }
 
+static bool
+is_at_string(const struct cursor *c)
+{
+    return peek(c) == '"' || peek(c) == '\'';
+}
+
+/* The cursor is at the u or U, and is left at the last digit. */
+static enum status
+read_code_point(struct cursor *c, struct buf *text)
+{
+    uint32_t code = 0;
+    for (int left = peek(c) == 'u' ? 4 : 8; left > 0; left--) {
+        c->at++;
+        if (!isxdigit((unsigned char)peek(c))) {
+            return refuse(c, "\\u takes 4 hexadecimal digits, and \\U takes 8");
+        }
+        code = code << 4 | (uint32_t)hex_digit((uint8_t)peek(c));
+    }
+    if (code == 0 || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) {
+        return refuse(c, "an escape in a string stands for no character");
+    }
+    static const uint8_t first_bytes[] = {0x00, 0xc0, 0xe0, 0xf0};
+    unsigned more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+    buf_u8(text, (uint8_t)(first_bytes[more] | code >> (6 * more)));
+    while (more-- > 0) {
+        buf_u8(text, (uint8_t)(0x80 | (code >> (6 * more) & 0x3f)));
+    }
+    return STATUS_OK;
+}
+
+/* The cursor is at the backslash, and is left at the escape's last character. */
+static enum status
+read_escape(struct cursor *c, struct buf *text)
+{
+    static const char from[] = "\"\\ntrbf", to[] = "\"\\\n\t\r\b\f";
+    c->at++;
+    if (peek(c) == 'u' || peek(c) == 'U') {
+        return read_code_point(c, text);
+    }
+    const char *found = peek(c) == '\0' ? NULL : strchr(from, peek(c));
+    if (found == NULL) {
+        return refuse(c, "unknown escape in a string");
+    }
+    buf_append(text, &to[found - from], 1);
+    return STATUS_OK;
+}
+
+/* A string in single quotes has no escapes. */
+static enum status
+read_characters(struct cursor *c, struct buf *text)
+{
+    char quote = *c->at++;
+    for (; peek(c) != quote; c->at++) {
+        uint8_t byte = (uint8_t)peek(c);
+        if (byte < 0x20 && byte != '\t') {
+            return refuse(c, "a string is not closed on its line");
+        }
+        if (byte == '\\' && quote == '"') {
+            TRY(read_escape(c, text));
+        } else {
+            buf_u8(text, byte);
+        }
+    }
+    c->at++;
+    return STATUS_OK;
+}
+
+static enum status
+read_string(struct cursor *c, const char **text_out)
+{
+    struct buf text = BUF_EMPTY;
+    enum status status = read_characters(c, &text);
+    if (status == STATUS_OK) {
+        *text_out = arena_strndup(c->arena, text.data, text.size);
+    }
+    buf_deinit(&text);
+    return status;
+}
+
 static enum status
 read_name(struct cursor *c, bool dotted, const char **name_out)
 {
@@ -90,45 +170,24 @@ read_name(struct cursor *c, bool dotted, const char **name_out)
     return STATUS_OK;
 }
 
-static bool
-unescape(char ch, uint8_t *byte_out)
-{
-    static const char from[] = "\"\\ntrbf", to[] = "\"\\\n\t\r\b\f";
-    const char *found = ch == '\0' ? NULL : strchr(from, ch);
-    if (found != NULL) {
-        *byte_out = (uint8_t)to[found - from];
-    }
-    return found != NULL;
-}
-
+/* The parts of a dotted key before the last one go on with the name of the table. */
 static enum status
-read_string(struct cursor *c, const char **text_out)
+read_key(struct cursor *c, struct toml_value *value)
 {
-    struct buf text = BUF_EMPTY;
-    enum status status = STATUS_OK;
-    c->at++; /* the opening quote */
-    while (peek(c) != '"') {
-        uint8_t byte = (uint8_t)peek(c);
-        if (c->at >= c->end || byte < 0x20) {
-            status = refuse(c, "a string is not closed on its line");
-            break;
+    for (;;) {
+        TRY(read_name(c, false, &value->key));
+        skip_blanks(c);
+        if (peek(c) != '.') {
+            return STATUS_OK;
         }
-        if (byte == '\\') {
-            c->at++;
-            if (!unescape(peek(c), &byte)) {
-                status = refuse(c, "unknown escape in a string");
-                break;
-            }
+        c->at++;
+        skip_blanks(c);
+        value->section = arena_printf(c->arena, "%s%s%s", value->section,
+                                      value->section[0] != '\0' ? "." : "", value->key);
+        if (strlen(value->section) > NAME_MAX_BYTES) {
+            return refuse(c, "the name of a table is too long");
         }
-        buf_append(&text, &byte, 1);
-        c->at++;
     }
-    if (status == STATUS_OK) {
-        c->at++;
-        *text_out = arena_strndup(c->arena, text.data, text.size);
-    }
-    buf_deinit(&text);
-    return status;
 }
 
 static enum status
@@ -161,7 +220,7 @@ read_strings(struct cursor *c, struct toml_value *value)
     unsigned capacity = 0;
     c->at++; /* [ */
     for (skip_space(c); peek(c) != ']'; skip_space(c)) {
-        if (peek(c) != '"') {
+        if (!is_at_string(c)) {
             return refuse(c, "an array may hold strings only");
         }
         if (value->string_count == capacity) {
@@ -198,7 +257,7 @@ take_word(struct cursor *c, const char *word)
 static enum status
 read_value(struct cursor *c, struct toml_value *value)
 {
-    if (peek(c) == '"') {
+    if (is_at_string(c)) {
         value->kind = TOML_STRING;
         return read_string(c, &value->string);
     }
@@ -235,7 +294,7 @@ static enum status
 read_pair(struct cursor *c)
 {
     struct toml_value value = {.section = c->section, .line = c->line};
-    TRY(read_name(c, false, &value.key));
+    TRY(read_key(c, &value));
     for (unsigned i = 0; i < c->document->count; i++) {
         const struct toml_value *other = &c->document->values[i];
         if (strcmp(other->section, value.section) == 0 && strcmp(other->key, value.key) == 0) {
@@ -244,7 +303,6 @@ read_pair(struct cursor *c)
                              value.key, other->line);
         }
     }
-    skip_blanks(c);
     if (peek(c) != '=') {
         return refuse(c, "'=' is expected after the key");
     }

@@ -1,6 +1,7 @@
 /* lane.c: see lane.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/lane.h"
 #include "base/errors.h"
+#include "base/process.h"
 #include "node/client/client.h"
 #include "node/farewell.h"
 #include "node/node_internal.h"
@@ -330,7 +331,7 @@ enum status
 lanes_start(struct node *node, struct diag *diag)
 {
     long set = node->settings.server_lanes;
-    long cores = set != 0 ? set : sysconf(_SC_NPROCESSORS_ONLN);
+    long cores = set != 0 ? set : (long)process_cpu_count();
     long wanted = node->world != NULL ? (long)node->world->lane_count : cores;
     node->lane_count = (unsigned)MIN(MAX(wanted, 1), LANES_MAX);
     node->lanes = calloc(node->lane_count, sizeof(*node->lanes));

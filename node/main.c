@@ -28,6 +28,8 @@
 
 #define PROGRAM "rusty-db-server"
 #define STOP_SECONDS_MAX 30
+#define PINGS_PER_TIMEOUT 4
+#define US_PER_S 1000000
 #define PIECE_BYTES_KEPT (1088 << 10) /* a log entry is a little above 1 MiB at most */
 
 enum exit_code { EXIT_OK = 0, EXIT_GENERAL = 1, EXIT_CONFIG = 2, EXIT_OPEN = 3 };
@@ -232,15 +234,35 @@ reload(struct server *server)
     pthread_mutex_unlock(&server->mu);
 }
 
+/* Returns the next signal, or -1. With WatchdogSec= in the unit, it pings systemd first. The
+ * pings go on while the node is opened anew: a recovery must not be cut short. */
+static int
+await_signal(struct server *server)
+{
+    sigset_t taken = signals_taken();
+    uint64_t watchdog_us = 0;
+    if (sd_watchdog_enabled(0, &watchdog_us) <= 0) {
+        return sigwaitinfo(&taken, NULL);
+    }
+    pthread_mutex_lock(&server->mu);
+    if (server->node == NULL || node_is_alive(server->node)) {
+        sd_notify(0, "WATCHDOG=1");
+    }
+    pthread_mutex_unlock(&server->mu);
+    uint64_t pause_us = watchdog_us / PINGS_PER_TIMEOUT;
+    struct timespec pause = {.tv_sec = (time_t)(pause_us / US_PER_S),
+                             .tv_nsec = (long)(pause_us % US_PER_S * 1000)};
+    return sigtimedwait(&taken, NULL, &pause);
+}
+
 /* Signals are taken by a thread of their own, so that none runs a handler. The ones without a
  * meaning here would otherwise end the server without a word. */
 static void *
 take_signals(void *arg)
 {
     struct server *server = arg;
-    sigset_t taken = signals_taken();
     int signal_no = 0;
-    while (sigwait(&taken, &signal_no) != 0 || (signal_no != SIGTERM && signal_no != SIGINT)) {
+    while ((signal_no = await_signal(server)) != SIGTERM && signal_no != SIGINT) {
         if (signal_no == SIGHUP) {
             reload(server);
         }

@@ -53,6 +53,14 @@ node_is_primary(struct node *node)
     return atomic_load_explicit(&node->primary, memory_order_relaxed);
 }
 
+bool
+node_is_alive(struct node *node)
+{
+    struct cluster_state state;
+    cluster_state(node->cluster, &state);
+    return !state.damaged && !store_damaged(node->store);
+}
+
 void
 node_request_stop(struct node *node)
 {

@@ -52,4 +52,6 @@ bool node_wants_repair(struct node *node);
  * met the damage says which), all clients 57P01. Takes a fifth of a second at most. */
 void node_leave_clients(struct node *node);
 void node_request_stop(struct node *node); /* also from a signal handler's thread */
+/* False: the node is damaged. Without a primary it is alive, for a restart would not help. */
+bool node_is_alive(struct node *node);
 bool node_is_primary(struct node *node);

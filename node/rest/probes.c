@@ -89,10 +89,8 @@ rest__readiness(struct rest_call *call, struct diag *diag)
 enum status
 rest__liveness(struct rest_call *call, struct diag *diag)
 {
-    struct cluster_state state;
     UNUSED(diag);
-    cluster_state(call->node->cluster, &state);
-    return answer_probe(call, !state.damaged && !store_damaged(call->node->store));
+    return answer_probe(call, node_is_alive(call->node));
 }
 
 enum status

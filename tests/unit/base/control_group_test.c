@@ -54,11 +54,37 @@ memory_limit__nested_groups__least_counts(void **state)
     assert_int_equal(rmdir(root), 0);
 }
 
+static void
+processor_limit__quotas__least_counts_rounded_up(void **state)
+{
+    UNUSED(state);
+    char root[] = "/tmp/rustydb-group.XXXXXX";
+    assert_non_null(mkdtemp(root));
+    put(root, "/proc/self/cgroup", "0::/db.slice/rustydb.service\n");
+    put(root, "/sys/fs/cgroup/db.slice/rustydb.service/cpu.max", "max 100000\n");
+    assert_int_equal(control_group_processor_limit(root), SIZE_MAX);
+    put(root, "/sys/fs/cgroup/db.slice/cpu.max", "250000 100000\n");
+    assert_int_equal(control_group_processor_limit(root), 3);
+    put(root, "/sys/fs/cgroup/db.slice/rustydb.service/cpu.max", "5000 100000\n");
+    assert_int_equal(control_group_processor_limit(root), 1);
+
+    put(root, "/proc/self/cgroup", "5:cpuset:/other\n4:cpu,cpuacct:/docker/1\n");
+    put(root, "/sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000\n");
+    put(root, "/sys/fs/cgroup/cpu/cpu.cfs_quota_us", "-1\n");
+    assert_int_equal(control_group_processor_limit(root), SIZE_MAX);
+    put(root, "/sys/fs/cgroup/cpu/cpu.cfs_quota_us", "200000\n");
+    assert_int_equal(control_group_processor_limit(root), 2);
+
+    assert_int_equal(remove_contents(root, NULL, NULL), STATUS_OK);
+    assert_int_equal(rmdir(root), 0);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(memory_limit__nested_groups__least_counts),
+        cmocka_unit_test(processor_limit__quotas__least_counts_rounded_up),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

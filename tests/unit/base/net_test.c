@@ -3,6 +3,10 @@
 #include "tests/lib/unit.h"
 
 #include <arpa/inet.h>
+#include <dlfcn.h>
+#include <netdb.h>
+#include <stdatomic.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -82,11 +86,83 @@ stream_watch__connection_reset__is_reported_behind_its_bytes(void **state)
     loop_delete(meeting.loop);
 }
 
+#define TEST_NAME "member.invalid"
+
+static enum { NAMES_WORK, NAMES_FAIL, NAMES_HANG } _Atomic name_service;
+
+/* Takes the place of the C library's function, for libuv too. */
+int
+getaddrinfo(const char *name, const char *service, const struct addrinfo *req,
+            struct addrinfo **pai)
+{
+    int (*real)(const char *, const char *, const struct addrinfo *, struct addrinfo **);
+    void *symbol = dlsym(RTLD_NEXT, "getaddrinfo");
+    memcpy(&real, &symbol, sizeof(real));
+    if (name == NULL || strcmp(name, TEST_NAME) != 0 || (req->ai_flags & AI_NUMERICHOST) != 0) {
+        return real(name, service, req, pai);
+    }
+    while (name_service == NAMES_HANG) {
+        usleep(1000);
+    }
+    return name_service == NAMES_FAIL ? EAI_AGAIN : real("127.0.0.1", service, req, pai);
+}
+
+static void
+close_at_once(void *arg, struct stream *stream)
+{
+    UNUSED(arg);
+    stream_close(stream);
+}
+
+static void
+note_outcome(void *outcome, struct stream *stream, const struct diag *diag)
+{
+    *(enum status *)outcome = diag->status;
+    stream_close(stream);
+}
+
+static enum status
+connect_by_name(struct loop *loop, struct listener *listener)
+{
+    enum status outcome = STATUS_AGAIN;
+    assert_int_equal(net_connect(net_system(), loop, TEST_NAME, listener_port(listener),
+                                 note_outcome, &outcome, NULL),
+                     STATUS_OK);
+    while (outcome == STATUS_AGAIN) {
+        loop_run_once(loop, true);
+    }
+    return outcome;
+}
+
+static void
+net_connect__name_service_fails_or_hangs__takes_last_good_address(void **state)
+{
+    UNUSED(state);
+    struct loop *loop = NULL;
+    struct listener *listener = NULL;
+    assert_int_equal(loop_new_system(&loop, NULL), STATUS_OK);
+    assert_int_equal(
+        net_listen(net_system(), loop, "127.0.0.1", 0, close_at_once, NULL, &listener, NULL),
+        STATUS_OK);
+    name_service = NAMES_FAIL;
+    assert_int_equal(connect_by_name(loop, listener), STATUS_IO);
+    name_service = NAMES_WORK;
+    assert_int_equal(connect_by_name(loop, listener), STATUS_OK);
+    name_service = NAMES_FAIL;
+    assert_int_equal(connect_by_name(loop, listener), STATUS_OK);
+    name_service = NAMES_HANG;
+    assert_int_equal(connect_by_name(loop, listener), STATUS_OK);
+    name_service = NAMES_FAIL;
+    listener_close(listener);
+    loop_delete(loop);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(stream_watch__connection_reset__is_reported_behind_its_bytes),
+        cmocka_unit_test(net_connect__name_service_fails_or_hangs__takes_last_good_address),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

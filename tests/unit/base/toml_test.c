@@ -33,6 +33,29 @@ toml_parse__every_kind__reads_value_and_line(void **state)
     arena_deinit(&arena);
 }
 
+static void
+toml_parse__quotes_escapes_and_dots__reads_as_toml_does(void **state)
+{
+    UNUSED(state);
+    struct arena arena;
+    struct toml_document document;
+    struct diag diag;
+    arena_init(&arena);
+    assert_int_equal(parse("a.x = 'c:\\n\t\"'\n[b]\nc . y = ['', \"\\u0041\\u00e9\\u20AC"
+                           "\\U0001F600\"]\nz = 012",
+                           &arena, &document, &diag),
+                     STATUS_OK);
+    assert_string_equal(document.values[0].section, "a");
+    assert_string_equal(document.values[0].key, "x");
+    assert_string_equal(document.values[0].string, "c:\\n\t\"");
+    assert_string_equal(document.values[1].section, "b.c");
+    assert_string_equal(document.values[1].strings[0], "");
+    assert_string_equal(document.values[1].strings[1], "Aé€😀");
+    assert_string_equal(document.values[2].section, "b");
+    assert_int_equal(document.values[2].integer, 12); /* release 0.6.0 took the zero */
+    arena_deinit(&arena);
+}
+
 /* What is not understood is refused, and the message names the line. */
 static void
 toml_parse__bad_line__refused_with_its_line(void **state)
@@ -43,6 +66,12 @@ toml_parse__bad_line__refused_with_its_line(void **state)
     } cases[] = {
         {"x 1", "line 1: '=' is expected after the key"},
         {"\nx = \"a", "line 2: a string is not closed on its line"},
+        {"x = 'a", "line 1: a string is not closed on its line"},
+        {"x = \"\\u12", "line 1: \\u takes 4 hexadecimal digits, and \\U takes 8"},
+        {"x = \"\\ud800\"", "line 1: an escape in a string stands for no character"},
+        {"x = \"\\u0000\"", "line 1: an escape in a string stands for no character"},
+        {"a.x = 1\n[a]\nx = 2", "line 3: key \"x\" is set twice, first on line 1"},
+        {"a. = 1", "line 1: a name of letters, digits, _ and - is expected"},
         {"x = 1\nx = 2", "line 2: key \"x\" is set twice, first on line 1"},
         {"[a]\n[a]", "line 2: table [a] is opened twice: merge the two"},
         {"x = 1 y = 2", "line 1: the line should end here"},
@@ -67,6 +96,7 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(toml_parse__every_kind__reads_value_and_line),
+        cmocka_unit_test(toml_parse__quotes_escapes_and_dots__reads_as_toml_does),
         cmocka_unit_test(toml_parse__bad_line__refused_with_its_line),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
