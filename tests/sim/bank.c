@@ -318,20 +318,22 @@ bank_transfer(struct simulation *simulation, struct sim_client *client)
 #define BULK_ROWS 3000
 #define BULK_ROWS_TEXT "3000" /* more than a MiB: parts of it are applied while it runs */
 
-/* The table is emptied and filled anew, or not. */
+/* The table is emptied and filled anew, or not. Behind a second savepoint nothing is applied
+ * early, so the commit reads the parts: from the log, or from the copies of a checkpoint. */
 static void
 replace_bulk(struct simulation *simulation, struct sim_client *client)
 {
-    static const char *const block[] = {
-        "BEGIN", "TRUNCATE bulk",
+    bool idles = !chance(simulation, 3);
+    const char *const block[] = {
+        "BEGIN", idles ? "SAVEPOINT a; TRUNCATE bulk; SAVEPOINT b" : "TRUNCATE bulk",
         "INSERT INTO bulk SELECT g, repeat('x', 400) FROM generate_series(1, " BULK_ROWS_TEXT
         ") g"};
     enum sim_answer answer = SIM_DONE;
     for (unsigned i = 0; i < ARRAY_SIZE(block) && answer == SIM_DONE; i++) {
         answer = run(simulation, client, block[i]);
     }
-    if (answer == SIM_DONE && chance(simulation, 2)) { /* checkpoints copy its parts */
-        sleep_ns(draw_ns(simulation, 2 * NS_PER_S));
+    if (answer == SIM_DONE && idles) {
+        sleep_ns(NS_PER_S / 2 + draw_ns(simulation, NS_PER_S));
     }
     if (client->stream != NULL) {
         UNUSED(run(simulation, client, chance(simulation, 3) ? "ROLLBACK" : "COMMIT"));
@@ -369,10 +371,11 @@ do_much(struct teller *teller)
     struct simulation *simulation = teller->simulation;
     switch (rng_below(simulation->rng, 8)) {
     case 0:
+    case 1:
         replace_bulk(simulation, &teller->client);
         break;
-    case 1:
     case 2:
+    case 3:
         check_bulk(simulation, &teller->client, teller->node);
         break;
     default:

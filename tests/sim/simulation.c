@@ -187,7 +187,7 @@ start_machines(struct simulation *simulation)
         member->faults.chance[FAULT_INDEX_LEFT] = 0.5;
         member->faults.chance[FAULT_LOG_LONG] = 0.5;
         member->faults.chance[FAULT_LOG_SEGMENT_ENDS] = 0.03;
-        member->faults.chance[FAULT_PARTS_COPIED] = 0.5;
+        member->faults.chance[FAULT_PARTS_COPIED] = 0.8;
     }
     if (simulation->options.plan == PLAN_UPGRADES) {
         upgrades_draw_founders(simulation);
