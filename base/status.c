@@ -18,9 +18,17 @@ diag_clear(struct diag *diag)
         diag->message[0] = diag->detail[0] = diag->hint[0] = diag->while_chain[0] = 0;
         diag->schema_name[0] = diag->table_name[0] = diag->column_name[0] = 0;
         diag->constraint_name[0] = diag->data_type_name[0] = 0;
+        diag->whole = NULL;
         diag->file = NULL;
         diag->line = 0;
     }
+}
+
+struct diag_texts
+diag_texts(const struct diag *diag)
+{
+    return diag->whole != NULL ? *diag->whole
+                               : (struct diag_texts){diag->message, diag->detail, diag->hint};
 }
 
 enum status
@@ -33,6 +41,7 @@ diag_fail_at(struct diag *diag, enum status status, const char *sqlstate, const 
     }
     diag->status = status;
     snprintf(diag->sqlstate, sizeof(diag->sqlstate), "%s", sqlstate);
+    diag->whole = NULL;
     diag->file = file;
     diag->line = line;
     va_list args;

@@ -33,6 +33,10 @@ enum status {
 #define DIAG_WHILE_MAX 512
 #define DIAG_NAME_MAX 64
 
+struct diag_texts {
+    const char *message, *detail, *hint;
+};
+
 struct diag {
     enum status status; /* STATUS_OK: nothing reported */
     char sqlstate[6];
@@ -43,6 +47,8 @@ struct diag {
     char while_chain[DIAG_WHILE_MAX]; /* innermost first, separated by "; while " */
     char schema_name[DIAG_NAME_MAX], table_name[DIAG_NAME_MAX], column_name[DIAG_NAME_MAX];
     char constraint_name[DIAG_NAME_MAX], data_type_name[DIAG_NAME_MAX];
+    /* Borrowed from whoever has reported texts that do not fit above; else NULL. */
+    const struct diag_texts *whole;
     const char *file; /* place that reported first: a string literal */
     int line;
 };
@@ -64,6 +70,8 @@ struct diag {
     } while (0)
 
 void diag_clear(struct diag *diag);
+/* The texts at full length. Only for a reader that the lender of `whole` outlives. */
+struct diag_texts diag_texts(const struct diag *diag);
 
 /* Reports `message` under `sqlstate` (a name of base/errors.h, for example
  * SQLSTATE_SYNTAX_ERROR) unless something is reported already; returns `status`. */

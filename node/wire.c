@@ -136,9 +136,10 @@ wire_report(struct buf *out, char type, const char *severity, const struct diag 
     report_field(out, 'S', severity);
     report_field(out, 'V', severity);
     report_field(out, 'C', diag->sqlstate);
-    report_field(out, 'M', diag->message);
-    report_field(out, 'D', diag->detail);
-    report_field(out, 'H', diag->hint);
+    const struct diag_texts texts = diag_texts(diag);
+    report_field(out, 'M', texts.message);
+    report_field(out, 'D', texts.detail);
+    report_field(out, 'H', texts.hint);
     if (diag->position > 0) {
         buf_u8(out, 'P');
         buf_printf(out, "%d", diag->position);

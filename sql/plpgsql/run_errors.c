@@ -9,10 +9,8 @@
 /* ---- RAISE ---- */
 
 static enum status
-format_message(struct pl_frame *f, const struct pl_statement *s, const char **message_out)
+append_message(struct pl_frame *f, const struct pl_statement *s, struct buf *out)
 {
-    char *message = arena_zalloc(&f->scratch, DIAG_TEXT_MAX);
-    size_t size = 0;
     struct pl_sql *argument = s->arguments;
     for (const char *at = s->raise.format; *at != '\0'; at++) {
         struct slice piece = slice_make(at, 1);
@@ -24,12 +22,47 @@ format_message(struct pl_frame *f, const struct pl_statement *s, const char **me
             piece = slice_from_text(text != NULL ? text : "<NULL>");
             argument = argument->next;
         }
-        piece.size = MIN(piece.size, DIAG_TEXT_MAX - 1 - size);
-        memcpy(message + size, piece.data, piece.size);
-        size += piece.size;
+        if (out->size + piece.size > f->cx->memory_limit_bytes / 4 &&
+            f->cx->memory_limit_bytes > 0) {
+            return diag_fail(f->cx->diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY,
+                             "the message of RAISE is too long for rustydb.statement_memory");
+        }
+        buf_append(out, piece.data, piece.size);
     }
-    *message_out = message;
     return STATUS_OK;
+}
+
+static enum status
+format_message(struct pl_frame *f, const struct pl_statement *s, const char **message_out)
+{
+    struct buf message = BUF_EMPTY;
+    enum status status = append_message(f, s, &message);
+    *message_out = arena_strndup(&f->scratch, message.data, message.size);
+    buf_deinit(&message);
+    return status;
+}
+
+/* Texts that the diag has cut are copied into the arena, which must outlive its readers. */
+static void
+lend_texts(struct diag *diag, struct diag_texts texts, struct arena *arena)
+{
+    diag->whole = NULL;
+    if (MAX(strlen(texts.message), MAX(strlen(texts.detail), strlen(texts.hint))) >=
+        DIAG_TEXT_MAX) {
+        struct diag_texts *copy = arena_new(arena, struct diag_texts);
+        *copy = (struct diag_texts){arena_strdup(arena, texts.message),
+                                    arena_strdup(arena, texts.detail),
+                                    arena_strdup(arena, texts.hint)};
+        diag->whole = copy;
+    }
+}
+
+/* An error outlives the call that raises it, so the session keeps its texts. */
+static void
+lend_error_texts(struct pl_frame *f, struct diag_texts texts)
+{
+    arena_reset(&f->call->session->raised);
+    lend_texts(f->cx->diag, texts, &f->call->session->raised);
 }
 
 /* `parts` are by pl_item_kind. */
@@ -89,6 +122,7 @@ raise_again(struct pl_frame *f)
             "RAISE without parameters cannot be used outside an exception handler");
     }
     *f->cx->diag = *f->caught;
+    lend_error_texts(f, diag_texts(f->caught));
     f->has_context = true;
     return f->caught->status;
 }
@@ -110,9 +144,14 @@ pl__run_raise(struct pl_frame *f, const struct pl_statement *s)
         snprintf((char *)diag + pl__item_names[kind].offset, pl__item_names[kind].size, "%s",
                  parts[kind] != NULL ? parts[kind] : "");
     }
+    const struct diag_texts texts = {parts[ITEM_MESSAGE],
+                                     parts[ITEM_DETAIL] != NULL ? parts[ITEM_DETAIL] : "",
+                                     parts[ITEM_HINT] != NULL ? parts[ITEM_HINT] : ""};
     if (raise->severity == NULL) {
+        lend_error_texts(f, texts);
         return STATUS_INVALID;
     }
+    diag->whole = &texts;
     struct sql_session *session = f->call->session;
     routine__add_context(diag, "PL/pgSQL function %s line %d at RAISE", f->program->signature,
                          s->line);
@@ -131,7 +170,10 @@ pl__run_assert(struct pl_frame *f, const struct pl_statement *s)
         return STATUS_OK;
     }
     TRY(s->arguments != NULL ? pl__evaluate_text(f, s->arguments, &message) : STATUS_OK);
-    return pl__error(f, "assert_failure", "%s", message != NULL ? message : "assertion failed");
+    message = message != NULL ? message : "assertion failed";
+    enum status status = pl__error(f, "assert_failure", "%s", message);
+    lend_error_texts(f, (struct diag_texts){message, "", ""});
+    return status;
 }
 
 /* ---- handlers ---- */
@@ -145,6 +187,16 @@ text_value(struct pl_frame *f, const char *text)
     return (struct typed_value){TYPE_TEXT, {.bytes = slice_from_text(copy)}};
 }
 
+static const char *
+caught_text(const struct diag *caught, enum pl_item_kind kind)
+{
+    const struct diag_texts texts = diag_texts(caught);
+    return kind == ITEM_MESSAGE  ? texts.message
+           : kind == ITEM_DETAIL ? texts.detail
+           : kind == ITEM_HINT   ? texts.hint
+                                 : (const char *)caught + pl__item_names[kind].offset;
+}
+
 enum status
 pl__run_diagnostics(struct pl_frame *f, const struct pl_statement *s)
 {
@@ -155,7 +207,7 @@ pl__run_diagnostics(struct pl_frame *f, const struct pl_statement *s)
     for (const struct pl_item *item = s->items; item != NULL; item = item->next) {
         struct typed_value value = {TYPE_INT8, {.i64 = (int64_t)f->row_count}};
         if (s->kind == PL_GET_STACKED) {
-            value = text_value(f, (const char *)f->caught + pl__item_names[item->kind].offset);
+            value = text_value(f, caught_text(f->caught, item->kind));
         }
         TRY(pl__store(f, item->target, value));
     }
@@ -183,11 +235,12 @@ run_handler(struct pl_frame *f, const struct pl_block *block, const struct pl_ha
     const struct diag *outer = f->caught;
     struct diag *caught = arena_alloc(&f->scratch, sizeof(*caught));
     *caught = *f->cx->diag;
+    lend_texts(caught, diag_texts(caught), &f->scratch);
     diag_clear(f->cx->diag);
     f->has_context = false;
     f->leaving = NULL;
     TRY(pl__set(f, block->sqlstate, text_value(f, caught->sqlstate)));
-    TRY(pl__set(f, block->sqlerrm, text_value(f, caught->message)));
+    TRY(pl__set(f, block->sqlerrm, text_value(f, caught_text(caught, ITEM_MESSAGE))));
     f->caught = caught;
     enum status status = pl__run_list(f, handler->body);
     f->caught = outer;

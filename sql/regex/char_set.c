@@ -1,11 +1,9 @@
 /* char_set.c: sets of characters, and the columns into which they divide the alphabet.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "base/wait.h"
 #include "sql/regex/pattern_internal.h"
 
 #include <stdlib.h>
 
-#define CASED_END 0x1f000U /* no character from here on has another case */
 #define RECENT_COUNT 256U
 #define WIDE_COLUMNS_SPARE 4U
 
@@ -32,23 +30,20 @@ char_set__add(struct set_builder *builder, uint32_t code)
     add_codes(builder, upper, upper);
 }
 
+static void
+add_other_case(void *builder, uint32_t code)
+{
+    add_codes(builder, code, code);
+}
+
 void
 char_set__add_range(struct set_builder *builder, uint32_t first, uint32_t last)
 {
     add_codes(builder, first, last);
-    if (!builder->caseless) {
-        return;
+    if (builder->caseless) {
+        unicode_each_other_case(first, builder->ascii_only ? MIN(last, ASCII_END - 1) : last,
+                                add_other_case, builder);
     }
-    uint32_t last_cased = MIN(last, builder->ascii_only ? ASCII_END - 1 : CASED_END);
-    for (uint32_t code = first; code <= last_cased; code++) {
-        const uint32_t cases[] = {unicode_lower(code), unicode_upper(code)};
-        for (unsigned i = 0; i < ARRAY_SIZE(cases); i++) {
-            if (cases[i] < first || cases[i] > last) {
-                add_codes(builder, cases[i], cases[i]);
-            }
-        }
-    }
-    UNUSED(waiter_work(MIN(last - first, CASED_END) * (uint64_t)8)); /* the parser reports it */
 }
 
 void

@@ -5,6 +5,7 @@
 #include "base/wait.h"
 
 #define BOUND_MAX 255U
+#define MEMBER_STEPS 256U /* of a class or a range between brackets */
 #define ESCAPED_CODE_MAX 0x7ffffffeU
 #define BAD_ESCAPE "invalid escape \\ sequence"
 #define BAD_QUANTIFIER "quantifier operand invalid"
@@ -276,6 +277,7 @@ take_brackets(struct tokens *in)
     bool negated = skips(in, "^");
     do {
         struct element first, last;
+        TRY(waiter_progress(MEMBER_STEPS, in->diag));
         TRY(take_member(in, &first));
         if (sees(in, "-]") || !skips(in, "-")) {
             add_element(in, first);
@@ -287,7 +289,6 @@ take_brackets(struct tokens *in)
             return syntax__fail(in->diag, BAD_RANGE);
         }
         char_set__add_range(&in->builder, first.value, last.value);
-        TRY(waiter_report_work(in->diag));
     } while (!skips(in, "]"));
     return give_set(in, negated);
 }

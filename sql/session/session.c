@@ -106,6 +106,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     session->activity.tls = options->tls;
     arena_init(&session->statement);
     arena_init(&session->txn_arena);
+    arena_init(&session->raised);
     list_init(&session->open_runs);
     list_init(&session->texts);
     list_init(&session->routines);
@@ -173,6 +174,7 @@ sql_session_close(struct sql_session *session)
     accounted_session_close(session);
     buf_deinit(&session->on_commit);
     buf_deinit(&session->configured);
+    arena_deinit(&session->raised);
     zones_close(session->settings.facts.zones);
     settings_deinit(&session->settings);
     arena_deinit(&session->statement);

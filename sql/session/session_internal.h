@@ -282,6 +282,7 @@ struct sql_session {
     bool chain_read_only, chain_says_uncommitted;
 
     /* routines (routine.h, vantage.h) */
+    struct arena raised;  /* diag.whole of the last long error that one has raised */
     struct list routines; /* those that are kept, the newest first */
     unsigned routine_count;
     struct routine_call *routine_call; /* the innermost; NULL: none runs */

@@ -99,3 +99,24 @@ unicode_upper(uint32_t code)
     return code < 0x80 ? (code - 'a' < 26 ? code ^ 0x20 : code)
                        : other_case(FIND_RUN(to_upper, code), code);
 }
+
+void
+unicode_each_other_case(uint32_t first, uint32_t last, void (*each)(void *arg, uint32_t code),
+                        void *arg)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(to_lower) + ARRAY_SIZE(to_upper); i++) {
+        const struct run *run =
+            i < ARRAY_SIZE(to_lower) ? &to_lower[i] : &to_upper[i - ARRAY_SIZE(to_lower)];
+        bool stays_inside =
+            other_case(run, run->first) >= first && other_case(run, run->last) <= last;
+        if (run->last < first || stays_inside) {
+            continue;
+        }
+        for (uint32_t code = run->first; code <= MIN(run->last, last); code += run->step) {
+            uint32_t other = other_case(run, code);
+            if (code >= first && (other < first || other > last)) {
+                each(arg, other);
+            }
+        }
+    }
+}

@@ -30,3 +30,6 @@ enum unicode_class {
 bool unicode_is(enum unicode_class class, uint32_t code);
 uint32_t unicode_lower(uint32_t code);
 uint32_t unicode_upper(uint32_t code);
+/* Calls `each` for the other cases of the characters in a range, if they lie outside it. */
+void unicode_each_other_case(uint32_t first, uint32_t last,
+                             void (*each)(void *arg, uint32_t code), void *arg);

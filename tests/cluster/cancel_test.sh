@@ -20,7 +20,7 @@ done
 let_go
 equal "the snapshot afterwards" 0 "$(must "$P" "TABLE held AS OF SNAPSHOT s")"
 
-equal "ranges that take long to compile" 2201B "$(sqlstate_of "$P" "SELECT 'a' ~* repeat('[\u0100-\U0010ffff]', 20000)")"
+equal "many wide ranges without case" f "$(must "$P" "SELECT 'a' ~* repeat('[\u0100-\U0010ffff]', 20000)")"
 
 # The syntax error at the end of this text shows only if the parser does not obey the timeout.
 cluster local down --dir "$DIR" >/dev/null && rm -r "$DIR"

@@ -213,12 +213,12 @@ sql() { timeout 60 psql -XAtq -v ON_ERROR_STOP=1 -p "$1" -c "$2"; }
 # acknowledged, also at a replica, unless PGOPTIONS asks for another level.
 must() { PGOPTIONS="-c rustydb.read_consistency=strong $PGOPTIONS" sql "$1" "$2" || fail "port $1: $2"; }
 
-# sqlstate_of PORT TEXT: the SQLSTATE that a statement fails with; "ok" when it does not.
+# sqlstate_of PORT TEXT: the SQLSTATE that a statement fails with; "ok" when it succeeds, and "lost" when no answer comes.
 sqlstate_of() {
-    local said
-    said=$(timeout 60 psql -XAtq -v VERBOSITY=sqlstate -p "$1" -c "$2" 2>&1 >/dev/null |
-        sed -n 's/^ERROR: *//p' | head -n 1)
-    echo "${said:-ok}"
+    local said outcome=ok
+    said=$(timeout 60 psql -XAtq -v VERBOSITY=sqlstate -p "$1" -c "$2" 2>&1 >/dev/null) || outcome=lost
+    said=$(sed -n 's/^ERROR: *//p' <<<"$said" | head -n 1)
+    echo "${said:-$outcome}"
 }
 
 # equal WHAT WANTED GOT

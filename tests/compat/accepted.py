@@ -5,7 +5,7 @@ import re
 
 # Of single calls: a pattern of the query, of our SQLSTATE and of PostgreSQL's ("": rows), and the name.
 CALLS = [
-    (r' \*[<=>]+ |text"? @@ |"age"\(c_xid|"length"\(\S*bytea"?, ', "42883", ".*", "not built"),
+    (r' \*[<=>]+ |text"? @@ |"age"\(c_xid|"length"\(\S*bytea"?, ', "0A000", ".*", "not built"),
     (r'"(convert_from|convert_to|age|to_char|regexp_\w+)"\(', "0A000", ".*", "not built"),
     (r'"make_interval"|"int[24]_sum"|money', "2200[38]", "", "an overflow that PostgreSQL misses"),
     (r'"overlay"|"regexp_|"date_part"\(\w+, c_date', "22...", "22...", "another of several errors"),
