@@ -564,3 +564,10 @@ MUST_CHECK enum status catalog__hold_column_type(struct sql_context *cx, uint32_
 /* 0A000 if stored values of the type may hold dropped fields, which would get into index
  * keys. */
 MUST_CHECK enum status catalog__check_key_type(struct sql_context *cx, const struct type *type);
+
+/* ---- catalogs.c: of a catalog that is ahead (catalogs_ahead()) ---- */
+/* The same context with the definitions of the snapshot. They live as long as cx->catalog. */
+struct sql_context catalog__behind(const struct sql_context *cx);
+/* No lock of a replica holds the primary's definitions back. So there a table that was dropped
+ * or reshaped since the snapshot stays as the snapshot has it. False if it is not ahead. */
+bool catalog__keeps_tables(const struct sql_context *cx);

@@ -472,7 +472,7 @@ check_old_rows(struct sql_context *cx, const struct table_def *newest)
 }
 
 static enum status
-load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+load_newest(struct sql_context *cx, uint32_t index_id, const struct value *keys,
             unsigned key_count, struct cached_table **out)
 {
     TRY(load_as_seen(cx, index_id, keys, key_count, out));
@@ -496,6 +496,84 @@ load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
         txn_look_at_newest_again(cx->txn, snapshot);
     }
     return status;
+}
+
+static bool
+has_partitions_of(const struct partitioning *old, const struct partitioning *newest)
+{
+    unsigned found = 0;
+    for (unsigned i = 0; old != NULL && found < old->count && i < newest->count; i++) {
+        found += newest->partitions[i].table.v == old->partitions[found].table.v;
+    }
+    return old == NULL || found == old->count;
+}
+
+/* Does each statement that read `old` read the same rows through `newest`? */
+static bool
+is_extended_by(struct sql_context *cx, const struct table_def *old,
+               const struct table_def *newest)
+{
+    bool is = old->schema == newest->schema && strcmp(old->name, newest->name) == 0 &&
+              has_partitions_of(old->partitioning, newest->partitioning) &&
+              (old->column_count == newest->column_count ||
+               (old->column_count < newest->column_count &&
+                !txn_sees_replaced_rows(cx->txn, old->id)));
+    for (unsigned i = 0; is && i < old->column_count; i++) {
+        const struct column_def *a = &old->columns[i], *b = &newest->columns[i];
+        is = a->dropped || (!b->dropped && a->type->oid == b->type->oid &&
+                            a->typmod == b->typmod && strcmp(a->name, b->name) == 0);
+    }
+    return is;
+}
+
+/* The snapshot's definition of a table that has been dropped or reshaped since; else NULL.
+ * Privileges are the newest all the same. The newest policies may not fit the old columns. */
+static enum status
+load_kept(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+          unsigned key_count, struct cached_table **out)
+{
+    struct sql_context behind = catalog__behind(cx);
+    struct cached_table *old, *newest = NULL;
+    *out = NULL;
+    TRY(load_as_seen(&behind, index_id, keys, key_count, &old));
+    if (old == NULL) {
+        return STATUS_OK;
+    }
+    struct value id = value_oid(old->def.id.v);
+    bool keeps = relation_stores_rows(&old->def);
+    enum status status = keeps ? load_as_seen(cx, CLASS_OID_INDEX, &id, 1, &newest) : STATUS_OK;
+    if (newest != NULL) {
+        keeps = !is_extended_by(cx, &old->def, &newest->def);
+        status = keeps && newest->def.row_security ? catalog__report_outdated(cx) : STATUS_OK;
+        old->def.owner = newest->def.owner;
+        catalog__cached_free(newest);
+    }
+    if (keeps && status == STATUS_OK) {
+        *out = old;
+    } else {
+        catalog__cached_free(old);
+    }
+    return status;
+}
+
+static enum status
+load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+            unsigned key_count, struct cached_table **out)
+{
+    if (!catalog__keeps_tables(cx)) {
+        return load_newest(cx, index_id, keys, key_count, out);
+    }
+    TRY(load_kept(cx, index_id, keys, key_count, out));
+    if (*out == NULL &&
+        index_id == CLASS_NAME_INDEX) { /* the name may be new, and the table old */
+        TRY(load_as_seen(cx, index_id, keys, key_count, out));
+        if (*out != NULL) {
+            struct value id = value_oid((*out)->def.id.v);
+            catalog__cached_free(*out);
+            return load_by_key(cx, CLASS_OID_INDEX, &id, 1, out);
+        }
+    }
+    return *out != NULL ? STATUS_OK : load_newest(cx, index_id, keys, key_count, out);
 }
 
 enum status

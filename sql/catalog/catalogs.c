@@ -9,7 +9,9 @@
 #include "base/memory.h"
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/search_path.h"
+#include "sql/host.h"
 #include "sql/types/postgres_names.h"
+#include "storage/txn/snapshot.h"
 
 #include <stdlib.h>
 
@@ -153,6 +155,25 @@ catalog_has_changes(const struct catalog *catalog)
     return catalog->has_changes;
 }
 
+struct sql_context
+catalog__behind(const struct sql_context *cx)
+{
+    struct catalog *ahead = cx->catalog;
+    if (ahead->behind == NULL) {
+        ahead->behind = catalogs_private(ahead->catalogs, NULL);
+    }
+    struct sql_context behind = *cx;
+    behind.catalog = ahead->behind;
+    return behind;
+}
+
+bool
+catalog__keeps_tables(const struct sql_context *cx)
+{
+    return cx->catalog->ahead_csn.v != 0 && cx->host != NULL && cx->host->is_primary != NULL &&
+           !cx->host->is_primary(cx->host_arg) && !txn_looks_at_newest(cx->txn);
+}
+
 enum status
 catalog_view_rows(struct sql_context *cx, const struct table_def *view,
                   struct value **values_out, unsigned *row_count_out)
@@ -160,12 +181,7 @@ catalog_view_rows(struct sql_context *cx, const struct table_def *view,
     if (cx->catalog->ahead_csn.v == 0 || !relation_is_computed_catalog(view)) {
         return view->view_rows(view, cx, values_out, row_count_out);
     }
-    struct catalog *ahead = cx->catalog;
-    if (ahead->behind == NULL) {
-        ahead->behind = catalogs_private(ahead->catalogs, NULL);
-    }
-    struct sql_context behind = *cx;
-    behind.catalog = ahead->behind;
+    struct sql_context behind = catalog__behind(cx);
     return view->view_rows(view, &behind, values_out, row_count_out);
 }
 

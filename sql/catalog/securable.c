@@ -107,6 +107,12 @@ securable_load(struct sql_context *cx, struct object_ref ref, struct securable *
     *out = (struct securable){.ref = ref, .owner = BOOTSTRAP_ROLE};
     TRY(catalog__has_table(cx, place->table, &exists));
     TRY(exists ? catalog__read_row(cx, place->index, keys, place->key_count, &row) : STATUS_OK);
+    if (row == NULL && (is_relation(ref) || ref.kind == ACL_COLUMN) &&
+        catalog__keeps_tables(cx)) {
+        struct sql_context behind =
+            catalog__behind(cx); /* it was dropped with its privileges */
+        return securable_load(&behind, ref, out);
+    }
     if (row != NULL && place->owner_no != NO_OWNER) {
         out->owner = row[place->owner_no].u32;
     }

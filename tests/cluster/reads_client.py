@@ -177,6 +177,7 @@ CHANGES = {
     "unindexed": ["ALTER TABLE unindexed DROP CONSTRAINT unindexed_pkey", "DELETE FROM unindexed"],
     "reindexed": ["DELETE FROM reindexed WHERE a > 9", "REINDEX TABLE reindexed"],
     "dropped": ["DROP TABLE dropped"],
+    "swapped": ["ALTER TABLE swapped RENAME TO away", "CREATE TABLE swapped (a int)"],
 }
 
 
@@ -216,6 +217,26 @@ def long_reads(primary, replica):
         for number, ending in enumerate(endings):
             values = ending()
             equal(f"read {number} of {table}, {values[-3:]}", True, sorted(values) == sorted(map(str, range(1, ROWS + 1))))
+    newest_rights(writer, replica)
+
+
+def newest_rights(writer, replica):
+    """A block that keeps the shape of its tables still loses its privileges on them."""
+    must(writer, "CREATE ROLE reader; CREATE TABLE parts (a int) PARTITION BY LIST (a)")
+    must(writer, "CREATE TABLE part PARTITION OF parts DEFAULT; INSERT INTO parts VALUES (1)")
+    for table in "gone", "revoked", "guarded":
+        must(writer, f"CREATE TABLE {table} AS SELECT 1 a")
+    must(writer, "GRANT SELECT ON parts, gone, revoked, guarded TO reader")
+    block = connect(replica, "strong")
+    must(block, "SET ROLE reader")
+    must(block, "BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; SELECT 1; SAVEPOINT s")
+    must(writer, "DROP TABLE part, gone; REVOKE ALL ON revoked FROM reader; ALTER TABLE revoked ALTER a TYPE text")
+    must(writer, "ALTER TABLE guarded ALTER a TYPE text, ENABLE ROW LEVEL SECURITY")
+    must(connect(replica, "strong"), "SELECT 1")
+    for table, wanted in ("parts", "1 "), ("gone", "1 "), ("revoked", "42501"), ("guarded", "40001"):
+        said = block.query(f"SELECT a FROM {table}")
+        equal(f"{table}: {said}", True, wanted in said.split("SELECT")[0])
+        must(block, "ROLLBACK TO s")
 
 
 if __name__ == "__main__":
