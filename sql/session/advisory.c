@@ -133,6 +133,37 @@ find_deadlock(struct advisory_locks *locks, struct store *store,
     return owner->walk_mark == walk.mark;
 }
 
+static bool
+waits_for_turn_only(const struct advisory_owner *owner)
+{
+    LIST_EACH(it, &owner->wanted->holds)
+    {
+        struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, lock_link);
+        if (hold->owner != owner && !(hold->shared && owner->wants_shared)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* As in PostgreSQL, a cycle is no deadlock if one of its sessions only waits for its turn: that
+ * session goes to the front of the queue. False: there is none. */
+static bool
+let_one_pass(struct advisory_locks *locks, struct store *store)
+{
+    LIST_EACH(it, &locks->waiting)
+    {
+        struct advisory_owner *owner = LIST_ITEM(it, struct advisory_owner, waiting_link);
+        if (waits_for_turn_only(owner) && find_deadlock(locks, store, owner)) {
+            list_remove(&owner->queue_link);
+            list_push_front(&owner->wanted->queue, &owner->queue_link);
+            waiter_wake(owner->waiter);
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- locks and holds; the mutex is held ---- */
 static struct advisory_lock *
 find_or_add_lock(struct advisory_locks *locks, const struct advisory_request *request)
@@ -260,6 +291,9 @@ acquire(struct sql_context *cx, const struct advisory_request *request, bool *do
     while (status == STATUS_OK && request->verb == ADVISORY_LOCK &&
            visit_blockers(owner, NULL) > 0) {
         if (find_deadlock(locks, cx->store, owner)) {
+            if (let_one_pass(locks, cx->store)) {
+                continue;
+            }
             status = diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_DEADLOCK_DETECTED,
                                "deadlock detected");
             break;
