@@ -105,7 +105,7 @@ uint32_t
 expr_collation(const struct expr *expr)
 {
     uint32_t usual = usual_collation(expr), found;
-    if (usual == 0 || (expr->collation == NULL && expr_calls(expr, "record_field"))) {
+    if (usual == 0) {
         return 0;
     }
     const struct expr *call = call_in(expr);
@@ -113,6 +113,8 @@ expr_collation(const struct expr *expr)
         found = collation_by_name(expr->collation)->oid;
     } else if (expr->kind == EXPR_COLUMN) {
         found = expr->column.collation;
+    } else if (expr_calls(expr, "record_field")) {
+        found = expr->op.field_collation;
     } else if (expr->kind == EXPR_PARAM) {
         found = expr->param_collation;
     } else if (expr->kind == EXPR_SUBQUERY || expr->kind == EXPR_ARRAY_SUBQUERY) {
@@ -155,7 +157,7 @@ values_collation(const struct range *range, unsigned column_no)
     return found;
 }
 
-/* Only a call that gives one plain column passes its collation on. */
+/* A call that gives several columns passes no collation of its arguments on. */
 static uint32_t
 calls_collation(const struct range *range, unsigned column_no)
 {
@@ -167,7 +169,9 @@ calls_collation(const struct range *range, unsigned column_no)
                              ? MAX(call->op.set_func->column_count, 1U)
                              : 1;
         if (column_no < count) {
-            return row == NULL && count == 1 ? expr_collation(call) : 0;
+            return row != NULL  ? row->fields[column_no].collation
+                   : count == 1 ? expr_collation(call)
+                                : 0;
         }
         column_no -= count;
     }
@@ -279,12 +283,8 @@ change_ascii_case(struct binder *b, struct expr *text, bool to_upper)
 }
 
 static void
-restrict_to_ascii(struct binder *b, struct expr *call)
+make_translate(struct binder *b, struct expr *call)
 {
-    if (!becomes_translate(call)) {
-        call->op.is_ascii = true;
-        return;
-    }
     const struct func *func = call->op.func;
     if (func->oid == LOWER_OID || func->oid == UPPER_OID) {
         *call = *change_ascii_case(b, call->args[0], func->oid == UPPER_OID);
@@ -313,18 +313,27 @@ has_ascii_column(const struct expr *expr)
     return has;
 }
 
-/* `named` is the collation that COLLATE gave an operand, or NULL. */
-static bool
-is_restricted(const struct binder *b, const char *named, const struct expr *call)
+/* `named` is the collation that COLLATE gave an operand, or NULL. ILIKE becomes translate()
+ * only where it did in release 0.6.0, so that queries match the indexes of that release. */
+static void
+apply_collation(struct binder *b, const char *named, struct expr *call)
 {
-    if (b->collates_as_0_6_0 &&
-        (!becomes_translate(call) || (named == NULL && !has_ascii_column(call)))) {
-        return false;
+    uint32_t oid = named != NULL       ? collation_by_name(named)->oid
+                   : is_stored_text(b) ? 0
+                                       : operands_collation(call);
+    if (!knows_ascii_only(oid)) {
+        return;
     }
-    if (named != NULL) {
-        return knows_ascii_only(collation_by_name(named)->oid);
+    bool is_of_0_6_0 = becomes_translate(call) && !is_stored_text(b) &&
+                       (named != NULL || has_ascii_column(call));
+    if (b->collates_as_0_6_0 && !is_of_0_6_0) {
+        return;
     }
-    return !is_stored_text(b) && knows_ascii_only(operands_collation(call));
+    if (is_of_0_6_0 || (becomes_translate(call) && call->arg_count == 1)) {
+        make_translate(b, call);
+    } else {
+        call->op.is_ascii = true;
+    }
 }
 
 /* The collation that COLLATE gave an operand of `call`; NULL: none. */
@@ -357,8 +366,8 @@ bind__merge_collations(struct binder *b, struct expr *expr)
     }
     struct expr *call = call_in(expr) == expr ? expr : expr->args[0];
     TRY(find_named(b, call, &named));
-    if (follows_collation(call) && is_restricted(b, named, call)) {
-        restrict_to_ascii(b, call);
+    if (follows_collation(call)) {
+        apply_collation(b, named, call);
     }
     /* In a stored text, COLLATE is a mark of one call. */
     for (unsigned i = 0; named != NULL && is_stored_text(b) && i < call->arg_count; i++) {

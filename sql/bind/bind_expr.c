@@ -89,6 +89,9 @@ bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
         bind__new(b, EXPR_PARAM, type == TYPE_INVALID ? TYPE_UNKNOWN : type, ast->position);
     expr->param_no = no;
     expr->param_collation = params->is_ascii ? COLLATION_C : 0;
+    if (params->variables != NULL && params->variables->collations[no - 1] != 0) {
+        expr->param_collation = params->variables->collations[no - 1];
+    }
     *expr_out = expr;
     if (params->is_closed) { /* such values were checked when they were made */
         return STATUS_OK;

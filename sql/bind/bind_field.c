@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/collate.h"
 #include "sql/bind/variables.h"
 #include "sql/types/array.h"
 
@@ -71,7 +72,8 @@ describe_made(struct binder *b, const struct expr *maker, struct described_row *
         fields[out->count] = (struct type_field){
             .name = arena_strndup(b->arena, name.bytes.data, name.bytes.size),
             .type = (*field)->type == TYPE_UNKNOWN ? TYPE_TEXT : (*field)->type,
-            .typmod = (*field)->typmod};
+            .typmod = (*field)->typmod,
+            .collation = expr_collation(*field)};
     }
     return STATUS_OK;
 }
@@ -133,6 +135,7 @@ select_field(struct binder *b, struct expr *row, const struct type_field *fields
     args[2]->constant.bytes = slice_from_text(fields[no].name);
     struct expr *field = bind__syntax_call(b, "record_field", fields[no].type, 3, args);
     field->typmod = fields[no].typmod;
+    field->op.field_collation = fields[no].collation;
     return field;
 }
 

@@ -2,6 +2,8 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/func/acl.h"
+#include "sql/func/func_catalog.h"
 
 #include <stdlib.h>
 
@@ -25,10 +27,15 @@ bind__changed_table(struct binder *b, struct query *query, const struct ast_rela
         table = query->view->table;
     }
     if (table->schema == SCHEMA_PG_CATALOG || table->view_rows != NULL) {
+        TRY(sql_role(b->cx) == BOOTSTRAP_ROLE
+                ? STATUS_OK
+                : b->cx->catalog_hooks->require(b->cx, ACL_RELATION, table->id.v,
+                                                RIGHT_INSERT | RIGHT_UPDATE | RIGHT_DELETE));
         return bind__fail_at(
             b, relation->position,
-            diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
-                      "permission denied: \"%s\" is a system catalog", table->name));
+            diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "changing the rows of system catalog \"%s\" is not supported",
+                      table->name));
     }
     unsigned range_no;
     TRY(bind__table_range(b, query, relation, table, &range_no));

@@ -853,11 +853,21 @@ show_sublink(struct shower *s, const struct expr *expr)
     return STATUS_OK;
 }
 
+enum status
+show__collated(struct shower *s, const struct expr *expr, const char *collation)
+{
+    static const struct expr postfix = {.kind = EXPR_CAST};
+    open_form(s);
+    TRY(show_inside(s, expr, true, &postfix));
+    buf_printf(s->out, " COLLATE \"%s\"", collation);
+    close_form(s);
+    return STATUS_OK;
+}
+
 /* Replaces a call by a copy in which one argument has the COLLATE that the call needs. */
 static enum status
 write_collation(struct shower *s, const struct expr **call_io)
 {
-    static const struct expr postfix = {.kind = EXPR_CAST};
     const struct expr *call = *call_io;
     unsigned no = 0;
     const char *name = s->form == EXPR_TEXT_LINE /* a plan has no collations of columns */
@@ -869,10 +879,7 @@ write_collation(struct shower *s, const struct expr **call_io)
     struct arena *arena = s->cx->arena;
     struct buf text = BUF_EMPTY, *out = s->out;
     s->out = &text;
-    open_form(s);
-    enum status status = show_inside(s, call->args[no], true, &postfix);
-    buf_printf(&text, " COLLATE \"%s\"", name);
-    close_form(s);
+    enum status status = show__collated(s, call->args[no], name);
     s->out = out;
     struct expr *copy = arena_new(arena, struct expr), *arg = arena_new(arena, struct expr);
     *arg = (struct expr){.kind = EXPR_CAST, .type = call->args[no]->type, .typmod = -1};

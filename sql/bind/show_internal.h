@@ -34,6 +34,8 @@ MUST_CHECK enum status show__typed_constant(struct shower *s, const struct expr 
 const struct expr *show__without_implicit_casts(const struct expr *expr);
 /* A comma between them. */
 MUST_CHECK enum status show__list(struct shower *s, struct expr *const *args, unsigned count);
+MUST_CHECK enum status show__collated(struct shower *s, const struct expr *expr,
+                                      const char *collation);
 /* An expression in ORDER BY, PARTITION BY and their like; then which way. */
 MUST_CHECK enum status show__key(struct shower *s, const struct expr *expr);
 void show__direction(struct shower *s, bool descending, bool nulls_first);

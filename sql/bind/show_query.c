@@ -405,8 +405,10 @@ show_targets(struct shower *s, const struct query *query, const struct place *pl
         const char *name = place->names != NULL ? place->names[shown] : target->name;
         const char *own = name_by_itself(s, target->expr);
         own = own != NULL ? own : place->names_matter ? "" : "?column?";
-        TRY(show__item(s, target->expr, true));
-        if (strcmp(name, own) != 0) {
+        const char *collation = s->form == EXPR_TEXT_STORED ? NULL : target->collation;
+        TRY(collation != NULL ? show__collated(s, target->expr, collation)
+                              : show__item(s, target->expr, true));
+        if (collation != NULL || strcmp(name, own) != 0) {
             buf_append_text(s->out, " AS ");
             catalog_quote_identifier(name, s->out);
         }

@@ -2,8 +2,10 @@
 #include "sql/bind/stored.h"
 #include "base/release.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/collate.h"
 #include "sql/bind/show.h"
 #include "sql/catalog/policy.h"
+#include "sql/types/collation.h"
 #include "storage/page/pages_versions.h"
 
 /* ---- functions that not every binary of the cluster has ---- */
@@ -259,6 +261,22 @@ stored_bind_view(struct sql_context *cx, const struct table_def *view, struct qu
     return bind__view(&b, NULL, view, query_out);
 }
 
+/* Only the view's columns keep a COLLATE of its select list. */
+static void
+mark_collations(const struct table_def *view, struct query *query)
+{
+    struct query *first = query;
+    while (first->left != NULL) {
+        first = first->left;
+    }
+    for (unsigned i = 0; i < MIN(view->column_count, first->target_count); i++) {
+        uint32_t oid = view->columns[i].collation;
+        if (oid != 0 && oid != query_column_collation(query, i)) {
+            first->targets[i].collation = collation_by_oid(oid)->name;
+        }
+    }
+}
+
 enum status
 stored_show_view(struct sql_context *cx, const struct table_def *view, bool pretty,
                  struct buf *out)
@@ -270,6 +288,7 @@ stored_show_view(struct sql_context *cx, const struct table_def *view, bool pret
     }
     bool shown;
     TRY(stored_bind_view(cx, view, &query));
+    mark_collations(view, query);
     TRY(query_show(cx, query, pretty ? EXPR_TEXT_PRETTY : EXPR_TEXT_PLAIN, names, NULL, out,
                    &shown));
     buf_append_text(out, ";");

@@ -80,8 +80,9 @@ struct expr {
             bool sql_syntax;       /* FUNC: was written EXTRACT(a FROM b) or the like */
             struct expr **untyped; /* FUNC: the fields of ROW(..) before literals became text */
             bool is_whole_row;     /* FUNC: a row of all columns of one range, t.* */
-            bool has_operand;      /* CASE x WHEN: each condition is x = args[1] */
-            bool is_tableoid;      /* CASE: its condition is `column IS NULL` (bind_scope.c) */
+            uint32_t field_collation; /* FUNC: that of the field that record_field selects */
+            bool has_operand;         /* CASE x WHEN: each condition is x = args[1] */
+            bool is_tableoid; /* CASE: its condition is `column IS NULL` (bind_scope.c) */
             bool
                 orders_rows; /* CASE with operand: its conditions are =, < and > (bind_row.c) */
             const char *words; /* FUNC, CAST: CURRENT_DATE and its like; else NULL */
@@ -263,6 +264,7 @@ struct target {
     bool hidden;       /* the row id of a table, behind all columns of a cursor's result */
     uint32_t table_id; /* of a plain column, for RowDescription; 0 */
     uint16_t attribute_no;
+    const char *collation; /* that the text of a view shows for this column; NULL: none */
 };
 
 struct sort_key {

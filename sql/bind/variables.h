@@ -31,6 +31,7 @@ struct bind_variables {
     const struct variable_name *names;
     enum variable_conflict conflict;
     const struct row_shape **shapes; /* by number; NULL: no record, or it has no value yet */
+    uint32_t *collations;            /* by number, as %TYPE gave them; 0: none */
     bool *used;                      /* by number; the binder sets them */
 };
 

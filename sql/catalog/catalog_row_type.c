@@ -36,8 +36,9 @@ catalog_row_type(struct sql_context *cx, const struct table_def *table)
     for (unsigned i = 0; i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
         if (!column->dropped && column->type != NULL) {
-            fields[of.field_count++] = (struct type_field){
-                column->name, column->type, column->typmod, column->attribute_no};
+            fields[of.field_count++] =
+                (struct type_field){column->name, column->type, column->typmod,
+                                    column->attribute_no, column->collation};
         }
     }
     return catalog__know_type(cx->catalog, &of, NULL);

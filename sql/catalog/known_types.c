@@ -129,7 +129,7 @@ is_as_described(const struct type *type, const struct type_description *of)
     }
     for (unsigned i = 0; same && i < of->field_count; i++) {
         const struct type_field *a = &type->fields[i], *b = &of->fields[i];
-        same = a->type == b->type && a->typmod == b->typmod &&
+        same = a->type == b->type && a->typmod == b->typmod && a->collation == b->collation &&
                a->attribute_no == b->attribute_no && strcmp(a->name, b->name) == 0;
     }
     return same;

@@ -84,6 +84,8 @@ find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
         const struct column_def *column = &table->columns[i];
         if (!column->dropped && strcmp(column->name, names[count - 1]) == 0) {
             *out = (struct type_field){.type = column->type, .typmod = column->typmod};
+            out->collation =
+                column->collation != 0 ? column->collation : type_collation(column->type);
             return STATUS_OK;
         }
     }

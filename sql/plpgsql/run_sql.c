@@ -33,6 +33,11 @@ describe_variables(struct pl_frame *f, struct pl_sql *sql)
         struct arena *arena = &sql->prepared->arena;
         variables->used = arena_array(arena, bool, count);
         variables->shapes = arena_array(arena, const struct row_shape *, count);
+        variables->collations = arena_array(arena, uint32_t, count);
+        for (const struct pl_variable *one = f->program->variables; one != NULL;
+             one = one->next) {
+            variables->collations[one->no] = one->declared.collation;
+        }
         compiled->params =
             (struct bind_params){.count = count,
                                  .capacity = count,

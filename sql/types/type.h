@@ -139,6 +139,7 @@ struct type_field {
     const struct type *type;
     int32_t typmod;
     uint16_t attribute_no; /* from 1; dropped fields leave gaps */
+    uint32_t collation;    /* its oid; 0: that of the type */
 };
 
 /* No value has a deeper type, so recursion over values does not check the stack. A composite

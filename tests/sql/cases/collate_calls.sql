@@ -23,6 +23,15 @@ SELECT in_sql(c), in_sql(d), in_sql(d COLLATE "C"), in_plpgsql(c), in_plpgsql(d)
 SELECT lower(x) FROM in_plpgsql('É' COLLATE "C") x;
 CALL tell('é' COLLATE "C");
 CALL tell('é');
+-- Fields of rows have the collations of their columns, and so has %TYPE.
+CREATE FUNCTION words() RETURNS SETOF word LANGUAGE sql AS 'TABLE word';
+SELECT upper(c), upper(d), upper((w).c), upper((w).d), upper((r).f1) FROM words(), (SELECT word AS w, ROW(c) AS r FROM word) s;
+DROP FUNCTION words;
+DO $$ DECLARE x word.c%TYPE := 'é'; r word; BEGIN SELECT * INTO r FROM word; RAISE NOTICE '% % %', upper(x), upper(r.c), upper(r.d); END $$;
+-- The text of a view has the collations of its columns.
+CREATE VIEW shown AS SELECT d COLLATE "C" AS d, c, (d || 'x') COLLATE "POSIX" AS e, n::text ILIKE 'É%' AS f, upper(n) FROM word;
+SELECT pg_get_viewdef('shown');
+DROP VIEW shown;
 -- Definitions keep it, and so does their text.
 CREATE VIEW kept AS
 SELECT initcap(c) AS a, initcap(d COLLATE "C") AS b, initcap(c COLLATE "default") AS c, d COLLATE "C" ~ '^\w' AS d, c ILIKE ANY ('{É%}') AS e,
