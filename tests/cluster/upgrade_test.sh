@@ -8,7 +8,8 @@ CLUSTER=$BIN/rusty-db-cluster
 ln -s "$(realpath "$BUILD/releases/0.6.0")" "$OPT/0.6.0"
 BIN=$OPT/0.6.0/bin up_installed 3
 wait_for 30 versions_are "0.6.0 0.6.0 1"
-functions() { must "$P" 'SELECT DISTINCT proname FROM pg_proc WHERE oid < 16384' | sort; }
+# The input and output functions of types cannot be called.
+functions() { must "$P" "SELECT DISTINCT proname FROM pg_proc WHERE oid < 16384 AND proname !~ '_(in|out|recv|send)\$'" | sort; }
 functions >"$WORK/functions"
 steady_load_start
 
@@ -19,8 +20,8 @@ wait_for 30 versions_are "0.6.1 0.6.0 1"
 refused 'upgrade to 0.6.1, which node "n." runs, is not finalized.*--rollback' "$CLUSTER" upgrade --to 1.0.0
 equal "new functions that sql/func/added.def lacks" "" \
     "$(functions | comm -13 "$WORK/functions" - | grep -vxFf <(cut -s -d '"' -f 2 "$ROOT/sql/func/added.def"))"
-refused 'timeofday.. in a definition needs cluster version 0.6.1.*finalize' sql "$P" 'CREATE TABLE t (a text DEFAULT timeofday())'
-refused 'needs cluster version 0.6.1' sql "$P" 'CREATE VIEW v AS WITH w AS (SELECT * FROM pg_get_keywords()) TABLE w'
+refused 'timeofday.. in a definition needs cluster version 0.6.1.*finalize' psql -Xp "$P" -c 'CREATE TABLE t (a text DEFAULT timeofday())'
+refused 'needs cluster version 0.6.1' psql -Xp "$P" -c 'CREATE VIEW v AS WITH w AS (SELECT * FROM pg_get_keywords()) TABLE w'
 await_steady_load
 
 run_runbook rollback
