@@ -8,49 +8,83 @@
 #include "sql/types/collation.h"
 #include "storage/page/pages_versions.h"
 
-/* ---- functions that not every binary of the cluster has ---- */
+/* ---- functions and system relations that not every binary of the cluster has ---- */
 
-static const struct added_function {
+static const struct added_name {
     const char *name;
     uint32_t release;
-} added_functions[] = {
-#define ADDED(name, major, minor, patch) {name, RELEASE_NUMBER(major, minor, patch)},
+    bool is_relation;
+} added_names[] = {
+#define ADDED(name, major, minor, patch) {name, RELEASE_NUMBER(major, minor, patch), false},
+#define ADDED_RELATION(name, major, minor, patch)                                              \
+    {name, RELEASE_NUMBER(major, minor, patch), true},
 #include "sql/func/added.def"
 #undef ADDED
+#undef ADDED_RELATION
 };
 
-/* Keeps the newest added function that is called. */
+/* Keeps the newest addition that is used. */
 static void
-note_added(void *newest_io, struct expr *expr, unsigned depth)
+note_name(struct added_name *newest, const char *name, bool is_relation)
 {
-    struct added_function *newest = newest_io;
-    UNUSED(depth);
-    if ((expr->kind != EXPR_FUNC && expr->kind != EXPR_SET_CALL) ||
-        expr->op.user_call != NULL) {
-        return;
-    }
-    const struct func *func =
-        expr->kind == EXPR_FUNC ? expr->op.func : &expr->op.set_func->func;
-    for (size_t i = 0; i < ARRAY_SIZE(added_functions); i++) {
-        if (added_functions[i].release > newest->release &&
-            strcmp(added_functions[i].name, func->name) == 0) {
-            *newest = added_functions[i];
+    for (size_t i = 0; i < ARRAY_SIZE(added_names); i++) {
+        const struct added_name *added = &added_names[i];
+        if (added->release > newest->release && added->is_relation == is_relation &&
+            strcmp(added->name, name) == 0) {
+            *newest = *added;
         }
     }
 }
 
+/* expr_visit_fn */
+static void
+note_added(void *newest_io, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    if (expr->kind == EXPR_CAST && expr->op.cast.func != NULL) {
+        note_name(newest_io, expr->op.cast.func->name, false);
+    } else if (expr->kind == EXPR_FUNC && expr->op.user_call == NULL) {
+        note_name(newest_io, expr->op.func->name, false);
+    } else if (expr->kind == EXPR_SET_CALL && expr->op.user_call == NULL) {
+        note_name(newest_io, expr->op.set_func->func.name, false);
+    }
+}
+
+/* query_visit_fn */
+static void
+note_added_relations(void *newest_io, struct query *query)
+{
+    for (unsigned i = 0; i < query->range_count; i++) {
+        const struct table_def *table = query->ranges[i].table;
+        if (table != NULL && table->id.v < CATALOG_OBJECT_ID_END) {
+            note_name(newest_io, table->name, true);
+        }
+    }
+    query_each_child(query, note_added_relations, newest_io);
+}
+
 static enum status
-check_finalized(struct sql_context *cx, struct added_function newest)
+check_finalized(struct sql_context *cx, struct added_name newest)
 {
     if (newest.name == NULL || cx->store == NULL ||
         newest.release <= pages_versions(store_pages(cx->store)).cluster) {
         return STATUS_OK;
     }
     diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "%s() in a definition needs cluster version %s", newest.name,
-              release_text(newest.release).text);
+              "%s%s in a definition needs cluster version %s", newest.name,
+              newest.is_relation ? "" : "()", release_text(newest.release).text);
     diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
     return STATUS_UNSUPPORTED;
+}
+
+enum status
+stored_check_function(struct sql_context *cx, const struct func *func)
+{
+    struct added_name newest = {0};
+    if (func->oid < CATALOG_OBJECT_ID_END) {
+        note_name(&newest, func->name, false);
+    }
+    return check_finalized(cx, newest);
 }
 
 /* ---- making and binding ---- */
@@ -83,7 +117,7 @@ enum status
 stored_make(struct sql_context *cx, struct expr *expr, const struct table_def *table,
             struct stored_expr *out)
 {
-    struct added_function newest = {0};
+    struct added_name newest = {0};
     *out = (struct stored_expr){0};
     expr_walk(expr, 0, note_added, &newest);
     TRY(check_finalized(cx, newest));
@@ -238,8 +272,9 @@ enum status
 stored_make_query(struct sql_context *cx, const struct query *query, const char **text_out,
                   struct buf *needs)
 {
-    struct added_function newest = {0};
+    struct added_name newest = {0};
     query_walk(query, 0, note_added, &newest);
+    note_added_relations(&newest, (struct query *)query);
     TRY(check_finalized(cx, newest));
     struct sql_context stored = sql_context_of_stored_text(cx);
     struct buf text = BUF_EMPTY;

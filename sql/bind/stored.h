@@ -25,6 +25,8 @@ struct stored_expr {
 /* `table` NULL: the expression has no columns. */
 MUST_CHECK enum status stored_make(struct sql_context *cx, struct expr *expr,
                                    const struct table_def *table, struct stored_expr *out);
+/* For a definition that keeps the function's number: 0A000 if the cluster version lacks it. */
+MUST_CHECK enum status stored_check_function(struct sql_context *cx, const struct func *func);
 /* Columns are those of range 0. */
 MUST_CHECK enum status stored_bind(struct sql_context *cx, const char *text,
                                    const struct table_def *table, struct expr **expr_out);

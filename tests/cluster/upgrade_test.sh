@@ -23,6 +23,10 @@ equal "new functions that sql/func/added.def lacks" "" \
 refused 'timeofday.. in a definition needs cluster version 0.6.1.*finalize' psql -Xp "$P" -c 'CREATE TABLE t (a text DEFAULT timeofday())'
 refused 'needs cluster version 0.6.1' psql -Xp "$P" -c 'CREATE VIEW v AS WITH w AS (SELECT * FROM pg_get_keywords()) TABLE w'
 await_steady_load
+for definition in 'TABLE t (a oidvector DEFAULT ARRAY[1]::oidvector)' 'VIEW v AS SELECT EXISTS (TABLE v_refused_statements)' \
+    'AGGREGATE a (text) (sfunc = textcat, stype = text, finalfunc = pg_column_size)'; do
+    refused 'needs cluster version 0.6.1' psql -Xp "$P" -c "CREATE $definition"
+done
 
 run_runbook rollback
 wait_for 30 versions_are "0.6.0 0.6.0 1"
