@@ -225,6 +225,9 @@ find_nth(struct func_call *call, struct search *search, int32_t nth, int32_t gro
     }
     search->with_groups = group > 0;
     TRY(begin(call, search, &walk));
+    if (group == 1 && regex__group_count(walk.regex) == 0) {
+        group = 0; /* without parentheses, the whole match counts as the first group */
+    }
     *found = true;
     for (int32_t i = 0; i < nth && *found; i++) {
         TRY(next(&walk, out, found));

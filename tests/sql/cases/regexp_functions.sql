@@ -21,3 +21,4 @@ SELECT regexp_replace('Mrs Smith', '^(Mr|Mrs)\s*(.*)$', '\2'), regexp_match('htt
 SELECT 'x7999' ~ ('^(' || string_agg('x' || g, '|') || ')$') FROM generate_series(1, 8000) g;
 SELECT regexp_match('aa{b}', '\(a\{2\}\){b}', 'b'), regexp_match('ab)', '(?e)(a|ab))'), regexp_match('aaab', '(?<=a+)(b)');
 SELECT regexp_instr(repeat('a', 2000) || 'b', 'a*c|b'), length((regexp_match(repeat('ab', 1000), '^(a|ab|b)*$'))[1]);
+SELECT regexp_substr('abc', 'b', 1, 1, '', 1), regexp_instr('abc', 'b', 1, 1, 0, '', 1), regexp_instr('abc', 'b', 1, 1, 0, '', 2);
