@@ -3,6 +3,7 @@
 #include "sql/cursor/cursor.h"
 #include "base/env.h"
 #include "sql/catalog/views.h"
+#include "sql/session/crash_scope.h"
 
 #include <stdio.h>
 
@@ -214,12 +215,19 @@ fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch
         return refuse_to_run(portal, &result->diag);
     }
     run->cx.diag = &result->diag;
+    struct crash_context scope;
+    enum status status = STATUS_OK;
     if (reads) {
+        crash_scope_of_cursor(session, run, &scope);
         run__enter(session, run, result);
+        status = crash_scope_admit(session, &result->diag);
     }
-    enum status status = cursor__fetch(cursor, fetch->direction, fetch->count, sink, count_out);
+    if (status == STATUS_OK) {
+        status = cursor__fetch(cursor, fetch->direction, fetch->count, sink, count_out);
+    }
     if (reads) {
         run__leave(session);
+        crash_context_leave(&scope);
     }
     if (status != STATUS_OK) {
         run__stop(run);
@@ -306,10 +314,14 @@ hold(struct sql_session *session, struct portal *portal, struct diag *diag)
     diag_clear(&result.diag);
     enum status status = STATUS_OK;
     if (run->execution != NULL) {
+        struct crash_context scope;
+        crash_scope_of_cursor(session, run, &scope);
+        scope.is_admitted = true; /* a commit is never refused */
         run__enter(session, run, &result);
         status =
             cursor_rows__keep_rest(&cursor->rows, cursor->scrolls ? 1 : cursor->position + 1);
         run__leave(session);
+        crash_context_leave(&scope);
     }
     if (status != STATUS_OK) {
         *diag = result.diag;

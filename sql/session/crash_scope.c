@@ -71,12 +71,45 @@ only_controls_transactions(struct slice text)
     return true;
 }
 
+static bool
+only_drives_cursor(struct slice statement)
+{
+    struct slice first = parse_next_token(&statement);
+    return is_word(first, "fetch") || is_word(first, "move") ||
+           begins_control(first, statement);
+}
+
+void
+crash_scope_of_cursor(const struct sql_session *session, const struct run *run,
+                      struct crash_context *scope_out)
+{
+    struct crash_context *outer = crash_context_current();
+    bool is_replaced =
+        outer != NULL && !outer->gives_way && only_drives_cursor(outer->statement);
+    if (is_replaced) {
+        outer->gives_way = true;
+    }
+    crash_scope_of_statement(session, run->prepared, run->compiled, scope_out);
+    if (is_replaced) {
+        outer->gives_way = false;
+    }
+}
+
+/* Drivers make up a new name for each cursor. */
+static struct slice
+without_cursor_name(struct slice statement)
+{
+    struct slice rest = statement;
+    bool declares =
+        is_word(parse_next_token(&rest), "declare") && parse_next_token(&rest).size > 0;
+    return declares ? rest : statement;
+}
+
 uint64_t
 sql_crash_fingerprint(struct slice statement)
 {
-    return only_controls_transactions(statement)
-               ? 0
-               : normalize_fingerprint(&(struct normalizing){.text = statement}) | 1;
+    const struct normalizing key = {.text = without_cursor_name(statement)};
+    return only_controls_transactions(statement) ? 0 : normalize_fingerprint(&key) | 1;
 }
 
 void

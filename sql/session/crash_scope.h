@@ -15,5 +15,8 @@ void crash_scope_of_text(const struct sql_session *session, struct slice text,
 void crash_scope_of_statement(const struct sql_session *session,
                               const struct sql_prepared *prepared,
                               const struct compiled *compiled, struct crash_context *scope_out);
+/* The query of a cursor takes the place of the client's FETCH, MOVE or COMMIT that runs it. */
+void crash_scope_of_cursor(const struct sql_session *session, const struct run *run,
+                           struct crash_context *scope_out);
 /* 55000 if the thread's statement is refused. */
 MUST_CHECK enum status crash_scope_admit(const struct sql_session *session, struct diag *diag);

@@ -89,7 +89,16 @@ crash "$P" "SELECT cbrt(3) AS overflows"
 wait_for 30 refused_everywhere 2
 equal "the other statement of the text" ok "$(sqlstate_of "$P" "SELECT 1")"
 
-say "kills, transaction control and apply blame no statement"
+say "a cursor's query is refused under any name of the cursor"
+must "$P" "CREATE TABLE ones AS SELECT 1::float8 x"
+crash "$P" "BEGIN; DECLARE a CURSOR FOR SELECT cbrt(x) FROM ones; FETCH ALL FROM a"
+crash "$P" 'DECLARE "held 1" CURSOR WITH HOLD FOR SELECT cbrt(x) FROM ones'
+wait_for 30 refused_everywhere 4
+equal "another name" 55000 "$(sqlstate_of "$P" "BEGIN; DECLARE b CURSOR FOR SELECT cbrt(x) FROM ones; FETCH ALL FROM b")"
+equal "a held cursor" 55000 "$(sqlstate_of "$P" 'DECLARE "held 2" CURSOR WITH HOLD FOR SELECT cbrt(x) FROM ones')"
+equal "another query" ok "$(sqlstate_of "$P" "BEGIN; DECLARE a CURSOR FOR SELECT x FROM ones; FETCH ALL FROM a")"
+
+say "kills, transaction control and apply are never refused"
 open_session 1 "$P"
 send 1 "SELECT pg_sleep(60)"
 wait_for 30 sessions_are "$P" 1 "query LIKE 'SELECT pg_sleep%'"
@@ -102,7 +111,7 @@ open_session 2 "$(port_of "$(primary_name)")"
 ask 2 "INSERT INTO t VALUES (1); BEGIN; DECLARE c CURSOR WITH HOLD FOR SELECT cbrt(x) FROM t"
 send 2 "COMMIT"
 wait_for 30 has_crashed $((before + 2))
-logged 'role "postgres" was running: COMMIT'
+logged 'role "postgres" was running this statement.*: DECLARE c CURSOR WITH HOLD'
 wait_for 60 all_healthy
 must "$P" "TRUNCATE t; CREATE INDEX ON t (cbrt(x))"
 for name in n1 n2; do # These two get another binary, without the fault point.
@@ -117,4 +126,4 @@ wait_for 60 has_crashed $((before + 1))
 [ ! -e "$DIR/n3/data/last-crash" ] || fail "a crash of apply has blamed a statement"
 equal "refused by another binary" 0 "$(must "$P" 'SELECT count(*) FROM v_refused_statements')"
 equal "on another binary" ok "$(sqlstate_of "$P" "SELECT cbrt(8) AS aborts")"
-equal "refusals in all" 3 "$(cat "$DIR"/*/logs/rustydb.log | sed -n 's/.*is refused until rustydb_allow_statement//p' | sort -u | wc -l)"
+equal "refusals in all" 6 "$(cat "$DIR"/*/logs/rustydb.log | sed -n 's/.*is refused until rustydb_allow_statement//p' | sort -u | wc -l)"
