@@ -369,6 +369,8 @@ sure_crash(void *arg)
     struct simulation *simulation = arg;
     if (!simulation->healing && simulation->result->crash_count == 0) {
         weather_crash(simulation, any_member(simulation));
+        /* That member may have been down already. */
+        sim_world_at(simulation->world, 100 * NS_PER_MS, sure_crash, simulation);
     }
 }
 
