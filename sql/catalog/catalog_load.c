@@ -556,12 +556,34 @@ load_kept(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     return status;
 }
 
+/* A table that was rewritten since the snapshot would be empty. A read-only transaction, such
+ * as that of pg_dump, keeps its rows instead. */
+static enum status
+load_for_reader(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+                unsigned key_count, struct cached_table **out)
+{
+    struct cached_table *newest;
+    *out = NULL;
+    TRY(load_as_seen(cx, index_id, keys, key_count, &newest));
+    if (newest == NULL) {
+        return STATUS_OK;
+    }
+    struct value id = value_oid(newest->def.id.v);
+    bool is_rewritten =
+        relation_stores_rows(&newest->def) && txn_sees_replaced_rows(cx->txn, newest->def.id);
+    catalog__cached_free(newest);
+    TRY(is_rewritten ? load_kept(cx, CLASS_OID_INDEX, &id, 1, out) : STATUS_OK);
+    return *out != NULL ? STATUS_OK : load_newest(cx, index_id, keys, key_count, out);
+}
+
 static enum status
 load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
             unsigned key_count, struct cached_table **out)
 {
     if (!catalog__keeps_tables(cx)) {
-        return load_newest(cx, index_id, keys, key_count, out);
+        bool only_reads = cx->catalog->ahead_csn.v != 0 && txn_read_only(cx->txn) &&
+                          !catalog_has_changes(cx->catalog) && !txn_looks_at_newest(cx->txn);
+        return (only_reads ? load_for_reader : load_newest)(cx, index_id, keys, key_count, out);
     }
     TRY(load_kept(cx, index_id, keys, key_count, out));
     if (*out == NULL &&

@@ -218,6 +218,15 @@ def long_reads(primary, replica):
             values = ending()
             equal(f"read {number} of {table}, {values[-3:]}", True, sorted(values) == sorted(map(str, range(1, ROWS + 1))))
     newest_rights(writer, replica)
+    dump_on_the_primary(writer, Client(primary.port))
+
+
+def dump_on_the_primary(writer, dumper):
+    """pg_dump locks its tables after it has taken its snapshot. A rewrite in between must not empty them."""
+    must(writer, "CREATE TABLE dumped AS SELECT 7 a")
+    must(dumper, "BEGIN; SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY; SELECT 1")
+    must(writer, "ALTER TABLE dumped ALTER a TYPE bigint")
+    equal("a rewritten table", "7", dumper.query("SELECT a FROM dumped").split()[0])
 
 
 def newest_rights(writer, replica):
