@@ -9,6 +9,8 @@ stop_node() { cluster local stop "$1" --dir "$DIR" >/dev/null || fail "stopping 
 status_says() { grep -q "$1" <<<"$(cluster status --dir "$DIR" 2>&1)"; }
 has_alarm() { [ "$(sql "$(port_of "$1")" "SELECT alarm FROM v_cluster_nodes WHERE node_name = '$2'")" = "$3" ]; }
 insert_rows() { for i in {1..20}; do echo "INSERT INTO t VALUES ($i);"; done | psql -Xq -v ON_ERROR_STOP=1 -p "$(port_of "$1")" || fail "inserts"; }
+# A node refuses to start if its checkpoint is ahead of its log. So none may become due among the rows that are lost.
+checkpoint_now() { must "$P" CHECKPOINT 2>/dev/null; }
 
 zero_log_end() {
     python3 - "$DIR/$1"/data/wal/*.seg <<'PY' || fail "zeroing the log of $1"
@@ -23,6 +25,7 @@ PY
 # Sets primary, hurt and late.
 take_roles() {
     wait_for 60 all_healthy
+    checkpoint_now
     primary=$(primary_name) || fail "no primary"
     read -r hurt late < <(node_names | grep -vx "$primary" | xargs)
 }
@@ -134,6 +137,7 @@ wait_for 30 status_says "nothing needs to be done"
 
 say "a single node starts only when its operator gives the rows up"
 fresh_cluster 1
+checkpoint_now
 insert_rows n1
 kill_node n1
 zero_log_end n1
