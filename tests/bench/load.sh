@@ -1,25 +1,24 @@
 #!/usr/bin/env bash
 # load.sh: COPY, INSERT .. SELECT and CREATE INDEX of a million rows on one node beside PostgreSQL 15, in turn.
 #
-#   --rows N (1000000)  --runs R (3)  --tests "copy insert index"  --pool-mb M (512)  --record
+#   --rows N (1000000)  --runs R (3)  --tests "copy insert index"  --pool-mb M (512)
 #
 # copy:   COPY FROM STDIN into a table with a primary key, rows in the order of the key
 # insert: INSERT .. SELECT of the same rows into another such table
 # index:  CREATE INDEX on a column of values in no order
 # Each in one transaction that is synced; the table is new each time. Printed are medians, all runs, and ratios of
-# the medians; CPU is that of the server's processes. --record appends the rows to docs/scoreboard.md.
+# the medians; CPU is that of the server's processes.
 source "$(dirname "$0")/../cluster/lib.sh"
-source "$(dirname "$0")/scoreboard.sh"
+source "$(dirname "$0")/machine.sh"
 source "$(dirname "$0")/systems.sh"
 
-rows=1000000 runs=3 tests="copy insert index" pool_mb=512 record=
+rows=1000000 runs=3 tests="copy insert index" pool_mb=512
 while [ $# -gt 0 ]; do
     case $1 in
     --rows) rows=$2 ;;
     --runs) runs=$2 ;;
     --tests) tests=$2 ;;
     --pool-mb) pool_mb=$2 ;;
-    --record) record=yes; shift; continue ;;
     *) sed -n '2,11p' "$0" >&2; exit 2 ;;
     esac
     shift 2
@@ -60,12 +59,10 @@ report() {
         ratio=$(awk -v a="$(median "$theirs" 1)" -v b="$(median "$ours" 1)" 'BEGIN { printf "%.2f", a / b }')
         cpu=$(awk -v a="$(median "$theirs" 2)" -v b="$(median "$ours" 2)" 'BEGIN { printf "%.2f", a / b }')
         say "$test: $(median "$ours" 1) ms, PostgreSQL $(median "$theirs" 1) ms: ${ratio}x as fast, ${cpu}x by CPU"
-        [ -z "$record" ] || add_row 'Loading, indexes, queries over a million rows' \
-            "| $(date +%F) | $commit | $here | ${statements[$test]}, $rows rows (\`tests/bench/load.sh\`) | $(median "$ours" 1) ms ($(all_of "$ours" 1)), $(median "$ours" 2) ms CPU | PostgreSQL 15: $(median "$theirs" 1) ms ($(all_of "$theirs" 1)), $(median "$theirs" 2) ms CPU | ${ratio}x, CPU ${cpu}x | pool $pool_mb MB each; load of the machine before the run: $load |"
     done
 }
 
-commit=$(git -C "$ROOT" rev-parse --short HEAD) here=$(machine) load=$(cut -d' ' -f1 /proc/loadavg)
+say "$(machine), load $(cut -d' ' -f1 /proc/loadavg)"
 base=${PORT:-$(free_base)} || fail "no free ports"
 PG_PORT=$((base + 5))
 awk -v rows="$rows" 'BEGIN { for (i = 1; i <= rows; i++) printf "%d\t%d\trow number %d\n", i, i * 7919 % 1000003, i }' >"$WORK/rows"

@@ -2,7 +2,7 @@
 # pgbench.sh: RustyDB on one node and on three beside PostgreSQL 15, on this machine, in one run.
 #
 #   --scale N (20)  --seconds S (20)  --runs R (3)  --clients "1 8 32"  --tests "select tpcb"
-#   --mode prepared  --systems "postgresql one three"  --pool-mb M (512)  --tls  --record
+#   --mode prepared  --systems "postgresql one three"  --pool-mb M (512)  --tls
 #
 # A system postgresql3 is PostgreSQL with two standbys (ANY 1); ratios are to the PostgreSQL named
 # last before a system: "postgresql one postgresql3 three" compares like with like. With --old BUILD,
@@ -13,14 +13,14 @@
 # fsync and synchronous_commit on; three nodes: on a majority). They take turns within each round,
 # the ones not measured are stopped by SIGSTOP (PostgreSQL idles). Printed are medians of the
 # runs, ratios to PostgreSQL and server CPU per transaction, summed over all processes of a
-# system, from /proc/PID/stat. --record appends the rows to docs/scoreboard.md.
+# system, from /proc/PID/stat.
 # Needs root, to run PostgreSQL as the user postgres.
 source "$(dirname "$0")/../cluster/lib.sh"
-source "$(dirname "$0")/scoreboard.sh"
+source "$(dirname "$0")/machine.sh"
 source "$(dirname "$0")/systems.sh"
 
 scale=20 seconds=20 runs=3 clients="1 8 32" tests="select tpcb" mode=prepared pool_mb=512
-systems="postgresql one three" record= old= tls=
+systems="postgresql one three" old= tls=
 while [ $# -gt 0 ]; do
     case $1 in
     --scale) scale=$2 ;;
@@ -33,8 +33,7 @@ while [ $# -gt 0 ]; do
     --pool-mb) pool_mb=$2 ;;
     --old) old=$(realpath "$2") ;;
     --tls) tls=yes; shift; continue ;;
-    --record) record=yes; shift; continue ;;
-    *) sed -n '2,20p' "$0" >&2; exit 2 ;;
+    *) sed -n '2,16p' "$0" >&2; exit 2 ;;
     esac
     shift 2
 done
@@ -66,11 +65,8 @@ measure() {
 # ---- reporting ----
 
 report() {
-    local test count system tps cpu base base_tps base_cpu cpu_ratio ratio spread table commit here
-    local -A rival=([postgresql]="PostgreSQL 15 one node" [postgresql3]="PostgreSQL 15 with two standbys, ANY 1 synchronous"
-        [old_one]="the old build on one node" [old_three]="the old build on three nodes")
-    commit=$(git -C "$ROOT" rev-parse --short HEAD)
-    here=$(machine)
+    local test count system tps cpu base_tps base_cpu cpu_ratio ratio
+    printf '\n%s\n' "$(machine)"
     printf '\n%-7s %7s  %-11s %9s %9s %9s %9s %7s\n' test clients system tps 'x rival' 'cpu us' 'cpu x' ms
     for test in $tests; do
         for count in $clients; do
@@ -78,16 +74,11 @@ report() {
             for system in $systems; do
                 local file=$WORK/figures.$test.$count.$system
                 tps=$(median "$file" 1) cpu=$(median "$file" 2)
-                ! is_rival $system || { base=$system base_tps=$tps base_cpu=$cpu; }
+                ! is_rival $system || { base_tps=$tps base_cpu=$cpu; }
                 ratio=$(awk -v a="$tps" -v b="${base_tps:-0}" 'BEGIN { if (b > 0) printf "%.2f", a / b; else print "-" }')
                 cpu_ratio=$(awk -v a="$cpu" -v b="${base_cpu:-0}" 'BEGIN { if (b > 0) printf "%.2f", a / b; else print "-" }')
                 printf '%-7s %7s  %-11s %9s %9s %9s %9s %7s\n' "$test" "$count" "$system" "$tps" "$ratio" "$cpu" "$cpu_ratio" \
                     "$(median "$file" 3)"
-                [ -n "$record" ] && [ -n "$base_tps" ] && ! is_rival $system || continue
-                spread=$(awk '{ print $1 }' "$file" | sort -g | paste -sd/)
-                table='pgbench, one node'
-                [ $system = one ] || table='pgbench, three nodes'
-                add_row "$table" "| $(date +%F) | $commit | $here | $test, $mode${tls:+, TLS}, scale $scale, ${seconds} s | $count | $tps tps ($spread), $cpu us CPU each | ${rival[$base]}: $base_tps tps ($(awk '{ print $1 }' "$WORK/figures.$test.$count.$base" 2>/dev/null | sort -g | paste -sd/)), $base_cpu us | ${ratio}x, CPU ${cpu_ratio}x | pool $pool_mb MB each, all nodes and pgbench on this machine |"
             done
         done
     done

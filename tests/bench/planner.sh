@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
-# planner.sh [--runs N] [--record]: queries whose time is decided by the plan, on a RustyDB node and on a
-# PostgreSQL 15: the fastest of N runs each (15), seen by psql. Prints a row a query; --record appends
-# them to docs/scoreboard.md. Run as root.
+# planner.sh [--runs N]: queries whose time is decided by the plan, on a RustyDB node and on a
+# PostgreSQL 15: the fastest of N runs each (15), seen by psql. Prints a row a query.
+# Run as root.
 # SPDX-License-Identifier: Apache-2.0
 set -uo pipefail
 source "$(dirname "$0")/../compat/both.sh"
-source "$ROOT/tests/bench/scoreboard.sh"
-OURS=15963 THEIRS=15997 runs=15 record=0
+source "$ROOT/tests/bench/machine.sh"
+OURS=15963 THEIRS=15997 runs=15
 while [ $# -gt 0 ]; do
     case $1 in
     --runs) runs=$2; shift 2 ;;
-    --record) record=1; shift ;;
     *) sed -n '2,4s/^# //p' "$0" >&2; exit 2 ;;
     esac
 done
@@ -40,7 +39,6 @@ while read -r query; do
     ours=$(fastest_ms "$OURS" "$query") theirs=$(fastest_ms "$THEIRS" "$query")
     row="| $(date -u +%F) | $(git -C "$ROOT" rev-parse --short HEAD) | $what | \`$query\` | $ours ms | $theirs ms | $(awk "BEGIN { printf \"%.2f\", $ours / $theirs }") |"
     echo "$row"
-    [ "$record" = 0 ] || add_row "Plans" "$row"
 done <<'SQL'
 SELECT count(*) FROM f WHERE EXISTS (SELECT 1 FROM d WHERE d.k = f.k AND d.w = 3)
 SELECT * FROM (SELECT * FROM pt) z WHERE id = 500

@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
 # profile.sh: where the time goes on each node of three, under pgbench at the primary.
 #
-#   --scale N (20)  --seconds S (10)  --clients N (8)  --tests "select tpcb"  --pool-mb M (512)  --record
+#   --scale N (20)  --seconds S (10)  --clients N (8)  --tests "select tpcb"  --pool-mb M (512)
 #
 # For each test and node: system calls and context switches per transaction (perf stat on the
 # kernel's tracepoints: nothing is stopped or traced), CPU per transaction (/proc/PID/stat), and
-# the ten costliest functions (perf record, in a second run). --record appends the rows to
-# docs/scoreboard.md. Needs root and perf (Debian: linux-perf).
+# the ten costliest functions (perf record, in a second run).
+# Needs root and perf (Debian: linux-perf).
 source "$(dirname "$0")/../cluster/lib.sh"
-source "$(dirname "$0")/scoreboard.sh"
+source "$(dirname "$0")/machine.sh"
 
-scale=20 seconds=10 clients=8 tests="select tpcb" pool_mb=512 record=
+scale=20 seconds=10 clients=8 tests="select tpcb" pool_mb=512
 while [ $# -gt 0 ]; do
     case $1 in
     --scale) scale=$2 ;;
@@ -18,7 +18,6 @@ while [ $# -gt 0 ]; do
     --clients) clients=$2 ;;
     --tests) tests=$2 ;;
     --pool-mb) pool_mb=$2 ;;
-    --record) record=yes; shift; continue ;;
     *) sed -n '2,10p' "$0" >&2; exit 2 ;;
     esac
     shift 2
@@ -97,8 +96,6 @@ profile() {
         [ "$name" != "$primary" ] || role=primary
         printf '\n%s, %s clients, %s tps, %s (%s)\n  per transaction: %s\n  functions: %s\n' "$test" "$clients" "$tps" "$name" $role \
             "${row[i]}" "$(costliest "$name")"
-        [ -z "$record" ] ||
-            add_row "Where the time goes, three nodes" "| $(date +%F) | $(git -C "$ROOT" rev-parse --short HEAD) | $here | $test, prepared, scale $scale, $clients clients, ${seconds} s | $tps | $role | ${row[i]} | $(costliest "$name") |"
     done
 }
 
@@ -109,7 +106,7 @@ for name in $(node_names); do
 done
 cluster local up --dir "$DIR" >/dev/null || fail "local up"
 primary=$(primary_name) || fail "no primary"
-here=$(machine)
+say "$(machine)"
 timeout 600 pgbench -q -i -s "$scale" -p "$(port_of "$primary")" >"$WORK/init.log" 2>&1 || { cat "$WORK/init.log" >&2; fail "pgbench -i"; }
 must "$(port_of "$primary")" CHECKPOINT
 for test in $tests; do profile "$test"; done

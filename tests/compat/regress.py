@@ -174,7 +174,7 @@ def main():
     args.add_argument("--ours", type=int, required=True)
     args.add_argument("--node", required=True)
     args.add_argument("--show", action="store_true", help="print each statement that differs")
-    args.add_argument("--table", action="store_true", help="print the files as docs/scoreboard.md has them")
+    args.add_argument("--table", action="store_true", help="print the percentages of all files in one line")
     args.add_argument("files", nargs="*")
     args = args.parse_args()
     suite = Suite(args)
