@@ -14,6 +14,15 @@ die() { printf 'package: %s\n' "$*" >&2; exit 1; }
 
 is_script() { [ "$(head -c 2 "$1")" = '#!' ]; }
 
+# stage_docs FOLDER: the manual. A link to a file that only the source tree has becomes plain text.
+stage_docs() {
+    local page target
+    cp -r "$SOURCE"/{docs,CHANGELOG.md,SECURITY.md} "$1"
+    while IFS=: read -r page target; do
+        [ -e "${page%/*}/$target" ] || sed -Ei "s|\[([^]]*)\]\($target(#[^)]*)?\)|\1|g" "$page"
+    done < <(grep -roP --include='*.md' '\]\(\K[\w./-]+(?=[#)])' "$1" | sort -u)
+}
+
 # stage_release FOLDER. The programs keep their symbols, for stack traces.
 stage_release() {
     local program
@@ -23,7 +32,7 @@ stage_release() {
         is_script "$program" || strip --strip-debug "$1/bin/${program##*/}"
     done
     cp "$SOURCE/LICENSE" "$1"
-    cp -r "$SOURCE/docs/ops" "$1/docs"
+    stage_docs "$1"
     cp -r "$SOURCE/deploy/monitoring" "$1/deploy"
     cp "$SOURCE/deploy/rustydb.toml" "$1/conf"
     cp "$SOURCE"/deploy/systemd/* "$1/deploy/systemd"

@@ -83,8 +83,20 @@ def casts():
     return rows
 
 
+def cells(entries, between):
+    """Joins the entries into as few table cells as the limit of check_docs.py allows."""
+    cell = entries[0]
+    for entry in entries[1:]:
+        if len(cell + between + entry) > 200:
+            yield cell
+            cell = entry
+        else:
+            cell += between + entry
+    yield cell
+
+
 def table(title, head, rows, between="; ", quote="`"):
-    lines = [f"{quote}{name}{quote} | {between.join(entries)}" for name, entries in rows.items()]
+    lines = [f"{quote}{name}{quote} | {cell}" for name, entries in rows.items() for cell in cells(entries, between)]
     return f"\n## {title}\n\n{head}\n|---|---|\n" + "".join(f"| {line} |\n" for line in lines)
 
 

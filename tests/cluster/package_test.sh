@@ -42,6 +42,7 @@ mkdir -p "$WORK/control" "$MACHINE"/{etc,archive/logs}
 while read -r deb; do
     dpkg-deb -x "$deb" "$MACHINE" && dpkg-deb -e "$deb" "$WORK/control/$(dpkg-deb -f "$deb" Package)" || fail "unpacking $deb"
 done <"$WORK/debs.list"
+python3 "$ROOT/tools/check_docs.py" "$MACHINE/opt/rustydb/0.6.1" || fail "the links in the packaged manual"
 grep -q '^Depends: .*libpq5 (>= .*libuv1' "$WORK/control/rustydb-0.6.1/control" || fail "the libraries are not among the dependencies"
 equal "the programs" "$(ls "$BIN")" "$(ls "$MACHINE/opt/rustydb/0.6.1/bin")"
 equal "the programs on the PATH" "$(ls "$BIN")" "$(ls "$MACHINE/usr/bin")"
