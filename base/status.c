@@ -1,11 +1,56 @@
 /* status.c: see status.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/status.h"
 #include "base/errors.h"
+#include "base/long_texts.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+static _Thread_local struct long_texts *kept;
+
+void
+long_texts_begin(struct long_texts *texts)
+{
+    ASSERT(kept == NULL);
+    *texts = (struct long_texts){0};
+    kept = texts;
+}
+
+void
+long_texts_end(struct long_texts *texts)
+{
+    kept = NULL;
+    free(texts->message);
+    free(texts->detail);
+    free(texts->hint);
+}
+
+/* A text that fills the field is also written to *whole_io, unless that is NULL. */
+static PRINTF_LIKE(3, 0) void write_text(char field[DIAG_TEXT_MAX], char **whole_io,
+                                         const char *format, va_list args)
+{
+    va_list again;
+    va_copy(again, args);
+    int length = vsnprintf(field, DIAG_TEXT_MAX, format, args);
+    if (whole_io != NULL && length >= DIAG_TEXT_MAX - 1) {
+        size_t size = MIN((size_t)length, LONG_TEXT_MAX) + 1;
+        char *whole = malloc(size);
+        if (whole != NULL) {
+            vsnprintf(whole, size, format, again);
+        }
+        free(*whole_io); /* not earlier: it may be an argument */
+        *whole_io = whole;
+    }
+    va_end(again);
+}
+
+static const char *
+completed(const char field[DIAG_TEXT_MAX], const char *whole)
+{
+    return whole != NULL && strncmp(field, whole, DIAG_TEXT_MAX - 1) == 0 ? whole : field;
+}
 
 void
 diag_clear(struct diag *diag)
@@ -27,8 +72,13 @@ diag_clear(struct diag *diag)
 struct diag_texts
 diag_texts(const struct diag *diag)
 {
-    return diag->whole != NULL ? *diag->whole
-                               : (struct diag_texts){diag->message, diag->detail, diag->hint};
+    if (diag->whole != NULL) {
+        return *diag->whole;
+    }
+    const struct long_texts last = kept != NULL ? *kept : (struct long_texts){0};
+    return (struct diag_texts){completed(diag->message, last.message),
+                               completed(diag->detail, last.detail),
+                               completed(diag->hint, last.hint)};
 }
 
 enum status
@@ -46,7 +96,7 @@ diag_fail_at(struct diag *diag, enum status status, const char *sqlstate, const 
     diag->line = line;
     va_list args;
     va_start(args, format);
-    vsnprintf(diag->message, sizeof(diag->message), format, args);
+    write_text(diag->message, kept != NULL ? &kept->message : NULL, format, args);
     va_end(args);
     return status;
 }
@@ -59,7 +109,7 @@ diag_detail(struct diag *diag, const char *format, ...)
     }
     va_list args;
     va_start(args, format);
-    vsnprintf(diag->detail, sizeof(diag->detail), format, args);
+    write_text(diag->detail, kept != NULL ? &kept->detail : NULL, format, args);
     va_end(args);
 }
 
@@ -71,7 +121,7 @@ diag_hint(struct diag *diag, const char *format, ...)
     }
     va_list args;
     va_start(args, format);
-    vsnprintf(diag->hint, sizeof(diag->hint), format, args);
+    write_text(diag->hint, kept != NULL ? &kept->hint : NULL, format, args);
     va_end(args);
 }
 

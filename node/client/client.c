@@ -8,6 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
 #include "base/errors.h"
+#include "base/long_texts.h"
 #include "node/client/client_login.h"
 #include "node/farewell.h"
 #include "node/node_internal.h"
@@ -224,9 +225,12 @@ client_run(struct client *client, struct driver *driver)
     waiter_set_current(&client->waiter); /* a page read from disk gives the lane away, too */
     UNUSED(memory_swap_account(client->memory));
     lane_lend(driver);
+    struct long_texts texts;
+    long_texts_begin(&texts);
     do {
         client->has_more = client_step(client);
     } while (client->has_more && client->out.size <= CLIENT_OUT_BYTES_MAX);
+    long_texts_end(&texts);
     waiter_set_current(NULL);
     UNUSED(memory_swap_account(NULL));
     if (lane_hold(driver)) {

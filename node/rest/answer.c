@@ -40,13 +40,14 @@ rest__set_error(struct rest_call *call, const struct diag *diag)
     if (call->code < MHD_HTTP_BAD_REQUEST) {
         call->code = kind->http;
     }
+    const struct diag_texts texts = diag_texts(diag);
     json_decref(call->answer);
     call->answer =
         json_pack("{s:s, s:s, s:o, s:o?, s:o, s:o*, s:I}", "code",
                   call->error_code != NULL ? call->error_code : kind->code, "sqlstate",
-                  diag->sqlstate, "message", rest__string(diag->message), "details",
-                  diag->detail[0] != '\0' ? rest__string(diag->detail) : NULL, "hint",
-                  rest__string(diag->hint[0] != '\0' ? diag->hint : kind->hint), "position",
+                  diag->sqlstate, "message", rest__string(texts.message), "details",
+                  diag->detail[0] != '\0' ? rest__string(texts.detail) : NULL, "hint",
+                  rest__string(diag->hint[0] != '\0' ? texts.hint : kind->hint), "position",
                   diag->position > 0 ? json_integer(diag->position) : NULL, "timestamp",
                   (json_int_t)(clock_wall_us(call->node->env.clock) / 1000000));
 }

@@ -1,6 +1,7 @@
 /* request.c: the way of a request: rate, route, body, origin, login, fields, handler.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/long_texts.h"
 #include "node/rest/rest_internal.h"
 #include "node/rest/sql_session.h"
 
@@ -317,10 +318,13 @@ static void
 run_handler(struct request *request)
 {
     const struct rest_route *route = request->call.route;
+    struct long_texts texts;
+    long_texts_begin(&texts);
     enum status status = route->handler(&request->call, &request->diag);
     if (status != STATUS_OK) {
         rest__set_error(&request->call, &request->diag);
     }
+    long_texts_end(&texts);
     if ((route->access == REST_SUPERUSER || route->access == REST_KEY_HOLDER) &&
         strcmp(route->method, "GET") != 0) {
         audit_call(&request->call, status == STATUS_OK ? "ok" : request->diag.sqlstate);

@@ -74,13 +74,13 @@ split_name(struct sql_context *cx, struct slice text, const char **schema_out,
         if (*name_out != NULL && at == end && strcmp(database, cx->database) != 0) {
             return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "cross-database references are not implemented: \"%.*s\"",
-                             (int)MIN(text.size, 200U), (const char *)text.data);
+                             (int)text.size, (const char *)text.data);
         }
     }
     if (*name_out != NULL && at < end && *at == '.' && *schema_out != NULL) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
-                         "improper relation name (too many dotted names): %.*s",
-                         (int)MIN(text.size, 200U), (const char *)text.data);
+                         "improper relation name (too many dotted names): %.*s", (int)text.size,
+                         (const char *)text.data);
     }
     if (*name_out == NULL || at != end) {
         return invalid_name(cx);

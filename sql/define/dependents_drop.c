@@ -4,21 +4,19 @@
 #include "sql/catalog/outdated.h"
 #include "sql/define/dependents.h"
 
-/* The lines that fit into a detail, and how many do not. */
+#define LINES_MAX 100U /* as in PostgreSQL */
+
+/* The first lines of a detail, and how many others there are. */
 static void
 describe(const struct dependents *d, bool with_needs, struct buf *text)
 {
-    static const char more[] = "\nand 4294967295 other objects";
     unsigned shown = 0;
-    for (; shown < d->count; shown++) {
+    for (; shown < MIN(d->count, LINES_MAX); shown++) {
         const struct dependent *one = &d->items[shown];
         const char *line =
             with_needs
                 ? arena_printf(d->session->cx.arena, "%s depends on %s", one->text, one->needs)
                 : arena_printf(d->session->cx.arena, "drop cascades to %s", one->text);
-        if (text->size + strlen(line) + sizeof(more) > DIAG_TEXT_MAX) {
-            break;
-        }
         buf_printf(text, "%s%s", shown == 0 ? "" : "\n", line);
     }
     if (shown < d->count) {

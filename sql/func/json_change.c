@@ -230,7 +230,7 @@ change_element(const struct path_change *c, unsigned level, const struct json *a
     if (!func__json_index(name, &given)) {
         return diag_fail(c->call->diag, STATUS_INVALID, SQLSTATE_INVALID_TEXT_REPRESENTATION,
                          "path element at position %u is not an integer: \"%.*s\"", level + 1,
-                         (int)MIN(name.size, 200U), (const char *)name.data);
+                         (int)name.size, (const char *)name.data);
     }
     bool last = level + 1 == c->length, done = false;
     int64_t count = json_count(array), index = given < 0 ? given + count : given;

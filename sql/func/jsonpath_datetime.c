@@ -36,7 +36,7 @@ read_iso(struct func_call *call, struct slice text, struct formatted_moment *out
     if (status != STATUS_OK) {
         TRY(func__row_done(call, ROW_STEPS));
         diag_fail(call->diag, status, SQLSTATE_INVALID_JSON_DATETIME_ARGUMENT,
-                  "datetime format is not recognized: \"%.*s\"", (int)MIN(text.size, 200U),
+                  "datetime format is not recognized: \"%.*s\"", (int)text.size,
                   (const char *)text.data);
         diag_hint(call->diag,
                   "Use a datetime template argument to specify the input data format.");

@@ -122,7 +122,7 @@ static enum status
 no_function(struct slice name, struct diag *diag)
 {
     return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_FUNCTION,
-                     "function \"%.*s\" does not exist", (int)MIN(name.size, 200U),
+                     "function \"%.*s\" does not exist", (int)name.size,
                      (const char *)name.data);
 }
 
@@ -147,7 +147,7 @@ proc_by_name(struct sql_context *cx, struct slice name, uint32_t *oid_out, struc
     *oid_out = search.oid;
     if (search.is_ambiguous) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_AMBIGUOUS_FUNCTION,
-                         "more than one function named \"%.*s\"", (int)MIN(name.size, 200U),
+                         "more than one function named \"%.*s\"", (int)name.size,
                          (const char *)name.data);
     }
     return search.oid != 0 ? STATUS_OK : not_found(&search, name, diag);

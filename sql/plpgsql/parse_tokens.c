@@ -103,10 +103,9 @@ enum status
 pl__syntax_error(struct pl_parser *p, const char *message)
 {
     const struct slice text = p->at->text;
-    return text.size == 0
-               ? pl__fail(p, SQLSTATE_SYNTAX_ERROR, "%s at end of input", message)
-               : pl__fail(p, SQLSTATE_SYNTAX_ERROR, "%s at or near \"%.*s\"", message,
-                          (int)MIN(text.size, DIAG_TEXT_MAX), (const char *)text.data);
+    return text.size == 0 ? pl__fail(p, SQLSTATE_SYNTAX_ERROR, "%s at end of input", message)
+                          : pl__fail(p, SQLSTATE_SYNTAX_ERROR, "%s at or near \"%.*s\"",
+                                     message, (int)text.size, (const char *)text.data);
 }
 
 enum status

@@ -6,6 +6,8 @@
 #include "sql/define/foreign.h"
 #include "sql/roles/roles_internal.h"
 
+#define DETAIL_BYTES_MAX 8192U /* about the hundred lines that PostgreSQL shows */
+
 enum status
 roles__lock_objects(struct sql_session *session, uint32_t role, struct securable_list *list_out)
 {
@@ -32,7 +34,7 @@ roles__check_unused(struct sql_session *session, const struct role *role)
     struct securable_list list;
     const char *lines = "", *text;
     TRY(roles__lock_objects(session, role->id, &list));
-    for (size_t i = 0; i < list.count && strlen(lines) < DIAG_TEXT_MAX; i++) {
+    for (size_t i = 0; i < list.count && strlen(lines) < DETAIL_BYTES_MAX; i++) {
         const struct securable *object = &list.items[i];
         if (object->owner != role->id || is_owned(object, role->id)) {
             TRY(securable_describe(cx, object, &text));
@@ -43,7 +45,7 @@ roles__check_unused(struct sql_session *session, const struct role *role)
     }
     struct policy_def *policy;
     TRY(catalog_policies_of_role(cx, role->id, &policy));
-    for (; policy != NULL && strlen(lines) < DIAG_TEXT_MAX; policy = policy->next) {
+    for (; policy != NULL && strlen(lines) < DETAIL_BYTES_MAX; policy = policy->next) {
         TRY(dependents__policy_name(cx, policy, &text));
         lines = arena_printf(cx->arena, "%s\ntarget of %s", lines, text);
     }

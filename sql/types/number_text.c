@@ -1,6 +1,7 @@
 /* number_text.c: see number_text.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/types/number_text.h"
 #include "base/errors.h"
+#include "base/long_texts.h"
 #include "base/memory.h"
 #include <errno.h>
 #include <stdlib.h>
@@ -28,7 +29,7 @@ number_text_trim(struct slice text)
 int
 number_text_shown(struct slice text)
 {
-    return (int)MIN(text.size, 450U);
+    return (int)MIN(text.size, LONG_TEXT_MAX);
 }
 
 static enum status

@@ -24,7 +24,7 @@ enum_read(const struct styled_text *source, struct arena *arena, struct value *o
     }
     return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_TEXT_REPRESENTATION,
                      "invalid input value for enum %s: \"%.*s\"", source->type->sql_name,
-                     (int)MIN(source->text.size, 200U), (const char *)source->text.data);
+                     (int)source->text.size, (const char *)source->text.data);
 }
 
 static void

@@ -107,7 +107,7 @@ static enum status
 bad_text(const struct reading *r, const char *what)
 {
     return diag_fail(r->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR, "%s in tsvector: \"%.*s\"",
-                     what, (int)MIN(r->source.size, 200U), (const char *)r->source.data);
+                     what, (int)r->source.size, (const char *)r->source.data);
 }
 
 const char *

@@ -35,6 +35,7 @@ grep -qF '[[0.30000000000000004,[0.12345678901234567891]]]' "$WORK/answer" || fa
 equal "a number beyond int8" '400 Write that parameter as a string.' "$(call query .hint -d '{"sql": "", "params": [12345678901234567890]}')"
 equal "columns" '200 [{"name":"id","type":"int4"}]' "$(query 'SELECT id FROM t' .data.columns)"
 equal "a notice" '200 NOTICE' "$(query 'DROP TABLE IF EXISTS none_such' '.data.notices[0].severity')"
+equal "a long error" '400 2041' "$(query "SELECT repeat(chr(120), 2000)::int" '.message | length')"
 equal "no statement" '200 []' "$(query '' .data.rows)"
 
 equal "a field beside a body" '400 this method takes no query string' "$(call 'query?dry_run=true' .message -d '{"sql": "SELECT 1"}')"

@@ -1,5 +1,6 @@
 /* definition_test.c: CREATE, ALTER, DROP, TRUNCATE, and what the catalogs say afterwards.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/long_texts.h"
 #include "tests/unit/sql/cases.h"
 
 /* Goal: messages and rules of definitions are PostgreSQL's. */
@@ -175,26 +176,28 @@ serial__column__owns_its_sequence(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
-/* Goal: what would go beside the relation named is refused by name, and what an error cannot
- * hold is counted. */
+/* Goal: what would go beside the relation named is refused by name, and what goes beyond a
+ * hundred lines is counted. */
 static void
 drop__held_by_many_defaults__refused(void **state)
 {
     static const struct sql_case cases[] = {
         {"CREATE SEQUENCE s", "CREATE SEQUENCE\n"},
-        {"CREATE TABLE a_long_name_of_a_table_that_fills_the_detail_of_an_error ("
-         "a int DEFAULT nextval('s'), b int DEFAULT nextval('s'), c int DEFAULT nextval('s'), "
-         "d int DEFAULT nextval('s'), e int DEFAULT nextval('s'), f int DEFAULT nextval('s'))",
-         "CREATE TABLE\n"},
+        {"CREATE TABLE t ()", "CREATE TABLE\n"},
+        {"DO $$ BEGIN FOR i IN 1..102 LOOP "
+         "EXECUTE format('ALTER TABLE t ADD c%s int DEFAULT nextval(''s'')', i); END LOOP; END "
+         "$$",
+         "DO\n"},
     };
     struct fixture *f = *state;
+    struct long_texts texts;
     EXPECT_ALL(&f->a, cases);
+    long_texts_begin(&texts);
     const char *answer = lab_run(&f->a, "DROP SEQUENCE s");
-    assert_non_null(
-        strstr(answer, "\nDETAIL: default value for column a of table a_long_name"));
+    long_texts_end(&texts);
+    assert_non_null(strstr(answer, "\nDETAIL: default value for column c1 of table t"));
     assert_non_null(strstr(answer, " depends on sequence s\nand 2 other objects\nHINT: "));
-    expect(&f->a, "DROP TABLE a_long_name_of_a_table_that_fills_the_detail_of_an_error",
-           "DROP TABLE\n");
+    expect(&f->a, "DROP TABLE t", "DROP TABLE\n");
     expect(&f->a, "DROP SEQUENCE s CASCADE", "DROP SEQUENCE\n");
 }
 

@@ -535,7 +535,7 @@ append_error(struct lab_session *session, const struct diag *diag)
     }
     buf_printf(&session->out, "ERROR %s: %s\n", diag->sqlstate, diag->message);
     if (diag->detail[0] != 0) {
-        buf_printf(&session->out, "DETAIL: %s\n", diag->detail);
+        buf_printf(&session->out, "DETAIL: %s\n", diag_texts(diag).detail);
     }
     if (diag->hint[0] != 0) {
         buf_printf(&session->out, "HINT: %s\n", diag->hint);
