@@ -30,7 +30,7 @@ find_row(struct sql_context *cx, struct large_object *object_io, struct row_id *
     TRY(catalog__scan(cx, LARGE_OBJECT_INDEX, &key, 1, &scan));
     enum status status = catalog__scan_next(cx, &scan, found_out);
     if (*found_out) {
-        *row_out = scan.row;
+        *row_out = object_io->row = scan.row;
         object_io->size = scan.values[COL_RUSTYDB_LARGE_OBJECT_LOMSIZE].i64;
     }
     catalog__scan_close(&scan);

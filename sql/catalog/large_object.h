@@ -19,6 +19,7 @@
 struct large_object {
     uint32_t id;
     int64_t size;
+    struct row_id row; /* tells it from a later object with the same id */
 };
 
 MUST_CHECK enum status large_object_find(struct sql_context *cx, uint32_t id,

@@ -15,35 +15,54 @@ struct large_descriptor {
     uint32_t role;   /* that opened it */
     bool may_write;
     int64_t offset;
+    struct row_id checked;    /* the object whose privileges were checked; 0: none yet */
+    struct snapshot snapshot; /* that it reads through, unless it may write */
+    uint64_t savepoint;       /* the innermost one when it was opened; 0: none */
 };
 
 struct large_descriptors {
     unsigned capacity;
-    unsigned first_free; /* none before this one is closed */
+    unsigned first_free;   /* none before this one is closed */
+    unsigned reader_count; /* open ones that may not write */
+    struct csn oldest;     /* no snapshot of theirs is older */
     struct large_descriptor items[];
 };
 
 /* ---- privileges ---- */
 
+/* A descriptor keeps the privileges that it was opened with, but not for another object that
+ * has got the same id since. */
 static enum status
-require(struct sql_context *cx, uint32_t role, uint32_t id, uint32_t needed)
+require(struct sql_context *cx, const struct large_descriptor *place,
+        const struct large_object *object, uint32_t needed)
 {
-    const struct object_ref ref = {ACL_LARGE_OBJECT, id, 0};
+    const struct object_ref ref = {ACL_LARGE_OBJECT, object->id, 0};
     uint32_t rights;
-    if (strcmp(settings_get(&cx->session->settings, "lo_compat_privileges"), "on") == 0) {
+    if ((place->checked.v != 0 && place->checked.v == object->row.v) ||
+        strcmp(settings_get(&cx->session->settings, "lo_compat_privileges"), "on") == 0) {
         return STATUS_OK;
     }
-    TRY(access_rights(cx, role, ref, &rights));
+    TRY(access_rights(cx, place->role, ref, &rights));
     return (needed & ~rights) == 0 ? STATUS_OK : access_refuse(cx, ref, needed);
 }
 
-/* Every call checks, because the id may belong to another object by now. */
 static enum status
 find_allowed(struct sql_context *cx, const struct large_descriptor *place, uint32_t needed,
              struct large_object *object_out)
 {
     TRY(large_object_find(cx, place->object, object_out));
-    return require(cx, place->role, place->object, needed);
+    return require(cx, place, object_out, needed);
+}
+
+/* The rest of the call reads what the descriptor shows: its snapshot, or, if it may write, the
+ * newest state, also in REPEATABLE READ. */
+static enum status
+find_to_read(struct sql_context *cx, const struct large_descriptor *place, uint32_t needed,
+             struct large_object *object_out)
+{
+    struct snapshot newest = {txn_newest_snapshot(cx->txn).csn, txn_snapshot(cx->txn).command};
+    txn_look_through(cx->txn, place->may_write ? newest : place->snapshot);
+    return find_allowed(cx, place, needed, object_out);
 }
 
 /* A role without the privilege must not take the lock, and the owner may change in the wait. */
@@ -58,7 +77,24 @@ lock_allowed(struct sql_context *cx, const struct large_descriptor *place, uint3
     }
     TRY(find_allowed(cx, place, needed, object_out));
     TRY(large_object_lock(cx, place->object, object_out));
-    return require(cx, place->role, place->object, needed);
+    return require(cx, place, object_out, needed);
+}
+
+/* A reader goes by the snapshot of its statement, unless the object is newer than that. */
+static enum status
+only_read(struct sql_context *cx, struct large_descriptor *place)
+{
+    const struct snapshot newest = txn_snapshot(cx->txn);
+    struct large_object object;
+    place->may_write = false;
+    txn_look_through(cx->txn, place->snapshot);
+    enum status status = large_object_find(cx, place->object, &object);
+    if (status == STATUS_NOT_FOUND) {
+        diag_clear(cx->diag);
+        place->snapshot = newest;
+        return STATUS_OK;
+    }
+    return status;
 }
 
 /* ---- descriptors ---- */
@@ -91,8 +127,8 @@ open_descriptor(struct sql_context *cx, struct large_descriptor opened, int32_t 
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "invalid flags for opening a large object: %d", mode);
     }
-    opened.may_write = (mode & MODE_WRITE) != 0;
-    TRY(find_allowed(cx, &opened, opened.may_write ? TO_WRITE : TO_READ, &object));
+    TRY((mode & MODE_WRITE) == 0 ? only_read(cx, &opened) : STATUS_OK);
+    TRY(find_to_read(cx, &opened, opened.may_write ? TO_WRITE : TO_READ, &object));
     struct large_descriptors *all = cx->session->large_descriptors;
     unsigned no = all == NULL ? 0 : all->first_free;
     while (all != NULL && no < all->capacity && all->items[no].object != 0) {
@@ -100,6 +136,12 @@ open_descriptor(struct sql_context *cx, struct large_descriptor opened, int32_t 
     }
     TRY(all == NULL || no == all->capacity ? grow(cx) : STATUS_OK);
     all = cx->session->large_descriptors;
+    opened.checked = object.row;
+    opened.savepoint = cx->session->savepoints != NULL ? cx->session->savepoints->number : 0;
+    if (!opened.may_write) {
+        uint64_t csn = MAX(opened.snapshot.csn.v, 1);
+        all->oldest.v = all->reader_count++ == 0 ? csn : MIN(all->oldest.v, csn);
+    }
     all->items[no] = opened;
     all->first_free = no + 1;
     *no_out = (int32_t)no;
@@ -111,6 +153,25 @@ close_descriptor(struct large_descriptors *all, unsigned no)
 {
     all->items[no].object = 0;
     all->first_free = MIN(all->first_free, no);
+    all->reader_count -= !all->items[no].may_write;
+}
+
+void
+large_objects__close_since(struct sql_session *session, uint64_t savepoint)
+{
+    struct large_descriptors *all = session->large_descriptors;
+    for (unsigned i = 0; all != NULL && i < all->capacity; i++) {
+        if (all->items[i].object != 0 && all->items[i].savepoint >= savepoint) {
+            close_descriptor(all, i);
+        }
+    }
+}
+
+struct csn
+large_objects__oldest_csn(const struct sql_session *session)
+{
+    const struct large_descriptors *all = session->large_descriptors;
+    return all != NULL && all->reader_count > 0 ? all->oldest : (struct csn){0};
 }
 
 /* ---- operations at a place ---- */
@@ -142,7 +203,7 @@ seek(struct sql_context *cx, struct large_descriptor *place,
     if (request->mode < LARGE_FROM_START || request->mode > LARGE_FROM_END) {
         return bad_value(cx, "whence setting", request->mode);
     }
-    TRY(request->mode == LARGE_FROM_END ? find_allowed(cx, place, TO_READ, &object)
+    TRY(request->mode == LARGE_FROM_END ? find_to_read(cx, place, TO_READ, &object)
                                         : STATUS_OK);
     TRY(move_to(cx, place, request->mode == LARGE_FROM_HERE ? place->offset : object.size,
                 request->offset));
@@ -163,7 +224,7 @@ read_at(struct sql_context *cx, struct large_descriptor *place, int64_t size,
         struct arena *arena, struct value *bytes_out)
 {
     struct large_object object;
-    TRY(find_allowed(cx, place, TO_READ, &object));
+    TRY(find_to_read(cx, place, TO_READ, &object));
     if (size < 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "requested length cannot be negative");
@@ -253,9 +314,12 @@ call_by_descriptor(struct sql_context *cx, const struct func_call *call,
 
 static enum status
 dispatch(struct sql_context *cx, const struct func_call *call,
-         const struct large_request *request, struct value *out)
+         const struct large_request *request, struct snapshot of_statement, struct value *out)
 {
-    struct large_descriptor place = {request->object, sql_role(cx), true, 0};
+    struct large_descriptor place = {.object = request->object,
+                                     .role = sql_role(cx),
+                                     .may_write = true,
+                                     .snapshot = of_statement};
     switch (request->verb) {
     case LARGE_CREATE:
         TRY(large_object_create(cx, &place.object));
@@ -265,6 +329,7 @@ dispatch(struct sql_context *cx, const struct func_call *call,
         out->i32 = 1;
         return unlink_object(cx, &place);
     case LARGE_GET:
+        TRY(only_read(cx, &place));
         TRY(move_to(cx, &place, 0, request->offset));
         return read_at(cx, &place, request->size, call->arena, out);
     case LARGE_PUT:
@@ -302,7 +367,7 @@ large_objects__call(struct func_call *call, const struct large_request *request,
         txn_look_through(cx.txn, txn_newest_snapshot(cx.txn));
     }
     txn_next_command(cx.txn);
-    enum status status = dispatch(&cx, call, request, result_out);
+    enum status status = dispatch(&cx, call, request, own, result_out);
     txn_look_through(cx.txn, own);
     arena_deinit(&arena);
     return status;

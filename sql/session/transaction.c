@@ -15,6 +15,7 @@
 #include "sql/cursor/cursor.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/audited.h"
+#include "sql/session/large_objects.h"
 #include "sql/session/maintenance.h"
 #include "sql/session/vantage.h"
 
@@ -190,7 +191,10 @@ choose_catalog(struct sql_session *session)
 static void
 keep_open_snapshots(struct sql_session *session)
 {
-    struct csn oldest = session->kept_csn;
+    struct csn oldest = session->kept_csn, of_large = large_objects__oldest_csn(session);
+    if (of_large.v != 0) {
+        oldest.v = oldest.v == 0 ? of_large.v : MIN(oldest.v, of_large.v);
+    }
     LIST_EACH(it, &session->open_runs)
     {
         uint64_t csn = MAX(LIST_ITEM(it, struct run, link)->snapshot.csn.v, 1);
@@ -803,6 +807,7 @@ session__rollback_to(struct sql_session *session, struct savepoint *savepoint,
     portal__close_since(session, savepoint->number);
     txn_rollback_to(session->txn, savepoint->number);
     advisory_release_since(session, savepoint->number);
+    large_objects__close_since(session, savepoint->number);
     foreign_keys__rollback_to(session, savepoint);
     settings_rollback(&session->settings, savepoint->settings_mark);
     session->follow_ups.size = MIN(session->follow_ups.size, savepoint->follow_up_mark);
