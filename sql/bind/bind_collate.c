@@ -4,6 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
 #include "sql/func/ascii_calls.h"
+#include "sql/func/user_aggregate.h"
 #include "sql/types/collation.h"
 #include "sql/types/postgres_names.h"
 
@@ -79,6 +80,9 @@ call_in(const struct expr *expr)
 static bool
 follows_collation(const struct expr *call)
 {
+    if (call->kind == EXPR_AGGREGATE || call->kind == EXPR_WINDOW) {
+        return aggregate_is_of_user(call->op.aggregate);
+    }
     const struct func *func = call->kind == EXPR_SET_CALL ? &call->op.set_func->func
                               : call->kind == EXPR_FUNC || call->kind == EXPR_ANY_ARRAY
                                   ? call->op.func
@@ -86,12 +90,18 @@ follows_collation(const struct expr *call)
     return func != NULL && func_follows_collation(func);
 }
 
+/* Without those that only the ORDER BY of an aggregate reads. */
+static unsigned
+operand_count(const struct expr *expr)
+{
+    return expr->arg_count - (expr->kind == EXPR_AGGREGATE ? expr->op.order_only_count : 0);
+}
+
 /* Any other collation takes precedence over the default one. 0: no operand has one. */
 static uint32_t
 operands_collation(const struct expr *expr)
 {
-    unsigned count =
-        expr->arg_count - (expr->kind == EXPR_AGGREGATE ? expr->op.order_only_count : 0);
+    unsigned count = operand_count(expr);
     uint32_t found = 0;
     for (unsigned i = 0; (found == 0 || found == COLLATION_DEFAULT) && i < count; i++) {
         uint32_t own = expr_collation(expr->args[i]);
@@ -236,10 +246,10 @@ call_written_collation(const struct expr *expr, bool is_stored, unsigned *arg_no
     bool is_implied = !is_stored && knows_ascii_only(operands_collation(expr));
     /* The text leaves out a COLLATE that the statement had. */
     bool is_named = false;
-    for (unsigned i = 0; i < expr->arg_count; i++) {
+    for (unsigned i = 0; i < operand_count(expr); i++) {
         is_named |= expr->args[i]->collation != NULL;
     }
-    if (*arg_no_out == expr->arg_count ||
+    if (*arg_no_out >= operand_count(expr) ||
         (expr->op.is_ascii == is_implied && (is_stored || !is_named))) {
         return NULL;
     }
@@ -334,6 +344,23 @@ apply_collation(struct binder *b, const char *named, struct expr *call)
     } else {
         call->op.is_ascii = true;
     }
+    if (call->kind == EXPR_AGGREGATE || call->kind == EXPR_WINDOW) {
+        call->op.aggregate = user_aggregate_under_ascii(b->arena, call->op.aggregate);
+    }
+}
+
+void
+bind__collate_aggregate(struct binder *b, struct expr *call)
+{
+    const char *named = NULL;
+    if (!follows_collation(call)) {
+        return;
+    }
+    for (unsigned i = 0; i < operand_count(call); i++) {
+        named = named != NULL ? named : call->args[i]->collation;
+        call->args[i]->collation = is_stored_text(b) ? NULL : call->args[i]->collation;
+    }
+    apply_collation(b, named, call);
 }
 
 /* The collation that COLLATE gave an operand of `call`; NULL: none. */

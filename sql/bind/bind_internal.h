@@ -544,6 +544,8 @@ MUST_CHECK enum status bind__collate(struct binder *b, struct scope *scope,
                                      const struct ast_expr *ast, struct expr **expr_out);
 /* An operation takes the explicit collation of its operands; 42P21 if they differ. */
 MUST_CHECK enum status bind__merge_collations(struct binder *b, struct expr *expr);
+/* Passes the collation of the arguments to the steps of a user's aggregate. */
+void bind__collate_aggregate(struct binder *b, struct expr *call);
 
 /* ---- bind_select.c ---- */
 /* `keep_unknown`: literals without a type stay so (INSERT, UNION give them one). */

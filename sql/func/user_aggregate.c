@@ -11,6 +11,7 @@ struct user_aggregate {
     struct aggregate aggregate;
     struct func transition, final; /* final.oid 0: the state is the result */
     struct value initial;
+    bool is_ascii; /* for struct func_call */
 };
 
 struct group_state {
@@ -48,7 +49,10 @@ static enum status
 call_step(const struct func_call *outer, const struct func *step, void **state,
           const struct value *values, struct value *result_out)
 {
+    const struct user_aggregate *own =
+        CONTAINER_OF(outer->aggregate, const struct user_aggregate, aggregate);
     struct func_call call = {.cx = outer->cx,
+                             .is_ascii = own->is_ascii,
                              .arena = outer->arena,
                              .diag = outer->diag,
                              .result_type = step->result,
@@ -296,6 +300,15 @@ user_aggregate_prepare(struct sql_context *cx, const struct user_function *funct
                : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
                            "must not omit initial value when transition function is strict "
                            "and transition type is not compatible with input type");
+}
+
+const struct aggregate *
+user_aggregate_under_ascii(struct arena *arena, const struct aggregate *aggregate)
+{
+    struct user_aggregate *copy = arena_new(arena, struct user_aggregate);
+    *copy = *CONTAINER_OF(aggregate, const struct user_aggregate, aggregate);
+    copy->is_ascii = true;
+    return &copy->aggregate;
 }
 
 /* ---- built-in transition functions ---- */

@@ -21,6 +21,9 @@ struct func user_aggregate_step_signature(const struct user_function *function, 
 MUST_CHECK enum status user_aggregate_prepare(struct sql_context *cx,
                                               const struct user_function *function,
                                               const struct aggregate **aggregate_out);
+/* A copy whose steps run under a collation that knows only ASCII letters. */
+const struct aggregate *user_aggregate_under_ascii(struct arena *arena,
+                                                   const struct aggregate *aggregate);
 
 static inline bool
 aggregate_is_of_user(const struct aggregate *aggregate)

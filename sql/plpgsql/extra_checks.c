@@ -76,12 +76,13 @@ list_parameters(struct pl_frame *f, const struct pl_rows *rows, struct buf *out)
 {
     const struct pl_statement *s = rows->statement;
     for (unsigned i = 0; i < rows->arguments.count; i++) {
-        const struct typed_value value = {rows->arguments.types[i], rows->argument_values[i]};
+        const struct typed_value value = {rows->arguments.types[i], rows->argument_values[i],
+                                          NULL};
         TRY(list_parameter(f, arena_printf(&f->scratch, "$%u", i + 1), value, out));
     }
     for (const struct pl_variable *one = f->program->variables; !s->is_dynamic && one != NULL;
          one = one->next) {
-        const struct typed_value value = {f->types[one->no], f->values[one->no]};
+        const struct typed_value value = {f->types[one->no], f->values[one->no], NULL};
         TRY(s->sql->variables.used[one->no] ? list_parameter(f, one->declared.name, value, out)
                                             : STATUS_OK);
     }

@@ -10,6 +10,8 @@
 struct typed_value {
     const struct type *type;
     struct value value;
+    /* Of a `record`: the collations of its fields, which its bytes lack. NULL: none. */
+    const struct row_shape *collated;
 };
 
 struct pl_frame {
@@ -73,7 +75,8 @@ struct pl_rows {
     uint64_t row_count;           /* at the end: ROW_COUNT */
     struct bind_params arguments; /* of EXECUTE .. USING; set before the first row */
     struct value *argument_values;
-    struct typed_value no_row; /* at the end, if none was taken: NULL in each column */
+    struct typed_value no_row;        /* at the end, if none was taken: NULL in each column */
+    const struct row_shape *collated; /* of its rows: see struct typed_value */
 };
 MUST_CHECK enum status pl__each_row(struct pl_frame *f, struct pl_rows *rows);
 

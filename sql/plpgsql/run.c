@@ -70,7 +70,7 @@ pl__run_list(struct pl_frame *f, const struct pl_statement *list)
 static enum status
 initialize(struct pl_frame *f, const struct pl_variable *variable)
 {
-    struct typed_value value = {TYPE_TEXT, {.is_null = true}};
+    struct typed_value value = {TYPE_TEXT, {.is_null = true}, NULL};
     TRY(variable->initial != NULL ? pl__evaluate(f, variable->initial, &value) : STATUS_OK);
     return pl__set(f, variable, value);
 }
@@ -125,7 +125,7 @@ run_program(struct pl_frame *f)
     for (unsigned i = 0; i < function->parameter_count; i++, variable = variable->next) {
         if (parameter_is_input(function->parameters[i].mode)) {
             TRY(pl__set(f, variable,
-                        (struct typed_value){variable->declared.type, *argument++}));
+                        (struct typed_value){variable->declared.type, *argument++, NULL}));
         }
     }
     TRY(pl__run_list(f, f->program->block));

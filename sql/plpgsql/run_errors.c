@@ -184,7 +184,7 @@ text_value(struct pl_frame *f, const char *text)
 {
     char *copy = arena_strdup(&f->scratch, text);
     utf8_mend(copy);
-    return (struct typed_value){TYPE_TEXT, {.bytes = slice_from_text(copy)}};
+    return (struct typed_value){TYPE_TEXT, {.bytes = slice_from_text(copy)}, NULL};
 }
 
 static const char *
@@ -205,7 +205,7 @@ pl__run_diagnostics(struct pl_frame *f, const struct pl_statement *s)
                          "GET STACKED DIAGNOSTICS cannot be used outside an exception handler");
     }
     for (const struct pl_item *item = s->items; item != NULL; item = item->next) {
-        struct typed_value value = {TYPE_INT8, {.i64 = (int64_t)f->row_count}};
+        struct typed_value value = {TYPE_INT8, {.i64 = (int64_t)f->row_count}, NULL};
         if (s->kind == PL_GET_STACKED) {
             value = text_value(f, caught_text(f->caught, item->kind));
         }

@@ -1,6 +1,7 @@
 /* run_sql.c: expressions and SQL statements. Both run as queries whose parameters are the
  * variables of the frame.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/collate.h"
 #include "sql/plpgsql/frame.h"
 #include "sql/types/record.h"
 
@@ -69,6 +70,33 @@ name_statement(struct pl_frame *f, enum status status, const char *noun, const c
 
 /* ---- expressions ---- */
 
+static struct row_shape *
+new_shape(struct pl_frame *f, unsigned count)
+{
+    struct row_shape *shape = arena_new(&f->scratch, struct row_shape);
+    shape->count = count;
+    shape->fields = arena_array(&f->scratch, struct type_field, count + 1);
+    return shape;
+}
+
+/* typed_value.collated of the record that an expression gives. */
+static const struct row_shape *
+collations_of_record(struct pl_frame *f, const struct query *query)
+{
+    const struct expr *record = query->target_count > 0 ? query->targets[0].expr : NULL;
+    if (record != NULL && record->kind == EXPR_PARAM) {
+        return f->shapes[record->param_no - 1];
+    }
+    if (record == NULL || !expr_makes_row(record)) {
+        return NULL;
+    }
+    struct row_shape *shape = new_shape(f, record->arg_count - 1);
+    for (unsigned i = 0; i < shape->count; i++) {
+        shape->fields[i].collation = expr_collation(record->args[i + 1]);
+    }
+    return shape;
+}
+
 static enum status
 read_value(struct pl_frame *f, struct routine_query *query, struct typed_value *value_out)
 {
@@ -77,6 +105,9 @@ read_value(struct pl_frame *f, struct routine_query *query, struct typed_value *
         return pl__error(f, "syntax_error", "query returned %u columns", query->column_count);
     }
     value_out->type = query->columns[0].type;
+    if (value_out->type == TYPE_RECORD) {
+        value_out->collated = collations_of_record(f, query->run.unit->query);
+    }
     TRY(routine_query__next(query, &batch));
     if (batch != NULL) {
         vector_get(&batch->columns[0], 0, &value_out->value);
@@ -93,7 +124,7 @@ pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_o
 {
     struct compiled *compiled = &sql->prepared->statements[0];
     struct routine_query query;
-    *value_out = (struct typed_value){TYPE_TEXT, {.is_null = true}};
+    *value_out = (struct typed_value){TYPE_TEXT, {.is_null = true}, NULL};
     TRY(check_room(f, f->scratch.used_bytes));
     describe_variables(f, sql);
     enum status status =
@@ -149,6 +180,21 @@ pl__evaluate_text(struct pl_frame *f, struct pl_sql *sql, const char **text_out)
 
 /* ---- statements ---- */
 
+/* typed_value.collated of the rows of a statement, if a `record` variable takes them. */
+static const struct row_shape *
+collations_of_rows(struct pl_frame *f, const struct pl_statement *s,
+                   const struct routine_query *query)
+{
+    if (s->targets == NULL || !s->targets->variable->is_dynamic || query->run.unit == NULL) {
+        return NULL;
+    }
+    struct row_shape *shape = new_shape(f, query->column_count);
+    for (unsigned i = 0; i < shape->count; i++) {
+        shape->fields[i].collation = query_column_collation(query->run.unit->query, i);
+    }
+    return shape;
+}
+
 /* `batch` NULL: NULL in each column. */
 static enum status
 make_row(struct pl_frame *f, const struct routine_query *query, const struct batch *batch,
@@ -180,6 +226,7 @@ take_batch(struct pl_frame *f, struct pl_rows *rows, const struct routine_query 
         struct arena_mark mark = arena_mark(&f->scratch);
         struct typed_value row;
         TRY(make_row(f, query, batch, i, &row));
+        row.collated = rows->collated;
         TRY(rows->take(f, rows, row));
         rows->taken_count++;
         arena_rewind(&f->scratch, mark);
@@ -196,6 +243,7 @@ take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
     rows->changes = routine_query__changes_rows(query);
     rows->taken_count = 0;
     rows->is_done = false;
+    rows->collated = collations_of_rows(f, rows->statement, query);
     bool runs_to_end = rows->changes || rows->statement->kind == PL_EXECUTE;
     for (struct batch *batch; !rows->is_done || runs_to_end;) {
         TRY(name_statement(f, routine_query__next(query, &batch), "SQL statement", text));
@@ -205,9 +253,11 @@ take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
         TRY(rows->take == NULL ? STATUS_OK : take_batch(f, rows, query, batch));
     }
     rows->row_count = rows->is_done && !runs_to_end ? rows->taken_count : query->row_count;
-    return rows->take != NULL && rows->taken_count == 0
-               ? make_row(f, query, NULL, 0, &rows->no_row)
-               : STATUS_OK;
+    TRY(rows->take != NULL && rows->taken_count == 0
+            ? make_row(f, query, NULL, 0, &rows->no_row)
+            : STATUS_OK);
+    rows->no_row.collated = rows->collated;
+    return STATUS_OK;
 }
 
 static enum status
@@ -330,7 +380,8 @@ store_first(struct pl_frame *f, const struct first_row *first)
     if (rows->taken_count == 0 && s->is_strict) {
         return pl__report_row_count(f, rows);
     }
-    const struct typed_value row = {TYPE_RECORD, {.bytes = buf_slice(&first->bytes)}};
+    const struct typed_value row = {
+        TYPE_RECORD, {.bytes = buf_slice(&first->bytes)}, rows->collated};
     return pl__store_row(f, s->targets, rows->taken_count > 0 ? row : rows->no_row);
 }
 

@@ -42,8 +42,8 @@ static struct typed_value
 next_field(struct record *row)
 {
     struct record_field field;
-    return record_next(row, &field) ? (struct typed_value){field.type, field.value}
-                                    : (struct typed_value){TYPE_TEXT, {.is_null = true}};
+    return record_next(row, &field) ? (struct typed_value){field.type, field.value, NULL}
+                                    : (struct typed_value){TYPE_TEXT, {.is_null = true}, NULL};
 }
 
 static enum status
@@ -91,15 +91,23 @@ pl__cast(struct pl_frame *f, struct typed_value *value_io, const struct type_fie
 
 /* ---- the fields of records ---- */
 
-static bool
-has_shape(struct slice bytes, const struct row_shape *shape)
+static uint32_t
+field_collation(const struct typed_value *record, unsigned no)
 {
-    struct record row = record_open(TYPE_RECORD, bytes);
+    const struct row_shape *collated = record->collated;
+    return collated != NULL && no < collated->count ? collated->fields[no].collation : 0;
+}
+
+static bool
+has_shape(const struct typed_value *record, const struct row_shape *shape)
+{
+    struct record row = record_open(TYPE_RECORD, record->value.bytes);
     struct record_field field;
     bool same = row.left == shape->count;
     for (const struct type_field *one = shape->fields; same && record_next(&row, &field);
          one++) {
         same = field.type == one->type && field.typmod == one->typmod &&
+               field_collation(record, (unsigned)(one - shape->fields)) == one->collation &&
                slice_equal(field.name, slice_from_text(one->name));
     }
     return same;
@@ -107,29 +115,31 @@ has_shape(struct slice bytes, const struct row_shape *shape)
 
 /* Equal shapes are one object, so that plans compare them by address. */
 static enum status
-find_shape(struct pl_frame *f, struct slice bytes, const struct row_shape **shape_io)
+find_shape(struct pl_frame *f, const struct typed_value *record,
+           const struct row_shape **shape_io)
 {
     struct arena *arena = &f->call->routine->arena;
     struct row_shape *shape = f->program->shapes;
-    if (*shape_io != NULL && has_shape(bytes, *shape_io)) {
+    if (*shape_io != NULL && has_shape(record, *shape_io)) {
         return STATUS_OK;
     }
-    while (shape != NULL && !has_shape(bytes, shape)) {
+    while (shape != NULL && !has_shape(record, shape)) {
         shape = shape->next;
     }
     if (shape == NULL) {
-        struct record row = record_open(TYPE_RECORD, bytes);
+        struct record row = record_open(TYPE_RECORD, record->value.bytes);
         struct record_field field;
         if (arena_is_spent(arena)) {
             return sql_out_of_memory(f->cx);
         }
         shape = arena_new(arena, struct row_shape);
         shape->fields = arena_array(arena, struct type_field, row.left + 1);
-        while (record_next(&row, &field)) {
-            shape->fields[shape->count++] = (struct type_field){
+        for (; record_next(&row, &field); shape->count++) {
+            shape->fields[shape->count] = (struct type_field){
                 .name = arena_strndup(arena, field.name.data, field.name.size),
                 .type = field.type,
-                .typmod = field.typmod};
+                .typmod = field.typmod,
+                .collation = field_collation(record, shape->count)};
         }
         shape->next = f->program->shapes;
         f->program->shapes = shape;
@@ -184,7 +194,7 @@ pl__set(struct pl_frame *f, const struct pl_variable *variable, struct typed_val
         value.type = TYPE_RECORD;
     }
     if (value.type == TYPE_RECORD && !value.value.is_null) {
-        TRY(find_shape(f, value.value.bytes, &shape));
+        TRY(find_shape(f, &value, &shape));
     } else {
         shape = NULL;
     }
@@ -198,7 +208,8 @@ set_field(struct pl_frame *f, const struct pl_target *target, struct typed_value
 {
     const struct pl_variable *variable = target->variable;
     const struct value *old = &f->values[variable->no];
-    struct typed_value new = {.type = type_without_domain(f->types[variable->no])};
+    struct typed_value new = {.type = type_without_domain(f->types[variable->no]),
+                              .collated = f->shapes[variable->no]};
     if (new.type == TYPE_RECORD && old->is_null) {
         return variable_report_unassigned(f->cx->diag, variable->declared.name);
     }
