@@ -429,6 +429,15 @@ bind_null_test(struct binder *b, struct scope *scope, const struct ast_expr *ast
     enum expr_kind kind = ast->kind == AST_IS_NULL ? EXPR_IS_NULL : EXPR_IS_NOT_NULL;
     struct expr *arg = NULL;
     TRY(bind__expr(b, scope, ast->args.items[0], &arg));
+    if (expr_makes_row(arg) && arg->op.added_count > 0) { /* only what was written counts */
+        unsigned count = arg->arg_count - 1 - arg->op.added_count;
+        const char **names = arena_array(b->arena, const char *, count + 1);
+        for (unsigned i = 0; i < count; i++) {
+            names[i] = arena_printf(b->arena, "f%u", i + 1);
+        }
+        TRY(bind__make_row(b, expr_calls(arg, "row_of_join"), names, count, arg->args + 1, 0,
+                           &arg));
+    }
     if (type_is_row(arg->type)) {
         struct expr *args[] = {arg, bind__bool(b, kind == EXPR_IS_NULL)};
         *expr_out = bind__syntax_call(b, "record_null_test", TYPE_BOOL, 2, args);

@@ -32,12 +32,15 @@ maker_of(const struct scope *scope, const struct expr *expr)
         scope = scope->parent;
         query = scope->query;
     }
-    while (expr != NULL && expr->kind == EXPR_COLUMN) {
-        const struct range *range = &query->ranges[expr->column.range_no];
-        query = range->kind == RANGE_SUBQUERY ? range->subquery
-                : range->kind == RANGE_WITH   ? range->with->query
-                                              : NULL;
-        expr = query == NULL ? NULL : target_of(query, expr->column.column_no);
+    while (expr != NULL && (expr->kind == EXPR_COLUMN || expr->kind == EXPR_SUBQUERY)) {
+        const struct range *range =
+            expr->kind == EXPR_COLUMN ? &query->ranges[expr->column.range_no] : NULL;
+        query = range == NULL                   ? expr->op.subquery
+                : range->kind == RANGE_SUBQUERY ? range->subquery
+                : range->kind == RANGE_WITH     ? range->with->query
+                                                : NULL;
+        expr =
+            query == NULL ? NULL : target_of(query, range != NULL ? expr->column.column_no : 0);
         if (expr != NULL && expr->kind == EXPR_COLUMN && expr->column.level > 0) {
             return NULL;
         }

@@ -195,7 +195,12 @@ row_of_table(struct binder *b, const struct scope *scope, const struct visible_t
     const struct range *range = NULL;
     const struct type *type = NULL;
     bool lacks = false;
-    if (query != NULL && first != NULL && first->kind == EXPR_COLUMN) {
+    const struct changed_view *view = query != NULL ? query->view : NULL;
+    if (view != NULL && count > 0 && table->columns[0].is_read == view->is_read) {
+        TRY(relation_has_row_type(view->def->id)
+                ? catalog_type_by_oid(b->cx, view->def->id.v, &type)
+                : STATUS_OK);
+    } else if (query != NULL && first != NULL && first->kind == EXPR_COLUMN) {
         range = &query->ranges[first->column.range_no];
         range = range->alias != NULL && strcmp(range->alias, table->alias) == 0
                     ? range
@@ -244,16 +249,20 @@ restore_composite(struct binder *b, const struct type *type, bool or_null,
                   const struct row_fields *given, struct expr **expr_out)
 {
     struct expr **fields = arena_array(b->arena, struct expr *, type->field_count + 1);
+    unsigned added_count = 0;
     for (unsigned i = 0, at = 0; i < type->field_count; i++) {
         const struct type_field *field = &type->fields[i];
         while (at < given->count &&
                strtoul(given->names[at], NULL, 10) != field->attribute_no) {
             at++;
         }
+        added_count += at == given->count;
         TRY(bind__coerce(b, at < given->count ? given->exprs[at] : bind__null(b, field->type),
                          field->type, field->typmod, CAST_ASSIGNMENT, 0, &fields[i]));
     }
-    return make_composite(b, type, or_null, fields, 0, expr_out);
+    TRY(make_composite(b, type, or_null, fields, 0, expr_out));
+    (*expr_out)->op.added_count = added_count;
+    return STATUS_OK;
 }
 
 /* The row that a CHECK is about, with the columns that its table has now. */

@@ -225,6 +225,55 @@ first_fields(struct binder *b, const struct type *type, unsigned count)
     return shorter;
 }
 
+/* The type with the fields that it had when a view was made, by pin_fields() of show_row.c. One
+ * that was dropped since keeps its place, with the attribute number 0. */
+static const struct type *
+pinned_fields(struct binder *b, const struct type *type, const struct ast_field_list *pins)
+{
+    if (pins->count == 1) {
+        return first_fields(b, type, (unsigned)strtoul(pins->items[0].name, NULL, 10));
+    }
+    struct type *pinned = arena_new(b->arena, struct type);
+    struct type_field *fields = arena_array(b->arena, struct type_field, pins->count);
+    *pinned = *type;
+    pinned->fields = fields;
+    pinned->field_count = pins->count - 1;
+    for (unsigned i = 0, at = 0; i < pinned->field_count; i++) {
+        bool stays = at < type->field_count && type->fields[at].attribute_no ==
+                                                   strtoul(pins->items[i + 1].name, NULL, 10);
+        fields[i] =
+            stays ? type->fields[at++]
+                  : (struct type_field){.name = "?dropped?", .type = TYPE_INT4, .typmod = -1};
+    }
+    return pinned;
+}
+
+unsigned
+range_first_column(const struct range *range, unsigned call_no)
+{
+    unsigned first = 0;
+    for (unsigned i = 0; i < call_no; i++) {
+        const struct expr *call = range->calls[i];
+        first += range->call_rows[i] != NULL   ? range->call_rows[i]->field_count
+                 : call->kind == EXPR_SET_CALL ? MAX(call->op.set_func->column_count, 1U)
+                                               : 1;
+    }
+    return first;
+}
+
+bool
+range_field_is_dropped(const struct range *range, unsigned column_no)
+{
+    for (unsigned i = 0; range->kind == RANGE_FUNCTION && i < range->call_count; i++) {
+        const struct type *row = range->call_rows[i];
+        unsigned no = column_no - range_first_column(range, i);
+        if (row != NULL && row->oid != TYPE_RECORD->oid && no < row->field_count) {
+            return row->fields[no].attribute_no == 0;
+        }
+    }
+    return false;
+}
+
 /* json_to_record() and json_populate_record(NULL::record, ..) make the row that they are asked
  * for. */
 static bool
@@ -252,10 +301,8 @@ find_row(struct binder *b, const struct ast_field_list *list, struct expr **call
         has_outputs || (call->kind == EXPR_SET_CALL && call->op.set_func->column_count > 1);
     bool needs_list = call->type == TYPE_RECORD && !has_columns;
     *row_out = type_is_composite(call->type) ? call->type : NULL;
-    if (*row_out != NULL && list->count > 0 &&
-        b->stored_query) { /* pin_fields() of show_row.c */
-        *row_out =
-            first_fields(b, call->type, (unsigned)strtoul(list->items[0].name, NULL, 10));
+    if (*row_out != NULL && list->count > 0 && b->stored_query) {
+        *row_out = pinned_fields(b, call->type, list);
         return STATUS_OK;
     }
     if (needs_list != (list->count > 0)) {

@@ -224,7 +224,8 @@ show_column_names(struct shower *s, const struct range *range)
     unsigned count = range->column_count;
     bool shown = false;
     for (unsigned i = 0; differ && i < count; i++) {
-        bool dropped = range->kind == RANGE_TABLE && range->table->columns[i].dropped;
+        bool dropped = range->kind == RANGE_TABLE ? range->table->columns[i].dropped
+                                                  : range_field_is_dropped(range, i);
         if (!dropped || s->form == EXPR_TEXT_STORED) {
             buf_append_text(s->out, shown ? ", " : "(");
             catalog_quote_identifier(column_name(s, range, i), s->out);

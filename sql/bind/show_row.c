@@ -7,10 +7,13 @@
  *   ((r)::type)."$3"                               (r).name
  * SPDX-License-Identifier: Apache-2.0 */
 
+#include "base/release.h"
 #include "sql/bind/show_internal.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/catalog/catalog_change.h"
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
+#include "storage/page/pages_versions.h"
 
 static enum status
 show_stored_row(struct shower *s, const struct expr *row)
@@ -186,16 +189,58 @@ show_definitions(struct shower *s, const struct type *row, const struct range_co
     return STATUS_OK;
 }
 
-/* A view reads the columns of a call by position, so it needs each field that the type has now.
- * The comments say so to DROP ATTRIBUTE; the count lets ADD ATTRIBUTE move no column. */
+#define LOOSE_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1) /* may be dropped below a view */
+
+struct read_columns {
+    unsigned range_no, count;
+    bool *is_read;
+};
+
+/* expr_visit_fn */
 static void
-pin_fields(struct shower *s, const struct type *row)
+note_read(void *arg, struct expr *expr, unsigned depth)
+{
+    struct read_columns *read = arg;
+    if (expr->kind == EXPR_COLUMN && expr->column.level == depth &&
+        expr->column.range_no == read->range_no && expr->column.column_no < read->count) {
+        read->is_read[expr->column.column_no] = true;
+    }
+}
+
+/* By column of the range: must its field stay as it is? */
+static const bool *
+needed_columns(const struct shower *s, const struct range *range)
+{
+    const struct query *query = s->frames->query;
+    struct read_columns read = {(unsigned)(range - query->ranges), range->column_count,
+                                arena_array(s->cx->arena, bool, range->column_count + 1)};
+    if (s->cx->store != NULL &&
+        pages_versions(store_pages(s->cx->store)).cluster >= LOOSE_FIELDS_SINCE) {
+        query_walk(query, 0, note_read, &read);
+    } else {
+        memset(read.is_read, true, read.count);
+    }
+    return read.is_read;
+}
+
+/* A view reads the columns of a call by position. Comments tell DROP ATTRIBUTE which fields it
+ * needs. The count lets ADD ATTRIBUTE move no column, and the numbers of the attributes behind
+ * it let the drop of another field move none. */
+static void
+pin_fields(struct shower *s, const struct type *row, const bool *is_needed)
 {
     for (unsigned i = 0; i < row->field_count; i++) {
-        buf_printf(s->out, " /* " STORED_FIELD_FORMAT " */", type_without_domain(row)->oid,
-                   row->fields[i].attribute_no);
+        if (is_needed[i]) {
+            buf_printf(s->out, " /* " STORED_FIELD_FORMAT " */", type_without_domain(row)->oid,
+                       row->fields[i].attribute_no);
+        }
     }
-    buf_printf(s->out, " AS (\"%u\" \"$\".fields)", row->field_count);
+    buf_printf(s->out, " AS (\"%u\" \"$\".fields", row->field_count);
+    bool has_loose = memchr(is_needed, false, row->field_count) != NULL;
+    for (unsigned i = 0; has_loose && i < row->field_count; i++) {
+        buf_printf(s->out, ", \"%u\" \"$\".field", row->fields[i].attribute_no);
+    }
+    buf_append_text(s->out, ")");
 }
 
 static bool
@@ -221,7 +266,7 @@ show__functions(struct shower *s, const struct range *range, const char *alias,
             buf_append_text(s->out, " AS ");
             TRY(show_definitions(s, row, NULL));
         } else if (is_stored && row != NULL && row->oid != TYPE_RECORD->oid) {
-            pin_fields(s, row);
+            pin_fields(s, row, needed_columns(s, range) + range_first_column(range, i));
         }
     }
     buf_append_text(s->out, rows_from ? ")" : "");

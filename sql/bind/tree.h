@@ -67,6 +67,7 @@ struct expr {
         struct {
             unsigned level, range_no, column_no; /* column_no from 0 */
             uint32_t collation; /* the binder's: its oid; 0: that of the type */
+            bool is_assigned;   /* the `a` of SET a[1] = ..: that needs no SELECT */
         } column;
         struct {
             const struct func *func;
@@ -80,6 +81,7 @@ struct expr {
             bool sql_syntax;       /* FUNC: was written EXTRACT(a FROM b) or the like */
             struct expr **untyped; /* FUNC: the fields of ROW(..) before literals became text */
             bool is_whole_row;     /* FUNC: a row of all columns of one range, t.* */
+            unsigned added_count;  /* FUNC: last fields of a stored row that its text lacks */
             uint32_t field_collation; /* FUNC: that of the field that record_field selects */
             bool has_operand;         /* CASE x WHEN: each condition is x = args[1] */
             bool is_tableoid; /* CASE: its condition is `column IS NULL` (bind_scope.c) */
@@ -306,6 +308,11 @@ struct assignment {     /* UPDATE SET, one a changed column */
     struct expr *expr;
     bool is_implied; /* a default that the INSERT of a MERGE does not name */
 };
+
+/* Of a function in FROM: the column at which those of one of its calls begin. */
+unsigned range_first_column(const struct range *range, unsigned call_no);
+/* Does the column only keep the place of a field that was dropped below a view? It is NULL. */
+bool range_field_is_dropped(const struct range *range, unsigned column_no);
 
 struct changed_view {
     const struct table_def *def;

@@ -204,7 +204,11 @@ next_chunk(struct set_calls_node *sets, struct call_state *state,
             TRY(check_record(record, types, plan->column_count, sets->node.ex->cx->diag));
         }
         for (unsigned c = 0; c < plan->column_count; c++) {
-            (void)record_next(&record, &field);
+            if (plan->is_dropped != NULL && plan->is_dropped[c]) {
+                field.value.is_null = true;
+            } else {
+                (void)record_next(&record, &field);
+            }
             vector__set_any(&state->chunk[c], i, &field.value, state->count, arena);
         }
     }

@@ -239,6 +239,7 @@ struct plan_set_call {
     struct px **args;
     const struct type *
         row; /* the call gives values of this type, and their fields are the columns; or NULL */
+    const bool *is_dropped;       /* with `row`, by column: it has no such field any more */
     struct px *check;             /* of the domains in what `function` gives; or NULL */
     bool is_volatile, is_ordered; /* as of a px, with the arguments */
     bool is_ascii;                /* for struct func_call */
@@ -395,6 +396,7 @@ struct plan_node {
             const struct plan_conflict *conflict; /* INSERT; NULL: 23505 */
             unsigned check_count;
             struct plan_check *checks;
+            bool *is_given;        /* by column_no: the statement names a value for it */
             unsigned action_count; /* MERGE */
             struct plan_action *actions;
         } modify;

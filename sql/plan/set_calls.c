@@ -180,6 +180,18 @@ plan__set_calls(struct planner *pl, bool of_groups, struct rel *rel)
 
 /* ---- in FROM ---- */
 
+static const bool *
+dropped_fields(struct planner *pl, const struct range *range, unsigned call_no)
+{
+    unsigned count = range->call_rows[call_no]->field_count,
+             first = range_first_column(range, call_no);
+    bool *is_dropped = arena_array(pl->cx->arena, bool, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        is_dropped[i] = range_field_is_dropped(range, first + i);
+    }
+    return is_dropped;
+}
+
 enum status
 plan__function_scan(struct planner *pl, const struct range *range, struct plan_node **node_out)
 {
@@ -197,6 +209,7 @@ plan__function_scan(struct planner *pl, const struct range *range, struct plan_n
         if (range->call_rows[i] != NULL) {
             node->sets.calls[i].row = range->calls[i]->type;
             node->sets.calls[i].column_count = range->call_rows[i]->field_count;
+            node->sets.calls[i].is_dropped = dropped_fields(pl, range, i);
         }
         node->rows = range->calls[i]->kind == EXPR_SET_CALL ? ROWS_OF_CALL : node->rows;
     }

@@ -27,6 +27,8 @@ for definition in 'TABLE t (a oidvector DEFAULT ARRAY[1]::oidvector)' 'VIEW v AS
     'AGGREGATE a (text) (sfunc = textcat, stype = text, finalfunc = pg_column_size)'; do
     refused 'needs cluster version 0.6.1' psql -Xp "$P" -c "CREATE $definition"
 done
+must "$P" 'CREATE TYPE pair AS (a int, b int); CREATE VIEW half AS SELECT b FROM unnest(NULL::pair[])' >/dev/null
+refused 'view half depends on column a' psql -Xp "$P" -c 'ALTER TYPE pair DROP ATTRIBUTE a'
 
 run_runbook rollback
 wait_for 30 versions_are "0.6.0 0.6.0 1"
