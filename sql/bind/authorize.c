@@ -47,7 +47,7 @@ note_read(void *arg, struct expr *expr, unsigned depth)
     bool is_tableoid = expr->kind == EXPR_CASE && expr->op.is_tableoid;
     const struct expr *read = is_tableoid ? expr->args[0]->args[0] : expr;
     if (read->kind == EXPR_COLUMN && read->column.level == depth &&
-        read->column.range_no == need->range_no) {
+        read->column.range_no == need->range_no && !read->column.is_assigned) {
         need_column(need, read->column.column_no, RIGHT_SELECT);
         need->reads_tableoid |= is_tableoid || read->column.column_no == COLUMN_NO_PARTITION;
     }

@@ -538,6 +538,9 @@ bind_assignment(struct binder *b, struct scope *scope, const struct ast_target_l
         return refuse_identity(b, column, "", " can only be updated to DEFAULT");
     } else if (ast->place != NULL) {
         expr = before != NULL ? before->expr : bind__range_column(b, query, 0, column_no);
+        if (before == NULL) {
+            expr->column.is_assigned = true;
+        }
         TRY(bind__set_part(b, scope, ast, column, expr, &expr));
     } else {
         TRY(ast->column_count > 0 ? bind__assigned_column(b, scope, ast, &expr)

@@ -146,9 +146,9 @@ check_change(const struct secured_range *s, struct query *change, uint32_t right
     TRY((rights & RIGHT_INSERT) != 0 ? check_new_rows(*s, change, POLICY_INSERT) : STATUS_OK);
     TRY((rights & RIGHT_UPDATE) != 0 ? check_new_rows(*s, change, POLICY_UPDATE) : STATUS_OK);
     if (change->conflict != NULL && change->conflict->updates) {
-        /* Unlike in PostgreSQL the check precedes WHERE, which must not see a hidden row. */
+        /* As in PostgreSQL, WHERE sees the row that is in the way, also a hidden one. */
         TRY(condition_for(s, POLICY_UPDATE, ROW_CONFLICTING, &check));
-        change->conflict->where = expr_guarded(arena, check, change->conflict->where);
+        change->conflict->where = expr_guarded(arena, change->conflict->where, check);
     }
     for (unsigned i = 0; i < change->action_count; i++) {
         struct merge_action *action = &change->actions[i];

@@ -395,6 +395,9 @@ MUST_CHECK enum status catalog__add_securable(struct sql_context *cx, enum acl_k
 MUST_CHECK enum status catalog__drop_securable(struct sql_context *cx, uint32_t id);
 MUST_CHECK enum status catalog__show_securable(struct sql_context *cx, struct object_ref ref,
                                                struct value *owner_out, struct value *acl_out);
+/* Copies the ACL of a built-in relation into its relacl; counts it if that was another. */
+MUST_CHECK enum status catalog__mirror_acl(struct sql_context *cx, uint32_t relation,
+                                           unsigned *changed_io);
 /* catalog_schema_id() for looking a name up in the schema: 42501 without USAGE. */
 MUST_CHECK enum status catalog__usable_schema(struct sql_context *cx, const char *name,
                                               uint32_t *id_out);

@@ -241,6 +241,9 @@ catalog_upgrade(struct sql_context *cx, unsigned *changed_out)
     for (unsigned i = 0; i < catalogs->builtin_count; i++) {
         TRY(upgrade_relation(cx, &catalogs->builtins[i], changed_out));
     }
+    for (unsigned i = 0; i < catalogs->builtin_count; i++) {
+        TRY(catalog__mirror_acl(cx, catalogs->builtins[i].id.v, changed_out));
+    }
     TRY(catalog__describe_keys(cx, changed_out));
     txn_next_command(cx->txn);
     return catalog__add_predefined_roles(cx, changed_out);

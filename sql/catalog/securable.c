@@ -36,7 +36,8 @@ is_relation(struct object_ref ref)
     return ref.kind == ACL_RELATION || ref.kind == ACL_SEQUENCE;
 }
 
-/* An upgrade rewrites the pg_class rows of built-in relations, so their ACLs lie elsewhere. */
+/* An upgrade rewrites the pg_class rows of built-in relations, so their ACLs lie elsewhere.
+ * Their relacl is only a copy. */
 static const struct acl_place *
 place_of(struct object_ref ref, struct value keys_out[2])
 {
@@ -170,6 +171,29 @@ edit_acl(struct value *values, const void *arg)
 }
 
 enum status
+catalog__mirror_acl(struct sql_context *cx, uint32_t relation, unsigned *changed_io)
+{
+    struct value keys[2], key = value_oid(relation), *stored = NULL, *row;
+    const struct acl_place *place =
+        place_of((struct object_ref){ACL_RELATION, relation, 0}, keys);
+    txn_next_command(cx->txn);
+    bool exists;
+    TRY(catalog__has_table(cx, place->table, &exists));
+    TRY(exists ? catalog__read_row(cx, place->index, keys, place->key_count, &stored)
+               : STATUS_OK);
+    const struct value acl =
+        stored != NULL ? stored[place->acl_no] : (struct value){.is_null = true};
+    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
+    const struct value *shown = row != NULL ? &row[COL_PG_CLASS_RELACL] : &acl;
+    if (shown->is_null == acl.is_null &&
+        (acl.is_null || slice_equal(shown->bytes, acl.bytes))) {
+        return STATUS_OK;
+    }
+    (*changed_io)++;
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELACL, acl);
+}
+
+enum status
 securable_store(struct sql_context *cx, const struct securable *object)
 {
     struct value keys[2];
@@ -185,6 +209,9 @@ securable_store(struct sql_context *cx, const struct securable *object)
         txn_next_command(cx->txn);
         TRY(catalog__insert(cx, RUSTYDB_ACL_OID,
                             (struct value[]){keys[0], keys[1], edit.owner, edit.acl}));
+        unsigned changed = 0;
+        TRY(is_relation(object->ref) ? catalog__mirror_acl(cx, object->ref.id, &changed)
+                                     : STATUS_OK);
     } else {
         TRY(catalog__edit_row(cx, edit.place->index, keys, edit.place->key_count, edit_acl,
                               &edit));
@@ -287,7 +314,8 @@ collect(struct sql_context *cx, const struct acl_place *place, uint32_t role, st
         struct object_ref ref = {
             place->kind != 0 ? place->kind : (enum acl_kind)v[COL_RUSTYDB_ACL_KIND].b, v[0].u32,
             place->kind == ACL_COLUMN ? (unsigned)v[COL_PG_ATTRIBUTE_ATTNUM].i16 : 0};
-        if (!v[place->acl_no].is_null || v[place->owner_no].u32 == role) {
+        bool is_mirror = place->kind == ACL_RELATION && ref.id < CATALOG_OBJECT_ID_END;
+        if ((!v[place->acl_no].is_null && !is_mirror) || v[place->owner_no].u32 == role) {
             buf_append(refs, &ref, sizeof(ref));
         }
     }

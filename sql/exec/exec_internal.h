@@ -365,6 +365,7 @@ struct row_writer {
     const struct row_writer
         *routed_from;            /* of a partition: the statement's writer; else NULL */
     bool is_upsert;              /* it updates for ON CONFLICT, and must not move a row */
+    const bool *is_given;        /* by column_no: errors may show it; NULL: none */
     struct column_value *values; /* by column_no */
     struct buf tuple;
     struct row_checks checks;

@@ -22,6 +22,7 @@ insert_open(struct node *node)
     struct insert_node *insert = (struct insert_node *)node;
     const struct table_def *table = node->plan->modify.table;
     row_writer__init(&insert->writer, table, &node->ex->arena);
+    insert->writer.is_given = node->plan->modify.is_given;
     row_writer__set_checks(&insert->writer, node->ex, node->plan->modify.checks,
                            node->plan->modify.check_count);
     row_batch__init(&insert->rows, &insert->writer);
@@ -312,6 +313,7 @@ row_inserter_open(struct sql_context *cx, const struct table_def *table, const b
     row_batch__init(&inserter->rows, &inserter->writer);
     inserter->given = arena_array(&inserter->arena, bool, MAX(table->column_count, 1U));
     memcpy(inserter->given, given, table->column_count * sizeof(*given));
+    inserter->writer.is_given = inserter->given;
     struct px_scope scope;
     enum status status = plan_expressions(inserter, where, &scope);
     if (status != STATUS_OK) {

@@ -23,6 +23,7 @@ change_open(struct node *node)
     struct change_node *change = (struct change_node *)node;
     row_writer__init(&change->writer, node->plan->modify.table, &node->ex->arena);
     change->writer.updates = true;
+    change->writer.is_given = node->plan->modify.is_given;
     row_writer__set_checks(&change->writer, node->ex, node->plan->modify.checks,
                            node->plan->modify.check_count);
     returning__init(&change->returning, node);

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/access.h"
 #include "sql/catalog/catalog_change.h"
+#include "sql/catalog/policy.h"
 #include "sql/catalog/stored_value.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/key_text.h"
@@ -145,6 +146,17 @@ append_value(const struct row_writer *writer, struct sql_context *cx, unsigned c
     value_to_text(type, &value, out);
 }
 
+static bool
+hides_rows(const struct sql_context *cx, const struct table_def *table)
+{
+    struct diag ignored;
+    struct sql_context quiet = *cx;
+    bool hides;
+    diag_clear(&ignored);
+    quiet.diag = &ignored;
+    return policies_apply(&quiet, sql_role(cx), table, &hides) != STATUS_OK || hides;
+}
+
 /* "Failing row contains (1, abc, null).", by the columns of the statement's table. */
 static void
 describe_row(const struct row_writer *writer, struct sql_context *cx)
@@ -154,12 +166,15 @@ describe_row(const struct row_writer *writer, struct sql_context *cx)
     writer = writer->routed_from != NULL ? writer->routed_from : writer;
     const struct table_def *table = writer->table;
     struct buf row = BUF_EMPTY, names = BUF_EMPTY;
+    bool shows_given = writer->is_given != NULL && !hides_rows(cx, table);
     for (unsigned i = 0; i < table->column_count; i++) {
-        if (table->columns[i].dropped || !access_may_show(cx, table, i + 1)) {
+        bool is_shown =
+            (shows_given && writer->is_given[i]) || access_may_show(cx, table, i + 1);
+        if (table->columns[i].dropped || !is_shown) {
             continue;
         }
+        buf_append_text(&row, names.size > 0 ? ", " : "");
         buf_printf(&names, "%s%s", names.size > 0 ? ", " : "", table->columns[i].name);
-        buf_append_text(&row, row.size > 0 ? ", " : "");
         size_t begin = row.size;
         append_value(writer, cx, i, &row);
         if (row.size - begin > DETAIL_VALUE_MAX) {

@@ -259,6 +259,31 @@ lock_target(struct planner *pl, const struct table_def *table, bool routes)
     return STATUS_OK;
 }
 
+static void
+note_given(bool *is_given, const struct assignment *assignments, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        is_given[assignments[i].column_no] |= !assignments[i].is_implied;
+    }
+}
+
+static bool *
+given_columns(struct arena *arena, const struct query *query)
+{
+    bool *is_given = arena_array(arena, bool, query->table->column_count + 1);
+    for (unsigned i = 0; i < query->insert_column_count; i++) {
+        is_given[query->insert_columns[i]] = true;
+    }
+    note_given(is_given, query->assignments, query->assignment_count);
+    if (query->conflict != NULL) {
+        note_given(is_given, query->conflict->assignments, query->conflict->assignment_count);
+    }
+    for (unsigned i = 0; i < query->action_count; i++) {
+        note_given(is_given, query->actions[i].assignments, query->actions[i].assignment_count);
+    }
+    return is_given;
+}
+
 enum status
 plan__modify(struct planner *pl, struct plan_node **node_out)
 {
@@ -270,6 +295,7 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
     }
     struct plan_node *node = plan__node(pl, change_kinds[query->kind]);
     node->modify.table = query->table;
+    node->modify.is_given = given_columns(pl->cx->arena, query);
     node->range = &query->ranges[0];
     *node_out = node;
     for (const struct changed_view *view = query->view; view != NULL; view = view->below) {

@@ -156,10 +156,6 @@ roles__leave_policies(struct sql_context *cx, uint32_t role)
     TRY(catalog_policies_of_role(cx, role, &policy));
     for (; policy != NULL; policy = policy->next) {
         unsigned kept = 0;
-        /* A role must not shake off a restrictive policy by DROP OWNED. */
-        TRY(policy->is_permissive
-                ? STATUS_OK
-                : access_require(cx, ACL_RELATION, policy->table.v, RIGHT_OWNER));
         for (unsigned i = 0; i < policy->roles.count; i++) {
             if (policy->roles.ids[i] != role) {
                 policy->roles.ids[kept++] = policy->roles.ids[i];

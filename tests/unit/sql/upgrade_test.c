@@ -116,9 +116,9 @@ catalogs__was_a_view__keeps_privileges(void **state)
     expect(&f->a, "COMMIT; SELECT relkind FROM pg_class WHERE oid = 1255", "v\n");
     restart_as(f, false);
     expect(&f->a,
-           "SELECT relkind, has_table_privilege('r', oid, 'UPDATE') "
+           "SELECT relkind, has_table_privilege('r', oid, 'UPDATE'), relacl[3] "
            "FROM pg_class WHERE oid = 1255",
-           "r|t\n");
+           "r|t|r=w/postgres\n");
 }
 
 int
