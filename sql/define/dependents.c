@@ -286,7 +286,8 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
     return status;
 }
 
-static enum status add_constant_users(struct dependents *d, const struct table_def *relation);
+static enum status add_constant_users(struct dependents *d, uint32_t id,
+                                      enum relation_kind kind, const char *needs);
 
 /* `column_no`: only if that column owns the sequence. */
 static enum status
@@ -332,7 +333,8 @@ dependents__add_views(struct dependents *d, const struct table_def *const *relat
     dependents__turn_around(d->items + first, d->count - first);
     for (unsigned i = 0; i < count; i++) {
         TRY(add_row_users(d, relations[i], ANY_COLUMN, NULL));
-        TRY(add_constant_users(d, relations[i]));
+        TRY(add_constant_users(d, relations[i]->id.v, relations[i]->kind,
+                               with_kind(&d->session->cx, relations[i])));
         TRY(add_users_of_owned(d, relations[i], ANY_COLUMN));
         for (unsigned k = 0; k < relations[i]->index_count; k++) {
             TRY(dependents__add_index(d, relations[i], &relations[i]->indexes[k]));
@@ -451,6 +453,7 @@ dependents__add_index(struct dependents *d, const struct table_def *table,
     unsigned first = d->count;
     TRY(walk_views(d, index->id, 0, dependents__index_name(&d->session->cx, table, index)));
     dependents__turn_around(d->items + first, d->count - first);
+    TRY(add_constant_users(d, index->id.v, RELATION_INDEX, needs));
     return each_attached(d, table, index, dependents__add_index);
 }
 
@@ -569,6 +572,23 @@ add_checks(void *arg, struct sql_context *cx, const struct table_def *table)
     return STATUS_OK;
 }
 
+static enum status
+add_indexes(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct type_mentions *names = arg;
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        if (names_type(names, index->expressions) || names_type(names, index->condition)) {
+            add(names->d,
+                &(struct dependent){.text = arena_printf(cx->arena, "index %s", index->name),
+                                    .needs = names->needs,
+                                    .table = table->id,
+                                    .index = index->id});
+        }
+    }
+    return STATUS_OK;
+}
+
 /* A partitioned table cannot lose its key: it goes as a whole. */
 static enum status
 key_needs_type(const struct type_mentions *names, const struct table_def *table,
@@ -663,17 +683,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
         }
     }
     TRY(add_checks(arg, cx, table));
-    for (unsigned i = 0; i < table->index_count; i++) {
-        const struct index_def *index = &table->indexes[i];
-        if (names_type(names, index->expressions) || names_type(names, index->condition)) {
-            add(names->d,
-                &(struct dependent){.text = arena_printf(cx->arena, "index %s", index->name),
-                                    .needs = names->needs,
-                                    .table = table->id,
-                                    .index = index->id});
-        }
-    }
-    return STATUS_OK;
+    return add_indexes(arg, cx, table);
 }
 
 /* A type that goes, too, and what depends on it in turn. */
@@ -734,16 +744,62 @@ add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
                                                      : add_domain_expressions(names, type);
 }
 
-/* CHECKs that name the relation in a constant, and domains that name a sequence. */
+#define REGCLASS_CONSTANT "'::regclass"
+
+/* catalog_each_fn */
 static enum status
-add_constant_users(struct dependents *d, const struct table_def *relation)
+note_constant(void *d, struct sql_context *cx, const struct table_def *table)
+{
+    UNUSED(cx);
+    UNUSED(table);
+    ((struct dependents *)d)->has_constants = true;
+    return STATUS_OK;
+}
+
+static enum status
+note_constant_of_domain(void *arg, const struct type *type, uint32_t schema)
+{
+    struct dependents *d = arg;
+    const struct type_mentions names = {.numbers = {REGCLASS_CONSTANT, REGCLASS_CONSTANT}};
+    const struct table_def *domain;
+    UNUSED(schema);
+    if (type->base == NULL) {
+        return STATUS_OK;
+    }
+    TRY(catalog_domain(&d->session->cx, type, &domain));
+    d->has_constants |= names_type(&names, domain->columns[0].default_sql);
+    for (unsigned i = 0; i < domain->constraint_count; i++) {
+        d->has_constants |= names_type(&names, domain->constraints[i].condition);
+    }
+    return STATUS_OK;
+}
+
+/* Once for a statement: most databases have none, and a schema may have many indexes. */
+static enum status
+look_for_constants(struct dependents *d)
 {
     struct sql_context *cx = &d->session->cx;
-    const char *text = arena_printf(cx->arena, "'%u'::regclass", relation->id.v);
-    struct type_mentions names = {
-        .d = d, .needs = with_kind(cx, relation), .numbers = {text, text}};
-    TRY(check_mentions_each(cx, text, add_checks, &names));
-    return relation->kind == RELATION_SEQUENCE
+    d->knows_constants = true;
+    TRY(check_mentions_each(cx, REGCLASS_CONSTANT, note_constant, d));
+    TRY(index_mentions_each(cx, REGCLASS_CONSTANT, note_constant, d));
+    return catalog_each_type(cx, note_constant_of_domain, d);
+}
+
+/* What names the relation in a constant. Release 0.6.0 let some of these outlive it, so they
+ * refuse no DROP, and only CASCADE takes them along. */
+static enum status
+add_constant_users(struct dependents *d, uint32_t id, enum relation_kind kind,
+                   const char *needs)
+{
+    struct sql_context *cx = &d->session->cx;
+    const char *text = arena_printf(cx->arena, "'%u'::regclass", id);
+    struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
+    TRY(d->cascade && !d->knows_constants ? look_for_constants(d) : STATUS_OK);
+    TRY(d->has_constants || kind != RELATION_INDEX
+            ? check_mentions_each(cx, text, add_checks, &names)
+            : STATUS_OK);
+    TRY(d->has_constants ? index_mentions_each(cx, text, add_indexes, &names) : STATUS_OK);
+    return d->has_constants || kind == RELATION_SEQUENCE
                ? catalog_each_type(cx, add_domain_of_type, &names)
                : STATUS_OK;
 }
@@ -806,7 +862,8 @@ add_functions(const struct type_mentions *names, uint32_t schema)
         bool goes =
             one->schema == schema || type_named(one->func.result) == type ||
             (one->kind == ROUTINE_AGGREGATE && type_named(one->steps.state_type) == type);
-        for (unsigned i = 0; type != NULL && i < one->parameter_count; i++) {
+        /* A regnamespace in a default counts only for CASCADE: see add_constant_users(). */
+        for (unsigned i = 0; (type != NULL || d->cascade) && i < one->parameter_count; i++) {
             goes |= type_named(one->parameters[i].type) == type ||
                     names_type(names, one->parameters[i].default_sql);
         }

@@ -34,7 +34,8 @@ struct dependents {
     struct csn since;     /* of the snapshot with which the search began; 0: it has not */
     unsigned going_count; /* relations that are dropped: what is theirs goes with them */
     struct object_id *going;
-    const struct going_tree *trees; /* of the partitioned tables that are dropped */
+    const struct going_tree *trees;      /* of the partitioned tables that are dropped */
+    bool knows_constants, has_constants; /* does any CHECK, index or domain have a regclass? */
     unsigned count, capacity;
     struct dependent *items;
 };

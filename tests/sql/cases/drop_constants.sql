@@ -1,0 +1,21 @@
+-- CASCADE takes along what names the dropped object in a constant.
+CREATE TABLE named (a int);
+CREATE INDEX named_index ON named (a);
+CREATE TABLE t (a int CHECK (a <> 'named_index'::regclass::int));
+CREATE INDEX naming ON t ((a + 'named'::regclass::int));
+CREATE INDEX own ON named (a) WHERE a <> 'named'::regclass::int;
+CREATE DOMAIN d AS int CHECK (VALUE <> 'named'::regclass::int);
+DROP INDEX named_index CASCADE;
+DROP TABLE named CASCADE;
+CREATE SCHEMA s;
+CREATE FUNCTION f(r regnamespace DEFAULT 's') RETURNS int LANGUAGE sql AS 'SELECT 1';
+DROP SCHEMA s CASCADE;
+SET client_min_messages = warning;
+CREATE SCHEMA s CREATE TABLE one (a int) CREATE TABLE two (a int);
+CREATE INDEX ON s.one (a) WHERE a <> 's.one'::regclass::int AND a <> 's.two'::regclass::int;
+CREATE INDEX ON t (a) WHERE a <> 's.one'::regclass::int AND a <> 's.two'::regclass::int;
+ALTER DOMAIN d ADD CHECK (VALUE <> 's.one'::regclass::int AND VALUE <> 's.two'::regclass::int);
+DROP SCHEMA s CASCADE;
+SELECT count(*) FROM pg_indexes WHERE tablename = 't';
+DROP TABLE t;
+DROP DOMAIN d;
