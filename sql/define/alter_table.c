@@ -5,6 +5,7 @@
  * key that a later command adds. Each command finds the table anew, for an earlier one has
  * changed it.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
 #include "sql/bind/bind.h"
 #include "sql/bind/relation_kinds.h"
 #include "sql/bind/stored.h"
@@ -603,6 +604,37 @@ add_column_constraints(struct sql_session *session, struct object_id table_id,
     return STATUS_OK;
 }
 
+static bool
+names_column(const struct ast_expr *expr, const char *name)
+{
+    if (expr == NULL || thread_check_stack(NULL) != STATUS_OK) {
+        return false;
+    }
+    bool names = expr->kind == AST_CASE && names_column(expr->case_of.operand, name);
+    if (expr->kind == AST_COLUMN && expr->column.name_count > 0) {
+        names = strcmp(expr->column.names[expr->column.name_count - 1], name) == 0;
+    }
+    for (unsigned i = 0; !names && i < expr->args.count; i++) {
+        names = names_column(expr->args.items[i], name);
+    }
+    return names;
+}
+
+/* A column that the USING of another one reads is dropped after the change of types. */
+static enum pass
+pass_within(const struct ast_alter_table *statement, const struct ast_alter_command *command)
+{
+    for (unsigned i = 0; command->kind == AST_ALTER_DROP_COLUMN && i < statement->command_count;
+         i++) {
+        const struct ast_alter_command *other = &statement->commands[i];
+        if (other->kind == AST_ALTER_COLUMN_TYPE && strcmp(other->name, command->name) != 0 &&
+            names_column(other->expr, command->name)) {
+            return PASS_TYPE;
+        }
+    }
+    return pass_of(command);
+}
+
 static enum status
 run_passes(struct sql_session *session, const struct altered_relation *relation,
            const struct ast_alter_table *statement, struct sql_sink *sink)
@@ -610,10 +642,7 @@ run_passes(struct sql_session *session, const struct altered_relation *relation,
     struct object_id id = relation->id;
     bool *added = arena_array(session->cx.arena, bool, statement->command_count);
     for (enum pass pass = 0; pass < PASS_COUNT; pass++) {
-        if (pass == PASS_TYPE) {
-            TRY(ddl__alter_types(session, id, statement, sink));
-            continue;
-        }
+        TRY(pass == PASS_TYPE ? ddl__alter_types(session, id, statement, sink) : STATUS_OK);
         for (unsigned i = 0; i < statement->command_count; i++) {
             TRY(added[i]
                     ? add_column_constraints(session, id, &statement->commands[i], pass, sink)
@@ -621,7 +650,8 @@ run_passes(struct sql_session *session, const struct altered_relation *relation,
         }
         for (unsigned i = 0; i < statement->command_count; i++) {
             const struct ast_alter_command *command = &statement->commands[i];
-            if (pass_of(command) == pass) {
+            if (command->kind != AST_ALTER_COLUMN_TYPE &&
+                pass_within(statement, command) == pass) {
                 TRY(pass == PASS_ADD_COLUMN
                         ? run_add_column(session, id, command, sink, &added[i])
                         : run_command(session, relation, command, sink));

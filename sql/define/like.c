@@ -4,6 +4,7 @@
  * in the statement: so a copy is made, checked and named as anything else is.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "sql/define/tablespace.h"
 #include "sql/parse/parse.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
@@ -145,6 +146,21 @@ find_source(struct sql_session *session, const struct ast_like *like,
     return catalog_table_by_id(cx, (*from_out)->id, from_out);
 }
 
+/* The keys are the last constraints of the copy, in the order of their indexes. */
+static enum status
+place_keys(struct sql_context *cx, const struct table_def *from,
+           const struct ast_create_table *copy)
+{
+    struct ast_constraint *key = copy->constraints + copy->constraint_count;
+    for (unsigned i = from->index_count; i-- > 0;) {
+        const struct index_def *index = &from->indexes[i];
+        if (index->constraint != CONSTRAINT_NONE) {
+            TRY(ddl__inherit_tablespace(cx, index->storage.tablespace, &(--key)->tablespace));
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 copy_elements(struct sql_session *session, const struct ast_like *like,
               const struct ast_create_table **copy_out)
@@ -160,7 +176,7 @@ copy_elements(struct sql_session *session, const struct ast_like *like,
     buf_deinit(&copier.text);
     TRY(status);
     *copy_out = &statement->create_table;
-    return STATUS_OK;
+    return like->indexes ? place_keys(&session->cx, copier.from, *copy_out) : STATUS_OK;
 }
 
 enum status
@@ -218,6 +234,7 @@ copy_index(struct sql_session *session, const struct table_def *from,
     struct ast_create_index create = statement->create_index;
     create.name = NULL;
     create.table = *to;
+    TRY(ddl__inherit_tablespace(&session->cx, index->storage.tablespace, &create.tablespace));
     return ddl__create_index(session, &create, sink);
 }
 

@@ -870,17 +870,17 @@ read_create_enum(struct reader *reader, const PgQuery__CreateEnumStmt *node,
 
 static enum status
 read_alter_enum(struct reader *reader, const PgQuery__AlterEnumStmt *node,
-                struct ast_alter_enum *alter)
+                struct ast_statement *statement)
 {
+    struct ast_alter_enum *alter = &statement->alter_enum;
     parse__last_names(reader, node->n_type_name, node->type_name, &alter->name);
     alter->label = arena_strdup(reader->arena, node->new_val);
     alter->renamed = parse__text(reader, node->old_val);
     alter->neighbor = parse__text(reader, node->new_val_neighbor);
     alter->is_after = node->new_val_is_after != 0;
     alter->if_not_exists = node->skip_if_new_val_exists != 0;
-    if (!alter->is_after && alter->renamed == NULL && alter->neighbor == NULL) {
-        /* The parse tree does not tell these two apart. */
-        return parse__unsupported(reader, "RENAME VALUE '' or BEFORE ''", -1);
+    if (alter->renamed == NULL && alter->neighbor == NULL) {
+        parse__find_empty_label(reader, statement);
     }
     return STATUS_OK;
 }
@@ -956,7 +956,7 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
         return STATUS_OK;
     case PG_QUERY__NODE__NODE_ALTER_ENUM_STMT:
         statement->kind = AST_ALTER_ENUM;
-        return read_alter_enum(reader, node->alter_enum_stmt, &statement->alter_enum);
+        return read_alter_enum(reader, node->alter_enum_stmt, statement);
     case PG_QUERY__NODE__NODE_CREATE_DOMAIN_STMT:
         statement->kind = AST_CREATE_DOMAIN;
         return parse__create_domain(reader, node->create_domain_stmt,

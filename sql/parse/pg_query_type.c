@@ -1,6 +1,7 @@
 /* pg_query_type.c: CREATE TYPE .. AS (..) and AS RANGE, lists of fields, new names of types.
  * SPDX-License-Identifier: Apache-2.0 */
 
+#include "sql/parse/parse_limits.h"
 #include "sql/parse/pg_query_adapter.h"
 #include <string.h>
 
@@ -95,4 +96,21 @@ parse__moved_type(struct reader *reader, PgQuery__ObjectType kind, const PgQuery
     parse__last_names(reader, name->list->n_items, name->list->items,
                       &statement->move_type.type);
     return true;
+}
+
+void
+parse__find_empty_label(struct reader *reader, struct ast_statement *statement)
+{
+    struct ast_alter_enum *alter = &statement->alter_enum;
+    struct slice rest = slice_make(reader->text + statement->text_offset, statement->text_size);
+    for (struct slice token; (token = parse_next_token(&rest)).size > 0;) {
+        const char *word = parse_is_name(token) ? parse_name_of(token, reader->arena) : "";
+        if (strcmp(word, "value") == 0) { /* earlier words may be the name of the type */
+            alter->renamed = alter->neighbor = NULL;
+        } else if (strcmp(word, "to") == 0) {
+            alter->renamed = "";
+        } else if (strcmp(word, "before") == 0 || strcmp(word, "after") == 0) {
+            alter->neighbor = "";
+        }
+    }
 }
