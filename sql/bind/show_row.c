@@ -15,6 +15,25 @@
 #include "sql/types/array.h"
 #include "storage/page/pages_versions.h"
 
+/* Release 0.6.0 cannot run a view after the drop of a column or field that its text counts. */
+static bool
+may_leave_loose(const struct shower *s)
+{
+    return s->cx->store != NULL &&
+           pages_versions(store_pages(s->cx->store)).cluster >= RELEASE_NUMBER(0, 6, 1);
+}
+
+/* The first column only says which range it is, so the view does not need it. */
+static enum status
+show_stored_range(struct shower *s, const struct expr *first)
+{
+    struct buf *needs = s->needs;
+    s->needs = may_leave_loose(s) ? NULL : needs;
+    enum status status = show__expr(s, first, false);
+    s->needs = needs;
+    return status;
+}
+
 static enum status
 show_stored_row(struct shower *s, const struct expr *row)
 {
@@ -113,7 +132,7 @@ show__row(struct shower *s, const struct expr *row)
     }
     if (s->form == EXPR_TEXT_STORED) {
         buf_printf(s->out, "\"$\".%s(", row->op.func->name);
-        TRY(is_whole ? show__expr(s, row->args[1], false) : show_stored_row(s, row));
+        TRY(is_whole ? show_stored_range(s, row->args[1]) : show_stored_row(s, row));
         buf_append_text(s->out, ")");
         return STATUS_OK;
     }
@@ -189,8 +208,6 @@ show_definitions(struct shower *s, const struct type *row, const struct range_co
     return STATUS_OK;
 }
 
-#define LOOSE_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1) /* may be dropped below a view */
-
 struct read_columns {
     unsigned range_no, count;
     bool *is_read;
@@ -214,8 +231,7 @@ needed_columns(const struct shower *s, const struct range *range)
     const struct query *query = s->frames->query;
     struct read_columns read = {(unsigned)(range - query->ranges), range->column_count,
                                 arena_array(s->cx->arena, bool, range->column_count + 1)};
-    if (s->cx->store != NULL &&
-        pages_versions(store_pages(s->cx->store)).cluster >= LOOSE_FIELDS_SINCE) {
+    if (may_leave_loose(s)) {
         query_walk(query, 0, note_read, &read);
     } else {
         memset(read.is_read, true, read.count);

@@ -30,6 +30,21 @@ CREATE VIEW joined AS SELECT (s.j).a FROM (SELECT j FROM (t JOIN (SELECT 1 AS z)
 SELECT pg_get_viewdef('joined') AS text \gset
 CREATE OR REPLACE VIEW joined AS :text
 TABLE joined;
+-- A view over whole rows needs none of their columns.
+CREATE TYPE mood AS ENUM ('ok');
+CREATE TABLE w (a int, b mood, c int);
+INSERT INTO w VALUES (1, 'ok', 3);
+CREATE VIEW whole AS SELECT w, (SELECT to_json(w)) FROM t LEFT JOIN w ON true;
+ALTER TABLE w ALTER a TYPE text;
+TABLE whole;
+ALTER TABLE w DROP a CASCADE;
+TABLE whole;
+CREATE VIEW later AS SELECT to_json(w) FROM w;
+DROP TYPE mood CASCADE;
+SELECT * FROM whole, later;
+ALTER TABLE w DROP c;
+TABLE later;
+DROP TABLE w CASCADE;
 DROP VIEW v, same, tested, part, plain, joined;
 DROP FUNCTION wides;
 DROP TABLE t, checked;
