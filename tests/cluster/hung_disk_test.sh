@@ -104,7 +104,7 @@ replica=$(node_names | grep -vx -m 1 "$primary")
 hang_thread "$replica" checkpoint write -P "$DIR/$replica/logs/rustydb.log"
 must "$port" "CREATE SNAPSHOT first"
 wait_for 30 grep -q write "$HUNG"
-sleep 2 # its trouble is known first
+wait_for 120 unhealthy_are "$port" 1 # The primary must know of that before it hands over.
 hang_thread "$primary" checkpoint openat
 must "$port" "CREATE TABLE u TABLESPACE fresh AS SELECT 4"
 must "$port" "CREATE SNAPSHOT s"

@@ -182,7 +182,7 @@ hang_thread() {
     local task
     task=$(dirname "$(grep -lx "$2" "/proc/$(node_pid "$1")"/task/*/comm)")
     HUNG=$(mktemp "$WORK/calls.XXXXXX")
-    strace -o "$HUNG" -e trace="$3" -e inject="$3":delay_enter=100s "${@:4}" -p "${task##*/}" 2>"$HUNG.said" &
+    strace -o "$HUNG" -e trace="$3" -e inject="$3":delay_enter=600s "${@:4}" -p "${task##*/}" 2>"$HUNG.said" &
     TRACERS+=($!)
     HELPERS+=($!)
     wait_for 30 grep -q attached "$HUNG.said" # /proc names the tracer before that sees any call

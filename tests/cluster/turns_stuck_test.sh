@@ -15,9 +15,10 @@ let_go
 wait_for 30 has_completed "BUILD INDEX" "$second_name"
 
 say "it does not get to a move, while auto-vacuum takes turns"
+# New dead rows come only when auto-vacuum has removed the last ones: with ever more of them it would take no turn.
+is_vacuumed() { is "$second" "SELECT n_dead_tup FROM pg_stat_user_tables WHERE relname = 'hot'" 0; }
 moves_beside_vacuum() {
-    must "$primary" "UPDATE hot SET id = -id WHERE id % 4 = 0"
-    sleep 1 # one look of auto-vacuum: with ever more dead rows it would take no turn
+    ! is_vacuumed || must "$primary" "UPDATE hot SET id = -id WHERE id % 2 = 0"
     has_completed "MOVE PAGES" "$second_name"
 }
 fill hot
@@ -28,6 +29,7 @@ hang "$first_name" tablespaces pwritev,pwrite64 send 1 "CREATE TABLESPACE elsewh
 wait_for 30 is "$primary" "SELECT count(*) FROM pg_tablespace WHERE spcname = 'elsewhere'" 1
 send 2 "ALTER TABLE t SET TABLESPACE elsewhere"
 wait_for 60 moves_beside_vacuum
+wait_for 30 is_vacuumed
 let_go
 for session in 1 2; do
     answer $session
