@@ -14,7 +14,7 @@ set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 add_link_options(LINKER:--build-id) # node/crash_report.c tells builds apart by it
-set(CMAKE_C_FLAGS_RELEASE "-O2 -g")
+set(CMAKE_C_FLAGS_RELEASE "-O2 -g1") # Backtraces need lines only. Describing variables slows the build down.
 set(CMAKE_C_FLAGS_DEBUG "-O1 -g -DRUSTYDB_DEBUG=1")
 
 find_package(PkgConfig REQUIRED)
@@ -73,7 +73,7 @@ if(RUSTYDB_FUZZ) # what libFuzzer learns from: which code a text reaches
     target_link_options(rustydb_options INTERFACE -fsanitize=fuzzer-no-link)
 endif()
 if(RUSTYDB_LTO AND CMAKE_C_COMPILER_ID STREQUAL "GNU")
-    # Objects also hold machine code, so that the many test programs link as fast as without it.
+    # Objects also hold machine code. Without it, each tool and test would compile most of the server again when it links.
     target_compile_options(rustydb_options INTERFACE -flto -ffat-lto-objects)
     target_link_options(rustydb_options INTERFACE
         $<IF:$<STREQUAL:$<TARGET_PROPERTY:NAME>,rusty-db-server>,-flto=auto,-fno-lto>)
@@ -87,6 +87,7 @@ include(cmake/layers.cmake)
 include(cmake/third_party.cmake)
 include(cmake/catalog_columns.cmake)
 include(cmake/web_files.cmake)
+include(cmake/install.cmake)
 
 layer(base LINK PkgConfig::UV PkgConfig::SSL PkgConfig::XXHASH Threads::Threads m)
 layer(proto LINK rustydb_base rustydb_messages)

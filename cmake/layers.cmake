@@ -22,10 +22,12 @@ function(layer folder)
     endif()
 endfunction()
 
-# program(NAME main.c libraries...): a program of the product, in build/bin.
+# program(NAME main.c libraries...): a program of the product, in build/bin. The target `programs` builds them all, and no test.
+add_custom_target(programs)
 function(program name main)
     if(EXISTS ${CMAKE_SOURCE_DIR}/${main})
         add_executable(${name} ${main})
         target_link_libraries(${name} PRIVATE ${ARGN})
+        add_dependencies(programs ${name})
     endif()
 endfunction()

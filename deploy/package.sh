@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# package.sh tar|deb [BIN [OUT]]: packs the programs of BIN (build/bin) into OUT (build/packages), and prints
+# package.sh tar|deb|folder [BIN [OUT]]: packs the programs of BIN (build/bin) into OUT (build/packages), and prints
 # the names of the files. Nothing is compiled or installed, and no privileges are needed.
-#   tar  rustydb-VERSION-linux-MACHINE.tar.gz, whose folder is installed as /opt/rustydb/VERSION
-#   deb  rustydb-VERSION_*.deb with that folder, and rustydb_*.deb with the service
+#   tar     rustydb-VERSION-linux-MACHINE.tar.gz, whose folder is installed as /opt/rustydb/VERSION
+#   deb     rustydb-VERSION_*.deb with that folder, and rustydb_*.deb with the service
+#   folder  that folder itself, named rustydb, for cmake --install
 set -euo pipefail
 umask 022
 
@@ -92,7 +93,12 @@ make_tar() {
     echo "$OUT/$name.tar.gz"
 }
 
-[[ ${1:-} =~ ^(tar|deb)$ && $# -le 3 ]] || die "usage: package.sh tar|deb [BIN [OUT]]"
+make_folder() {
+    stage_release "$OUT/rustydb"
+    echo "$OUT/rustydb"
+}
+
+[[ ${1:-} =~ ^(tar|deb|folder)$ && $# -le 3 ]] || die "usage: package.sh tar|deb|folder [BIN [OUT]]"
 [ -x "$BIN/rusty-db-server" ] || die "$BIN has no rusty-db-server: build first, with cmake --preset release && cmake --build --preset release"
 VERSION=$("$BIN/rusty-db-server" --version | cut -d ' ' -f 2)
 STAGE=$(mktemp -d "${TMPDIR:-/tmp}/rustydb-package.XXXXXX")

@@ -52,14 +52,39 @@ wait_for_primary() {
     return 1
 }
 
-# What it says is shown only if it fails.
-quietly() {
-    local log rc=0
-    log=$(mktemp)
-    "$@" >"$log" 2>&1 || rc=$?
-    [ $rc = 0 ] || tail -n 40 "$log" >&2
-    rm -f "$log"
+# show_progress LOG: prints a line for each tenth of the build steps that LOG names, and at least every 20 seconds.
+# It ends when LOG is removed, or with this script.
+show_progress() {
+    local shown_at=$SECONDS shown_tenth=0 tenth line step
+    while sleep 0.5 && [ -e "$1" ] && kill -0 $$ 2>/dev/null; do
+        line=$(tail -n 1 "$1" 2>/dev/null) || break
+        step='still working' tenth=$shown_tenth
+        if [[ $line =~ ^\[([0-9]+)/([0-9]+)\] ]]; then
+            step="step ${BASH_REMATCH[1]} of ${BASH_REMATCH[2]}"
+            tenth=$((10 * BASH_REMATCH[1] / BASH_REMATCH[2]))
+        fi
+        if [ "$tenth" != "$shown_tenth" ] || [ $((SECONDS - shown_at)) -ge 20 ]; then
+            printf '%4d s  %s\n' $SECONDS "$step"
+            shown_at=$SECONDS shown_tenth=$tenth
+        fi
+    done
+}
+
+# with_progress COMMAND...: runs it, and shows that it goes on. The command may write its steps to $LOG.
+with_progress() {
+    local LOG rc=0 watcher
+    LOG=$(mktemp)
+    show_progress "$LOG" &
+    watcher=$!
+    "$@" || rc=$?
+    rm -f "$LOG"
+    wait $watcher || true
     return $rc
+}
+
+# quietly COMMAND...: below with_progress. What the command says is shown only if it fails.
+quietly() {
+    NINJA_STATUS='[%f/%t] ' "$@" >"$LOG" 2>&1 || { tail -n 40 "$LOG" >&2; return 1; }
 }
 
 tour() {
@@ -92,10 +117,11 @@ fi
 [ $# = 0 ] || { echo "usage: quickstart.sh [--stop]" >&2; exit 2; }
 
 say "installing what is missing"
-deploy/setup.sh
-say "building"
-quietly cmake --preset release || { echo "cmake failed; if this folder was moved or copied here, remove build/CMakeCache.txt" >&2; exit 1; }
-quietly cmake --build --preset release || { echo "the build failed" >&2; exit 1; }
+with_progress deploy/setup.sh
+say "building; the last step optimizes the whole server and takes longest"
+with_progress quietly cmake --preset release ||
+    { echo "cmake failed; if this folder was moved or copied here, remove build/CMakeCache.txt" >&2; exit 1; }
+with_progress quietly cmake --build --preset release --target programs || { echo "the build failed" >&2; exit 1; }
 say "starting three nodes"
 mkdir -p "$DIR"
 if [ -e "$DIR/cluster.json" ]; then
