@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
-# run.sh [stage ...]: everything that must pass before a change lands, on a clean Debian 12.
+# run.sh [stage ... | --quick [PRESET] | --long]: everything that must pass before a change lands, on a clean Debian 12.
 # Installs what it needs, prints seconds per stage and ends with "N passed, N failed".
-# Stages: setup release unit fuzz sql crash sim cluster asan tsan check. Default: all of them.
+#   default  the stages setup release unit fuzz sql crash sim cluster asan tsan check
+#   --quick  a sample of a few minutes, with the build of the preset release or of PRESET
+#   --long   the stages setup release applications postgres upgrades trials, which take hours
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 2
 export CCACHE_DIR=${CCACHE_DIR:-$PWD/build-ccache}
@@ -81,11 +83,14 @@ finish() {
     running=() started=()
 }
 
-# build PRESET [TARGET...]: all of it, or those targets.
+folder_of() { if [ "$1" = release ]; then echo build; else echo "build-$1"; fi; }
+
+# build PRESET [TARGET...]: all of it, or those targets. A folder that was built without ccache stays so, because the
+# change would compile every file again.
 build() {
     local preset=$1 launcher=()
     shift
-    command -v ccache >/dev/null && launcher=(-DCMAKE_C_COMPILER_LAUNCHER=ccache)
+    [ ! -e "$(folder_of "$preset")/build.ninja" ] && command -v ccache >/dev/null && launcher=(-DCMAKE_C_COMPILER_LAUNCHER=ccache)
     cmake --preset "$preset" "${launcher[@]}" && cmake --build --preset "$preset" ${1:+--target "$@"}
 }
 
@@ -98,7 +103,7 @@ use_idle_time() {
     ! is_wanted asan || script+="; run idle-asan build asan"
     ! is_wanted tsan || script+="; run idle-tsan build tsan $TSAN_TARGETS"
     ! is_wanted check || script+="; run tools/check tools/check"
-    work=$work setsid bash -c "$(declare -f log_of run build); $script" >/dev/null 2>&1 &
+    work=$work setsid bash -c "$(declare -f log_of run folder_of build); $script" >/dev/null 2>&1 &
     idle_pid=$!
 }
 
@@ -111,11 +116,20 @@ await_idle_work() {
 
 is_wanted() { [[ " ${stages[*]} " == *" $1 "* ]]; }
 
+# The tests that take longest, in any build. They start first, so that no stage ends with one of them running alone.
+LONGEST='cluster_cluster|lost_copies|checkpoint_checkpoint|index_fill|btree_btree|checkpoint_concurrent|table_model|formation'
+LONGEST+='|log_wal|func_func|node_dropped|txn_gtids|hung_disk|backup_kill|checkpoint_stream|flood|single_node|guide_blocks'
+
+longest_first() {
+    printf '%s\n' "$@" | grep -E "($LONGEST)_test"
+    printf '%s\n' "$@" | grep -vE "($LONGEST)_test"
+}
+
 # unit_programs FOLDER [CONDITION]: the unit programs of a build folder, or those for whose name the condition holds.
 # None at all is a failure.
 unit_programs() {
     local program found=no
-    for program in "$1"/tests/unit_*; do
+    for program in $(longest_first "$1"/tests/unit_*); do
         [ -x "$program" ] || continue
         if "${2:-true}" "$(basename "$program")"; then
             found=yes
@@ -150,7 +164,6 @@ fuzz_programs() {
 
 stage_setup() {
     try setup deploy/setup.sh --tests
-    try 'setup, by parts' tests/deploy/setup_test.sh
 }
 stage_check() {
     await_idle_work tools/check
@@ -177,14 +190,20 @@ stage_sim() {
 
 # process_test BUILD TEST [ARGUMENT...]: a test of real processes with the programs of that build folder.
 process_test() {
-    start "$1/cluster $2" env RUSTYDB_BUILD="$PWD/$1" timeout 600 bash "tests/cluster/$2_test.sh" "${@:3}"
+    start "$1/cluster $2" env RUSTYDB_BUILD="$PWD/$1" timeout "${time_limit:-600}" bash "tests/cluster/$2_test.sh" "${@:3}"
+}
+
+build_old_releases() {
+    try 'build release 0.6.0' tests/releases/build_first.sh
+    try 'build the server of format 1' tests/releases/build_first.sh format-1
 }
 
 stage_cluster() {
     local test
-    try 'build release 0.6.0' tests/releases/build_first.sh
-    try 'build the server of format 1' tests/releases/build_first.sh format-1
-    for test in tests/cluster/*_test.sh; do
+    build_old_releases
+    start 'setup, by parts' tests/deploy/setup_test.sh
+    start 'quickstart, by parts' tests/deploy/quickstart_test.sh
+    for test in $(longest_first tests/cluster/*_test.sh); do
         grep -q '^# Not a stage' "$test" ||
             start "cluster $(basename "$test" _test.sh)" timeout 600 bash "$test"
     done
@@ -216,17 +235,76 @@ stage_tsan() { # unit tests: of the layers that have threads of their own
     unit_programs build-tsan starts_threads
 }
 
-stages=("$@")
-[ ${#stages[@]} -gt 0 ] || stages=(setup release unit fuzz sql crash sim cluster asan tsan check)
+# ---- --quick ----
+
+quick_preset=release
+stage_quick() {
+    local folder test
+    folder=$(folder_of "$quick_preset")
+    try "build $quick_preset" build "$quick_preset" || return
+    start sql env RUSTYDB_BIN="$PWD/$folder/bin" STEPS="$PWD/$folder/tests/steps" tests/sql/run.sh
+    start 'tools/check --fast' tools/check --fast
+    start simulation timeout 900 "$folder/tests/sim_test" --runs 10 --seconds 10 --no-proof --jobs 1
+    process_test "$folder" kill_primary --rounds 1
+    for test in switchover kill_all interfaces; do process_test "$folder" $test; done
+    unit_programs "$folder"
+    fuzz_programs "$folder" 5
+}
+
+# ---- --long ----
+
+LONG_LIMIT=10800 # seconds, for one test
+
+# The scripts of tests/compat have fixed ports, so they run one after the other.
+stage_applications() {
+    local name source
+    while IFS='|' read -r -u 3 name source _; do
+        if [ "$source" = npm ] && ! command -v npm >/dev/null; then
+            skipped+=("application $name: npm is not installed")
+        else
+            try "application $name" timeout $LONG_LIMIT tests/compat/applications.sh "$name"
+        fi
+    done 3< <(grep -v '^#' tests/compat/applications/list.txt)
+}
+
+stage_postgres() {
+    try 'isolation specs' timeout $LONG_LIMIT tests/compat/isolation.sh
+    try 'regression files' timeout $LONG_LIMIT tests/compat/regress.sh
+    try 'names' timeout $LONG_LIMIT tests/compat/names.sh
+}
+
+stage_upgrades() {
+    local test
+    build_old_releases
+    for test in carry upgrade stale_indexes guide_upgrade old_data; do process_test build $test; done
+}
+
+stage_trials() {
+    local time_limit=$LONG_LIMIT
+    try 'build asan' build asan programs && process_test build-asan sqlsmith 50000
+    process_test build chaos --seconds 3600
+    start '10,000 schedules' timeout $LONG_LIMIT tests/compat/schedules.sh --count 10000
+    start '1,000 simulations' timeout $LONG_LIMIT build/tests/sim_test --runs 1000 --seconds 10 --jobs 1
+    process_test build kill_primary --rounds 50 --rows 1500000
+    process_test build regexes 100000
+    process_test build sweep 1
+}
+
+case ${1:-} in
+'') stages=(setup release unit fuzz sql crash sim cluster asan tsan check) ;;
+--quick) stages=(setup quick "${@:3}") quick_preset=${2:-release} ;;
+--long) stages=(setup release applications postgres upgrades trials "${@:2}") ;;
+*) stages=("$@") ;;
+esac
 for stage in "${stages[@]}"; do
-    declare -F "stage_$stage" >/dev/null || { sed -n '2,4p' "$0" >&2; echo "there is no stage \"$stage\"" >&2; exit 2; }
+    declare -F "stage_$stage" >/dev/null || { sed -n '2,6p' "$0" >&2; echo "there is no stage \"$stage\"" >&2; exit 2; }
 done
 for stage in "${stages[@]}"; do
     begin=$SECONDS
     before=$failed
     "stage_$stage"
     finish
-    printf '%-10s %5d s  %s\n' "$stage" $((SECONDS - begin)) \
+    printf '%-12s %5d s  %s\n' "$stage" $((SECONDS - begin)) \
         "$([ "$failed" = "$before" ] && echo ok || echo FAILED)"
     if [ "$failed" != "$before" ] && [[ $stage =~ ^(setup|release)$ ]]; then
         break
