@@ -114,7 +114,7 @@ layer(sql/bind LINK rustydb_sql_parse rustydb_sql_catalog)
 layer(sql/plan LINK rustydb_sql_bind)
 layer(sql/exec LINK rustydb_sql_plan)
 layer(sql SUBFOLDERS accounting session define foreign_key copy cursor settings roles plpgsql LINK rustydb_sql_exec PkgConfig::IDN)
-layer(node SUBFOLDERS accounting auth backup client integrity maintenance metrics operate rest router views LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
+layer(node SUBFOLDERS accounting auth background backup client integrity maintenance metrics operate rest router rpc views LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
       PkgConfig::GNUTLS PkgConfig::SYSTEMD MAIN main.c)
 layer(cli LINK rustydb_proto PkgConfig::LIBPQ PkgConfig::JANSSON MAIN
       cli_main.c cluster_main.c)

@@ -309,7 +309,7 @@ make_resync(struct cluster *cluster)
                                             .loops = cluster->loops,
                                             .wal = cluster->wal,
                                             .ops = options->checkpoint,
-                                            .ops_arg = options->arg,
+                                            .ops_arg = options->checkpoint_arg,
                                             .look = cluster__look,
                                             .arg = cluster};
     cluster->givers = givers_new(&givers_options);
@@ -318,7 +318,7 @@ make_resync(struct cluster *cluster)
                                           .data_dir = options->data_dir,
                                           .segment_bytes = options->segment_bytes,
                                           .ops = options->checkpoint,
-                                          .ops_arg = options->arg,
+                                          .ops_arg = options->checkpoint_arg,
                                           .self = hello_of(cluster),
                                           .secret = options->secret,
                                           .ended = cluster__on_fetched,

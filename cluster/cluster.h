@@ -137,7 +137,8 @@ struct cluster_options {
     const struct member_ops *members; /* cluster/changes.h; may be NULL */
     /* The age of the oldest call on a page or a log file. Cluster loop; may be NULL. */
     int64_t (*page_call_ns)(void *arg);
-    void *arg; /* for these functions */
+    void *arg;                          /* for `apply` and `page_call_ns` */
+    void *checkpoint_arg, *members_arg; /* for those tables */
 };
 
 /* Reads the identity of this data directory, or draws it for a new one: Raft id and a boot

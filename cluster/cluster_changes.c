@@ -233,7 +233,7 @@ cluster__change_agreed(struct cluster *cluster, const struct members *before, ui
         log_info(cluster->env->log, "cluster", "member=%s %s", news.name, news.what);
     }
     if (news.what != NULL && cluster->options.members != NULL) {
-        cluster->options.members->changed(cluster->options.arg, &news);
+        cluster->options.members->changed(cluster->options.members_arg, &news);
     }
     if (job != NULL) {
         cluster->job = NULL;

@@ -468,7 +468,7 @@ retain(struct cluster *cluster)
     if (checkpoint == NULL || checkpoint->durable_index == NULL) {
         return;
     }
-    uint64_t durable = checkpoint->durable_index(options->arg);
+    uint64_t durable = checkpoint->durable_index(options->checkpoint_arg);
     uint64_t bytes = MAX(SEGMENTS_KEPT * options->segment_bytes, options->keep_bytes);
     wal_retain(cluster->wal, MIN(durable, cluster__needed_index(cluster) - 1),
                bytes - options->segment_bytes);

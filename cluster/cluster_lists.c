@@ -28,7 +28,7 @@ follow_agreed_list(struct cluster *cluster)
         cluster__call_members(cluster);
     }
     if (self != NULL && cluster->options.members != NULL) {
-        cluster->options.members->seated(cluster->options.arg, self->seat);
+        cluster->options.members->seated(cluster->options.members_arg, self->seat);
     }
 }
 
@@ -40,7 +40,7 @@ cluster__set_newest(struct cluster *cluster, const struct membership *newest)
         cluster->told_agreed_index = 0;
         cluster->left_behind = false;
         if (cluster->options.members != NULL) {
-            cluster->options.members->forked(cluster->options.arg);
+            cluster->options.members->forked(cluster->options.members_arg);
         }
     }
     cluster->newest = *newest;
@@ -127,7 +127,7 @@ learn(struct cluster *cluster, const struct membership *told)
     if (dismissed(&cluster->newest, told, cluster->identity.id) != NULL) {
         cluster__leave(cluster);
         if (cluster->options.members != NULL) {
-            cluster->options.members->removed(cluster->options.arg);
+            cluster->options.members->removed(cluster->options.members_arg);
         }
     } else if (told->members.timeline.term == cluster->newest.members.timeline.term ||
                cluster__enter_timeline(cluster, told)) {

@@ -158,7 +158,7 @@ cluster__enter_timeline(struct cluster *cluster, const struct membership *member
     /* The rewind lists them again, but a node without an old root never gets that far. */
     cluster__start_listing(cluster, line->count, mark.range.last);
     if (cluster->options.members != NULL) {
-        cluster->options.members->must_rewind(cluster->options.arg);
+        cluster->options.members->must_rewind(cluster->options.members_arg);
     }
     return false;
 }

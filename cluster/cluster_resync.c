@@ -257,7 +257,7 @@ cluster__fetched(void *arg)
         log_warning(cluster->env->log, "cluster", "the checkpoint cannot be noted: %s",
                     diag.message);
     }
-    cluster->options.checkpoint->arrived(cluster->options.arg);
+    cluster->options.checkpoint->arrived(cluster->options.checkpoint_arg);
 }
 
 void

@@ -8,7 +8,7 @@
 #include "base/crash_context.h"
 #include "base/hash.h"
 #include "base/release.h"
-#include "node/node_internal.h"
+#include "node/services.h"
 #include "sql/crash_key.h"
 
 #include <execinfo.h>
@@ -26,7 +26,7 @@
 
 /* A signal handler gets no argument, and a process has one set of them. */
 static struct {
-    _Atomic(struct node *) node;
+    _Atomic(struct services *) services;
     atomic_flag is_reporting;
     bool is_installed;
     timer_t timer;
@@ -64,18 +64,18 @@ struct note_path {
 };
 
 static struct note_path
-note_path(const struct node *node)
+note_path(const struct services *services)
 {
     struct note_path path;
-    snprintf(path.text, sizeof(path.text), "%s/last-crash", node->settings.paths_data_dir);
+    snprintf(path.text, sizeof(path.text), "%s/last-crash", services->settings.paths_data_dir);
     return path;
 }
 
 bool
-crash_note_read(const struct node *node, struct crashed_statement *crash_out)
+crash_note_read(const struct services *services, struct crashed_statement *crash_out)
 {
     uint8_t bytes[SCRATCH_BYTES];
-    int fd = open(note_path(node).text, O_RDONLY | O_CLOEXEC);
+    int fd = open(note_path(services).text, O_RDONLY | O_CLOEXEC);
     if (fd < 0) {
         return false;
     }
@@ -86,19 +86,19 @@ crash_note_read(const struct node *node, struct crashed_statement *crash_out)
 }
 
 void
-crash_note_remove(const struct node *node)
+crash_note_remove(const struct services *services)
 {
-    (void)unlink(note_path(node).text);
+    (void)unlink(note_path(services).text);
 }
 
 /* The page cache outlives the process, so the note needs no sync. */
 static bool
-leave_note(const struct node *node, const struct crashed_statement *crash)
+leave_note(const struct services *services, const struct crashed_statement *crash)
 {
     uint8_t scratch[SCRATCH_BYTES];
     struct buf bytes = {.data = scratch, .capacity = sizeof(scratch)};
     crashed_statement_write(crash, &bytes);
-    int fd = open(note_path(node).text, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    int fd = open(note_path(services).text, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     return fd >= 0 && write(fd, bytes.data, bytes.size) == (ssize_t)bytes.size;
 }
 
@@ -133,12 +133,12 @@ crash_binary_id(void)
 
 PRINTF_LIKE(2, 3)
 static void
-say(const struct node *node, const char *format, ...)
+say(const struct services *services, const char *format, ...)
 {
     char line[SCRATCH_BYTES];
     int used = snprintf(line, sizeof(line),
-                        "%s ERROR %s crash: ", clock_wall_text(node->env.clock).text,
-                        node->settings.instance_name);
+                        "%s ERROR %s crash: ", clock_wall_text(services->env.clock).text,
+                        services->settings.instance_name);
     va_list args;
     va_start(args, format);
     vsnprintf(line + used, sizeof(line) - (size_t)used - 1, format, args);
@@ -148,12 +148,12 @@ say(const struct node *node, const char *format, ...)
         line[i] = (char)((uint8_t)line[i] < ' ' ? ' ' : line[i]);
     }
     line[size++] = '\n';
-    UNUSED(write(node->log.fd, line, size) < 0);
+    UNUSED(write(services->log.fd, line, size) < 0);
     UNUSED(write(STDERR_FILENO, line, size) < 0);
 }
 
 static void
-describe(const struct node *node, const struct crash_context *context,
+describe(const struct services *services, const struct crash_context *context,
          struct crashed_statement *crash_out)
 {
     uint8_t scratch[SCRATCH_BYTES];
@@ -161,16 +161,16 @@ describe(const struct node *node, const struct crash_context *context,
     *crash_out =
         (struct crashed_statement){.binary = reporter.binary,
                                    .fingerprint = sql_crash_fingerprint(context->statement),
-                                   .crashed_us = clock_wall_us(node->env.clock)};
+                                   .crashed_us = clock_wall_us(services->env.clock)};
     sql_crash_text(context->statement, sizeof(crash_out->text), &text);
     memcpy(crash_out->text, text.data, text.size);
     snprintf(crash_out->role, sizeof(crash_out->role), "%s", context->role);
-    snprintf(crash_out->node, sizeof(crash_out->node), "%s", node->settings.instance_name);
+    snprintf(crash_out->node, sizeof(crash_out->node), "%s", services->settings.instance_name);
 }
 
 /* Each file is followed by the offsets in it. */
 static void
-say_backtrace(const struct node *node)
+say_backtrace(const struct services *services)
 {
     void *frames[FRAMES_MAX];
     char text[SCRATCH_BYTES] = "";
@@ -185,32 +185,33 @@ say_backtrace(const struct node *node)
                  (size_t)((uintptr_t)frames[i] - (uintptr_t)place.dli_fbase));
         file = place.dli_fbase;
     }
-    say(node, "backtrace:%s", text);
+    say(services, "backtrace:%s", text);
 }
 
 static void
-report(const struct node *node, int signal_no, const siginfo_t *info)
+report(const struct services *services, int signal_no, const siginfo_t *info)
 {
     bool is_own = info->si_code > 0 || (info->si_code == SI_TKILL && info->si_pid == getpid());
     const struct crash_context *context = is_own ? crash_context_current() : NULL;
     struct crashed_statement crash = {0};
     if (context != NULL) {
-        describe(node, context, &crash);
+        describe(services, context, &crash);
     }
-    bool is_noted = crash.fingerprint != 0 && context->is_of_client && leave_note(node, &crash);
+    bool is_noted =
+        crash.fingerprint != 0 && context->is_of_client && leave_note(services, &crash);
     char thread[16] = "";
     (void)pthread_getname_np(pthread_self(), thread, sizeof(thread));
-    say(node, "RustyDB %s ends by SIG%s%s in thread \"%s\"",
+    say(services, "RustyDB %s ends by SIG%s%s in thread \"%s\"",
         release_text(release_running()->version).text, sigabbrev_np(signal_no),
         is_own ? "" : ", which another process has sent,", thread);
     if (crash_assertion()[0] != '\0') {
-        say(node, "assertion failed: %s", crash_assertion());
+        say(services, "assertion failed: %s", crash_assertion());
     }
     if (context != NULL) {
-        say(node, "role \"%s\" was running%s: %s", crash.role,
+        say(services, "role \"%s\" was running%s: %s", crash.role,
             is_noted ? " this statement, which is refused after the restart" : "", crash.text);
     }
-    say_backtrace(node);
+    say_backtrace(services);
 }
 
 static void
@@ -222,9 +223,9 @@ handle(int signal_no, siginfo_t *info, void *machine)
     }
     (void)timer_settime(reporter.timer, 0,
                         &(struct itimerspec){.it_value.tv_sec = REPORT_SECONDS_MAX}, NULL);
-    const struct node *node = atomic_load(&reporter.node);
-    if (node != NULL) {
-        report(node, signal_no, info);
+    const struct services *services = atomic_load(&reporter.services);
+    if (services != NULL) {
+        report(services, signal_no, info);
     }
     (void)signal(signal_no, SIG_DFL);
     (void)raise(signal_no); /* it comes when the handler returns */
@@ -248,18 +249,18 @@ install(void)
 }
 
 void
-crash_report_begin(struct node *node)
+crash_report_begin(struct services *services)
 {
     if (!reporter.is_installed) {
         install();
     }
-    atomic_store(&reporter.node, node);
+    atomic_store(&reporter.services, services);
 }
 
 void
-crash_report_end(const struct node *node)
+crash_report_end(const struct services *services)
 {
-    if (atomic_load(&reporter.node) == node) {
-        atomic_store(&reporter.node, NULL);
+    if (atomic_load(&reporter.services) == services) {
+        atomic_store(&reporter.services, NULL);
     }
 }

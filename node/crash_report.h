@@ -16,7 +16,7 @@
 
 #define CRASH_TEXT_BYTES 512U
 
-struct node;
+struct services;
 
 struct crashed_statement {
     uint64_t binary;      /* crash_binary_id() of the server that crashed */
@@ -31,9 +31,9 @@ bool crashed_statement_read(struct reader *in, struct crashed_statement *crash_o
 /* Differs between two builds of the server. */
 uint64_t crash_binary_id(void);
 
-void crash_report_begin(struct node *node);
-void crash_report_end(const struct node *node); /* fine if it has not begun */
+void crash_report_begin(struct services *services);
+void crash_report_end(const struct services *services); /* fine if it has not begun */
 
 /* The note that the node's last crash has left. False: there is none. */
-bool crash_note_read(const struct node *node, struct crashed_statement *crash_out);
-void crash_note_remove(const struct node *node);
+bool crash_note_read(const struct services *services, struct crashed_statement *crash_out);
+void crash_note_remove(const struct services *services);

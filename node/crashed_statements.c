@@ -10,8 +10,9 @@
 #include "base/errors.h"
 #include "base/hash.h"
 #include "node/crash_report.h"
-#include "node/node_internal.h"
+#include "node/peer_calls.h"
 #include "node/record_file.h"
+#include "node/services.h"
 #include "node/views/views.h"
 #include "sql/crash_key.h"
 
@@ -19,7 +20,6 @@
 #include <stdlib.h>
 
 #define ENTRIES_MAX 256U /* then lifted ones go first, and else the oldest */
-#define ANSWER_MS 2000
 
 struct entry {
     struct crashed_statement crash;
@@ -27,6 +27,7 @@ struct entry {
 };
 
 struct crashed_statements {
+    struct services *services;
     uint64_t binary;
     _Atomic(unsigned) refused_count;
     struct mutex file_mu; /* held from reading the list until it is written */
@@ -151,17 +152,16 @@ write_message(const struct crashed_statements *list, bool with_entries, struct b
 /* ---- the file ---- */
 
 static struct record_file
-list_file(struct node *node)
+list_file(struct crashed_statements *list)
 {
-    return (struct record_file){&node->env, node->settings.paths_data_dir, "crashed-statements",
-                                "RDBCRSH1"};
+    return (struct record_file){&list->services->env, list->services->settings.paths_data_dir,
+                                "crashed-statements", "RDBCRSH1"};
 }
 
 static bool
-save_if_changed(struct node *node)
+save_if_changed(struct crashed_statements *list)
 {
-    struct crashed_statements *list = node->crashed_statements;
-    const struct record_file file = list_file(node);
+    const struct record_file file = list_file(list);
     struct buf bytes = BUF_EMPTY;
     mutex_lock(&list->file_mu);
     mutex_lock(&list->mu);
@@ -183,10 +183,10 @@ save_if_changed(struct node *node)
 }
 
 static void
-take_note(struct node *node, struct crashed_statements *list)
+take_note(struct crashed_statements *list)
 {
     struct entry entry = {.change_count = 1};
-    if (!crash_note_read(node, &entry.crash)) {
+    if (!crash_note_read(list->services, &entry.crash)) {
         return;
     }
     int64_t id = id_of(entry.crash.role, entry.crash.fingerprint);
@@ -194,58 +194,60 @@ take_note(struct node *node, struct crashed_statements *list)
     entry.change_count |= known != NULL ? known->change_count : 0;
     merge(list, &entry);
     if (entry.crash.binary == list->binary) {
-        log_warning(&node->log, "node",
+        log_warning(&list->services->log, "node",
                     "this statement of role \"%s\" has crashed the node, and is refused until "
                     "rustydb_allow_statement(%" PRId64 "): %s",
                     entry.crash.role, id, entry.crash.text);
     }
-    if (save_if_changed(node)) {
-        crash_note_remove(node);
+    if (save_if_changed(list)) {
+        crash_note_remove(list->services);
     }
 }
 
-void
-crashed_statements_open(struct node *node)
+struct crashed_statements *
+crashed_statements_new(struct services *services)
 {
-    struct crashed_statements *list = node->crashed_statements = calloc(1, sizeof(*list));
-    ASSERT(list != NULL);
-    list->binary = crash_binary_id();
+    struct crashed_statements *list = arena_new(&services->arena, struct crashed_statements);
+    list->services = services;
     mutex_init(&list->file_mu, LOCK_RANK_CRASHES_FILE);
     mutex_init(&list->mu, LOCK_RANK_LEAF);
-    const struct record_file file = list_file(node);
+    return list;
+}
+
+void
+crashed_statements_open(struct crashed_statements *list)
+{
+    list->binary = crash_binary_id();
+    const struct record_file file = list_file(list);
     struct buf bytes = BUF_EMPTY;
     record_file_read(&file, &bytes);
     merge_entries(list, reader_make(buf_slice(&bytes)));
     buf_deinit(&bytes);
     list->is_unsaved = false;
-    if (node->world == NULL) {
-        take_note(node, list);
-        crash_report_begin(node);
+    if (!list->services->is_simulated) {
+        take_note(list);
+        crash_report_begin(list->services);
     }
     list->is_unshared = list->count > 0;
 }
 
 void
-crashed_statements_close(struct node *node)
+crashed_statements_delete(struct crashed_statements *list)
 {
-    struct crashed_statements *list = node->crashed_statements;
-    crash_report_end(node);
-    if (list != NULL) {
-        mutex_deinit(&list->mu);
-        mutex_deinit(&list->file_mu);
-        free(list->entries);
-        free(list);
-    }
+    crash_report_end(list->services);
+    mutex_deinit(&list->mu);
+    mutex_deinit(&list->file_mu);
+    free(list->entries);
 }
 
 /* ---- the other nodes ---- */
 
+/* Stores the list, and compares it with those of the other nodes. */
 void
-crashed_statements_watch(struct node *node)
+crashed_statements_watch(struct crashed_statements *list)
 {
-    struct crashed_statements *list = node->crashed_statements;
     struct buf message = BUF_EMPTY;
-    UNUSED(save_if_changed(node)); /* it is tried again */
+    UNUSED(save_if_changed(list)); /* it is tried again */
     mutex_lock(&list->mu);
     if (list->count > 0 || list->is_unshared) {
         write_message(list, list->is_unshared, &message);
@@ -253,15 +255,15 @@ crashed_statements_watch(struct node *node)
     list->is_unshared = false;
     mutex_unlock(&list->mu);
     if (message.size > 0) {
-        peer_tell_all(node, PEER_CALL_CRASHED_STATEMENTS, buf_slice(&message));
+        peer_tell_all(list->services, PEER_CALL_CRASHED_STATEMENTS, buf_slice(&message));
     }
     buf_deinit(&message);
 }
 
 void
-crashed_statements_hear(struct node *node, struct peer_caller caller, struct slice body)
+crashed_statements_hear(struct crashed_statements *list, struct peer_caller caller,
+                        struct slice body)
 {
-    struct crashed_statements *list = node->crashed_statements;
     struct reader in = reader_make(body);
     uint64_t binary = read_u64(&in), digest = read_u64(&in);
     if (!in.failed && binary == list->binary) {
@@ -270,24 +272,22 @@ crashed_statements_hear(struct node *node, struct peer_caller caller, struct sli
         list->is_unshared |= digest != digest_of(list);
         mutex_unlock(&list->mu);
     }
-    peer_reply(node, caller, slice_from_text(""));
+    peer_reply(list->services, caller, slice_from_text(""));
 }
 
 /* ---- sessions ---- */
 
 unsigned
-crashed_statements_count(struct node *node)
+crashed_statements_count(struct crashed_statements *list)
 {
-    return atomic_load_explicit(&node->crashed_statements->refused_count, memory_order_relaxed);
+    return atomic_load_explicit(&list->refused_count, memory_order_relaxed);
 }
 
 enum status
-crashed_statements_check(void *host_arg, const char *role, struct slice statement,
-                         struct diag *diag)
+crashed_statements_check(struct crashed_statements *list, const char *role,
+                         struct slice statement, struct diag *diag)
 {
-    struct node *node = host_arg;
-    struct crashed_statements *list = node->crashed_statements;
-    if (LIKELY(crashed_statements_count(node) == 0)) {
+    if (LIKELY(crashed_statements_count(list) == 0)) {
         return STATUS_OK;
     }
     int64_t id = id_of(role, sql_crash_fingerprint(statement));
@@ -312,11 +312,9 @@ crashed_statements_check(void *host_arg, const char *role, struct slice statemen
 }
 
 enum status
-crashed_statements_allow(void *host_arg, struct waiter *waiter, int64_t id,
+crashed_statements_allow(struct crashed_statements *list, struct waiter *waiter, int64_t id,
                          bool *was_refused_out, struct diag *diag)
 {
-    struct node *node = host_arg;
-    struct crashed_statements *list = node->crashed_statements;
     struct buf message = BUF_EMPTY;
     TRY(waiter_before_io(diag));
     mutex_lock(&list->mu);
@@ -330,14 +328,15 @@ crashed_statements_allow(void *host_arg, struct waiter *waiter, int64_t id,
     if (!*was_refused_out) {
         return STATUS_OK;
     }
-    log_info(&node->log, "node", "the refusal of statement %" PRId64 " is lifted", id);
-    UNUSED(save_if_changed(node));
+    log_info(&list->services->log, "node", "the refusal of statement %" PRId64 " is lifted",
+             id);
+    UNUSED(save_if_changed(list));
     struct cluster_state state;
     struct peer_replies replies;
-    cluster_state(node->cluster, &state);
-    const struct peer_call call = {PEER_CALL_CRASHED_STATEMENTS, buf_slice(&message), ANSWER_MS,
-                                   waiter};
-    enum status status = peer_call_all(node, &state, &call, &replies, diag);
+    cluster_state(list->services->cluster, &state);
+    const struct peer_call call = {
+        .kind = PEER_CALL_CRASHED_STATEMENTS, .body = buf_slice(&message), .waiter = waiter};
+    enum status status = peer_call_all(list->services, &state, &call, &replies, diag);
     if (status == STATUS_OK) {
         peer_replies_deinit(&replies);
     }
@@ -348,7 +347,7 @@ crashed_statements_allow(void *host_arg, struct waiter *waiter, int64_t id,
 static enum status
 refused_rows(void *arg, struct view_writer *out)
 {
-    struct crashed_statements *list = ((struct node *)arg)->crashed_statements;
+    struct crashed_statements *list = arg;
     struct entry *entries = arena_array(out->cx->arena, struct entry, ENTRIES_MAX);
     mutex_lock(&list->mu);
     unsigned count = atomic_load(&list->refused_count);

@@ -13,20 +13,21 @@
 #include "base/slice.h"
 #include "base/status.h"
 
-struct node;
+struct crashed_statements;
+struct services;
 struct waiter;
 
+struct crashed_statements *crashed_statements_new(struct services *services);
+void crashed_statements_delete(struct crashed_statements *list);
 /* Before the node serves clients or peers. It takes over the note of the last crash. */
-void crashed_statements_open(struct node *node);
-void crashed_statements_close(struct node *node); /* fine if they were not opened */
-/* Each second, on a thread that may block: stores the list, and compares it with the
- * others'. */
-void crashed_statements_watch(struct node *node);
-unsigned crashed_statements_count(struct node *node); /* that are refused; any thread */
+void crashed_statements_open(struct crashed_statements *list);
+unsigned
+crashed_statements_count(struct crashed_statements *list); /* that are refused; any thread */
 
-/* sql_host.check_statement and sql_host.allow_statement; the argument is the node. */
-MUST_CHECK enum status crashed_statements_check(void *host_arg, const char *role,
-                                                struct slice statement, struct diag *diag);
-MUST_CHECK enum status crashed_statements_allow(void *host_arg, struct waiter *waiter,
-                                                int64_t id, bool *was_refused_out,
+/* sql_host.check_statement and sql_host.allow_statement. */
+MUST_CHECK enum status crashed_statements_check(struct crashed_statements *list,
+                                                const char *role, struct slice statement,
                                                 struct diag *diag);
+MUST_CHECK enum status crashed_statements_allow(struct crashed_statements *list,
+                                                struct waiter *waiter, int64_t id,
+                                                bool *was_refused_out, struct diag *diag);

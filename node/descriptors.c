@@ -1,8 +1,8 @@
 /* descriptors.c: how many connections the limit of open files allows. A node that cannot open
  * its next log segment because clients hold all descriptors would have to end.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/client/frontend_internal.h"
 #include "node/farewell.h"
-#include "node/node_internal.h"
 
 #include <limits.h>
 #include <sys/resource.h>

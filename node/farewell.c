@@ -1,6 +1,6 @@
 /* farewell.c: see farewell.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/farewell.h"
-#include "node/node_internal.h"
+#include "node/client/frontend_internal.h"
 
 #include <stdlib.h>
 
@@ -51,7 +51,7 @@ void
 farewell(struct lane *lane, struct stream *stream)
 {
     struct farewell *oldest = LIST_FIRST(&lane->farewells, struct farewell, link);
-    if (oldest != NULL && lane->farewell_count >= FAREWELLS_MAX / lane->node->lane_count) {
+    if (oldest != NULL && lane->farewell_count >= FAREWELLS_MAX / lane->frontend->lane_count) {
         end(oldest);
     }
     struct farewell *farewell = calloc(1, sizeof(*farewell));

@@ -2,8 +2,8 @@
 #include "node/hold.h"
 #include "base/thread.h"
 #include "node/client/client.h"
+#include "node/client/frontend_internal.h"
 #include "node/maintenance/jobs.h"
-#include "node/node_internal.h"
 
 #include <stdatomic.h>
 
@@ -12,7 +12,7 @@
 bool
 hold_admits(struct client *client)
 {
-    struct hold *hold = &client->node->hold;
+    struct hold *hold = &client->frontend->hold;
     if (client->is_active) {
         return true;
     }
@@ -31,14 +31,14 @@ hold_leave(struct client *client)
 {
     if (client->is_active) {
         client->is_active = false;
-        atomic_fetch_sub(&client->node->hold.active_count, 1);
+        atomic_fetch_sub(&client->frontend->hold.active_count, 1);
     }
 }
 
 void
-hold_close(struct node *node)
+hold_close(struct frontend *frontend)
 {
-    atomic_store(&node->hold.held, true);
+    atomic_store(&frontend->hold.held, true);
 }
 
 /* Posted to each lane: every client that is not busy looks at its input again. */
@@ -62,33 +62,40 @@ hold_lane_init(struct lane *lane)
 }
 
 void
-hold_release(struct node *node)
+hold_release(struct frontend *frontend)
 {
-    atomic_store(&node->hold.held, false);
-    for (unsigned i = 0; i < node->lane_count; i++) {
-        loop_post(node->lanes[i].loop, &node->lanes[i].wake_call);
+    atomic_store(&frontend->hold.held, false);
+    for (unsigned i = 0; i < frontend->lane_count; i++) {
+        loop_post(frontend->lanes[i].loop, &frontend->lanes[i].wake_call);
     }
 }
 
 /* The active sessions are counted first, so that one that leaves meanwhile hides no other. */
 static bool
-is_drained(struct node *node, enum drain_kind kind)
+is_drained(struct frontend *frontend, enum drain_kind kind)
 {
-    unsigned active_count = atomic_load(&node->hold.active_count);
+    unsigned active_count = atomic_load(&frontend->hold.active_count);
     return active_count <=
-           (kind == DRAIN_FOR_SWITCHOVER ? jobs_count_waiting_sessions(node) : 0);
+           (kind == DRAIN_FOR_SWITCHOVER ? jobs_count_waiting_sessions(frontend->jobs) : 0);
 }
 
 bool
-hold_drain(struct node *node, enum drain_kind kind, double seconds)
+hold_drain(struct frontend *frontend, enum drain_kind kind, double seconds)
 {
-    int64_t end_ns = clock_monotonic_ns(node->env.clock) + (int64_t)(seconds * 1e9);
-    while (!is_drained(node, kind)) {
-        if (clock_monotonic_ns(node->env.clock) >= end_ns) {
+    int64_t end_ns =
+        clock_monotonic_ns(frontend->services->env.clock) + (int64_t)(seconds * 1e9);
+    while (!is_drained(frontend, kind)) {
+        if (clock_monotonic_ns(frontend->services->env.clock) >= end_ns) {
             return false;
         }
-        jobs_end_waits(node);
+        jobs_end_waits(frontend->jobs);
         thread_sleep_us(DRAIN_POLL_US);
     }
     return true;
+}
+
+bool
+hold_has_active_sessions(const struct frontend *frontend)
+{
+    return atomic_load(&frontend->hold.active_count) > 0;
 }

@@ -3,8 +3,8 @@
 #include "base/errors.h"
 #include "base/process.h"
 #include "node/client/client.h"
+#include "node/client/frontend_internal.h"
 #include "node/farewell.h"
-#include "node/node_internal.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -15,7 +15,7 @@
 
 /* A thread that drives a lane, or waits to. */
 struct driver {
-    struct node *node;
+    struct frontend *frontend;
     struct thread thread;
     struct cond assigned;
     struct lane *lane; /* guarded by drivers.mu while idle, else the thread's own */
@@ -28,7 +28,7 @@ struct driver {
 void
 lane_lend(struct driver *driver)
 {
-    struct drivers *drivers = &driver->node->drivers;
+    struct drivers *drivers = &driver->frontend->drivers;
     driver->turn = atomic_load(&driver->lane->turn) + 1;
     atomic_store(&driver->lane->turn,
                  driver->turn); /* gives all that was written of the lane */
@@ -122,7 +122,7 @@ static void
 driver_main(void *arg)
 {
     struct driver *driver = arg;
-    struct drivers *drivers = &driver->node->drivers;
+    struct drivers *drivers = &driver->frontend->drivers;
     for (;;) {
         if (driver->lane != NULL) {
             drive(driver);
@@ -150,9 +150,9 @@ driver_main(void *arg)
 
 /* A new thread that starts with `lane`, or idle. */
 static enum status
-driver_start(struct node *node, struct lane *lane, struct diag *diag)
+driver_start(struct frontend *frontend, struct lane *lane, struct diag *diag)
 {
-    struct drivers *drivers = &node->drivers;
+    struct drivers *drivers = &frontend->drivers;
     mutex_lock(&drivers->mu);
     bool room = drivers->count < drivers->count_max;
     drivers->count += room;
@@ -163,7 +163,7 @@ driver_start(struct node *node, struct lane *lane, struct diag *diag)
     }
     struct driver *driver = calloc(1, sizeof(*driver));
     ASSERT(driver != NULL);
-    driver->node = node;
+    driver->frontend = frontend;
     driver->lane = lane;
     cond_init(&driver->assigned);
     list_init(&driver->link);
@@ -190,16 +190,16 @@ hand_over(struct driver *spare, struct lane *lane)
 
 /* Hands `lane` to an idle thread or a new one. */
 static enum status
-assign(struct node *node, struct lane *lane, struct diag *diag)
+assign(struct frontend *frontend, struct lane *lane, struct diag *diag)
 {
-    struct drivers *drivers = &node->drivers;
+    struct drivers *drivers = &frontend->drivers;
     mutex_lock(&drivers->mu);
     struct driver *spare = LIST_FIRST(&drivers->idle, struct driver, link);
     if (spare != NULL) {
         hand_over(spare, lane);
     }
     mutex_unlock(&drivers->mu);
-    return spare != NULL ? STATUS_OK : driver_start(node, lane, diag);
+    return spare != NULL ? STATUS_OK : driver_start(frontend, lane, diag);
 }
 
 enum status
@@ -210,7 +210,7 @@ lane_give_away(struct driver *driver)
     }
     struct lane *lane = driver->lane;
     driver->lane = NULL; /* before the other thread can see the lane */
-    enum status status = assign(driver->node, lane, NULL);
+    enum status status = assign(driver->frontend, lane, NULL);
     if (status != STATUS_OK) {
         driver->lane = lane;
         lane_lend(driver);
@@ -222,9 +222,9 @@ lane_give_away(struct driver *driver)
 
 /* The lane's client has run since the last look: another thread drives the lane from now on. */
 static void
-take_over(struct node *node, struct lane *lane, uint64_t turn)
+take_over(struct frontend *frontend, struct lane *lane, uint64_t turn)
 {
-    struct drivers *drivers = &node->drivers;
+    struct drivers *drivers = &frontend->drivers;
     mutex_lock(&drivers->mu);
     struct driver *spare = LIST_FIRST(&drivers->idle, struct driver, link);
     if (spare != NULL && atomic_compare_exchange_strong(&lane->turn, &turn, turn + 1)) {
@@ -233,23 +233,23 @@ take_over(struct node *node, struct lane *lane, uint64_t turn)
     mutex_unlock(&drivers->mu);
     if (spare == NULL) {
         STATUS_IGNORED(
-            driver_start(node, NULL, NULL)); /* the next look finds it, or tries again */
+            driver_start(frontend, NULL, NULL)); /* the next look finds it, or tries again */
     }
 }
 
 /* True when clients have run since the last look. */
 static bool
-look_at_lanes(struct node *node)
+look_at_lanes(struct frontend *frontend)
 {
     bool busy = false;
-    for (unsigned i = 0; i < node->lane_count; i++) {
-        struct lane *lane = &node->lanes[i];
+    for (unsigned i = 0; i < frontend->lane_count; i++) {
+        struct lane *lane = &frontend->lanes[i];
         uint64_t turn = atomic_load(&lane->turn);
         bool lent = turn % 2 == 1, same = turn == lane->watched_turn;
         lane->watched_turn = turn;
         busy = busy || lent || !same;
         if (lent && same) {
-            take_over(node, lane, turn);
+            take_over(frontend, lane, turn);
         }
     }
     return busy;
@@ -269,16 +269,16 @@ rest(struct drivers *drivers)
 static void
 watch_lanes(void *arg)
 {
-    struct node *node = arg;
-    struct drivers *drivers = &node->drivers;
+    struct frontend *frontend = arg;
+    struct drivers *drivers = &frontend->drivers;
     while (!atomic_load(&drivers->stopping)) {
-        if (look_at_lanes(node)) {
+        if (look_at_lanes(frontend)) {
             thread_sleep_us(WATCH_US);
             continue;
         }
         /* Said before the second look: who lends a lane after that look ends the rest. */
         atomic_store(&drivers->watch_rests, true);
-        if (look_at_lanes(node)) {
+        if (look_at_lanes(frontend)) {
             atomic_store(&drivers->watch_rests, false);
         } else {
             rest(drivers);
@@ -310,10 +310,10 @@ lane_stop(void *arg)
 }
 
 static enum status
-lane_open(struct node *node, unsigned number, struct diag *diag)
+lane_open(struct frontend *frontend, unsigned number, struct diag *diag)
 {
-    struct lane *lane = &node->lanes[number];
-    lane->node = node;
+    struct lane *lane = &frontend->lanes[number];
+    lane->frontend = frontend;
     lane->number = number;
     list_init(&lane->clients);
     list_init(&lane->ready);
@@ -321,47 +321,48 @@ lane_open(struct node *node, unsigned number, struct diag *diag)
     loop_call_init(&lane->shut_call, lane_shut, lane);
     loop_call_init(&lane->stop_call, lane_stop, lane);
     hold_lane_init(lane);
-    TRY(loops_create(node->env.loops, &lane->loop, diag));
-    lane->loop->poll.limit_ns = node->settings.server_busy_poll_us * 1000;
+    TRY(loops_create(frontend->services->env.loops, &lane->loop, diag));
+    lane->loop->poll.limit_ns = frontend->services->settings.server_busy_poll_us * 1000;
     client_limits_open(lane);
     return STATUS_OK;
 }
 
 enum status
-lanes_start(struct node *node, struct diag *diag)
+lanes_start(struct frontend *frontend, unsigned lane_count, struct diag *diag)
 {
-    long set = node->settings.server_lanes;
+    long set = frontend->services->settings.server_lanes;
     long cores = set != 0 ? set : (long)process_cpu_count();
-    long wanted = node->world != NULL ? (long)node->world->lane_count : cores;
-    node->lane_count = (unsigned)MIN(MAX(wanted, 1), LANES_MAX);
-    node->lanes = calloc(node->lane_count, sizeof(*node->lanes));
-    ASSERT(node->lanes != NULL);
-    struct drivers *drivers = &node->drivers;
+    long wanted = lane_count != 0 ? (long)lane_count : cores;
+    frontend->lane_count = (unsigned)MIN(MAX(wanted, 1), LANES_MAX);
+    frontend->lanes = calloc(frontend->lane_count, sizeof(*frontend->lanes));
+    ASSERT(frontend->lanes != NULL);
+    struct drivers *drivers = &frontend->drivers;
     mutex_init(&drivers->mu, LOCK_RANK_LANE);
     cond_init(&drivers->ended);
     cond_init(&drivers->watch_wanted);
     list_init(&drivers->idle);
-    drivers->count_max = node->lane_count + node->clients.slot_count;
-    for (unsigned i = 0; i < node->lane_count; i++) {
-        TRY(lane_open(node, i, diag));
+    drivers->count_max = frontend->lane_count + frontend->clients.slot_count;
+    for (unsigned i = 0; i < frontend->lane_count; i++) {
+        TRY(lane_open(frontend, i, diag));
     }
     enum status status =
-        net_listen(node->env.net, node->lanes[0].loop, node->settings.server_listen_host,
-                   (uint16_t)node->settings.server_listen_port, client_accept, node,
-                   &node->lanes[0].listener, diag);
+        net_listen(frontend->services->env.net, frontend->lanes[0].loop,
+                   frontend->services->settings.server_listen_host,
+                   (uint16_t)frontend->services->settings.server_listen_port, client_accept,
+                   frontend, &frontend->lanes[0].listener, diag);
     if (status != STATUS_OK) {
         diag_hint(diag,
                   "Stop what has the port, or change [server] listen_host or listen_port.");
         return status;
     }
-    for (unsigned i = 0; i < node->lane_count; i++) {
-        TRY(assign(node, &node->lanes[i], diag));
+    for (unsigned i = 0; i < frontend->lane_count; i++) {
+        TRY(assign(frontend, &frontend->lanes[i], diag));
     }
-    if (node->world != NULL) {
+    if (frontend->services->is_simulated) {
         return STATUS_OK; /* its time stands still while a statement runs */
     }
-    status =
-        thread_start(&drivers->watch, THREAD_BACKGROUND, "lane-watch", watch_lanes, node, diag);
+    status = thread_start(&drivers->watch, THREAD_BACKGROUND, "lane-watch", watch_lanes,
+                          frontend, diag);
     drivers->watched = status == STATUS_OK;
     return status;
 }
@@ -386,15 +387,15 @@ lane_close(struct lane *lane)
 }
 
 bool
-lanes_shut_clients(struct node *node, int64_t patience_ns)
+lanes_shut_clients(struct frontend *frontend, int64_t patience_ns)
 {
-    int64_t end_ns = clock_monotonic_ns(node->env.clock) + patience_ns;
-    for (unsigned i = 0; i < node->lane_count; i++) {
-        loop_post(node->lanes[i].loop, &node->lanes[i].shut_call);
+    int64_t end_ns = clock_monotonic_ns(frontend->services->env.clock) + patience_ns;
+    for (unsigned i = 0; i < frontend->lane_count; i++) {
+        loop_post(frontend->lanes[i].loop, &frontend->lanes[i].shut_call);
     }
-    for (unsigned i = 0; i < node->lane_count; i++) {
-        while (!atomic_load(&node->lanes[i].quiet)) {
-            if (clock_monotonic_ns(node->env.clock) >= end_ns) {
+    for (unsigned i = 0; i < frontend->lane_count; i++) {
+        while (!atomic_load(&frontend->lanes[i].quiet)) {
+            if (clock_monotonic_ns(frontend->services->env.clock) >= end_ns) {
                 return false;
             }
             thread_sleep_us(SHUT_POLL_US);
@@ -404,15 +405,15 @@ lanes_shut_clients(struct node *node, int64_t patience_ns)
 }
 
 void
-lanes_stop(struct node *node)
+lanes_stop(struct frontend *frontend)
 {
-    if (node->lanes == NULL) {
+    if (frontend->lanes == NULL) {
         return;
     }
-    struct drivers *drivers = &node->drivers;
-    for (unsigned i = 0; i < node->lane_count; i++) {
-        if (node->lanes[i].loop != NULL) {
-            loop_post(node->lanes[i].loop, &node->lanes[i].stop_call);
+    struct drivers *drivers = &frontend->drivers;
+    for (unsigned i = 0; i < frontend->lane_count; i++) {
+        if (frontend->lanes[i].loop != NULL) {
+            loop_post(frontend->lanes[i].loop, &frontend->lanes[i].stop_call);
         }
     }
     mutex_lock(&drivers->mu);
@@ -431,12 +432,12 @@ lanes_stop(struct node *node)
         cond_wait(&drivers->ended, &drivers->mu);
     }
     mutex_unlock(&drivers->mu);
-    for (unsigned i = 0; i < node->lane_count; i++) {
-        lane_close(&node->lanes[i]);
+    for (unsigned i = 0; i < frontend->lane_count; i++) {
+        lane_close(&frontend->lanes[i]);
     }
     cond_deinit(&drivers->watch_wanted);
     cond_deinit(&drivers->ended);
     mutex_deinit(&drivers->mu);
-    free(node->lanes);
-    node->lanes = NULL;
+    free(frontend->lanes);
+    frontend->lanes = NULL;
 }

@@ -23,13 +23,13 @@
 #include "base/net.h"
 #include "base/thread.h"
 
-struct node;
+struct frontend;
 struct client;
 struct lane;
 struct driver;
 
 struct lane {
-    struct node *node;
+    struct frontend *frontend;
     unsigned number;
     struct loop *loop;
     struct listener *listener; /* lane 0 only */
@@ -65,12 +65,8 @@ struct drivers {
     bool watched;              /* there is a watch */
 };
 
-MUST_CHECK enum status lanes_start(struct node *node, struct diag *diag);
-/* Tells all clients 57P01 and returns when none is in work; who still comes is told 57P03.
- * False: a statement has not ended for so long. */
-MUST_CHECK bool lanes_shut_clients(struct node *node, int64_t patience_ns);
 /* Ends the driving of all lanes and all threads; clients are closed. */
-void lanes_stop(struct node *node);
+void lanes_stop(struct frontend *frontend);
 
 /* The calling thread is about to run a client: from now on its lane may be taken from it. */
 void lane_lend(struct driver *driver);

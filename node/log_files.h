@@ -12,23 +12,17 @@
 #include "base/slice.h"
 #include "base/status.h"
 
-struct node;
+struct log_files;
+struct services;
+struct slow_statement;
 
-enum log_file { LOG_FILE_SERVER, LOG_FILE_SLOW, LOG_FILE_COUNT };
-
-struct log_files {
-    struct mutex mu;                    /* held while a file is replaced */
-    int fds[LOG_FILE_COUNT];            /* -1: none, as in the simulator */
-    bool cannot_rotate[LOG_FILE_COUNT]; /* the last attempt failed, and the log has said so */
-};
-
-void log_files_init(struct log_files *files);
-void log_files_deinit(struct log_files *files);
+struct log_files *log_files_new(struct services *services);
+void log_files_delete(struct log_files *files);
 /* Opens both files, and directs the logger to its file and, under systemd, the journal. */
-MUST_CHECK enum status log_files_open(struct node *node, struct diag *diag);
+MUST_CHECK enum status log_files_open(struct log_files *files, struct diag *diag);
 /* Opens both files again by name, after an operator has moved them away. Logs a failure. */
-void log_files_reopen(struct node *node);
+void log_files_reopen(struct log_files *files);
 /* Appends the whole lines among the last `bytes_max` bytes of rustydb.log. */
-void log_files_tail(struct node *node, size_t bytes_max, struct buf *out);
-/* Rotates each file that is too large or a day old. One thread only; logs a failure. */
-void log_files_rotate(struct node *node);
+void log_files_tail(struct log_files *files, size_t bytes_max, struct buf *out);
+/* Appends a line to slow-query.log, in one write. */
+void log_files_write_slow(struct log_files *files, const struct slow_statement *slow);

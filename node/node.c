@@ -1,7 +1,7 @@
 /* node.c: putting a node together and taking it apart, in the one order that works.
  *
  * Up:   settings -> directories, log, lock -> identity -> store -> cluster (opened) -> sql ->
- *       upkeep -> lanes -> cluster (started) -> REST
+ *       tasks -> lanes -> cluster (started) -> REST
  * Down: the same backwards, with a checkpoint before the store closes.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/node.h"
@@ -13,13 +13,19 @@
 #include "cluster/membership/identity.h"
 #include "cluster/membership/restore_mark.h"
 #include "node/accounting/keeper.h"
+#include "node/auth/login.h"
+#include "node/background/checkpointer.h"
 #include "node/backup/archiver.h"
 #include "node/backup/restore_install.h"
 #include "node/backup/sources.h"
 #include "node/certificate.h"
+#include "node/client/frontend.h"
+#include "node/copies.h"
 #include "node/crashed_statements.h"
 #include "node/data_key.h"
 #include "node/file_modes.h"
+#include "node/integrity/integrity.h"
+#include "node/log_files.h"
 #include "node/maintenance/jobs.h"
 #include "node/metrics/capacity.h"
 #include "node/metrics/login_history.h"
@@ -28,8 +34,11 @@
 #include "node/operate/upgrade.h"
 #include "node/peer_calls.h"
 #include "node/rest/rest.h"
+#include "node/rpc/dispatcher.h"
 #include "node/secret.h"
 #include "node/seeds.h"
+#include "node/state_hashes.h"
+#include "node/switchover.h"
 #include "sql/exec/key_program.h"
 #include "storage/buffer/pages_work.h"
 #include "storage/page/pages_versions.h"
@@ -44,85 +53,49 @@
 #define STOP_PATIENCE_NS ((int64_t)10 * 1000 * 1000 * 1000)
 #define LEAVE_PATIENCE_NS ((int64_t)200 * 1000 * 1000)
 #define LOCK_PATIENCE_MS 3000
-#define SESSION_BYTES ((size_t)256 << 10)
 #define LOCK_RETRY_MS 20
 
 bool
 node_is_primary(struct node *node)
 {
-    return atomic_load_explicit(&node->primary, memory_order_relaxed);
+    return role_is_primary(node->services->role);
 }
 
 bool
 node_is_alive(struct node *node)
 {
-    struct cluster_state state;
-    cluster_state(node->cluster, &state);
-    return !state.damaged && !store_damaged(node->store);
+    return services_are_sound(node->services);
 }
 
 void
 node_request_stop(struct node *node)
 {
-    mutex_lock(&node->stop_mu);
-    node->stop_requested = true;
-    cond_broadcast(&node->stop_cond);
-    mutex_unlock(&node->stop_mu);
-}
-
-void
-node_request_renewal(struct node *node, const char *reason)
-{
-    log_info(&node->log, "node", "%s: this node begins anew", reason);
-    mutex_lock(&node->stop_mu);
-    node->renewed = true;
-    cond_broadcast(&node->stop_cond);
-    mutex_unlock(&node->stop_mu);
-}
-
-void
-node_request_restart(struct node *node)
-{
-    cluster_note_trouble(node->cluster, TROUBLE_STOPPING, true);
-    mutex_lock(&node->stop_mu);
-    atomic_store(&node->restarts, true);
-    cond_broadcast(&node->stop_cond);
-    mutex_unlock(&node->stop_mu);
+    lifecycle_request_stop(node->services->lifecycle);
 }
 
 const struct diag *
 node_fault(const struct node *node)
 {
-    return &node->fault;
+    return lifecycle_fault(node->services->lifecycle);
 }
 
 enum node_end
 node_wait(struct node *node)
 {
-    mutex_lock(&node->stop_mu);
-    while (!node->stop_requested && !node->damaged && !node->renewed &&
-           !atomic_load(&node->restarts)) {
-        cond_wait(&node->stop_cond, &node->stop_mu);
-    }
-    enum node_end end = node->damaged                  ? NODE_DAMAGED
-                        : node->stop_requested         ? NODE_STOPS
-                        : atomic_load(&node->restarts) ? NODE_RESTARTS
-                                                       : NODE_RENEWED;
-    mutex_unlock(&node->stop_mu);
-    return end;
+    return lifecycle_wait(node->services->lifecycle);
 }
 
 bool
 node_wants_repair(struct node *node)
 {
-    return atomic_load(&node->integrity.noted);
+    return repair_is_requested(node->integrity);
 }
 
 void
 node_leave_clients(struct node *node)
 {
-    if (!lanes_shut_clients(node, LEAVE_PATIENCE_NS)) {
-        log_info(&node->log, "node", "some clients were not told");
+    if (!lanes_shut_clients(node->frontend, LEAVE_PATIENCE_NS)) {
+        log_info(&node->services->log, "node", "some clients were not told");
     }
 }
 
@@ -131,11 +104,11 @@ node_leave_clients(struct node *node)
 static enum status
 make_directories(struct node *node, struct diag *diag)
 {
-    const char *const dirs[][2] = {{"data_dir", node->settings.paths_data_dir},
-                                   {"logs_dir", node->settings.paths_logs_dir},
-                                   {"run_dir", node->settings.paths_run_dir}};
+    const char *const dirs[][2] = {{"data_dir", node->services->settings.paths_data_dir},
+                                   {"logs_dir", node->services->settings.paths_logs_dir},
+                                   {"run_dir", node->services->settings.paths_run_dir}};
     for (size_t i = 0; i < ARRAY_SIZE(dirs); i++) {
-        enum status status = vfs_make_dir(node->env.vfs, dirs[i][1], diag);
+        enum status status = vfs_make_dir(node->services->env.vfs, dirs[i][1], diag);
         if (status != STATUS_OK) {
             diag_hint(diag, "Make this folder for the server's user, or change [paths] %s.",
                       dirs[i][0]);
@@ -149,12 +122,12 @@ static enum status
 open_log(struct node *node, struct diag *diag)
 {
     if (node->world != NULL) {
-        logger_deinit(&node->log);
-        logger_init(&node->log, node->env.clock, node->settings.instance_name,
-                    node->world->log_fd);
+        logger_deinit(&node->services->log);
+        logger_init(&node->services->log, node->services->env.clock,
+                    node->services->settings.instance_name, node->world->log_fd);
         return STATUS_OK;
     }
-    return log_files_open(node, diag);
+    return log_files_open(node->log_files, diag);
 }
 
 /* The directory itself: a file made for the lock is taken for a left-over and removed, and a
@@ -162,8 +135,8 @@ open_log(struct node *node, struct diag *diag)
 static enum status
 lock_data(struct node *node, struct diag *diag)
 {
-    const char *path = node->settings.paths_data_dir;
-    TRY(vfs_open(node->env.vfs, path, VFS_READ, &node->data_lock, diag));
+    const char *path = node->services->settings.paths_data_dir;
+    TRY(vfs_open(node->services->env.vfs, path, VFS_READ, &node->data_lock, diag));
     /* A server that was just killed holds its files until its last write to disk has ended. */
     enum status status = vfs_lock(node->data_lock, NULL);
     for (int waited_ms = 0; status == STATUS_CONFLICT && waited_ms < LOCK_PATIENCE_MS;
@@ -177,8 +150,9 @@ lock_data(struct node *node, struct diag *diag)
         diag_hint(diag, "Stop it first, or give this instance a home of its own.");
         return status;
     }
-    return status == STATUS_OK ? link_locks_take(node->env.vfs, path, &node->link_locks, diag)
-                               : diag_errno(diag, EIO, "lock \"%s\"", path);
+    return status == STATUS_OK
+               ? link_locks_take(node->services->env.vfs, path, &node->link_locks, diag)
+               : diag_errno(diag, EIO, "lock \"%s\"", path);
 }
 
 /* For operators and rusty-db-cluster; the lock, not this file, keeps a second server out. */
@@ -188,31 +162,31 @@ write_pid(struct node *node, struct diag *diag)
     char text[24];
     int pid = node->world != NULL ? 1 : (int)getpid(); /* the same in each run of a seed */
     int size = snprintf(text, sizeof(text), "%d\n", pid);
-    return vfs_write_file(node->env.vfs, node->settings.paths_run_dir, "rustydb.pid", text,
-                          (size_t)size, diag);
+    return vfs_write_file(node->services->env.vfs, node->services->settings.paths_run_dir,
+                          "rustydb.pid", text, (size_t)size, diag);
 }
 
 static enum status
 read_entry(void *arg, uint64_t index, struct buf *bytes_out, struct diag *diag)
 {
     struct node *node = arg;
-    return cluster_read_entry(node->cluster, index, bytes_out, diag);
+    return cluster_read_entry(node->services->cluster, index, bytes_out, diag);
 }
 
 static enum status
 log_durable(void *arg, uint64_t index, struct diag *diag)
 {
     struct node *node = arg;
-    return cluster_log_durable(node->cluster, index, diag);
+    return cluster_log_durable(node->services->cluster, index, diag);
 }
 
 /* The server records this, because a directory can also be replaced without our tools. */
 static void
 audit_new_directory(struct node *node)
 {
-    const char *dir = node->settings.paths_data_dir;
-    bool is_restored = restore_mark_read(&node->env, dir) == RESTORE_COMPLETE;
-    audit_write(node->audit,
+    const char *dir = node->services->settings.paths_data_dir;
+    bool is_restored = restore_mark_read(&node->services->env, dir) == RESTORE_COMPLETE;
+    audit_write(node->services->audit,
                 &(struct audit_event){.action = is_restored ? "restore" : "new-directory",
                                       .status = "ok",
                                       .detail = dir});
@@ -222,9 +196,9 @@ static uint32_t
 pool_pages(struct node *node)
 {
     struct diag warning = {0};
-    uint32_t pages = settings_pool_pages(&node->settings, &warning);
-    if (pages < node->settings.storage_buffer_pool_pages) {
-        log_warning(&node->log, "node", "%s", warning.message);
+    uint32_t pages = settings_pool_pages(&node->services->settings, &warning);
+    if (pages < node->services->settings.storage_buffer_pool_pages) {
+        log_warning(&node->services->log, "node", "%s", warning.message);
     }
     return pages;
 }
@@ -232,45 +206,47 @@ pool_pages(struct node *node)
 static enum status
 open_store(struct node *node, struct diag *diag)
 {
-    const struct settings *settings = &node->settings;
-    TRY(restore_before_start(&node->env, settings->paths_data_dir, diag));
-    TRY(data_key_open(&node->env, settings, &node->env.cipher, diag));
-    if (node->audit != NULL && !identity_exists(&node->env, settings->paths_data_dir)) {
+    const struct settings *settings = &node->services->settings;
+    TRY(restore_before_start(&node->services->env, settings->paths_data_dir, diag));
+    TRY(data_key_open(&node->services->env, settings, &node->services->env.cipher, diag));
+    if (node->services->audit != NULL &&
+        !identity_exists(&node->services->env, settings->paths_data_dir)) {
         audit_new_directory(node);
     }
-    TRY(cluster_identity(&node->env, settings->paths_data_dir,
+    TRY(cluster_identity(&node->services->env, settings->paths_data_dir,
                          settings->clustering_cluster_name, settings->instance_name,
-                         &node->identity, diag));
-    TRY(cluster_install(&node->env, settings->paths_data_dir, diag));
-    TRY(rewind_store(node, diag));
-    TRY(integrity_load(node, diag));
-    struct store_options options = {.env = &node->env,
+                         &node->services->identity, diag));
+    TRY(cluster_install(&node->services->env, settings->paths_data_dir, diag));
+    TRY(rewind_store(node->services, diag));
+    TRY(integrity_load(node->integrity, diag));
+    struct store_options options = {.env = &node->services->env,
                                     .dir = settings->paths_data_dir,
                                     .page_size = (uint32_t)settings->storage_page_size,
                                     .pool_pages = pool_pages(node),
-                                    .origin = node->identity.id,
-                                    .incarnation = node->identity.incarnation,
+                                    .origin = node->services->identity.id,
+                                    .incarnation = node->services->identity.incarnation,
                                     .read_entry = read_entry,
                                     .log_durable = log_durable,
                                     .log_arg = node,
-                                    .on_damage = node_store_damaged,
+                                    .on_damage = node__store_damaged,
                                     .damage_arg = node,
                                     .key_programs = &sql_key_programs,
-                                    .for_repair = repair_is_due(&node->integrity.note)};
-    enum status status = store_open(&options, &node->store, diag);
+                                    .for_repair = repair_runs(node->integrity)};
+    enum status status = store_open(&options, &node->services->store, diag);
     if (status == STATUS_CORRUPT && options.for_repair) {
-        cluster_mark_damaged(&node->env, node->integrity.dir, diag); /* beyond repair */
+        repair_give_up(node->integrity, diag);
     }
     TRY(status);
-    if (store_applied_commit_time_us(node->store) != 0) { /* else the log will tell */
-        TRY(release_check_cluster(pages_versions(store_pages(node->store)).cluster, diag));
+    if (store_applied_commit_time_us(node->services->store) != 0) { /* else the log will tell */
+        TRY(release_check_cluster(pages_versions(store_pages(node->services->store)).cluster,
+                                  diag));
     }
-    store_set_propose(node->store, node_propose, node);
+    store_set_propose(node->services->store, node__propose, node);
     uint64_t position;
     struct hash128 hash;
-    store_state_hash(node->store, &position, &hash);
+    store_state_hash(node->services->store, &position, &hash);
     if (position != 0) { /* nothing may follow for long, and others ask for it */
-        state_hashes_note(&node->state_hashes, position, hash);
+        state_hashes_note(node->state_hashes, position, hash);
     }
     return STATUS_OK;
 }
@@ -280,7 +256,7 @@ segment_bytes(const struct node *node)
 {
     return node->world != NULL && node->world->segment_bytes != 0
                ? node->world->segment_bytes
-               : (uint64_t)node->settings.wal_max_segment_mb << 20;
+               : (uint64_t)node->services->settings.wal_max_segment_mb << 20;
 }
 
 static uint64_t
@@ -288,15 +264,16 @@ keep_bytes(const struct node *node)
 {
     return node->world != NULL && node->world->keep_bytes != 0
                ? node->world->keep_bytes
-               : (uint64_t)node->settings.wal_keep_mb << 20;
+               : (uint64_t)node->services->settings.wal_keep_mb << 20;
 }
 
 static int64_t
 page_call_ns(void *arg)
 {
     struct node *node = arg;
-    int64_t page_ns = pages_look_at_disk_calls(store_pages(node->store));
-    int64_t log_ns = logger_look(&node->log), audit_ns = audit_look(node->audit);
+    int64_t page_ns = pages_look_at_disk_calls(store_pages(node->services->store));
+    int64_t log_ns = logger_look(&node->services->log),
+            audit_ns = audit_look(node->services->audit);
     int64_t file_ns = MAX(log_ns, audit_ns);
     return MAX(page_ns, file_ns);
 }
@@ -304,24 +281,25 @@ page_call_ns(void *arg)
 static enum status
 open_cluster(struct node *node, struct diag *diag)
 {
-    const struct settings *settings = &node->settings;
+    const struct settings *settings = &node->services->settings;
     struct member founders[CLUSTER_MEMBERS_MAX];
     unsigned founder_count = 0;
-    TRY(seeds_load(node->env.vfs, settings, founders, &founder_count, diag));
-    TRY(secret_read(settings, &node->arena, &node->secret, diag));
-    if (node->secret.size == 0 && founder_count > 1 && node->env.tls == NULL) {
-        log_warning(&node->log, "node",
+    TRY(seeds_load(node->services->env.vfs, settings, founders, &founder_count, diag));
+    TRY(secret_read(settings, &node->services->arena, &node->services->secret, diag));
+    if (node->services->secret.size == 0 && founder_count > 1 &&
+        node->services->env.tls == NULL) {
+        log_warning(&node->services->log, "node",
                     "no [clustering] secret_file is set: whoever can reach the peer ports of "
                     "this machine can speak as a member");
     }
     struct release_text version = release_text(release_running()->version);
     struct cluster_options options = {
-        .env = &node->env,
+        .env = &node->services->env,
         .data_dir = settings->paths_data_dir,
         .cluster_name = settings->clustering_cluster_name,
         .node_name = settings->instance_name,
         .version = version.text,
-        .secret = node->secret,
+        .secret = node->services->secret,
         .listen_host = settings->server_listen_host,
         .peer_port = (uint16_t)settings->clustering_listen_port,
         .sql_port = (uint16_t)settings->server_listen_port,
@@ -334,132 +312,101 @@ open_cluster(struct node *node, struct diag *diag)
         .mark_sync_interval_ms = settings->wal_mark_sync_interval_ms,
         .heartbeat_ms = settings->clustering_heartbeat_ms,
         .election_timeout_ms = settings->clustering_election_timeout_ms,
-        .applied_index = store_applied_index(node->store),
-        .applied_term = store_applied_term(node->store),
-        .apply = &node_apply_ops,
-        .checkpoint = &node_checkpoint_ops,
-        .members = &node_member_ops,
+        .applied_index = store_applied_index(node->services->store),
+        .applied_term = store_applied_term(node->services->store),
+        .apply = &node__apply_ops,
+        .checkpoint = &copies_ops,
+        .checkpoint_arg = node->copies,
+        .members = &member_admin_ops,
+        .members_arg = node->member_admin,
         .page_call_ns = page_call_ns,
         .arg = node,
     };
-    TRY(cluster_open(&options, &node->cluster, diag));
-    cluster_on_request(node->cluster, peer_calls_dispatch, node);
-    node_tell_versions(node);
-    integrity_announce(node);
-    history_open(node);
+    TRY(cluster_open(&options, &node->services->cluster, diag));
+    cluster_on_request(node->services->cluster, dispatcher_receive, node->dispatcher);
+    node__tell_versions(node);
+    integrity_announce(node->integrity);
+    history_open(node->history);
     return STATUS_OK;
 }
 
 static enum status
 open_engine(struct node *node, struct diag *diag)
 {
-    node_host_init(node);
+    node__init_host(node);
     struct sql_options options = {
-        .store = node->store,
+        .store = node->services->store,
         .host = &node->host,
         .host_arg = node,
-        .env = &node->env,
-        .cluster_name = node->settings.clustering_cluster_name,
-        .node_name = node->settings.instance_name,
-        .data_dir = node->settings.paths_data_dir,
+        .env = &node->services->env,
+        .cluster_name = node->services->settings.clustering_cluster_name,
+        .node_name = node->services->settings.instance_name,
+        .data_dir = node->services->settings.paths_data_dir,
         .max_standbys = CLUSTER_MEMBERS_MAX - 1,
-        .origin = node->identity.id,
-        .reserved_connections = (unsigned)node->settings.server_superuser_reserved_connections,
-        .max_connections = (unsigned)node->settings.server_max_connections};
-    return sql_engine_open(&options, &node->engine, diag);
-}
-
-/* Clients, as many again that have not said who they are, and routers of other nodes; fewer
- * where the limit of open files is low. */
-static unsigned
-connections_max(struct node *node)
-{
-    const struct settings *settings = &node->settings;
-    unsigned wanted = (unsigned)settings->server_max_connections * (CLUSTER_MEMBERS_MAX + 1);
-    if (node->world != NULL) {
-        return wanted;
-    }
-    unsigned possible = descriptors_for_clients(settings);
-    if (possible < (unsigned)settings->server_max_connections) {
-        log_warning(&node->log, "node",
-                    "the limit of open files allows %u connections, not max_connections = %lld",
-                    possible, (long long)settings->server_max_connections);
-    }
-    return MIN(wanted, possible);
-}
-
-/* An idle session that has run a few statements counts for less than SESSION_BYTES. */
-static void
-open_client_memory(struct node *node)
-{
-    const struct settings *settings = &node->settings;
-    size_t set = (size_t)settings->server_client_memory_mb << 20;
-    size_t limit = set == 0 ? memory_budget_default() : set;
-    size_t wanted = (size_t)settings->server_max_connections * SESSION_BYTES;
-    memory_budget_init(&node->client_memory, limit);
-    node->client_memory.account_limit_bytes = (size_t)settings->server_session_memory_mb << 20;
-    if (limit < wanted) {
-        log_warning(
-            &node->log, "node",
-            "clients may use %zu MiB together, and max_connections = %lld idle sessions "
-            "alone may need %zu MiB",
-            limit >> 20, (long long)settings->server_max_connections, wanted >> 20);
-    }
+        .origin = node->services->identity.id,
+        .reserved_connections =
+            (unsigned)node->services->settings.server_superuser_reserved_connections,
+        .max_connections = (unsigned)node->services->settings.server_max_connections};
+    return sql_engine_open(&options, &node->services->engine, diag);
 }
 
 /* This precedes every write, so that a directory of another format stays as it is. */
 static enum status
 check_format(struct node *node, struct diag *diag)
 {
-    const char *path =
-        arena_printf(&node->arena, "%s/pages/root", node->settings.paths_data_dir);
-    return root_check_format(node->env.vfs, path, diag);
+    const char *path = arena_printf(&node->services->arena, "%s/pages/root",
+                                    node->services->settings.paths_data_dir);
+    return root_check_format(node->services->env.vfs, path, diag);
 }
 
+/* Up to the point where the data directory is this node's. */
 static enum status
-open_parts(struct node *node, struct diag *diag)
+open_files(struct node *node, struct diag *diag)
 {
-    TRY(certificate_open(&node->settings, &node->env.tls, diag));
-    TRY(logins_open(node, diag));
+    struct services *services = node->services;
+    TRY(certificate_open(&services->settings, &services->env.tls, diag));
+    TRY(logins_open(node->logins, diag));
     TRY(check_format(node, diag));
     TRY(make_directories(node, diag));
     TRY(open_log(node, diag));
     TRY(lock_data(node, diag));
     TRY(write_pid(node, diag));
-    if (node->world == NULL) {
-        file_modes_check(&node->settings, &node->log);
+    if (!services->is_simulated) {
+        file_modes_check(&services->settings, &services->log);
     }
-    if (node->settings.server_insecure) {
-        log_warning(&node->log, "node",
+    if (services->settings.server_insecure) {
+        log_warning(&services->log, "node",
                     "[server] insecure is set: other machines may be served without TLS or "
                     "authentication");
     }
-    TRY(audit_open(&node->env, &node->settings, &node->audit, diag));
-    open_client_memory(node);
-    node->side_calls = node->world == NULL ? side_calls_new() : NULL;
-    clients_init(&node->clients, connections_max(node),
-                 node->world != NULL ? node->env.seed | 1 : 0);
-    node->clients_made = true;
-    crashed_statements_open(node);
+    return audit_open(&services->env, &services->settings, &services->audit, diag);
+}
+
+static enum status
+open_parts(struct node *node, struct diag *diag)
+{
+    TRY(open_files(node, diag));
+    frontend_open(node->frontend);
+    crashed_statements_open(node->crashed_statements);
     TRY(open_store(node, diag));
     TRY(open_cluster(node, diag));
     TRY(open_engine(node, diag));
-    keeper_open(node);
-    capacity_open(node);
-    login_history_open(node);
-    backup_records_open(node);
-    backup_sources_open(node);
-    TRY(archiver_start(node, diag));
-    jobs_open(node);
-    TRY(upkeep_start(node, diag));
-    node->upkeep_runs = true;
+    keeper_open(node->keeper);
+    capacity_open(node->measurements);
+    login_history_open(node->login_history);
+    backup_records_open(node->backup_records);
+    TRY(archiver_start(node->archiver, diag));
+    jobs_open(node->jobs, node->checkpointer, node->tablespaces);
+    TRY(node__start_tasks(node, diag));
+    TRY(dispatcher_start(node->dispatcher, diag));
     if (node->world == NULL || !node->world->without_rest) {
-        TRY(rest_open(node, diag));
+        TRY(node__open_rest(node, diag));
     }
-    TRY(lanes_start(node, diag));
-    TRY(cluster_start(node->cluster, diag));
+    TRY(lanes_start(node->frontend, node->world != NULL ? MAX(node->world->lane_count, 1U) : 0,
+                    diag));
+    TRY(cluster_start(node->services->cluster, diag));
     node->cluster_runs = true;
-    return node->rest != NULL ? rest_start(node, diag) : STATUS_OK;
+    return node->rest != NULL ? rest_start(node->rest, diag) : STATUS_OK;
 }
 
 static struct env
@@ -478,23 +425,17 @@ env_of_machine(void)
 static void
 node_init(struct node *node, const struct node_world *world)
 {
+    struct services *services = node->services = calloc(1, sizeof(*services));
+    ASSERT(services != NULL);
     node->world = world;
-    node->env = world != NULL ? *world->env : env_of_machine();
-    node->env.log = &node->log;
-    log_files_init(&node->logs);
-    node->started_ns = clock_monotonic_ns(node->env.clock);
-    node->started_us = clock_wall_us(node->env.clock);
-    arena_init(&node->arena);
-    logger_init(&node->log, node->env.clock, "", STDERR_FILENO);
-    applied_waits_init(&node->applied_waits);
-    logins_init(&node->logins);
-    state_hashes_init(&node->state_hashes);
-    integrity_init(&node->integrity);
-    measurements_init(&node->measurements, world == NULL);
-    mutex_init(&node->lead_mu, LOCK_RANK_NODE);
-    mutex_init(&node->stop_mu, LOCK_RANK_LEAF);
-    tablespaces_init(&node->tablespaces);
-    cond_init(&node->stop_cond);
+    services->is_simulated = world != NULL;
+    services->env = world != NULL ? *world->env : env_of_machine();
+    services->env.log = &services->log;
+    services->started_ns = clock_monotonic_ns(services->env.clock);
+    services->started_us = clock_wall_us(services->env.clock);
+    arena_init(&services->arena);
+    logger_init(&services->log, services->env.clock, "", STDERR_FILENO);
+    node__make_modules(node);
 }
 
 static bool end_work(struct node *node);
@@ -514,8 +455,8 @@ node_open_in(const struct node_world *world, const char *home, struct node **nod
     struct node *node = calloc(1, sizeof(*node));
     ASSERT(node != NULL);
     node_init(node, world);
-    enum status status =
-        settings_load(node->env.vfs, home, &node->arena, &node->settings, diag);
+    enum status status = settings_load(node->services->env.vfs, home, &node->services->arena,
+                                       &node->services->settings, diag);
     if (status == STATUS_OK) {
         status = open_parts(node, diag);
     }
@@ -524,10 +465,11 @@ node_open_in(const struct node_world *world, const char *home, struct node **nod
         node_free(node);
         return status;
     }
-    log_info(&node->log, "node", "RustyDB %s serves SQL on %s:%lld, REST on %lld",
-             release_text(release_running()->version).text, node->settings.server_listen_host,
-             (long long)node->settings.server_listen_port,
-             (long long)node->settings.server_api_port);
+    log_info(&node->services->log, "node", "RustyDB %s serves SQL on %s:%lld, REST on %lld",
+             release_text(release_running()->version).text,
+             node->services->settings.server_listen_host,
+             (long long)node->services->settings.server_listen_port,
+             (long long)node->services->settings.server_api_port);
     node->world = NULL;
     *node_out = node;
     return STATUS_OK;
@@ -540,22 +482,25 @@ node_open_in(const struct node_world *world, const char *home, struct node **nod
 static bool
 end_work(struct node *node)
 {
-    rest_stop(node);
-    bool quiet = !node->cluster_runs || lanes_shut_clients(node, STOP_PATIENCE_NS);
-    if (node->upkeep_runs) {
-        jobs_stop(node);
-        upkeep_stop(node);
-    }
+    struct services *services = node->services;
+    rest_stop(node->rest);
+    node->rest = NULL;
+    bool quiet = !node->cluster_runs || lanes_shut_clients(node->frontend, STOP_PATIENCE_NS);
+    jobs_stop(node->jobs);
+    scheduler_stop(services->scheduler);
+    dispatcher_stop(node->dispatcher);
+    integrity_stop(node->integrity);
     if (node->cluster_runs) {
-        cluster_stop(node->cluster);
+        cluster_stop(services->cluster);
     }
-    backup_sources_close(node);
-    archiver_stop(node);
-    if (node->store != NULL && node->cluster_runs && !node->damaged && !node->renewed &&
-        !node->integrity.note.pending) {
-        struct diag diag = {0};
-        STATUS_IGNORED(upkeep_checkpoint(node, &diag)); /* logged; the log has it all */
-        keeper_save(node);
+    backup_sources_stop(node->backup_sources);
+    archiver_stop(node->archiver);
+    if (node->cluster_runs && !lifecycle_has_reason(services->lifecycle, NODE_DAMAGED) &&
+        !lifecycle_has_reason(services->lifecycle, NODE_RENEWED) &&
+        !repair_is_pending(node->integrity)) {
+        struct diag diag = {0}; /* a failure is logged, and the log has everything */
+        STATUS_IGNORED(checkpointer_run_now(node->checkpointer, &diag));
+        keeper_save(node->keeper);
     }
     return quiet;
 }
@@ -563,61 +508,44 @@ end_work(struct node *node)
 static void
 node_free(struct node *node)
 {
-    lanes_stop(node);
-    side_calls_delete(node->side_calls);
-    if (node->engine != NULL) {
-        sql_engine_close(node->engine);
+    struct services *services = node->services;
+    frontend_stop(node->frontend);
+    if (services->engine != NULL) {
+        sql_engine_close(services->engine);
     }
-    if (node->store != NULL) {
-        store_close(node->store);
+    if (services->store != NULL) {
+        store_close(services->store);
     }
-    if (node->cluster != NULL) {
-        cluster_close(node->cluster);
+    if (services->cluster != NULL) {
+        cluster_close(services->cluster);
     }
-    keeper_close(node);
-    jobs_close(node);
-    crashed_statements_close(node);
-    history_close(node);
-    backup_records_close(node);
-    login_history_close(node);
-    capacity_close(node);
-    tls_close(node->env.tls);
-    audit_close(node->audit);
-    cipher_delete(node->env.cipher);
+    node__delete_modules(node);
+    tls_close(services->env.tls);
+    audit_close(services->audit);
+    cipher_delete(services->env.cipher);
     link_locks_release(&node->link_locks);
     vfs_close(node->data_lock);
-    if (node->clients_made) {
-        clients_deinit(&node->clients);
-    }
-    logins_deinit(&node->logins);
-    state_hashes_deinit(&node->state_hashes);
-    integrity_deinit(&node->integrity);
-    measurements_deinit(&node->measurements);
-    applied_waits_deinit(&node->applied_waits);
     if (node->cluster_runs) { /* else the log may be another server's */
-        log_info(&node->log, "node", "stopped");
+        log_info(&services->log, "node", "stopped");
     }
-    logger_deinit(&node->log);
-    log_files_deinit(&node->logs);
-    cond_deinit(&node->stop_cond);
-    tablespaces_deinit(&node->tablespaces);
-    mutex_deinit(&node->stop_mu);
-    mutex_deinit(&node->lead_mu);
-    arena_deinit(&node->arena);
+    logger_deinit(&services->log);
+    log_files_delete(node->log_files);
+    arena_deinit(&services->arena);
+    free(services);
     free(node);
 }
 
 bool
 node_close(struct node *node)
 {
-    log_info(&node->log, "node", "stopping");
-    cluster_note_trouble(node->cluster, TROUBLE_STOPPING, true);
-    switchover_away(node, "it is being stopped");
-    if (atomic_load(&node->restarts)) {
-        upgrade_drain(node);
+    log_info(&node->services->log, "node", "stopping");
+    cluster_note_trouble(node->services->cluster, TROUBLE_STOPPING, true);
+    switchover_away(node->switchover, "it is being stopped");
+    if (lifecycle_has_reason(node->services->lifecycle, NODE_RESTARTS)) {
+        upgrade_drain(node->upgrade);
     }
     if (!end_work(node)) {
-        log_warning(&node->log, "node", "stopped, though a statement has not ended");
+        log_warning(&node->services->log, "node", "stopped, though a statement has not ended");
         return false;
     }
     node_free(node);

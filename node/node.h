@@ -11,6 +11,7 @@
 #pragma once
 
 #include "base/status.h"
+#include "node/lifecycle.h"
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -40,10 +41,7 @@ MUST_CHECK bool node_close(struct node *node);
  * restart. */
 MUST_CHECK enum status node_reload(struct node *node, struct buf *waiting_out,
                                    struct diag *diag);
-/* Sleeps until one of them: node_request_stop(); damage; a checkpoint of another member has
- * come, with which the node is to be closed and opened again; an upgrade, for which it is to
- * be closed so that another binary can take its place (installed.h). */
-enum node_end { NODE_STOPS, NODE_DAMAGED, NODE_RENEWED, NODE_RESTARTS };
+/* Sleeps until the node is to be closed, and says why. */
 enum node_end node_wait(struct node *node);
 const struct diag *node_fault(const struct node *node); /* why it was NODE_DAMAGED */
 /* After NODE_DAMAGED: it is a bad page, which the node repairs when it is opened anew. */

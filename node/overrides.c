@@ -9,7 +9,7 @@
 #include "base/memory.h"
 #include "base/toml.h"
 #include "node/interval.h"
-#include "node/node_internal.h"
+#include "node/services.h"
 #include "sql/settings/settings_value.h"
 #include "sql/types/postgres_names.h"
 
@@ -20,7 +20,26 @@
 #include <strings.h>
 
 #define ALL_KEYS (-1)
-#define ANSWER_MS 10000
+
+struct override_request {
+    bool writes;   /* else it is only checked */
+    bool resets;   /* else it sets `value` */
+    int64_t value; /* 0 or 1 for a Boolean */
+    int key_no;    /* a row of settings.def; -1 with `resets`: all keys */
+};
+
+struct overrides {
+    struct services *services;
+    atomic_bool is_asking; /* a session of this node runs the statement */
+};
+
+struct overrides *
+overrides_new(struct services *services)
+{
+    struct overrides *overrides = arena_new(&services->arena, struct overrides);
+    overrides->services = services;
+    return overrides;
+}
 
 static const struct key {
     const char *section, *name, *full_name;
@@ -74,7 +93,7 @@ find_key(const char *name, int *no_out)
     return count;
 }
 
-/* ---- one node's file: upkeep ---- */
+/* ---- one node's file ---- */
 
 struct override_values {
     bool is_set[KEY_COUNT];
@@ -82,12 +101,13 @@ struct override_values {
 };
 
 static enum status
-read_values(struct node *node, struct arena *arena, struct override_values *values,
+read_values(struct overrides *overrides, struct arena *arena, struct override_values *values,
             struct diag *diag)
 {
     struct slice text;
     struct toml_document document;
-    TRY(settings_read_overrides(node->env.vfs, node->settings.home, arena, &text, diag));
+    TRY(settings_read_overrides(overrides->services->env.vfs,
+                                overrides->services->settings.home, arena, &text, diag));
     TRY(toml_parse(text, arena, &document, diag));
     for (unsigned i = 0; i < document.count; i++) {
         const struct toml_value *value = &document.values[i];
@@ -132,10 +152,10 @@ note_restart(void *arg, const char *section, const char *key)
 
 /* Takes over the keys that were changed, and no other edit of the configuration. */
 static void
-take_changed(struct node *node, const struct settings *fresh, const bool *changed,
+take_changed(struct overrides *overrides, const struct settings *fresh, const bool *changed,
              struct buf *outcome)
 {
-    struct settings wanted = node->settings;
+    struct settings wanted = overrides->services->settings;
     struct buf waiting = BUF_EMPTY;
     for (int no = 0; no < KEY_COUNT; no++) {
         if (changed[no]) {
@@ -143,7 +163,7 @@ take_changed(struct node *node, const struct settings *fresh, const bool *change
                    keys[no].kind == TOML_BOOLEAN ? sizeof(bool) : sizeof(int64_t));
         }
     }
-    settings_take(&node->settings, &wanted, note_restart, &waiting);
+    settings_take(&overrides->services->settings, &wanted, note_restart, &waiting);
     if (waiting.size == 0) {
         buf_append_text(outcome, "in force now; no reload or restart is needed");
     } else {
@@ -178,14 +198,14 @@ check_environment(const struct key *key, struct arena *arena, struct diag *diag)
 }
 
 static enum status
-carry_out(struct node *node, const struct override_request *request, struct arena *arena,
-          struct buf *outcome, struct diag *diag)
+carry_out(struct overrides *overrides, const struct override_request *request,
+          struct arena *arena, struct buf *outcome, struct diag *diag)
 {
     struct override_values before = {0}, after = {0};
     if (request->key_no == ALL_KEYS) { /* it also replaces a file that cannot be read */
-        STATUS_IGNORED(read_values(node, arena, &before, &(struct diag){0}));
+        STATUS_IGNORED(read_values(overrides, arena, &before, &(struct diag){0}));
     } else {
-        TRY(read_values(node, arena, &after, diag));
+        TRY(read_values(overrides, arena, &after, diag));
         before.is_set[request->key_no] = true;
         after.is_set[request->key_no] = !request->resets;
         after.value[request->key_no] = request->value;
@@ -195,17 +215,19 @@ carry_out(struct node *node, const struct override_request *request, struct aren
     struct slice text = arena_copy(arena, buf_slice(&formatted));
     buf_deinit(&formatted);
     struct settings fresh;
-    TRY(settings_load_with(node->env.vfs, node->settings.home, text, arena, &fresh, diag));
-    TRY(check_pool_fits(&node->settings, &fresh, diag));
+    TRY(settings_load_with(overrides->services->env.vfs, overrides->services->settings.home,
+                           text, arena, &fresh, diag));
+    TRY(check_pool_fits(&overrides->services->settings, &fresh, diag));
     if (!request->resets && request->key_no != ALL_KEYS) {
         TRY(check_environment(&keys[request->key_no], arena, diag));
     }
     if (request->writes) {
-        TRY(vfs_write_file(node->env.vfs, arena_printf(arena, "%s/conf", node->settings.home),
+        TRY(vfs_write_file(overrides->services->env.vfs,
+                           arena_printf(arena, "%s/conf", overrides->services->settings.home),
                            SETTINGS_OVERRIDES_NAME, text.data, text.size, diag));
-        audit_settings(node->audit, "reload", &fresh);
-        take_changed(node, &fresh, before.is_set, outcome);
-        log_info(&node->log, "node", "ALTER SYSTEM changed %s: %.*s",
+        audit_settings(overrides->services->audit, "reload", &fresh);
+        take_changed(overrides, &fresh, before.is_set, outcome);
+        log_info(&overrides->services->log, "node", "ALTER SYSTEM changed %s: %.*s",
                  request->key_no == ALL_KEYS ? "all keys" : keys[request->key_no].full_name,
                  (int)outcome->size, (const char *)outcome->data);
     }
@@ -213,43 +235,24 @@ carry_out(struct node *node, const struct override_request *request, struct aren
 }
 
 static void
-reply(struct node *node, struct peer_caller caller, bool succeeded, struct slice sentence)
+write_reply(bool succeeded, struct slice sentence, struct buf *out)
 {
-    struct buf bytes = BUF_EMPTY;
-    buf_u8(&bytes, succeeded);
-    buf_append(&bytes, sentence.data, sentence.size);
-    buf_u8(&bytes, 0);
-    peer_reply(node, caller, buf_slice(&bytes));
-    buf_deinit(&bytes);
+    buf_u8(out, succeeded);
+    buf_append(out, sentence.data, sentence.size);
+    buf_u8(out, 0);
 }
 
 void
-overrides_serve(struct node *node)
+overrides_refuse(struct buf *reply_out)
 {
-    struct overrides *overrides = &node->overrides;
-    if (!atomic_load(&overrides->has_request)) {
-        return;
-    }
-    struct peer_caller caller = overrides->caller;
-    struct override_request request = overrides->request;
-    atomic_store(&overrides->has_request, false);
-    struct arena arena;
-    struct buf outcome = BUF_EMPTY;
-    struct diag diag = {0};
-    arena_init(&arena);
-    bool succeeded = carry_out(node, &request, &arena, &outcome, &diag) == STATUS_OK;
-    reply(node, caller, succeeded,
-          succeeded ? buf_slice(&outcome) : slice_from_text(diag.message));
-    buf_deinit(&outcome);
-    arena_deinit(&arena);
+    write_reply(false, slice_from_text("it is busy with another ALTER SYSTEM"), reply_out);
 }
 
-/* The cluster loop must not touch files: upkeep answers. */
 void
-overrides_receive(struct node *node, struct peer_caller caller, struct slice body)
+overrides_answer(struct overrides *overrides, const struct peer_request *asked,
+                 struct buf *reply_out)
 {
-    struct overrides *overrides = &node->overrides;
-    struct reader in = reader_make(body);
+    struct reader in = reader_make(asked->body);
     struct override_request request = {.key_no = ALL_KEYS};
     request.writes = read_u8(&in) != 0;
     request.resets = read_u8(&in) != 0;
@@ -257,15 +260,18 @@ overrides_receive(struct node *node, struct peer_caller caller, struct slice bod
     const char *name = read_cstring(&in);
     if (name == NULL || (name[0] != '\0' && (find_key(name, &request.key_no) != 1 ||
                                              !may_override(&keys[request.key_no])))) {
-        reply(node, caller, false, slice_from_text("its version does not have this key"));
-    } else if (atomic_load(&overrides->has_request)) {
-        reply(node, caller, false, slice_from_text("it is busy with another ALTER SYSTEM"));
-    } else {
-        overrides->caller = caller;
-        overrides->request = request;
-        atomic_store(&overrides->has_request, true);
-        upkeep_want_watch(node);
+        write_reply(false, slice_from_text("its version does not have this key"), reply_out);
+        return;
     }
+    struct arena arena;
+    struct buf outcome = BUF_EMPTY;
+    struct diag diag = {0};
+    arena_init(&arena);
+    bool succeeded = carry_out(overrides, &request, &arena, &outcome, &diag) == STATUS_OK;
+    write_reply(succeeded, succeeded ? buf_slice(&outcome) : slice_from_text(diag.message),
+                reply_out);
+    buf_deinit(&outcome);
+    arena_deinit(&arena);
 }
 
 /* ---- the statement: a session ---- */
@@ -348,7 +354,7 @@ make_request(const struct node_key_change *change, struct override_request *requ
 }
 
 static enum status
-ask_all(struct node *node, const struct cluster_state *state,
+ask_all(struct overrides *overrides, const struct cluster_state *state,
         const struct override_request *request, struct waiter *waiter,
         struct peer_replies *replies_out, struct diag *diag)
 {
@@ -358,11 +364,9 @@ ask_all(struct node *node, const struct cluster_state *state,
     buf_u64(&body, (uint64_t)request->value);
     buf_append_text(&body, request->key_no == ALL_KEYS ? "" : keys[request->key_no].full_name);
     buf_u8(&body, 0);
-    struct peer_call call = {.kind = PEER_CALL_OVERRIDE,
-                             .body = buf_slice(&body),
-                             .timeout_ms = ANSWER_MS,
-                             .waiter = waiter};
-    enum status status = peer_call_all(node, state, &call, replies_out, diag);
+    struct peer_call call = {
+        .kind = PEER_CALL_OVERRIDE, .body = buf_slice(&body), .waiter = waiter};
+    enum status status = peer_call_all(overrides->services, state, &call, replies_out, diag);
     buf_deinit(&body);
     return status;
 }
@@ -378,13 +382,13 @@ sentence_of(const struct peer_answer *answer, bool *succeeded_out)
 
 /* Marks the members that have not answered as not connected: they are not asked to write. */
 static enum status
-check_everywhere(struct node *node, struct cluster_state *state,
+check_everywhere(struct overrides *overrides, struct cluster_state *state,
                  const struct override_request *request, struct waiter *waiter,
                  struct diag *diag)
 {
     struct peer_replies replies;
     enum status status = STATUS_OK;
-    TRY(ask_all(node, state, request, waiter, &replies, diag));
+    TRY(ask_all(overrides, state, request, waiter, &replies, diag));
     for (unsigned i = 0; i < state->member_count && status == STATUS_OK; i++) {
         bool succeeded = false;
         const char *sentence = sentence_of(&replies.of[i], &succeeded);
@@ -401,15 +405,15 @@ check_everywhere(struct node *node, struct cluster_state *state,
 }
 
 static enum status
-alter_everywhere(struct node *node, struct override_request *request, struct waiter *waiter,
-                 const struct node_key_change *change, struct diag *diag)
+alter_everywhere(struct overrides *overrides, struct override_request *request,
+                 struct waiter *waiter, const struct node_key_change *change, struct diag *diag)
 {
     struct cluster_state state;
     struct peer_replies replies;
-    cluster_state(node->cluster, &state);
-    TRY(check_everywhere(node, &state, request, waiter, diag));
+    cluster_state(overrides->services->cluster, &state);
+    TRY(check_everywhere(overrides, &state, request, waiter, diag));
     request->writes = true;
-    TRY(ask_all(node, &state, request, waiter, &replies, diag));
+    TRY(ask_all(overrides, &state, request, waiter, &replies, diag));
     for (unsigned i = 0; i < state.member_count; i++) {
         bool succeeded = false;
         const char *sentence = sentence_of(&replies.of[i], &succeeded);
@@ -422,19 +426,18 @@ alter_everywhere(struct node *node, struct override_request *request, struct wai
 }
 
 enum status
-overrides_alter(void *host_arg, struct waiter *waiter, const struct node_key_change *change,
-                struct diag *diag)
+overrides_alter(struct overrides *overrides, struct waiter *waiter,
+                const struct node_key_change *change, struct diag *diag)
 {
-    struct node *node = host_arg;
     struct override_request request;
     TRY(make_request(change, &request, diag));
-    if (atomic_exchange(&node->overrides.is_asking, true)) {
+    if (atomic_exchange(&overrides->is_asking, true)) {
         UNUSED(diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
                          "another ALTER SYSTEM is under way"));
         diag_hint(diag, "Repeat the statement when the other one has ended.");
         return STATUS_CONFLICT;
     }
-    enum status status = alter_everywhere(node, &request, waiter, change, diag);
-    atomic_store(&node->overrides.is_asking, false);
+    enum status status = alter_everywhere(overrides, &request, waiter, change, diag);
+    atomic_store(&overrides->is_asking, false);
     return status;
 }

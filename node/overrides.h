@@ -13,25 +13,10 @@
 #include "node/peer_calls.h"
 #include "sql/host.h"
 
-#include <stdatomic.h>
+struct overrides;
+struct services;
 
-struct override_request {
-    bool writes;   /* else it is only checked */
-    bool resets;   /* else it sets `value` */
-    int64_t value; /* 0 or 1 for a Boolean */
-    int key_no;    /* a row of settings.def; -1 with `resets`: all keys */
-};
-
-struct overrides {
-    atomic_bool is_asking; /* a session of this node runs the statement */
-    /* The cluster loop fills the next two while this is false; upkeep reads them while true. */
-    atomic_bool has_request;
-    struct peer_caller caller;
-    struct override_request request;
-};
-
+struct overrides *overrides_new(struct services *services);
 /* sql_host.alter_node_key; a session's thread. */
-MUST_CHECK enum status overrides_alter(void *host_arg, struct waiter *waiter,
+MUST_CHECK enum status overrides_alter(struct overrides *overrides, struct waiter *waiter,
                                        const struct node_key_change *change, struct diag *diag);
-/* Answers the request that waits, if there is one. Upkeep. */
-void overrides_serve(struct node *node);

@@ -1,7 +1,7 @@
 /* peer_calls.c: see peer_calls.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/peer_calls.h"
 #include "base/errors.h"
-#include "node/node_internal.h"
+#include "node/services.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -12,29 +12,9 @@
 /* ---- answering ---- */
 
 void
-peer_calls_dispatch(void *arg, uint64_t from_id, uint64_t request_no, struct slice request)
+peer_reply(struct services *services, struct peer_caller caller, struct slice reply)
 {
-    if (request.size == 0) {
-        return;
-    }
-    struct peer_caller caller = {.id = from_id, .request_no = request_no};
-    struct slice body = slice_make(request.data + 1, request.size - 1);
-    switch (request.data[0]) {
-#define PEER_CALL(name, number, handler)                                                       \
-    case number:                                                                               \
-        handler(arg, caller, body);                                                            \
-        break;
-#include "node/peer_calls.def"
-#undef PEER_CALL
-    default:
-        break;
-    }
-}
-
-void
-peer_reply(struct node *node, struct peer_caller caller, struct slice reply)
-{
-    cluster_reply(node->cluster, caller.id, caller.request_no, reply);
+    cluster_reply(services->cluster, caller.id, caller.request_no, reply);
 }
 
 /* ---- telling ---- */
@@ -48,34 +28,49 @@ ignore_reply(void *arg, enum status status, struct slice reply)
 }
 
 void
-peer_tell(struct node *node, uint64_t member_id, enum peer_call_kind kind, struct slice body)
+peer_tell(struct services *services, uint64_t member_id, enum peer_call_kind kind,
+          struct slice body)
 {
     struct buf request = BUF_EMPTY;
     buf_u8(&request, (uint8_t)kind);
     buf_append(&request, body.data, body.size);
-    cluster_ask(node->cluster, member_id, buf_slice(&request), 0, ignore_reply, NULL);
+    cluster_ask(services->cluster, member_id, buf_slice(&request), 0, ignore_reply, NULL);
     buf_deinit(&request);
 }
 
 void
-peer_tell_all(struct node *node, enum peer_call_kind kind, struct slice body)
+peer_tell_all(struct services *services, enum peer_call_kind kind, struct slice body)
 {
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
+    cluster_state(services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         if (state.members[i].connected && !state.members[i].self) {
-            peer_tell(node, state.members[i].member.id, kind, body);
+            peer_tell(services, state.members[i].member.id, kind, body);
         }
     }
 }
 
 /* ---- asking ---- */
 
+int64_t
+peer_call_timeout_ms(enum peer_call_kind kind)
+{
+    static const int32_t timeouts_ms[] = {
+#define PEER_CALL(name, number, timeout_ms, owner, handler) [number] = (timeout_ms),
+#define SLOW_PEER_CALL(name, number, timeout_ms, owner, handler, thread, limit, refusal)       \
+    [number] = (timeout_ms),
+#include "node/peer_calls.def"
+#undef PEER_CALL
+#undef SLOW_PEER_CALL
+    };
+    return timeouts_ms[kind];
+}
+
 /* The caller and each open question hold a reference, because a cancelled caller leaves before
  * the replies come. */
 struct call_round {
     atomic_int refs;
-    struct node *node;
+    struct services *services;
     uint64_t watched_id; /* the round ends if this member falls silent; 0: none */
     struct call_question {
         struct call_round *round;
@@ -122,26 +117,28 @@ answered(void *arg, enum status status, struct slice reply)
 
 /* An id of 0 is not asked. */
 static struct call_round *
-round_start(struct node *node, const uint64_t *ids, unsigned count,
+round_start(struct services *services, const uint64_t *ids, unsigned count,
             const struct peer_call *call)
 {
     struct call_round *round = calloc(1, sizeof(*round));
     ASSERT(round != NULL);
     mutex_init(&round->mu, LOCK_RANK_MAILBOX);
-    round->node = node;
+    round->services = services;
     round->waiter = call->waiter;
     waiter_arm(call->waiter);
     for (unsigned i = 0; i < count; i++) {
         round->open_count += ids[i] != 0;
     }
     atomic_init(&round->refs, (int)round->open_count + 1);
+    int64_t timeout_ms =
+        call->timeout_ms != 0 ? call->timeout_ms : peer_call_timeout_ms(call->kind);
     struct buf request = BUF_EMPTY;
     buf_u8(&request, (uint8_t)call->kind);
     buf_append(&request, call->body.data, call->body.size);
     for (unsigned i = 0; i < count; i++) {
         round->questions[i].round = round;
         if (ids[i] != 0) {
-            cluster_ask(node->cluster, ids[i], buf_slice(&request), call->timeout_ms, answered,
+            cluster_ask(services->cluster, ids[i], buf_slice(&request), timeout_ms, answered,
                         &round->questions[i]);
         }
     }
@@ -154,14 +151,15 @@ static bool
 waits_in_vain(const struct call_round *round)
 {
     struct cluster_state state;
-    cluster_state(round->node->cluster, &state);
+    cluster_state(round->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         if (state.members[i].member.id == round->watched_id && round->watched_id != 0 &&
-            !member_is_reached(&state.members[i], clock_monotonic_ns(round->node->env.clock))) {
+            !member_is_reached(&state.members[i],
+                               clock_monotonic_ns(round->services->env.clock))) {
             return true;
         }
     }
-    return cluster_has_dropped_out(round->node->cluster);
+    return cluster_has_dropped_out(round->services->cluster);
 }
 
 /* Gives the caller's reference back. */
@@ -175,7 +173,7 @@ round_finish(struct call_round *round, struct peer_replies *replies_out, struct 
     unsigned vain_count = 0;
     while (round->open_count > 0 && status == STATUS_OK && vain_count < LOOKS_IN_VAIN) {
         mutex_unlock(&round->mu);
-        status = waiter_wait(waiter, clock_monotonic_ns(round->node->env.clock) + LOOK_NS);
+        status = waiter_wait(waiter, clock_monotonic_ns(round->services->env.clock) + LOOK_NS);
         if (status == STATUS_TIMEOUT) {
             vain_count = waits_in_vain(round) ? vain_count + 1 : 0;
             status = STATUS_OK;
@@ -208,23 +206,23 @@ finish_single(struct call_round *round, struct buf *reply_out, struct diag *diag
 }
 
 enum status
-peer_call(struct node *node, uint64_t member_id, const struct peer_call *call,
+peer_call(struct services *services, uint64_t member_id, const struct peer_call *call,
           struct buf *reply_out, struct diag *diag)
 {
-    return finish_single(round_start(node, &member_id, 1, call), reply_out, diag);
+    return finish_single(round_start(services, &member_id, 1, call), reply_out, diag);
 }
 
 enum status
-peer_call_while_heard(struct node *node, uint64_t member_id, const struct peer_call *call,
-                      struct buf *reply_out, struct diag *diag)
+peer_call_while_heard(struct services *services, uint64_t member_id,
+                      const struct peer_call *call, struct buf *reply_out, struct diag *diag)
 {
-    struct call_round *round = round_start(node, &member_id, 1, call);
+    struct call_round *round = round_start(services, &member_id, 1, call);
     round->watched_id = member_id;
     return finish_single(round, reply_out, diag);
 }
 
 enum status
-peer_call_all(struct node *node, const struct cluster_state *state,
+peer_call_all(struct services *services, const struct cluster_state *state,
               const struct peer_call *call, struct peer_replies *replies_out, struct diag *diag)
 {
     uint64_t ids[CLUSTER_MEMBERS_MAX] = {0};
@@ -232,5 +230,6 @@ peer_call_all(struct node *node, const struct cluster_state *state,
         const struct member_state *member = &state->members[i];
         ids[i] = member->self ? state->id : member->connected ? member->member.id : 0;
     }
-    return round_finish(round_start(node, ids, state->member_count, call), replies_out, diag);
+    return round_finish(round_start(services, ids, state->member_count, call), replies_out,
+                        diag);
 }

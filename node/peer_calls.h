@@ -2,55 +2,71 @@
  *
  * A request is one byte for its kind, then a body. A node ignores kinds that it does not know,
  * so the caller sees a timeout.
- * Thread: calls block, so any thread but the cluster loop; handlers run on the cluster loop.
- * See:    peer_calls.def, docs/protocol/peer.md.
+ * Thread: calls block, so any thread but the cluster loop; see peer_calls.def for handlers.
+ * See:    rpc/dispatcher.h, docs/protocol/peer.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "cluster/cluster.h"
 
-struct node;
+struct services;
 
 enum peer_call_kind {
-#define PEER_CALL(name, number, handler) PEER_CALL_##name = (number),
+#define PEER_CALL(name, number, timeout_ms, owner, handler) PEER_CALL_##name = (number),
+#define SLOW_PEER_CALL(name, number, timeout_ms, owner, handler, thread, limit, refusal)       \
+    PEER_CALL_##name = (number),
 #include "node/peer_calls.def"
 #undef PEER_CALL
+#undef SLOW_PEER_CALL
 };
 
-/* A handler must not block. It answers by peer_reply(), now or later; `body` is borrowed. */
 struct peer_caller {
     uint64_t id, request_no;
 };
-#define PEER_CALL(name, number, handler)                                                       \
-    void handler(struct node *node, struct peer_caller caller, struct slice body);
+/* What the handler of a slow call gets. */
+struct peer_request {
+    uint64_t member_id;
+    struct slice body;
+    struct waiter
+        *waiter; /* the same for all requests of the kind; cancelled when the node stops */
+};
+
+/* A handler on the cluster loop answers by peer_reply(), now or later, and only borrows `body`.
+ * The handler of a slow call, and its refusal, append the reply to `reply_out`. */
+#define PEER_CALL(name, number, timeout_ms, owner, handler)                                    \
+    struct owner;                                                                              \
+    void handler(struct owner *, struct peer_caller caller, struct slice body);
+#define SLOW_PEER_CALL(name, number, timeout_ms, owner, handler, thread, limit, refusal)       \
+    struct owner;                                                                              \
+    void handler(struct owner *, const struct peer_request *request, struct buf *reply_out);   \
+    void refusal(struct buf *reply_out);
 #include "node/peer_calls.def"
 #undef PEER_CALL
+#undef SLOW_PEER_CALL
 
-void peer_reply(struct node *node, struct peer_caller caller, struct slice reply);
-/* peer_request_fn; arg is the node. */
-void peer_calls_dispatch(void *arg, uint64_t from_id, uint64_t request_no,
-                         struct slice request);
+void peer_reply(struct services *services, struct peer_caller caller, struct slice reply);
+int64_t peer_call_timeout_ms(enum peer_call_kind kind); /* of its row */
 
 /* Sends a request to one member, or to the other connected ones, and wants no reply. Never
  * blocks. */
-void peer_tell(struct node *node, uint64_t member_id, enum peer_call_kind kind,
+void peer_tell(struct services *services, uint64_t member_id, enum peer_call_kind kind,
                struct slice body);
-void peer_tell_all(struct node *node, enum peer_call_kind kind, struct slice body);
+void peer_tell_all(struct services *services, enum peer_call_kind kind, struct slice body);
 
 struct peer_call {
     enum peer_call_kind kind;
     struct slice body;
-    int64_t timeout_ms;
     struct waiter *waiter;
+    int64_t timeout_ms; /* 0: that of its row */
 };
 
 /* Asks one member, which may be this node, and replaces *reply_out with its reply.
  * STATUS_TIMEOUT leaves the diag alone. */
-MUST_CHECK enum status peer_call(struct node *node, uint64_t member_id,
+MUST_CHECK enum status peer_call(struct services *services, uint64_t member_id,
                                  const struct peer_call *call, struct buf *reply_out,
                                  struct diag *diag);
 /* The same for a long timeout: STATUS_TIMEOUT comes as soon as the member has fallen silent. */
-MUST_CHECK enum status peer_call_while_heard(struct node *node, uint64_t member_id,
+MUST_CHECK enum status peer_call_while_heard(struct services *services, uint64_t member_id,
                                              const struct peer_call *call,
                                              struct buf *reply_out, struct diag *diag);
 
@@ -62,7 +78,8 @@ struct peer_replies {
 };
 /* Asks all connected members at once, this node too. Fails only if the wait does; then
  * *replies_out holds nothing. */
-MUST_CHECK enum status peer_call_all(struct node *node, const struct cluster_state *state,
+MUST_CHECK enum status peer_call_all(struct services *services,
+                                     const struct cluster_state *state,
                                      const struct peer_call *call,
                                      struct peer_replies *replies_out, struct diag *diag);
 void peer_replies_deinit(struct peer_replies *replies);

@@ -1,9 +1,14 @@
 /* reload.c: logs and configuration of a running server, read or opened again (SIGHUP).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/tls.h"
+#include "node/auth/login.h"
 #include "node/backup/archiver.h"
-#include "node/certificate.h"
 #include "node/data_key.h"
+#include "node/log_files.h"
 #include "node/node_internal.h"
+#include "node/rest/rest.h"
+
+#include <stdio.h>
 
 #define TURN_POLL_US 1000
 
@@ -17,11 +22,68 @@ static void
 note_stays(void *arg, const char *section, const char *key)
 {
     const struct waiting_keys *waiting = arg;
-    log_warning(&waiting->node->log, "node",
+    log_warning(&waiting->node->services->log, "node",
                 "[%s] %s has changed: that counts from the next start on", section, key);
     if (waiting->names != NULL) {
         buf_printf(waiting->names, "%s.%s%c", section, key, 0);
     }
+}
+
+static enum status
+reload_lists(struct services *services, struct diag *diag)
+{
+    char detail[32];
+    enum status status = tls_reload_lists(services->env.tls, diag);
+    snprintf(detail, sizeof(detail), "revoked_count=%u", tls_revoked_count(services->env.tls));
+    audit_write(services->audit,
+                &(struct audit_event){.action = "revocations",
+                                      .status = status == STATUS_OK ? "ok" : diag->sqlstate,
+                                      .detail = detail});
+    if (status == STATUS_OK) {
+        log_info(&services->log, "node", "the revocation lists were read again, %s", detail);
+    } else {
+        log_warning(&services->log, "node", "the revocation lists stay as they were: %s",
+                    diag->message);
+    }
+    return status;
+}
+
+static enum status
+reload_own(struct node *node, struct diag *diag)
+{
+    struct services *services = node->services;
+    enum status status = tls_reload(services->env.tls, diag);
+    status = status == STATUS_OK ? rest_reload(node->rest, diag) : status;
+    struct time_text expiry = wall_time_text(tls_expiry_s(services->env.tls) * 1000000);
+    audit_write(services->audit,
+                &(struct audit_event){.action = "certificate",
+                                      .status = status == STATUS_OK ? "ok" : diag->sqlstate,
+                                      .detail = expiry.text});
+    if (status == STATUS_OK) {
+        log_info(&services->log, "node", "the certificate was read again");
+    } else {
+        log_warning(&services->log, "node", "the certificate stays as it was: %s",
+                    diag->message);
+    }
+    return status;
+}
+
+/* A mistake in one of the two must not hold up the other. */
+static enum status
+reload_certificate(struct node *node, struct diag *diag)
+{
+    struct services *services = node->services;
+    struct diag of_lists = {0};
+    if (services->env.tls == NULL) {
+        return STATUS_OK;
+    }
+    enum status lists_status = reload_lists(services, &of_lists),
+                status = reload_own(node, diag);
+    if (lists_status != STATUS_OK) {
+        *diag = of_lists;
+        return lists_status;
+    }
+    return status;
 }
 
 static void
@@ -29,27 +91,30 @@ reload(struct node *node, struct buf *waiting_out, struct diag *diag)
 {
     struct settings fresh;
     struct arena arena;
-    STATUS_IGNORED(vfs_make_dir(node->env.vfs, node->settings.paths_logs_dir, NULL));
-    log_files_reopen(node);
-    audit_reopen(node->audit);
+    STATUS_IGNORED(
+        vfs_make_dir(node->services->env.vfs, node->services->settings.paths_logs_dir, NULL));
+    log_files_reopen(node->log_files);
+    audit_reopen(node->services->audit);
     struct diag of_certificate = {0}, of_key = {0};
-    STATUS_IGNORED(certificate_reload(node, &of_certificate));
-    STATUS_IGNORED(data_key_rewrap(&node->env, &node->settings, &of_key));
+    STATUS_IGNORED(reload_certificate(node, &of_certificate));
+    STATUS_IGNORED(data_key_rewrap(&node->services->env, &node->services->settings, &of_key));
     arena_init(&arena);
-    if (settings_load(node->env.vfs, node->settings.home, &arena, &fresh, diag) == STATUS_OK &&
+    if (settings_load(node->services->env.vfs, node->services->settings.home, &arena, &fresh,
+                      diag) == STATUS_OK &&
         archiver_check_settings(&fresh, diag) == STATUS_OK &&
-        logins_set_rules(node, fresh.auth_rules, diag) == STATUS_OK) {
-        audit_settings(node->audit, "reload", &fresh);
-        __atomic_store_n(&node->log.level, settings_log_level(&fresh), __ATOMIC_RELAXED);
-        log_info(&node->log, "node", "reloaded");
-        archiver_reload(node, &fresh);
-        settings_take(&node->settings, &fresh, note_stays,
+        logins_set_rules(node->logins, fresh.auth_rules, diag) == STATUS_OK) {
+        audit_settings(node->services->audit, "reload", &fresh);
+        __atomic_store_n(&node->services->log.level, settings_log_level(&fresh),
+                         __ATOMIC_RELAXED);
+        log_info(&node->services->log, "node", "reloaded");
+        archiver_reload(node->archiver, &fresh);
+        settings_take(&node->services->settings, &fresh, note_stays,
                       &(struct waiting_keys){node, waiting_out});
         *diag = of_key.status != STATUS_OK ? of_key : of_certificate; /* the caller must know */
     } else {
-        audit_write(node->audit,
+        audit_write(node->services->audit,
                     &(struct audit_event){.action = "reload", .status = diag->sqlstate});
-        log_warning(&node->log, "node", "the configuration stays as it was: %s%s%s",
+        log_warning(&node->services->log, "node", "the configuration stays as it was: %s%s%s",
                     diag->message, diag->hint[0] != '\0' ? ". " : "", diag->hint);
     }
     arena_deinit(&arena);
@@ -58,10 +123,10 @@ reload(struct node *node, struct buf *waiting_out, struct diag *diag)
 enum status
 node_reload(struct node *node, struct buf *waiting_out, struct diag *diag)
 {
-    while (atomic_exchange(&node->reloading, true)) {
+    while (atomic_exchange(&node->is_reloading, true)) {
         thread_sleep_us(TURN_POLL_US);
     }
     reload(node, waiting_out, diag);
-    atomic_store(&node->reloading, false);
+    atomic_store(&node->is_reloading, false);
     return diag->status;
 }

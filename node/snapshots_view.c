@@ -8,21 +8,19 @@
 #include "node/views/views.h"
 #include "storage/snapshot/named_snapshot.h"
 
-#define ANSWER_MS 1000
-
 void
-snapshots_answer(struct node *node, struct peer_caller caller, struct slice body)
+snapshots_answer(struct services *services, struct peer_caller caller, struct slice body)
 {
     struct buf list = BUF_EMPTY, reply = BUF_EMPTY;
     struct held_snapshot held;
     UNUSED(body);
-    named_snapshots_held(node->store, &list);
+    named_snapshots_held(services->store, &list);
     for (size_t at = 0; at < list.size; at += sizeof(held)) {
         memcpy(&held, list.data + at, sizeof(held));
         buf_u32(&reply, held.id.v);
         buf_u64(&reply, held.bytes);
     }
-    peer_reply(node, caller, buf_slice(&reply));
+    peer_reply(services, caller, buf_slice(&reply));
     buf_deinit(&reply);
     buf_deinit(&list);
 }
@@ -73,7 +71,7 @@ put_snapshot(struct view_writer *out, const struct named_snapshot *snapshot,
 static enum status
 snapshots_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct services *services = arg;
     struct sql_context *cx = out->cx;
     unsigned count = 0;
     const struct named_snapshot *list = named_snapshots_list(cx->txn, cx->arena, &count);
@@ -82,10 +80,9 @@ snapshots_rows(void *arg, struct view_writer *out)
     }
     struct cluster_state state;
     struct peer_replies replies;
-    struct peer_call call = {
-        .kind = PEER_CALL_SNAPSHOTS, .timeout_ms = ANSWER_MS, .waiter = txn_waiter(cx->txn)};
-    cluster_state(node->cluster, &state);
-    TRY(peer_call_all(node, &state, &call, &replies, cx->diag));
+    struct peer_call call = {.kind = PEER_CALL_SNAPSHOTS, .waiter = txn_waiter(cx->txn)};
+    cluster_state(services->cluster, &state);
+    TRY(peer_call_all(services, &state, &call, &replies, cx->diag));
     for (unsigned i = 0; i < count; i++) {
         put_snapshot(out, &list[i], &state, &replies);
     }

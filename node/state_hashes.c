@@ -4,20 +4,30 @@
  *           reply   = u64 newest position noted | u8 known | u64 low | u64 high.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/state_hashes.h"
-#include "node/node_internal.h"
 #include "node/peer_calls.h"
+#include "node/services.h"
 
-#define ANSWER_MS 1000
+#define STATE_HASHES_KEPT 4096
 
-void
-state_hashes_init(struct state_hashes *hashes)
+struct state_hashes {
+    struct services *services;
+    struct mutex mu;
+    uint64_t newest;                        /* guarded by mu, as all below */
+    uint64_t oldest;                        /* 0: none */
+    struct hash128 ring[STATE_HASHES_KEPT]; /* by index modulo its size */
+};
+
+struct state_hashes *
+state_hashes_new(struct services *services)
 {
+    struct state_hashes *hashes = arena_new(&services->arena, struct state_hashes);
+    hashes->services = services;
     mutex_init(&hashes->mu, LOCK_RANK_LEAF);
-    hashes->newest = hashes->oldest = 0;
+    return hashes;
 }
 
 void
-state_hashes_deinit(struct state_hashes *hashes)
+state_hashes_delete(struct state_hashes *hashes)
 {
     mutex_deinit(&hashes->mu);
 }
@@ -36,8 +46,8 @@ state_hashes_note(struct state_hashes *hashes, uint64_t index, struct hash128 ha
     mutex_unlock(&hashes->mu);
 }
 
-static struct position_hash
-find(struct state_hashes *hashes, uint64_t position)
+struct position_hash
+state_hashes_find(struct state_hashes *hashes, uint64_t position)
 {
     mutex_lock(&hashes->mu);
     struct position_hash found = {.newest = hashes->newest};
@@ -51,14 +61,15 @@ find(struct state_hashes *hashes, uint64_t position)
 }
 
 void
-state_hashes_answer(struct node *node, struct peer_caller caller, struct slice body)
+state_hashes_answer(struct state_hashes *hashes, struct peer_caller caller, struct slice body)
 {
     struct reader reader = reader_make(body);
-    struct position_hash found = find(&node->state_hashes, read_u64(&reader));
+    struct position_hash found = state_hashes_find(hashes, read_u64(&reader));
     if (!reader_done(&reader)) {
         return; /* not a question we know: the asker times out */
     }
-    if (!node_has_caught_up(node)) { /* so `rusty-db-cluster wait` outlasts its 57P03 */
+    if (!log_waits_has_caught_up(
+            hashes->services->log_waits)) { /* so `rusty-db-cluster wait` outlasts its 57P03 */
         found = (struct position_hash){0};
     }
     struct buf reply = BUF_EMPTY;
@@ -66,7 +77,7 @@ state_hashes_answer(struct node *node, struct peer_caller caller, struct slice b
     buf_u8(&reply, found.known);
     buf_u64(&reply, found.hash.low);
     buf_u64(&reply, found.hash.high);
-    peer_reply(node, caller, buf_slice(&reply));
+    peer_reply(hashes->services, caller, buf_slice(&reply));
     buf_deinit(&reply);
 }
 
@@ -83,15 +94,16 @@ decode(const struct peer_answer *reply)
 }
 
 enum status
-state_hashes_ask_at(struct node *node, const struct cluster_state *state, struct waiter *waiter,
-                    uint64_t position, struct position_hash *answers_out, struct diag *diag)
+state_hashes_ask_at(struct state_hashes *hashes, const struct cluster_state *state,
+                    struct waiter *waiter, uint64_t position, struct position_hash *answers_out,
+                    struct diag *diag)
 {
     uint8_t body[8];
     put_u64(body, position);
-    struct peer_call call = {PEER_CALL_STATE_HASH, slice_make(body, sizeof(body)), ANSWER_MS,
-                             waiter};
+    struct peer_call call = {
+        .kind = PEER_CALL_STATE_HASH, .body = slice_make(body, sizeof(body)), .waiter = waiter};
     struct peer_replies replies;
-    TRY(peer_call_all(node, state, &call, &replies, diag));
+    TRY(peer_call_all(hashes->services, state, &call, &replies, diag));
     for (unsigned i = 0; i < state->member_count; i++) {
         answers_out[i] = decode(&replies.of[i]);
     }
@@ -100,20 +112,21 @@ state_hashes_ask_at(struct node *node, const struct cluster_state *state, struct
 }
 
 enum status
-state_hashes_ask(struct node *node, struct waiter *waiter, struct member_hash *members_out,
-                 unsigned *count_out, uint64_t *position_out, struct diag *diag)
+state_hashes_ask(struct state_hashes *hashes, struct waiter *waiter,
+                 struct member_hash *members_out, unsigned *count_out, uint64_t *position_out,
+                 struct diag *diag)
 {
     struct cluster_state state;
     struct position_hash answers[CLUSTER_MEMBERS_MAX];
-    cluster_state(node->cluster, &state);
-    TRY(state_hashes_ask_at(node, &state, waiter, 0, answers, diag));
-    *position_out = find(&node->state_hashes, 0).newest;
+    cluster_state(hashes->services->cluster, &state);
+    TRY(state_hashes_ask_at(hashes, &state, waiter, 0, answers, diag));
+    *position_out = state_hashes_find(hashes, 0).newest;
     for (unsigned i = 0; i < state.member_count; i++) {
         if (answers[i].newest != 0) {
             *position_out = MIN(*position_out, answers[i].newest);
         }
     }
-    TRY(state_hashes_ask_at(node, &state, waiter, *position_out, answers, diag));
+    TRY(state_hashes_ask_at(hashes, &state, waiter, *position_out, answers, diag));
     for (unsigned i = 0; i < state.member_count; i++) {
         struct member_hash *member = &members_out[i];
         memcpy(member->name, state.members[i].member.name, sizeof(member->name));

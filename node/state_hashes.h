@@ -11,19 +11,11 @@
 #include "base/lock.h"
 #include "cluster/cluster.h"
 
-#define STATE_HASHES_KEPT 4096
+struct services;
+struct state_hashes;
 
-struct node;
-
-struct state_hashes {
-    struct mutex mu;
-    uint64_t newest;                        /* guarded by mu, as all below */
-    uint64_t oldest;                        /* 0: none */
-    struct hash128 ring[STATE_HASHES_KEPT]; /* by index modulo its size */
-};
-
-void state_hashes_init(struct state_hashes *hashes);
-void state_hashes_deinit(struct state_hashes *hashes);
+struct state_hashes *state_hashes_new(struct services *services);
+void state_hashes_delete(struct state_hashes *hashes);
 /* Apply thread, after each entry. */
 void state_hashes_note(struct state_hashes *hashes, uint64_t index, struct hash128 hash);
 
@@ -34,7 +26,7 @@ struct member_hash {
 };
 /* Asks all members (twice: for their positions, then for the hash at the lowest); waits up to
  * two seconds. Returns their number and the position. */
-MUST_CHECK enum status state_hashes_ask(struct node *node, struct waiter *waiter,
+MUST_CHECK enum status state_hashes_ask(struct state_hashes *hashes, struct waiter *waiter,
                                         struct member_hash *members_out, unsigned *count_out,
                                         uint64_t *position_out, struct diag *diag);
 
@@ -43,8 +35,11 @@ struct position_hash {
     bool known;
     struct hash128 hash;
 };
+/* This node's own. */
+struct position_hash state_hashes_find(struct state_hashes *hashes, uint64_t position);
 /* One round: an answer for each member of `state`, in its order. */
-MUST_CHECK enum status state_hashes_ask_at(struct node *node, const struct cluster_state *state,
+MUST_CHECK enum status state_hashes_ask_at(struct state_hashes *hashes,
+                                           const struct cluster_state *state,
                                            struct waiter *waiter, uint64_t position,
                                            struct position_hash *answers_out,
                                            struct diag *diag);

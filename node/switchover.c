@@ -10,8 +10,11 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "base/thread.h"
-#include "node/node_internal.h"
+#include "node/background/checkpointer.h"
+#include "node/client/frontend.h"
+#include "node/integrity/integrity.h"
 #include "node/operate/history.h"
+#include "node/switchover_internal.h"
 
 #include <stdatomic.h>
 #include <stdio.h>
@@ -25,12 +28,25 @@
 #define NEAR_NS ((int64_t)150 * 1000 * 1000)       /* later than that, a target is waited for */
 #define AWAY_LATE_NS ((int64_t)2000 * 1000 * 1000) /* later than that, it is no successor */
 #define AWAY_DRAIN_SECONDS 1.0
+#define AWAY_RETRY_NS ((int64_t)10 * 1000 * 1000 * 1000)
 #define TOLD_MS 100 /* two heartbeats: who else is in trouble is known by then */
 
-static int64_t
-now_ms(struct node *node)
+struct switchover *
+switchover_new(struct services *services, struct frontend *frontend, struct history *history,
+               struct checkpointer *checkpointer)
 {
-    return clock_monotonic_ns(node->env.clock) / 1000000;
+    struct switchover *switchover = arena_new(&services->arena, struct switchover);
+    switchover->services = services;
+    switchover->frontend = frontend;
+    switchover->history = history;
+    switchover->checkpointer = checkpointer;
+    return switchover;
+}
+
+static int64_t
+now_ms(struct switchover *switchover)
+{
+    return clock_monotonic_ns(switchover->services->env.clock) / 1000000;
 }
 
 /* `node "NAME" WHAT`. */
@@ -50,11 +66,11 @@ refuse_for_now(struct diag *diag, const char *name, const char *what)
 }
 
 static enum status
-report_drop_out(struct node *node, struct diag *diag)
+report_drop_out(struct switchover *switchover, struct diag *diag)
 {
     diag_fail(diag, STATUS_TIMEOUT, SQLSTATE_CONNECTION_FAILURE,
               "node \"%s\" has lost contact with the cluster; a disk of it may hang",
-              node->settings.instance_name);
+              switchover->services->settings.instance_name);
     diag_hint(diag,
               "`rusty-db-cluster status` at another node says whether the roles have changed.");
     return STATUS_TIMEOUT;
@@ -67,12 +83,13 @@ is_older(const struct member_state *member)
 }
 
 static enum status
-check_target(struct node *node, const struct switchover_request *request, struct diag *diag)
+check_target(struct switchover *switchover, const struct switchover_request *request,
+             struct diag *diag)
 {
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
+    cluster_state(switchover->services->cluster, &state);
     const struct member_state *target = cluster_find(&state, request->to);
-    const char *self = node->settings.instance_name;
+    const char *self = switchover->services->settings.instance_name;
     if (target == NULL) {
         refuse(diag, request->to, "is not in the cluster");
         return STATUS_NOT_FOUND;
@@ -113,13 +130,14 @@ check_target(struct node *node, const struct switchover_request *request, struct
 }
 
 static enum status
-check_source(struct node *node, const struct switchover_request *request, struct diag *diag)
+check_source(struct switchover *switchover, const struct switchover_request *request,
+             struct diag *diag)
 {
-    const char *self = node->settings.instance_name;
-    if (cluster_has_dropped_out(node->cluster)) {
-        return report_drop_out(node, diag);
+    const char *self = switchover->services->settings.instance_name;
+    if (cluster_has_dropped_out(switchover->services->cluster)) {
+        return report_drop_out(switchover, diag);
     }
-    if (!node_is_primary(node)) {
+    if (!role_is_primary(switchover->services->role)) {
         return refuse(diag, self, "is not the primary");
     }
     if (strcmp(request->from, self) == 0) {
@@ -128,7 +146,7 @@ check_source(struct node *node, const struct switchover_request *request, struct
     refuse(diag, request->from, "is not the primary");
     if (strcmp(request->to, self) == 0) {
         diag_hint(diag, "Nothing is left to do: node \"%s\" is the primary already.", self);
-    } else if (check_target(node, request, &(struct diag){0}) == STATUS_OK) {
+    } else if (check_target(switchover, request, &(struct diag){0}) == STATUS_OK) {
         diag_hint(diag, "Run `rusty-db-cluster switchover --from %s --to %s`.", self,
                   request->to);
     }
@@ -137,21 +155,23 @@ check_source(struct node *node, const struct switchover_request *request, struct
 
 /* The target must also be heard anew: in an idle cluster a node that hangs does not lag. */
 static enum status
-wait_for_target(struct node *node, const struct switchover_request *request, struct diag *diag)
+wait_for_target(struct switchover *switchover, const struct switchover_request *request,
+                struct diag *diag)
 {
-    int64_t start_ns = clock_monotonic_ns(node->env.clock);
-    int64_t deadline_ms = now_ms(node) + CATCH_UP_MS;
+    int64_t start_ns = clock_monotonic_ns(switchover->services->env.clock);
+    int64_t deadline_ms = now_ms(switchover) + CATCH_UP_MS;
     for (;;) {
         struct cluster_state state;
-        TRY(check_source(node, request, diag));
-        TRY(check_target(node, request, diag));
-        cluster_state(node->cluster, &state);
+        TRY(check_source(switchover, request, diag));
+        TRY(check_target(switchover, request, diag));
+        cluster_state(switchover->services->cluster, &state);
         const struct member_state *target = cluster_find(&state, request->to);
         if (target != NULL && target->heard_ns >= start_ns &&
-            member_behind_ns(&state, target, clock_monotonic_ns(node->env.clock)) < NEAR_NS) {
+            member_behind_ns(&state, target,
+                             clock_monotonic_ns(switchover->services->env.clock)) < NEAR_NS) {
             return STATUS_OK;
         }
-        if (now_ms(node) > deadline_ms) {
+        if (now_ms(switchover) > deadline_ms) {
             return refuse_for_now(diag, request->to, "did not catch up in time");
         }
         thread_sleep_us(POLL_US);
@@ -187,16 +207,17 @@ transfer_ended(void *arg, enum status status, const struct diag *diag)
 }
 
 static enum status
-transfer_to(struct node *node, const char *name, struct diag *diag)
+transfer_to(struct switchover *switchover, const char *name, struct diag *diag)
 {
     struct transfer *transfer = calloc(1, sizeof(*transfer));
     ASSERT(transfer != NULL);
     atomic_init(&transfer->refs, 2);
-    cluster_transfer(node->cluster, name, TRANSFER_MS, transfer_ended, transfer);
+    cluster_transfer(switchover->services->cluster, name, TRANSFER_MS, transfer_ended,
+                     transfer);
     while (!atomic_load(&transfer->ended)) {
-        if (cluster_has_dropped_out(node->cluster)) {
+        if (cluster_has_dropped_out(switchover->services->cluster)) {
             transfer_unref(transfer);
-            return report_drop_out(node, diag);
+            return report_drop_out(switchover, diag);
         }
         thread_sleep_us(POLL_US);
     }
@@ -210,42 +231,32 @@ transfer_to(struct node *node, const char *name, struct diag *diag)
 
 /* Until this node knows that the target leads: only then can held statements be sent there. */
 static bool
-wait_for_leader(struct node *node, const char *name)
+wait_for_leader(struct switchover *switchover, const char *name)
 {
-    int64_t deadline_ms = now_ms(node) + LEADER_MS;
+    int64_t deadline_ms = now_ms(switchover) + LEADER_MS;
     do {
         struct cluster_state state;
-        cluster_state(node->cluster, &state);
+        cluster_state(switchover->services->cluster, &state);
         const struct member_state *target = cluster_find(&state, name);
-        if (target != NULL && target->leader && !node_is_primary(node)) {
+        if (target != NULL && target->leader && !role_is_primary(switchover->services->role)) {
             return true;
         }
         thread_sleep_us(POLL_US);
-    } while (now_ms(node) < deadline_ms);
+    } while (now_ms(switchover) < deadline_ms);
     return false;
-}
-
-/* Writers may go on in `term`, unless it is over. */
-static void
-admit_again(struct node *node, uint64_t term)
-{
-    mutex_lock(&node->lead_mu);
-    if (atomic_load(&node->leader_term) == term) {
-        store_admit_writers(node->store, term);
-    }
-    mutex_unlock(&node->lead_mu);
 }
 
 /* Without a majority the barrier does not commit, and this node will be deposed. A node that
  * has dropped out learns neither. Its held statements must go on to their errors, which is safe
  * because the log takes no commit of a term that is over (rule 1). */
 static void
-go_on_leading(struct node *node, uint64_t term)
+go_on_leading(struct switchover *switchover, uint64_t term)
 {
-    while (atomic_load(&node->leader_term) == term) {
-        if (cluster_has_dropped_out(node->cluster) ||
-            node_commit_barrier(node, term, NULL) == STATUS_OK) {
-            admit_again(node, term);
+    while (role_term(switchover->services->role) == term) {
+        if (cluster_has_dropped_out(switchover->services->cluster) ||
+            log_waits_commit_barrier(switchover->services->log_waits, term, NULL) ==
+                STATUS_OK) {
+            role_admit_writers_again(switchover->services->role, term);
             return;
         }
         thread_sleep_us(POLL_US);
@@ -253,21 +264,22 @@ go_on_leading(struct node *node, uint64_t term)
 }
 
 static enum status
-hand_over(struct node *node, const struct switchover_request *request, bool *drained_out,
-          struct diag *diag)
+hand_over(struct switchover *switchover, const struct switchover_request *request,
+          bool *drained_out, struct diag *diag)
 {
-    uint64_t term = atomic_load(&node->leader_term);
-    hold_close(node);
-    *drained_out = hold_drain(node, DRAIN_FOR_SWITCHOVER, request->drain_seconds);
-    if (atomic_load(&node->hold.active_count) > 0) {
-        store_refuse_writers(node->store); /* what still runs gets 40001 */
+    uint64_t term = role_term(switchover->services->role);
+    hold_close(switchover->frontend);
+    *drained_out =
+        hold_drain(switchover->frontend, DRAIN_FOR_SWITCHOVER, request->drain_seconds);
+    if (hold_has_active_sessions(switchover->frontend)) {
+        store_refuse_writers(switchover->services->store); /* what still runs gets 40001 */
     }
-    enum status status = transfer_to(node, request->to, diag);
-    bool moved = status == STATUS_OK && wait_for_leader(node, request->to);
+    enum status status = transfer_to(switchover, request->to, diag);
+    bool moved = status == STATUS_OK && wait_for_leader(switchover, request->to);
     if (!moved && term != 0) {
-        go_on_leading(node, term);
+        go_on_leading(switchover, term);
     }
-    hold_release(node);
+    hold_release(switchover->frontend);
     if (status == STATUS_OK && !moved) {
         status = refuse(diag, request->to, "has not taken over in time");
     }
@@ -284,17 +296,19 @@ is_better(const struct member_state *member, const struct member_state *best)
 /* The voter within reach that has no trouble and is less than `late_ns` late; of several one
  * that is not older than this node, and then the one that has applied most. */
 static bool
-find_successor(struct node *node, bool allows_older, int64_t late_ns, char *name_out)
+find_successor(struct switchover *switchover, bool allows_older, int64_t late_ns,
+               char *name_out)
 {
     struct cluster_state state;
     const struct member_state *best = NULL;
-    cluster_state(node->cluster, &state);
+    cluster_state(switchover->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *member = &state.members[i];
         bool able =
             !member->self && member->member.voter && member->connected && !member->expelled &&
             member->trouble == 0 && (allows_older || !is_older(member)) &&
-            member_behind_ns(&state, member, clock_monotonic_ns(node->env.clock)) < late_ns;
+            member_behind_ns(&state, member,
+                             clock_monotonic_ns(switchover->services->env.clock)) < late_ns;
         if (able && (best == NULL || is_better(member, best))) {
             best = member;
         }
@@ -306,68 +320,69 @@ find_successor(struct node *node, bool allows_older, int64_t late_ns, char *name
 }
 
 static enum status
-check(struct node *node, const struct switchover_request *request, struct diag *diag)
+check(struct switchover *switchover, const struct switchover_request *request,
+      struct diag *diag)
 {
     char other[NODE_NAME_MAX];
-    enum status status = wait_for_target(node, request, diag);
-    if (status != STATUS_OK && node_is_primary(node) &&
-        find_successor(node, false, NEAR_NS, other)) {
+    enum status status = wait_for_target(switchover, request, diag);
+    if (status != STATUS_OK && role_is_primary(switchover->services->role) &&
+        find_successor(switchover, false, NEAR_NS, other)) {
         diag_hint(diag, "`rusty-db-cluster switchover --from %s --to %s` would work.",
-                  node->settings.instance_name, other);
+                  switchover->services->settings.instance_name, other);
     }
     return status;
 }
 
 /* Has this node won the election that another one was to win? Waits until it serves. */
 static bool
-leads_again(struct node *node)
+leads_again(struct switchover *switchover)
 {
-    int64_t deadline_ms = now_ms(node) + LEADER_MS;
-    while (!node_is_primary(node) && now_ms(node) < deadline_ms) {
+    int64_t deadline_ms = now_ms(switchover) + LEADER_MS;
+    while (!role_is_primary(switchover->services->role) && now_ms(switchover) < deadline_ms) {
         struct cluster_state state;
-        cluster_state(node->cluster, &state);
+        cluster_state(switchover->services->cluster, &state);
         if (state.leader_id != state.id) {
             break;
         }
         thread_sleep_us(POLL_US);
     }
-    return node_is_primary(node);
+    return role_is_primary(switchover->services->role);
 }
 
 /* A disk that stands still while votes are kept may cost the target its election. */
 static enum status
-hand_over_persistently(struct node *node, const struct switchover_request *request,
+hand_over_persistently(struct switchover *switchover, const struct switchover_request *request,
                        bool *drained_out, struct diag *diag)
 {
     *drained_out = true;
     for (unsigned tries = 1;; tries++) {
         bool drained = false;
-        enum status status = hand_over(node, request, &drained, diag);
+        enum status status = hand_over(switchover, request, &drained, diag);
         *drained_out = *drained_out && drained;
-        if (status != STATUS_CONFLICT || tries == TRIES || !leads_again(node)) {
+        if (status != STATUS_CONFLICT || tries == TRIES || !leads_again(switchover)) {
             return status;
         }
         *diag = (struct diag){0};
-        TRY(check(node, request, diag));
+        TRY(check(switchover, request, diag));
     }
 }
 
 static enum status
-run_and_report(struct node *node, const struct switchover_request *request, char *report_out,
-               size_t report_size, struct diag *diag)
+run_and_report(struct switchover *switchover, const struct switchover_request *request,
+               char *report_out, size_t report_size, struct diag *diag)
 {
     struct cluster_state state;
     char reason[DIAG_TEXT_MAX];
     bool drained = false;
-    TRY(check(node, request, diag));
+    TRY(check(switchover, request, diag));
     if (request->dry_run) {
         snprintf(report_out, report_size, "\"%s\" can take over; nothing was changed",
                  request->to);
         return STATUS_OK;
     }
-    int64_t start_ms = now_ms(node);
-    TRY(hand_over_persistently(node, request, &drained, diag));
-    int64_t pause_ms = now_ms(node) - start_ms;
+    int64_t start_ms = now_ms(switchover);
+    TRY(hand_over_persistently(switchover, request, &drained, diag));
+    int64_t pause_ms = now_ms(switchover) - start_ms;
     const char *cost =
         drained ? NULL
                 : "transactions still running after the drain timeout were ended with 40001";
@@ -379,36 +394,36 @@ run_and_report(struct node *node, const struct switchover_request *request, char
              request->reason != NULL ? request->reason
              : request->user != NULL ? request->user
                                      : "itself");
-    cluster_state(node->cluster, &state);
-    history_note(node, &(struct history_event){.kind = "primary",
-                                               .subject = request->to,
-                                               .term = state.term,
-                                               .weight = 1,
-                                               .what = "is the primary",
-                                               .reason = reason,
-                                               .cost = cost,
-                                               .pause_ms = pause_ms});
-    log_info(&node->log, "cluster", "switchover: %s", report_out);
+    cluster_state(switchover->services->cluster, &state);
+    history_note(switchover->history, &(struct history_event){.kind = "primary",
+                                                              .subject = request->to,
+                                                              .term = state.term,
+                                                              .weight = 1,
+                                                              .what = "is the primary",
+                                                              .reason = reason,
+                                                              .cost = cost,
+                                                              .pause_ms = pause_ms});
+    log_info(&switchover->services->log, "cluster", "switchover: %s", report_out);
     return STATUS_OK;
 }
 
 enum status
-switchover_run(struct node *node, const struct switchover_request *request, char *report_out,
-               size_t report_size, struct diag *diag)
+switchover_run(struct switchover *switchover, const struct switchover_request *request,
+               char *report_out, size_t report_size, struct diag *diag)
 {
     enum status status;
-    if (atomic_exchange(&node->switching, true)) {
+    if (atomic_exchange(&switchover->is_running, true)) {
         status = refuse(diag, request->from, "is changing roles already");
     } else {
-        status = run_and_report(node, request, report_out, report_size, diag);
-        atomic_store(&node->switching, false);
+        status = run_and_report(switchover, request, report_out, report_size, diag);
+        atomic_store(&switchover->is_running, false);
     }
     if (status != STATUS_OK) {
         diag_hint(diag, "`rusty-db-cluster status` says what the cluster needs.");
         snprintf(report_out, report_size, "switchover refused: %s", diag->message);
-        log_warning(&node->log, "cluster", "%s", report_out);
+        log_warning(&switchover->services->log, "cluster", "%s", report_out);
     }
-    audit_write(node->audit,
+    audit_write(switchover->services->audit,
                 &(struct audit_event){.action = "switchover",
                                       .status = status == STATUS_OK ? "ok" : diag->sqlstate,
                                       .user = request->user,
@@ -417,20 +432,41 @@ switchover_run(struct node *node, const struct switchover_request *request, char
 }
 
 void
-switchover_away(struct node *node, const char *reason)
+switchover_away(struct switchover *switchover, const char *reason)
 {
     struct switchover_request request = {
         .drain_seconds = AWAY_DRAIN_SECONDS, .reason = reason, .allows_older = true};
     struct diag diag = {0};
     char report[256];
-    if (!node_is_primary(node) || !find_successor(node, true, AWAY_LATE_NS, request.to)) {
+    if (!role_is_primary(switchover->services->role) ||
+        !find_successor(switchover, true, AWAY_LATE_NS, request.to)) {
         return;
     }
     thread_sleep_us(TOLD_MS * 1000);
-    if (!find_successor(node, true, AWAY_LATE_NS, request.to)) {
+    if (!find_successor(switchover, true, AWAY_LATE_NS, request.to)) {
         return; /* the others are being stopped, too */
     }
-    snprintf(request.from, sizeof(request.from), "%s", node->settings.instance_name);
-    log_info(&node->log, "cluster", "the primary hands over to \"%s\": %s", request.to, reason);
-    STATUS_IGNORED(switchover_run(node, &request, report, sizeof(report), &diag)); /* logged */
+    snprintf(request.from, sizeof(request.from), "%s",
+             switchover->services->settings.instance_name);
+    log_info(&switchover->services->log, "cluster", "the primary hands over to \"%s\": %s",
+             request.to, reason);
+    STATUS_IGNORED(
+        switchover_run(switchover, &request, report, sizeof(report), &diag)); /* logged */
+}
+
+/* The others may have the disk that this node lacks: growth is refused only if nobody has. */
+void
+switchover_leave_failing_disk(struct switchover *switchover)
+{
+    struct services *services = switchover->services;
+    int64_t now_ns = clock_monotonic_ns(services->env.clock);
+    bool is_low = disk_is_low(services->disk);
+    bool fails = is_low || checkpointer_counts(switchover->checkpointer).has_failed;
+    cluster_note_trouble(services->cluster, TROUBLE_DISK, fails);
+    if (fails && role_is_primary(services->role) &&
+        now_ns - switchover->away_ns > AWAY_RETRY_NS) {
+        switchover_away(switchover,
+                        is_low ? "its disk is nearly full" : "it cannot write a checkpoint");
+        switchover->away_ns = clock_monotonic_ns(services->env.clock);
+    }
 }

@@ -6,13 +6,12 @@
 #include "base/codec.h"
 #include "base/data_dir.h"
 #include "base/errors.h"
-#include "node/node_internal.h"
+#include "node/peer_calls.h"
+#include "node/services.h"
+#include "node/tablespaces.h"
 
 #include <stdio.h>
 #include <stdlib.h>
-
-#define ANSWER_MS 10000
-#define IDLE_NS (INT64_C(3600) * 1000 * 1000 * 1000)
 
 static void
 put_text(struct buf *out, const char *text)
@@ -23,14 +22,14 @@ put_text(struct buf *out, const char *text)
 /* ---- checking a location: each node ---- */
 
 static void
-check_here(struct node *node, const char *location, struct diag *diag)
+check_here(struct services *services, const char *location, struct diag *diag)
 {
     struct diag cause = {0};
-    if (data_dir_has(node->settings.paths_data_dir, location)) {
+    if (data_dir_has(services->settings.paths_data_dir, location)) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
                   "tablespace location \"%s\" is inside the data directory", location);
         diag_hint(diag, "Mount the volume beside the data directory.");
-    } else if (folder_try_location(&node->env, location, &cause) == STATUS_NOT_FOUND) {
+    } else if (folder_try_location(&services->env, location, &cause) == STATUS_NOT_FOUND) {
         diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_FILE,
                   "directory \"%s\" does not exist", location);
         diag_hint(diag, "Create it on every node, mount the volume there, and give it to the "
@@ -49,61 +48,39 @@ check_here(struct node *node, const char *location, struct diag *diag)
 }
 
 static void
-reply_check(struct node *node, struct peer_caller caller, const struct diag *diag)
+write_reply(const struct diag *diag, struct buf *out)
 {
-    struct buf bytes = BUF_EMPTY;
-    put_text(&bytes, diag->sqlstate);
-    put_text(&bytes, diag->message);
-    put_text(&bytes, diag->hint);
-    peer_reply(node, caller, buf_slice(&bytes));
-    buf_deinit(&bytes);
+    put_text(out, diag->sqlstate);
+    put_text(out, diag->message);
+    put_text(out, diag->hint);
 }
 
-static void
-serve_check(struct node *node)
+void
+tablespaces_refuse_location(struct buf *reply_out)
 {
-    struct tablespaces *state = &node->tablespaces;
-    if (!atomic_load(&state->has_check)) {
-        return;
-    }
-    struct peer_caller caller = state->checker;
-    struct folder_path location = state->location;
     struct diag diag = {0};
-    atomic_store(&state->has_check, false);
-    if (node->settings.storage_tablespaces_enabled) {
-        check_here(node, location.text, &diag);
-    }
-    reply_check(node, caller, &diag);
+    diag_fail(&diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
+              "another location is being checked");
+    diag_hint(&diag, "Repeat the statement. If this lasts, the volume of that location hangs.");
+    write_reply(&diag, reply_out);
 }
 
 void
-tablespaces_check_run(void *arg)
+tablespaces_answer_location(struct services *services, const struct peer_request *request,
+                            struct buf *reply_out)
 {
-    while (upkeep_next_turn(arg, UPKEEP_LOCATIONS, IDLE_NS)) {
-        serve_check(arg);
-    }
-}
-
-/* The cluster loop must not touch files: upkeep answers. */
-void
-tablespaces_receive_location(struct node *node, struct peer_caller caller, struct slice body)
-{
-    struct tablespaces *state = &node->tablespaces;
-    struct reader in = reader_make(body);
-    const char *location = read_cstring(&in);
-    if (location == NULL || atomic_load(&state->has_check)) {
-        struct diag diag = {0};
-        diag_fail(&diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
-                  "another location is being checked");
-        diag_hint(&diag,
-                  "Repeat the statement. If this lasts, the volume of that location hangs.");
-        reply_check(node, caller, &diag);
+    struct reader in = reader_make(request->body);
+    const char *text = read_cstring(&in);
+    struct folder_path location;
+    struct diag diag = {0};
+    if (text == NULL) {
         return;
     }
-    state->checker = caller;
-    snprintf(state->location.text, sizeof(state->location.text), "%s", location);
-    atomic_store(&state->has_check, true);
-    upkeep_call(node, UPKEEP_LOCATIONS);
+    snprintf(location.text, sizeof(location.text), "%s", text);
+    if (services->settings.storage_tablespaces_enabled) {
+        check_here(services, location.text, &diag);
+    }
+    write_reply(&diag, reply_out);
 }
 
 /* ---- checking a location: the session ---- */
@@ -131,14 +108,14 @@ note_check(const struct member_state *member, const struct peer_answer *answer,
 
 /* For a member that was asked and has not answered. It is stuck if it has been up all along. */
 static void
-refuse_if_stuck(struct node *node, const struct member_state *asked, struct diag *diag)
+refuse_if_stuck(struct services *services, const struct member_state *asked, struct diag *diag)
 {
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
+    cluster_state(services->cluster, &state);
     const struct member_state *now = cluster_find(&state, asked->member.name);
     if (asked->connected && now != NULL && now->connected_ns == asked->connected_ns &&
         (now->trouble & TROUBLE_REPAIR) == 0 &&
-        member_is_reached(now, clock_monotonic_ns(node->env.clock))) {
+        member_is_reached(now, clock_monotonic_ns(services->env.clock))) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_IO_ERROR,
                   "node \"%s\" has not finished the check of the location", now->member.name);
         diag_hint(diag, "Its volume may hang. Repair the mount, and repeat the statement.");
@@ -146,23 +123,21 @@ refuse_if_stuck(struct node *node, const struct member_state *asked, struct diag
 }
 
 enum status
-tablespaces_check_location(void *host_arg, struct waiter *waiter, const char *location,
-                           struct diag *diag)
+tablespaces_check_location(struct services *services, struct waiter *waiter,
+                           const char *location, struct diag *diag)
 {
-    struct node *node = host_arg;
     struct cluster_state state;
     struct peer_replies replies;
     struct peer_call call = {.kind = PEER_CALL_TABLESPACE_LOCATION,
                              .body = slice_make(location, strlen(location) + 1),
-                             .timeout_ms = ANSWER_MS,
                              .waiter = waiter};
-    cluster_state(node->cluster, &state);
-    TRY(peer_call_all(node, &state, &call, &replies, diag));
+    cluster_state(services->cluster, &state);
+    TRY(peer_call_all(services, &state, &call, &replies, diag));
     struct buf outcomes = BUF_EMPTY;
     for (unsigned i = 0; i < state.member_count; i++) {
         note_check(&state.members[i], &replies.of[i], &outcomes, diag);
         if (!replies.of[i].came) {
-            refuse_if_stuck(node, &state.members[i], diag);
+            refuse_if_stuck(services, &state.members[i], diag);
         }
     }
     if (diag->status != STATUS_OK && state.member_count > 1) {

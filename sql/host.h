@@ -16,7 +16,7 @@ struct view_writer; /* sql/catalog/view_writer.h */
 /* A view that node defines, either by a function or by a query. */
 struct view_definition {
     const char *columns; /* "node_name text, lag_seconds float8" */
-    enum status (*rows)(void *host_arg, struct view_writer *out);
+    enum status (*rows)(void *owner, struct view_writer *out);
     bool for_monitors; /* `rows` is refused to roles without pg_read_all_stats */
     const char *query; /* as in sql/catalog/system_views.def */
 };
@@ -93,9 +93,12 @@ struct sql_host {
     struct node_progress (*progress)(void *host_arg); /* may be NULL */
     /* All host views. */
     const struct host_view *(*views)(void *host_arg, unsigned *count_out);
+    /* The first argument of that view's `rows`. */
+    void *(*view_owner)(void *host_arg, const struct view_definition *view);
     /* Of this node alone; the statement CHECKPOINT is a job. */
     enum status (*checkpoint)(void *host_arg, struct waiter *waiter, struct diag *diag);
     const struct job_ops *jobs; /* maintenance statements */
+    void *jobs_arg;
     /* STATUS_NOT_FOUND leaves the diag alone: the name is no such key. NULL: none is. */
     enum status (*alter_node_key)(void *host_arg, struct waiter *waiter,
                                   const struct node_key_change *change, struct diag *diag);

@@ -38,7 +38,7 @@ enum work_kind { /* the numbers go to other nodes */
                  WORK_RESTORE,
                  WORK_BUILD_INDEX,
                  WORK_BUILD_INDEX_CONCURRENTLY,
-                 /* by a duty of the node */
+                 /* by a task of the node */
                  WORK_MOVE_PAGES,
 };
 
@@ -75,7 +75,7 @@ struct job_tour {
 struct job;
 struct job_ops {
     /* The thread may block from here on. 53200 if it must not. */
-    enum status (*begin)(void *host_arg, const struct job_request *request,
+    enum status (*begin)(void *jobs_arg, const struct job_request *request,
                          struct job **job_out, struct diag *diag);
     /* A stage of the session's own begins, and then each piece of its work. */
     void (*begin_stage)(struct job *job, size_t work_count);

@@ -48,7 +48,7 @@ def main():
                 wrong |= target == folder and not sub_folder_may(may, place, name)
                 for header, places in only.items():
                     hit = name.startswith(header) if header.endswith("/") else name == header or name.endswith("/" + header)
-                    wrong |= hit and not any(place.startswith(p + "/") for p in places)
+                    wrong |= hit and not any(place == p or place.startswith(p + "/") for p in places)
                 if wrong:
                     broken += 1
                     print(f"{place}:{number}: tools/layers.txt does not allow {name}")

@@ -46,7 +46,7 @@ def views_page():
             about = "" if about.startswith(("-", "clang-format")) else re.sub(r"\n \* ?", " ", about)
             definitions[struct_name or macro_name] = about, columns_in(columns, source)
     page = HEAD
-    for view, name in sorted(re.findall(rf"^VIEW\(\d+, {TEXT}, (\w+)\)", (ROOT / "node/views/views.def").read_text(), re.M)):
+    for view, name in sorted(re.findall(rf"^VIEW\(\d+, {TEXT}, (\w+),", (ROOT / "node/views/views.def").read_text(), re.M)):
         about, columns = definitions[name]
         if not view.startswith("rustydb_"):  # those are the sources of others
             page += f"\n## `{view}`\n" + (about + "\n\n" if about else "")

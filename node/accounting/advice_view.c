@@ -79,11 +79,11 @@ put_advice(struct view_writer *out, const struct tally *advice)
 }
 
 static enum status
-advice_rows(void *node, struct view_writer *out)
+advice_rows(void *keeper, struct view_writer *out)
 {
     struct tally_set advice;
     enum status status = STATUS_OK;
-    TRY(keeper_read(node, BOOK_ADVICE, out->cx, &advice));
+    TRY(keeper_read(keeper, BOOK_ADVICE, out->cx, &advice));
     for (unsigned i = 0; status == STATUS_OK && i < advice.count; i++) {
         status = put_advice(out, &advice.items[i]);
     }

@@ -1,6 +1,7 @@
 /* database_views.c: pg_stat_database, of this node alone: monitors ask each node, and would
  * count a sum several times.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/accounting/keeper_internal.h"
 #include "node/accounting/listing.h"
 #include "sql/accounting/counters.h"
 #include "sql/catalog/access.h"
@@ -26,8 +27,8 @@ put_tuples(struct view_writer *out, struct accounting *accounting)
 static enum status
 database_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
-    struct accounting *accounting = sql_engine_accounting(node->engine);
+    struct keeper *keeper = arg;
+    struct accounting *accounting = sql_engine_accounting(keeper->services->engine);
     struct tally_set set = accounting_read(accounting, BOOK_DATABASE, ACCOUNTING_OF_NODE);
     const uint64_t *counts = tally_set_get(&set, DATABASE_KEY)->values;
     view_put_int(out, DATABASE_POSTGRES_OID);

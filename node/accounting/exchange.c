@@ -8,41 +8,19 @@
 #include "node/accounting/keeper_internal.h"
 #include "node/peer_calls.h"
 
-#define ANSWER_MS 3000
 #define PIECE_BYTES_MAX ((size_t)512 << 10)
-#define REQUESTS_BYTES_MAX ((size_t)256 << 10)
-#define IDLE_TURN_NS ((int64_t)3600 * 1000 * 1000 * 1000)
 
 /* ---- answering ---- */
 
 void
-keeper_receive(struct node *node, struct peer_caller caller, struct slice body)
+keeper_answer(struct keeper *keeper, const struct peer_request *request, struct buf *reply)
 {
-    struct keeper *keeper = node->keeper;
-    mutex_lock(&keeper->mu);
-    bool is_taken = keeper->requests.size + body.size <= REQUESTS_BYTES_MAX &&
-                    !node->integrity.note.pending;
-    if (is_taken) {
-        buf_u64(&keeper->requests, caller.id);
-        buf_u64(&keeper->requests, caller.request_no);
-        buf_bytes(&keeper->requests, body);
-    }
-    mutex_unlock(&keeper->mu);
-    if (is_taken) {
-        upkeep_call(node, UPKEEP_COUNTS_OUT);
-    } else {
-        peer_reply(node, caller, slice_from_text(""));
-    }
-}
-
-static void
-make_reply(struct keeper *keeper, struct slice body, struct buf *reply)
-{
-    struct reader in = reader_make(body);
+    struct reader in = reader_make(request->body);
     unsigned book = read_u8(&in);
     uint64_t number = read_u64(&in);
     size_t offset = read_u32(&in);
-    if (in.failed || book >= BOOK_COUNT) {
+    if (in.failed || book >= BOOK_COUNT ||
+        !scheduler_has_task(keeper->services->scheduler, TASK_COUNTS)) {
         return;
     }
     struct long_answer fresh = {0}, *answer = &keeper->answers[number % LONG_ANSWERS_MAX];
@@ -69,32 +47,10 @@ make_reply(struct keeper *keeper, struct slice body, struct buf *reply)
     }
 }
 
-void
-keeper_answer_run(void *arg)
-{
-    struct node *node = arg;
-    struct keeper *keeper = node->keeper;
-    while (upkeep_next_turn(node, UPKEEP_COUNTS_OUT, IDLE_TURN_NS)) {
-        mutex_lock(&keeper->mu);
-        struct buf requests = keeper->requests;
-        keeper->requests = BUF_EMPTY;
-        mutex_unlock(&keeper->mu);
-        for (struct reader in = reader_make(buf_slice(&requests)); reader_left(&in) > 0;) {
-            struct buf reply = BUF_EMPTY;
-            struct peer_caller caller = {.id = read_u64(&in)};
-            caller.request_no = read_u64(&in);
-            make_reply(keeper, read_bytes(&in), &reply);
-            peer_reply(node, caller, buf_slice(&reply));
-            buf_deinit(&reply);
-        }
-        buf_deinit(&requests);
-    }
-}
-
 /* ---- asking ---- */
 
 struct fetching {
-    struct node *node;
+    struct keeper *keeper;
     enum book book;
     struct peer_call call;
     struct buf request;
@@ -125,12 +81,11 @@ hear_member(struct fetching *fetching, uint64_t member_id, struct buf *reply, st
         }
         buf_append(&answer, in.next, reader_left(&in));
         if (answer.size >= size) {
-            accounting_hear(fetching->node->keeper->accounting, fetching->book,
-                            buf_slice(&answer));
+            accounting_hear(fetching->keeper->accounting, fetching->book, buf_slice(&answer));
             break;
         }
         begin_request(fetching, number, answer.size);
-        status = peer_call(fetching->node, member_id, &fetching->call, reply, diag);
+        status = peer_call(fetching->keeper->services, member_id, &fetching->call, reply, diag);
     }
     buf_deinit(&answer);
     return status == STATUS_TIMEOUT ? STATUS_OK : status;
@@ -138,10 +93,10 @@ hear_member(struct fetching *fetching, uint64_t member_id, struct buf *reply, st
 
 /* The connected members but this node. */
 static void
-list_others(struct node *node, struct cluster_state *state_out)
+list_others(struct keeper *keeper, struct cluster_state *state_out)
 {
     unsigned count = 0;
-    cluster_state(node->cluster, state_out);
+    cluster_state(keeper->services->cluster, state_out);
     for (unsigned i = 0; i < state_out->member_count; i++) {
         if (state_out->members[i].connected && !state_out->members[i].self) {
             state_out->members[count++] = state_out->members[i];
@@ -151,22 +106,21 @@ list_others(struct node *node, struct cluster_state *state_out)
 }
 
 enum status
-keeper_exchange(struct node *node, enum book book, struct waiter *waiter, struct diag *diag)
+keeper_exchange(struct keeper *keeper, enum book book, struct waiter *waiter, struct diag *diag)
 {
     struct cluster_state others;
     struct peer_replies replies;
     struct fetching fetching = {
-        .node = node,
-        .book = book,
-        .call = {.kind = PEER_CALL_COUNTS, .timeout_ms = ANSWER_MS, .waiter = waiter}};
-    list_others(node, &others);
+        .keeper = keeper, .book = book, .call = {.kind = PEER_CALL_COUNTS, .waiter = waiter}};
+    list_others(keeper, &others);
     if (others.member_count == 0) {
         return STATUS_OK;
     }
     begin_request(&fetching, 0, 0);
-    accounting_ask(node->keeper->accounting, book, &fetching.request);
+    accounting_ask(keeper->accounting, book, &fetching.request);
     fetching.call.body = buf_slice(&fetching.request);
-    enum status status = peer_call_all(node, &others, &fetching.call, &replies, diag);
+    enum status status =
+        peer_call_all(keeper->services, &others, &fetching.call, &replies, diag);
     for (unsigned i = 0; status == STATUS_OK && i < others.member_count; i++) {
         status =
             hear_member(&fetching, others.members[i].member.id, &replies.of[i].bytes, diag);

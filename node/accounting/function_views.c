@@ -3,6 +3,7 @@
 #include "node/accounting/listing.h"
 #include "sql/accounting/counters.h"
 #include "sql/func/user_function.h"
+#include "sql/monitor.h"
 
 #define FUNCTION_COLUMNS                                                                       \
     "funcid oid, schemaname name, funcname name, calls int8, total_time float8, "              \
@@ -30,19 +31,19 @@ put_functions(struct view_writer *out, const struct tally_set *calls)
 }
 
 static enum status
-rows_of_cluster(void *node, struct view_writer *out)
+rows_of_cluster(void *keeper, struct view_writer *out)
 {
     struct tally_set calls;
-    TRY(keeper_read(node, BOOK_FUNCTIONS, out->cx, &calls));
+    TRY(keeper_read(keeper, BOOK_FUNCTIONS, out->cx, &calls));
     enum status status = put_functions(out, &calls);
     tally_set_clear(&calls);
     return status;
 }
 
 static enum status
-rows_of_transaction(void *node, struct view_writer *out)
+rows_of_transaction(void *keeper, struct view_writer *out)
 {
-    UNUSED(node);
+    UNUSED(keeper);
     return put_functions(out, sql_calls_of_transaction(out->cx->session));
 }
 

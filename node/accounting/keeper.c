@@ -10,15 +10,15 @@
 #define TURN_NS ((int64_t)1000 * 1000 * 1000)
 
 static struct record_file
-file_of(const struct node *node, enum book book)
+file_of(const struct keeper *keeper, enum book book)
 {
     static const char *const names[BOOK_COUNT] = {[BOOK_RELATIONS] = "counts-relations",
                                                   [BOOK_STATEMENTS] = "counts-statements",
                                                   [BOOK_ADVICE] = "counts-advice",
                                                   [BOOK_DATABASE] = "counts-database",
                                                   [BOOK_FUNCTIONS] = "counts-functions"};
-    return (struct record_file){.env = &node->env,
-                                .dir = node->settings.paths_data_dir,
+    return (struct record_file){.env = &keeper->services->env,
+                                .dir = keeper->services->settings.paths_data_dir,
                                 .name = names[book],
                                 .magic = "RDBCNTS1"};
 }
@@ -26,10 +26,9 @@ file_of(const struct node *node, enum book book)
 /* ---- the files ---- */
 
 static void
-load_book(struct node *node, enum book book)
+load_book(struct keeper *keeper, enum book book)
 {
-    struct keeper *keeper = node->keeper;
-    struct record_file file = file_of(node, book);
+    struct record_file file = file_of(keeper, book);
     struct buf bytes = BUF_EMPTY;
     struct reader in, fields;
     record_file_read(&file, &bytes);
@@ -46,22 +45,21 @@ load_book(struct node *node, enum book book)
 
 /* A restore may have brought another database into this directory. */
 static void
-remove_book(struct node *node, enum book book)
+remove_book(struct keeper *keeper, enum book book)
 {
     char path[4096];
-    struct record_file file = file_of(node, book);
+    struct record_file file = file_of(keeper, book);
     snprintf(path, sizeof(path), "%s/%s", file.dir, file.name);
-    STATUS_IGNORED(vfs_remove(node->env.vfs, path, NULL));
+    STATUS_IGNORED(vfs_remove(keeper->services->env.vfs, path, NULL));
 }
 
 static enum status
-save_book(struct node *node, enum book book, struct diag *diag)
+save_book(struct keeper *keeper, enum book book, struct diag *diag)
 {
-    struct keeper *keeper = node->keeper;
-    struct record_file file = file_of(node, book);
+    struct record_file file = file_of(keeper, book);
     struct buf bytes = BUF_EMPTY;
     size_t start = file_record_begin(&bytes);
-    buf_u64(&bytes, store_applied_index(node->store));
+    buf_u64(&bytes, store_applied_index(keeper->services->store));
     file_record_end(&bytes, start);
     start = file_record_begin(&bytes);
     uint64_t hash = accounting_save(keeper->accounting, book, &bytes);
@@ -77,64 +75,67 @@ save_book(struct node *node, enum book book, struct diag *diag)
 }
 
 void
-keeper_save(struct node *node)
+keeper_save(struct keeper *keeper)
 {
-    struct keeper *keeper = node->keeper;
     struct diag diag = {0};
     enum status status = STATUS_OK;
     mutex_lock(&keeper->save_mu);
     /* Until the log is replayed that far, a table of the files may not be there yet. */
-    if (store_applied_index(node->store) >= keeper->saved_index) {
-        usage_follow_objects(node->store, accounting_book(keeper->accounting, BOOK_RELATIONS),
-                             RELATIONS_DROPPED_KEY, clock_wall_us(node->env.clock));
+    if (store_applied_index(keeper->services->store) >= keeper->saved_index) {
+        usage_follow_objects(keeper->services->store,
+                             accounting_book(keeper->accounting, BOOK_RELATIONS),
+                             RELATIONS_DROPPED_KEY, clock_wall_us(keeper->services->env.clock));
         for (unsigned book = 0; book < BOOK_COUNT && status == STATUS_OK; book++) {
-            status = save_book(node, (enum book)book, &diag);
+            status = save_book(keeper, (enum book)book, &diag);
         }
     }
     if (status != STATUS_OK && !keeper->save_failed) {
-        log_warning(&node->log, "node", "saving the statistics is put off: %s", diag.message);
+        log_warning(&keeper->services->log, "node", "saving the statistics is put off: %s",
+                    diag.message);
     }
     keeper->save_failed = status != STATUS_OK;
     mutex_unlock(&keeper->save_mu);
 }
 
-void
-keeper_open(struct node *node)
+struct keeper *
+keeper_new(struct services *services)
 {
-    struct keeper *keeper = node->keeper = arena_new(&node->arena, struct keeper);
-    keeper->accounting = sql_engine_accounting(node->engine);
+    struct keeper *keeper = arena_new(&services->arena, struct keeper);
+    keeper->services = services;
     mutex_init(&keeper->save_mu, LOCK_RANK_CONTROL);
-    mutex_init(&keeper->mu, LOCK_RANK_LEAF);
+    return keeper;
+}
+
+void
+keeper_open(struct keeper *keeper)
+{
+    keeper->accounting = sql_engine_accounting(keeper->services->engine);
     bool is_restored =
-        restore_mark_read(&node->env, node->settings.paths_data_dir) != RESTORE_NONE;
+        restore_mark_read(&keeper->services->env, keeper->services->settings.paths_data_dir) !=
+        RESTORE_NONE;
     for (unsigned book = 0; book < BOOK_COUNT; book++) {
-        (is_restored ? remove_book : load_book)(node, (enum book)book);
+        (is_restored ? remove_book : load_book)(keeper, (enum book)book);
     }
 }
 
 void
-keeper_close(struct node *node)
+keeper_delete(struct keeper *keeper)
 {
-    struct keeper *keeper = node->keeper;
-    if (keeper != NULL) {
-        for (unsigned i = 0; i < LONG_ANSWERS_MAX; i++) {
-            buf_deinit(&keeper->answers[i].bytes);
-        }
-        buf_deinit(&keeper->requests);
-        mutex_deinit(&keeper->mu);
-        mutex_deinit(&keeper->save_mu);
+    for (unsigned i = 0; i < LONG_ANSWERS_MAX; i++) {
+        buf_deinit(&keeper->answers[i].bytes);
     }
+    mutex_deinit(&keeper->save_mu);
 }
 
 /* ---- the thread ---- */
 
 /* Changes whenever a member connects or goes. */
 static uint64_t
-sum_of_connections(struct node *node)
+sum_of_connections(struct keeper *keeper)
 {
     struct cluster_state state;
     uint64_t sum = 0;
-    cluster_state(node->cluster, &state);
+    cluster_state(keeper->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *member = &state.members[i];
         if (member->connected && !member->self) {
@@ -145,24 +146,23 @@ sum_of_connections(struct node *node)
 }
 
 void
-keeper_run(void *arg)
+keeper_run(struct keeper *keeper)
 {
-    struct node *node = arg;
-    struct waiter *waiter = &node->upkeep.workers[UPKEEP_COUNTS].waiter;
-    int64_t saved_ns = clock_monotonic_ns(node->env.clock);
+    struct waiter *waiter = scheduler_waiter(keeper->services->scheduler, TASK_COUNTS);
+    int64_t saved_ns = clock_monotonic_ns(keeper->services->env.clock);
     uint64_t connections = 0;
-    while (upkeep_next_turn(node, UPKEEP_COUNTS, TURN_NS)) {
-        int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    while (scheduler_sleep(keeper->services->scheduler, TASK_COUNTS, TURN_NS)) {
+        int64_t now_ns = clock_monotonic_ns(keeper->services->env.clock);
         uint64_t before = connections;
-        bool is_due =
-            (now_ns - saved_ns) / 1000000 >= node->settings.wal_checkpoint_interval_ms;
-        connections = sum_of_connections(node);
+        bool is_due = (now_ns - saved_ns) / 1000000 >=
+                      keeper->services->settings.wal_checkpoint_interval_ms;
+        connections = sum_of_connections(keeper);
         for (unsigned book = 0; (is_due || connections != before) && book < BOOK_COUNT;
              book++) {
-            STATUS_IGNORED(keeper_exchange(node, (enum book)book, waiter, &(struct diag){0}));
+            STATUS_IGNORED(keeper_exchange(keeper, (enum book)book, waiter, &(struct diag){0}));
         }
         if (is_due) {
-            keeper_save(node);
+            keeper_save(keeper);
             saved_ns = now_ns;
         }
     }
@@ -171,27 +171,27 @@ keeper_run(void *arg)
 /* ---- for sessions ---- */
 
 enum status
-keeper_read(struct node *node, enum book book, struct sql_context *cx,
+keeper_read(struct keeper *keeper, enum book book, struct sql_context *cx,
             struct tally_set *set_out)
 {
-    TRY(keeper_exchange(node, book, txn_waiter(cx->txn), cx->diag));
-    *set_out = accounting_read(node->keeper->accounting, book, ACCOUNTING_OF_CLUSTER);
+    TRY(keeper_exchange(keeper, book, txn_waiter(cx->txn), cx->diag));
+    *set_out = accounting_read(keeper->accounting, book, ACCOUNTING_OF_CLUSTER);
     return STATUS_OK;
 }
 
 /* The question of an exchange carries the time of the reset. It is saved at once, so that a
  * crash does not bring the old counts back. */
 enum status
-keeper_reset(void *arg, struct waiter *waiter, bool of_statements, struct diag *diag)
+keeper_reset(struct keeper *keeper, struct waiter *waiter, bool of_statements,
+             struct diag *diag)
 {
-    struct node *node = arg;
-    TRY(node_leave_lane(waiter, diag));
+    TRY(waiter_leave_lane(waiter, diag));
     for (unsigned book = 0; book < BOOK_COUNT; book++) {
         if ((book == BOOK_STATEMENTS) == of_statements) {
-            accounting_reset(node->keeper->accounting, (enum book)book);
-            TRY(keeper_exchange(node, (enum book)book, waiter, diag));
+            accounting_reset(keeper->accounting, (enum book)book);
+            TRY(keeper_exchange(keeper, (enum book)book, waiter, diag));
         }
     }
-    keeper_save(node);
+    keeper_save(keeper);
     return STATUS_OK;
 }

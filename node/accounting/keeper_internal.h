@@ -2,20 +2,18 @@
 #pragma once
 
 #include "node/accounting/keeper.h"
-#include "node/node_internal.h"
+#include "node/services.h"
 
 #define LONG_ANSWERS_MAX 8U
 
 struct keeper {
+    struct services *services;
     struct accounting *accounting;
 
     struct mutex save_mu;              /* held while the files are written */
     uint64_t saved_hashes[BOOK_COUNT]; /* guarded by save_mu, as the next two */
     uint64_t saved_index; /* the applied position when the files were last written */
     bool save_failed;
-
-    struct mutex mu;
-    struct buf requests; /* guarded by mu: caller and body of each that awaits its answer */
 
     /* The answering thread's: answers that are fetched piece by piece, by number. */
     struct long_answer {

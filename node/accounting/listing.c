@@ -1,5 +1,6 @@
 /* listing.c: see listing.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/accounting/listing.h"
+#include "node/accounting/keeper_internal.h"
 #include "storage/txn/usage.h"
 
 static enum status
@@ -14,15 +15,15 @@ visit(void *arg, struct sql_context *cx, const struct table_def *table)
 }
 
 enum status
-listing_run(struct node *node, struct view_writer *out, struct listing_options options)
+listing_run(struct keeper *keeper, struct view_writer *out, struct listing_options options)
 {
     struct listing listing = {.out = out, .put_rows = options.put_rows};
     enum status status = STATUS_OK;
     if (options.scope == COUNTS_OF_CLUSTER) {
-        TRY(keeper_read(node, BOOK_RELATIONS, out->cx, &listing.counts));
+        TRY(keeper_read(keeper, BOOK_RELATIONS, out->cx, &listing.counts));
     } else if (options.scope == COUNTS_OF_NODE) {
-        listing.counts = accounting_read(sql_engine_accounting(node->engine), BOOK_RELATIONS,
-                                         ACCOUNTING_OF_NODE);
+        listing.counts = accounting_read(sql_engine_accounting(keeper->services->engine),
+                                         BOOK_RELATIONS, ACCOUNTING_OF_NODE);
     } else {
         listing.counts = usage_of_transaction(out->cx->txn);
     }

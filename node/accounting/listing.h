@@ -19,14 +19,14 @@ struct listing_options {
     enum listed_counts scope;
     void (*put_rows)(const struct listing *listing, const struct table_def *table);
 };
-MUST_CHECK enum status listing_run(struct node *node, struct view_writer *out,
+MUST_CHECK enum status listing_run(struct keeper *keeper, struct view_writer *out,
                                    struct listing_options options);
 
 /* Defines a `struct view_definition` that is such a listing. */
 #define LISTING_VIEW(name, column_list, ...)                                                   \
-    static enum status name##_rows(void *node, struct view_writer *out)                        \
+    static enum status name##_rows(void *keeper, struct view_writer *out)                      \
     {                                                                                          \
-        return listing_run(node, out, (struct listing_options){__VA_ARGS__});                  \
+        return listing_run(keeper, out, (struct listing_options){__VA_ARGS__});                \
     }                                                                                          \
     const struct view_definition name = {.columns = (column_list), .rows = name##_rows};
 

@@ -1,6 +1,7 @@
 /* statement_views.c: v$query_profile has all that is counted of statements; the other views of
  * statements are queries over it.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/accounting/keeper_internal.h"
 #include "node/accounting/listing.h"
 #include "sql/accounting/counters.h"
 #include "sql/catalog/access.h"
@@ -63,7 +64,7 @@ put_statement(struct view_writer *out, const struct tally *statement, bool reads
 }
 
 static enum status
-profile_rows(void *node, struct view_writer *out)
+profile_rows(void *keeper, struct view_writer *out)
 {
     struct sql_context *cx = out->cx;
     struct tally_set statements;
@@ -71,7 +72,7 @@ profile_rows(void *node, struct view_writer *out)
     enum status status = STATUS_OK;
     TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_READ_ALL_STATS_OID,
                          &reads_all));
-    TRY(keeper_read(node, BOOK_STATEMENTS, cx, &statements));
+    TRY(keeper_read(keeper, BOOK_STATEMENTS, cx, &statements));
     for (unsigned i = 0; status == STATUS_OK && i < statements.count; i++) {
         if (statements.items[i].values[STATEMENT_CALLS] > 0) {
             status = put_statement(out, &statements.items[i], reads_all);
@@ -140,8 +141,8 @@ const struct view_definition stat_statements_view = {
 static enum status
 info_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
-    struct accounting *accounting = sql_engine_accounting(node->engine);
+    struct keeper *keeper = arg;
+    struct accounting *accounting = sql_engine_accounting(keeper->services->engine);
     view_put_count(out, tally_book_drop_count(accounting_book(accounting, BOOK_STATEMENTS)));
     view_put_time(out, accounting_reset_us(accounting, BOOK_STATEMENTS));
     return STATUS_OK;

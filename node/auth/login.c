@@ -3,7 +3,7 @@
 #include "base/errors.h"
 #include "node/auth/scram.h"
 #include "node/metrics/login_history.h"
-#include "node/node_internal.h"
+#include "node/services.h"
 #include "sql/types/utf8.h"
 
 #include <stdio.h>
@@ -16,39 +16,66 @@
 
 /* ---- of the node ---- */
 
-void
-logins_init(struct logins *logins)
+struct logins {
+    struct services *services;
+    struct login_history *login_history;
+    struct mutex mu;
+    struct auth_rules *rules; /* guarded by mu */
+    struct throttle guesses;
+    struct refusals refusals;
+    _Atomic(uint64_t) failed_count, refused_count;
+};
+
+struct logins *
+logins_new(struct services *services, struct login_history *login_history)
 {
+    struct logins *logins = arena_new(&services->arena, struct logins);
+    logins->services = services;
+    logins->login_history = login_history;
     mutex_init(&logins->mu, LOCK_RANK_LEAF);
+    return logins;
 }
 
 void
-logins_deinit(struct logins *logins)
+logins_count_refused_connection(struct logins *logins)
+{
+    atomic_fetch_add(&logins->refused_count, 1);
+}
+
+struct login_counts
+logins_counts(const struct logins *logins)
+{
+    return (struct login_counts){.failed_logins = atomic_load(&logins->failed_count),
+                                 .refused_connections = atomic_load(&logins->refused_count)};
+}
+
+void
+logins_delete(struct logins *logins)
 {
     auth_rules_unref(logins->rules);
     mutex_deinit(&logins->mu);
 }
 
 enum status
-logins_open(struct node *node, struct diag *diag)
+logins_open(struct logins *logins, struct diag *diag)
 {
-    struct throttle *guesses = &node->logins.guesses;
-    guesses->interval_ns = node->settings.auth_failure_delay_ms * 1000000;
+    struct throttle *guesses = &logins->guesses;
+    guesses->interval_ns = logins->services->settings.auth_failure_delay_ms * 1000000;
     guesses->burst = FREE_FAILURES;
-    guesses->seed = node->env.seed;
-    refusals_init(&node->logins.refusals, node->env.seed);
-    return logins_set_rules(node, node->settings.auth_rules, diag);
+    guesses->seed = logins->services->env.seed;
+    refusals_init(&logins->refusals, logins->services->env.seed);
+    return logins_set_rules(logins, logins->services->settings.auth_rules, diag);
 }
 
 enum status
-logins_set_rules(struct node *node, struct text_list lines, struct diag *diag)
+logins_set_rules(struct logins *logins, struct text_list lines, struct diag *diag)
 {
     struct auth_rules *fresh = NULL;
-    TRY(auth_rules_load(&node->settings, lines, &fresh, diag));
-    mutex_lock(&node->logins.mu);
-    struct auth_rules *former = node->logins.rules;
-    node->logins.rules = fresh;
-    mutex_unlock(&node->logins.mu);
+    TRY(auth_rules_load(&logins->services->settings, lines, &fresh, diag));
+    mutex_lock(&logins->mu);
+    struct auth_rules *former = logins->rules;
+    logins->rules = fresh;
+    mutex_unlock(&logins->mu);
     auth_rules_unref(former);
     return STATUS_OK;
 }
@@ -74,6 +101,14 @@ logins_rule_lines(struct logins *logins, struct arena *arena)
     }
     auth_rules_unref(rules);
     return lines;
+}
+
+struct settings
+logins_settings(struct logins *logins, struct arena *arena)
+{
+    struct settings settings = logins->services->settings;
+    settings.auth_rules = logins_rule_lines(logins, arena);
+    return settings;
 }
 
 bool
@@ -114,7 +149,7 @@ match_names(const struct login *login, const struct auth_name *name, const char 
             break;
         case AUTH_NAME_GROUP:
         case AUTH_NAME_SAME_ROLE:
-            TRY(sql_login_is_member(login->node->engine, login->waiter, login->user,
+            TRY(sql_login_is_member(login->logins->services->engine, login->waiter, login->user,
                                     name->kind == AUTH_NAME_GROUP ? name->text : subject,
                                     matches_out, diag));
             break;
@@ -176,31 +211,33 @@ apply_rules(struct login *login, const struct auth_rules *rules, struct diag *di
 enum status
 login_find_role(struct login *login, struct diag *diag)
 {
-    return sql_login_find(login->node->engine, login->waiter, login->user, login->database,
-                          &login->role, diag);
+    return sql_login_find(login->logins->services->engine, login->waiter, login->user,
+                          login->database, &login->role, diag);
 }
 
 bool
 login_must_wait(const struct login *login)
 {
-    return store_applied_index(login->node->store) < atomic_load(&login->node->seen_index);
+    return store_applied_index(login->logins->services->store) <
+           log_waits_seen_index(login->logins->services->log_waits);
 }
 
 enum status
 login_begin(struct login *login, struct diag *diag)
 {
     if (!login->encrypted && !address_is_loopback(login->address) &&
-        settings_guards_network(&login->node->settings)) {
+        settings_guards_network(&login->logins->services->settings)) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
                          "a connection from another machine needs TLS");
     }
-    struct node *node = login->node;
+    struct logins *logins = login->logins;
     if (login->may_wait) { /* a node that is cut off goes by what it has */
-        STATUS_IGNORED(node_wait_applied(node, atomic_load(&node->seen_index), login->waiter,
-                                         clock_monotonic_ns(node->env.clock) + APPLY_WAIT_NS,
-                                         &(struct diag){0}));
+        STATUS_IGNORED(log_waits_await(
+            logins->services->log_waits, log_waits_seen_index(logins->services->log_waits),
+            login->waiter, clock_monotonic_ns(logins->services->env.clock) + APPLY_WAIT_NS,
+            &(struct diag){0}));
     }
-    struct auth_rules *rules = ref_rules(&node->logins);
+    struct auth_rules *rules = ref_rules(logins);
     enum status status = apply_rules(login, rules, diag);
     auth_rules_unref(rules);
     return status == STATUS_OK ? login_find_role(login, diag) : status;
@@ -212,13 +249,13 @@ login_begin(struct login *login, struct diag *diag)
 static struct verifier
 decoy_of(const struct login *login)
 {
-    struct node *node = login->node;
-    if (node->secret.size > 0) {
-        return scram_decoy(node->secret, login->user);
+    struct logins *logins = login->logins;
+    if (logins->services->secret.size > 0) {
+        return scram_decoy(logins->services->secret, login->user);
     }
     struct cluster_state state;
     uint64_t key = 0;
-    cluster_state(node->cluster, &state);
+    cluster_state(logins->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         key += state.members[i].member.id;
     }
@@ -248,17 +285,17 @@ source_of(const struct login *login)
 bool
 login_may_guess(const struct login *login)
 {
-    struct node *node = login->node;
-    return throttle_allows(&node->logins.guesses, source_of(login),
-                           clock_monotonic_ns(node->env.clock));
+    struct logins *logins = login->logins;
+    return throttle_allows(&logins->guesses, source_of(login),
+                           clock_monotonic_ns(logins->services->env.clock));
 }
 
 void
 login_count_failure(const struct login *login)
 {
-    struct node *node = login->node;
-    throttle_count(&node->logins.guesses, source_of(login),
-                   clock_monotonic_ns(node->env.clock));
+    struct logins *logins = login->logins;
+    throttle_count(&logins->guesses, source_of(login),
+                   clock_monotonic_ns(logins->services->env.clock));
 }
 
 enum status
@@ -314,7 +351,7 @@ static void
 log_failure(const struct login *login, const char *host, const char *sqlstate, const char *why)
 {
     char user[DIAG_NAME_MAX], database[DIAG_NAME_MAX], reason[DIAG_TEXT_MAX];
-    log_warning(&login->node->log, "node",
+    log_warning(&login->logins->services->log, "node",
                 "login failed service=%s address=%s user=\"%s\" database=\"%s\" sqlstate=%s "
                 "reason=\"%s\"",
                 login->service, host, printable(login->user, user, sizeof(user)),
@@ -326,47 +363,49 @@ log_failure(const struct login *login, const char *host, const char *sqlstate, c
 static void
 count_outcome(const struct login *login, const char *host, const struct diag *failure)
 {
-    struct node *node = login->node;
+    struct logins *logins = login->logins;
     if (failure == NULL) {
-        login_history_note_success(node, login->role.role_id);
+        login_history_note_success(logins->login_history, login->role.role_id);
     } else if (is_worth_a_line(failure) ||
                (failure->status == STATUS_LIMIT &&
                 strcmp(failure->sqlstate, SQLSTATE_INVALID_PASSWORD) == 0)) {
-        atomic_fetch_add(&node->measurements.failed_logins, 1);
-        login_history_note_failure(node, &(struct failed_login){.user = login->user,
-                                                                .address = host,
-                                                                .service = login->service,
-                                                                .sqlstate = failure->sqlstate});
+        atomic_fetch_add(&logins->failed_count, 1);
+        login_history_note_failure(logins->login_history,
+                                   &(struct failed_login){.user = login->user,
+                                                          .address = host,
+                                                          .service = login->service,
+                                                          .sqlstate = failure->sqlstate});
     } else if (failure->status == STATUS_LIMIT) {
-        atomic_fetch_add(&node->measurements.refused_connections, 1);
+        atomic_fetch_add(&logins->refused_count, 1);
     }
 }
 
 bool
-logins_may_record(struct node *node, enum refusal_kind kind, struct address address)
+logins_may_record(struct logins *logins, enum refusal_kind kind, struct address address)
 {
-    bool may = refusals_take(&node->logins.refusals, kind, address,
-                             clock_monotonic_ns(node->env.clock));
+    bool may = refusals_take(&logins->refusals, kind, address,
+                             clock_monotonic_ns(logins->services->env.clock));
     if (!may) {
-        audit_omit(node->audit);
+        audit_omit(logins->services->audit);
     }
     return may;
 }
 
 void
-logins_record_handshake(struct node *node, struct address address, const struct diag *failure)
+logins_record_handshake(struct logins *logins, struct address address,
+                        const struct diag *failure)
 {
     char host[INET6_ADDRSTRLEN];
-    if (!logins_may_record(node, REFUSAL_OTHER, address)) {
+    if (!logins_may_record(logins, REFUSAL_OTHER, address)) {
         return;
     }
     address_format(address, host);
-    audit_write(node->audit, &(struct audit_event){.action = "login",
-                                                   .status = failure->sqlstate,
-                                                   .address = host,
-                                                   .detail = failure->message,
-                                                   .is_refusal = true});
-    log_failure(&(struct login){.node = node, .service = "sql", .user = "", .database = ""},
+    audit_write(logins->services->audit, &(struct audit_event){.action = "login",
+                                                               .status = failure->sqlstate,
+                                                               .address = host,
+                                                               .detail = failure->message,
+                                                               .is_refusal = true});
+    log_failure(&(struct login){.logins = logins, .service = "sql", .user = "", .database = ""},
                 host, failure->sqlstate, failure->message);
 }
 
@@ -384,16 +423,17 @@ login_record(const struct login *login, const struct diag *failure)
     bool is_judged = is_worth_a_line(failure);
     bool is_recorded =
         failure == NULL ||
-        logins_may_record(login->node, is_judged ? REFUSAL_OF_CREDENTIALS : REFUSAL_OTHER,
+        logins_may_record(login->logins, is_judged ? REFUSAL_OF_CREDENTIALS : REFUSAL_OTHER,
                           login->address);
     if (is_recorded) {
-        audit_write(login->node->audit, &(struct audit_event){.action = "login",
-                                                              .status = status,
-                                                              .user = login->user,
-                                                              .address = host,
-                                                              .detail = detail,
-                                                              .session_no = login->session_no,
-                                                              .is_refusal = failure != NULL});
+        audit_write(login->logins->services->audit,
+                    &(struct audit_event){.action = "login",
+                                          .status = status,
+                                          .user = login->user,
+                                          .address = host,
+                                          .detail = detail,
+                                          .session_no = login->session_no,
+                                          .is_refusal = failure != NULL});
     }
     /* Wrong passwords have a throttle of their own, so each of them can have its line. */
     if (is_judged && (is_recorded || login->hidden_reason != NULL)) {

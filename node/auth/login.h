@@ -15,20 +15,14 @@
 #include "node/auth/rules.h"
 #include "sql/login.h"
 
-struct node;
-
-/* Of a node. */
-struct logins {
-    struct mutex mu;
-    struct auth_rules *rules; /* guarded by mu */
-    struct throttle guesses;
-    struct refusals refusals;
-};
+struct login_history;
+struct logins;
+struct services;
 
 /* One attempt. */
 struct login {
     /* set by the caller */
-    struct node *node;
+    struct logins *logins;
     struct waiter *waiter;
     const char *service; /* "sql", "relay" or "rest" */
     const char *user, *database;
@@ -44,22 +38,31 @@ struct login {
     const char *hidden_reason; /* of a failure: for the log, not for the client; or NULL */
 };
 
-void logins_init(struct logins *logins);
-void logins_deinit(struct logins *logins);
-MUST_CHECK enum status logins_open(struct node *node, struct diag *diag);
+struct logins *logins_new(struct services *services, struct login_history *login_history);
+void logins_delete(struct logins *logins);
+MUST_CHECK enum status logins_open(struct logins *logins, struct diag *diag);
 /* Replaces the rules for new attempts. A failure changes nothing. */
-MUST_CHECK enum status logins_set_rules(struct node *node, struct text_list lines,
+MUST_CHECK enum status logins_set_rules(struct logins *logins, struct text_list lines,
                                         struct diag *diag);
 /* The configured rules that are in force, copied into `arena`. The file may hold others that a
  * reload has refused. */
 struct text_list logins_rule_lines(struct logins *logins, struct arena *arena);
+/* The node's settings, with those rules. */
+struct settings logins_settings(struct logins *logins, struct arena *arena);
 /* Are [auth] rules configured? */
 bool logins_have_rules(struct logins *logins);
 /* Whether a refused attempt may have its lines in the logs. If not, the audit log counts it. */
-bool logins_may_record(struct node *node, enum refusal_kind kind, struct address address);
+bool logins_may_record(struct logins *logins, enum refusal_kind kind, struct address address);
 /* Records a client whose TLS handshake has failed, and which therefore has named no user. */
-void logins_record_handshake(struct node *node, struct address address,
+void logins_record_handshake(struct logins *logins, struct address address,
                              const struct diag *failure);
+
+/* A connection was refused for a limit before its login. */
+void logins_count_refused_connection(struct logins *logins);
+struct login_counts {
+    uint64_t failed_logins, refused_connections;
+};
+struct login_counts logins_counts(const struct logins *logins);
 
 /* Sets `role`. */
 MUST_CHECK enum status login_find_role(struct login *login, struct diag *diag);

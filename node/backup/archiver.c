@@ -33,7 +33,8 @@
 #define MARK_MAGIC "RDBARCH1"
 
 struct archiver {
-    struct node *node;
+    struct services *services;
+    bool runs; /* there is a command, and the thread was started */
     const char *raft_dir, *spool_path;
     struct thread thread;
     struct waiter waiter; /* cancelled when the node stops */
@@ -57,18 +58,18 @@ struct archiver {
 static uint64_t
 read_position(struct archiver *archiver)
 {
-    struct node *node = archiver->node;
     struct buf bytes = BUF_EMPTY;
-    enum status status = durable_file_read(node->env.vfs, archiver->raft_dir, MARK_NAME,
-                                           MARK_MAGIC, &bytes, NULL);
+    enum status status = durable_file_read(archiver->services->env.vfs, archiver->raft_dir,
+                                           MARK_NAME, MARK_MAGIC, &bytes, NULL);
     struct reader in = reader_make(buf_slice(&bytes));
-    uint64_t position =
-        status == STATUS_OK && read_u64(&in) == node->identity.id ? read_u64(&in) : 0;
+    uint64_t position = status == STATUS_OK && read_u64(&in) == archiver->services->identity.id
+                            ? read_u64(&in)
+                            : 0;
     buf_deinit(&bytes);
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
+    cluster_state(archiver->services->cluster, &state);
     if (position != 0 && position + 1 < state.first_index) {
-        log_warning(&node->log, "backup",
+        log_warning(&archiver->services->log, "backup",
                     "this node cannot archive positions %" PRIu64 " to %" PRIu64
                     ": take a new backup unless another node has archived them",
                     position + 1, state.first_index - 1);
@@ -79,12 +80,11 @@ read_position(struct archiver *archiver)
 static enum status
 write_position(struct archiver *archiver, struct diag *diag)
 {
-    struct node *node = archiver->node;
     uint8_t bytes[16];
-    put_u64(bytes, node->identity.id);
+    put_u64(bytes, archiver->services->identity.id);
     put_u64(bytes + 8, archiver->last);
-    TRY(durable_file_write(node->env.vfs, archiver->raft_dir, MARK_NAME, MARK_MAGIC,
-                           slice_make(bytes, sizeof(bytes)), diag));
+    TRY(durable_file_write(archiver->services->env.vfs, archiver->raft_dir, MARK_NAME,
+                           MARK_MAGIC, slice_make(bytes, sizeof(bytes)), diag));
     atomic_store(&archiver->position, archiver->last);
     return STATUS_OK;
 }
@@ -94,18 +94,17 @@ write_position(struct archiver *archiver, struct diag *diag)
 static enum status
 collect(struct archiver *archiver, struct diag *diag)
 {
-    struct node *node = archiver->node;
     struct buf entry = BUF_EMPTY;
     enum status status = STATUS_OK;
-    uint64_t applied = store_applied_index(node->store);
+    uint64_t applied = store_applied_index(archiver->services->store);
     if (archiver->entries.size == 0) {
         archiver->first = archiver->last + 1;
-        archiver->first_ns = clock_monotonic_ns(node->env.clock);
+        archiver->first_ns = clock_monotonic_ns(archiver->services->env.clock);
     }
     while (status == STATUS_OK && archiver->last < applied &&
            archiver->entries.size < FILE_BYTES) {
-        status = cluster_read_applied(node->cluster, archiver->last + 1, &archiver->last_term,
-                                      &entry, diag);
+        status = cluster_read_applied(archiver->services->cluster, archiver->last + 1,
+                                      &archiver->last_term, &entry, diag);
         if (status == STATUS_OK) {
             buf_varint(&archiver->entries, archiver->last_term);
             buf_bytes(&archiver->entries, buf_slice(&entry));
@@ -122,14 +121,14 @@ fill_file(struct archiver *archiver, struct vfs_file *file, struct backup_head *
 {
     struct backup_key key;
     struct backup_writer writer = {.file = file, .frame_bytes = BACKUP_FRAME_BYTES_MAX};
-    TRY(backup_head_of_node(archiver->node, BACKUP_LOG, head, &key, diag));
+    TRY(backup_head_of_node(archiver->services, BACKUP_LOG, head, &key, diag));
     head->is_compressed = true;
     head->first_position = archiver->first;
-    head->previous_term = cluster_term_of(archiver->node->cluster, archiver->first - 1);
+    head->previous_term = cluster_term_of(archiver->services->cluster, archiver->first - 1);
     head->position = archiver->last;
     head->term = archiver->last_term;
-    TRY(restore_point_read(archiver->node->env.vfs, archiver->raft_dir, &head->restore_point,
-                           diag));
+    TRY(restore_point_read(archiver->services->env.vfs, archiver->raft_dir,
+                           &head->restore_point, diag));
     TRY(backup_writer_begin(&writer, head, &key, diag));
     TRY(backup_writer_write(&writer, buf_slice(&archiver->entries), diag));
     return backup_writer_end(&writer, diag);
@@ -142,8 +141,8 @@ write_file(struct archiver *archiver, struct diag *diag)
     struct vfs_file *file = NULL;
     struct backup_head head;
     STATUS_IGNORED(
-        vfs_remove(archiver->node->env.vfs, archiver->spool_path, NULL)); /* rarely there */
-    TRY(vfs_open(archiver->node->env.vfs, archiver->spool_path,
+        vfs_remove(archiver->services->env.vfs, archiver->spool_path, NULL)); /* rarely there */
+    TRY(vfs_open(archiver->services->env.vfs, archiver->spool_path,
                  VFS_WRITE | VFS_CREATE | VFS_EXCLUSIVE, &file, diag));
     enum status status = fill_file(archiver, file, &head, diag);
     vfs_close(file);
@@ -193,7 +192,7 @@ run_command(struct archiver *archiver, struct diag *diag)
     struct buf text = expand_command(archiver);
     const char *argv[] = {"/bin/sh", "-c", (const char *)text.data, NULL};
     struct child shell = {.argv = argv,
-                          .dir = archiver->node->settings.paths_data_dir,
+                          .dir = archiver->services->settings.paths_data_dir,
                           .error_fd = memfd_create("archive_command", MFD_CLOEXEC),
                           .patience_ms = COMMAND_MS,
                           .hurry = &archiver->is_stopping,
@@ -214,7 +213,7 @@ run_command(struct archiver *archiver, struct diag *diag)
 static bool
 begins_timeline(const struct archiver *archiver)
 {
-    struct cluster *cluster = archiver->node->cluster;
+    struct cluster *cluster = archiver->services->cluster;
     uint64_t term = cluster_timeline_term(cluster);
     return archiver->last_term >= term && cluster_term_of(cluster, archiver->first - 1) < term;
 }
@@ -223,11 +222,13 @@ begins_timeline(const struct archiver *archiver)
 static bool
 is_due(const struct archiver *archiver)
 {
-    struct node *node = archiver->node;
-    int64_t age_ms = (clock_monotonic_ns(node->env.clock) - archiver->first_ns) / NS_PER_MS;
-    return archiver->entries.size > 0 && cluster_lineage(node->cluster).cluster_id != 0 &&
+    int64_t age_ms =
+        (clock_monotonic_ns(archiver->services->env.clock) - archiver->first_ns) / NS_PER_MS;
+    return archiver->entries.size > 0 &&
+           cluster_lineage(archiver->services->cluster).cluster_id != 0 &&
            (archiver->entries.size >= FILE_BYTES || atomic_load(&archiver->is_stopping) ||
-            age_ms >= node->settings.wal_archive_timeout_ms || begins_timeline(archiver));
+            age_ms >= archiver->services->settings.wal_archive_timeout_ms ||
+            begins_timeline(archiver));
 }
 
 /* STATUS_AGAIN: no file is due. */
@@ -244,7 +245,7 @@ archive_file(struct archiver *archiver, struct diag *diag)
     /* The file is in the archive: a retry would make a command fail that never overwrites. */
     archiver->name[0] = '\0';
     buf_deinit(&archiver->entries);
-    STATUS_IGNORED(vfs_remove(archiver->node->env.vfs, archiver->spool_path,
+    STATUS_IGNORED(vfs_remove(archiver->services->env.vfs, archiver->spool_path,
                               NULL)); /* or the next turn does */
     return write_position(archiver, diag);
 }
@@ -255,21 +256,20 @@ archive_file(struct archiver *archiver, struct diag *diag)
 static int64_t
 take_turn(struct archiver *archiver)
 {
-    struct node *node = archiver->node;
     struct diag diag = {0};
     enum status status = archive_file(archiver, &diag);
     if (status == STATUS_AGAIN) {
         return TURN_MS;
     }
     if (status == STATUS_OK) {
-        atomic_store(&archiver->success_us, clock_wall_us(node->env.clock));
+        atomic_store(&archiver->success_us, clock_wall_us(archiver->services->env.clock));
         atomic_store(&archiver->failure_count, 0);
         atomic_fetch_add(&archiver->archived_total, 1);
         return 0;
     }
-    log_warning(&node->log, "backup", "the log is kept until it can be archived: %s",
-                diag.message);
-    atomic_store(&archiver->failure_us, clock_wall_us(node->env.clock));
+    log_warning(&archiver->services->log, "backup",
+                "the log is kept until it can be archived: %s", diag.message);
+    atomic_store(&archiver->failure_us, clock_wall_us(archiver->services->env.clock));
     atomic_fetch_add(&archiver->failed_total, 1);
     uint64_t count = atomic_fetch_add(&archiver->failure_count, 1) + 1;
     return (int64_t)MIN(count, (uint64_t)RETRY_TIMES_MAX) * RETRY_MS;
@@ -279,7 +279,7 @@ static void
 run(void *arg)
 {
     struct archiver *archiver = arg;
-    struct clock *clock = archiver->node->env.clock;
+    struct clock *clock = archiver->services->env.clock;
     while (!atomic_load(&archiver->is_stopping)) {
         int64_t pause_ms = take_turn(archiver);
         STATUS_IGNORED(waiter_wait(&archiver->waiter, /* it ends by time, or by the stop */
@@ -325,38 +325,43 @@ deinit(struct archiver *archiver)
     free(archiver->command);
 }
 
-enum status
-archiver_start(struct node *node, struct diag *diag)
+struct archiver *
+archiver_new(struct services *services)
 {
-    const char *data_dir = node->settings.paths_data_dir;
-    if (node->settings.wal_archive_command[0] == '\0') {
+    struct archiver *archiver = arena_new(&services->arena, struct archiver);
+    archiver->services = services;
+    return archiver;
+}
+
+enum status
+archiver_start(struct archiver *archiver, struct diag *diag)
+{
+    const char *data_dir = archiver->services->settings.paths_data_dir;
+    if (archiver->services->settings.wal_archive_command[0] == '\0') {
         return STATUS_OK;
     }
-    TRY(archiver_check_settings(&node->settings, diag));
-    struct archiver *archiver = arena_new(&node->arena, struct archiver);
-    archiver->node = node;
-    archiver->raft_dir = arena_printf(&node->arena, "%s/raft", data_dir);
-    archiver->spool_path = arena_printf(&node->arena, "%s/" SPOOL_NAME, data_dir);
+    TRY(archiver_check_settings(&archiver->services->settings, diag));
+    archiver->raft_dir = arena_printf(&archiver->services->arena, "%s/raft", data_dir);
+    archiver->spool_path = arena_printf(&archiver->services->arena, "%s/" SPOOL_NAME, data_dir);
     archiver->last = read_position(archiver);
     atomic_store(&archiver->position, archiver->last);
     waiter_init(&archiver->waiter);
     mutex_init(&archiver->mu, LOCK_RANK_LEAF);
-    set_command(archiver, node->settings.wal_archive_command);
+    set_command(archiver, archiver->services->settings.wal_archive_command);
     enum status status =
         thread_start(&archiver->thread, THREAD_BACKGROUND, "archiver", run, archiver, diag);
     if (status != STATUS_OK) {
         deinit(archiver);
         return status;
     }
-    node->archiver = archiver;
+    archiver->runs = true;
     return STATUS_OK;
 }
 
 void
-archiver_stop(struct node *node)
+archiver_stop(struct archiver *archiver)
 {
-    struct archiver *archiver = node->archiver;
-    if (archiver != NULL) {
+    if (archiver->runs) {
         atomic_store(&archiver->is_stopping, true);
         waiter_cancel(&archiver->waiter);
         thread_join(&archiver->thread);
@@ -365,24 +370,24 @@ archiver_stop(struct node *node)
 }
 
 void
-archiver_reload(struct node *node, struct settings *fresh)
+archiver_reload(struct archiver *archiver, struct settings *fresh)
 {
-    if (node->archiver != NULL && fresh->wal_archive_command[0] != '\0') {
-        set_command(node->archiver, fresh->wal_archive_command);
-        fresh->wal_archive_command = node->settings.wal_archive_command;
+    if (archiver->runs && fresh->wal_archive_command[0] != '\0') {
+        set_command(archiver, fresh->wal_archive_command);
+        fresh->wal_archive_command = archiver->services->settings.wal_archive_command;
     }
 }
 
 uint64_t
-archiver_failures(const struct node *node)
+archiver_failures(const struct archiver *archiver)
 {
-    return node->archiver != NULL ? atomic_load(&node->archiver->failure_count) : 0;
+    return archiver->runs ? atomic_load(&archiver->failure_count) : 0;
 }
 
 uint64_t
-archiver_position(const struct node *node)
+archiver_position(const struct archiver *archiver)
 {
-    return node->archiver != NULL ? atomic_load(&node->archiver->position) : UINT64_MAX;
+    return archiver->runs ? atomic_load(&archiver->position) : UINT64_MAX;
 }
 
 /* ---- v$archive_status ---- */
@@ -390,12 +395,11 @@ archiver_position(const struct node *node)
 static enum status
 status_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
-    const struct archiver *archiver = node->archiver;
-    if (archiver != NULL) {
-        view_put_text(out, node->settings.instance_name);
+    struct archiver *archiver = arg;
+    if (archiver->runs) {
+        view_put_text(out, archiver->services->settings.instance_name);
         view_put_count(out, atomic_load(&archiver->position));
-        view_put_count(out, store_applied_index(node->store));
+        view_put_count(out, store_applied_index(archiver->services->store));
         view_put_time(out, atomic_load(&archiver->success_us));
         view_put_time(out, atomic_load(&archiver->failure_us));
         view_put_count(out, atomic_load(&archiver->failure_count));
@@ -416,9 +420,7 @@ const struct view_definition archive_status_view = {
 static enum status
 stat_rows(void *arg, struct view_writer *out)
 {
-    static const struct archiver idle;
-    const struct node *node = arg;
-    const struct archiver *archiver = node->archiver != NULL ? node->archiver : &idle;
+    const struct archiver *archiver = arg;
     view_put_count(out, atomic_load(&archiver->archived_total));
     view_put_null(out);
     view_put_time(out, atomic_load(&archiver->success_us));

@@ -3,7 +3,7 @@
 #include "base/data_dir.h"
 #include "base/errors.h"
 #include "node/backup/file.h"
-#include "node/node_internal.h"
+#include "node/services.h"
 #include "sql/types/utf8.h"
 #include "storage/page/pages_stream.h"
 
@@ -14,9 +14,11 @@
 #define PARTIAL ".partial"
 
 void
-local_backup_init(struct local_backup *backup, struct node *node)
+local_backup_init(struct local_backup *backup, struct services *services,
+                  struct backup_sources *sources)
 {
-    backup->node = node;
+    backup->services = services;
+    backup->sources = sources;
     waiter_init(&backup->waiter);
 }
 
@@ -42,7 +44,7 @@ write_pages(struct local_backup *backup, struct backup_writer *writer, struct bu
             return waiter_report_cancel(&backup->waiter, diag);
         }
         buf_clear(pages);
-        TRY(backup_source_read(backup->node, backup->head.id, &backup->waiter, pages, diag));
+        TRY(backup_source_read(backup->sources, backup->head.id, &backup->waiter, pages, diag));
         TRY(backup_writer_write(writer, buf_slice(pages), diag));
     } while (pages->size > 0);
     return backup_writer_end(writer, diag);
@@ -51,7 +53,7 @@ write_pages(struct local_backup *backup, struct backup_writer *writer, struct bu
 static enum status
 write_file(struct local_backup *backup, uint64_t *size_out, struct diag *diag)
 {
-    struct vfs *vfs = backup->node->env.vfs;
+    struct vfs *vfs = backup->services->env.vfs;
     size_t record_bytes = stream_record_bytes(backup->head.page_size);
     struct backup_writer writer = {
         .frame_bytes = BACKUP_FRAME_BYTES_MAX / record_bytes * record_bytes, .thread_count = 1};
@@ -84,11 +86,12 @@ record_end(struct local_backup *backup, uint64_t size_bytes, const struct diag *
         snprintf(outcome.failure, sizeof(outcome.failure), "%.*s", BACKUP_TEXT_BYTES - 1,
                  failure->message);
         UNUSED(utf8_mend(outcome.failure));
-        log_warning(&backup->node->log, "node", "a backup has failed: %s", failure->message);
+        log_warning(&backup->services->log, "node", "a backup has failed: %s",
+                    failure->message);
     }
     OPENSSL_cleanse(&backup->key, sizeof(backup->key));
-    if (backup_source_end(backup->node, backup->head.id, &outcome, &diag) != STATUS_OK) {
-        log_warning(&backup->node->log, "node", "the end of a backup is not recorded: %s",
+    if (backup_source_end(backup->sources, backup->head.id, &outcome, &diag) != STATUS_OK) {
+        log_warning(&backup->services->log, "node", "the end of a backup is not recorded: %s",
                     diag.message);
     }
 }
@@ -124,7 +127,7 @@ take_dir(struct local_backup *backup, const char *dir, struct diag *diag)
                   BACKUP_TEXT_BYTES - NAME_BYTES);
         return STATUS_INVALID;
     }
-    if (data_dir_has(backup->node->settings.paths_data_dir, dir)) {
+    if (data_dir_has(backup->services->settings.paths_data_dir, dir)) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "\"%s\" lies in the data directory, where a start or a restore may remove it",
                   dir);
@@ -132,7 +135,7 @@ take_dir(struct local_backup *backup, const char *dir, struct diag *diag)
         return STATUS_INVALID;
     }
     struct diag why = {0};
-    if (vfs_make_dir(backup->node->env.vfs, dir, &why) != STATUS_OK) {
+    if (vfs_make_dir(backup->services->env.vfs, dir, &why) != STATUS_OK) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE, "%s", why.message);
         diag_hint(diag, "Name a folder into which the server may write.");
         return STATUS_INVALID;
@@ -151,7 +154,7 @@ begin(struct local_backup *backup, const struct local_backup_request *request,
     backup->has_thread = false;
     TRY(take_dir(backup, request->dir, diag));
     struct backup_request source = {.type = request->type, .waiter = request->waiter};
-    TRY(backup_source_begin(backup->node, &source, &backup->head, &backup->key, diag));
+    TRY(backup_source_begin(backup->sources, &source, &backup->head, &backup->key, diag));
     backup->head.is_compressed = request->compresses;
     snprintf(backup->path, sizeof(backup->path), "%s/%.16s.backup", request->dir,
              backup_id_text(backup->head.id).text);

@@ -25,7 +25,8 @@ struct local_backup_start {
 };
 
 struct local_backup {
-    struct node *node;
+    struct services *services;
+    struct backup_sources *sources;
     atomic_bool is_starting; /* whoever sets it may start and join the thread */
     atomic_bool is_writing;  /* the thread has not finished its file */
     struct waiter waiter;
@@ -36,7 +37,8 @@ struct local_backup {
     char dir[BACKUP_TEXT_BYTES], path[BACKUP_TEXT_BYTES];
 };
 
-void local_backup_init(struct local_backup *backup, struct node *node);
+void local_backup_init(struct local_backup *backup, struct services *services,
+                       struct backup_sources *sources);
 /* Ends a backup that runs, as failed. No call of local_backup_start() may run any more. */
 void local_backup_deinit(struct local_backup *backup);
 /* Returns when the checkpoint is pinned. Fails: 55006 while another one runs. */

@@ -15,9 +15,9 @@
 #define RECORDS_MAGIC "RDBBKHS1"
 #define PAGES_ID_NAME "id"
 #define PAGES_ID_MAGIC "RDBPGID1"
-#define ANSWER_MS 2000
 
 struct backup_records {
+    struct services *services;
     struct mutex write_mu; /* held from a change until the file has it */
     struct mutex mu;       /* the fields below change under both, and are read under either */
     struct backup_record *list; /* oldest first */
@@ -148,24 +148,23 @@ find(struct backup_records *records, uint64_t id)
 
 /* write_mu is held. */
 static enum status
-save(struct node *node, struct diag *diag)
+save(struct backup_records *records, struct diag *diag)
 {
     struct buf bytes = BUF_EMPTY;
-    encode_all(node->backup_records, &bytes);
-    enum status status =
-        durable_file_write(node->env.vfs, node->settings.paths_data_dir, RECORDS_NAME,
-                           RECORDS_MAGIC, buf_slice(&bytes), diag);
+    encode_all(records, &bytes);
+    enum status status = durable_file_write(
+        records->services->env.vfs, records->services->settings.paths_data_dir, RECORDS_NAME,
+        RECORDS_MAGIC, buf_slice(&bytes), diag);
     buf_deinit(&bytes);
     return status;
 }
 
 /* An older copy of pages/ has the same id, and its epochs are about to come a second time. */
 static void
-disown_later_backups(struct node *node)
+disown_later_backups(struct backup_records *records)
 {
-    struct backup_records *records = node->backup_records;
     struct diag diag = {0};
-    uint64_t epoch = pages_epoch(store_pages(node->store));
+    uint64_t epoch = pages_epoch(store_pages(records->services->store));
     bool has_changed = false;
     mutex_lock(&records->write_mu);
     for (unsigned i = 0; i < records->count; i++) {
@@ -175,27 +174,34 @@ disown_later_backups(struct node *node)
             has_changed = true;
         }
     }
-    if (has_changed && save(node, &diag) != STATUS_OK) {
-        log_warning(&node->log, "backup", "the next backup must be a full one: %s",
+    if (has_changed && save(records, &diag) != STATUS_OK) {
+        log_warning(&records->services->log, "backup", "the next backup must be a full one: %s",
                     diag.message);
     }
     mutex_unlock(&records->write_mu);
 }
 
-void
-backup_records_open(struct node *node)
+struct backup_records *
+backup_records_new(struct services *services)
 {
-    struct backup_records *records = arena_new(&node->arena, struct backup_records);
+    struct backup_records *records = arena_new(&services->arena, struct backup_records);
+    records->services = services;
+    mutex_init(&records->write_mu, LOCK_RANK_NODE);
+    mutex_init(&records->mu, LOCK_RANK_LEAF);
+    return records;
+}
+
+void
+backup_records_open(struct backup_records *records)
+{
     struct buf bytes = BUF_EMPTY;
     struct diag diag = {0};
     struct backup_record record;
-    node->backup_records = records;
-    mutex_init(&records->write_mu, LOCK_RANK_NODE);
-    mutex_init(&records->mu, LOCK_RANK_LEAF);
-    enum status status = durable_file_read(node->env.vfs, node->settings.paths_data_dir,
+    enum status status = durable_file_read(records->services->env.vfs,
+                                           records->services->settings.paths_data_dir,
                                            RECORDS_NAME, RECORDS_MAGIC, &bytes, &diag);
     if (status != STATUS_OK && status != STATUS_NOT_FOUND) {
-        log_warning(&node->log, "backup", "the history of backups begins anew: %s",
+        log_warning(&records->services->log, "backup", "the history of backups begins anew: %s",
                     diag.message);
     }
     for (struct reader in = reader_make(buf_slice(&bytes));
@@ -207,37 +213,35 @@ backup_records_open(struct node *node)
         append(records, &record);
     }
     buf_deinit(&bytes);
-    disown_later_backups(node);
+    disown_later_backups(records);
 }
 
 void
-backup_records_close(struct node *node)
+backup_records_delete(struct backup_records *records)
 {
-    if (node->backup_records != NULL) {
-        mutex_deinit(&node->backup_records->write_mu);
-        mutex_deinit(&node->backup_records->mu);
-        free(node->backup_records->list);
-    }
+    mutex_deinit(&records->write_mu);
+    mutex_deinit(&records->mu);
+    free(records->list);
 }
 
 /* Epochs can be compared only within one life of the page files. A random number among those
  * files goes with them when a checkpoint arrives or a backup is restored; a rewind keeps the
  * files and changes the Raft id. write_mu is held. */
 static enum status
-find_pages_id(struct node *node, uint64_t *id_out, struct diag *diag)
+find_pages_id(struct backup_records *records, uint64_t *id_out, struct diag *diag)
 {
     char dir[4096];
     struct buf bytes = BUF_EMPTY;
-    snprintf(dir, sizeof(dir), "%s/pages", node->settings.paths_data_dir);
-    enum status status =
-        durable_file_read(node->env.vfs, dir, PAGES_ID_NAME, PAGES_ID_MAGIC, &bytes, NULL);
+    snprintf(dir, sizeof(dir), "%s/pages", records->services->settings.paths_data_dir);
+    enum status status = durable_file_read(records->services->env.vfs, dir, PAGES_ID_NAME,
+                                           PAGES_ID_MAGIC, &bytes, NULL);
     if (status != STATUS_OK || bytes.size != sizeof(*id_out)) {
         buf_clear(&bytes);
         buf_u64(&bytes, backup_id_draw());
-        status = durable_file_write(node->env.vfs, dir, PAGES_ID_NAME, PAGES_ID_MAGIC,
-                                    buf_slice(&bytes), diag);
+        status = durable_file_write(records->services->env.vfs, dir, PAGES_ID_NAME,
+                                    PAGES_ID_MAGIC, buf_slice(&bytes), diag);
     }
-    *id_out = get_u64(bytes.data) ^ node->identity.id;
+    *id_out = get_u64(bytes.data) ^ records->services->identity.id;
     buf_deinit(&bytes);
     return status;
 }
@@ -293,12 +297,11 @@ mark_replaced(struct backup_records *records, uint64_t id, const struct backup_r
 }
 
 enum status
-backup_records_add(struct node *node, struct backup_record *record, uint64_t replaces_id,
-                   struct diag *diag)
+backup_records_add(struct backup_records *records, struct backup_record *record,
+                   uint64_t replaces_id, struct diag *diag)
 {
-    struct backup_records *records = node->backup_records;
     mutex_lock(&records->write_mu);
-    enum status status = find_pages_id(node, &record->pages_id, diag);
+    enum status status = find_pages_id(records, &record->pages_id, diag);
     status = status == STATUS_OK ? check_base_stays(records, record->base_id, diag) : status;
     if (status == STATUS_OK && replaces_id != 0) {
         status = mark_replaced(records, replaces_id, record, diag);
@@ -306,9 +309,9 @@ backup_records_add(struct node *node, struct backup_record *record, uint64_t rep
     if (status == STATUS_OK) {
         append(records, record);
         if (replaces_id != 0) {
-            status = save(node, diag); /* the mark is durable before the old file goes */
+            status = save(records, diag); /* the mark is durable before the old file goes */
         } else {
-            STATUS_IGNORED(save(node, NULL)); /* the end of the backup saves it again */
+            STATUS_IGNORED(save(records, NULL)); /* the end of the backup saves it again */
         }
     }
     mutex_unlock(&records->write_mu);
@@ -316,25 +319,24 @@ backup_records_add(struct node *node, struct backup_record *record, uint64_t rep
 }
 
 enum status
-backup_records_end(struct node *node, uint64_t id, const struct backup_outcome *outcome,
-                   struct diag *diag)
+backup_records_end(struct backup_records *records, uint64_t id,
+                   const struct backup_outcome *outcome, struct diag *diag)
 {
-    struct backup_records *records = node->backup_records;
     mutex_lock(&records->write_mu);
     struct backup_record *record = find(records, id);
     if (record != NULL) {
         mutex_lock(&records->mu);
         record->outcome = *outcome;
-        record->end_us = clock_wall_us(node->env.clock);
+        record->end_us = clock_wall_us(records->services->env.clock);
         mutex_unlock(&records->mu);
     }
     enum status status =
         record != NULL
-            ? save(node, diag)
+            ? save(records, diag)
             : diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                         "this node does not know backup %s", backup_id_text(id).text);
     mutex_unlock(&records->write_mu);
-    backup_records_announce(node);
+    backup_records_announce(records);
     return status;
 }
 
@@ -347,16 +349,15 @@ began_during(const struct backup_record *record, const struct backup_record *ful
 }
 
 enum status
-backup_records_find_base(struct node *node, enum backup_type type, uint64_t id,
+backup_records_find_base(struct backup_records *records, enum backup_type type, uint64_t id,
                          uint64_t replaces_id, struct backup_record *base_out,
                          struct diag *diag)
 {
-    struct backup_records *records = node->backup_records;
     const struct backup_record *full = NULL;
     uint64_t pages_id = 0;
     *base_out = (struct backup_record){0};
     mutex_lock(&records->write_mu);
-    enum status status = find_pages_id(node, &pages_id, diag);
+    enum status status = find_pages_id(records, &pages_id, diag);
     for (unsigned i = 0; i < records->count; i++) {
         const struct backup_record *record = &records->list[i];
         if (record->pages_id == pages_id && record->outcome.status == BACKUP_COMPLETED &&
@@ -372,8 +373,8 @@ backup_records_find_base(struct node *node, enum backup_type type, uint64_t id,
         return status;
     }
     diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-              "node \"%s\" has no base for this %s backup", node->settings.instance_name,
-              backup_type_name(type));
+              "node \"%s\" has no base for this %s backup",
+              records->services->settings.instance_name, backup_type_name(type));
     diag_detail(diag,
                 "The base must be a completed %sbackup that was taken from the same node after "
                 "its last restore or resync, and that no other backup replaces.",
@@ -399,44 +400,47 @@ newest_here_us(struct backup_records *records)
 }
 
 int64_t
-backup_records_newest_us(struct node *node)
+backup_records_newest_us(struct backup_records *records)
 {
-    int64_t here_us = newest_here_us(node->backup_records);
-    int64_t heard_us = atomic_load(&node->backup_records->heard_us);
+    int64_t here_us = newest_here_us(records);
+    int64_t heard_us = atomic_load(&records->heard_us);
     return MAX(here_us, heard_us);
 }
 
 void
-backup_records_announce(struct node *node)
+backup_records_announce(struct backup_records *records)
 {
     uint8_t body[8];
-    int64_t end_us = newest_here_us(node->backup_records);
+    int64_t end_us = newest_here_us(records);
     if (end_us != 0) {
         put_u64(body, (uint64_t)end_us);
-        peer_tell_all(node, PEER_CALL_BACKUP_ENDED, slice_make(body, sizeof(body)));
+        peer_tell_all(records->services, PEER_CALL_BACKUP_ENDED,
+                      slice_make(body, sizeof(body)));
     }
 }
 
 void
-backup_records_hear(struct node *node, struct peer_caller caller, struct slice body)
+backup_records_hear(struct backup_records *records, struct peer_caller caller,
+                    struct slice body)
 {
     struct reader in = reader_make(body);
     int64_t end_us = read_time(&in);
     UNUSED(caller);
-    if (!in.failed && end_us > atomic_load(&node->backup_records->heard_us)) {
-        atomic_store(&node->backup_records->heard_us, end_us);
+    if (!in.failed && end_us > atomic_load(&records->heard_us)) {
+        atomic_store(&records->heard_us, end_us);
     }
 }
 
 /* ---- v$backup_history ---- */
 
 void
-backup_records_answer(struct node *node, struct peer_caller caller, struct slice body)
+backup_records_answer(struct backup_records *records, struct peer_caller caller,
+                      struct slice body)
 {
     struct buf bytes = BUF_EMPTY;
     UNUSED(body);
-    encode_all(node->backup_records, &bytes);
-    peer_reply(node, caller, buf_slice(&bytes));
+    encode_all(records, &bytes);
+    peer_reply(records->services, caller, buf_slice(&bytes));
     buf_deinit(&bytes);
 }
 
@@ -467,14 +471,13 @@ put_record(struct view_writer *out, const char *node_name, const struct backup_r
 static enum status
 history_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct backup_records *records = arg;
     struct cluster_state state;
     struct peer_replies replies;
     struct backup_record record;
-    struct peer_call call = {
-        .kind = PEER_CALL_BACKUPS, .timeout_ms = ANSWER_MS, .waiter = txn_waiter(out->cx->txn)};
-    cluster_state(node->cluster, &state);
-    TRY(peer_call_all(node, &state, &call, &replies, out->cx->diag));
+    struct peer_call call = {.kind = PEER_CALL_BACKUPS, .waiter = txn_waiter(out->cx->txn)};
+    cluster_state(records->services->cluster, &state);
+    TRY(peer_call_all(records->services, &state, &call, &replies, out->cx->diag));
     for (unsigned i = 0; i < state.member_count; i++) {
         for (struct reader in = reader_make(buf_slice(&replies.of[i].bytes));
              decode(&in, &record);) {

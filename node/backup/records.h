@@ -13,7 +13,8 @@
 #define BACKUP_RECORDS_MAX 1000U
 #define BACKUP_TEXT_BYTES 256U
 
-struct node;
+struct backup_records;
+struct services;
 
 enum backup_status { BACKUP_IN_PROGRESS, BACKUP_COMPLETED, BACKUP_FAILED };
 
@@ -36,29 +37,32 @@ struct backup_record {
     struct backup_outcome outcome;
 };
 
+struct backup_records *backup_records_new(struct services *services);
+void backup_records_delete(struct backup_records *records);
 /* Before the first checkpoint of this start. */
-void backup_records_open(struct node *node);
-void backup_records_close(struct node *node); /* fine if they were never opened */
+void backup_records_open(struct backup_records *records);
 
 /* When the newest completed backup of the cluster ended, as far as this node has heard; 0: it
  * knows of none. Never blocks. */
-int64_t backup_records_newest_us(struct node *node);
+int64_t backup_records_newest_us(struct backup_records *records);
 /* Tells the other members when the newest backup from this node ended. Never blocks. */
-void backup_records_announce(struct node *node);
+void backup_records_announce(struct backup_records *records);
 
 /* Sets record->pages_id. `replaces_id`, unless 0, is the backup whose file the new one will
  * take: from now on it is no base, whatever becomes of the new one. STATUS_CONFLICT: that one
  * must stay, or the base is being replaced. */
-MUST_CHECK enum status backup_records_add(struct node *node, struct backup_record *record,
-                                          uint64_t replaces_id, struct diag *diag);
+MUST_CHECK enum status backup_records_add(struct backup_records *records,
+                                          struct backup_record *record, uint64_t replaces_id,
+                                          struct diag *diag);
 /* STATUS_NOT_FOUND: there is no such backup. */
-MUST_CHECK enum status backup_records_end(struct node *node, uint64_t id,
+MUST_CHECK enum status backup_records_end(struct backup_records *records, uint64_t id,
                                           const struct backup_outcome *outcome,
                                           struct diag *diag);
 /* The completed backup of today's page files that a backup of `type` can build on: the one with
  * `id`, or with 0 the newest that did not begin while the last full one was written. It is
  * neither `replaces_id` nor replaced already. */
-MUST_CHECK enum status backup_records_find_base(struct node *node, enum backup_type type,
-                                                uint64_t id, uint64_t replaces_id,
+MUST_CHECK enum status backup_records_find_base(struct backup_records *records,
+                                                enum backup_type type, uint64_t id,
+                                                uint64_t replaces_id,
                                                 struct backup_record *base_out,
                                                 struct diag *diag);

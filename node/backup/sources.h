@@ -21,26 +21,33 @@ struct backup_request {
     struct waiter *waiter;
 };
 
-void backup_sources_open(struct node *node);
-/* No call may run any more; the store is still open. Fine if they were never opened. */
-void backup_sources_close(struct node *node);
-/* Gives up backups whose readers are silent. May wait for a checkpoint. */
-void backup_sources_expire(struct node *node);
+struct backup_sources;
+struct checkpointer;
+struct integrity;
+
+struct backup_sources *backup_sources_new(struct services *services,
+                                          struct backup_records *backup_records,
+                                          struct checkpointer *checkpointer,
+                                          struct integrity *integrity);
+void backup_sources_delete(struct backup_sources *sources);
+/* Gives up all backups. No call may run any more, and the store is still open. */
+void backup_sources_stop(struct backup_sources *sources);
 
 /* The head of an encrypted node's backup is encrypted, and *key_out is its key. */
-MUST_CHECK enum status backup_source_begin(struct node *node,
+MUST_CHECK enum status backup_source_begin(struct backup_sources *sources,
                                            const struct backup_request *request,
                                            struct backup_head *head_out,
                                            struct backup_key *key_out, struct diag *diag);
 /* Appends the next few MiB of the stream of pages (storage/page/pages_stream.h). */
-MUST_CHECK enum status backup_source_read(struct node *node, uint64_t id, struct waiter *waiter,
-                                          struct buf *out, struct diag *diag);
-MUST_CHECK enum status backup_source_end(struct node *node, uint64_t id,
+MUST_CHECK enum status backup_source_read(struct backup_sources *sources, uint64_t id,
+                                          struct waiter *waiter, struct buf *out,
+                                          struct diag *diag);
+MUST_CHECK enum status backup_source_end(struct backup_sources *sources, uint64_t id,
                                          const struct backup_outcome *outcome,
                                          struct diag *diag);
 
 /* A head with the facts of this node, a new id and the time. On an encrypted node it reads the
  * master keys and draws a key. */
-MUST_CHECK enum status backup_head_of_node(struct node *node, enum backup_type type,
+MUST_CHECK enum status backup_head_of_node(struct services *services, enum backup_type type,
                                            struct backup_head *head_out,
                                            struct backup_key *key_out, struct diag *diag);

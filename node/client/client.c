@@ -10,8 +10,8 @@
 #include "base/errors.h"
 #include "base/long_texts.h"
 #include "node/client/client_login.h"
+#include "node/client/frontend_internal.h"
 #include "node/farewell.h"
-#include "node/node_internal.h"
 #include "node/router/relay.h"
 
 #include <stdio.h>
@@ -400,11 +400,37 @@ client_submitting(void *arg)
 
 /* ---- reads ---- */
 
-void
-client_read_answered(struct client *client, bool admitted)
+static void
+read_answered(struct client *client, bool admitted)
 {
     client->read.admitted = admitted;
     loop_post(client->lane->loop, &client->answered_call);
+}
+
+static void
+read_admitted(void *arg)
+{
+    read_answered(arg, true);
+}
+
+/* read_index_fn: cluster loop. */
+static void
+read_position(void *arg, enum status status, uint64_t index)
+{
+    struct client *client = arg;
+    if (status != STATUS_OK) {
+        read_answered(client, false);
+        return;
+    }
+    client->read.wait =
+        (struct applied_wait){.index = index, .reached = read_admitted, .arg = client};
+    log_waits_add(client->services->log_waits, &client->read.wait);
+}
+
+void
+client_ask_read(struct client *client)
+{
+    cluster_read_index(client->services->cluster, read_position, client);
 }
 
 /* ---- life ---- */
@@ -426,18 +452,19 @@ client_start(void *arg)
 /* Lane 0. Takes stream. The answer is read where the client looks for that to its first packet.
  */
 static void
-turn_away(struct node *node, struct stream *stream, const char *sqlstate, const char *reason)
+turn_away(struct frontend *frontend, struct stream *stream, const char *sqlstate,
+          const char *reason)
 {
     struct diag diag = {0};
     struct buf out = BUF_EMPTY;
     size_t wrote = 0;
-    atomic_fetch_add(&node->measurements.refused_connections, 1);
+    logins_count_refused_connection(frontend->logins);
     UNUSED(diag_fail(&diag, STATUS_LIMIT, sqlstate, "%s", reason));
     wire_report(&out, 'E', "FATAL", &diag);
     STATUS_IGNORED(
         stream_write(stream, out.data, out.size, &wrote, NULL)); /* or it hears nothing */
     buf_deinit(&out);
-    farewell(&node->lanes[0], stream);
+    farewell(&frontend->lanes[0], stream);
 }
 
 void
@@ -447,22 +474,23 @@ client_accept(void *arg, struct stream *stream)
 }
 
 void
-client_accept_logged_in(struct node *node, struct stream *stream, uint32_t role_id)
+client_accept_logged_in(struct frontend *frontend, struct stream *stream, uint32_t role_id)
 {
     struct address machine = address_machine(address_of_peer(stream_peer_name(stream)));
-    if (!clients_have_room(&node->clients, machine)) {
-        turn_away(node, stream, SQLSTATE_TOO_MANY_CONNECTIONS,
+    if (!clients_have_room(&frontend->clients, machine)) {
+        turn_away(frontend, stream, SQLSTATE_TOO_MANY_CONNECTIONS,
                   "sorry, too many clients already");
         return;
     }
-    struct memory_account *memory = memory_account_open(&node->client_memory);
+    struct memory_account *memory = memory_account_open(&frontend->client_memory);
     if (memory == NULL) {
-        turn_away(node, stream, SQLSTATE_OUT_OF_MEMORY, "out of memory for another client");
+        turn_away(frontend, stream, SQLSTATE_OUT_OF_MEMORY, "out of memory for another client");
         return;
     }
     struct client *client = calloc(1, sizeof(*client));
     ASSERT(client != NULL);
-    client->node = node;
+    client->frontend = frontend;
+    client->services = frontend->services;
     client->memory = memory;
     client->stream = stream;
     client->rest_role_id = role_id;
@@ -472,7 +500,7 @@ client_accept_logged_in(struct node *node, struct stream *stream, uint32_t role_
     if (net_system_own_address(stream, &own)) {
         address_format(own, client->own_host);
     }
-    client->lane = &node->lanes[node->next_lane++ % node->lane_count];
+    client->lane = &frontend->lanes[frontend->next_lane++ % frontend->lane_count];
     list_init(&client->link);
     list_init(&client->ready_link);
     mutex_init(&client->mu, LOCK_RANK_CONNECTION);
@@ -481,7 +509,7 @@ client_accept_logged_in(struct node *node, struct stream *stream, uint32_t role_
     client->waiter.about_to_block = before_blocking;
     client->waiter.breathe = client_breathe;
     client->waiter.owner = client;
-    client->waiter.side_calls = node->side_calls;
+    client->waiter.side_calls = frontend->side_calls;
     client_sink_init(client);
     loop_call_init(&client->start_call, client_start, client);
     loop_call_init(&client->finished_call, client_finished, client);
@@ -489,7 +517,7 @@ client_accept_logged_in(struct node *node, struct stream *stream, uint32_t role_
     loop_call_init(&client->flush_call, client_flush, client);
     loop_call_init(&client->terminate_call, client_end_asked, client);
     loop_call_init(&client->free_call, client_free, client);
-    clients_add(&node->clients, client);
+    clients_add(&frontend->clients, client);
     loop_post(client->lane->loop, &client->start_call);
 }
 
@@ -556,7 +584,7 @@ client_delete(struct client *client)
 {
     ASSERT(!client_in_work(client));
     client_login_abandon(client);
-    clients_remove(&client->node->clients, client);
+    clients_remove(&client->frontend->clients, client);
     hold_leave(client);
     relay_close(client->relay);
     parameters_deinit(&client->told);

@@ -16,6 +16,7 @@
 #include "node/client/clients.h"
 #include "node/client/parameters.h"
 #include "node/lane.h"
+#include "node/services.h"
 #include "node/wire.h"
 #include "sql/monitor.h"
 #include "sql/sql_text.h"
@@ -24,14 +25,6 @@
 
 struct relay;
 struct memory_account;
-
-/* Somebody waits until the log is applied up to `index`: node_wait.c. */
-struct applied_wait {
-    struct list link;
-    uint64_t index;
-    void (*reached)(void *arg); /* apply thread, or who asked; out of the list by then */
-    void *arg;
-};
 
 struct client {
     /* lane */
@@ -61,7 +54,8 @@ struct client {
 
     /* runner */
     struct driver *driver;
-    struct node *node;
+    struct frontend *frontend;
+    struct services *services;
     struct memory_account *memory; /* all that is below, and its session */
     struct waiter waiter;
     enum client_state state;          /* changed by client_move() alone */
@@ -76,7 +70,7 @@ struct client {
     struct sql_text query; /* of the Query that the router has at hand; else no chars */
     struct sql_script *script;
     unsigned script_left;
-    /* The cluster loop's from node_ask_read() until answered_call is posted. In words of its
+    /* The cluster loop's from client_ask_read() until answered_call is posted. In words of its
      * own: a compiler may read neighbouring flags by one load. */
     struct {
         struct applied_wait wait;
@@ -123,10 +117,11 @@ struct client {
     bool out_broken;     /* the stream takes no more */
 };
 
-/* net_accept_fn of the SQL listener, lane 0; arg is the node. */
+/* net_accept_fn of the SQL listener, lane 0; arg is the frontend. */
 void client_accept(void *arg, struct stream *stream);
 /* The same for the session of a REST call, whose caller has logged in as the role `role_id`. */
-void client_accept_logged_in(struct node *node, struct stream *stream, uint32_t role_id);
+void client_accept_logged_in(struct frontend *frontend, struct stream *stream,
+                             uint32_t role_id);
 /* Lane: does what can be done now. May return without the lane (driver->lane). */
 void client_run(struct client *client, struct driver *driver);
 /* Lane: it may not be deleted now: busy, or its commit is pending. */
@@ -176,10 +171,11 @@ void client_submitting(void *arg);
 /* sql_session_options.terminate; any thread, while the session is open. */
 void client_terminate(void *arg);
 /* Runner: until when the statement at hand may wait for a primary: however it waits, the client
- * hears something RELAY_PATIENCE_NS after it began to. */
+ * hears something PRIMARY_TIMEOUT_NS after it began to. */
 int64_t client_patience_end(const struct client *client);
-/* The voters answered node_ask_read(); any thread. */
-void client_read_answered(struct client *client, bool admitted);
+/* Runner: asks the voters for a read position. The client is run again when that is applied
+ * here, or when they have refused. */
+void client_ask_read(struct client *client);
 
 /* ---- client_report.c; runner ---- */
 /* ReadyForQuery of this node's session, behind the settings that have changed. */

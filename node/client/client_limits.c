@@ -12,7 +12,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/client/client_login.h"
-#include "node/node_internal.h"
+#include "node/client/frontend_internal.h"
 #include "node/router/relay.h"
 
 #include <stdatomic.h>
@@ -30,7 +30,7 @@ void
 client_breathe(struct waiter *waiter)
 {
     struct client *client = waiter->owner;
-    if (clock_monotonic_ns(client->node->env.clock) >= waiter->limit_ns) {
+    if (clock_monotonic_ns(client->services->env.clock) >= waiter->limit_ns) {
         waiter_cancel_for(waiter, CANCEL_TIMEOUT);
     }
 }
@@ -40,7 +40,7 @@ client_breathe(struct waiter *waiter)
 static int64_t
 now(const struct client *client)
 {
-    return clock_monotonic_ns(client->node->env.clock);
+    return clock_monotonic_ns(client->services->env.clock);
 }
 
 static bool
@@ -71,8 +71,8 @@ client_limit(struct client *client)
     struct lane *lane = client->lane;
     client->deadline_ns = 0;
     if (client->state == CLIENT_STARTUP) {
-        client->deadline_ns =
-            client->accepted_ns + client->node->settings.server_authentication_timeout_ms * MS;
+        client->deadline_ns = client->accepted_ns +
+                              client->services->settings.server_authentication_timeout_ms * MS;
     } else if (awaits_fate(client)) {
         client->deadline_ns = loop_now_ns(lane->loop) + COMMIT_PATIENCE_NS;
         if (lane->stopping) {
@@ -127,7 +127,7 @@ look_at(struct client *client, int64_t now_ns)
     }
     if (client->state == CLIENT_STARTUP) {
         bool crowded = now_ns >= client->accepted_ns + STARTUP_CROWDED_NS &&
-                       clients_crowded(&client->node->clients);
+                       clients_crowded(&client->frontend->clients);
         if (crowded || now_ns >= client->deadline_ns) {
             client_delete(client);
         } else if (client->login != NULL && client->login->is_delayed) {
@@ -138,9 +138,9 @@ look_at(struct client *client, int64_t now_ns)
     bool has_dropped_out = client->lane->dropped_out_looks >= DROPPED_OUT_LOOKS;
     if (has_dropped_out && awaits_voters(client)) {
         give_up_read(client);
-    } else if (awaits_fate(client) && node_is_primary(client->node) &&
+    } else if (awaits_fate(client) && role_is_primary(client->services->role) &&
                !client->lane->stopping && !has_dropped_out &&
-               !cluster_is_stalled(client->node->cluster)) {
+               !cluster_is_stalled(client->services->cluster)) {
         client->deadline_ns = now_ns + COMMIT_PATIENCE_NS;
     } else if (now_ns >= client->deadline_ns) {
         if (awaits_fate(client)) {
@@ -166,8 +166,9 @@ look(void *arg)
         }
     }
     lane->looks = more;
-    lane->dropped_out_looks =
-        more && cluster_has_dropped_out(lane->node->cluster) ? lane->dropped_out_looks + 1 : 0;
+    lane->dropped_out_looks = more && cluster_has_dropped_out(lane->frontend->services->cluster)
+                                  ? lane->dropped_out_looks + 1
+                                  : 0;
     if (more) {
         loop_timer_start(lane->look_timer, LOOK_NS);
     }

@@ -2,7 +2,7 @@
 #include "node/client/client_login.h"
 #include "base/errors.h"
 #include "base/tls.h"
-#include "node/node_internal.h"
+#include "node/client/frontend_internal.h"
 
 void
 client_login_new(struct client *client)
@@ -41,7 +41,7 @@ client_login_describe(struct client *client, bool is_router)
 {
     struct login *attempt = &client->login->attempt;
     *attempt =
-        (struct login){.node = client->node,
+        (struct login){.logins = client->frontend->logins,
                        .waiter = &client->waiter,
                        .service = is_router ? "relay" : "sql",
                        .user = client->user,
@@ -148,7 +148,7 @@ has_member_certificate(const struct client *client)
 {
     struct cluster_state state;
     bool has = false;
-    cluster_state(client->node->cluster, &state);
+    cluster_state(client->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count && !has; i++) {
         has = tls_peer_is_member(client->stream, state.members[i].member.name);
     }
@@ -168,18 +168,18 @@ judge_router(struct client_login *login, bool is_member, struct diag *diag)
 enum status
 client_login_begin_relayed(struct client *client, uint32_t role_id, struct diag *diag)
 {
-    struct node *node = client->node;
+    struct frontend *frontend = client->frontend;
     struct client_login *login = client->login;
     login->relayed_role_id = role_id;
-    if (node->env.tls != NULL) {
+    if (frontend->services->env.tls != NULL) {
         return judge_router(login, has_member_certificate(client), diag);
     }
-    if (!logins_have_rules(&node->logins)) {
+    if (!logins_have_rules(frontend->logins)) {
         return judge_router(login, true, diag); /* anybody may log in as any role */
     }
-    login->talk = (struct proof_talk){.secret = node->secret,
+    login->talk = (struct proof_talk){.secret = frontend->services->secret,
                                       .caller = client->user,
-                                      .listener = node->settings.instance_name};
+                                      .listener = frontend->services->settings.instance_name};
     rng_system_bytes(login->talk.challenge, PROOF_BYTES);
     wire_authentication(&client->out, WIRE_AUTH_ROUTER,
                         slice_make(login->talk.challenge, PROOF_BYTES));

@@ -2,8 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/client/client.h"
-#include "node/node_internal.h"
+#include "node/hold.h"
 #include "node/router/relay.h"
+#include "node/services.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -65,7 +66,7 @@ static void
 note_wait(struct client *client)
 {
     if (client->waits_since_ns == 0) {
-        client->waits_since_ns = clock_monotonic_ns(client->node->env.clock);
+        client->waits_since_ns = clock_monotonic_ns(client->services->env.clock);
     }
 }
 
@@ -74,8 +75,8 @@ client_patience_end(const struct client *client)
 {
     int64_t since_ns = client->waits_since_ns != 0
                            ? client->waits_since_ns
-                           : clock_monotonic_ns(client->node->env.clock);
-    return since_ns + RELAY_PATIENCE_NS;
+                           : clock_monotonic_ns(client->services->env.clock);
+    return since_ns + PRIMARY_TIMEOUT_NS;
 }
 
 /* Refused because this node did not lead any more, before anything of the text was done or
@@ -90,7 +91,7 @@ runs_anew(struct client *client, const struct diag *diag)
         return false;
     }
     note_wait(client);
-    return clock_monotonic_ns(client->node->env.clock) < client_patience_end(client) &&
+    return clock_monotonic_ns(client->services->env.clock) < client_patience_end(client) &&
            sql_script_says(client->script) == SQL_SAYS_OTHER;
 }
 
@@ -176,7 +177,7 @@ ask_read(struct client *client)
 {
     client_move(client, CLIENT_ON_READ);
     note_wait(client);
-    node_ask_read(client->node, client);
+    client_ask_read(client);
 }
 
 void

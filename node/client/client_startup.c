@@ -4,7 +4,8 @@
 #include "base/tls.h"
 #include "node/certificate.h"
 #include "node/client/client_login.h"
-#include "node/node_internal.h"
+#include "node/client/frontend_internal.h"
+#include "node/integrity/integrity.h"
 #include "node/router/relay.h"
 
 #include <stdio.h>
@@ -188,7 +189,7 @@ is_operators(const struct startup *startup)
 static enum status
 take_place(struct client *client, const struct startup *startup, struct diag *diag)
 {
-    const struct settings *settings = &client->node->settings;
+    const struct settings *settings = &client->services->settings;
     const struct sql_login *role = &client->login->attempt.role;
     struct admission admission = {.place = PLACE_PROGRAM,
                                   .count_max = (unsigned)settings->server_max_connections,
@@ -205,37 +206,39 @@ take_place(struct client *client, const struct startup *startup, struct diag *di
         admission.database_count_max = role->database_connection_limit;
     }
     client->role_id = role->role_id;
-    return clients_admit(&client->node->clients, client, &admission, diag);
+    return clients_admit(&client->frontend->clients, client, &admission, diag);
 }
 
 static enum status
 check_serving(const struct client *client, struct diag *diag)
 {
-    struct node *node = client->node;
+    struct frontend *frontend = client->frontend;
     if (atomic_load(&client->lane->stopping)) {
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "the database system is shutting down");
     }
-    if (node->integrity.note.pending) {
+    if (repair_is_pending(frontend->integrity)) {
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "this node is repairing its pages"));
         diag_hint(diag, "Connect to another node, or try again later.");
         return STATUS_AGAIN;
     }
     /* The login might hang, and then a client would not try the next node of its list. */
-    if (cluster_has_dropped_out(node->cluster) ||
-        (cluster_pages_hang(node->cluster) && !node_is_primary(node))) {
+    if (cluster_has_dropped_out(frontend->services->cluster) ||
+        (cluster_pages_hang(frontend->services->cluster) &&
+         !role_is_primary(frontend->services->role))) {
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "this node is stalled, probably by a disk that hangs"));
         diag_hint(diag, "Connect to another node, and check the volumes of this one.");
         return STATUS_AGAIN;
     }
-    if (!sql_engine_ready(node->engine) || !node_has_caught_up(node)) {
+    if (!sql_engine_ready(frontend->services->engine) ||
+        !log_waits_has_caught_up(frontend->services->log_waits)) {
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "the database system is starting up"));
-        certificate_explain_isolation(node, diag);
+        certificate_explain_isolation(frontend->services, diag);
         diag_detail(diag, "%s",
-                    cluster_leader_id(node->cluster) != 0
+                    cluster_leader_id(frontend->services->cluster) != 0
                         ? "This node is catching up with the log."
                         : "There is no primary. An election needs a majority of the voters, "
                           "each with the data directory that it had.");
@@ -248,7 +251,7 @@ static void
 warn_of_certificate(struct client *client)
 {
     struct diag warning = {0};
-    if (certificate_warns_user(client->node, client->stream, client->user, &warning) &&
+    if (certificate_warns_user(client->services, client->stream, client->user, &warning) &&
         strcmp(sql_setting(client->session, "client_min_messages"), "error") != 0) {
         wire_report(&client->out, 'N', "WARNING", &warning);
     }
@@ -270,7 +273,7 @@ end_named(const char *name)
 static struct sql_end
 own_end(const struct client *client)
 {
-    const struct settings *settings = &client->node->settings;
+    const struct settings *settings = &client->services->settings;
     struct sql_end end = {.port = (uint16_t)settings->server_listen_port};
     snprintf(end.host, sizeof(end.host), "%s",
              client->own_host[0] != '\0' ? client->own_host : settings->server_listen_host);
@@ -304,7 +307,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
         options.session_no = startup->pid;
         options.client = end_named(startup->peer);
     }
-    TRY(sql_session_open(client->node->engine, &options, &client->session, diag));
+    TRY(sql_session_open(client->services->engine, &options, &client->session, diag));
     client->is_relayed = startup->router_id != 0;
     atomic_store(&client->router_id, startup->router_id);
     for (unsigned i = 0; i < startup->option_count; i++) {
@@ -372,7 +375,7 @@ client_startup_broken(struct client *client)
 {
     struct diag diag = {0};
     if (client->login == NULL && tls_has_failed(client->stream, &diag)) {
-        logins_record_handshake(client->node, address_of_peer(client->peer), &diag);
+        logins_record_handshake(client->frontend->logins, address_of_peer(client->peer), &diag);
     }
 }
 
@@ -400,7 +403,7 @@ startup_packet(struct client *client, struct slice body)
     if ((code == WIRE_SSL || code == WIRE_GSSENC) && !tls_encrypts(client->stream) &&
         client->encryption_request_count < 2) {
         client->encryption_request_count++;
-        if (code == WIRE_SSL && client->node->env.tls != NULL) {
+        if (code == WIRE_SSL && client->services->env.tls != NULL) {
             client_tls_request(client);
         } else {
             buf_u8(&client->out, 'N');
@@ -409,7 +412,7 @@ startup_packet(struct client *client, struct slice body)
     }
     if (code == WIRE_CANCEL) {
         uint32_t pid = read_be32(&reader), secret = read_be32(&reader);
-        clients_cancel(&client->node->clients, pid, secret);
+        clients_cancel(&client->frontend->clients, pid, secret);
         client_move(client, CLIENT_ON_LEAVE);
         return;
     }

@@ -7,7 +7,7 @@
 #include "base/errors.h"
 #include "base/tls.h"
 #include "node/client/client.h"
-#include "node/node_internal.h"
+#include "node/services.h"
 
 void
 client_tls_request(struct client *client)
@@ -31,6 +31,6 @@ client_tls_start(struct client *client, stream_ready_fn on_ready)
         return;
     }
     struct tls_start start = {.greeting = slice_make("S", 1)};
-    client->stream = tls_wrap(client->node->env.tls, client->stream, &start);
+    client->stream = tls_wrap(client->services->env.tls, client->stream, &start);
     stream_attach(client->stream, client->lane->loop, on_ready, client);
 }

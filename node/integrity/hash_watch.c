@@ -11,8 +11,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "cluster/log/durable_file.h"
-#include "node/node_internal.h"
+#include "node/integrity/integrity_internal.h"
 #include "node/operate/history.h"
+#include "node/state_hashes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -32,26 +33,25 @@ struct comparison {
 };
 
 void
-hash_watch_load(struct node *node)
+hash_watch_load(struct integrity *integrity)
 {
     struct buf bytes = BUF_EMPTY;
-    enum status status = durable_file_read(node->env.vfs, node->integrity.dir, MARK_NAME,
-                                           MARK_MAGIC, &bytes, NULL);
-    node->integrity.hash_differs = status == STATUS_OK && bytes.size > 0;
+    enum status status = durable_file_read(integrity->services->env.vfs, integrity->dir,
+                                           MARK_NAME, MARK_MAGIC, &bytes, NULL);
+    integrity->hash_differs = status == STATUS_OK && bytes.size > 0;
     buf_deinit(&bytes);
 }
 
 enum status
-hash_watch_check_rows(void *arg, struct diag *diag)
+hash_watch_check_rows(struct integrity *integrity, struct diag *diag)
 {
-    struct node *node = arg;
-    if (LIKELY(!atomic_load_explicit(&node->integrity.hash_differs, memory_order_relaxed))) {
+    if (LIKELY(!atomic_load_explicit(&integrity->hash_differs, memory_order_relaxed))) {
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
               "the rows of this node differ from the majority's");
     diag_hint(diag, "Connect to another node, and run `rusty-db-cluster resync %s --force`.",
-              node->settings.instance_name);
+              integrity->services->settings.instance_name);
     return STATUS_AGAIN;
 }
 
@@ -98,10 +98,11 @@ judge(const struct comparison *c)
 
 /* Adds to what is known. *behind_out: a member has not reached the position yet. */
 static enum status
-ask_all(struct node *node, struct comparison *c, bool *behind_out)
+ask_all(struct integrity *integrity, struct comparison *c, bool *behind_out)
 {
     struct position_hash answers[CLUSTER_MEMBERS_MAX];
-    TRY(state_hashes_ask_at(node, &c->state, &node->upkeep.workers[UPKEEP_HASHES].waiter,
+    TRY(state_hashes_ask_at(integrity->state_hashes, &c->state,
+                            scheduler_waiter(integrity->services->scheduler, TASK_HASHES),
                             c->position, answers, NULL));
     *behind_out = false;
     for (unsigned i = 0; i < c->state.member_count; i++) {
@@ -118,17 +119,18 @@ ask_all(struct node *node, struct comparison *c, bool *behind_out)
 
 /* Without a primary the members' logs may have parted, and equal positions mean nothing. */
 static enum verdict
-compare(struct node *node, struct comparison *c)
+compare(struct integrity *integrity, struct comparison *c)
 {
     bool behind = false;
     *c = (struct comparison){0};
-    cluster_state(node->cluster, &c->state);
-    store_state_hash(node->store, &c->position, &c->own);
-    if (c->state.leader_id == 0 || c->position == 0 || ask_all(node, c, &behind) != STATUS_OK) {
+    cluster_state(integrity->services->cluster, &c->state);
+    store_state_hash(integrity->services->store, &c->position, &c->own);
+    if (c->state.leader_id == 0 || c->position == 0 ||
+        ask_all(integrity, c, &behind) != STATUS_OK) {
         return VERDICT_NONE;
     }
-    if (behind && upkeep_next_turn(node, UPKEEP_HASHES, CATCH_UP_NS)) {
-        STATUS_IGNORED(ask_all(node, c, &behind)); /* then the first answers count */
+    if (behind && scheduler_sleep(integrity->services->scheduler, TASK_HASHES, CATCH_UP_NS)) {
+        STATUS_IGNORED(ask_all(integrity, c, &behind)); /* then the first answers count */
     }
     return judge(c);
 }
@@ -136,7 +138,7 @@ compare(struct node *node, struct comparison *c)
 /* ---- consequences ---- */
 
 static void
-report(struct node *node, const struct comparison *c, enum verdict verdict)
+report(struct integrity *integrity, const struct comparison *c, enum verdict verdict)
 {
     static const char *const texts[] = {
         [VERDICT_SOUND] = "has the state hash of the majority again",
@@ -146,47 +148,47 @@ report(struct node *node, const struct comparison *c, enum verdict verdict)
     snprintf(reason, sizeof(reason),
              "its hash at position %" PRIu64 " is %016" PRIx64 "%016" PRIx64, c->position,
              c->own.high, c->own.low);
-    log_write(&node->log, verdict == VERDICT_SOUND ? LOG_INFO : LOG_ERROR, "integrity",
-              "this node %s: %s", texts[verdict], reason);
-    history_note(node, &(struct history_event){.kind = "hash",
-                                               .subject = node->settings.instance_name,
-                                               .term = verdict, /* tells the events apart */
-                                               .position = c->position,
-                                               .what = texts[verdict],
-                                               .reason = reason,
-                                               .pause_ms = -1});
+    log_write(&integrity->services->log, verdict == VERDICT_SOUND ? LOG_INFO : LOG_ERROR,
+              "integrity", "this node %s: %s", texts[verdict], reason);
+    history_note(integrity->history,
+                 &(struct history_event){.kind = "hash",
+                                         .subject = integrity->services->settings.instance_name,
+                                         .term = verdict, /* tells the events apart */
+                                         .position = c->position,
+                                         .what = texts[verdict],
+                                         .reason = reason,
+                                         .pause_ms = -1});
 }
 
 static void
-act_on(struct node *node, const struct comparison *c, enum verdict verdict)
+act_on(struct integrity *integrity, const struct comparison *c, enum verdict verdict)
 {
-    struct integrity *integrity = &node->integrity;
     bool differs =
         verdict == VERDICT_DIFFERS || (verdict == VERDICT_DISPUTED && integrity->hash_differs);
     bool disputed = verdict == VERDICT_DISPUTED && !differs;
     if (differs == integrity->hash_differs && disputed == integrity->hash_disputed) {
         return;
     }
-    cluster_note_trouble(node->cluster, TROUBLE_HASH_DIFFERS, differs);
-    cluster_note_trouble(node->cluster, TROUBLE_HASH_DISPUTED, disputed);
+    cluster_note_trouble(integrity->services->cluster, TROUBLE_HASH_DIFFERS, differs);
+    cluster_note_trouble(integrity->services->cluster, TROUBLE_HASH_DISPUTED, disputed);
     if (differs != integrity->hash_differs) { /* if this fails, the next run compares anew */
-        STATUS_IGNORED(durable_file_write(node->env.vfs, integrity->dir, MARK_NAME, MARK_MAGIC,
+        STATUS_IGNORED(durable_file_write(integrity->services->env.vfs, integrity->dir,
+                                          MARK_NAME, MARK_MAGIC,
                                           slice_from_text(differs ? "differs" : ""), NULL));
     }
     integrity->hash_differs = differs;
     integrity->hash_disputed = disputed;
-    report(node, c, verdict);
+    report(integrity, c, verdict);
 }
 
 void
-hash_watch_run(void *arg)
+hash_watch_run(struct integrity *integrity)
 {
-    struct node *node = arg;
     struct comparison comparison;
-    while (upkeep_next_turn(node, UPKEEP_HASHES, TURN_NS)) {
-        enum verdict verdict = compare(node, &comparison);
+    while (scheduler_sleep(integrity->services->scheduler, TASK_HASHES, TURN_NS)) {
+        enum verdict verdict = compare(integrity, &comparison);
         if (verdict != VERDICT_NONE) {
-            act_on(node, &comparison, verdict);
+            act_on(integrity, &comparison, verdict);
         }
     }
 }

@@ -1,39 +1,52 @@
 /* integrity.c: what a node knows of its own soundness when it starts. See integrity.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "node/node_internal.h"
+#include "node/integrity/integrity_internal.h"
 
-void
-integrity_init(struct integrity *integrity)
+struct integrity *
+integrity_new(struct services *services, struct checkpointer *checkpointer,
+              struct history *history, struct state_hashes *state_hashes)
 {
+    struct integrity *integrity = arena_new(&services->arena, struct integrity);
+    integrity->services = services;
+    integrity->checkpointer = checkpointer;
+    integrity->history = history;
+    integrity->state_hashes = state_hashes;
     mutex_init(&integrity->mu, LOCK_RANK_LEAF);
+    return integrity;
 }
 
 void
-integrity_deinit(struct integrity *integrity)
+integrity_delete(struct integrity *integrity)
 {
-    for (unsigned i = 0; i < integrity->request_count; i++) {
-        buf_deinit(&integrity->requests[i].body);
-    }
     mutex_deinit(&integrity->mu);
 }
 
-enum status
-integrity_load(struct node *node, struct diag *diag)
+void
+integrity_stop(struct integrity *integrity)
 {
-    node->integrity.dir = arena_printf(&node->arena, "%s/raft", node->settings.paths_data_dir);
-    scrub_load(node);
-    hash_watch_load(node);
-    return repair_load(node, diag);
+    row_source_close(&integrity->lease.source);
+}
+
+enum status
+integrity_load(struct integrity *integrity, struct diag *diag)
+{
+    integrity->dir = arena_printf(&integrity->services->arena, "%s/raft",
+                                  integrity->services->settings.paths_data_dir);
+    scrub_load(integrity);
+    hash_watch_load(integrity);
+    return repair_load(integrity, diag);
 }
 
 void
-integrity_announce(struct node *node)
+integrity_announce(struct integrity *integrity)
 {
-    cluster_note_trouble(node->cluster, TROUBLE_REPAIR, node->integrity.note.pending);
-    cluster_note_trouble(node->cluster, TROUBLE_GIVES_ROWS, node->integrity.note.gives_first);
-    cluster_note_trouble(node->cluster, TROUBLE_HASH_DIFFERS, node->integrity.hash_differs);
-    cluster_note_trouble(node->cluster, TROUBLE_BAD_PAGES,
-                         node->integrity.scrub.result == SCRUB_UNREPAIRED);
+    cluster_note_trouble(integrity->services->cluster, TROUBLE_REPAIR, integrity->note.pending);
+    cluster_note_trouble(integrity->services->cluster, TROUBLE_GIVES_ROWS,
+                         integrity->note.gives_first);
+    cluster_note_trouble(integrity->services->cluster, TROUBLE_HASH_DIFFERS,
+                         integrity->hash_differs);
+    cluster_note_trouble(integrity->services->cluster, TROUBLE_BAD_PAGES,
+                         integrity->scrub.result == SCRUB_UNREPAIRED);
 }
 
 const char *

@@ -4,14 +4,12 @@
  * without a request. The messages are in docs/protocol/peer.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/node_internal.h"
+#include "node/integrity/integrity_internal.h"
 #include "node/peer_calls.h"
 #include "storage/repair/repair.h"
 
-#define ANSWER_MS 20000
 #define OPEN_MS 2000
-#define TURN_NS ((int64_t)1000 * 1000 * 1000)
-#define LEASE_NS (30 * TURN_NS)
+#define LEASE_NS ((int64_t)30 * 1000 * 1000 * 1000)
 
 enum rows_step { ROWS_OPEN = 1, ROWS_ASK = 2, ROWS_CLOSE = 3 }; /* on the wire */
 
@@ -25,10 +23,11 @@ rank_of(const struct member_state *member, uint64_t avoided_id)
 }
 
 const struct member_state *
-rows_peer_choose(struct node *node, const struct cluster_state *state, uint64_t avoided_id)
+rows_peer_choose(struct integrity *integrity, const struct cluster_state *state,
+                 uint64_t avoided_id)
 {
     const struct member_state *best = NULL;
-    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    int64_t now_ns = clock_monotonic_ns(integrity->services->env.clock);
     for (unsigned i = 0; i < state->member_count; i++) {
         const struct member_state *member = &state->members[i];
         unsigned bars = TROUBLE_HASH_DIFFERS | TROUBLE_STOPPING |
@@ -51,9 +50,10 @@ call_peer(struct rows_peer *peer, enum rows_step step, struct slice question,
     buf_u8(&body, (uint8_t)step);
     buf_u64(&body, peer->position);
     buf_append(&body, question.data, question.size);
-    struct peer_call call = {PEER_CALL_ROWS, buf_slice(&body),
-                             question.size > 0 ? ANSWER_MS : OPEN_MS, peer->waiter};
-    enum status status = peer_call(peer->node, peer->member.id, &call, answer_out, diag);
+    struct peer_call call = {PEER_CALL_ROWS, buf_slice(&body), peer->waiter,
+                             question.size > 0 ? 0 : OPEN_MS};
+    enum status status =
+        peer_call(peer->integrity->services, peer->member.id, &call, answer_out, diag);
     buf_deinit(&body);
     if (status == STATUS_TIMEOUT || (status == STATUS_OK && answer_out->size == 0)) {
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CONNECTION_FAILURE,
@@ -73,8 +73,9 @@ rows_peer_open(struct rows_peer *peer, struct diag *diag)
 {
     struct cluster_state state;
     struct buf answer = BUF_EMPTY;
-    cluster_state(peer->node->cluster, &state);
-    const struct member_state *chosen = rows_peer_choose(peer->node, &state, peer->member.id);
+    cluster_state(peer->integrity->services->cluster, &state);
+    const struct member_state *chosen =
+        rows_peer_choose(peer->integrity, &state, peer->member.id);
     if (chosen == NULL) {
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CONNECTION_FAILURE,
                          "no other member with sound data is within reach");
@@ -110,52 +111,17 @@ rows_peer_close(struct rows_peer *peer)
 
 /* ---- the member that has the rows ---- */
 
-struct lease {
-    struct row_source source;
-    uint64_t member_id;
-    int64_t ends_ns;
-};
-
-void
-rows_receive(struct node *node, struct peer_caller caller, struct slice body)
-{
-    struct integrity *integrity = &node->integrity;
-    mutex_lock(&integrity->mu);
-    if (integrity->request_count < ARRAY_SIZE(integrity->requests)) { /* else it times out */
-        struct rows_request *request = &integrity->requests[integrity->request_count++];
-        *request = (struct rows_request){caller.id, caller.request_no, BUF_EMPTY};
-        buf_append(&request->body, body.data, body.size);
-    }
-    mutex_unlock(&integrity->mu);
-    upkeep_call(node, UPKEEP_ROWS);
-}
-
-static bool
-next_request(struct integrity *integrity, struct rows_request *request_out)
-{
-    mutex_lock(&integrity->mu);
-    bool there = integrity->request_count > 0;
-    if (there) {
-        *request_out = integrity->requests[0];
-        memmove(integrity->requests, integrity->requests + 1,
-                --integrity->request_count * sizeof(*request_out));
-    }
-    mutex_unlock(&integrity->mu);
-    return there;
-}
-
 static enum status
-open_lease(struct node *node, struct lease *lease, uint64_t member_id, struct buf *reply,
-           struct diag *diag)
+open_lease(struct integrity *integrity, struct rows_lease *lease,
+           const struct peer_request *request, struct buf *reply, struct diag *diag)
 {
-    if (lease->source.txn != NULL && lease->member_id != member_id) {
+    if (lease->source.txn != NULL && lease->member_id != request->member_id) {
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_OBJECT_IN_USE,
                          "it serves the repair of another member");
     }
     row_source_close(&lease->source);
-    TRY(row_source_open(&lease->source, node->store, &node->upkeep.workers[UPKEEP_ROWS].waiter,
-                        diag));
-    lease->member_id = member_id;
+    TRY(row_source_open(&lease->source, integrity->services->store, request->waiter, diag));
+    lease->member_id = request->member_id;
     buf_u64(reply, lease->source.position);
     buf_u64(reply, lease->source.hash.low);
     buf_u64(reply, lease->source.hash.high);
@@ -163,15 +129,15 @@ open_lease(struct node *node, struct lease *lease, uint64_t member_id, struct bu
 }
 
 static enum status
-carry_out(struct node *node, struct lease *lease, const struct rows_request *request,
-          struct buf *reply, struct diag *diag)
+carry_out(struct integrity *integrity, struct rows_lease *lease,
+          const struct peer_request *request, struct buf *reply, struct diag *diag)
 {
-    struct reader in = reader_make(buf_slice(&request->body));
+    struct reader in = reader_make(request->body);
     uint8_t step = read_u8(&in);
     uint64_t position = read_u64(&in);
     struct slice question = read_slice(&in, reader_left(&in));
     if (step == ROWS_OPEN) {
-        return open_lease(node, lease, request->member_id, reply, diag);
+        return open_lease(integrity, lease, request, reply, diag);
     }
     if (lease->source.txn == NULL || lease->member_id != request->member_id ||
         lease->source.position != position) {
@@ -186,38 +152,43 @@ carry_out(struct node *node, struct lease *lease, const struct rows_request *req
                               : row_source_answer(&lease->source, question, reply, diag);
 }
 
-static void
-answer_request(struct node *node, struct lease *lease, const struct rows_request *request)
+static bool
+lease_has_expired(const struct integrity *integrity)
 {
-    struct buf reply = BUF_EMPTY;
-    struct diag diag = {0};
-    buf_u8(&reply, 1);
-    if (carry_out(node, lease, request, &reply, &diag) == STATUS_OK) {
-        lease->ends_ns = clock_monotonic_ns(node->env.clock) + LEASE_NS;
-    } else {
-        buf_clear(&reply);
-        buf_u8(&reply, 0);
-        buf_append_text(&reply, diag.message);
-    }
-    peer_reply(node, (struct peer_caller){request->member_id, request->request_no},
-               buf_slice(&reply));
-    buf_deinit(&reply);
+    int64_t ends_ns = atomic_load(&integrity->lease.ends_ns);
+    return ends_ns != 0 && clock_monotonic_ns(integrity->services->env.clock) > ends_ns;
 }
 
+/* A node that repairs its own pages has no rows to give, and its empty reply counts as none. */
 void
-rows_serve_run(void *arg)
+rows_answer(struct integrity *integrity, const struct peer_request *request, struct buf *reply)
 {
-    struct node *node = arg;
-    struct lease lease = {0};
-    struct rows_request request;
-    while (upkeep_next_turn(node, UPKEEP_ROWS, TURN_NS)) {
-        while (next_request(&node->integrity, &request)) {
-            answer_request(node, &lease, &request);
-            buf_deinit(&request.body);
-        }
-        if (clock_monotonic_ns(node->env.clock) > lease.ends_ns) {
-            row_source_close(&lease.source);
-        }
+    struct rows_lease *lease = &integrity->lease;
+    struct diag diag = {0};
+    if (repair_runs(integrity)) {
+        return;
     }
-    row_source_close(&lease.source);
+    if (lease_has_expired(integrity)) {
+        row_source_close(&lease->source);
+        atomic_store(&lease->ends_ns, 0);
+    }
+    buf_u8(reply, 1);
+    if (carry_out(integrity, lease, request, reply, &diag) == STATUS_OK) {
+        atomic_store(&lease->ends_ns,
+                     clock_monotonic_ns(integrity->services->env.clock) + LEASE_NS);
+    } else {
+        buf_clear(reply);
+        buf_u8(reply, 0);
+        buf_append_text(reply, diag.message);
+    }
+}
+
+/* Only the thread that answers may close the lease, so the node sends itself a request. */
+void
+rows_watch_lease(struct integrity *integrity)
+{
+    if (lease_has_expired(integrity)) {
+        peer_tell(integrity->services, integrity->services->identity.id, PEER_CALL_ROWS,
+                  slice_from_text(""));
+    }
 }

@@ -20,7 +20,7 @@
 #include "base/errors.h"
 #include "base/rng.h"
 #include "cluster/log/durable_file.h"
-#include "node/node_internal.h"
+#include "node/integrity/integrity_internal.h"
 #include "node/operate/history.h"
 
 #include <inttypes.h>
@@ -43,7 +43,7 @@ enum next_run { NEXT_SERVES = 0, NEXT_REPAIRS = 1, NEXT_GIVES_FIRST = 2 }; /* st
 /* ---- the note ---- */
 
 static enum status
-write_note(struct node *node, const struct repair_note *note, struct diag *diag)
+write_note(struct integrity *integrity, const struct repair_note *note, struct diag *diag)
 {
     struct buf bytes = BUF_EMPTY;
     buf_u8(&bytes, note->gives_first ? NEXT_GIVES_FIRST
@@ -53,20 +53,20 @@ write_note(struct node *node, const struct repair_note *note, struct diag *diag)
     buf_u64(&bytes, (uint64_t)note->recent_us);
     buf_u64(&bytes, (uint64_t)note->noted_us);
     buf_append_text(&bytes, note->reason);
-    enum status status = durable_file_write(node->env.vfs, node->integrity.dir, NOTE_NAME,
-                                            NOTE_MAGIC, buf_slice(&bytes), diag);
+    enum status status = durable_file_write(integrity->services->env.vfs, integrity->dir,
+                                            NOTE_NAME, NOTE_MAGIC, buf_slice(&bytes), diag);
     buf_deinit(&bytes);
     return status;
 }
 
 enum status
-repair_load(struct node *node, struct diag *diag)
+repair_load(struct integrity *integrity, struct diag *diag)
 {
-    struct repair_note *note = &node->integrity.note;
+    struct repair_note *note = &integrity->note;
     struct buf bytes = BUF_EMPTY;
     struct diag met = {0};
-    enum status status = durable_file_read(node->env.vfs, node->integrity.dir, NOTE_NAME,
-                                           NOTE_MAGIC, &bytes, &met);
+    enum status status = durable_file_read(integrity->services->env.vfs, integrity->dir,
+                                           NOTE_NAME, NOTE_MAGIC, &bytes, &met);
     if (status == STATUS_OK) {
         struct reader in = reader_make(buf_slice(&bytes));
         uint8_t next_run = read_u8(&in);
@@ -81,7 +81,7 @@ repair_load(struct node *node, struct diag *diag)
     if (note->gives_first) { /* however this run ends, the next one repairs */
         struct repair_note next = *note;
         next.gives_first = false;
-        TRY(write_note(node, &next, diag));
+        TRY(write_note(integrity, &next, diag));
     }
     return status == STATUS_OK || status == STATUS_NOT_FOUND
                ? STATUS_OK
@@ -89,30 +89,31 @@ repair_load(struct node *node, struct diag *diag)
 }
 
 bool
-repair_request(struct node *node, const char *reason)
+repair_request(struct integrity *integrity, const char *reason)
 {
-    struct repair_note note = node->integrity.note;
+    struct repair_note note = integrity->note;
     struct diag diag = {0};
     if (note.pending) {
-        atomic_store(&node->integrity.noted, note.gives_first);
+        atomic_store(&integrity->noted, note.gives_first);
         return note.gives_first;
     }
     note.pending = true;
-    note.noted_us = clock_wall_us(node->env.clock);
+    note.noted_us = clock_wall_us(integrity->services->env.clock);
     if (note.noted_us - note.recent_us > RECENT_US) {
         note.recent_us = note.noted_us;
         note.recent_count = 0;
     }
     if (++note.recent_count > RECENT_REPAIRS_MAX) {
-        log_error(&node->log, "repair", "no repair, after %u within an hour: replace the disk",
-                  RECENT_REPAIRS_MAX);
+        log_error(&integrity->services->log, "repair",
+                  "no repair, after %u within an hour: replace the disk", RECENT_REPAIRS_MAX);
         return false;
     }
     snprintf(note.reason, sizeof(note.reason), "%s", reason);
-    if (!atomic_exchange(&node->integrity.noted, true) &&
-        write_note(node, &note, &diag) != STATUS_OK) {
-        log_error(&node->log, "repair", "the repair cannot be noted: %s", diag.message);
-        atomic_store(&node->integrity.noted, false);
+    if (!atomic_exchange(&integrity->noted, true) &&
+        write_note(integrity, &note, &diag) != STATUS_OK) {
+        log_error(&integrity->services->log, "repair", "the repair cannot be noted: %s",
+                  diag.message);
+        atomic_store(&integrity->noted, false);
         return false;
     }
     return true;
@@ -120,10 +121,10 @@ repair_request(struct node *node, const char *reason)
 
 /* ---- apply ---- */
 
-enum status
-repair_admit_entry(struct node *node, uint64_t index, struct diag *diag)
+static enum status
+admit_entry(struct integrity *integrity, uint64_t index, struct diag *diag)
 {
-    return index <= atomic_load(&node->integrity.apply_limit)
+    return index <= atomic_load(&integrity->apply_limit)
                ? STATUS_OK
                : diag_fail(diag, STATUS_LIMIT, SQLSTATE_INSUFFICIENT_RESOURCES,
                            "this node is repairing its pages");
@@ -133,7 +134,7 @@ repair_admit_entry(struct node *node, uint64_t index, struct diag *diag)
 static enum status
 apply_up_to_peer(struct rows_peer *peer, struct diag *diag)
 {
-    struct integrity *integrity = &peer->node->integrity;
+    struct integrity *integrity = peer->integrity;
     struct buf ignored = BUF_EMPTY;
     enum status status = STATUS_OK;
     if (peer->position < atomic_load(&integrity->apply_limit)) {
@@ -143,7 +144,7 @@ apply_up_to_peer(struct rows_peer *peer, struct diag *diag)
     atomic_store(&integrity->apply_limit, peer->position);
     for (unsigned polls = 1;
          status == STATUS_OK && atomic_load(&integrity->applied) < peer->position; polls++) {
-        if (!upkeep_next_turn(peer->node, UPKEEP_REPAIR, POLL_NS)) {
+        if (!scheduler_sleep(peer->integrity->services->scheduler, TASK_REPAIR, POLL_NS)) {
             status = STATUS_CANCELLED;
         } else if (polls % POLLS_PER_SIGN_OF_LIFE == 0) {
             status = rows_peer_ask(peer, slice_make(NULL, 0), &ignored, diag);
@@ -168,10 +169,10 @@ fetch_once(struct repair *repair, struct rows_peer *peer, struct diag *diag)
 }
 
 static bool
-is_only_member(struct node *node)
+is_only_member(struct integrity *integrity)
 {
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
+    cluster_state(integrity->services->cluster, &state);
     return state.member_count == 1;
 }
 
@@ -188,11 +189,11 @@ refuse_alone(const struct repair *repair, struct diag *diag)
 
 /* Is there another member within reach that has this trouble? */
 static bool
-another_has(struct node *node, enum member_trouble trouble)
+another_has(struct integrity *integrity, enum member_trouble trouble)
 {
     struct cluster_state state;
-    int64_t now_ns = clock_monotonic_ns(node->env.clock);
-    cluster_state(node->cluster, &state);
+    int64_t now_ns = clock_monotonic_ns(integrity->services->env.clock);
+    cluster_state(integrity->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *member = &state.members[i];
         if (!member->self && member_is_reached(member, now_ns) &&
@@ -205,24 +206,25 @@ another_has(struct node *node, enum member_trouble trouble)
 
 /* Giving first counts as a repair, so members that all lack the same rows come to rest. */
 static bool
-may_give_first(struct node *node)
+may_give_first(struct integrity *integrity)
 {
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
-    return !node->integrity.hash_differs &&
-           node->integrity.note.recent_count + 1 < RECENT_REPAIRS_MAX &&
-           rows_peer_choose(node, &state, 0) == NULL && another_has(node, TROUBLE_LACKS_ROWS);
+    cluster_state(integrity->services->cluster, &state);
+    return !integrity->hash_differs && integrity->note.recent_count + 1 < RECENT_REPAIRS_MAX &&
+           rows_peer_choose(integrity, &state, 0) == NULL &&
+           another_has(integrity, TROUBLE_LACKS_ROWS);
 }
 
 /* STATUS_CANCELLED: this run ends. */
 static enum status
-put_repair_off(struct node *node, struct diag *diag)
+put_repair_off(struct integrity *integrity, struct diag *diag)
 {
-    struct repair_note note = node->integrity.note;
+    struct repair_note note = integrity->note;
     note.gives_first = true;
     note.recent_count++;
-    TRY(write_note(node, &note, diag));
-    node_request_renewal(node, "other members lack rows, too, so it gives its rows first");
+    TRY(write_note(integrity, &note, diag));
+    lifecycle_request_renewal(integrity->services->lifecycle,
+                              "other members lack rows, too, so it gives its rows first");
     return STATUS_CANCELLED;
 }
 
@@ -230,11 +232,12 @@ put_repair_off(struct node *node, struct diag *diag)
 static enum status
 fetch_rows(struct repair *repair, struct rows_peer *peer, struct diag *diag)
 {
-    struct node *node = peer->node;
+    struct integrity *integrity = peer->integrity;
     struct rng rng;
-    rng_seed(&rng, node->identity.id + node->identity.incarnation);
+    rng_seed(&rng,
+             integrity->services->identity.id + integrity->services->identity.incarnation);
     for (unsigned tries = 1;; tries++) {
-        if (is_only_member(node)) {
+        if (is_only_member(integrity)) {
             return refuse_alone(repair, diag);
         }
         enum status status = fetch_once(repair, peer, diag);
@@ -242,13 +245,14 @@ fetch_rows(struct repair *repair, struct rows_peer *peer, struct diag *diag)
             return status;
         }
         if (tries % TRIES_PER_WARNING == 0) {
-            log_warning(&node->log, "repair", "waits for rows: %s", diag->message);
+            log_warning(&integrity->services->log, "repair", "waits for rows: %s",
+                        diag->message);
         }
         diag_clear(diag);
-        if (may_give_first(node) && rng_below(&rng, TRIES_PER_GIVING) == 0) {
-            return put_repair_off(node, diag);
+        if (may_give_first(integrity) && rng_below(&rng, TRIES_PER_GIVING) == 0) {
+            return put_repair_off(integrity, diag);
         }
-        if (!upkeep_next_turn(node, UPKEEP_REPAIR, RETRY_NS)) {
+        if (!scheduler_sleep(integrity->services->scheduler, TASK_REPAIR, RETRY_NS)) {
             return STATUS_CANCELLED;
         }
     }
@@ -257,9 +261,9 @@ fetch_rows(struct repair *repair, struct rows_peer *peer, struct diag *diag)
 /* ---- the run ---- */
 
 static void
-report(struct node *node, const struct repair *repair, const struct rows_peer *peer)
+report(struct integrity *integrity, const struct repair *repair, const struct rows_peer *peer)
 {
-    const struct repair_note *note = &node->integrity.note;
+    const struct repair_note *note = &integrity->note;
     char what[DIAG_TEXT_MAX], cost[DIAG_TEXT_MAX];
     bool asked = peer->member.id != 0;
     snprintf(what, sizeof(what),
@@ -268,70 +272,107 @@ report(struct node *node, const struct repair *repair, const struct rows_peer *p
              repair->bad_pages, repair->tables_rewritten, repair->indexes_rebuilt,
              repair->rows_fetched, asked ? " from " : "", peer->member.name);
     snprintf(cost, sizeof(cost), "the node was out of service for a repair of %.1f s",
-             (double)(clock_wall_us(node->env.clock) - note->noted_us) / 1e6);
-    log_info(&node->log, "repair", "%s, at position %" PRIu64 "; %s", what,
-             store_applied_index(node->store), cost);
-    history_note(node, &(struct history_event){
-                           .kind = "repair",
-                           .subject = node->settings.instance_name,
-                           .position = (uint64_t)note->noted_us, /* tells repairs apart */
-                           .what = what,
-                           .reason = repair->bad_pages > 0 ? repair->first_bad : note->reason,
-                           .cost = cost,
-                           .pause_ms = -1});
+             (double)(clock_wall_us(integrity->services->env.clock) - note->noted_us) / 1e6);
+    log_info(&integrity->services->log, "repair", "%s, at position %" PRIu64 "; %s", what,
+             store_applied_index(integrity->services->store), cost);
+    history_note(integrity->history,
+                 &(struct history_event){
+                     .kind = "repair",
+                     .subject = integrity->services->settings.instance_name,
+                     .position = (uint64_t)note->noted_us, /* tells repairs apart */
+                     .what = what,
+                     .reason = repair->bad_pages > 0 ? repair->first_bad : note->reason,
+                     .cost = cost,
+                     .pause_ms = -1});
 }
 
 static enum status
-repair_store(struct node *node, struct diag *diag)
+repair_store(struct integrity *integrity, struct diag *diag)
 {
-    struct waiter *waiter = &node->upkeep.workers[UPKEEP_REPAIR].waiter;
-    struct repair repair = {.store = node->store, .waiter = waiter};
-    struct rows_peer peer = {.node = node, .waiter = waiter};
-    struct repair_note done = node->integrity.note;
-    atomic_store(&node->integrity.applied, store_applied_index(node->store));
-    atomic_store(&node->integrity.apply_limit, store_applied_index(node->store));
-    log_warning(&node->log, "repair", "checks all pages, and serves no client meanwhile: %s",
-                done.reason);
+    struct waiter *waiter = scheduler_waiter(integrity->services->scheduler, TASK_REPAIR);
+    struct repair repair = {.store = integrity->services->store, .waiter = waiter};
+    struct rows_peer peer = {.integrity = integrity, .waiter = waiter};
+    struct repair_note done = integrity->note;
+    atomic_store(&integrity->applied, store_applied_index(integrity->services->store));
+    atomic_store(&integrity->apply_limit, store_applied_index(integrity->services->store));
+    log_warning(&integrity->services->log, "repair",
+                "checks all pages, and serves no client meanwhile: %s", done.reason);
     TRY(store_repair_locally(&repair, diag));
     if (repair.lacking_table.v != 0) {
-        log_info(&node->log, "repair", "%" PRIu64 " rows are lacking, first of table %u",
-                 repair.lacking_rows, repair.lacking_table.v);
-        cluster_note_trouble(node->cluster, TROUBLE_LACKS_ROWS, true);
+        log_info(&integrity->services->log, "repair",
+                 "%" PRIu64 " rows are lacking, first of table %u", repair.lacking_rows,
+                 repair.lacking_table.v);
+        cluster_note_trouble(integrity->services->cluster, TROUBLE_LACKS_ROWS, true);
         TRY(fetch_rows(&repair, &peer, diag));
-        cluster_note_trouble(node->cluster, TROUBLE_LACKS_ROWS, false);
+        cluster_note_trouble(integrity->services->cluster, TROUBLE_LACKS_ROWS, false);
     }
     TRY(store_repair_finish(&repair, diag));
     done.pending = false;
-    TRY(write_note(node, &done, diag));
-    report(node, &repair, &peer);
+    TRY(write_note(integrity, &done, diag));
+    report(integrity, &repair, &peer);
     return STATUS_OK;
 }
 
-/* The rows are given by rows_serve_run() meanwhile. */
+/* The rows are given by rows_answer() meanwhile. */
 static enum status
-wait_while_others_lack_rows(struct node *node)
+wait_while_others_lack_rows(struct integrity *integrity)
 {
     for (unsigned idle_tries = 0; idle_tries < GIVER_IDLE_TRIES;) {
-        if (!upkeep_next_turn(node, UPKEEP_REPAIR, RETRY_NS)) {
+        if (!scheduler_sleep(integrity->services->scheduler, TASK_REPAIR, RETRY_NS)) {
             return STATUS_CANCELLED;
         }
-        idle_tries = another_has(node, TROUBLE_LACKS_ROWS) ? 0 : idle_tries + 1;
+        idle_tries = another_has(integrity, TROUBLE_LACKS_ROWS) ? 0 : idle_tries + 1;
     }
     return STATUS_OK;
 }
 
 void
-repair_run(void *arg)
+repair_run(struct integrity *integrity)
 {
-    struct node *node = arg;
     struct diag diag = {0}, failure = {0};
-    bool gives = node->integrity.note.gives_first;
-    enum status status = gives ? wait_while_others_lack_rows(node) : repair_store(node, &diag);
+    bool gives = integrity->note.gives_first;
+    enum status status =
+        gives ? wait_while_others_lack_rows(integrity) : repair_store(integrity, &diag);
     if (status == STATUS_OK) {
-        node_request_renewal(node, gives ? "no other member lacks rows" : "the repair is done");
+        lifecycle_request_renewal(integrity->services->lifecycle,
+                                  gives ? "no other member lacks rows" : "the repair is done");
     } else if (status != STATUS_CANCELLED) { /* lasting, unless it is a full disk */
         diag_fail(&failure, status, diag.sqlstate, "the pages cannot be repaired: %s",
                   diag.message);
-        cluster_report_damage(node->cluster, &failure);
+        cluster_report_damage(integrity->services->cluster, &failure);
     }
+}
+
+bool
+repair_is_pending(const struct integrity *integrity)
+{
+    return integrity->note.pending;
+}
+
+bool
+repair_runs(const struct integrity *integrity)
+{
+    return repair_is_due(&integrity->note);
+}
+
+bool
+repair_is_requested(const struct integrity *integrity)
+{
+    return atomic_load(&integrity->noted);
+}
+
+void
+repair_give_up(struct integrity *integrity, struct diag *diag)
+{
+    cluster_mark_damaged(&integrity->services->env, integrity->dir, diag);
+}
+
+enum status
+repair_apply(struct integrity *integrity, uint64_t index, uint64_t term, struct slice bytes,
+             struct diag *diag)
+{
+    TRY(admit_entry(integrity, index, diag));
+    TRY(store_apply(integrity->services->store, index, term, bytes, diag));
+    atomic_store(&integrity->applied, index);
+    return STATUS_OK;
 }

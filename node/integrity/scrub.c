@@ -7,7 +7,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "cluster/log/durable_file.h"
-#include "node/node_internal.h"
+#include "node/background/checkpointer.h"
+#include "node/integrity/integrity_internal.h"
 #include "node/operate/history.h"
 #include "storage/page/survey.h"
 
@@ -55,65 +56,66 @@ scrub_pass_decode(struct slice bytes, struct scrub_pass *pass_out)
 }
 
 void
-scrub_load(struct node *node)
+scrub_load(struct integrity *integrity)
 {
     struct buf bytes = BUF_EMPTY;
-    if (durable_file_read(node->env.vfs, node->integrity.dir, PASS_NAME, PASS_MAGIC, &bytes,
-                          NULL) == STATUS_OK) {
-        (void)scrub_pass_decode(buf_slice(&bytes), &node->integrity.scrub);
+    if (durable_file_read(integrity->services->env.vfs, integrity->dir, PASS_NAME, PASS_MAGIC,
+                          &bytes, NULL) == STATUS_OK) {
+        (void)scrub_pass_decode(buf_slice(&bytes), &integrity->scrub);
     }
     buf_deinit(&bytes);
 }
 
 static void
-publish(struct node *node, const struct scrub_pass *pass)
+publish(struct integrity *integrity, const struct scrub_pass *pass)
 {
     struct buf bytes = BUF_EMPTY;
     scrub_pass_encode(pass, &bytes);
     /* Without the file the next pass only comes earlier. */
-    STATUS_IGNORED(durable_file_write(node->env.vfs, node->integrity.dir, PASS_NAME, PASS_MAGIC,
-                                      buf_slice(&bytes), NULL));
+    STATUS_IGNORED(durable_file_write(integrity->services->env.vfs, integrity->dir, PASS_NAME,
+                                      PASS_MAGIC, buf_slice(&bytes), NULL));
     buf_deinit(&bytes);
-    mutex_lock(&node->integrity.mu);
-    node->integrity.scrub = *pass;
-    mutex_unlock(&node->integrity.mu);
+    mutex_lock(&integrity->mu);
+    integrity->scrub = *pass;
+    mutex_unlock(&integrity->mu);
 }
 
 static struct scrub_pass
-current_pass(struct node *node)
+current_pass(struct integrity *integrity)
 {
-    mutex_lock(&node->integrity.mu);
-    struct scrub_pass pass = node->integrity.scrub;
-    mutex_unlock(&node->integrity.mu);
+    mutex_lock(&integrity->mu);
+    struct scrub_pass pass = integrity->scrub;
+    mutex_unlock(&integrity->mu);
     return pass;
 }
 
 void
-scrub_request(struct node *node)
+scrub_request(struct integrity *integrity)
 {
-    int64_t now_us = clock_wall_us(node->env.clock);
-    mutex_lock(&node->integrity.mu);
-    if (!node->integrity.scrub.runs) {
-        node->integrity.scrub = (struct scrub_pass){.runs = true, .started_us = now_us};
+    int64_t now_us = clock_wall_us(integrity->services->env.clock);
+    mutex_lock(&integrity->mu);
+    if (!integrity->scrub.runs) {
+        integrity->scrub = (struct scrub_pass){.runs = true, .started_us = now_us};
     }
-    mutex_unlock(&node->integrity.mu);
-    upkeep_call(node, UPKEEP_SCRUB);
+    mutex_unlock(&integrity->mu);
+    scheduler_wake(integrity->services->scheduler, TASK_SCRUB);
 }
 
 /* ---- reading ---- */
 
 struct pacing {
-    struct node *node;
+    struct integrity *integrity;
     uint64_t page_count;
     int64_t due_ns; /* when the rate allows the next page */
 };
 
 static bool
-disk_is_short(struct node *node)
+disk_is_short(struct integrity *integrity)
 {
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
-    const struct member_state *self = cluster_find(&state, node->settings.instance_name);
+    cluster_state(integrity->services->cluster, &state);
+    const struct member_state *self =
+        cluster_find(&state, integrity->services->settings.instance_name);
     return self != NULL && (self->trouble & TROUBLE_DISK) != 0;
 }
 
@@ -121,132 +123,147 @@ static enum status
 pace(void *arg, uint64_t page_count, struct diag *diag)
 {
     struct pacing *pacing = arg;
-    struct node *node = pacing->node;
-    double bytes =
-        (double)(page_count - pacing->page_count) * (double)node->settings.storage_page_size;
-    double rate = (double)(node->settings.storage_scrub_rate_mb << 20);
-    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    struct integrity *integrity = pacing->integrity;
+    double bytes = (double)(page_count - pacing->page_count) *
+                   (double)integrity->services->settings.storage_page_size;
+    double rate = (double)(integrity->services->settings.storage_scrub_rate_mb << 20);
+    int64_t now_ns = clock_monotonic_ns(integrity->services->env.clock);
     pacing->page_count = page_count;
     pacing->due_ns = MAX(now_ns, pacing->due_ns + (int64_t)(bytes / rate * (double)TURN_NS));
-    mutex_lock(&node->integrity.mu);
-    node->integrity.scrub.pages_read = page_count;
-    mutex_unlock(&node->integrity.mu);
+    mutex_lock(&integrity->mu);
+    integrity->scrub.pages_read = page_count;
+    mutex_unlock(&integrity->mu);
     do {
-        if (!upkeep_next_turn(node, UPKEEP_SCRUB, pacing->due_ns - now_ns)) {
+        if (!scheduler_sleep(integrity->services->scheduler, TASK_SCRUB,
+                             pacing->due_ns - now_ns)) {
             return STATUS_CANCELLED;
         }
-        now_ns = clock_monotonic_ns(node->env.clock);
+        now_ns = clock_monotonic_ns(integrity->services->env.clock);
     } while (now_ns < pacing->due_ns);
-    return disk_is_short(node) ? diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
-                                           "the disk needs the room of the pinned checkpoint")
-                               : STATUS_OK;
+    return disk_is_short(integrity)
+               ? diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
+                           "the disk needs the room of the pinned checkpoint")
+               : STATUS_OK;
 }
 
 /* ---- remedies ---- */
 
 static enum status
-rewrite_from_memory(struct node *node, const struct survey *survey, struct diag *diag)
+rewrite_from_memory(struct integrity *integrity, const struct survey *survey, struct diag *diag)
 {
     bool any = false;
     for (size_t i = 0; i < survey->bad_count; i++) {
-        any = pages_rewrite_from_memory(store_pages(node->store), &survey->bad[i]) || any;
+        any = pages_rewrite_from_memory(store_pages(integrity->services->store),
+                                        &survey->bad[i]) ||
+              any;
     }
-    return any ? upkeep_checkpoint(node, diag) : STATUS_OK;
+    return any ? checkpointer_run_now(integrity->checkpointer, diag) : STATUS_OK;
 }
 
 /* A repair takes the node out of service, so it is begun only where it can succeed. */
 static bool
-can_be_repaired(struct node *node, const struct bad_page *bad)
+can_be_repaired(struct integrity *integrity, const struct bad_page *bad)
 {
     struct cluster_state state;
-    enum space_use use = store_space_use(node->store, (struct space_id){bad->identity.space});
+    enum space_use use =
+        store_space_use(integrity->services->store, (struct space_id){bad->identity.space});
     if (use != SPACE_OF_ROWS || bad->identity.kind == PAGE_KIND_MAP) {
         return use != SPACE_OF_STORE;
     }
-    cluster_state(node->cluster, &state);
-    return rows_peer_choose(node, &state, 0) != NULL;
+    cluster_state(integrity->services->cluster, &state);
+    return rows_peer_choose(integrity, &state, 0) != NULL;
 }
 
 /* Of a survey with bad pages. `detail` names the one that decides. */
 static enum scrub_result
-choose_remedy(struct node *node, const struct survey *survey, char *detail, size_t size)
+choose_remedy(struct integrity *integrity, const struct survey *survey, char *detail,
+              size_t size)
 {
-    struct pages *pages = store_pages(node->store);
+    struct pages *pages = store_pages(integrity->services->store);
     const struct bad_page *named = &survey->bad[0];
     enum scrub_result result = SCRUB_REWRITTEN;
     for (size_t i = 0; i < survey->bad_count && result != SCRUB_UNREPAIRED; i++) {
         if (pages_newest_root_has(pages, &survey->bad[i])) {
             named = &survey->bad[i];
-            result = can_be_repaired(node, named) ? SCRUB_REPAIR : SCRUB_UNREPAIRED;
+            result = can_be_repaired(integrity, named) ? SCRUB_REPAIR : SCRUB_UNREPAIRED;
         }
     }
     bad_page_describe(pages, named, detail, size);
-    return result == SCRUB_REPAIR && !repair_request(node, detail) ? SCRUB_UNREPAIRED : result;
+    return result == SCRUB_REPAIR && !repair_request(integrity, detail) ? SCRUB_UNREPAIRED
+                                                                        : result;
 }
 
 static enum status
-scrub_pinned(struct node *node, uint64_t pin_id, struct scrub_pass *pass, struct diag *diag)
+scrub_pinned(struct integrity *integrity, uint64_t pin_id, struct scrub_pass *pass,
+             struct diag *diag)
 {
-    struct pacing pacing = {.node = node, .due_ns = clock_monotonic_ns(node->env.clock)};
+    struct pacing pacing = {.integrity = integrity,
+                            .due_ns = clock_monotonic_ns(integrity->services->env.clock)};
     struct survey survey = {.pace = pace, .arg = &pacing};
-    enum status status = pages_survey_pin(store_pages(node->store), pin_id, &survey, diag);
+    enum status status =
+        pages_survey_pin(store_pages(integrity->services->store), pin_id, &survey, diag);
     pass->pages_read = survey.page_count;
     pass->bad_pages = survey.bad_count;
     if (status == STATUS_OK) {
-        status = rewrite_from_memory(node, &survey, diag);
+        status = rewrite_from_memory(integrity, &survey, diag);
     }
     if (status == STATUS_OK) {
-        pass->result = survey.bad_count == 0
-                           ? SCRUB_CLEAN
-                           : choose_remedy(node, &survey, pass->detail, sizeof(pass->detail));
+        pass->result = survey.bad_count == 0 ? SCRUB_CLEAN
+                                             : choose_remedy(integrity, &survey, pass->detail,
+                                                             sizeof(pass->detail));
     }
     survey_deinit(&survey);
     return status;
 }
 
 static enum status
-scrub_newest(struct node *node, struct scrub_pass *pass, struct diag *diag)
+scrub_newest(struct integrity *integrity, struct scrub_pass *pass, struct diag *diag)
 {
-    struct pages *pages = store_pages(node->store);
+    struct pages *pages = store_pages(integrity->services->store);
     struct pin_info pin;
-    TRY(store_checkpoint_index(node->store) == 0 ? upkeep_checkpoint(node, diag) : STATUS_OK);
+    TRY(store_checkpoint_index(integrity->services->store) == 0
+            ? checkpointer_run_now(integrity->checkpointer, diag)
+            : STATUS_OK);
     TRY(pages_pin(pages, "for the scrubber", false, &pin, diag));
-    enum status status = scrub_pinned(node, pin.id, pass, diag);
+    enum status status = scrub_pinned(integrity, pin.id, pass, diag);
     STATUS_IGNORED(pages_unpin(pages, pin.id, NULL)); /* fails only in a damaged node */
     return status;
 }
 
 static void
-report(struct node *node, const struct scrub_pass *pass)
+report(struct integrity *integrity, const struct scrub_pass *pass)
 {
     static const char *const remedies[] = {[SCRUB_REWRITTEN] = "good copies replace them",
                                            [SCRUB_REPAIR] = "a repair begins",
                                            [SCRUB_UNREPAIRED] = "they cannot be repaired now"};
     char what[DIAG_TEXT_MAX];
     if (pass->result == SCRUB_CLEAN) {
-        log_info(&node->log, "scrub", "read %" PRIu64 " pages, all are good", pass->pages_read);
+        log_info(&integrity->services->log, "scrub", "read %" PRIu64 " pages, all are good",
+                 pass->pages_read);
         return;
     }
     if (pass->result == SCRUB_FAILED) {
-        log_warning(&node->log, "scrub", "the pass was given up: %s", pass->detail);
+        log_warning(&integrity->services->log, "scrub", "the pass was given up: %s",
+                    pass->detail);
         return;
     }
     snprintf(what, sizeof(what), "found %" PRIu64 " bad pages of %" PRIu64 "; %s",
              pass->bad_pages, pass->pages_read, remedies[pass->result]);
-    log_error(&node->log, "scrub", "%s: %s", what, pass->detail);
-    history_note(node, &(struct history_event){.kind = "scrub",
-                                               .subject = node->settings.instance_name,
-                                               .position = (uint64_t)pass->started_us,
-                                               .what = what,
-                                               .reason = pass->detail,
-                                               .pause_ms = -1});
+    log_error(&integrity->services->log, "scrub", "%s: %s", what, pass->detail);
+    history_note(integrity->history,
+                 &(struct history_event){.kind = "scrub",
+                                         .subject = integrity->services->settings.instance_name,
+                                         .position = (uint64_t)pass->started_us,
+                                         .what = what,
+                                         .reason = pass->detail,
+                                         .pause_ms = -1});
 }
 
 static void
-run_pass(struct node *node, struct scrub_pass pass)
+run_pass(struct integrity *integrity, struct scrub_pass pass)
 {
     struct diag diag = {0};
-    enum status status = scrub_newest(node, &pass, &diag);
+    enum status status = scrub_newest(integrity, &pass, &diag);
     if (status == STATUS_CANCELLED) {
         return;
     }
@@ -255,14 +272,16 @@ run_pass(struct node *node, struct scrub_pass pass)
         snprintf(pass.detail, sizeof(pass.detail), "%s", diag.message);
     }
     pass.runs = false;
-    pass.finished_us = clock_wall_us(node->env.clock);
-    report(node, &pass);
+    pass.finished_us = clock_wall_us(integrity->services->env.clock);
+    report(integrity, &pass);
     if (pass.result != SCRUB_FAILED) {
-        cluster_note_trouble(node->cluster, TROUBLE_BAD_PAGES, pass.result == SCRUB_UNREPAIRED);
+        cluster_note_trouble(integrity->services->cluster, TROUBLE_BAD_PAGES,
+                             pass.result == SCRUB_UNREPAIRED);
     }
-    publish(node, &pass);
+    publish(integrity, &pass);
     if (pass.result == SCRUB_REPAIR) {
-        node_request_renewal(node, "the scrubber has found bad pages");
+        lifecycle_request_renewal(integrity->services->lifecycle,
+                                  "the scrubber has found bad pages");
     }
 }
 
@@ -270,12 +289,15 @@ run_pass(struct node *node, struct scrub_pass pass)
 
 /* `has_run`: there was a pass since the node started. */
 static bool
-is_due(struct node *node, const struct scrub_pass *last, bool has_run)
+is_due(struct integrity *integrity, const struct scrub_pass *last, bool has_run)
 {
-    int64_t interval_s = node->settings.storage_scrub_interval_s;
-    int64_t age_s = (clock_wall_us(node->env.clock) - last->finished_us) / US_PER_S;
+    int64_t interval_s = integrity->services->settings.storage_scrub_interval_s;
+    int64_t age_s =
+        (clock_wall_us(integrity->services->env.clock) - last->finished_us) / US_PER_S;
     if (last->result == SCRUB_NONE) {
-        age_s = (clock_monotonic_ns(node->env.clock) - node->started_ns) / TURN_NS;
+        age_s = (clock_monotonic_ns(integrity->services->env.clock) -
+                 integrity->services->started_ns) /
+                TURN_NS;
     }
     if (last->result == SCRUB_UNREPAIRED && !has_run) {
         return true; /* a repair or a new checkpoint may have replaced the pages */
@@ -286,20 +308,19 @@ is_due(struct node *node, const struct scrub_pass *last, bool has_run)
 }
 
 void
-scrub_run(void *arg)
+scrub_run(struct integrity *integrity)
 {
-    struct node *node = arg;
     bool has_run = false;
-    while (upkeep_next_turn(node, UPKEEP_SCRUB, TURN_NS)) {
-        struct scrub_pass pass = current_pass(node);
-        if (atomic_load(&node->integrity.noted)) {
+    while (scheduler_sleep(integrity->services->scheduler, TASK_SCRUB, TURN_NS)) {
+        struct scrub_pass pass = current_pass(integrity);
+        if (atomic_load(&integrity->noted)) {
             continue; /* the node is about to close */
         }
         if (pass.runs) {
-            run_pass(node, pass);
+            run_pass(integrity, pass);
             has_run = true;
-        } else if (is_due(node, &pass, has_run)) {
-            scrub_request(node);
+        } else if (is_due(integrity, &pass, has_run)) {
+            scrub_request(integrity);
         }
     }
 }

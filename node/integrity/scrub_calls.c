@@ -4,38 +4,39 @@
  * Reply:   u8 the node repairs or is about to | its pass (scrub_pass_encode()).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "node/integrity/integrity_internal.h"
 #include "node/peer_calls.h"
 #include "node/views/views.h"
 
-#define ANSWER_MS 2000
 #define ALL_MEMBERS "*"
 
 void
-scrub_answer(struct node *node, struct peer_caller caller, struct slice body)
+scrub_answer(struct integrity *integrity, struct peer_caller caller, struct slice body)
 {
-    struct integrity *integrity = &node->integrity;
     bool repairs = integrity->note.pending || atomic_load(&integrity->noted);
-    bool starts = slice_equal(body, slice_from_text(ALL_MEMBERS)) ||
-                  slice_equal(body, slice_from_text(node->settings.instance_name));
+    bool starts =
+        slice_equal(body, slice_from_text(ALL_MEMBERS)) ||
+        slice_equal(body, slice_from_text(integrity->services->settings.instance_name));
     if (starts && !repairs) { /* a repair reads every page itself */
-        scrub_request(node);
+        scrub_request(integrity);
     }
     struct buf reply = BUF_EMPTY;
     mutex_lock(&integrity->mu);
     buf_u8(&reply, integrity->note.pending || atomic_load(&integrity->noted));
     scrub_pass_encode(&integrity->scrub, &reply);
     mutex_unlock(&integrity->mu);
-    peer_reply(node, caller, buf_slice(&reply));
+    peer_reply(integrity->services, caller, buf_slice(&reply));
     buf_deinit(&reply);
 }
 
 enum status
-scrub_start(struct node *node, const struct cluster_state *state, const char *name,
+scrub_start(struct integrity *integrity, const struct cluster_state *state, const char *name,
             struct waiter *waiter, unsigned *started_out, struct diag *diag)
 {
     const struct member_state *named = name == NULL ? NULL : cluster_find(state, name);
-    struct peer_call call = {
-        PEER_CALL_SCRUB, slice_from_text(name == NULL ? ALL_MEMBERS : name), ANSWER_MS, waiter};
+    struct peer_call call = {.kind = PEER_CALL_SCRUB,
+                             .body = slice_from_text(name == NULL ? ALL_MEMBERS : name),
+                             .waiter = waiter};
     struct peer_replies replies;
     *started_out = 0;
     if (name != NULL && named == NULL) {
@@ -44,7 +45,7 @@ scrub_start(struct node *node, const struct cluster_state *state, const char *na
         diag_hint(diag, "`rusty-db-cluster status` lists the nodes.");
         return STATUS_NOT_FOUND;
     }
-    TRY(peer_call_all(node, state, &call, &replies, diag));
+    TRY(peer_call_all(integrity->services, state, &call, &replies, diag));
     for (unsigned i = 0; i < state->member_count; i++) {
         bool meant = named == NULL || named == &state->members[i];
         *started_out |= meant && replies.of[i].came ? 1U << i : 0;
@@ -87,13 +88,14 @@ put_pass(struct view_writer *out, struct slice reply)
 static enum status
 scrub_status_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct integrity *integrity = arg;
     struct cluster_state *state = arena_new(out->cx->arena, struct cluster_state);
-    struct peer_call call = {PEER_CALL_SCRUB, slice_from_text(""), ANSWER_MS,
-                             txn_waiter(out->cx->txn)};
+    struct peer_call call = {.kind = PEER_CALL_SCRUB,
+                             .body = slice_from_text(""),
+                             .waiter = txn_waiter(out->cx->txn)};
     struct peer_replies replies;
-    cluster_state(node->cluster, state);
-    TRY(peer_call_all(node, state, &call, &replies, out->cx->diag));
+    cluster_state(integrity->services->cluster, state);
+    TRY(peer_call_all(integrity->services, state, &call, &replies, out->cx->diag));
     for (unsigned i = 0; i < state->member_count; i++) {
         view_put_text(out, state->members[i].member.name);
         put_pass(out, buf_slice(&replies.of[i].bytes));

@@ -1,6 +1,7 @@
 /* jobs.c: the jobs of this node: their life, their progress, and their pace.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/maintenance/jobs_internal.h"
+#include "node/peer_calls.h"
 #include "sql/types/utf8.h"
 
 #include <stdio.h>
@@ -32,7 +33,7 @@ rests_per_work(const struct job *job)
         rests = job->origin == JOB_OF_OTHER;
         break;
     case WORK_BUILD_INDEX: /* writers on a primary may wait for a fill */
-        rests = job->origin == JOB_OF_TURN && !node_is_primary(job->node);
+        rests = job->origin == JOB_OF_TURN && !role_is_primary(job->jobs->services->role);
         break;
     case WORK_VACUUM:
     case WORK_ERASE:
@@ -52,12 +53,12 @@ rests_per_work(const struct job *job)
 static void
 rest_if_busy(struct job *job)
 {
-    struct clock *clock = job->node->env.clock;
+    struct clock *clock = job->jobs->services->env.clock;
     int64_t now_ns = clock_monotonic_ns(clock), worked_ns = now_ns - job->rested_ns;
     if (worked_ns < WORK_SLICE_NS) {
         return;
     }
-    uint64_t index = store_applied_index(job->node->store);
+    uint64_t index = store_applied_index(job->jobs->services->store);
     if (index != job->seen_index) {
         job->seen_index = index;
         job->busy_ns = now_ns + BUSY_NS;
@@ -86,14 +87,15 @@ const struct job *
 job__doer(const struct job *job)
 {
     enum work_kind kind = job->work.kind;
-    enum upkeep_duty duty = kind == WORK_CHECKPOINT    ? UPKEEP_CHECKPOINT
-                            : kind == WORK_AWAIT_INDEX ? UPKEEP_FILL
-                            : kind == WORK_AWAIT_MOVE  ? UPKEEP_TABLESPACES
-                                                       : UPKEEP_DUTIES;
-    LIST_EACH(it, &job->node->jobs->all)
+    enum task_kind task = kind == WORK_CHECKPOINT    ? TASK_CHECKPOINT
+                          : kind == WORK_AWAIT_INDEX ? TASK_FILL
+                          : kind == WORK_AWAIT_MOVE  ? TASK_TABLESPACES
+                                                     : TASK_COUNT;
+    LIST_EACH(it, &job->jobs->all)
     {
         const struct job *other = LIST_ITEM(it, struct job, link);
-        if (duty != UPKEEP_DUTIES && other->waiter == &job->node->upkeep.workers[duty].waiter) {
+        if (task != TASK_COUNT &&
+            other->waiter == scheduler_waiter(job->jobs->services->scheduler, task)) {
             return other;
         }
     }
@@ -149,76 +151,76 @@ job__own_share(struct job *job)
 void
 job__begin_stage(struct job *job, size_t work_count)
 {
-    mutex_lock(&job->node->jobs->mu);
+    mutex_lock(&job->jobs->mu);
     job->stage.begun++;
     job->piece = (struct job_step){.count = work_count};
-    mutex_unlock(&job->node->jobs->mu);
+    mutex_unlock(&job->jobs->mu);
 }
 
 void
 job__begin_work(struct job *job, struct work work)
 {
-    bool is_light = work__is_light(job->node->store, work);
-    mutex_lock(&job->node->jobs->mu);
+    bool is_light = work__is_light(job->jobs->services->store, work);
+    mutex_lock(&job->jobs->mu);
     job->work = work;
     job->is_light = is_light;
     job->piece.begun += work.kind != WORK_NONE;
     progress_begin(job->waiter, PHASE_STARTING, 0);
-    mutex_unlock(&job->node->jobs->mu);
+    mutex_unlock(&job->jobs->mu);
 }
 
 /* ---- life ---- */
 
 /* Ids rise with the time. The last three digits tell nodes apart. */
 static uint64_t
-next_id(struct node *node)
+next_id(struct jobs *jobs)
 {
-    struct jobs *jobs = node->jobs;
-    jobs->last_ms = MAX(jobs->last_ms + 1, (uint64_t)clock_wall_us(node->env.clock) / 1000);
+    jobs->last_ms =
+        MAX(jobs->last_ms + 1, (uint64_t)clock_wall_us(jobs->services->env.clock) / 1000);
     return jobs->last_ms * 1000 +
-           hash128(slice_from_text(node->settings.instance_name), 0).low % 1000;
+           hash128(slice_from_text(jobs->services->settings.instance_name), 0).low % 1000;
 }
 
 struct job *
-job__add(struct node *node, enum job_origin origin, const char *operation, const char *target)
+job__add(struct jobs *jobs, enum job_origin origin, const char *operation, const char *target)
 {
-    ASSERT(mutex_held(&node->jobs->mu));
+    ASSERT(mutex_held(&jobs->mu));
     struct job *job = calloc(1, sizeof(*job));
     ASSERT(job != NULL);
     job->progress.yield = pace;
-    job->node = node;
+    job->jobs = jobs;
     job->origin = origin;
-    job->id = next_id(node);
+    job->id = next_id(jobs);
     job->statement = (struct job_step){.begun = 1, .count = 1};
     job->part_count = 1;
     job->parts[0].status = JOB_RUNNING;
     snprintf(job->operation, sizeof(job->operation), "%s", operation);
     job__copy_text(job->target, target);
-    snprintf(job->parts[0].node, NODE_NAME_MAX, "%s", node->settings.instance_name);
-    list_push_back(&node->jobs->all, &job->link);
+    snprintf(job->parts[0].node, NODE_NAME_MAX, "%s", jobs->services->settings.instance_name);
+    list_push_back(&jobs->all, &job->link);
     return job;
 }
 
 void
 job__start(struct job *job, struct waiter *waiter)
 {
-    struct node *node = job->node;
-    job->rested_ns = clock_monotonic_ns(node->env.clock);
-    job->seen_index = store_applied_index(node->store);
+    struct jobs *jobs = job->jobs;
+    job->rested_ns = clock_monotonic_ns(jobs->services->env.clock);
+    job->seen_index = store_applied_index(jobs->services->store);
     waiter->progress = &job->progress;
-    mutex_lock(&node->jobs->mu);
+    mutex_lock(&jobs->mu);
     job->waiter = waiter;
-    job->parts[0].started_us = clock_wall_us(node->env.clock);
-    mutex_unlock(&node->jobs->mu);
+    job->parts[0].started_us = clock_wall_us(jobs->services->env.clock);
+    mutex_unlock(&jobs->mu);
 }
 
 struct job *
-job__start_work(struct node *node, enum job_origin origin, const char *operation,
+job__start_work(struct jobs *jobs, enum job_origin origin, const char *operation,
                 const char *target, struct waiter *waiter, struct work work)
 {
-    mutex_lock(&node->jobs->mu);
-    struct job *job = job__add(node, origin, operation, target);
-    mutex_unlock(&node->jobs->mu);
+    mutex_lock(&jobs->mu);
+    struct job *job = job__add(jobs, origin, operation, target);
+    mutex_unlock(&jobs->mu);
     job__start(job, waiter);
     job__begin_stage(job, 1);
     job__begin_work(job, work);
@@ -229,9 +231,9 @@ void
 job__end_part(const struct job *job, struct job_part *part, enum job_status status,
               const char *message)
 {
-    ASSERT(mutex_held(&job->node->jobs->mu));
+    ASSERT(mutex_held(&job->jobs->mu));
     part->status = status;
-    part->ended_us = clock_wall_us(job->node->env.clock);
+    part->ended_us = clock_wall_us(job->jobs->services->env.clock);
     part->share = status == JOB_COMPLETED ? 1 : part->share;
     if (message != NULL) {
         job__copy_text(part->message, message);
@@ -280,7 +282,7 @@ is_worth_keeping(const struct job *job)
 void
 job__finish(struct job *job, const struct diag *failure)
 {
-    struct jobs *jobs = job->node->jobs;
+    struct jobs *jobs = job->jobs;
     enum job_status status = failure == NULL                       ? JOB_COMPLETED
                              : failure->status == STATUS_CANCELLED ? JOB_CANCELLED
                                                                    : JOB_FAILED;
@@ -309,22 +311,21 @@ job__finish(struct job *job, const struct diag *failure)
 
 /* The statements of the runner's session belong to the job that the runner has started. */
 static enum status
-begin(void *host_arg, const struct job_request *request, struct job **job_out,
-      struct diag *diag)
+begin(void *arg, const struct job_request *request, struct job **job_out, struct diag *diag)
 {
-    struct node *node = host_arg;
+    struct jobs *jobs = arg;
     struct waiter *waiter = request->waiter;
-    TRY(node_leave_lane(waiter, diag));
+    TRY(waiter_leave_lane(waiter, diag));
     bool is_new = waiter->progress == NULL;
-    mutex_lock(&node->jobs->mu);
-    struct job *job = is_new ? job__add(node, JOB_OF_USER, request->operation, request->target)
+    mutex_lock(&jobs->mu);
+    struct job *job = is_new ? job__add(jobs, JOB_OF_USER, request->operation, request->target)
                              : CONTAINER_OF(waiter->progress, struct job, progress);
     job->session_no = request->session_no;
     job->stage = (struct job_step){.count = request->stage_count};
     if (job->cancel_wanted) { /* each statement begins with a waiter that is not cancelled */
         waiter_cancel(waiter);
     }
-    mutex_unlock(&node->jobs->mu);
+    mutex_unlock(&jobs->mu);
     if (is_new) {
         job__start(job, waiter);
     }
@@ -340,22 +341,22 @@ end(struct job *job, const struct diag *failure)
     }
 }
 
-const struct job_ops node_job_ops = {.begin = begin,
-                                     .begin_stage = job__begin_stage,
-                                     .begin_work = job__begin_work,
-                                     .on_each_node = tour__run,
-                                     .end = end};
+const struct job_ops jobs_ops = {.begin = begin,
+                                 .begin_stage = job__begin_stage,
+                                 .begin_work = job__begin_work,
+                                 .on_each_node = tour__run,
+                                 .end = end};
 
 /* ---- cancel: the request is the id, the reply one byte that says "found" ---- */
 
 void
-jobs_answer_cancel(struct node *node, struct peer_caller caller, struct slice body)
+jobs_answer_cancel(struct jobs *jobs, struct peer_caller caller, struct slice body)
 {
     struct reader in = reader_make(body);
     uint64_t id = read_u64(&in);
     uint8_t found = 0;
-    mutex_lock(&node->jobs->mu);
-    LIST_EACH(it, &node->jobs->all)
+    mutex_lock(&jobs->mu);
+    LIST_EACH(it, &jobs->all)
     {
         struct job *job = LIST_ITEM(it, struct job, link);
         if (job->id == id && job->origin == JOB_OF_USER &&
@@ -370,22 +371,22 @@ jobs_answer_cancel(struct node *node, struct peer_caller caller, struct slice bo
             }
         }
     }
-    forget_oldest(node->jobs);
-    mutex_unlock(&node->jobs->mu);
-    peer_reply(node, caller, slice_make(&found, 1));
+    forget_oldest(jobs);
+    mutex_unlock(&jobs->mu);
+    peer_reply(jobs->services, caller, slice_make(&found, 1));
 }
 
 enum status
-jobs_cancel(struct node *node, uint64_t id, struct waiter *waiter, struct diag *diag)
+jobs_cancel(struct jobs *jobs, uint64_t id, struct waiter *waiter, struct diag *diag)
 {
     struct cluster_state state;
     struct peer_replies replies;
     uint8_t body[8];
     put_u64(body, id);
-    cluster_state(node->cluster, &state);
-    const struct peer_call call = {PEER_CALL_JOB_CANCEL, slice_make(body, sizeof(body)),
-                                   JOB_ANSWER_MS, waiter};
-    TRY(peer_call_all(node, &state, &call, &replies, diag));
+    cluster_state(jobs->services->cluster, &state);
+    const struct peer_call call = {
+        .kind = PEER_CALL_JOB_CANCEL, .body = slice_make(body, sizeof(body)), .waiter = waiter};
+    TRY(peer_call_all(jobs->services, &state, &call, &replies, diag));
     bool found = false;
     for (unsigned i = 0; i < state.member_count; i++) {
         found = found || (replies.of[i].bytes.size > 0 && replies.of[i].bytes.data[0] != 0);
@@ -396,41 +397,45 @@ jobs_cancel(struct node *node, uint64_t id, struct waiter *waiter, struct diag *
 
 /* ---- the node's life ---- */
 
-void
-jobs_open(struct node *node)
+struct jobs *
+jobs_new(struct services *services)
 {
-    node->jobs = calloc(1, sizeof(*node->jobs));
-    ASSERT(node->jobs != NULL);
-    mutex_init(&node->jobs->mu, LOCK_RANK_MAILBOX);
-    cond_init(&node->jobs->has_order);
-    list_init(&node->jobs->all);
-    node->jobs->opened_ns = clock_monotonic_ns(node->env.clock);
-    schedule__load(node);
+    struct jobs *jobs = arena_new(&services->arena, struct jobs);
+    jobs->services = services;
+    mutex_init(&jobs->mu, LOCK_RANK_MAILBOX);
+    cond_init(&jobs->has_order);
+    list_init(&jobs->all);
+    return jobs;
 }
 
 void
-jobs_stop(struct node *node)
+jobs_open(struct jobs *jobs, struct checkpointer *checkpointer, struct tablespaces *tablespaces)
 {
-    waiter_cancel_for(&node->upkeep.workers[UPKEEP_JOBS].waiter, CANCEL_SHUTDOWN);
+    jobs->checkpointer = checkpointer;
+    jobs->tablespaces = tablespaces;
+    jobs->opened_ns = clock_monotonic_ns(jobs->services->env.clock);
+    schedule__load(jobs);
+}
+
+void
+jobs_stop(struct jobs *jobs)
+{
+    waiter_cancel_for(scheduler_waiter(jobs->services->scheduler, TASK_JOBS), CANCEL_SHUTDOWN);
     /* Auto-vacuum resets any other cancel, because it stops itself with one. */
-    waiter_cancel_for(&node->upkeep.workers[UPKEEP_VACUUM].waiter, CANCEL_SHUTDOWN);
-    workers__stop(node);
+    waiter_cancel_for(scheduler_waiter(jobs->services->scheduler, TASK_VACUUM),
+                      CANCEL_SHUTDOWN);
+    workers__stop(jobs);
 }
 
 void
-jobs_close(struct node *node)
+jobs_delete(struct jobs *jobs)
 {
-    if (node->jobs == NULL) {
-        return;
-    }
-    LIST_EACH(it, &node->jobs->all)
+    LIST_EACH(it, &jobs->all)
     {
         job__delete(LIST_ITEM(it, struct job, link));
     }
-    buf_deinit(&node->jobs->due_tables);
-    buf_deinit(&node->jobs->stale_indexes);
-    cond_deinit(&node->jobs->has_order);
-    mutex_deinit(&node->jobs->mu);
-    free(node->jobs);
-    node->jobs = NULL;
+    buf_deinit(&jobs->due_tables);
+    buf_deinit(&jobs->stale_indexes);
+    cond_deinit(&jobs->has_order);
+    mutex_deinit(&jobs->mu);
 }

@@ -12,12 +12,12 @@
 #include "node/maintenance/jobs.h"
 #include "node/maintenance/rival.h"
 #include "node/maintenance/turns.h"
-#include "node/node_internal.h"
+#include "node/peer_calls.h"
+#include "node/services.h"
 
 #define JOB_TEXT_BYTES 256
 #define WORKERS_MAX 14
 #define JOB_SECOND_NS ((int64_t)1000 * 1000 * 1000)
-#define JOB_ANSWER_MS 2000
 
 enum job_status { JOB_QUEUED, JOB_RUNNING, JOB_COMPLETED, JOB_FAILED, JOB_CANCELLED };
 
@@ -45,7 +45,7 @@ struct job_step {
 
 struct job {
     struct progress progress; /* the waiter's, while the job runs */
-    struct node *node;
+    struct jobs *jobs;
     enum job_origin origin;
     /* guarded by jobs.mu */
     struct list link;
@@ -99,7 +99,7 @@ struct work_report {
 };
 
 struct job_worker {
-    struct node *node;
+    struct jobs *jobs;
     struct thread thread;
     struct waiter waiter;
     /* guarded by jobs.mu */
@@ -119,13 +119,16 @@ struct routine_state {
     char failure[JOB_TEXT_BYTES]; /* of that run */
 };
 
-/* What a duty shows the other nodes: see turns.c. */
+/* What a task shows the other nodes: see turns.c. */
 struct turn_state {
     bool has_looked;          /* its thread runs */
     uint64_t looked_position; /* the log up to here has left it no work that it can do */
 };
 
 struct jobs {
+    struct services *services;
+    struct checkpointer *checkpointer;
+    struct tablespaces *tablespaces;
     struct mutex mu; /* MAILBOX */
     struct cond has_order;
     int64_t opened_ns;
@@ -135,7 +138,7 @@ struct jobs {
     uint64_t last_ms; /* in the newest id */
     struct job_worker workers[WORKERS_MAX];
     struct routine_state routines[ROUTINE_COUNT];
-    struct turn_state turns[TURN_DUTIES];
+    struct turn_state turns[TURN_TASKS];
     struct rival rivals[CLUSTER_MEMBERS_MAX];
     int64_t turn_asked_ns;      /* when a job of this node last asked for stances */
     unsigned turn_holder_count; /* jobs; without those that still ask for the second time */
@@ -149,18 +152,18 @@ struct jobs {
 
 /* ---- jobs.c ---- */
 /* Lists a new job as RUNNING. Under jobs.mu. */
-struct job *job__add(struct node *node, enum job_origin origin, const char *operation,
+struct job *job__add(struct jobs *jobs, enum job_origin origin, const char *operation,
                      const char *target);
 /* The calling thread runs the job from here on, until job__finish(). */
 void job__start(struct job *job, struct waiter *waiter);
 /* job__add() and job__start() for a single piece of work. */
-struct job *job__start_work(struct node *node, enum job_origin origin, const char *operation,
+struct job *job__start_work(struct jobs *jobs, enum job_origin origin, const char *operation,
                             const char *target, struct waiter *waiter, struct work work);
 void job__begin_stage(struct job *job, size_t work_count);
 void job__begin_work(struct job *job, struct work work);
 void job__finish(struct job *job, const struct diag *failure); /* takes job */
 void job__delete(struct job *job);                             /* under jobs.mu */
-/* Under jobs.mu. Some work is only a wait for a duty of the node, which runs as another job:
+/* Under jobs.mu. Some work is only a wait for a task of the node, which runs as another job:
  * returns that one, or else `job`. */
 const struct job *job__doer(const struct job *job);
 /* Under jobs.mu: how much of the work in hand is done, and of this node's part. */
@@ -181,7 +184,7 @@ void turn__give_way(struct turn *turn);
 /* For the job of a routine: where another job would pause, its waiter is cancelled. */
 void turn__stop_for_primary(struct job *job);
 /* Under jobs.mu; any thread. */
-bool turn__is_held_by(struct jobs *jobs, enum turn_kind duty);
+bool turn__is_held_by(struct jobs *jobs, enum turn_kind task);
 
 /* ---- work.c ---- */
 /* The log brings such work to a node, which then does it without being asked. */
@@ -206,11 +209,11 @@ struct work_watcher {
     void (*watch)(void *arg, const struct work_report *report);
     void *arg;
 };
-MUST_CHECK enum status workers__ask(struct node *node, uint64_t member_id,
+MUST_CHECK enum status workers__ask(struct jobs *jobs, uint64_t member_id,
                                     const struct work_order *order,
                                     const struct work_watcher *watcher,
                                     struct work_report *report_out, struct diag *diag);
-void workers__stop(struct node *node);
+void workers__stop(struct jobs *jobs);
 
 /* ---- runner.c ---- */
 /* Runs a queued job on the runner's thread. Takes job. `sink` gets the statements' notices. */
@@ -218,13 +221,13 @@ MUST_CHECK enum status runner__run(struct job *job, struct sql_sink *sink, struc
 
 /* ---- stale_indexes.c ---- */
 /* On the runner's thread: rebuilds one index, if one needs that. False: none was tried. */
-bool stale__rebuild_next(struct node *node);
+bool stale__rebuild_next(struct jobs *jobs);
 
 /* ---- schedule.c ---- */
 /* For v$scheduled_jobs. `ran` false: nothing was done after all. */
-void schedule__note_begin(struct node *node, enum routine routine);
-void schedule__note_end(struct node *node, enum routine routine, bool ran, const char *failure);
+void schedule__note_begin(struct jobs *jobs, enum routine routine);
+void schedule__note_end(struct jobs *jobs, enum routine routine, bool ran, const char *failure);
 /* job__finish() for a routine, which is repeated if it was stopped. Takes job. */
 void schedule__finish_job(struct job *job, const struct diag *failure);
-void schedule__load(struct node *node);
-void schedule__analyze_if_due(struct node *node); /* the runner's thread */
+void schedule__load(struct jobs *jobs);
+void schedule__analyze_if_due(struct jobs *jobs); /* the runner's thread */

@@ -5,11 +5,11 @@
  * Reply:   u64 the job's id; 0: the queue is full. Empty: this node is not the primary.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/maintenance/jobs_internal.h"
+#include "node/peer_calls.h"
 
 #include <stdio.h>
 
 #define QUEUED_MAX 32U
-#define SUBMIT_ANSWER_MS 10000
 
 /* ---- the queue ---- */
 
@@ -29,43 +29,44 @@ count_queued(struct jobs *jobs, struct job **first_out)
 }
 
 void
-jobs_answer_submit(struct node *node, struct peer_caller caller, struct slice body)
+jobs_answer_submit(struct jobs *jobs, struct peer_caller caller, struct slice body)
 {
     struct reader in = reader_make(body);
     const char *operation = read_cstring(&in), *target = read_cstring(&in);
     const char *user = read_cstring(&in);
     struct slice statements = read_slice(&in, reader_left(&in));
     if (in.failed || statements.size == 0 || statements.data[statements.size - 1] != 0 ||
-        !node_is_primary(node)) {
-        peer_reply(node, caller, slice_from_text(""));
+        !role_is_primary(jobs->services->role)) {
+        peer_reply(jobs->services, caller, slice_from_text(""));
         return;
     }
     uint8_t reply[8] = {0};
     struct job *job;
-    mutex_lock(&node->jobs->mu);
-    bool is_taken = !node->jobs->stopping && count_queued(node->jobs, &job) < QUEUED_MAX;
+    mutex_lock(&jobs->mu);
+    bool is_taken = !jobs->stopping && count_queued(jobs, &job) < QUEUED_MAX;
     if (is_taken) {
-        job = job__add(node, JOB_OF_USER, operation, target);
+        job = job__add(jobs, JOB_OF_USER, operation, target);
         snprintf(job->user, sizeof(job->user), "%s", user);
         buf_append(&job->statements, statements.data, statements.size);
         job->parts[0].status = JOB_QUEUED;
         put_u64(reply, job->id);
-        upkeep_call(node, UPKEEP_JOBS);
+        scheduler_wake(jobs->services->scheduler, TASK_JOBS);
     }
-    mutex_unlock(&node->jobs->mu);
-    peer_reply(node, caller, slice_make(reply, sizeof(reply)));
+    mutex_unlock(&jobs->mu);
+    peer_reply(jobs->services, caller, slice_make(reply, sizeof(reply)));
 }
 
 enum status
-jobs_submit(struct node *node, const struct job_order *order, struct waiter *waiter,
+jobs_submit(struct jobs *jobs, const struct job_order *order, struct waiter *waiter,
             uint64_t *id_out, struct diag *diag)
 {
     struct buf body = BUF_EMPTY, reply = BUF_EMPTY;
     buf_printf(&body, "%s%c%s%c%s%c", order->operation, 0, order->target, 0, order->user, 0);
     buf_append(&body, order->statements.data, order->statements.size);
-    const struct peer_call call = {PEER_CALL_JOB_SUBMIT, buf_slice(&body), SUBMIT_ANSWER_MS,
-                                   waiter};
-    enum status status = peer_call(node, cluster_leader_id(node->cluster), &call, &reply, diag);
+    const struct peer_call call = {
+        .kind = PEER_CALL_JOB_SUBMIT, .body = buf_slice(&body), .waiter = waiter};
+    enum status status = peer_call(jobs->services, cluster_leader_id(jobs->services->cluster),
+                                   &call, &reply, diag);
     bool answered = status == STATUS_OK && reply.size >= 8;
     *id_out = answered ? get_u64(reply.data) : 0;
     buf_deinit(&body);
@@ -105,10 +106,10 @@ run_statement(struct sql_session *session, const char *text, struct sql_sink *si
 static void
 note_statement(struct job *job, struct job_step statement)
 {
-    mutex_lock(&job->node->jobs->mu);
+    mutex_lock(&job->jobs->mu);
     job->statement = statement;
     job->stage = (struct job_step){0};
-    mutex_unlock(&job->node->jobs->mu);
+    mutex_unlock(&job->jobs->mu);
 }
 
 static enum status
@@ -124,7 +125,7 @@ run_statements(struct job *job, struct sql_sink *sink, struct diag *diag)
         statement.count += text[at] == '\0';
     }
     struct sql_session *session;
-    TRY(sql_session_open(job->node->engine, &options, &session, diag));
+    TRY(sql_session_open(job->jobs->services->engine, &options, &session, diag));
     enum status status = STATUS_OK;
     for (; status == STATUS_OK && statement.begun++ < statement.count;
          text += strlen(text) + 1) {
@@ -138,13 +139,13 @@ run_statements(struct job *job, struct sql_sink *sink, struct diag *diag)
 enum status
 runner__run(struct job *job, struct sql_sink *sink, struct diag *diag)
 {
-    struct waiter *waiter = &job->node->upkeep.workers[UPKEEP_JOBS].waiter;
+    struct waiter *waiter = scheduler_waiter(job->jobs->services->scheduler, TASK_JOBS);
     waiter_reset_cancel(waiter);
     waiter_set_current(waiter);
     job__start(job, waiter);
     enum status status = run_statements(job, sink, diag);
     if (status != STATUS_OK && status != STATUS_CANCELLED) {
-        log_warning(&job->node->log, "maintenance", "job %llu, %s, has failed: %s",
+        log_warning(&job->jobs->services->log, "maintenance", "job %llu, %s, has failed: %s",
                     (unsigned long long)job->id, job->operation, diag->message);
     }
     job__finish(job, status == STATUS_OK ? NULL : diag);
@@ -153,20 +154,19 @@ runner__run(struct job *job, struct sql_sink *sink, struct diag *diag)
 }
 
 void
-jobs_run(void *arg)
+jobs_run(struct jobs *jobs)
 {
-    struct node *node = arg;
     struct job *job = NULL;
     bool has_rebuilt = false;
-    while (
-        upkeep_next_turn(node, UPKEEP_JOBS, job != NULL || has_rebuilt ? 0 : JOB_SECOND_NS)) {
-        schedule__analyze_if_due(node);
-        has_rebuilt = stale__rebuild_next(node);
-        mutex_lock(&node->jobs->mu);
-        if (count_queued(node->jobs, &job) > 0) {
+    while (scheduler_sleep(jobs->services->scheduler, TASK_JOBS,
+                           job != NULL || has_rebuilt ? 0 : JOB_SECOND_NS)) {
+        schedule__analyze_if_due(jobs);
+        has_rebuilt = stale__rebuild_next(jobs);
+        mutex_lock(&jobs->mu);
+        if (count_queued(jobs, &job) > 0) {
             job->parts[0].status = JOB_RUNNING; /* a cancel leaves it to this thread now */
         }
-        mutex_unlock(&node->jobs->mu);
+        mutex_unlock(&jobs->mu);
         if (job != NULL) {
             STATUS_IGNORED(runner__run(job, &(struct sql_sink){0}, &(struct diag){0}));
         }

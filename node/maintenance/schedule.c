@@ -15,24 +15,24 @@
 #define ANALYZE_RETRY_S 3600
 
 void
-schedule__note_begin(struct node *node, enum routine routine)
+schedule__note_begin(struct jobs *jobs, enum routine routine)
 {
-    mutex_lock(&node->jobs->mu);
-    node->jobs->routines[routine].runs = true;
-    mutex_unlock(&node->jobs->mu);
+    mutex_lock(&jobs->mu);
+    jobs->routines[routine].runs = true;
+    mutex_unlock(&jobs->mu);
 }
 
 void
-schedule__note_end(struct node *node, enum routine routine, bool ran, const char *failure)
+schedule__note_end(struct jobs *jobs, enum routine routine, bool ran, const char *failure)
 {
-    struct routine_state *state = &node->jobs->routines[routine];
-    mutex_lock(&node->jobs->mu);
+    struct routine_state *state = &jobs->routines[routine];
+    mutex_lock(&jobs->mu);
     state->runs = false;
     if (ran) {
-        state->last_us = clock_wall_us(node->env.clock);
+        state->last_us = clock_wall_us(jobs->services->env.clock);
         job__copy_text(state->failure, failure == NULL ? "" : failure);
     }
-    mutex_unlock(&node->jobs->mu);
+    mutex_unlock(&jobs->mu);
 }
 
 void
@@ -47,35 +47,35 @@ schedule__finish_job(struct job *job, const struct diag *failure)
 /* ---- checkpoint ---- */
 
 void
-jobs_note_checkpoint_begin(struct node *node)
+jobs_note_checkpoint_begin(struct jobs *jobs)
 {
-    schedule__note_begin(node, ROUTINE_CHECKPOINT);
+    schedule__note_begin(jobs, ROUTINE_CHECKPOINT);
 }
 
 void
-jobs_note_checkpoint_end(struct node *node, bool ran, const char *failure)
+jobs_note_checkpoint_end(struct jobs *jobs, bool ran, const char *failure)
 {
-    schedule__note_end(node, ROUTINE_CHECKPOINT, ran, failure);
+    schedule__note_end(jobs, ROUTINE_CHECKPOINT, ran, failure);
 }
 
 bool
-jobs_checkpoint_has_turn(struct node *node)
+jobs_checkpoint_has_turn(struct jobs *jobs)
 {
-    return work__is_light(node->store, (struct work){.kind = WORK_CHECKPOINT}) ||
-           turn_take_if_free(node, ROUTINE_CHECKPOINT,
-                             &node->upkeep.workers[UPKEEP_CHECKPOINT].waiter);
+    return work__is_light(jobs->services->store, (struct work){.kind = WORK_CHECKPOINT}) ||
+           turn_take_if_free(jobs, ROUTINE_CHECKPOINT,
+                             scheduler_waiter(jobs->services->scheduler, TASK_CHECKPOINT));
 }
 
 struct job *
-jobs_start_checkpoint(struct node *node, struct checkpoint_manner manner)
+jobs_start_checkpoint(struct jobs *jobs, struct checkpoint_manner manner)
 {
-    struct waiter *waiter = &node->upkeep.workers[UPKEEP_CHECKPOINT].waiter;
+    struct waiter *waiter = scheduler_waiter(jobs->services->scheduler, TASK_CHECKPOINT);
     bool rests = manner.is_for_snapshot || manner.is_asked;
     if (!rests && !manner.gives_way) {
         return NULL;
     }
     struct job *job =
-        job__start_work(node, manner.is_for_snapshot ? JOB_OF_NODE : JOB_OF_OTHER, "CHECKPOINT",
+        job__start_work(jobs, manner.is_for_snapshot ? JOB_OF_NODE : JOB_OF_OTHER, "CHECKPOINT",
                         "for a snapshot", waiter, (struct work){.kind = WORK_CHECKPOINT});
     job->keeps_up = !rests;
     if (manner.gives_way && !job->is_light) {
@@ -97,21 +97,20 @@ jobs_finish_checkpoint(struct job *job, const struct diag *failure)
 /* ---- analyze ---- */
 
 static struct record_file
-schedule_file(struct node *node)
+schedule_file(struct jobs *jobs)
 {
-    return (struct record_file){&node->env, node->settings.paths_data_dir, "schedule",
-                                "RDBSCHD1"};
+    return (struct record_file){&jobs->services->env, jobs->services->settings.paths_data_dir,
+                                "schedule", "RDBSCHD1"};
 }
 
 void
-schedule__load(struct node *node)
+schedule__load(struct jobs *jobs)
 {
-    struct jobs *jobs = node->jobs;
-    const struct record_file file = schedule_file(node);
+    const struct record_file file = schedule_file(jobs);
     struct buf bytes = BUF_EMPTY;
     record_file_read(&file, &bytes);
     struct reader records = reader_make(buf_slice(&bytes)), fields;
-    jobs->analyze_from_us = clock_wall_us(node->env.clock);
+    jobs->analyze_from_us = clock_wall_us(jobs->services->env.clock);
     jobs->schedule_is_stored = file_record_next(&records, &fields);
     if (jobs->schedule_is_stored) {
         int64_t from_us = (int64_t)read_u64(&fields);
@@ -123,30 +122,30 @@ schedule__load(struct node *node)
 
 /* Only the runner writes the two fields. A lost file only moves the next run. */
 static void
-store_schedule(struct node *node)
+store_schedule(struct jobs *jobs)
 {
-    const struct record_file file = schedule_file(node);
+    const struct record_file file = schedule_file(jobs);
     struct buf bytes = BUF_EMPTY;
     size_t start = file_record_begin(&bytes);
-    buf_u64(&bytes, (uint64_t)node->jobs->analyze_from_us);
-    buf_u64(&bytes, (uint64_t)node->jobs->routines[ROUTINE_ANALYZE].last_us);
+    buf_u64(&bytes, (uint64_t)jobs->analyze_from_us);
+    buf_u64(&bytes, (uint64_t)jobs->routines[ROUTINE_ANALYZE].last_us);
     file_record_end(&bytes, start);
     STATUS_IGNORED(record_file_write(&file, buf_slice(&bytes), &(struct diag){0}));
-    node->jobs->schedule_is_stored = true;
+    jobs->schedule_is_stored = true;
     buf_deinit(&bytes);
 }
 
 static bool
-analyzes(const struct node *node)
+analyzes(const struct jobs *jobs)
 {
-    return __atomic_load_n(&node->settings.maintenance_auto_statistics_gather,
+    return __atomic_load_n(&jobs->services->settings.maintenance_auto_statistics_gather,
                            __ATOMIC_RELAXED);
 }
 
 static int64_t
-analyze_interval_s(const struct node *node)
+analyze_interval_s(const struct jobs *jobs)
 {
-    return __atomic_load_n(&node->settings.maintenance_statistics_gather_interval,
+    return __atomic_load_n(&jobs->services->settings.maintenance_statistics_gather_interval,
                            __ATOMIC_RELAXED);
 }
 
@@ -167,42 +166,43 @@ note_skip(struct sql_sink *sink, const char *severity, const struct diag *diag)
 /* It waits for no lock, because the other tables and the queued jobs would wait with it.
  * Returns false if the run should be repeated soon. A cancelled one should not. */
 static bool
-analyze_all(struct node *node)
+analyze_all(struct jobs *jobs)
 {
     static const char statement[] = "ANALYZE (SKIP_LOCKED)";
     struct skip_watch skips = {.sink.notice = note_skip};
     struct diag diag = {0};
-    mutex_lock(&node->jobs->mu);
-    struct job *job = job__add(node, JOB_OF_USER, "AUTO ANALYZE", "all tables");
+    mutex_lock(&jobs->mu);
+    struct job *job = job__add(jobs, JOB_OF_USER, "AUTO ANALYZE", "all tables");
     buf_append(&job->statements, statement, sizeof(statement));
-    mutex_unlock(&node->jobs->mu);
-    schedule__note_begin(node, ROUTINE_ANALYZE);
+    mutex_unlock(&jobs->mu);
+    schedule__note_begin(jobs, ROUTINE_ANALYZE);
     enum status status = runner__run(job, &skips.sink, &diag);
     const char *failure = status == STATUS_OK ? skips.warning : diag.message;
-    schedule__note_end(node, ROUTINE_ANALYZE, true, failure);
+    schedule__note_end(jobs, ROUTINE_ANALYZE, true, failure);
     return failure[0] == '\0' || status == STATUS_CANCELLED;
 }
 
 void
-schedule__analyze_if_due(struct node *node)
+schedule__analyze_if_due(struct jobs *jobs)
 {
-    struct jobs *jobs = node->jobs;
-    int64_t waited_us = clock_wall_us(node->env.clock) - jobs->analyze_from_us;
+    int64_t waited_us = clock_wall_us(jobs->services->env.clock) - jobs->analyze_from_us;
     /* A node that has just started does not know yet whether it will be the primary. */
-    bool is_due = analyzes(node) && waited_us >= analyze_interval_s(node) * SECOND_US &&
-                  sql_engine_ready(node->engine) && node_has_caught_up(node) &&
-                  (node_is_primary(node) || cluster_leader_id(node->cluster) != 0);
+    bool is_due = analyzes(jobs) && waited_us >= analyze_interval_s(jobs) * SECOND_US &&
+                  sql_engine_ready(jobs->services->engine) &&
+                  log_waits_has_caught_up(jobs->services->log_waits) &&
+                  (role_is_primary(jobs->services->role) ||
+                   cluster_leader_id(jobs->services->cluster) != 0);
     int64_t sooner_s = 0;
-    if (is_due && node_is_primary(node) && !analyze_all(node)) {
-        sooner_s = MAX(analyze_interval_s(node) - ANALYZE_RETRY_S, 0);
+    if (is_due && role_is_primary(jobs->services->role) && !analyze_all(jobs)) {
+        sooner_s = MAX(analyze_interval_s(jobs) - ANALYZE_RETRY_S, 0);
     }
     if (is_due || waited_us < 0) { /* a clock that was set back must not put the next run off */
         mutex_lock(&jobs->mu);
-        jobs->analyze_from_us = clock_wall_us(node->env.clock) - sooner_s * SECOND_US;
+        jobs->analyze_from_us = clock_wall_us(jobs->services->env.clock) - sooner_s * SECOND_US;
         mutex_unlock(&jobs->mu);
     }
     if (is_due || (!jobs->schedule_is_stored && waited_us >= STORE_AFTER_US)) {
-        store_schedule(node);
+        store_schedule(jobs);
     }
 }
 
@@ -215,12 +215,12 @@ struct scheduled {
 };
 
 static void
-put_routine(struct view_writer *out, const struct node *node, const struct scheduled *row,
+put_routine(struct view_writer *out, const struct jobs *jobs, const struct scheduled *row,
             const struct routine_state *state)
 {
     bool failed = state->failure[0] != '\0';
     view_put_text(out, row->name);
-    view_put_text(out, node->settings.instance_name);
+    view_put_text(out, jobs->services->settings.instance_name);
     view_put_text(out, row->schedule);
     view_put_text(out, state->runs || state->claim == CLAIM_HOLDS      ? "running"
                        : state->claim == CLAIM_WANTS                   ? "waiting"
@@ -234,15 +234,15 @@ put_routine(struct view_writer *out, const struct node *node, const struct sched
 static enum status
 scheduled_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
-    const struct settings *settings = &node->settings;
+    struct jobs *jobs = arg;
+    const struct settings *settings = &jobs->services->settings;
     struct arena *arena = out->cx->arena;
     struct routine_state states[ROUTINE_COUNT];
-    mutex_lock(&node->jobs->mu);
-    memcpy(states, node->jobs->routines, sizeof(states));
-    int64_t next_us = node->jobs->analyze_from_us + analyze_interval_s(node) * SECOND_US;
-    mutex_unlock(&node->jobs->mu);
-    bool analyzes_here = analyzes(node) && node_is_primary(node);
+    mutex_lock(&jobs->mu);
+    memcpy(states, jobs->routines, sizeof(states));
+    int64_t next_us = jobs->analyze_from_us + analyze_interval_s(jobs) * SECOND_US;
+    mutex_unlock(&jobs->mu);
+    bool analyzes_here = analyzes(jobs) && role_is_primary(jobs->services->role);
     const struct scheduled rows[ROUTINE_COUNT] = {
         [ROUTINE_VACUUM] = {"auto_vacuum",
                             arena_printf(arena, "at %" PRId64 " %% dead rows",
@@ -250,9 +250,9 @@ scheduled_rows(void *arg, struct view_writer *out)
                             settings->maintenance_auto_vacuum ? "scheduled" : "disabled", 0},
         [ROUTINE_ANALYZE] = {"auto_analyze",
                              arena_printf(arena, "every %" PRId64 " s",
-                                          analyze_interval_s(node)),
+                                          analyze_interval_s(jobs)),
                              analyzes_here    ? "scheduled"
-                             : analyzes(node) ? "standby"
+                             : analyzes(jobs) ? "standby"
                                               : "disabled",
                              analyzes_here ? next_us : 0},
         [ROUTINE_CHECKPOINT] = {"checkpoint",
@@ -260,7 +260,7 @@ scheduled_rows(void *arg, struct view_writer *out)
                                              settings->wal_checkpoint_interval_ms),
                                 "scheduled", 0}};
     for (unsigned i = 0; i < ROUTINE_COUNT; i++) {
-        put_routine(out, node, &rows[i], &states[i]);
+        put_routine(out, jobs, &rows[i], &states[i]);
     }
     return STATUS_OK;
 }

@@ -38,10 +38,10 @@ known_at(const struct buf *list, size_t no)
 
 /* Replaces the runner's list with today's, and keeps what is known of each index. */
 static void
-update_list(struct node *node)
+update_list(struct jobs *jobs)
 {
-    struct buf found = BUF_EMPTY, list = BUF_EMPTY, *before = &node->jobs->stale_indexes;
-    store_stale_indexes(node->store, &found);
+    struct buf found = BUF_EMPTY, list = BUF_EMPTY, *before = &jobs->stale_indexes;
+    store_stale_indexes(jobs->services->store, &found);
     for (size_t at = 0; at < found.size; at += sizeof(struct stale_index)) {
         struct known_index index = {0};
         memcpy(&index.stale, found.data + at, sizeof(index.stale));
@@ -73,59 +73,59 @@ publish_trouble(struct jobs *jobs)
 }
 
 bool
-jobs_index_trouble(struct node *node, char *message, size_t size)
+jobs_index_trouble(struct jobs *jobs, char *message, size_t size)
 {
-    mutex_lock(&node->jobs->mu);
-    snprintf(message, size, "%s", node->jobs->index_trouble);
-    mutex_unlock(&node->jobs->mu);
+    mutex_lock(&jobs->mu);
+    snprintf(message, size, "%s", jobs->index_trouble);
+    mutex_unlock(&jobs->mu);
     return message[0] != '\0';
 }
 
 static struct waiter *
-runner_waiter(struct node *node)
+runner_waiter(struct jobs *jobs)
 {
-    return &node->upkeep.workers[UPKEEP_JOBS].waiter;
+    return scheduler_waiter(jobs->services->scheduler, TASK_JOBS);
 }
 
 static enum status
-reindex_all_nodes(struct node *node, const char *name, struct diag *diag)
+reindex_all_nodes(struct jobs *jobs, const char *name, struct diag *diag)
 {
-    mutex_lock(&node->jobs->mu);
-    struct job *job = job__add(node, JOB_OF_USER, "AUTO REINDEX", name);
+    mutex_lock(&jobs->mu);
+    struct job *job = job__add(jobs, JOB_OF_USER, "AUTO REINDEX", name);
     buf_printf(&job->statements, "%s%cREINDEX INDEX %s%c", LOCK_TIMEOUT_STATEMENT, 0, name, 0);
-    mutex_unlock(&node->jobs->mu);
+    mutex_unlock(&jobs->mu);
     return runner__run(job, &(struct sql_sink){0}, diag);
 }
 
 static void
-rebuild(struct node *node, struct known_index *index, const char *name)
+rebuild(struct jobs *jobs, struct known_index *index, const char *name)
 {
     struct diag diag = {0};
-    enum status status =
-        index->stale.reason == STALE_INVALID
-            ? store_rebuild_index(node->store, index->stale.index, runner_waiter(node), &diag)
-            : reindex_all_nodes(node, name, &diag);
+    enum status status = index->stale.reason == STALE_INVALID
+                             ? store_rebuild_index(jobs->services->store, index->stale.index,
+                                                   runner_waiter(jobs), &diag)
+                             : reindex_all_nodes(jobs, name, &diag);
     bool is_of_rows = strncmp(diag.sqlstate, "22", 2) == 0 ||
                       strncmp(diag.sqlstate, "23", 2) == 0 ||
                       strncmp(diag.sqlstate, "54", 2) == 0;
     index->retry_ns =
-        clock_monotonic_ns(node->env.clock) + (is_of_rows ? RETRY_NS : RETRY_SOON_NS);
+        clock_monotonic_ns(jobs->services->env.clock) + (is_of_rows ? RETRY_NS : RETRY_SOON_NS);
     if (status == STATUS_OK) {
-        log_info(&node->log, "maintenance", "index %s has been rebuilt", name);
+        log_info(&jobs->services->log, "maintenance", "index %s has been rebuilt", name);
     } else if (is_of_rows) {
         struct buf text = BUF_EMPTY;
         buf_printf(&text,
                    "Queries do not use index %s until the rows are corrected and REINDEX has "
                    "run: %s%s%s%c",
                    name, diag.message, diag.detail[0] != '\0' ? ". " : "", diag.detail, 0);
-        log_warning(&node->log, "maintenance", "%s", (const char *)text.data);
+        log_warning(&jobs->services->log, "maintenance", "%s", (const char *)text.data);
         job__copy_text(index->trouble, (const char *)text.data);
         buf_deinit(&text);
     }
 }
 
 static void
-announce(struct node *node, struct known_index *index, const char *name)
+announce(struct jobs *jobs, struct known_index *index, const char *name)
 {
     index->is_announced = true;
     if (index->stale.reason == STALE_FOREIGN) {
@@ -135,11 +135,11 @@ announce(struct node *node, struct known_index *index, const char *name)
                  "primary "
                  "of a finalized cluster rebuilds it with its own.",
                  name);
-        log_warning(&node->log, "maintenance", "%s", text);
+        log_warning(&jobs->services->log, "maintenance", "%s", text);
         job__copy_text(index->trouble, text);
     } else if (index->stale.reason == STALE_OUTDATED) {
         log_info(
-            &node->log, "maintenance",
+            &jobs->services->log, "maintenance",
             "index %s has keys of a function that has been corrected; queries use it again "
             "when the upgrade is finalized and the primary has rebuilt it",
             name);
@@ -147,51 +147,52 @@ announce(struct node *node, struct known_index *index, const char *name)
 }
 
 static bool
-is_due(struct node *node, const struct known_index *index)
+is_due(struct jobs *jobs, const struct known_index *index)
 {
-    bool can_renew =
-        node_is_primary(node) &&
-        pages_versions(store_pages(node->store)).cluster >= release_running()->version;
+    bool can_renew = role_is_primary(jobs->services->role) &&
+                     pages_versions(store_pages(jobs->services->store)).cluster >=
+                         release_running()->version;
     return (index->stale.reason == STALE_INVALID || can_renew) &&
-           clock_monotonic_ns(node->env.clock) >= index->retry_ns;
+           clock_monotonic_ns(jobs->services->env.clock) >= index->retry_ns;
 }
 
 /* True: a rebuild was tried. */
 static bool
-look_after(struct node *node, struct known_index *index)
+look_after(struct jobs *jobs, struct known_index *index)
 {
     struct buf name = BUF_EMPTY;
-    bool rebuilds = is_due(node, index);
+    bool rebuilds = is_due(jobs, index);
     if (index->is_announced && !rebuilds) {
         return false;
     }
-    waiter_reset_cancel(runner_waiter(node));
+    waiter_reset_cancel(runner_waiter(jobs));
     bool exists =
-        sql_engine_index_name(node->engine, runner_waiter(node), index->stale.table,
+        sql_engine_index_name(jobs->services->engine, runner_waiter(jobs), index->stale.table,
                               index->stale.index, &name, &(struct diag){0}) == STATUS_OK;
     buf_u8(&name, 0);
     if (exists && !index->is_announced) {
-        announce(node, index, (const char *)name.data);
+        announce(jobs, index, (const char *)name.data);
     }
     if (exists && rebuilds) {
-        rebuild(node, index, (const char *)name.data);
+        rebuild(jobs, index, (const char *)name.data);
     }
     buf_deinit(&name);
     return exists && rebuilds;
 }
 
 bool
-stale__rebuild_next(struct node *node)
+stale__rebuild_next(struct jobs *jobs)
 {
-    const struct buf *list = &node->jobs->stale_indexes;
+    const struct buf *list = &jobs->stale_indexes;
     bool has_tried = false;
-    if (!sql_engine_ready(node->engine) || !node_has_caught_up(node)) {
+    if (!sql_engine_ready(jobs->services->engine) ||
+        !log_waits_has_caught_up(jobs->services->log_waits)) {
         return false;
     }
-    update_list(node);
+    update_list(jobs);
     for (size_t i = 0; i < known_count(list) && !has_tried; i++) {
-        has_tried = look_after(node, known_at(list, i));
+        has_tried = look_after(jobs, known_at(list, i));
     }
-    publish_trouble(node->jobs);
+    publish_trouble(jobs);
     return has_tried;
 }

@@ -110,7 +110,7 @@ report(const struct visit *visit, bool is_alone)
         .succeeded = visit->failure[0] == '\0' && !visit->keeps_values,
         .sentence = visit->failure[0] != '\0' ? visit->failure : (const char *)text.data + 2,
         .is_alone = is_alone};
-    mutex_lock(&job->node->jobs->mu);
+    mutex_lock(&job->jobs->mu);
     if (is_here(visit)) {
         job__copy_text(visit->part->message, outcome.sentence);
     } else if (visit->part->status != JOB_FAILED) { /* in an earlier statement of the job */
@@ -122,7 +122,7 @@ report(const struct visit *visit, bool is_alone)
                       outcome.sentence);
         visit->part->ended_us = visit->part->status == JOB_QUEUED ? 0 : visit->part->ended_us;
     }
-    mutex_unlock(&job->node->jobs->mu);
+    mutex_unlock(&job->jobs->mu);
     visit->tour->tell(visit->tour->arg, &outcome);
     buf_deinit(&text);
 }
@@ -137,16 +137,16 @@ note_report(void *arg, const struct work_report *report)
     struct job_part *part = visit->part;
     double of_tour =
         ((double)visit->piece_no + MIN(report->share, 1)) / (double)visit->tour->count;
-    mutex_lock(&job->node->jobs->mu);
+    mutex_lock(&job->jobs->mu);
     part->status = part->status == JOB_QUEUED ? JOB_RUNNING : part->status;
     if (part->status == JOB_RUNNING) {
         job__copy_text(part->message, report->message);
     }
-    part->started_us =
-        part->started_us != 0 ? part->started_us : clock_wall_us(job->node->env.clock);
+    part->started_us = part->started_us != 0 ? part->started_us
+                                             : clock_wall_us(job->jobs->services->env.clock);
     part->share = MAX(part->share, ((double)(job->statement.begun - 1) + of_tour) /
                                        (double)job->statement.count);
-    mutex_unlock(&job->node->jobs->mu);
+    mutex_unlock(&job->jobs->mu);
 }
 
 static enum status
@@ -160,12 +160,13 @@ run_there(struct visit *visit, struct work work, struct diag *diag)
     const struct work_order order = {
         .job_id = job->id,
         .piece_no = (uint64_t)job->statement.begun << 32 | visit->piece_no,
-        .position = work.kind == WORK_CHECKPOINT ? 0 : store_applied_index(job->node->store),
+        .position =
+            work.kind == WORK_CHECKPOINT ? 0 : store_applied_index(job->jobs->services->store),
         .work = work};
     const struct work_watcher watcher = {job->waiter, note_report, visit};
     struct work_report answer;
     note_report(visit, &(struct work_report){0});
-    TRY(workers__ask(job->node, visit->member_id, &order, &watcher, &answer, diag));
+    TRY(workers__ask(job->jobs, visit->member_id, &order, &watcher, &answer, diag));
     if (answer.state == WORK_DONE) {
         add_result(visit, work, &answer.result);
     } else {
@@ -197,10 +198,11 @@ run_here(struct visit *visit, struct work work, struct diag *diag)
 static void
 let_old_trees_go(struct visit *visit)
 {
-    struct node *node = visit->job->node;
-    if (visit->keeps_old_trees && node_is_primary(node)) {
-        STATUS_IGNORED(
-            node_commit_barrier(node, store_writer_term(node->store), &(struct diag){0}));
+    struct jobs *jobs = visit->job->jobs;
+    if (visit->keeps_old_trees && role_is_primary(jobs->services->role)) {
+        STATUS_IGNORED(log_waits_commit_barrier(jobs->services->log_waits,
+                                                store_writer_term(jobs->services->store),
+                                                &(struct diag){0}));
     }
     visit->keeps_old_trees = false;
 }
@@ -230,7 +232,7 @@ visit_node(struct visit *visit, struct diag *diag)
 static struct job_part *
 part_of(struct job *job, const char *name)
 {
-    mutex_lock(&job->node->jobs->mu);
+    mutex_lock(&job->jobs->mu);
     unsigned no = 1;
     while (no < job->part_count && strcmp(job->parts[no].node, name) != 0) {
         no++;
@@ -238,7 +240,7 @@ part_of(struct job *job, const char *name)
     if (no == job->part_count && no < CLUSTER_MEMBERS_MAX) {
         snprintf(job->parts[job->part_count++].node, NODE_NAME_MAX, "%s", name);
     }
-    mutex_unlock(&job->node->jobs->mu);
+    mutex_unlock(&job->jobs->mu);
     return no < CLUSTER_MEMBERS_MAX ? &job->parts[no] : NULL;
 }
 
@@ -247,7 +249,7 @@ visit_all(struct job *job, const struct job_tour *tour, struct diag *diag)
 {
     struct cluster_state state;
     struct job_part *parts[CLUSTER_MEMBERS_MAX] = {0};
-    cluster_state(job->node->cluster, &state);
+    cluster_state(job->jobs->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         parts[i] = state.members[i].self ? NULL : part_of(job, state.members[i].member.name);
     }
@@ -274,7 +276,7 @@ visit_all(struct job *job, const struct job_tour *tour, struct diag *diag)
 enum status
 tour__run(struct job *job, const struct job_tour *tour, struct diag *diag)
 {
-    struct jobs *jobs = job->node->jobs;
+    struct jobs *jobs = job->jobs;
     mutex_lock(&jobs->mu);
     job->only_waits = tour->follows_commit;
     job->may_be_left = !tour->follows_commit && tour->is_alone && job->statements.size == 0;
@@ -293,10 +295,10 @@ tour__run(struct job *job, const struct job_tour *tour, struct diag *diag)
 }
 
 void
-jobs_end_waits(struct node *node)
+jobs_end_waits(struct jobs *jobs)
 {
-    mutex_lock(&node->jobs->mu);
-    LIST_EACH(it, &node->jobs->all)
+    mutex_lock(&jobs->mu);
+    LIST_EACH(it, &jobs->all)
     {
         struct job *job = LIST_ITEM(it, struct job, link);
         if (job->only_waits) {
@@ -304,7 +306,7 @@ jobs_end_waits(struct node *node)
             waiter_cancel(job->waiter);
         }
     }
-    mutex_unlock(&node->jobs->mu);
+    mutex_unlock(&jobs->mu);
 }
 
 /* A later stage could not commit after a switchover, so such a job is left only while it waits
@@ -321,14 +323,14 @@ is_left_elsewhere(const struct job *job)
 }
 
 unsigned
-jobs_count_waiting_sessions(struct node *node)
+jobs_count_waiting_sessions(struct jobs *jobs)
 {
     unsigned count = 0;
-    mutex_lock(&node->jobs->mu);
-    LIST_EACH(it, &node->jobs->all)
+    mutex_lock(&jobs->mu);
+    LIST_EACH(it, &jobs->all)
     {
         count += is_left_elsewhere(LIST_ITEM(it, struct job, link));
     }
-    mutex_unlock(&node->jobs->mu);
+    mutex_unlock(&jobs->mu);
     return count;
 }

@@ -19,31 +19,33 @@
  *
  * Request: u8 kind | u64 position.  Reply: u8 stance.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/background/checkpointer.h"
 #include "node/maintenance/jobs_internal.h"
+#include "node/peer_calls.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#define ANSWER_MS 500
 #define JUST_NOW_NS JOB_SECOND_NS
 #define GIVE_WAY_NS (JOB_SECOND_NS / 10)
 
 static const struct {
-    enum upkeep_duty duty;
+    enum task_kind task;
     enum work_kind work;
     const char *operation, *target;
-} kinds[TURN_DUTIES] = {
-    [TURN_FILL] = {UPKEEP_FILL, WORK_BUILD_INDEX, "BUILD INDEX", "indexes from the log"},
-    [TURN_MOVE] = {UPKEEP_TABLESPACES, WORK_MOVE_PAGES, "MOVE PAGES", "to their tablespaces"}};
+} kinds[TURN_TASKS] = {
+    [TURN_FILL] = {TASK_FILL, WORK_BUILD_INDEX, "BUILD INDEX", "indexes from the log"},
+    [TURN_MOVE] = {TASK_TABLESPACES, WORK_MOVE_PAGES, "MOVE PAGES", "to their tablespaces"}};
 
 /* ---- answering ---- */
 
 /* Under jobs.mu. */
 static enum stance
-stance_of_wish(const struct node *node)
+stance_of_wish(const struct jobs *jobs)
 {
-    int64_t ended_ns = node->jobs->turn_ended_ns;
-    return ended_ns != 0 && clock_monotonic_ns(node->env.clock) - ended_ns < JUST_NOW_NS
+    int64_t ended_ns = jobs->turn_ended_ns;
+    return ended_ns != 0 &&
+                   clock_monotonic_ns(jobs->services->env.clock) - ended_ns < JUST_NOW_NS
                ? STANCE_WANTS_AGAIN
                : STANCE_WANTS;
 }
@@ -59,14 +61,14 @@ gets_on(const struct job *job)
 
 /* Under jobs.mu. The strongest claim of this node's jobs and routines. */
 static enum job_claim
-claim_of_node(struct node *node, bool is_primary)
+claim_of_node(struct jobs *jobs, bool is_primary)
 {
-    bool holds = !is_primary && node->jobs->turn_holder_count > 0;
+    bool holds = !is_primary && jobs->turn_holder_count > 0;
     for (unsigned i = 0; i < ROUTINE_COUNT; i++) {
-        holds = holds || node->jobs->routines[i].claim == CLAIM_HOLDS;
+        holds = holds || jobs->routines[i].claim == CLAIM_HOLDS;
     }
     enum job_claim claim = holds ? CLAIM_HOLDS : CLAIM_NONE;
-    LIST_EACH(it, &node->jobs->all)
+    LIST_EACH(it, &jobs->all)
     {
         const struct job *job = LIST_ITEM(it, struct job, link);
         bool goes_by_progress = is_primary && job->origin != JOB_OF_TURN;
@@ -78,12 +80,12 @@ claim_of_node(struct node *node, bool is_primary)
 }
 
 bool
-turn__is_held_by(struct jobs *jobs, enum turn_kind duty)
+turn__is_held_by(struct jobs *jobs, enum turn_kind task)
 {
     LIST_EACH(it, &jobs->all)
     {
         const struct job *job = LIST_ITEM(it, struct job, link);
-        if (job->claim == CLAIM_HOLDS && job->work.kind == kinds[duty].work) {
+        if (job->claim == CLAIM_HOLDS && job->work.kind == kinds[task].work) {
             return true;
         }
     }
@@ -91,27 +93,27 @@ turn__is_held_by(struct jobs *jobs, enum turn_kind duty)
 }
 
 void
-turns_answer(struct node *node, struct peer_caller caller, struct slice body)
+turns_answer(struct jobs *jobs, struct peer_caller caller, struct slice body)
 {
     struct reader in = reader_make(body);
     unsigned kind = read_u8(&in);
     uint64_t position = read_u64(&in);
-    bool has_duty = !in.failed && kind < TURN_DUTIES && !store_is_under_repair(node->store);
-    bool is_primary = node_is_primary(node);
-    mutex_lock(&node->jobs->mu);
-    enum job_claim claim = claim_of_node(node, is_primary);
-    bool is_unsure = has_duty && node->jobs->turns[kind].looked_position < position;
-    uint8_t stance = cluster_pages_hang(node->cluster) ? STANCE_IDLE
-                     : claim == CLAIM_HOLDS            ? STANCE_WORKS
-                     : claim == CLAIM_WANTS            ? (uint8_t)stance_of_wish(node)
-                     : is_unsure                       ? STANCE_UNSURE
-                                                       : STANCE_IDLE;
-    if (stance == STANCE_UNSURE && node->jobs->turns[kind].has_looked &&
-        !node->jobs->stopping) {
-        upkeep_call(node, kinds[kind].duty);
+    bool has_task =
+        !in.failed && kind < TURN_TASKS && !store_is_under_repair(jobs->services->store);
+    bool is_primary = role_is_primary(jobs->services->role);
+    mutex_lock(&jobs->mu);
+    enum job_claim claim = claim_of_node(jobs, is_primary);
+    bool is_unsure = has_task && jobs->turns[kind].looked_position < position;
+    uint8_t stance = cluster_pages_hang(jobs->services->cluster) ? STANCE_IDLE
+                     : claim == CLAIM_HOLDS                      ? STANCE_WORKS
+                     : claim == CLAIM_WANTS                      ? (uint8_t)stance_of_wish(jobs)
+                     : is_unsure                                 ? STANCE_UNSURE
+                                                                 : STANCE_IDLE;
+    if (stance == STANCE_UNSURE && jobs->turns[kind].has_looked && !jobs->stopping) {
+        scheduler_wake(jobs->services->scheduler, kinds[kind].task);
     }
-    mutex_unlock(&node->jobs->mu);
-    peer_reply(node, caller, slice_make(&stance, 1));
+    mutex_unlock(&jobs->mu);
+    peer_reply(jobs->services, caller, slice_make(&stance, 1));
 }
 
 /* ---- asking ---- */
@@ -144,10 +146,9 @@ is_in_the_way(enum stance other, enum stance own, bool comes_first)
 /* The node remembers the stances from one turn to the next, so that a statement does not wait
  * the whole time again for each of its tables. It forgets them when it has stopped asking. */
 static void
-note_asking(struct node *node)
+note_asking(struct jobs *jobs)
 {
-    struct jobs *jobs = node->jobs;
-    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    int64_t now_ns = clock_monotonic_ns(jobs->services->env.clock);
     mutex_lock(&jobs->mu);
     if (now_ns - jobs->turn_asked_ns > DOUBT_NS) {
         memset(jobs->rivals, 0, sizeof(jobs->rivals));
@@ -157,22 +158,22 @@ note_asking(struct node *node)
 }
 
 int64_t
-turn_timeout_ns(const struct node *node)
+turn_timeout_ns(const struct jobs *jobs)
 {
-    return JOB_SECOND_NS *
-           __atomic_load_n(&node->settings.maintenance_turn_timeout, __ATOMIC_RELAXED);
+    return JOB_SECOND_NS * __atomic_load_n(&jobs->services->settings.maintenance_turn_timeout,
+                                           __ATOMIC_RELAXED);
 }
 
 /* Notes the stance. True: the other node has kept it for too long to be waited for. */
 static bool
-is_overdue(struct node *node, unsigned member_no, uint64_t id, enum stance stance)
+is_overdue(struct jobs *jobs, unsigned member_no, uint64_t id, enum stance stance)
 {
-    struct rival *rival = &node->jobs->rivals[member_no];
-    int64_t now_ns = clock_monotonic_ns(node->env.clock);
-    mutex_lock(&node->jobs->mu);
+    struct rival *rival = &jobs->rivals[member_no];
+    int64_t now_ns = clock_monotonic_ns(jobs->services->env.clock);
+    mutex_lock(&jobs->mu);
     rival_note(rival, id, stance, now_ns);
-    bool is = rival_is_overdue(rival, now_ns, turn_timeout_ns(node));
-    mutex_unlock(&node->jobs->mu);
+    bool is = rival_is_overdue(rival, now_ns, turn_timeout_ns(jobs));
+    mutex_unlock(&jobs->mu);
     return is;
 }
 
@@ -181,12 +182,12 @@ static void
 say_who_is_awaited(struct turn *turn, const char *name)
 {
     char *message = turn->job->parts[0].message;
-    mutex_lock(&turn->node->jobs->mu);
+    mutex_lock(&turn->jobs->mu);
     message[0] = '\0';
     if (name[0] != '\0') {
         snprintf(message, JOB_TEXT_BYTES, "waits for %s", name);
     }
-    mutex_unlock(&turn->node->jobs->mu);
+    mutex_unlock(&turn->jobs->mu);
 }
 
 static struct waiter *
@@ -194,7 +195,7 @@ waiter_of(const struct turn *turn)
 {
     return turn->kind == TURN_STATEMENT
                ? turn->job->waiter
-               : &turn->node->upkeep.workers[kinds[turn->kind].duty].waiter;
+               : scheduler_waiter(turn->jobs->services->scheduler, kinds[turn->kind].task);
 }
 
 enum asked { ASK_ALL, ASK_PRIMARY };
@@ -207,10 +208,10 @@ is_asked(const struct cluster_state *state, unsigned member_no, enum asked asked
 
 /* Those who are not to be asked are shown as not connected. */
 static void
-list_members(struct node *node, enum asked asked, struct cluster_state *state_out)
+list_members(struct jobs *jobs, enum asked asked, struct cluster_state *state_out)
 {
-    cluster_state(node->cluster, state_out);
-    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    cluster_state(jobs->services->cluster, state_out);
+    int64_t now_ns = clock_monotonic_ns(jobs->services->env.clock);
     for (unsigned i = 0; i < state_out->member_count; i++) {
         struct member_state *member = &state_out->members[i];
         member->connected = member->connected && now_ns - member->heard_ns < DOUBT_NS &&
@@ -228,20 +229,22 @@ struct question {
 
 /* False also after a cancel. awaited_out: the name of a node that is in the way, or "". */
 static bool
-is_way_free(struct node *node, struct question question, char awaited_out[NODE_NAME_MAX])
+is_way_free(struct jobs *jobs, struct question question, char awaited_out[NODE_NAME_MAX])
 {
     struct cluster_state state;
     struct peer_replies replies;
     uint8_t body[9] = {(uint8_t)question.kind};
     put_u64(body + 1, question.position);
-    const struct peer_call call = {PEER_CALL_TURN, slice_make(body, sizeof(body)), ANSWER_MS,
-                                   question.waiter};
+    const struct peer_call call = {.kind = PEER_CALL_TURN,
+                                   .body = slice_make(body, sizeof(body)),
+                                   .waiter = question.waiter};
     awaited_out[0] = '\0';
-    list_members(node, question.asked, &state);
-    if (peer_call_all(node, &state, &call, &replies, &(struct diag){0}) != STATUS_OK) {
+    list_members(jobs, question.asked, &state);
+    if (peer_call_all(jobs->services, &state, &call, &replies, &(struct diag){0}) !=
+        STATUS_OK) {
         return false;
     }
-    note_asking(node);
+    note_asking(jobs);
     bool is_before_self = true;
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *member = &state.members[i];
@@ -249,7 +252,7 @@ is_way_free(struct node *node, struct question question, char awaited_out[NODE_N
         is_before_self = is_before_self && !member->self;
         bool comes_first = is_before_self || member->member.id == state.leader_id;
         if (is_asked(&state, i, question.asked) &&
-            !is_overdue(node, i, member->member.id, stance) &&
+            !is_overdue(jobs, i, member->member.id, stance) &&
             is_in_the_way(stance, question.own, comes_first) &&
             (awaited_out[0] == '\0' || stance == STANCE_WORKS)) {
             snprintf(awaited_out, NODE_NAME_MAX, "%s", member->member.name);
@@ -264,8 +267,8 @@ is_way_free(struct node *node, struct question question, char awaited_out[NODE_N
 static uint64_t
 awaited_position(const struct turn *turn)
 {
-    int64_t waited_ns = clock_monotonic_ns(turn->node->env.clock) - turn->wanted_ns;
-    int64_t patience_ns = stance_patience_ns(STANCE_UNSURE, turn_timeout_ns(turn->node));
+    int64_t waited_ns = clock_monotonic_ns(turn->jobs->services->env.clock) - turn->wanted_ns;
+    int64_t patience_ns = stance_patience_ns(STANCE_UNSURE, turn_timeout_ns(turn->jobs));
     return waited_ns > patience_ns ? 0 : turn->position;
 }
 
@@ -275,7 +278,7 @@ has_right_of_way(struct turn *turn, enum stance own, enum asked asked)
     char awaited[NODE_NAME_MAX];
     const struct question question = {turn->kind, awaited_position(turn), waiter_of(turn), own,
                                       asked};
-    bool is_free = is_way_free(turn->node, question, awaited);
+    bool is_free = is_way_free(turn->jobs, question, awaited);
     say_who_is_awaited(turn, awaited);
     return is_free;
 }
@@ -286,11 +289,11 @@ has_right_of_way(struct turn *turn, enum stance own, enum asked asked)
 static enum stance
 make_claim(struct turn *turn, enum job_claim claim)
 {
-    struct node *node = turn->node;
-    mutex_lock(&node->jobs->mu);
+    struct jobs *jobs = turn->jobs;
+    mutex_lock(&jobs->mu);
     turn->job->claim = claim;
-    enum stance stance = claim == CLAIM_HOLDS ? STANCE_WORKS : stance_of_wish(node);
-    mutex_unlock(&node->jobs->mu);
+    enum stance stance = claim == CLAIM_HOLDS ? STANCE_WORKS : stance_of_wish(jobs);
+    mutex_unlock(&jobs->mu);
     return stance;
 }
 
@@ -298,7 +301,7 @@ make_claim(struct turn *turn, enum job_claim claim)
 static bool
 join_holder(struct turn *turn)
 {
-    struct jobs *jobs = turn->node->jobs;
+    struct jobs *jobs = turn->jobs;
     mutex_lock(&jobs->mu);
     bool joins = jobs->turn_holder_count > 0;
     jobs->turn_holder_count += joins;
@@ -308,13 +311,13 @@ join_holder(struct turn *turn)
 
 /* A node that has just started cannot tell yet whether another one is down. */
 static bool
-knows_who_is_up(struct node *node)
+knows_who_is_up(struct jobs *jobs)
 {
-    if (clock_monotonic_ns(node->env.clock) - node->jobs->opened_ns > DOUBT_NS) {
+    if (clock_monotonic_ns(jobs->services->env.clock) - jobs->opened_ns > DOUBT_NS) {
         return true;
     }
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
+    cluster_state(jobs->services->cluster, &state);
     bool knows = state.member_count > 0;
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *member = &state.members[i];
@@ -326,9 +329,9 @@ knows_who_is_up(struct node *node)
 static bool
 win(struct turn *turn)
 {
-    struct jobs *jobs = turn->node->jobs;
-    bool wins = node_is_primary(turn->node) ||
-                (knows_who_is_up(turn->node) &&
+    struct jobs *jobs = turn->jobs;
+    bool wins = role_is_primary(turn->jobs->services->role) ||
+                (knows_who_is_up(turn->jobs) &&
                  has_right_of_way(turn, make_claim(turn, CLAIM_WANTS), ASK_ALL) &&
                  has_right_of_way(turn, make_claim(turn, CLAIM_HOLDS), ASK_ALL));
     mutex_lock(&jobs->mu);
@@ -351,10 +354,10 @@ try_to_hold(struct turn *turn)
 
 /* Under jobs.mu. */
 static void
-release(struct node *node)
+release(struct jobs *jobs)
 {
-    node->jobs->turn_holder_count--;
-    node->jobs->turn_ended_ns = clock_monotonic_ns(node->env.clock);
+    jobs->turn_holder_count--;
+    jobs->turn_ended_ns = clock_monotonic_ns(jobs->services->env.clock);
 }
 
 /* False: the job is cancelled. */
@@ -363,15 +366,15 @@ pause_briefly(struct turn *turn)
 {
     struct waiter *waiter = waiter_of(turn);
     waiter_arm(waiter);
-    STATUS_IGNORED(
-        waiter_wait(waiter, clock_monotonic_ns(turn->node->env.clock) + TURN_POLL_NS));
+    STATUS_IGNORED(waiter_wait(waiter, clock_monotonic_ns(turn->jobs->services->env.clock) +
+                                           TURN_POLL_NS));
     return !waiter_cancelled(waiter);
 }
 
 enum status
 turn__take(struct job *job, struct turn *turn_out, struct diag *diag)
 {
-    *turn_out = (struct turn){.node = job->node, .kind = TURN_STATEMENT, .job = job};
+    *turn_out = (struct turn){.jobs = job->jobs, .kind = TURN_STATEMENT, .job = job};
     while (!try_to_hold(turn_out)) {
         if (!pause_briefly(turn_out)) {
             return waiter_report_cancel(job->waiter, diag);
@@ -386,15 +389,16 @@ static bool
 must_give_way(void *arg)
 {
     struct turn *turn = arg;
-    struct node *node = turn->node;
-    if (clock_monotonic_ns(node->env.clock) - turn->asked_ns < GIVE_WAY_NS) {
+    struct jobs *jobs = turn->jobs;
+    if (clock_monotonic_ns(jobs->services->env.clock) - turn->asked_ns < GIVE_WAY_NS) {
         return false;
     }
-    if (!node_is_primary(node) && !has_right_of_way(turn, STANCE_WORKS, ASK_PRIMARY)) {
+    if (!role_is_primary(jobs->services->role) &&
+        !has_right_of_way(turn, STANCE_WORKS, ASK_PRIMARY)) {
         return true;
     }
     say_who_is_awaited(turn, "");
-    turn->asked_ns = clock_monotonic_ns(node->env.clock);
+    turn->asked_ns = clock_monotonic_ns(jobs->services->env.clock);
     return false;
 }
 
@@ -416,13 +420,13 @@ turn__give_way(struct turn *turn)
 enum status
 turn_checkpoint(struct turn *turn, struct diag *diag)
 {
-    struct node *node = turn->node;
+    struct jobs *jobs = turn->jobs;
     struct waiter *waiter = waiter_of(turn);
-    int64_t begun_ns = clock_monotonic_ns(node->env.clock);
-    while (clock_monotonic_ns(node->env.clock) - begun_ns < turn_timeout_ns(node)) {
+    int64_t begun_ns = clock_monotonic_ns(jobs->services->env.clock);
+    while (clock_monotonic_ns(jobs->services->env.clock) - begun_ns < turn_timeout_ns(jobs)) {
         struct checkpoint_watch watch = {
             .leaves = must_give_way, .arg = turn, .every_ns = GIVE_WAY_NS};
-        TRY(checkpoint_wait_watching(node, waiter, &watch, diag));
+        TRY(checkpoint_wait_watching(jobs->checkpointer, waiter, &watch, diag));
         if (!watch.has_left) {
             return STATUS_OK;
         }
@@ -431,44 +435,44 @@ turn_checkpoint(struct turn *turn, struct diag *diag)
             return waiter_report_cancel(waiter, diag);
         }
     }
-    return checkpoint_wait(node, waiter, diag);
+    return checkpoint_wait(jobs->checkpointer, waiter, diag);
 }
 
 void
 turn__give_back(struct turn *turn)
 {
-    struct jobs *jobs = turn->node->jobs;
+    struct jobs *jobs = turn->jobs;
     turn->job->turn = NULL;
     mutex_lock(&jobs->mu);
     turn->job->claim = CLAIM_NONE;
     if (turn->is_held) {
-        release(turn->node);
+        release(turn->jobs);
     }
     mutex_unlock(&jobs->mu);
 }
 
-/* ---- a duty ---- */
+/* ---- a task ---- */
 
 static void
 queue_job(struct turn *turn)
 {
-    struct node *node = turn->node;
-    turn->position = store_applied_index(node->store);
-    turn->wanted_ns = clock_monotonic_ns(node->env.clock);
-    mutex_lock(&node->jobs->mu);
+    struct jobs *jobs = turn->jobs;
+    turn->position = store_applied_index(jobs->services->store);
+    turn->wanted_ns = clock_monotonic_ns(jobs->services->env.clock);
+    mutex_lock(&jobs->mu);
     turn->job =
-        job__add(node, JOB_OF_TURN, kinds[turn->kind].operation, kinds[turn->kind].target);
+        job__add(jobs, JOB_OF_TURN, kinds[turn->kind].operation, kinds[turn->kind].target);
     turn->job->parts[0].status = JOB_QUEUED;
-    mutex_unlock(&node->jobs->mu);
+    mutex_unlock(&jobs->mu);
 }
 
 static void
 start_job(struct turn *turn)
 {
     struct job *job = turn->job;
-    mutex_lock(&turn->node->jobs->mu);
+    mutex_lock(&turn->jobs->mu);
     job->parts[0].status = JOB_RUNNING;
-    mutex_unlock(&turn->node->jobs->mu);
+    mutex_unlock(&turn->jobs->mu);
     job__start(job, waiter_of(turn));
     job__begin_stage(job, 1);
     job__begin_work(job, (struct work){.kind = kinds[turn->kind].work});
@@ -490,45 +494,45 @@ turn_try(struct turn *turn)
 void
 turn_end(struct turn *turn, uint64_t position, const struct diag *failure)
 {
-    struct node *node = turn->node;
+    struct jobs *jobs = turn->jobs;
     if (turn->is_held) {
         job__finish(turn->job, failure);
     }
-    mutex_lock(&node->jobs->mu);
+    mutex_lock(&jobs->mu);
     if (turn->is_held) {
-        release(node);
+        release(jobs);
     } else if (turn->job != NULL) {
         job__delete(turn->job);
     }
-    node->jobs->turns[turn->kind] =
+    jobs->turns[turn->kind] =
         (struct turn_state){.has_looked = true, .looked_position = position};
-    mutex_unlock(&node->jobs->mu);
-    *turn = (struct turn){.node = node, .kind = turn->kind};
+    mutex_unlock(&jobs->mu);
+    *turn = (struct turn){.jobs = jobs, .kind = turn->kind};
 }
 
 /* ---- a routine ---- */
 
 static void
-make_routine_claim(struct node *node, enum routine routine, enum job_claim claim)
+make_routine_claim(struct jobs *jobs, enum routine routine, enum job_claim claim)
 {
-    mutex_lock(&node->jobs->mu);
-    node->jobs->routines[routine].claim = claim;
-    mutex_unlock(&node->jobs->mu);
+    mutex_lock(&jobs->mu);
+    jobs->routines[routine].claim = claim;
+    mutex_unlock(&jobs->mu);
 }
 
 bool
-turn_take_if_free(struct node *node, enum routine routine, struct waiter *waiter)
+turn_take_if_free(struct jobs *jobs, enum routine routine, struct waiter *waiter)
 {
     char awaited[NODE_NAME_MAX];
     struct question question = {
         .kind = TURN_STATEMENT, .waiter = waiter, .own = STANCE_IDLE, .asked = ASK_ALL};
-    bool wins = knows_who_is_up(node) && is_way_free(node, question, awaited);
+    bool wins = knows_who_is_up(jobs) && is_way_free(jobs, question, awaited);
     if (wins) {
-        make_routine_claim(node, routine, CLAIM_HOLDS);
+        make_routine_claim(jobs, routine, CLAIM_HOLDS);
         question.own = STANCE_WORKS;
-        wins = is_way_free(node, question, awaited);
+        wins = is_way_free(jobs, question, awaited);
     }
-    make_routine_claim(node, routine, wins ? CLAIM_HOLDS : CLAIM_WANTS);
+    make_routine_claim(jobs, routine, wins ? CLAIM_HOLDS : CLAIM_WANTS);
     return wins;
 }
 
@@ -536,12 +540,12 @@ void
 turn__stop_for_primary(struct job *job)
 {
     job->routine_turn =
-        (struct turn){.node = job->node, .kind = TURN_STATEMENT, .job = job, .stops = true};
+        (struct turn){.jobs = job->jobs, .kind = TURN_STATEMENT, .job = job, .stops = true};
     job->turn = &job->routine_turn;
 }
 
 void
-turn_end_routine(struct node *node, enum routine routine)
+turn_end_routine(struct jobs *jobs, enum routine routine)
 {
-    make_routine_claim(node, routine, CLAIM_NONE);
+    make_routine_claim(jobs, routine, CLAIM_NONE);
 }

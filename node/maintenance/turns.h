@@ -17,36 +17,36 @@
 
 #define TURN_POLL_NS ((int64_t)20 * 1000 * 1000) /* between two calls of turn_try() */
 
-struct node;
+struct jobs;
 struct job;
 struct waiter;
 
 enum turn_kind {            /* sent as numbers */
-                 TURN_FILL, /* the duties, to which the log brings their work */
+                 TURN_FILL, /* the tasks, to which the log brings their work */
                  TURN_MOVE,
-                 TURN_DUTIES,
+                 TURN_TASKS,
                  TURN_STATEMENT = 255,
 };
 
 struct turn {
-    struct node *node;
+    struct jobs *jobs;
     enum turn_kind kind;
     bool is_held; /* to be read only */
     /* private */
     struct job *job;   /* queued or running; NULL: no turn is wanted */
     bool stops;        /* instead of a pause */
-    int64_t wanted_ns; /* when a duty first wanted the turn */
+    int64_t wanted_ns; /* when a task first wanted the turn */
     uint64_t position; /* that was applied then */
     int64_t asked_ns;  /* when the holder last asked the primary */
 };
 
 /* The longest wait for a turn. Any thread. */
-int64_t turn_timeout_ns(const struct node *node);
+int64_t turn_timeout_ns(const struct jobs *jobs);
 
-/* For a duty. True: this node has the turn, and the duty's work is a job until turn_end().
+/* For a task. True: this node has the turn, and the task's work is a job until turn_end().
  * False: ask again soon. It blocks for a second at most. */
 bool turn_try(struct turn *turn);
-/* The duty has done what it can of the work that the log up to `position` has brought. It calls
+/* The task has done what it can of the work that the log up to `position` has brought. It calls
  * this also if it has wanted no turn. `failure` is NULL after a success. */
 void turn_end(struct turn *turn, uint64_t position, const struct diag *failure);
 /* checkpoint_wait() for the holder of a turn. On a replica the checkpoint stops when the
@@ -59,6 +59,6 @@ enum routine { ROUTINE_VACUUM, ROUTINE_ANALYZE, ROUTINE_CHECKPOINT, ROUTINE_COUN
 /* For a routine, on its thread. True: this node has the turn until turn_end_routine(). False:
  * the routine counts as waiting, but keeps no place in a queue. So it may do other work before
  * it asks again. It blocks for a second at most. */
-bool turn_take_if_free(struct node *node, enum routine routine, struct waiter *waiter);
+bool turn_take_if_free(struct jobs *jobs, enum routine routine, struct waiter *waiter);
 /* The routine gives its turn back, or waits no longer. Fine if it did neither. */
-void turn_end_routine(struct node *node, enum routine routine);
+void turn_end_routine(struct jobs *jobs, enum routine routine);

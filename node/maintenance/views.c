@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/views/views.h"
 #include "node/maintenance/jobs_internal.h"
+#include "node/peer_calls.h"
 #include "sql/monitor.h"
 
 /* ---- v$maintenance_jobs ---- */
@@ -26,20 +27,20 @@ encode_job(struct job *job, struct buf *out)
 }
 
 void
-jobs_answer_list(struct node *node, struct peer_caller caller, struct slice body)
+jobs_answer_list(struct jobs *jobs, struct peer_caller caller, struct slice body)
 {
     UNUSED(body);
     struct buf reply = BUF_EMPTY;
-    mutex_lock(&node->jobs->mu);
-    LIST_EACH(it, &node->jobs->all)
+    mutex_lock(&jobs->mu);
+    LIST_EACH(it, &jobs->all)
     {
         struct job *job = LIST_ITEM(it, struct job, link);
         if (job->origin != JOB_OF_OTHER) {
             encode_job(job, &reply);
         }
     }
-    mutex_unlock(&node->jobs->mu);
-    peer_reply(node, caller, buf_slice(&reply));
+    mutex_unlock(&jobs->mu);
+    peer_reply(jobs->services, caller, buf_slice(&reply));
     buf_deinit(&reply);
 }
 
@@ -52,14 +53,14 @@ put_part(struct view_writer *out, struct reader *in)
     uint64_t id = read_varint(in), status = read_varint(in), share = read_varint(in);
     uint64_t started_us = read_varint(in), ended_us = read_varint(in);
     const char *operation = read_cstring(in), *target = read_cstring(in);
-    const char *node = read_cstring(in), *message = read_cstring(in);
+    const char *jobs = read_cstring(in), *message = read_cstring(in);
     if (in->failed || status >= ARRAY_SIZE(statuses)) {
         return false;
     }
     view_put_count(out, id);
     view_put_text(out, operation);
     view_put_text(out, target[0] == '\0' ? NULL : target);
-    view_put_text(out, node);
+    view_put_text(out, jobs);
     view_put_text(out, statuses[status]);
     view_put_float(out, (double)share / 10);
     view_put_time(out, (int64_t)started_us);
@@ -71,13 +72,14 @@ put_part(struct view_writer *out, struct reader *in)
 static enum status
 jobs_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct jobs *jobs = arg;
     struct cluster_state *state = arena_new(out->cx->arena, struct cluster_state);
-    const struct peer_call call = {PEER_CALL_JOBS, slice_from_text(""), JOB_ANSWER_MS,
-                                   txn_waiter(out->cx->txn)};
+    const struct peer_call call = {.kind = PEER_CALL_JOBS,
+                                   .body = slice_from_text(""),
+                                   .waiter = txn_waiter(out->cx->txn)};
     struct peer_replies replies;
-    cluster_state(node->cluster, state);
-    TRY(peer_call_all(node, state, &call, &replies, out->cx->diag));
+    cluster_state(jobs->services->cluster, state);
+    TRY(peer_call_all(jobs->services, state, &call, &replies, out->cx->diag));
     for (unsigned i = 0; i < state->member_count; i++) {
         struct reader in = reader_make(buf_slice(&replies.of[i].bytes));
         while (put_part(out, &in)) {
@@ -119,13 +121,13 @@ decide_shown(struct sql_context *cx, const struct buf *list, struct work_in_hand
 }
 
 static enum status
-each_work(struct node *node, struct view_writer *out,
+each_work(struct jobs *jobs, struct view_writer *out,
           void (*put)(struct view_writer *out, const struct work_in_hand *hand))
 {
     struct buf hands = BUF_EMPTY, sessions = BUF_EMPTY;
     enum status status = STATUS_OK;
-    mutex_lock(&node->jobs->mu);
-    LIST_EACH(it, &node->jobs->all)
+    mutex_lock(&jobs->mu);
+    LIST_EACH(it, &jobs->all)
     {
         const struct job *job = LIST_ITEM(it, struct job, link);
         struct work_in_hand hand = {job->session_no,
@@ -140,8 +142,8 @@ each_work(struct node *node, struct view_writer *out,
         }
         buf_append(&hands, &hand, sizeof(hand));
     }
-    mutex_unlock(&node->jobs->mu);
-    sql_list_sessions(node->engine, &sessions);
+    mutex_unlock(&jobs->mu);
+    sql_list_sessions(jobs->services->engine, &sessions);
     for (size_t at = 0; status == STATUS_OK && at < hands.size;
          at += sizeof(struct work_in_hand)) {
         struct work_in_hand *hand = (struct work_in_hand *)(hands.data + at);
@@ -264,27 +266,27 @@ put_analyze(struct view_writer *out, const struct work_in_hand *hand)
 }
 
 static enum status
-vacuum_rows(void *node, struct view_writer *out)
+vacuum_rows(void *jobs, struct view_writer *out)
 {
-    return each_work(node, out, put_vacuum);
+    return each_work(jobs, out, put_vacuum);
 }
 
 static enum status
-cluster_rows(void *node, struct view_writer *out)
+cluster_rows(void *jobs, struct view_writer *out)
 {
-    return each_work(node, out, put_cluster);
+    return each_work(jobs, out, put_cluster);
 }
 
 static enum status
-index_rows(void *node, struct view_writer *out)
+index_rows(void *jobs, struct view_writer *out)
 {
-    return each_work(node, out, put_index);
+    return each_work(jobs, out, put_index);
 }
 
 static enum status
-analyze_rows(void *node, struct view_writer *out)
+analyze_rows(void *jobs, struct view_writer *out)
 {
-    return each_work(node, out, put_analyze);
+    return each_work(jobs, out, put_analyze);
 }
 
 const struct view_definition progress_vacuum_view = {

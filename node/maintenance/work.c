@@ -1,5 +1,7 @@
 /* work.c: one piece of work on this node's own pages. SPDX-License-Identifier: Apache-2.0 */
+#include "node/background/checkpointer.h"
 #include "node/maintenance/jobs_internal.h"
+#include "node/tablespaces.h"
 #include "sql/accounting/accounting.h"
 #include "storage/heap/table.h"
 #include "storage/snapshot/named_snapshot.h"
@@ -25,8 +27,8 @@ static enum status
 vacuum(struct job *job, struct object_id table, struct work_result *result, struct diag *diag)
 {
     struct vacuum_result done = {0};
-    TRY(store_vacuum(job->node->store, table, job->waiter, &done, diag));
-    accounting_note_vacuum(sql_engine_accounting(job->node->engine), table, false);
+    TRY(store_vacuum(job->jobs->services->store, table, job->waiter, &done, diag));
+    accounting_note_vacuum(sql_engine_accounting(job->jobs->services->engine), table, false);
     result->versions = done.versions_removed;
     result->entries = done.index_entries_removed;
     return STATUS_OK;
@@ -36,11 +38,11 @@ vacuum(struct job *job, struct object_id table, struct work_result *result, stru
 static void
 await_ended_snapshots(const struct job *job)
 {
-    struct node *node = job->node;
-    const struct csn now = {store_applied_index(node->store)};
-    int64_t deadline_ns = clock_monotonic_ns(node->env.clock) + ENDED_PATIENCE_NS;
-    while (store_has_ended_snapshot(node->store, now) &&
-           clock_monotonic_ns(node->env.clock) < deadline_ns) {
+    struct jobs *jobs = job->jobs;
+    const struct csn now = {store_applied_index(jobs->services->store)};
+    int64_t deadline_ns = clock_monotonic_ns(jobs->services->env.clock) + ENDED_PATIENCE_NS;
+    while (store_has_ended_snapshot(jobs->services->store, now) &&
+           clock_monotonic_ns(jobs->services->env.clock) < deadline_ns) {
         thread_sleep_us(ENDED_POLL_US);
     }
 }
@@ -50,7 +52,7 @@ compact(struct job *job, struct object_id table, struct work_result *result, str
 {
     await_ended_snapshots(job);
     TRY(vacuum(job, table, result, diag));
-    return store_compact(job->node->store, table, job->waiter, SCANS_PATIENCE_NS,
+    return store_compact(job->jobs->services->store, table, job->waiter, SCANS_PATIENCE_NS,
                          &result->moved, diag);
 }
 
@@ -59,14 +61,14 @@ static enum status
 check_snapshot(struct job *job, struct object_id snapshot, struct diag *diag)
 {
     struct buf list = BUF_EMPTY;
-    named_snapshots_held(job->node->store, &list);
+    named_snapshots_held(job->jobs->services->store, &list);
     const struct held_snapshot *held = (const void *)list.data;
     bool is_held = false;
     for (size_t i = 0; i < list.size / sizeof(*held); i++) {
         is_held |= held[i].id.v == snapshot.v;
     }
     buf_deinit(&list);
-    if (!named_snapshot_exists(job->node->store, snapshot)) {
+    if (!named_snapshot_exists(job->jobs->services->store, snapshot)) {
         return STATUS_NOT_FOUND;
     }
     return is_held ? STATUS_OK
@@ -78,8 +80,8 @@ static enum status
 checkpoint(struct job *job, struct work_result *result, struct diag *diag)
 {
     TRY(job->turn != NULL ? turn_checkpoint(job->turn, diag)
-                          : checkpoint_wait(job->node, job->waiter, diag));
-    result->position = store_checkpoint_index(job->node->store);
+                          : checkpoint_wait(job->jobs->checkpointer, job->waiter, diag));
+    result->position = store_checkpoint_index(job->jobs->services->store);
     return STATUS_OK;
 }
 
@@ -91,8 +93,8 @@ work__keep_room(struct job *job)
     enum work_kind kind = job->work.kind;
     bool rewrites = kind == WORK_ERASE || kind == WORK_COMPACT ||
                     (kind == WORK_VACUUM && job->origin != JOB_OF_NODE);
-    if (rewrites && ++job->yield_count % disk_step_pages(job->node) == 0 &&
-        disk_wants_checkpoint(job->node)) {
+    if (rewrites && ++job->yield_count % disk_step_pages(job->jobs->services->disk) == 0 &&
+        disk_wants_checkpoint(job->jobs->services->disk)) {
         STATUS_IGNORED(checkpoint(job, &(struct work_result){0}, &(struct diag){0}));
     }
 }
@@ -106,16 +108,17 @@ needs_snapshot_pinned(struct store *store, struct work work)
 }
 
 /* Statements that began before the rewrite end in a moment. The pages that a long reader keeps
- * are freed later, by upkeep. A checkpoint makes holes of the free slots. */
+ * are freed later, by the vacuum task. A checkpoint makes holes of the free slots. */
 static enum status
 release_space(struct job *job, struct work_result *result, struct diag *diag)
 {
-    struct node *node = job->node;
-    int64_t deadline_ns = clock_monotonic_ns(node->env.clock) + READERS_PATIENCE_NS;
+    struct jobs *jobs = job->jobs;
+    int64_t deadline_ns = clock_monotonic_ns(jobs->services->env.clock) + READERS_PATIENCE_NS;
     for (;;) {
-        store_free_dropped(node->store);
-        result->keeps_space = store_keeps_dropped(node->store);
-        if (!result->keeps_space || clock_monotonic_ns(node->env.clock) > deadline_ns) {
+        store_free_dropped(jobs->services->store);
+        result->keeps_space = store_keeps_dropped(jobs->services->store);
+        if (!result->keeps_space ||
+            clock_monotonic_ns(jobs->services->env.clock) > deadline_ns) {
             return checkpoint(job, result, diag);
         }
         if (waiter_check(job->waiter)) {
@@ -128,7 +131,7 @@ release_space(struct job *job, struct work_result *result, struct diag *diag)
 static enum status
 dispatch(struct job *job, struct work work, struct work_result *result, struct diag *diag)
 {
-    struct store *store = job->node->store;
+    struct store *store = job->jobs->services->store;
     if (job->origin == JOB_OF_OTHER && needs_snapshot_pinned(store, work)) {
         TRY(checkpoint(job, result, diag)); /* the statement's node did so before its lock */
     }
@@ -151,7 +154,7 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
     case WORK_AWAIT_MOVE:
     case WORK_AWAIT_NEW_FOLDER:
     case WORK_AWAIT_NO_FOLDER:
-        return tablespaces_await(job->node, work.table.v, job->waiter, diag);
+        return tablespaces_await(job->jobs->tablespaces, work.table.v, job->waiter, diag);
     case WORK_AWAIT_SNAPSHOT:
         return check_snapshot(job, work.table, diag);
     case WORK_AWAIT_NO_SNAPSHOT:
@@ -225,14 +228,14 @@ work__run(struct job *job, struct work work, struct work_result *result_out, str
     if (waiter_check(job->waiter)) {
         return waiter_report_cancel(job->waiter, diag);
     }
-    if (store_is_under_repair(job->node->store)) {
+    if (store_is_under_repair(job->jobs->services->store)) {
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          work__comes_through_log(work.kind)
                              ? "is repairing its pages, and follows afterwards"
                              : "the node is being repaired");
     }
-    bool takes_turn = !work__comes_through_log(work.kind) && /* then a duty takes it */
-                      !work__is_light(job->node->store, work);
+    bool takes_turn = !work__comes_through_log(work.kind) && /* then a task takes it */
+                      !work__is_light(job->jobs->services->store, work);
     enum status status = takes_turn ? dispatch_in_turn(job, work, result_out, diag)
                                     : dispatch(job, work, result_out, diag);
     if (status == STATUS_NOT_FOUND && work.table.v != 0) {

@@ -8,6 +8,7 @@
  *          ends after the message.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/maintenance/jobs_internal.h"
+#include "node/peer_calls.h"
 
 #define RUN_ANSWER_MS 250
 #define SILENCE_NS (10 * JOB_SECOND_NS) /* of a node that is heard of otherwise */
@@ -42,7 +43,7 @@ decode_order(struct reader *in, struct work_order *order)
 }
 
 static void
-send_report(struct node *node, struct peer_caller caller, const struct work_report *report)
+send_report(struct jobs *jobs, struct peer_caller caller, const struct work_report *report)
 {
     struct buf out = BUF_EMPTY;
     buf_u8(&out, (uint8_t)report->state);
@@ -54,7 +55,7 @@ send_report(struct node *node, struct peer_caller caller, const struct work_repo
     buf_append(&out, report->message, strlen(report->message) + 1);
     buf_varint(&out, report->result.moved);
     buf_u8(&out, report->result.is_skipped);
-    peer_reply(node, caller, buf_slice(&out));
+    peer_reply(jobs->services, caller, buf_slice(&out));
     buf_deinit(&out);
 }
 
@@ -79,14 +80,14 @@ decode_report(struct slice bytes, struct work_report *report)
 
 /* STATUS_TIMEOUT: no usable answer came. */
 static enum status
-ask(struct node *node, uint64_t member_id, enum verb verb, const struct work_order *order,
+ask(struct jobs *jobs, uint64_t member_id, enum verb verb, const struct work_order *order,
     struct waiter *waiter, struct work_report *report_out, struct diag *diag)
 {
     struct buf body = BUF_EMPTY, reply = BUF_EMPTY;
     encode_order(verb, order, &body);
-    const struct peer_call call = {PEER_CALL_WORK, buf_slice(&body),
-                                   verb == VERB_RUN ? RUN_ANSWER_MS : JOB_ANSWER_MS, waiter};
-    enum status status = peer_call(node, member_id, &call, &reply, diag);
+    const struct peer_call call = {PEER_CALL_WORK, buf_slice(&body), waiter,
+                                   verb == VERB_RUN ? RUN_ANSWER_MS : 0};
+    enum status status = peer_call(jobs->services, member_id, &call, &reply, diag);
     if (status == STATUS_OK && !decode_report(buf_slice(&reply), report_out)) {
         status = STATUS_TIMEOUT;
     }
@@ -98,13 +99,14 @@ ask(struct node *node, uint64_t member_id, enum verb verb, const struct work_ord
 enum presence { PRESENCE_REACHED, PRESENCE_AWAY, PRESENCE_REMOVED };
 
 static enum presence
-presence_of(struct node *node, uint64_t member_id)
+presence_of(struct jobs *jobs, uint64_t member_id)
 {
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
+    cluster_state(jobs->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         if (state.members[i].member.id == member_id) {
-            return member_is_reached(&state.members[i], clock_monotonic_ns(node->env.clock))
+            return member_is_reached(&state.members[i],
+                                     clock_monotonic_ns(jobs->services->env.clock))
                        ? PRESENCE_REACHED
                        : PRESENCE_AWAY;
         }
@@ -113,39 +115,40 @@ presence_of(struct node *node, uint64_t member_id)
 }
 
 static void
-tell_stop(struct node *node, const struct work_order *order)
+tell_stop(struct jobs *jobs, const struct work_order *order)
 {
     struct buf body = BUF_EMPTY;
     encode_order(VERB_STOP, order, &body);
-    peer_tell_all(node, PEER_CALL_WORK, buf_slice(&body));
+    peer_tell_all(jobs->services, PEER_CALL_WORK, buf_slice(&body));
     buf_deinit(&body);
 }
 
 enum status
-workers__ask(struct node *node, uint64_t member_id, const struct work_order *order,
+workers__ask(struct jobs *jobs, uint64_t member_id, const struct work_order *order,
              const struct work_watcher *watcher, struct work_report *report_out,
              struct diag *diag)
 {
-    int64_t heard_ns = clock_monotonic_ns(node->env.clock);
+    int64_t heard_ns = clock_monotonic_ns(jobs->services->env.clock);
     enum status status = STATUS_TIMEOUT;
-    for (unsigned turn = 0; (status == STATUS_OK || status == STATUS_TIMEOUT) &&
-                            presence_of(node, member_id) == PRESENCE_REACHED &&
-                            clock_monotonic_ns(node->env.clock) - heard_ns < SILENCE_NS;
+    for (unsigned turn = 0;
+         (status == STATUS_OK || status == STATUS_TIMEOUT) &&
+         presence_of(jobs, member_id) == PRESENCE_REACHED &&
+         clock_monotonic_ns(jobs->services->env.clock) - heard_ns < SILENCE_NS;
          turn++) {
-        status = ask(node, member_id, turn % 2 == 0 ? VERB_RUN : VERB_LOOK, order,
+        status = ask(jobs, member_id, turn % 2 == 0 ? VERB_RUN : VERB_LOOK, order,
                      watcher->waiter, report_out, diag);
         if (status == STATUS_OK && report_out->state >= WORK_DONE) {
             return STATUS_OK;
         }
         if (status == STATUS_OK) {
-            heard_ns = clock_monotonic_ns(node->env.clock);
+            heard_ns = clock_monotonic_ns(jobs->services->env.clock);
             watcher->watch(watcher->arg, report_out);
         }
     }
-    tell_stop(node, order);
+    tell_stop(jobs, order);
     *report_out = (struct work_report){.state = WORK_FAILED};
     job__copy_text(report_out->message,
-                   presence_of(node, member_id) == PRESENCE_REMOVED
+                   presence_of(jobs, member_id) == PRESENCE_REMOVED
                        ? "was removed or resynced meanwhile"
                    : work__comes_through_log(order->work.kind)
                        ? "did not answer, and follows when it is back"
@@ -159,27 +162,28 @@ workers__ask(struct node *node, uint64_t member_id, const struct work_order *ord
 static enum status
 catch_up(struct job_worker *worker, uint64_t position, struct diag *diag)
 {
-    struct node *node = worker->node;
+    struct jobs *jobs = worker->jobs;
     uint64_t before;
     enum status status;
     do {
-        before = store_applied_index(node->store);
+        before = store_applied_index(jobs->services->store);
         diag_clear(diag);
-        status = node_wait_applied(node, position, &worker->waiter,
-                                   clock_monotonic_ns(node->env.clock) + STALL_NS, diag);
+        status =
+            log_waits_await(jobs->services->log_waits, position, &worker->waiter,
+                            clock_monotonic_ns(jobs->services->env.clock) + STALL_NS, diag);
     } while (status != STATUS_OK && !waiter_cancelled(&worker->waiter) &&
-             store_applied_index(node->store) > before);
+             store_applied_index(jobs->services->store) > before);
     return status;
 }
 
 /* Heavy work may hold its worker for an hour, while another node has the turn. That on the
- * node's own pages and that which awaits a duty have a share of the workers each, so that they
+ * node's own pages and that which awaits a task have a share of the workers each, so that they
  * keep neither each other nor light work out. False: the share is taken. */
 static bool
 is_within_share(struct job_worker *worker, struct work work)
 {
-    struct jobs *jobs = worker->node->jobs;
-    if (work__is_light(worker->node->store, work)) {
+    struct jobs *jobs = worker->jobs;
+    if (work__is_light(worker->jobs->services->store, work)) {
         return true;
     }
     unsigned count = 0;
@@ -198,23 +202,23 @@ is_within_share(struct job_worker *worker, struct work work)
 static void
 forget_order(struct job_worker *worker)
 {
-    mutex_lock(&worker->node->jobs->mu);
+    mutex_lock(&worker->jobs->mu);
     worker->order = (struct work_order){0};
     worker->report.state = WORK_UNKNOWN;
     worker->asked_ns = 0;
-    mutex_unlock(&worker->node->jobs->mu);
+    mutex_unlock(&worker->jobs->mu);
 }
 
 static void
 carry_out(struct job_worker *worker, struct work_order order)
 {
-    struct node *node = worker->node;
+    struct jobs *jobs = worker->jobs;
     struct work_report report = {.state = WORK_DONE, .share = 1};
     struct diag diag = {0};
-    struct job *job = job__start_work(node, JOB_OF_OTHER, "", "", &worker->waiter, order.work);
-    mutex_lock(&node->jobs->mu);
+    struct job *job = job__start_work(jobs, JOB_OF_OTHER, "", "", &worker->waiter, order.work);
+    mutex_lock(&jobs->mu);
     worker->job = job;
-    mutex_unlock(&node->jobs->mu);
+    mutex_unlock(&jobs->mu);
     enum status status = catch_up(worker, order.position, &diag);
     bool is_put_off = status == STATUS_OK && !is_within_share(worker, order.work);
     if (status == STATUS_OK && !is_put_off) {
@@ -227,27 +231,27 @@ carry_out(struct job_worker *worker, struct work_order order)
                                        : diag.message[0] != '\0' ? diag.message
                                                                  : "failed");
     }
-    mutex_lock(&node->jobs->mu);
+    mutex_lock(&jobs->mu);
     worker->job = NULL;
     worker->may_wait_long = false;
-    mutex_unlock(&node->jobs->mu);
+    mutex_unlock(&jobs->mu);
     job__finish(job, NULL);
     if (is_put_off) {
         forget_order(worker);
         return;
     }
-    mutex_lock(&node->jobs->mu);
+    mutex_lock(&jobs->mu);
     worker->report = report;
     struct peer_caller caller = worker->caller;
-    mutex_unlock(&node->jobs->mu);
-    send_report(node, caller, &report);
+    mutex_unlock(&jobs->mu);
+    send_report(jobs, caller, &report);
 }
 
 static void
 worker_run(void *arg)
 {
     struct job_worker *worker = arg;
-    struct jobs *jobs = worker->node->jobs;
+    struct jobs *jobs = worker->jobs;
     mutex_lock(&jobs->mu);
     while (!jobs->stopping) {
         if (worker->report.state == WORK_RUNS) {
@@ -287,13 +291,13 @@ is_free(const struct job_worker *worker, const struct work_order *order, int64_t
 
 /* NULL: all are busy, and the job's node will ask again. */
 static struct job_worker *
-choose_worker(struct node *node, const struct work_order *order)
+choose_worker(struct jobs *jobs, const struct work_order *order)
 {
     struct job_worker *idle = NULL;
     for (unsigned i = 0; i < WORKERS_MAX; i++) {
-        struct job_worker *worker = &node->jobs->workers[i];
+        struct job_worker *worker = &jobs->workers[i];
         if (!worker->is_started ||
-            is_free(worker, order, clock_monotonic_ns(node->env.clock))) {
+            is_free(worker, order, clock_monotonic_ns(jobs->services->env.clock))) {
             return worker;
         }
         bool is_older = idle == NULL || worker->asked_ns < idle->asked_ns;
@@ -303,11 +307,11 @@ choose_worker(struct node *node, const struct work_order *order)
 }
 
 static struct job_worker *
-assign(struct node *node, const struct work_order *order)
+assign(struct jobs *jobs, const struct work_order *order)
 {
-    struct job_worker *worker = node->jobs->stopping ? NULL : choose_worker(node, order);
+    struct job_worker *worker = jobs->stopping ? NULL : choose_worker(jobs, order);
     if (worker != NULL && !worker->is_started) {
-        worker->node = node;
+        worker->jobs = jobs;
         waiter_init(&worker->waiter);
         worker->is_started = thread_start(&worker->thread, THREAD_BACKGROUND, "maintenance",
                                           worker_run, worker, &(struct diag){0}) == STATUS_OK;
@@ -320,13 +324,13 @@ assign(struct node *node, const struct work_order *order)
         worker->order = *order;
         worker->report = (struct work_report){.state = WORK_RUNS};
         waiter_reset_cancel(&worker->waiter);
-        cond_broadcast(&node->jobs->has_order);
+        cond_broadcast(&jobs->has_order);
     }
     return worker;
 }
 
 void
-workers_answer(struct node *node, struct peer_caller caller, struct slice body)
+workers_answer(struct jobs *jobs, struct peer_caller caller, struct slice body)
 {
     struct reader in = reader_make(body);
     enum verb verb = (enum verb)read_u8(&in);
@@ -336,13 +340,13 @@ workers_answer(struct node *node, struct peer_caller caller, struct slice body)
     if (in.failed) {
         return;
     }
-    mutex_lock(&node->jobs->mu);
-    struct job_worker *worker = find_worker(node->jobs, &order);
+    mutex_lock(&jobs->mu);
+    struct job_worker *worker = find_worker(jobs, &order);
     if (worker == NULL && verb == VERB_RUN) {
-        worker = assign(node, &order);
+        worker = assign(jobs, &order);
     }
     if (worker != NULL) {
-        worker->asked_ns = clock_monotonic_ns(node->env.clock);
+        worker->asked_ns = clock_monotonic_ns(jobs->services->env.clock);
         worker->caller = verb == VERB_RUN ? caller : worker->caller;
         report = worker->report;
         if (worker->job != NULL) {
@@ -353,8 +357,8 @@ workers_answer(struct node *node, struct peer_caller caller, struct slice body)
         }
     }
     /* Also for an order without a worker: those that hang in the disk never become free. */
-    bool gives_up =
-        report.state < WORK_DONE && cluster_pages_hang(node->cluster) && verb == VERB_LOOK;
+    bool gives_up = report.state < WORK_DONE && cluster_pages_hang(jobs->services->cluster) &&
+                    verb == VERB_LOOK;
     if (gives_up) {
         report.state = WORK_FAILED;
         job__copy_text(report.message,
@@ -365,13 +369,13 @@ workers_answer(struct node *node, struct peer_caller caller, struct slice body)
     if (worker != NULL && (verb == VERB_STOP || gives_up)) {
         waiter_cancel(&worker->waiter);
     }
-    mutex_unlock(&node->jobs->mu);
+    mutex_unlock(&jobs->mu);
     if (verb == VERB_LOOK || (verb == VERB_RUN && report.state >= WORK_DONE)) {
-        send_report(node, caller, &report);
+        send_report(jobs, caller, &report);
     }
 }
 
-/* ---- upkeep ---- */
+/* ---- the watch task ---- */
 
 static bool
 keeps_index_builds_out(enum work_kind kind)
@@ -383,27 +387,26 @@ keeps_index_builds_out(enum work_kind kind)
 /* A new primary's writers wait for its unique indexes. So it builds them at once, and gives up
  * what it was doing to the tables for the old primary. */
 void
-jobs_watch(struct node *node)
+jobs_watch(struct jobs *jobs)
 {
-    int64_t now_ns = clock_monotonic_ns(node->env.clock);
-    bool is_primary = node_is_primary(node);
-    mutex_lock(&node->jobs->mu);
-    bool must_build = is_primary && turn__is_held_by(node->jobs, TURN_FILL);
+    int64_t now_ns = clock_monotonic_ns(jobs->services->env.clock);
+    bool is_primary = role_is_primary(jobs->services->role);
+    mutex_lock(&jobs->mu);
+    bool must_build = is_primary && turn__is_held_by(jobs, TURN_FILL);
     for (unsigned i = 0; i < WORKERS_MAX; i++) {
-        struct job_worker *worker = &node->jobs->workers[i];
+        struct job_worker *worker = &jobs->workers[i];
         if (worker->report.state == WORK_RUNS &&
             (now_ns - worker->asked_ns > LEASE_NS ||
              (must_build && keeps_index_builds_out(worker->order.work.kind)))) {
             waiter_cancel(&worker->waiter);
         }
     }
-    mutex_unlock(&node->jobs->mu);
+    mutex_unlock(&jobs->mu);
 }
 
 void
-workers__stop(struct node *node)
+workers__stop(struct jobs *jobs)
 {
-    struct jobs *jobs = node->jobs;
     bool started[WORKERS_MAX];
     mutex_lock(&jobs->mu);
     jobs->stopping = true;

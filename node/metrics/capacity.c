@@ -1,6 +1,7 @@
 /* capacity.c: see capacity.h; and v$capacity_metrics.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/metrics/capacity.h"
+#include "node/metrics/metrics_internal.h"
 #include "node/record_file.h"
 #include "node/views/views.h"
 
@@ -64,10 +65,11 @@ find_or_add(struct capacity *capacity, int32_t number)
 }
 
 void
-capacity_note(struct node *node, const struct metrics *sample)
+capacity_note(struct measurements *measurements, const struct metrics *sample)
 {
-    struct capacity *capacity = node->measurements.capacity;
-    if (!sql_engine_ready(node->engine) || !node_has_caught_up(node)) {
+    struct capacity *capacity = measurements->capacity;
+    if (!sql_engine_ready(measurements->services->engine) ||
+        !log_waits_has_caught_up(measurements->services->log_waits)) {
         return; /* the sizes would be those of an older checkpoint */
     }
     mutex_lock(&capacity->mu);
@@ -107,9 +109,9 @@ encode(const struct day *day, struct buf *out)
 }
 
 enum status
-capacity_save(struct node *node, bool is_last, struct diag *diag)
+capacity_save(struct measurements *measurements, bool is_last, struct diag *diag)
 {
-    struct capacity *capacity = node->measurements.capacity;
+    struct capacity *capacity = measurements->capacity;
     struct buf records = BUF_EMPTY;
     mutex_lock(&capacity->mu);
     double unsaved_seconds = capacity->noted_uptime - capacity->saved_uptime;
@@ -130,13 +132,14 @@ capacity_save(struct node *node, bool is_last, struct diag *diag)
 }
 
 void
-capacity_open(struct node *node)
+capacity_open(struct measurements *measurements)
 {
-    struct capacity *capacity = arena_new(&node->arena, struct capacity);
+    struct capacity *capacity = arena_new(&measurements->services->arena, struct capacity);
     struct buf records = BUF_EMPTY;
     struct reader fields;
-    capacity->file =
-        (struct record_file){&node->env, node->settings.paths_data_dir, "capacity", "RDBCAPA1"};
+    capacity->file = (struct record_file){&measurements->services->env,
+                                          measurements->services->settings.paths_data_dir,
+                                          "capacity", "RDBCAPA1"};
     mutex_init(&capacity->mu, LOCK_RANK_LEAF);
     record_file_read(&capacity->file, &records);
     for (struct reader in = reader_make(buf_slice(&records)); file_record_next(&in, &fields);) {
@@ -148,14 +151,14 @@ capacity_open(struct node *node)
     }
     capacity->has_new_day = false;
     buf_deinit(&records);
-    node->measurements.capacity = capacity;
+    measurements->capacity = capacity;
 }
 
 void
-capacity_close(struct node *node)
+capacity_close(struct measurements *measurements)
 {
-    if (node->measurements.capacity != NULL) {
-        mutex_deinit(&node->measurements.capacity->mu);
+    if (measurements->capacity != NULL) {
+        mutex_deinit(&measurements->capacity->mu);
     }
 }
 
@@ -181,12 +184,12 @@ put_day(struct view_writer *out, const struct day *day)
 static enum status
 capacity_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
-    struct capacity *capacity = node->measurements.capacity;
+    struct measurements *measurements = arg;
+    struct capacity *capacity = measurements->capacity;
     struct day *days = arena_array(out->cx->arena, struct day, CAPACITY_DAYS_MAX);
     struct metrics now;
-    metrics_read(node, &now);
-    capacity_note(node, &now);
+    metrics_read(measurements, &now);
+    capacity_note(measurements, &now);
     mutex_lock(&capacity->mu);
     unsigned count = capacity->count;
     memcpy(days, capacity->days, count * sizeof(*days));

@@ -11,9 +11,10 @@
 
 #define CAPACITY_DAYS_MAX 400U
 
-void capacity_open(struct node *node);
-void capacity_close(struct node *node); /* fine if it was not opened */
+void capacity_open(struct measurements *measurements);
+void capacity_close(struct measurements *measurements); /* fine if it was not opened */
 /* Brings the record of the sample's day up to date, in memory. */
-void capacity_note(struct node *node, const struct metrics *sample);
+void capacity_note(struct measurements *measurements, const struct metrics *sample);
 /* Writes the file if that is due, or with `is_last` if anything has changed. */
-MUST_CHECK enum status capacity_save(struct node *node, bool is_last, struct diag *diag);
+MUST_CHECK enum status capacity_save(struct measurements *measurements, bool is_last,
+                                     struct diag *diag);

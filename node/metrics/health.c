@@ -1,8 +1,9 @@
 /* health.c: see health.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/metrics/health.h"
 #include "node/crashed_statements.h"
+#include "node/integrity/integrity.h"
 #include "node/maintenance/jobs.h"
-#include "node/node_internal.h"
+#include "node/metrics/metrics_internal.h"
 
 #include <assert.h>
 #include <math.h>
@@ -17,7 +18,7 @@
 #define MIB (1024.0 * 1024.0)
 
 struct examination {
-    struct node *node;
+    struct measurements *measurements;
     struct metrics m;
     struct health_check *check;
 };
@@ -44,21 +45,24 @@ check_database(struct examination *e)
 {
     if (e->m.cluster_has_primary == 0) {
         say(e, HEALTH_UNHEALTHY, "There is no primary, so no write succeeds.");
-    } else if (!sql_engine_ready(e->node->engine) || !node_has_caught_up(e->node)) {
+    } else if (!sql_engine_ready(e->measurements->services->engine) ||
+               !log_waits_has_caught_up(e->measurements->services->log_waits)) {
         say(e, HEALTH_DEGRADED, "The node is starting up.");
-    } else if (crashed_statements_count(e->node) > 0) {
+    } else if (crashed_statements_count(e->measurements->of.crashed_statements) > 0) {
         say(e, HEALTH_DEGRADED, "A statement has crashed a node; see v$refused_statements.");
     } else {
         say(e, HEALTH_HEALTHY, "Node %s serves as %s; it started at %.19sZ.",
-            e->node->settings.instance_name, e->m.is_primary != 0 ? "the primary" : "a standby",
-            wall_time_text(e->node->started_us).text);
+            e->measurements->services->settings.instance_name,
+            e->m.is_primary != 0 ? "the primary" : "a standby",
+            wall_time_text(e->measurements->services->started_us).text);
     }
 }
 
 static void
 check_storage(struct examination *e)
 {
-    if (store_damaged(e->node->store) || e->node->integrity.note.pending) {
+    if (store_damaged(e->measurements->services->store) ||
+        repair_is_pending(e->measurements->of.integrity)) {
         say(e, HEALTH_UNHEALTHY, "The node has found damaged data; read its log.");
     } else if (e->m.state_hash_alarms > 0) {
         say(e, HEALTH_UNHEALTHY, "State hashes of members differ; see v$cluster_nodes.alarm.");
@@ -66,7 +70,8 @@ check_storage(struct examination *e)
         say(e, HEALTH_DEGRADED, "Bad pages are left unrepaired; see v$scrub_status.");
     } else if (e->m.checkpoint_failing != 0) {
         say(e, HEALTH_UNHEALTHY, "The newest checkpoint failed; read the node's log.");
-    } else if (jobs_index_trouble(e->node, e->check->message, sizeof(e->check->message))) {
+    } else if (jobs_index_trouble(e->measurements->of.jobs, e->check->message,
+                                  sizeof(e->check->message))) {
         e->check->health = HEALTH_DEGRADED;
     } else {
         say(e, HEALTH_HEALTHY, "Tables and indexes take %.1f MiB, and no damage is known.",
@@ -163,7 +168,8 @@ check_certificate(struct examination *e)
 }
 
 void
-health_check_all(struct node *node, struct health_check checks_out[HEALTH_CHECKS])
+health_check_all(struct measurements *measurements,
+                 struct health_check checks_out[HEALTH_CHECKS])
 {
     static const struct {
         const char *component;
@@ -178,8 +184,8 @@ health_check_all(struct node *node, struct health_check checks_out[HEALTH_CHECKS
                   {"connections", check_connections},
                   {"certificate", check_certificate}};
     static_assert(ARRAY_SIZE(checks) == HEALTH_CHECKS, "each check has its place");
-    struct examination e = {.node = node};
-    metrics_read(node, &e.m);
+    struct examination e = {.measurements = measurements};
+    metrics_read(measurements, &e.m);
     for (unsigned i = 0; i < HEALTH_CHECKS; i++) {
         e.check = &checks_out[i];
         e.check->component = checks[i].component;

@@ -5,7 +5,7 @@
 
 #include "base/status.h"
 
-struct node;
+struct measurements;
 
 enum health { HEALTH_HEALTHY, HEALTH_DEGRADED, HEALTH_UNHEALTHY }; /* a greater one is worse */
 const char *health_name(enum health health);                       /* "healthy" .. */
@@ -17,4 +17,5 @@ struct health_check {
     enum health health;
     char message[DIAG_TEXT_MAX];
 };
-void health_check_all(struct node *node, struct health_check checks_out[HEALTH_CHECKS]);
+void health_check_all(struct measurements *measurements,
+                      struct health_check checks_out[HEALTH_CHECKS]);

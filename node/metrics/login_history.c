@@ -15,7 +15,6 @@
 #define LAST_LOGIN_SLACK_US (10 * MINUTE_US)
 #define LAST_LOGINS_MAX 16384U
 #define TEXT_BYTES_MAX 63U
-#define ANSWER_MS 2000
 
 struct last_login {
     uint32_t role_id;
@@ -23,6 +22,7 @@ struct last_login {
 };
 
 struct login_history {
+    struct services *services;
     struct record_file last_file, failures_file;
     struct mutex mu; /* LEAF; guards all below */
     struct last_login *last;
@@ -63,10 +63,9 @@ raise_last_login(struct login_history *history, uint32_t role_id, int64_t time_u
 }
 
 void
-login_history_note_success(struct node *node, uint32_t role_id)
+login_history_note_success(struct login_history *history, uint32_t role_id)
 {
-    struct login_history *history = node->measurements.logins;
-    int64_t now_us = clock_wall_us(node->env.clock);
+    int64_t now_us = clock_wall_us(history->services->env.clock);
     mutex_lock(&history->mu);
     raise_last_login(history, role_id, now_us);
     history->has_own_news = true;
@@ -113,9 +112,8 @@ take_unsaved_logins(struct login_history *history, int64_t slack_us)
 }
 
 static enum status
-save_last_logins(struct node *node, int64_t slack_us, struct diag *diag)
+save_last_logins(struct login_history *history, int64_t slack_us, struct diag *diag)
 {
-    struct login_history *history = node->measurements.logins;
     struct buf records = BUF_EMPTY;
     mutex_lock(&history->mu);
     bool is_due = take_unsaved_logins(history, slack_us), tells = history->has_own_news;
@@ -126,7 +124,7 @@ save_last_logins(struct node *node, int64_t slack_us, struct diag *diag)
     }
     encode_last_logins(history, &records);
     if (tells) {
-        peer_tell_all(node, PEER_CALL_LAST_LOGINS, buf_slice(&records));
+        peer_tell_all(history->services, PEER_CALL_LAST_LOGINS, buf_slice(&records));
     }
     enum status status = record_file_write(&history->last_file, buf_slice(&records), diag);
     buf_deinit(&records);
@@ -135,13 +133,14 @@ save_last_logins(struct node *node, int64_t slack_us, struct diag *diag)
 
 /* A request with records tells them; an empty one asks for this node's. */
 void
-login_history_answer_last(struct node *node, struct peer_caller caller, struct slice body)
+login_history_answer_last(struct login_history *history, struct peer_caller caller,
+                          struct slice body)
 {
     struct buf records = BUF_EMPTY;
-    merge_last_logins(node->measurements.logins, body);
+    merge_last_logins(history, body);
     if (body.size == 0) {
-        encode_last_logins(node->measurements.logins, &records);
-        peer_reply(node, caller, buf_slice(&records));
+        encode_last_logins(history, &records);
+        peer_reply(history->services, caller, buf_slice(&records));
     }
     buf_deinit(&records);
 }
@@ -175,12 +174,11 @@ drop_failures(struct login_history *history, int64_t now_us)
 }
 
 void
-login_history_note_failure(struct node *node, const struct failed_login *failure)
+login_history_note_failure(struct login_history *history, const struct failed_login *failure)
 {
-    struct login_history *history = node->measurements.logins;
     const char *texts[] = {failure->user, failure->address, failure->sqlstate,
                            failure->service};
-    int64_t now_us = clock_wall_us(node->env.clock);
+    int64_t now_us = clock_wall_us(history->services->env.clock);
     struct memory_account *client = memory_swap_account(NULL); /* the history is the node's */
     mutex_lock(&history->mu);
     size_t start = file_record_begin(&history->failures);
@@ -207,12 +205,11 @@ copy_failures(struct login_history *history, struct buf *out)
 }
 
 static enum status
-save_failures(struct node *node, struct diag *diag)
+save_failures(struct login_history *history, struct diag *diag)
 {
-    struct login_history *history = node->measurements.logins;
     struct buf records = BUF_EMPTY;
     mutex_lock(&history->mu);
-    drop_failures(history, clock_wall_us(node->env.clock));
+    drop_failures(history, clock_wall_us(history->services->env.clock));
     bool is_due = history->failures_changed;
     history->failures_changed = false;
     mutex_unlock(&history->mu);
@@ -226,36 +223,46 @@ save_failures(struct node *node, struct diag *diag)
 }
 
 void
-login_history_answer_failures(struct node *node, struct peer_caller caller, struct slice body)
+login_history_answer_failures(struct login_history *history, struct peer_caller caller,
+                              struct slice body)
 {
     struct buf records = BUF_EMPTY;
     UNUSED(body);
-    copy_failures(node->measurements.logins, &records);
-    peer_reply(node, caller, buf_slice(&records));
+    copy_failures(history, &records);
+    peer_reply(history->services, caller, buf_slice(&records));
     buf_deinit(&records);
 }
 
 /* ---- life ---- */
 
 enum status
-login_history_save(struct node *node, bool is_last, struct diag *diag)
+login_history_save(struct login_history *history, bool is_last, struct diag *diag)
 {
-    TRY(save_failures(node, diag));
-    return save_last_logins(node, is_last ? 0 : LAST_LOGIN_SLACK_US, diag);
+    TRY(save_failures(history, diag));
+    return save_last_logins(history, is_last ? 0 : LAST_LOGIN_SLACK_US, diag);
+}
+
+struct login_history *
+login_history_new(struct services *services)
+{
+    struct login_history *history = arena_new(&services->arena, struct login_history);
+    history->services = services;
+    mutex_init(&history->mu, LOCK_RANK_LEAF);
+    return history;
 }
 
 void
-login_history_open(struct node *node)
+login_history_open(struct login_history *history)
 {
-    struct login_history *history = arena_new(&node->arena, struct login_history);
-    const char *dir = node->settings.paths_data_dir;
+    const char *dir = history->services->settings.paths_data_dir;
     struct buf records = BUF_EMPTY;
     struct reader fields;
-    history->last_file = (struct record_file){&node->env, dir, "last-logins", "RDBLAST1"};
-    history->failures_file = (struct record_file){&node->env, dir, "failed-logins", "RDBFAIL1"};
+    history->last_file =
+        (struct record_file){&history->services->env, dir, "last-logins", "RDBLAST1"};
+    history->failures_file =
+        (struct record_file){&history->services->env, dir, "failed-logins", "RDBFAIL1"};
     history->last = calloc(LAST_LOGINS_MAX, sizeof(*history->last));
     ASSERT(history->last != NULL);
-    mutex_init(&history->mu, LOCK_RANK_LEAF);
     record_file_read(&history->last_file, &records);
     merge_last_logins(history, buf_slice(&records));
     UNUSED(take_unsaved_logins(history, 0));
@@ -265,47 +272,42 @@ login_history_open(struct node *node)
          file_record_next(&in, &fields);) {
         history->failure_count++;
     }
-    drop_failures(history, clock_wall_us(node->env.clock));
-    node->measurements.logins = history;
+    drop_failures(history, clock_wall_us(history->services->env.clock));
 }
 
 void
-login_history_close(struct node *node)
+login_history_delete(struct login_history *history)
 {
-    struct login_history *history = node->measurements.logins;
-    if (history != NULL) {
-        buf_deinit(&history->failures);
-        free(history->last);
-        mutex_deinit(&history->mu);
-    }
+    buf_deinit(&history->failures);
+    free(history->last);
+    mutex_deinit(&history->mu);
 }
 
 /* ---- views ---- */
 
 static enum status
-ask_members(struct node *node, struct sql_context *cx, enum peer_call_kind kind,
+ask_members(struct login_history *history, struct sql_context *cx, enum peer_call_kind kind,
             struct cluster_state *state_out, struct peer_replies *replies_out)
 {
-    struct peer_call call = {
-        .kind = kind, .timeout_ms = ANSWER_MS, .waiter = txn_waiter(cx->txn)};
-    cluster_state(node->cluster, state_out);
-    return peer_call_all(node, state_out, &call, replies_out, cx->diag);
+    struct peer_call call = {.kind = kind, .waiter = txn_waiter(cx->txn)};
+    cluster_state(history->services->cluster, state_out);
+    return peer_call_all(history->services, state_out, &call, replies_out, cx->diag);
 }
 
 static enum status
 last_login_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct login_history *history = arg;
     struct cluster_state state;
     struct peer_replies replies;
     struct buf records = BUF_EMPTY;
     struct reader fields;
-    TRY(ask_members(node, out->cx, PEER_CALL_LAST_LOGINS, &state, &replies));
+    TRY(ask_members(history, out->cx, PEER_CALL_LAST_LOGINS, &state, &replies));
     for (unsigned i = 0; i < state.member_count; i++) {
-        merge_last_logins(node->measurements.logins, buf_slice(&replies.of[i].bytes));
+        merge_last_logins(history, buf_slice(&replies.of[i].bytes));
     }
     peer_replies_deinit(&replies);
-    encode_last_logins(node->measurements.logins, &records);
+    encode_last_logins(history, &records);
     for (struct reader in = reader_make(buf_slice(&records)); file_record_next(&in, &fields);) {
         view_put_int(out, read_u32(&fields));
         view_put_time(out, read_time(&fields));
@@ -322,12 +324,13 @@ const struct view_definition last_logins_view = {
 };
 
 static enum status
-failure_rows(void *node, struct view_writer *out)
+failure_rows(void *arg, struct view_writer *out)
 {
+    struct login_history *history = arg;
     struct cluster_state state;
     struct peer_replies replies;
     struct reader fields;
-    TRY(ask_members(node, out->cx, PEER_CALL_FAILED_LOGINS, &state, &replies));
+    TRY(ask_members(history, out->cx, PEER_CALL_FAILED_LOGINS, &state, &replies));
     for (unsigned i = 0; i < state.member_count; i++) {
         for (struct reader in = reader_make(buf_slice(&replies.of[i].bytes));
              file_record_next(&in, &fields);) {

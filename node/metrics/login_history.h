@@ -15,17 +15,21 @@
 
 #define FAILED_LOGINS_MAX 5000U /* all fit into one reply between nodes */
 
-struct node;
+struct login_history;
+struct services;
 
-void login_history_open(struct node *node);
-void login_history_close(struct node *node); /* fine if it was not opened */
+struct login_history *login_history_new(struct services *services);
+void login_history_delete(struct login_history *history);
+void login_history_open(struct login_history *history); /* reads the files */
 
-void login_history_note_success(struct node *node, uint32_t role_id);
+void login_history_note_success(struct login_history *history, uint32_t role_id);
 /* Texts are copied, and cut if they are long. */
 struct failed_login {
     const char *user, *address, *service, *sqlstate;
 };
-void login_history_note_failure(struct node *node, const struct failed_login *failure);
+void login_history_note_failure(struct login_history *history,
+                                const struct failed_login *failure);
 
 /* Writes what is due, or with `is_last` all that has changed. */
-MUST_CHECK enum status login_history_save(struct node *node, bool is_last, struct diag *diag);
+MUST_CHECK enum status login_history_save(struct login_history *history, bool is_last,
+                                          struct diag *diag);

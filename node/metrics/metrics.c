@@ -3,10 +3,15 @@
 #include "base/process.h"
 #include "base/tls.h"
 #include "cluster/log/wal_counts.h"
+#include "node/auth/login.h"
+#include "node/background/checkpointer.h"
 #include "node/backup/archiver.h"
 #include "node/backup/records.h"
-#include "node/node_internal.h"
+#include "node/client/frontend.h"
+#include "node/metrics/metrics_internal.h"
+#include "node/views/views.h"
 #include "storage/buffer/pages_work.h"
+#include "storage/page/tablespaces.h"
 
 #include <math.h>
 #include <stddef.h>
@@ -24,21 +29,29 @@ struct sources {
     bool knows_disk;
     struct cluster_state cluster;
     double lag_seconds, lag_bytes;
+    struct frontend_usage clients;
+    struct login_counts logins;
+    struct checkpointer_counts checkpoints;
 };
 
 static void
-ask_sources(struct node *node, struct sources *s)
+ask_sources(struct measurements *measurements, struct sources *s)
 {
-    s->uptime_seconds = (double)(clock_monotonic_ns(node->env.clock) - node->started_ns) / 1e9;
-    sql_totals(node->engine, &s->sql);
-    s->work = pages_work(store_pages(node->store));
-    store_stats(node->store, &s->pages);
-    s->log = cluster_log_counts(node->cluster);
-    s->sizes = store_sizes(node->store);
+    s->uptime_seconds = (double)(clock_monotonic_ns(measurements->services->env.clock) -
+                                 measurements->services->started_ns) /
+                        1e9;
+    sql_totals(measurements->services->engine, &s->sql);
+    s->work = pages_work(store_pages(measurements->services->store));
+    store_stats(measurements->services->store, &s->pages);
+    s->log = cluster_log_counts(measurements->services->cluster);
+    s->sizes = store_sizes(measurements->services->store);
     s->process = process_usage();
-    s->knows_disk = disk_space(node, &s->disk);
-    cluster_state(node->cluster, &s->cluster);
-    node_worst_lag(node, &s->cluster, &s->lag_seconds, &s->lag_bytes);
+    s->knows_disk = disk_space(measurements->services->disk, &s->disk);
+    cluster_state(measurements->services->cluster, &s->cluster);
+    worst_lag(measurements->services, &s->cluster, &s->lag_seconds, &s->lag_bytes);
+    s->clients = frontend_usage(measurements->of.frontend);
+    s->logins = logins_counts(measurements->of.logins);
+    s->checkpoints = checkpointer_counts(measurements->of.checkpointer);
 }
 
 /* NAN for the time 0. */
@@ -74,11 +87,11 @@ latency_quantile(const struct metrics *m, const struct metrics *before, double q
 }
 
 static unsigned
-count_unhealthy(struct node *node, const struct cluster_state *cluster)
+count_unhealthy(struct services *services, const struct cluster_state *cluster)
 {
     unsigned count = 0;
     for (unsigned i = 0; i < cluster->member_count; i++) {
-        count += strcmp(node_member_health(node, cluster, i), "unhealthy") == 0;
+        count += strcmp(member_health_of(services, cluster, i), "unhealthy") == 0;
     }
     return count;
 }
@@ -117,12 +130,13 @@ count_troubled(const struct cluster_state *cluster, unsigned trouble)
 }
 
 static void
-run_readers(struct node *node, const struct sources *s, const struct metrics *before,
-            struct metrics *m)
+run_readers(struct measurements *measurements, const struct sources *s,
+            const struct metrics *before, struct metrics *m)
 {
+    struct services *services = measurements->services;
     double interval_seconds = fmax(s->uptime_seconds - before->uptime_seconds, 1e-3);
 #define PER_SECOND(counter) ((m->counter - before->counter) / interval_seconds)
-#define OF_PROCESS(value) (node->measurements.is_of_process ? (double)(value) : NAN)
+#define OF_PROCESS(value) (services->is_simulated ? NAN : (double)(value))
 #define METRIC(name, kind, unit, help, reader) m->name = (double)(reader);
 #include "node/metrics/metrics.def"
 #undef METRIC
@@ -131,19 +145,20 @@ run_readers(struct node *node, const struct sources *s, const struct metrics *be
 }
 
 void
-metrics_read(struct node *node, struct metrics *metrics_out)
+metrics_read(struct measurements *measurements, struct metrics *metrics_out)
 {
     struct sources sources;
     struct metrics before;
-    int64_t uptime_ns = clock_monotonic_ns(node->env.clock) - node->started_ns;
+    int64_t uptime_ns = clock_monotonic_ns(measurements->services->env.clock) -
+                        measurements->services->started_ns;
     /* The baseline comes first, so that none of its counters is above the sources'. */
-    samples_baseline(&node->measurements, (double)uptime_ns / 1e9, &before);
-    ask_sources(node, &sources);
-    metrics_out->time_us = clock_wall_us(node->env.clock);
+    samples_baseline(measurements, (double)uptime_ns / 1e9, &before);
+    ask_sources(measurements, &sources);
+    metrics_out->time_us = clock_wall_us(measurements->services->env.clock);
     memcpy(metrics_out->latency_counts, &sources.sql.counters[COUNTER_LATENCY],
            sizeof(metrics_out->latency_counts));
     metrics_out->latency_sum_seconds = (double)sources.sql.counters[COUNTER_LATENCY_US] / 1e6;
-    run_readers(node, &sources, &before, metrics_out);
+    run_readers(measurements, &sources, &before, metrics_out);
 }
 
 const struct metric *

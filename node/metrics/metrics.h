@@ -15,7 +15,24 @@
 #define SAMPLE_INTERVAL_S 10
 #define SAMPLES_MAX 360U /* an hour */
 
-struct node;
+struct measurements;
+struct services;
+
+/* What the measurements and the health checks read. */
+struct measured_modules {
+    struct archiver *archiver;
+    struct backup_records *backup_records;
+    struct checkpointer *checkpointer;
+    struct crashed_statements *crashed_statements;
+    struct frontend *frontend;
+    struct integrity *integrity;
+    struct jobs *jobs;
+    struct login_history *login_history;
+    struct logins *logins;
+};
+struct measurements *measurements_new(struct services *services,
+                                      const struct measured_modules *modules);
+void measurements_delete(struct measurements *measurements);
 
 struct metrics {
     int64_t time_us; /* wall clock */
@@ -25,7 +42,7 @@ struct metrics {
     uint64_t latency_counts[LATENCY_BUCKETS]; /* of requests, by latency_bounds_us */
     double latency_sum_seconds;
 };
-void metrics_read(struct node *node, struct metrics *metrics_out);
+void metrics_read(struct measurements *measurements, struct metrics *metrics_out);
 
 /* ---- the table ---- */
 struct metric {
@@ -37,22 +54,7 @@ const struct metric *metrics_table(unsigned *count_out);
 double metric_value(const struct metric *metric, const struct metrics *metrics);
 const char *metric_kind_name(const struct metric *metric); /* "counter" or "gauge" */
 
-/* ---- what a node keeps for them: samples.c ---- */
-struct measurements {
-    bool is_of_process; /* the node is no simulated one */
-    _Atomic(uint64_t) failed_logins, refused_connections, elections_won;
-    _Atomic(uint64_t) checkpoints_timed, checkpoints_requested;
-    struct capacity *capacity;    /* capacity.h */
-    struct login_history *logins; /* login_history.h */
-    struct mutex mu;              /* LEAF */
-    struct metrics *samples;      /* guarded by mu: a ring of SAMPLES_MAX */
-    uint64_t sample_count;        /* guarded by mu: ever taken */
-};
-void measurements_init(struct measurements *measurements, bool is_of_process);
-void measurements_deinit(struct measurements *measurements);
-
-/* The duty of upkeep that takes samples and saves the histories, until the node stops. */
-void samples_run(void *node);
+/* ---- the last hour: samples.c ---- */
 /* Copies the samples into `arena`, oldest first. */
 struct metrics *samples_copy(struct measurements *measurements, struct arena *arena,
                              unsigned *count_out);

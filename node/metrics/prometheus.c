@@ -1,7 +1,7 @@
 /* prometheus.c: see prometheus.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/metrics/prometheus.h"
 #include "base/release.h"
-#include "node/node_internal.h"
+#include "node/metrics/metrics_internal.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -33,16 +33,17 @@ write_histogram(struct buf *out, const struct metrics *metrics)
 }
 
 void
-prometheus_write(struct node *node, struct buf *out)
+prometheus_write(struct measurements *measurements, struct buf *out)
 {
     struct metrics metrics;
     unsigned count = 0;
     const struct metric *table = metrics_table(&count);
-    metrics_read(node, &metrics);
+    metrics_read(measurements, &metrics);
     write_head(out, "info", "gauge", "The name and the version of this node.");
     /* A node's name has no quotes or backslashes. */
     buf_printf(out, "rustydb_info{node=\"%s\",version=\"%s\"} 1\n",
-               node->settings.instance_name, release_text(release_running()->version).text);
+               measurements->services->settings.instance_name,
+               release_text(release_running()->version).text);
     for (unsigned i = 0; i < count; i++) {
         double value = metric_value(&table[i], &metrics);
         if (!isnan(value)) {

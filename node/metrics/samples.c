@@ -4,24 +4,28 @@
 #include "node/backup/records.h"
 #include "node/metrics/capacity.h"
 #include "node/metrics/login_history.h"
-#include "node/node_internal.h"
+#include "node/metrics/metrics_internal.h"
 
 #include <stdlib.h>
 
 #define SECOND_NS INT64_C(1000000000)
 
-void
-measurements_init(struct measurements *measurements, bool is_of_process)
+struct measurements *
+measurements_new(struct services *services, const struct measured_modules *modules)
 {
-    measurements->is_of_process = is_of_process;
+    struct measurements *measurements = arena_new(&services->arena, struct measurements);
+    measurements->services = services;
+    measurements->of = *modules;
     mutex_init(&measurements->mu, LOCK_RANK_LEAF);
     measurements->samples = calloc(SAMPLES_MAX, sizeof(*measurements->samples));
     ASSERT(measurements->samples != NULL);
+    return measurements;
 }
 
 void
-measurements_deinit(struct measurements *measurements)
+measurements_delete(struct measurements *measurements)
 {
+    capacity_close(measurements);
     free(measurements->samples);
     mutex_deinit(&measurements->mu);
 }
@@ -68,14 +72,14 @@ keep(struct measurements *measurements, const struct metrics *sample)
 
 /* A full disk would be logged at each sample, so only the first of a row of failures is. */
 static void
-save_histories(struct node *node, bool is_last, bool *fails_io)
+save_histories(struct measurements *measurements, bool is_last, bool *fails_io)
 {
     struct diag diag = {0};
-    bool fails = capacity_save(node, is_last, &diag) != STATUS_OK;
-    fails |= login_history_save(node, is_last, &diag) != STATUS_OK;
+    bool fails = capacity_save(measurements, is_last, &diag) != STATUS_OK;
+    fails |= login_history_save(measurements->of.login_history, is_last, &diag) != STATUS_OK;
     if (fails && !*fails_io) {
-        log_warning(&node->log, "node", "the history of capacity or logins was not saved: %s",
-                    diag.message);
+        log_warning(&measurements->services->log, "node",
+                    "the history of capacity or logins was not saved: %s", diag.message);
     }
     *fails_io = fails;
 }
@@ -83,17 +87,16 @@ save_histories(struct node *node, bool is_last, bool *fails_io)
 /* The first sample is taken after a second, and the last when the node stops. So also a short
  * run leaves a record of its day. */
 void
-samples_run(void *arg)
+samples_run(struct measurements *measurements)
 {
-    struct node *node = arg;
     bool goes_on = true, fails = false;
     for (int64_t wait_ns = SECOND_NS; goes_on; wait_ns = SAMPLE_INTERVAL_S * SECOND_NS) {
         struct metrics sample;
-        goes_on = upkeep_next_turn(node, UPKEEP_SAMPLES, wait_ns);
-        metrics_read(node, &sample);
-        keep(&node->measurements, &sample);
-        capacity_note(node, &sample);
-        save_histories(node, !goes_on, &fails);
-        backup_records_announce(node);
+        goes_on = scheduler_sleep(measurements->services->scheduler, TASK_SAMPLES, wait_ns);
+        metrics_read(measurements, &sample);
+        keep(measurements, &sample);
+        capacity_note(measurements, &sample);
+        save_histories(measurements, !goes_on, &fails);
+        backup_records_announce(measurements->of.backup_records);
     }
 }

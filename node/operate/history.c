@@ -23,8 +23,9 @@ struct record {
 };
 
 struct history {
-    const char *dir;
-    uint64_t told_to; /* upkeep thread: a sum over the connections of its last turn */
+    struct services *services;
+    const char *dir;  /* NULL until it is opened */
+    uint64_t told_to; /* watch task: a sum over the connections of its last round */
     struct mutex mu;
     bool is_unsaved; /* guarded by mu, as all below */
     unsigned count;
@@ -114,18 +115,18 @@ encode_all(struct history *history, struct buf *out)
 /* ---- events ---- */
 
 void
-history_receive(struct node *node, struct peer_caller caller, struct slice body)
+history_receive(struct history *history, struct peer_caller caller, struct slice body)
 {
     UNUSED(caller);
-    merge(node->history, body);
+    merge(history, body);
 }
 
 void
-history_note(struct node *node, const struct history_event *event)
+history_note(struct history *history, const struct history_event *event)
 {
     const char *texts[] = {event->kind, event->subject, event->what, event->reason,
                            event->cost != NULL ? event->cost : "none"};
-    struct record record = {.time_us = clock_wall_us(node->env.clock),
+    struct record record = {.time_us = clock_wall_us(history->services->env.clock),
                             .pause_ms = event->pause_ms,
                             .term = event->term,
                             .position = event->position,
@@ -135,20 +136,20 @@ history_note(struct node *node, const struct history_event *event)
         snprintf(record.texts[i], TEXT_SIZE, "%s", texts[i]);
     }
     encode(&record, &bytes);
-    merge(node->history, buf_slice(&bytes));
-    peer_tell_all(node, PEER_CALL_HISTORY, buf_slice(&bytes));
+    merge(history, buf_slice(&bytes));
+    peer_tell_all(history->services, PEER_CALL_HISTORY, buf_slice(&bytes));
     buf_deinit(&bytes);
 }
 
 void
-history_note_primary(struct node *node, uint64_t term)
+history_note_primary(struct history *history, uint64_t term)
 {
     struct cluster_state state;
     char reason[TEXT_SIZE] = "election after the start of this node";
-    cluster_state(node->cluster, &state);
+    cluster_state(history->services->cluster, &state);
     const struct last_primary *last = &state.last_primary;
     struct history_event event = {.kind = "primary",
-                                  .subject = node->settings.instance_name,
+                                  .subject = history->services->settings.instance_name,
                                   .term = term,
                                   .what = "is the primary",
                                   .reason = reason,
@@ -161,21 +162,21 @@ history_note_primary(struct node *node, uint64_t term)
                  : last->handed_over ? "handed over"
                  : last->has_ended   ? "ended"
                                      : "fell silent");
-        event.pause_ms = MAX(clock_wall_us(node->env.clock) - last->heard_us, 0) / 1000;
+        event.pause_ms =
+            MAX(clock_wall_us(history->services->env.clock) - last->heard_us, 0) / 1000;
     } else {
         event.cost = "unknown";
     }
-    history_note(node, &event);
+    history_note(history, &event);
 }
 
 /* Notes the version of this binary, unless that is the node's newest event of this kind. */
 static void
-note_version(struct node *node)
+note_version(struct history *history)
 {
-    struct history *history = node->history;
     char what[TEXT_SIZE], reason[TEXT_SIZE] = "first start";
     struct history_event event = {.kind = "version",
-                                  .subject = node->settings.instance_name,
+                                  .subject = history->services->settings.instance_name,
                                   .term =
                                       release_running()->version, /* part of the event's name */
                                   .what = what,
@@ -204,15 +205,14 @@ note_version(struct node *node)
         event.cost = "its connections were ended";
         event.pause_ms = -1; /* a pause of writes is an event of the kind "primary" */
     }
-    history_note(node, &event);
+    history_note(history, &event);
 }
 
 /* ---- keeping ---- */
 
 static void
-save(struct node *node)
+save(struct history *history)
 {
-    struct history *history = node->history;
     struct buf bytes = BUF_EMPTY;
     mutex_lock(&history->mu);
     bool is_due = history->is_unsaved;
@@ -221,57 +221,66 @@ save(struct node *node)
     if (is_due) {
         encode_all(history, &bytes);
         /* After a failure the other members bring the events back. */
-        STATUS_IGNORED(durable_file_write(node->env.vfs, history->dir, HISTORY_NAME,
-                                          HISTORY_MAGIC, buf_slice(&bytes), NULL));
+        STATUS_IGNORED(durable_file_write(history->services->env.vfs, history->dir,
+                                          HISTORY_NAME, HISTORY_MAGIC, buf_slice(&bytes),
+                                          NULL));
     }
     buf_deinit(&bytes);
 }
 
 void
-history_watch(struct node *node, const struct cluster_state *state)
+history_watch(struct history *history, const struct cluster_state *state)
 {
     uint64_t connected = 0;
-    note_version(node); /* a new data directory learns its past from the others */
+    note_version(history); /* a new data directory learns its past from the others */
     for (unsigned i = 0; i < state->member_count; i++) {
         const struct member_state *member = &state->members[i];
         connected += member->connected && member->applied_index != 0
                          ? member->member.id + (uint64_t)member->connected_ns
                          : 0;
     }
-    if (connected != node->history->told_to) {
+    if (connected != history->told_to) {
         struct buf bytes = BUF_EMPTY;
-        node->history->told_to = connected;
-        encode_all(node->history, &bytes);
-        peer_tell_all(node, PEER_CALL_HISTORY, buf_slice(&bytes));
+        history->told_to = connected;
+        encode_all(history, &bytes);
+        peer_tell_all(history->services, PEER_CALL_HISTORY, buf_slice(&bytes));
         buf_deinit(&bytes);
     }
-    save(node);
+    save(history);
+}
+
+struct history *
+history_new(struct services *services)
+{
+    struct history *history = arena_new(&services->arena, struct history);
+    history->services = services;
+    mutex_init(&history->mu, LOCK_RANK_LEAF);
+    return history;
 }
 
 void
-history_open(struct node *node)
+history_open(struct history *history)
 {
     struct buf bytes = BUF_EMPTY;
-    struct history *history = node->history = arena_new(&node->arena, struct history);
-    history->dir = arena_printf(&node->arena, "%s/raft", node->settings.paths_data_dir);
-    mutex_init(&history->mu, LOCK_RANK_LEAF);
-    if (durable_file_read(node->env.vfs, history->dir, HISTORY_NAME, HISTORY_MAGIC, &bytes,
-                          NULL) == STATUS_OK) {
+    history->dir = arena_printf(&history->services->arena, "%s/raft",
+                                history->services->settings.paths_data_dir);
+    if (durable_file_read(history->services->env.vfs, history->dir, HISTORY_NAME, HISTORY_MAGIC,
+                          &bytes, NULL) == STATUS_OK) {
         merge(history, buf_slice(&bytes));
     }
     history->is_unsaved = false;
     buf_deinit(&bytes);
-    note_version(node);
+    note_version(history);
 }
 
 void
-history_close(struct node *node)
+history_delete(struct history *history)
 {
-    if (node->history != NULL) {
-        save(node);
-        mutex_deinit(&node->history->mu);
-        free(node->history->records);
+    if (history->dir != NULL) {
+        save(history);
     }
+    mutex_deinit(&history->mu);
+    free(history->records);
 }
 
 /* ---- v$cluster_history ---- */
@@ -279,10 +288,10 @@ history_close(struct node *node)
 static enum status
 history_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct history *history = arg;
     struct buf bytes = BUF_EMPTY;
     struct record record;
-    encode_all(node->history, &bytes);
+    encode_all(history, &bytes);
     for (struct reader reader = reader_make(buf_slice(&bytes)); decode(&reader, &record);) {
         view_put_time(out, record.time_us);
         for (unsigned i = 0; i < TEXT_COUNT; i++) {

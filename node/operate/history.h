@@ -2,7 +2,7 @@
  *
  * Promises: an event reaches the connected members at once, and others when they connect. The
  *           newest HISTORY_EVENTS_MAX are kept, and are in data/raft/history within a second.
- * Thread:   any unless said; nothing blocks but history_watch() and history_close().
+ * Thread:   any unless said; nothing blocks but history_watch() and history_delete().
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -10,7 +10,8 @@
 
 #define HISTORY_EVENTS_MAX 1000U /* all fit into one request between nodes */
 
-struct node;
+struct history;
+struct services;
 
 /* Kind, subject, term and position name an event. Of two reports the one with more weight
  * stays: the old primary knows more of a switchover than the new one. Texts are cut to 200
@@ -23,8 +24,10 @@ struct history_event {
     int64_t pause_ms;                 /* without writes; -1: unknown */
 };
 
-void history_open(struct node *node);
-void history_close(struct node *node); /* fine if it was not opened */
-void history_note(struct node *node, const struct history_event *event);
-void history_note_primary(struct node *node, uint64_t term); /* this node has begun to serve */
-void history_watch(struct node *node, const struct cluster_state *state); /* upkeep thread */
+struct history *history_new(struct services *services);
+void history_delete(struct history *history);
+void history_open(struct history *history);
+void history_note(struct history *history, const struct history_event *event);
+void history_note_primary(struct history *history,
+                          uint64_t term); /* this node has begun to serve */
+void history_watch(struct history *history, const struct cluster_state *state); /* watch task */

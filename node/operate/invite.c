@@ -1,9 +1,10 @@
 /* invite.c: the secrets of a join token, and the configuration that its holder gets.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/rng.h"
-#include "node/node_internal.h"
+#include "node/auth/login.h"
 #include "node/operate/operate.h"
 #include "node/seeds.h"
+#include "node/services.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -55,10 +56,11 @@ truth(bool value)
 
 /* What must be alike on all members, or the new one would be the way in. */
 static void
-print_protection(struct node *node, struct arena *arena, struct buf *out)
+print_protection(struct services *services, struct logins *logins, struct arena *arena,
+                 struct buf *out)
 {
-    const struct settings *settings = &node->settings;
-    struct text_list rules = logins_rule_lines(&node->logins, arena);
+    const struct settings *settings = &services->settings;
+    struct text_list rules = logins_rule_lines(logins, arena);
     buf_printf(out, "\n[storage]\npage_size = %" PRId64 "\n", settings->storage_page_size);
     if (settings->storage_encryption_enabled) {
         buf_append_text(
@@ -82,13 +84,13 @@ print_protection(struct node *node, struct arena *arena, struct buf *out)
 }
 
 const char *
-invite_configuration(struct node *node, const struct member *member, const char *listen_host,
-                     struct arena *arena)
+invite_configuration(struct services *services, struct logins *logins,
+                     const struct member *member, const char *listen_host, struct arena *arena)
 {
-    const struct settings *settings = &node->settings;
+    const struct settings *settings = &services->settings;
     struct cluster_state state;
     struct buf out = BUF_EMPTY;
-    cluster_state(node->cluster, &state);
+    cluster_state(services->cluster, &state);
     buf_printf(&out,
                "# Written by rusty-db-cluster join; edit it freely.\n[instance]\nname = %s\n\n"
                "[server]\nlisten_host = %s\nlisten_port = %u\napi_port = %u\ninsecure = %s\n\n",
@@ -100,10 +102,10 @@ invite_configuration(struct node *node, const struct member *member, const char 
                quoted(arena, settings->clustering_cluster_name), member->peer_port,
                settings->clustering_heartbeat_ms, settings->clustering_election_timeout_ms);
     seeds_print(&state, member->name, &out);
-    if (node->secret.size > 0) {
+    if (services->secret.size > 0) {
         buf_append_text(&out, "secret_file = \"conf/secrets/cluster.secret\"\n");
     }
-    print_protection(node, arena, &out);
+    print_protection(services, logins, arena, &out);
     const char *text = arena_strndup(arena, out.data, out.size);
     buf_deinit(&out);
     return text;

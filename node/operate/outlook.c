@@ -28,19 +28,19 @@ acknowledges(const struct member_state *row, const struct outlook *outlook)
 }
 
 static void
-look(struct node *node, struct outlook *out)
+look(struct services *services, struct outlook *out)
 {
     int sound_voters = 0;
-    *out = (struct outlook){.now_ns = clock_monotonic_ns(node->env.clock),
-                            .now_s = clock_wall_us(node->env.clock) / 1000000};
-    cluster_state(node->cluster, &out->state);
+    *out = (struct outlook){.now_ns = clock_monotonic_ns(services->env.clock),
+                            .now_s = clock_wall_us(services->env.clock) / 1000000};
+    cluster_state(services->cluster, &out->state);
     for (unsigned i = 0; i < out->state.member_count; i++) {
         out->primary = out->state.members[i].leader ? &out->state.members[i] : out->primary;
     }
     for (unsigned i = 0; i < out->state.member_count; i++) {
         const struct member_state *row = &out->state.members[i];
         const struct member *member = &row->member;
-        const char *health = node_member_health(node, &out->state, i);
+        const char *health = member_health_of(services, &out->state, i);
         out->short_log = (row->trouble & TROUBLE_SHORT_LOG) != 0 ? row : out->short_log;
         out->last_copy = row->has_last_copy ? row : out->last_copy;
         out->dropped_commits = row->dropped_commits ? row : out->dropped_commits;
@@ -214,20 +214,20 @@ summary(const struct outlook *outlook, struct arena *arena)
 }
 
 const char *
-outlook_summary(struct node *node, struct arena *arena)
+outlook_summary(struct services *services, struct arena *arena)
 {
     struct outlook outlook;
-    look(node, &outlook);
+    look(services, &outlook);
     return summary(&outlook, arena);
 }
 
 static enum status
 cluster_status_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct services *services = arg;
     struct outlook outlook;
-    look(node, &outlook);
-    view_put_text(out, node->settings.clustering_cluster_name);
+    look(services, &outlook);
+    view_put_text(out, services->settings.clustering_cluster_name);
     view_put_text(out, outlook.primary == NULL || outlook.spare_voters < 0 ? "unhealthy"
                        : outlook.ailing != NULL                            ? "degraded"
                                                                            : "healthy");
@@ -250,15 +250,15 @@ const struct view_definition cluster_status_view = {
 static enum status
 raft_status_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct services *services = arg;
     struct outlook outlook;
-    look(node, &outlook);
+    look(services, &outlook);
     const struct cluster_state *state = &outlook.state;
-    const struct member_state *self = cluster_find(state, node->settings.instance_name);
+    const struct member_state *self = cluster_find(state, services->settings.instance_name);
     const uint64_t numbers[] = {state->timeline,      state->term,          state->first_index,
                                 state->last_index,    state->durable_index, state->commit_index,
                                 state->applied_index, state->members_index};
-    view_put_text(out, node->settings.instance_name);
+    view_put_text(out, services->settings.instance_name);
     view_put_text(out, self == NULL || !self->member.voter ? "learner"
                        : self->leader                      ? "leader"
                                                            : "follower");

@@ -2,18 +2,32 @@
  * best log, says what going on with that log costs, and asks its holder to go on.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/node_internal.h"
 #include "node/operate/operate.h"
 #include "node/peer_calls.h"
+#include "node/services.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#define ANSWER_MS 10000
+#define ELECTION_TIMEOUT_MS 10000
 #define POLL_MS 10
 #define CONNECT_NS                                                                             \
     ((int64_t)1000 * 1000 * 1000) /* after its start a node has met all that run */
+
+struct recovery {
+    struct services *services;
+    struct history *history;
+};
+
+struct recovery *
+recovery_new(struct services *services, struct history *history)
+{
+    struct recovery *recovery = arena_new(&services->arena, struct recovery);
+    recovery->services = services;
+    recovery->history = history;
+    return recovery;
+}
 
 /* The fields of a survey in their order on the wire. */
 #define SURVEY_FIELDS(log)                                                                     \
@@ -26,7 +40,7 @@
 /* ---- on the node that is asked ---- */
 
 struct surveyor {
-    struct node *node;
+    struct recovery *recovery;
     struct peer_caller caller;
 };
 
@@ -40,33 +54,33 @@ send_survey(void *arg, const struct log_survey *survey)
     for (size_t i = 0; i < ARRAY_SIZE(fields); i++) {
         buf_u64(&reply, *fields[i]);
     }
-    peer_reply(surveyor->node, surveyor->caller, buf_slice(&reply));
+    peer_reply(surveyor->recovery->services, surveyor->caller, buf_slice(&reply));
     buf_deinit(&reply);
     free(surveyor);
 }
 
 void
-recovery_answer_survey(struct node *node, struct peer_caller caller, struct slice body)
+recovery_answer_survey(struct recovery *recovery, struct peer_caller caller, struct slice body)
 {
     struct surveyor *surveyor = malloc(sizeof(*surveyor));
     ASSERT(surveyor != NULL);
     UNUSED(body);
-    *surveyor = (struct surveyor){node, caller};
-    cluster_survey(node->cluster, send_survey, surveyor);
+    *surveyor = (struct surveyor){recovery, caller};
+    cluster_survey(recovery->services->cluster, send_survey, surveyor);
 }
 
 /* The reply is empty, or says why not. */
 void
-recovery_answer_force(struct node *node, struct peer_caller caller, struct slice body)
+recovery_answer_force(struct recovery *recovery, struct peer_caller caller, struct slice body)
 {
     struct diag diag = {0};
     struct reader reader = reader_make(body);
     uint64_t last_index = read_u64(&reader);
     const char *site = read_cstring(&reader);
     if (reader_done(&reader)) {
-        STATUS_IGNORED(
-            cluster_recover(node->cluster, site, last_index, &diag)); /* the reply tells */
-        peer_reply(node, caller, slice_from_text(diag.message));
+        STATUS_IGNORED(cluster_recover(recovery->services->cluster, site, last_index,
+                                       &diag)); /* the reply tells */
+        peer_reply(recovery->services, caller, slice_from_text(diag.message));
     }
 }
 
@@ -182,19 +196,20 @@ describe_commits(struct recovery_plan *plan)
 }
 
 enum status
-recovery_plan(struct node *node, const char *site, struct waiter *waiter,
+recovery_plan(struct recovery *recovery, const char *site, struct waiter *waiter,
               struct recovery_plan *plan_out, struct diag *diag)
 {
     struct cluster_state state;
     struct peer_replies replies;
-    struct peer_call call = {
-        .kind = PEER_CALL_SURVEY, .timeout_ms = ANSWER_MS, .waiter = waiter};
+    struct peer_call call = {.kind = PEER_CALL_SURVEY, .waiter = waiter};
     *plan_out = (struct recovery_plan){0};
     snprintf(plan_out->site, sizeof(plan_out->site), "%s", site);
-    thread_sleep_us(
-        MAX(node->started_ns + CONNECT_NS - clock_monotonic_ns(node->env.clock), 0) / 1000);
-    cluster_state(node->cluster, &state);
-    TRY(peer_call_all(node, &state, &call, &replies, diag));
+    thread_sleep_us(MAX(recovery->services->started_ns + CONNECT_NS -
+                            clock_monotonic_ns(recovery->services->env.clock),
+                        0) /
+                    1000);
+    cluster_state(recovery->services->cluster, &state);
+    TRY(peer_call_all(recovery->services, &state, &call, &replies, diag));
     enum status status = choose_survivor(&state, &replies, plan_out, diag);
     peer_replies_deinit(&replies);
     describe_commits(plan_out);
@@ -204,17 +219,15 @@ recovery_plan(struct node *node, const char *site, struct waiter *waiter,
 /* ---- forcing ---- */
 
 static enum status
-ask_survivor(struct node *node, const struct recovery_plan *plan, struct waiter *waiter,
+ask_survivor(struct recovery *recovery, const struct recovery_plan *plan, struct waiter *waiter,
              struct diag *diag)
 {
     struct buf body = BUF_EMPTY, reply = BUF_EMPTY;
     buf_u64(&body, plan->log.last_index);
     buf_append(&body, plan->site, strlen(plan->site) + 1);
-    struct peer_call call = {.kind = PEER_CALL_RECOVER,
-                             .body = buf_slice(&body),
-                             .timeout_ms = ANSWER_MS,
-                             .waiter = waiter};
-    enum status status = peer_call(node, plan->survivor.id, &call, &reply, diag);
+    struct peer_call call = {
+        .kind = PEER_CALL_RECOVER, .body = buf_slice(&body), .waiter = waiter};
+    enum status status = peer_call(recovery->services, plan->survivor.id, &call, &reply, diag);
     if (status == STATUS_OK && reply.size > 0) {
         status = diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                            "%.*s", (int)reply.size, (const char *)reply.data);
@@ -227,34 +240,35 @@ ask_survivor(struct node *node, const struct recovery_plan *plan, struct waiter 
 }
 
 enum status
-recovery_force(struct node *node, const struct recovery_plan *plan, struct waiter *waiter,
-               struct diag *diag)
+recovery_force(struct recovery *recovery, const struct recovery_plan *plan,
+               struct waiter *waiter, struct diag *diag)
 {
     struct cluster_state state;
     char cost[2 * DIAG_TEXT_MAX];
     snprintf(cost, sizeof(cost), "lost commits behind position %" PRIu64 ": %s",
              plan->log.last_index, plan->lost);
-    audit_write(node->audit,
+    audit_write(recovery->services->audit,
                 &(struct audit_event){.action = "recover", .status = "begun", .detail = cost});
-    TRY(ask_survivor(node, plan, waiter, diag));
-    for (int ms = 0; ms < ANSWER_MS && !waiter_cancelled(waiter); ms += POLL_MS) {
+    TRY(ask_survivor(recovery, plan, waiter, diag));
+    for (int ms = 0; ms < ELECTION_TIMEOUT_MS && !waiter_cancelled(waiter); ms += POLL_MS) {
         thread_sleep_us(POLL_MS * 1000);
-        cluster_state(node->cluster, &state);
+        cluster_state(recovery->services->cluster, &state);
         if (state.timeline > plan->log.timeline && state.leader_id != 0) {
             int64_t heard_us = (int64_t)plan->log.primary_heard_us;
-            history_note(
-                node,
-                &(struct history_event){
-                    .kind = "primary",
-                    .subject = plan->survivor.name,
-                    .term = state.term,
-                    .weight = 1,
-                    .what = "is the primary and the only voter",
-                    .reason = "forced recovery",
-                    .cost = cost,
-                    .pause_ms = heard_us == 0
-                                    ? -1
-                                    : (clock_wall_us(node->env.clock) - heard_us) / 1000});
+            history_note(recovery->history,
+                         &(struct history_event){
+                             .kind = "primary",
+                             .subject = plan->survivor.name,
+                             .term = state.term,
+                             .weight = 1,
+                             .what = "is the primary and the only voter",
+                             .reason = "forced recovery",
+                             .cost = cost,
+                             .pause_ms = heard_us == 0
+                                             ? -1
+                                             : (clock_wall_us(recovery->services->env.clock) -
+                                                heard_us) /
+                                                   1000});
             return STATUS_OK;
         }
     }

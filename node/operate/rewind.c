@@ -7,8 +7,9 @@
  * once it is out of reach: it may be the one that survives a lost quorum.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/node_internal.h"
 #include "node/operate/operate.h"
+#include "node/services.h"
+#include "storage/page/pins.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -57,9 +58,9 @@ site_has_vote(const struct cluster_state *state, const char *site)
 
 /* NULL if this node keeps no roots: its site has no vote, or its disk is nearly full. */
 static const struct member_state *
-keeper(struct node *node, const struct cluster_state *state)
+keeper(struct services *services, const struct cluster_state *state)
 {
-    const struct member_state *self = cluster_find(state, node->settings.instance_name);
+    const struct member_state *self = cluster_find(state, services->settings.instance_name);
     bool keeps = self != NULL && site_has_vote(state, member_site(&self->member)) &&
                  (self->trouble & TROUBLE_DISK) == 0;
     return keeps ? self : NULL;
@@ -72,9 +73,9 @@ is_other(const struct member_state *member)
 }
 
 static bool
-has_other_site(struct node *node, const struct cluster_state *state)
+has_other_site(struct services *services, const struct cluster_state *state)
 {
-    const struct member_state *self = keeper(node, state);
+    const struct member_state *self = keeper(services, state);
     bool found = false;
     for (unsigned i = 0; self != NULL && i < state->member_count; i++) {
         const struct member_state *other = &state->members[i];
@@ -86,21 +87,22 @@ has_other_site(struct node *node, const struct cluster_state *state)
 
 /* Is a member out of reach whose log has the root of `root_index`, but not the next root? */
 static bool
-leaves_member_behind(struct node *node, const struct cluster_state *state, uint64_t root_index)
+leaves_member_behind(struct services *services, const struct cluster_state *state,
+                     uint64_t root_index)
 {
-    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    int64_t now_ns = clock_monotonic_ns(services->env.clock);
     bool found = false;
     for (unsigned i = 0; i < state->member_count; i++) {
         const struct member_state *other = &state->members[i];
         found |= is_other(other) && !member_is_reached(other, now_ns) &&
                  other->log_index >= root_index && other->log_index < state->applied_index;
     }
-    return found && keeper(node, state) != NULL;
+    return found && keeper(services, state) != NULL;
 }
 
 /* How much of the log do all other members have? UINT64_MAX: no root need be kept. */
 static uint64_t
-shared_position(struct node *node, const struct cluster_state *state)
+shared_position(struct services *services, const struct cluster_state *state)
 {
     uint64_t position = UINT64_MAX;
     for (unsigned i = 0; i < state->member_count; i++) {
@@ -109,31 +111,33 @@ shared_position(struct node *node, const struct cluster_state *state)
             position = MIN(position, MIN(other->log_index, other->applied_index));
         }
     }
-    return keeper(node, state) != NULL ? position : UINT64_MAX;
+    return keeper(services, state) != NULL ? position : UINT64_MAX;
 }
 
 bool
-rewind_lacks_root(struct node *node)
+rewind_lacks_root(struct services *services)
 {
     struct cluster_state state;
-    if (store_checkpoint_index(node->store) != 0 || store_applied_index(node->store) == 0) {
+    if (store_checkpoint_index(services->store) != 0 ||
+        store_applied_index(services->store) == 0) {
         return false;
     }
-    cluster_state(node->cluster, &state);
-    return has_other_site(node, &state);
+    cluster_state(services->cluster, &state);
+    return has_other_site(services, &state);
 }
 
 void
-rewind_keep_root(struct node *node)
+rewind_keep_root(struct services *services)
 {
     struct cluster_state state;
     struct pin_info pin;
     char name[PIN_NAME_BYTES];
-    struct pages *pages = store_pages(node->store);
-    uint64_t index = store_checkpoint_index(node->store),
-             needs = store_checkpoint_needs(node->store);
-    cluster_state(node->cluster, &state);
-    bool is_wanted = has_other_site(node, &state) || leaves_member_behind(node, &state, index);
+    struct pages *pages = store_pages(services->store);
+    uint64_t index = store_checkpoint_index(services->store),
+             needs = store_checkpoint_needs(services->store);
+    cluster_state(services->cluster, &state);
+    bool is_wanted =
+        has_other_site(services, &state) || leaves_member_behind(services, &state, index);
     if (is_wanted && index != 0 && kept_roots(pages).count < ROOTS_MAX) {
         snprintf(name, sizeof(name), PIN_NAME, needs == 0 ? index : MIN(needs, index));
         STATUS_IGNORED(
@@ -142,31 +146,29 @@ rewind_keep_root(struct node *node)
 }
 
 void
-rewind_release_roots(struct node *node)
+rewind_release_roots(struct services *services)
 {
     struct cluster_state state;
-    struct pages *pages = store_pages(node->store);
-    mutex_lock(&node->upkeep.checkpoint_mu);
+    struct pages *pages = store_pages(services->store);
     struct kept_roots kept = kept_roots(pages);
-    cluster_state(node->cluster, &state);
+    cluster_state(services->cluster, &state);
     /* Without a primary the cluster may be going on elsewhere, and the roots are about to be
      * needed. */
-    uint64_t shared = state.leader_id != 0 ? shared_position(node, &state) : 0;
+    uint64_t shared = state.leader_id != 0 ? shared_position(services, &state) : 0;
     for (unsigned i = 0; i < kept.count; i++) {
-        uint64_t next =
-            i + 1 < kept.count ? kept.list[i + 1].index : store_checkpoint_index(node->store);
+        uint64_t next = i + 1 < kept.count ? kept.list[i + 1].index
+                                           : store_checkpoint_index(services->store);
         if (next <= shared || kept.list[i].log_from < state.first_index) {
             STATUS_IGNORED(
                 pages_unpin(pages, kept.list[i].pin_id, NULL)); /* again at the next turn */
         }
     }
-    mutex_unlock(&node->upkeep.checkpoint_mu);
 }
 
 /* ---- going back ---- */
 
 static enum status
-rewind_pages(struct node *node, struct pages *pages, uint64_t root_index,
+rewind_pages(struct services *services, struct pages *pages, uint64_t root_index,
              struct rewind_range range, struct diag *diag)
 {
     if (root_index <= range.last && range.first <= range.last) {
@@ -175,8 +177,8 @@ rewind_pages(struct node *node, struct pages *pages, uint64_t root_index,
     struct kept_roots kept = kept_roots(pages);
     for (unsigned i = kept.count; i-- > 0;) {
         if (kept.list[i].index <= range.last && kept.list[i].log_from >= range.first) {
-            log_info(&node->log, "storage", "goes back to the checkpoint of position %" PRIu64,
-                     kept.list[i].index);
+            log_info(&services->log, "storage",
+                     "goes back to the checkpoint of position %" PRIu64, kept.list[i].index);
             return pages_rewind(pages, kept.list[i].pin_id, diag);
         }
     }
@@ -190,28 +192,28 @@ rewind_pages(struct node *node, struct pages *pages, uint64_t root_index,
                 range.last, range.first, kept.count > 0 ? kept.list[0].index : root_index);
     diag_hint(diag,
               "Run `rusty-db-cluster resync %s --force`, or move the data directory away.",
-              node->settings.instance_name);
+              services->settings.instance_name);
     return STATUS_CONFLICT;
 }
 
 enum status
-rewind_store(struct node *node, struct diag *diag)
+rewind_store(struct services *services, struct diag *diag)
 {
     struct rewind_range range;
     struct root_info root;
     struct pages *pages = NULL;
     enum status status =
-        cluster_rewind_range(&node->env, node->settings.paths_data_dir, &range, diag);
+        cluster_rewind_range(&services->env, services->settings.paths_data_dir, &range, diag);
     if (status != STATUS_OK) {
         return status == STATUS_NOT_FOUND ? STATUS_OK : status;
     }
     struct pages_options options = {
-        .env = &node->env,
-        .dir = arena_printf(&node->arena, "%s/pages", node->settings.paths_data_dir),
-        .page_size = (uint32_t)node->settings.storage_page_size,
+        .env = &services->env,
+        .dir = arena_printf(&services->arena, "%s/pages", services->settings.paths_data_dir),
+        .page_size = (uint32_t)services->settings.storage_page_size,
         .pool_pages = POOL_PAGES};
     TRY(pages_open(&options, &pages, &root, diag));
-    status = rewind_pages(node, pages, root.applied_index, range, diag);
+    status = rewind_pages(services, pages, root.applied_index, range, diag);
     pages_close(pages);
     return status;
 }

@@ -3,21 +3,38 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "base/thread.h"
+#include "node/client/frontend.h"
 #include "node/installed.h"
-#include "node/node_internal.h"
 #include "node/operate/history.h"
 #include "node/peer_calls.h"
+#include "node/services.h"
 #include "storage/page/pages_versions.h"
 
 #include <stdio.h>
 
-#define ANSWER_MS 3000
 #define LAG_SECONDS_MAX 5
 #define NOTICE_US 500000 /* for the caller's answer, the members and load balancers */
 #define DRAIN_SECONDS 5
 
 #define refuse(diag, ...)                                                                      \
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE, __VA_ARGS__)
+
+struct upgrade {
+    struct services *services;
+    struct frontend *frontend;
+    struct history *history;
+    atomic_bool is_busy; /* a step of an upgrade is under way here */
+};
+
+struct upgrade *
+upgrade_new(struct services *services, struct frontend *frontend, struct history *history)
+{
+    struct upgrade *upgrade = arena_new(&services->arena, struct upgrade);
+    upgrade->services = services;
+    upgrade->frontend = frontend;
+    upgrade->history = history;
+    return upgrade;
+}
 
 /* ---- asking the members ---- */
 
@@ -32,23 +49,25 @@ struct roll_call {
 };
 
 void
-upgrade_answer_roll_call(struct node *node, struct peer_caller caller, struct slice body)
+upgrade_answer_roll_call(struct upgrade *upgrade, struct peer_caller caller, struct slice body)
 {
     UNUSED(body);
     struct cluster_state state;
     struct buf reply = BUF_EMPTY;
-    cluster_state(node->cluster, &state);
-    const struct member_state *self = cluster_find(&state, node->settings.instance_name);
+    cluster_state(upgrade->services->cluster, &state);
+    const struct member_state *self =
+        cluster_find(&state, upgrade->services->settings.instance_name);
     bool keeps_up =
-        self != NULL && state.leader_id != 0 && node_has_caught_up(node) &&
+        self != NULL && state.leader_id != 0 &&
+        log_waits_has_caught_up(upgrade->services->log_waits) &&
         (self->trouble & (TROUBLE_APPLY | TROUBLE_HUNG_DISK | TROUBLE_STOPPING)) == 0 &&
-        member_behind_ns(&state, self, clock_monotonic_ns(node->env.clock)) <
+        member_behind_ns(&state, self, clock_monotonic_ns(upgrade->services->env.clock)) <
             LAG_SECONDS_MAX * INT64_C(1000000000);
     buf_u32(&reply, release_running()->version);
-    buf_u32(&reply, pages_versions(store_pages(node->store)).cluster);
-    buf_u8(&reply, atomic_load(&node->upgrading));
+    buf_u32(&reply, pages_versions(store_pages(upgrade->services->store)).cluster);
+    buf_u8(&reply, atomic_load(&upgrade->is_busy));
     buf_u8(&reply, keeps_up);
-    peer_reply(node, caller, buf_slice(&reply));
+    peer_reply(upgrade->services, caller, buf_slice(&reply));
     buf_deinit(&reply);
 }
 
@@ -62,16 +81,15 @@ refuse_second_step(const char *name, struct diag *diag)
 
 /* Refused if another member is busy. */
 static enum status
-call_roll(struct node *node, struct waiter *waiter, struct roll_call *roll_out,
+call_roll(struct upgrade *upgrade, struct waiter *waiter, struct roll_call *roll_out,
           struct diag *diag)
 {
-    struct peer_call call = {
-        .kind = PEER_CALL_ROLL_CALL, .timeout_ms = ANSWER_MS, .waiter = waiter};
+    struct peer_call call = {.kind = PEER_CALL_ROLL_CALL, .waiter = waiter};
     struct peer_replies replies;
     const char *busy = NULL;
     *roll_out = (struct roll_call){0};
-    cluster_state(node->cluster, &roll_out->state);
-    TRY(peer_call_all(node, &roll_out->state, &call, &replies, diag));
+    cluster_state(upgrade->services->cluster, &roll_out->state);
+    TRY(peer_call_all(upgrade->services, &roll_out->state, &call, &replies, diag));
     for (unsigned i = 0; i < roll_out->state.member_count; i++) {
         const struct member_state *member = &roll_out->state.members[i];
         struct roll_answer *answer = &roll_out->of[i];
@@ -88,18 +106,19 @@ call_roll(struct node *node, struct waiter *waiter, struct roll_call *roll_out,
 
 /* Runs `step` while this node is marked busy, unless it is a dry run, and audits it. */
 static enum status
-run_step(struct node *node, const char *action, const struct upgrade_request *request,
-         enum status (*step)(struct node *, const struct upgrade_request *, struct diag *),
+run_step(struct upgrade *upgrade, const char *action, const struct upgrade_request *request,
+         enum status (*step)(struct upgrade *, const struct upgrade_request *, struct diag *),
          struct diag *diag)
 {
-    if (request->dry_run ? atomic_load(&node->upgrading)
-                         : atomic_exchange(&node->upgrading, true)) {
-        return refuse_second_step(node->settings.instance_name, diag);
+    if (request->dry_run ? atomic_load(&upgrade->is_busy)
+                         : atomic_exchange(&upgrade->is_busy, true)) {
+        return refuse_second_step(upgrade->services->settings.instance_name, diag);
     }
-    enum status status = step(node, request, diag);
+    enum status status = step(upgrade, request, diag);
     if (!request->dry_run) {
-        atomic_store(&node->upgrading, atomic_load(&node->restarts));
-        audit_write(node->audit,
+        atomic_store(&upgrade->is_busy,
+                     lifecycle_has_reason(upgrade->services->lifecycle, NODE_RESTARTS));
+        audit_write(upgrade->services->audit,
                     &(struct audit_event){.action = action,
                                           .status = status == STATUS_OK ? "ok" : diag->sqlstate,
                                           .user = request->user,
@@ -141,7 +160,7 @@ check_path(const struct roll_call *roll, uint32_t target, struct diag *diag)
 
 /* The voters that remain must be a majority without those that lag. */
 static enum status
-check_margin(struct node *node, const struct roll_call *roll, struct diag *diag)
+check_margin(struct upgrade *upgrade, const struct roll_call *roll, struct diag *diag)
 {
     unsigned voter_count = 0, ready_count = 0, wanting = CLUSTER_MEMBERS_MAX;
     for (unsigned i = 0; i < roll->state.member_count; i++) {
@@ -156,7 +175,7 @@ check_margin(struct node *node, const struct roll_call *roll, struct diag *diag)
         return STATUS_OK;
     }
     refuse(diag, "without node \"%s\" only %u of %u voters are ready, which is no majority",
-           node->settings.instance_name, ready_count, voter_count);
+           upgrade->services->settings.instance_name, ready_count, voter_count);
     if (wanting == CLUSTER_MEMBERS_MAX) {
         diag_hint(diag, "Add voters until there are three, or pass --accept-downtime.");
         return STATUS_CONFLICT;
@@ -169,10 +188,10 @@ check_margin(struct node *node, const struct roll_call *roll, struct diag *diag)
 }
 
 static enum status
-check_own_files(struct node *node, uint32_t target, struct diag *diag)
+check_own_files(struct upgrade *upgrade, uint32_t target, struct diag *diag)
 {
-    const char *name = node->settings.instance_name;
-    struct pages_versions versions = pages_versions(store_pages(node->store));
+    const char *name = upgrade->services->settings.instance_name;
+    struct pages_versions versions = pages_versions(store_pages(upgrade->services->store));
     if (target < versions.reader) {
         refuse(diag, "node \"%s\" has pages of format %u, which need RustyDB %s", name,
                versions.page_format, release_text(versions.reader).text);
@@ -180,7 +199,7 @@ check_own_files(struct node *node, uint32_t target, struct diag *diag)
                   release_text(target).text);
         return STATUS_CONFLICT;
     }
-    uint64_t lacking_bytes = disk_lacks_for_restart(node);
+    uint64_t lacking_bytes = disk_lacks_for_restart(upgrade->services->disk);
     if (lacking_bytes > 0) {
         diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
                   "the disk of node \"%s\" has too little room for a restart", name);
@@ -191,73 +210,76 @@ check_own_files(struct node *node, uint32_t target, struct diag *diag)
 }
 
 static enum status
-restart(struct node *node, const struct upgrade_request *request, struct diag *diag)
+restart(struct upgrade *upgrade, const struct upgrade_request *request, struct diag *diag)
 {
     struct roll_call roll;
-    TRY(call_roll(node, request->waiter, &roll, diag));
+    TRY(call_roll(upgrade, request->waiter, &roll, diag));
     TRY(check_path(&roll, request->version, diag));
-    TRY(check_own_files(node, request->version, diag));
+    TRY(check_own_files(upgrade, request->version, diag));
     if (!request->caller_installs) {
-        TRY(installed_check(&node->settings, request->version,
-                            pages_versions(store_pages(node->store)).cluster, diag));
+        TRY(installed_check(&upgrade->services->settings, request->version,
+                            pages_versions(store_pages(upgrade->services->store)).cluster,
+                            diag));
     }
     if (!request->accepts_downtime) {
-        TRY(check_margin(node, &roll, diag));
+        TRY(check_margin(upgrade, &roll, diag));
     }
     if (request->dry_run) {
         return STATUS_OK;
     }
     if (!request->caller_installs) {
-        TRY(installed_choose(&node->settings, request->version, diag));
+        TRY(installed_choose(&upgrade->services->settings, request->version, diag));
     }
-    log_info(&node->log, "node", "restarts as RustyDB %s, asked by %s",
+    log_info(&upgrade->services->log, "node", "restarts as RustyDB %s, asked by %s",
              release_text(request->version).text, request->user);
-    node_request_restart(node);
+    lifecycle_request_restart(upgrade->services->lifecycle);
     return STATUS_OK;
 }
 
 enum status
-upgrade_restart(struct node *node, const struct upgrade_request *request, struct diag *diag)
+upgrade_restart(struct upgrade *upgrade, const struct upgrade_request *request,
+                struct diag *diag)
 {
-    return run_step(node, "upgrade", request, restart, diag);
+    return run_step(upgrade, "upgrade", request, restart, diag);
 }
 
 void
-upgrade_drain(struct node *node)
+upgrade_drain(struct upgrade *upgrade)
 {
     thread_sleep_us(NOTICE_US);
-    hold_close(node);
-    if (!hold_drain(node, DRAIN_FOR_RESTART, DRAIN_SECONDS)) {
-        log_warning(&node->log, "node", "transactions still run after %d s, and are ended",
-                    DRAIN_SECONDS);
+    hold_close(upgrade->frontend);
+    if (!hold_drain(upgrade->frontend, DRAIN_FOR_RESTART, DRAIN_SECONDS)) {
+        log_warning(&upgrade->services->log, "node",
+                    "transactions still run after %d s, and are ended", DRAIN_SECONDS);
     }
 }
 
 /* ---- the cluster version ---- */
 
 static enum status
-raise_cluster_version(struct node *node, uint32_t version, const char *reason,
+raise_cluster_version(struct upgrade *upgrade, uint32_t version, const char *reason,
                       struct waiter *waiter, struct diag *diag)
 {
-    uint32_t before = pages_versions(store_pages(node->store)).cluster;
+    uint32_t before = pages_versions(store_pages(upgrade->services->store)).cluster;
     char what[64], cost[64];
     if (version <= before) {
         return STATUS_OK;
     }
     struct buf payload = BUF_EMPTY;
     upgrade_entry_encode(&payload, version);
-    enum status status = node_propose(node, ENTRY_UPGRADE, buf_slice(&payload), waiter, diag);
+    enum status status = log_waits_propose(upgrade->services->log_waits, ENTRY_UPGRADE,
+                                           buf_slice(&payload), waiter, diag);
     buf_deinit(&payload);
     TRY(status);
     snprintf(what, sizeof(what), "has cluster version %s", release_text(version).text);
     snprintf(cost, sizeof(cost), "no rollback to %s", release_text(before).text);
-    history_note(node, &(struct history_event){.kind = "version",
-                                               .subject = "(cluster)",
-                                               .position = version,
-                                               .what = what,
-                                               .reason = reason,
-                                               .cost = cost});
-    log_info(&node->log, "cluster", "the cluster %s: %s", what, reason);
+    history_note(upgrade->history, &(struct history_event){.kind = "version",
+                                                           .subject = "(cluster)",
+                                                           .position = version,
+                                                           .what = what,
+                                                           .reason = reason,
+                                                           .cost = cost});
+    log_info(&upgrade->services->log, "cluster", "the cluster %s: %s", what, reason);
     return STATUS_OK;
 }
 
@@ -288,37 +310,39 @@ check_all_run(const struct roll_call *roll, uint32_t version, struct diag *diag)
 }
 
 static enum status
-finalize(struct node *node, const struct upgrade_request *request, struct diag *diag)
+finalize(struct upgrade *upgrade, const struct upgrade_request *request, struct diag *diag)
 {
     struct roll_call roll;
     char reason[DIAG_TEXT_MAX];
-    if (!node_is_primary(node)) {
-        refuse(diag, "node \"%s\" is not the primary", node->settings.instance_name);
+    if (!role_is_primary(upgrade->services->role)) {
+        refuse(diag, "node \"%s\" is not the primary",
+               upgrade->services->settings.instance_name);
         diag_hint(diag, "`rusty-db-cluster finalize` finds the primary.");
         return STATUS_CONFLICT;
     }
-    TRY(call_roll(node, request->waiter, &roll, diag));
+    TRY(call_roll(upgrade, request->waiter, &roll, diag));
     TRY(check_all_run(&roll, request->version, diag));
     snprintf(reason, sizeof(reason), "finalize by %s", request->user);
-    return request->dry_run
-               ? STATUS_OK
-               : raise_cluster_version(node, request->version, reason, request->waiter, diag);
+    return request->dry_run ? STATUS_OK
+                            : raise_cluster_version(upgrade, request->version, reason,
+                                                    request->waiter, diag);
 }
 
 enum status
-upgrade_finalize(struct node *node, const struct upgrade_request *request, struct diag *diag)
+upgrade_finalize(struct upgrade *upgrade, const struct upgrade_request *request,
+                 struct diag *diag)
 {
-    return run_step(node, "finalize", request, finalize, diag);
+    return run_step(upgrade, "finalize", request, finalize, diag);
 }
 
 enum status
-upgrade_found(struct node *node, struct waiter *waiter, struct diag *diag)
+upgrade_found(struct upgrade *upgrade, struct waiter *waiter, struct diag *diag)
 {
     struct cluster_state state;
     uint32_t oldest = release_running()->version;
-    cluster_state(node->cluster, &state);
+    cluster_state(upgrade->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         oldest = MIN(oldest, release_parse(state.members[i].version));
     }
-    return raise_cluster_version(node, oldest, "founding", waiter, diag);
+    return raise_cluster_version(upgrade, oldest, "founding", waiter, diag);
 }

@@ -13,7 +13,13 @@
 
 #include <stdint.h>
 
-struct node;
+struct frontend;
+struct history;
+struct services;
+struct upgrade;
+
+struct upgrade *upgrade_new(struct services *services, struct frontend *frontend,
+                            struct history *history);
 
 struct upgrade_request {
     uint32_t version;
@@ -26,13 +32,15 @@ struct upgrade_request {
 
 /* Checks version path, installation, disk space, quorum margin and lag. Then it asks that this
  * node be closed and the installed version take its place (NODE_RESTARTS). */
-MUST_CHECK enum status upgrade_restart(struct node *node, const struct upgrade_request *request,
+MUST_CHECK enum status upgrade_restart(struct upgrade *upgrade,
+                                       const struct upgrade_request *request,
                                        struct diag *diag);
 /* While the node closes for that: holds new transactions, and lets running ones end. */
-void upgrade_drain(struct node *node);
+void upgrade_drain(struct upgrade *upgrade);
 /* On the primary: raises the cluster version to `version`, which all members must run. */
-MUST_CHECK enum status
-upgrade_finalize(struct node *node, const struct upgrade_request *request, struct diag *diag);
+MUST_CHECK enum status upgrade_finalize(struct upgrade *upgrade,
+                                        const struct upgrade_request *request,
+                                        struct diag *diag);
 /* On the primary of a cluster without catalogs: it begins at the version of its oldest node. */
-MUST_CHECK enum status upgrade_found(struct node *node, struct waiter *waiter,
+MUST_CHECK enum status upgrade_found(struct upgrade *upgrade, struct waiter *waiter,
                                      struct diag *diag);

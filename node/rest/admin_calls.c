@@ -1,6 +1,8 @@
 /* admin_calls.c: this node's configuration and its log. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/release.h"
+#include "node/auth/login.h"
+#include "node/log_files.h"
 #include "node/rest/rest_internal.h"
 #include "node/rest/sql_session.h"
 #include "sql/settings/settings_value.h"
@@ -35,7 +37,7 @@ list_setting(struct text_list list)
 enum status
 rest__config(struct rest_call *call, struct diag *diag)
 {
-    const struct settings *now = &call->node->settings;
+    const struct settings *now = &call->services->settings;
     json_t *settings = json_object();
     struct arena arena;
     UNUSED(diag);
@@ -46,7 +48,7 @@ rest__config(struct rest_call *call, struct diag *diag)
 #define LIST(section, key) PUT(section, key, list_setting(now->section##_##key))
 #include "node/settings.def"
     arena_init(&arena);
-    PUT(auth, rules, list_setting(logins_rule_lines(&call->node->logins, &arena)))
+    PUT(auth, rules, list_setting(logins_rule_lines(call->rest->of.logins, &arena)))
     arena_deinit(&arena);
     call->answer = json_pack("{s:o, s:s}", "settings", settings, "version",
                              release_text(release_running()->version).text);
@@ -146,11 +148,11 @@ rest__change_config(struct rest_call *call, struct diag *diag)
 enum status
 rest__cluster_config(struct rest_call *call, struct diag *diag)
 {
-    const struct settings *settings = &call->node->settings;
+    const struct settings *settings = &call->services->settings;
     struct cluster_state state;
     int voters = 0;
     UNUSED(diag);
-    cluster_state(call->node->cluster, &state);
+    cluster_state(call->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         voters += state.members[i].member.voter;
     }
@@ -170,7 +172,7 @@ rest__change_cluster_config(struct rest_call *call, struct diag *diag)
         {"heartbeat_interval_ms", "clustering.heartbeat_ms"}};
     /* Each step must leave a timeout of three heartbeats, so a shorter heartbeat is first. */
     size_t first = rest_number(call, timers[1][0], 0) <
-                   (double)call->node->settings.clustering_heartbeat_ms;
+                   (double)call->services->settings.clustering_heartbeat_ms;
     json_t *settings = json_pack(
         "{s:O*, s:O*}", timers[first][1], json_object_get(call->fields, timers[first][0]),
         timers[1 - first][1], json_object_get(call->fields, timers[1 - first][0]));
@@ -184,7 +186,7 @@ rest__reload(struct rest_call *call, struct diag *diag)
 {
     struct buf waiting = BUF_EMPTY;
     json_t *keys = json_array();
-    enum status status = node_reload(call->node, &waiting, diag);
+    enum status status = call->rest->of.reload(call->rest->of.reload_arg, &waiting, diag);
     for (struct reader in = reader_make(buf_slice(&waiting)); reader_left(&in) > 0;) {
         json_array_append_new(keys, json_string(read_cstring(&in)));
     }
@@ -205,7 +207,7 @@ rest__logs(struct rest_call *call, struct diag *diag)
     struct buf tail = BUF_EMPTY;
     TRY(rest__check_range(call, "limit", 1, LOG_LINES_MAX, diag));
     size_t limit = (size_t)rest_number(call, "limit", LOG_LINES);
-    log_files_tail(call->node, LOG_TAIL_BYTES, &tail);
+    log_files_tail(call->rest->of.log_files, LOG_TAIL_BYTES, &tail);
     buf_u8(&tail, 0);
     call->answer = json_array();
     char *rest = NULL;

@@ -49,7 +49,7 @@ rest__set_error(struct rest_call *call, const struct diag *diag)
                   diag->detail[0] != '\0' ? rest__string(texts.detail) : NULL, "hint",
                   rest__string(diag->hint[0] != '\0' ? texts.hint : kind->hint), "position",
                   diag->position > 0 ? json_integer(diag->position) : NULL, "timestamp",
-                  (json_int_t)(clock_wall_us(call->node->env.clock) / 1000000));
+                  (json_int_t)(clock_wall_us(call->services->env.clock) / 1000000));
 }
 
 /* The console's pages run and load nothing but this node's files, cannot turn a text into
@@ -77,7 +77,7 @@ warn_of_certificate(const struct rest_call *call, struct MHD_Response *response)
 {
     char text[128];
     if (call->certificate_expiry_s != 0 &&
-        certificate_expires_soon(call->node, call->certificate_expiry_s)) {
+        certificate_expires_soon(call->services, call->certificate_expiry_s)) {
         snprintf(text, sizeof(text), "299 rustydb \"the client certificate expires at %s\"",
                  wall_time_text(call->certificate_expiry_s * 1000000).text);
         MHD_add_response_header(response, "Warning", text);

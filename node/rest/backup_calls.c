@@ -44,10 +44,11 @@ copy_text(char copy[BACKUP_TEXT_BYTES], const char *text)
 static void
 audit_backup(const struct rest_call *call, uint64_t id)
 {
-    audit_write(call->node->audit, &(struct audit_event){.action = "backup",
-                                                         .status = "ok",
-                                                         .user = call->user,
-                                                         .detail = backup_id_text(id).text});
+    audit_write(call->services->audit,
+                &(struct audit_event){.action = "backup",
+                                      .status = "ok",
+                                      .user = call->user,
+                                      .detail = backup_id_text(id).text});
 }
 
 enum status
@@ -67,7 +68,7 @@ rest__backup_begin(struct rest_call *call, struct diag *diag)
     request.rate_mb = (int64_t)rate_mb;
     TRY(read_id(call, "base_id", &request.base_id, diag));
     TRY(read_id(call, "replaces_id", &request.replaces_id, diag));
-    TRY(backup_source_begin(call->node, &request, &head, &key, diag));
+    TRY(backup_source_begin(call->rest->of.backup_sources, &request, &head, &key, diag));
     audit_backup(call, head.id);
     backup_head_encode(&head, &call->bytes);
     buf_append(&call->bytes, key.bytes, BACKUP_KEY_BYTES);
@@ -80,7 +81,8 @@ rest__backup_read(struct rest_call *call, struct diag *diag)
 {
     uint64_t id = 0;
     TRY(read_id(call, "id", &id, diag));
-    return backup_source_read(call->node, id, &call->waiter, &call->bytes, diag);
+    return backup_source_read(call->rest->of.backup_sources, id, &call->waiter, &call->bytes,
+                              diag);
 }
 
 enum status
@@ -99,7 +101,7 @@ rest__backup_end(struct rest_call *call, struct diag *diag)
                                      .size_bytes = (uint64_t)size_bytes};
     copy_text(outcome.location, rest_text(call, "location", ""));
     copy_text(outcome.failure, failure != NULL ? failure : "");
-    enum status status = backup_source_end(call->node, id, &outcome, diag);
+    enum status status = backup_source_end(call->rest->of.backup_sources, id, &outcome, diag);
     if (status == STATUS_NOT_FOUND) {
         diag_hint(diag, "Call the node that began the backup; v$backup_history names it.");
     }
@@ -117,7 +119,7 @@ check_backup_options(const struct rest_call *call, struct diag *diag)
         diag_hint(diag, "Leave the field out, and delete old files yourself.");
         return STATUS_UNSUPPORTED;
     }
-    if (rest_flag(call, "encryption") && !call->node->settings.storage_encryption_enabled) {
+    if (rest_flag(call, "encryption") && !call->services->settings.storage_encryption_enabled) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "\"encryption\" needs a key, and this node is not encrypted");
         diag_hint(diag, "Use `rusty-db-backup --encrypt --key-file FILE`.");
@@ -130,7 +132,7 @@ enum status
 rest__backup(struct rest_call *call, struct diag *diag)
 {
     char default_dir[PATH_MAX];
-    snprintf(default_dir, sizeof(default_dir), "%s/backup", call->node->settings.home);
+    snprintf(default_dir, sizeof(default_dir), "%s/backup", call->services->settings.home);
     struct local_backup_start start;
     struct local_backup_request request = {
         .type = backup_type_named(rest_text(call, "backup_type", "")),
@@ -141,7 +143,7 @@ rest__backup(struct rest_call *call, struct diag *diag)
         return refuse_field("backup_type", "full, incremental or differential", diag);
     }
     TRY(check_backup_options(call, diag));
-    TRY(local_backup_start(&call->node->rest->backup, &request, &start, diag));
+    TRY(local_backup_start(&call->rest->backup, &request, &start, diag));
     audit_backup(call, start.id);
     call->code = MHD_HTTP_ACCEPTED;
     call->answer = json_pack(

@@ -14,10 +14,11 @@
 #include <jansson.h>
 #include <sys/socket.h>
 
-struct node;
+struct rest;
 
 struct rest_call {
-    struct node *node;
+    struct rest *rest;
+    struct services *services;
     const struct rest_route *route;
     char user[DIAG_NAME_MAX];     /* empty without a login */
     uint32_t role_id;             /* 0 without a login */

@@ -5,6 +5,7 @@
 #include "node/operate/operate.h"
 #include "node/rest/rest_internal.h"
 #include "node/seeds.h"
+#include "node/switchover.h"
 
 #include <stdio.h>
 
@@ -27,10 +28,10 @@ copy_field(const struct rest_call *call, const char *field, char *out, size_t si
 
 /* "" if none is known. */
 static void
-name_primary(struct node *node, char name_out[NODE_NAME_MAX])
+name_primary(struct rest *rest, char name_out[NODE_NAME_MAX])
 {
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
+    cluster_state(rest->services->cluster, &state);
     name_out[0] = '\0';
     for (unsigned i = 0; i < state.member_count; i++) {
         if (state.members[i].leader) {
@@ -50,7 +51,8 @@ switch_over(struct rest_call *call, struct switchover_request *request, struct d
     request->dry_run = rest_flag(call, "dry_run");
     request->allows_older = rest_flag(call, "allow_older");
     request->user = call->user;
-    enum status status = switchover_ask(call->node, request, &call->waiter, report, diag);
+    enum status status =
+        switchover_ask(call->rest->of.switchover, request, &call->waiter, report, diag);
     if (status == STATUS_NOT_FOUND) {
         call->code = MHD_HTTP_NOT_FOUND;
         call->error_code = "CLU_NODE_NOT_FOUND";
@@ -77,7 +79,7 @@ rest__failover(struct rest_call *call, struct diag *diag)
 {
     struct switchover_request request = {0};
     TRY(copy_field(call, "target_node", request.to, sizeof(request.to), diag));
-    name_primary(call->node, request.from);
+    name_primary(call->rest, request.from);
     if (request.from[0] == '\0') {
         call->error_code = "CLU_LEADER_NOT_FOUND";
         diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_CANNOT_CONNECT_NOW, "there is no primary");
@@ -114,12 +116,13 @@ answer_change(struct rest_call *call, struct member_change change, const char *o
 {
     struct change_outcome result;
     TRY(read_change(call, &change, diag));
-    enum status status = operate_change(call->node, change, call->user, &result, diag);
+    enum status status =
+        operate_change(call->rest->of.member_admin, change, call->user, &result, diag);
     call->error_code = status == STATUS_NOT_FOUND ? "CLU_NODE_NOT_FOUND" : NULL;
     TRY(status);
     if (result.needs_hand_over && !change.dry_run) {
         char primary[NODE_NAME_MAX];
-        name_primary(call->node, primary);
+        name_primary(call->rest, primary);
         call->code = MHD_HTTP_ACCEPTED;
         call->answer = json_pack("{s:s, s:s}", "message", "the primary has handed over",
                                  "repeat_at", primary);
@@ -146,7 +149,7 @@ rest__remove_node(struct rest_call *call, struct diag *diag)
 enum status
 rest__delete_node(struct rest_call *call, struct diag *diag)
 {
-    if (strcmp(rest_text(call, "name", ""), call->node->settings.instance_name) == 0) {
+    if (strcmp(rest_text(call, "name", ""), call->services->settings.instance_name) == 0) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                   "a node cannot remove itself by this call");
         diag_hint(diag, "Use `rusty-db-cluster remove-node`.");
@@ -179,7 +182,7 @@ rest__move_node(struct rest_call *call, struct diag *diag)
 static enum status
 invite(struct rest_call *call, enum change_kind kind, struct diag *diag)
 {
-    struct node *node = call->node;
+    struct rest *rest = call->rest;
     struct member_change change = {.kind = kind};
     struct invitation *invitation = &change.member.invitation;
     struct cluster_state state;
@@ -188,11 +191,11 @@ invite(struct rest_call *call, enum change_kind kind, struct diag *diag)
     invite_draw(secret);
     invite_draw(invitation->key);
     invite_digest(secret, invitation->digest);
-    invitation->expires_s = clock_wall_us(node->env.clock) / 1000000 +
+    invitation->expires_s = clock_wall_us(rest->services->env.clock) / 1000000 +
                             (int64_t)rest_number(call, "token_seconds", TOKEN_SECONDS);
     TRY(answer_change(call, change, kind == CHANGE_ADD ? "invited" : "open for its replacement",
                       diag));
-    cluster_state(node->cluster, &state);
+    cluster_state(rest->services->cluster, &state);
     json_t *members = json_array();
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member *member = &state.members[i].member;
@@ -205,8 +208,9 @@ invite(struct rest_call *call, enum change_kind kind, struct diag *diag)
                         json_pack("{s:s, s:s, s:s, s:o, s:b, s:s, s:I}", "secret", secret,
                                   "key", invitation->key, "expires",
                                   wall_time_text(invitation->expires_s * 1000000).text,
-                                  "members", members, "tls", node->settings.tls_enabled,
-                                  "cluster_name", node->settings.clustering_cluster_name,
+                                  "members", members, "tls",
+                                  rest->services->settings.tls_enabled, "cluster_name",
+                                  rest->services->settings.clustering_cluster_name,
                                   "cluster_id", (json_int_t)state.cluster_id));
     return STATUS_OK;
 }
@@ -227,36 +231,38 @@ rest__replace(struct rest_call *call, struct diag *diag)
 static enum status
 redeem(struct rest_call *call, struct arena *arena, struct diag *diag)
 {
-    struct node *node = call->node;
+    struct rest *rest = call->rest;
     struct member_change change = {.kind = CHANGE_REDEEM, .dry_run = true};
     struct change_outcome result;
     TRY(copy_field(call, "name", change.member.name, sizeof(change.member.name), diag));
     TRY(rest__check_range(call, "sql_port", 1, UINT16_MAX, diag));
     TRY(rest__check_range(call, "api_port", 1, UINT16_MAX, diag));
     invite_digest(rest_text(call, "secret", ""), change.member.invitation.digest);
-    TRY(operate_change(node, change, NULL, &result, diag));
+    TRY(operate_change(rest->of.member_admin, change, NULL, &result, diag));
     result.member.sql_port = (uint16_t)rest_number(call, "sql_port", 0);
     result.member.api_port = (uint16_t)rest_number(call, "api_port", 0);
-    const char *configuration = invite_configuration(
-        node, &result.member, rest_text(call, "listen_host", result.member.host), arena);
+    const char *configuration =
+        invite_configuration(rest->services, rest->of.logins, &result.member,
+                             rest_text(call, "listen_host", result.member.host), arena);
     if (rest_flag(call, "dry_run")) {
         call->answer = json_pack("{s:s}", "message", "the join token is valid");
         return STATUS_OK;
     }
     change.dry_run = false;
-    TRY(operate_change(node, change, NULL, &result, diag));
-    char *secret = arena_zalloc(arena, 2 * node->secret.size + 1); /* it need not be text */
-    for (size_t i = 0; i < node->secret.size; i++) {
-        snprintf(secret + 2 * i, 3, "%02x", node->secret.data[i]);
+    TRY(operate_change(rest->of.member_admin, change, NULL, &result, diag));
+    char *secret =
+        arena_zalloc(arena, 2 * rest->services->secret.size + 1); /* it need not be text */
+    for (size_t i = 0; i < rest->services->secret.size; i++) {
+        snprintf(secret + 2 * i, 3, "%02x", rest->services->secret.data[i]);
     }
     struct buf lists = BUF_EMPTY;
-    if (node->env.tls != NULL) {
-        tls_print_lists(node->env.tls, &lists);
+    if (rest->services->env.tls != NULL) {
+        tls_print_lists(rest->services->env.tls, &lists);
     }
     buf_u8(&lists, 0);
     call->answer = json_pack("{s:s, s:s, s:s, s:b, s:s}", "configuration", configuration, "key",
                              result.member.invitation.key, "cluster_secret", secret,
-                             "encrypted", node->settings.storage_encryption_enabled,
+                             "encrypted", rest->services->settings.storage_encryption_enabled,
                              "revocation_lists", (const char *)lists.data);
     buf_deinit(&lists);
     return STATUS_OK;

@@ -123,7 +123,7 @@ rest__maintenance(struct rest_call *call, struct diag *diag)
     if (status == STATUS_OK) {
         const struct job_order order = {operation->title, (const char *)texts.target.data,
                                         call->user, buf_slice(&texts.statements)};
-        status = jobs_submit(call->node, &order, &call->waiter, &id, diag);
+        status = jobs_submit(call->rest->of.jobs, &order, &call->waiter, &id, diag);
     }
     buf_deinit(&texts.statements);
     buf_deinit(&texts.target);
@@ -182,7 +182,7 @@ enum status
 rest__maintenance_cancel(struct rest_call *call, struct diag *diag)
 {
     enum status status =
-        jobs_cancel(call->node, (uint64_t)job_id_of(call), &call->waiter, diag);
+        jobs_cancel(call->rest->of.jobs, (uint64_t)job_id_of(call), &call->waiter, diag);
     if (status == STATUS_NOT_FOUND) {
         diag_fail(diag, status, SQLSTATE_UNDEFINED_OBJECT,
                   "no such maintenance job is queued or running");

@@ -8,7 +8,7 @@ rest__metrics(struct rest_call *call, struct diag *diag)
 {
     struct buf text = BUF_EMPTY;
     UNUSED(diag);
-    prometheus_write(call->node, &text);
+    prometheus_write(call->rest->of.measurements, &text);
     call->text = strndup((const char *)text.data, text.size);
     ASSERT(call->text != NULL);
     call->type = PROMETHEUS_CONTENT_TYPE;

@@ -34,11 +34,11 @@ read_host(const char *host, char name_out[HOST_BYTES_MAX])
 }
 
 static bool
-is_member_host(const struct node *node, const char *name)
+is_member_host(const struct services *services, const char *name)
 {
     struct cluster_state state;
     bool is = false;
-    cluster_state(node->cluster, &state);
+    cluster_state(services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         is = is ||
              (state.members[i].self && strcasecmp(state.members[i].member.host, name) == 0);
@@ -47,23 +47,23 @@ is_member_host(const struct node *node, const char *name)
 }
 
 static bool
-is_own_host(const struct node *node, const char *host)
+is_own_host(const struct services *services, const char *host)
 {
     char name[HOST_BYTES_MAX];
     struct address address;
     return host != NULL && read_host(host, name) &&
            (address_parse(name, &address) || strcasecmp(name, "localhost") == 0 ||
-            strcasecmp(name, node->settings.server_listen_host) == 0 ||
-            strcasecmp(name, node->settings.metrics_listen_host) == 0 ||
-            is_member_host(node, name));
+            strcasecmp(name, services->settings.server_listen_host) == 0 ||
+            strcasecmp(name, services->settings.metrics_listen_host) == 0 ||
+            is_member_host(services, name));
 }
 
 /* An Origin is "SCHEME://" and the Host. Behind a proxy that ends TLS the scheme is https. */
 static bool
-is_same_origin(const struct node *node, const char *origin, const char *host)
+is_same_origin(const struct services *services, const char *origin, const char *host)
 {
     const char *rest = strncmp(origin, "https://", 8) == 0 ? origin + 8
-                       : strncmp(origin, "http://", 7) == 0 && !node->settings.tls_enabled
+                       : strncmp(origin, "http://", 7) == 0 && !services->settings.tls_enabled
                            ? origin + 7
                            : NULL;
     return rest != NULL && host != NULL && strcasecmp(rest, host) == 0;
@@ -81,19 +81,19 @@ may_be_browser(struct MHD_Connection *connection)
 }
 
 const char *
-rest__foreign_page_hint(const struct node *node, struct MHD_Connection *connection,
+rest__foreign_page_hint(const struct services *services, struct MHD_Connection *connection,
                         const struct rest_route *route)
 {
     bool has_body = rest__has_body(route);
     bool needs_type = has_body && (!rest__is_lenient(route) || may_be_browser(connection));
-    const struct settings *settings = &node->settings;
+    const struct settings *settings = &services->settings;
     const char *type = header(connection, "Content-Type"), *host = header(connection, "Host");
     const char *origin = header(connection, "Origin");
     const char *site = header(connection, "Sec-Fetch-Site");
     if (needs_type && (type == NULL || strncasecmp(type, "application/json", 16) != 0)) {
         return "Send Content-Type: application/json.";
     }
-    if ((origin != NULL && !is_same_origin(node, origin, host)) ||
+    if ((origin != NULL && !is_same_origin(services, origin, host)) ||
         (site != NULL && strcmp(site, "same-origin") != 0 && strcmp(site, "none") != 0)) {
         return "Send no Origin. Of all web pages only the node's own console may call it.";
     }
@@ -101,7 +101,7 @@ rest__foreign_page_hint(const struct node *node, struct MHD_Connection *connecti
     bool checks_host =
         !settings->tls_enabled &&
         (origin != NULL || !has_body || settings_is_loopback(settings->server_listen_host));
-    return checks_host && !is_own_host(node, host)
+    return checks_host && !is_own_host(services, host)
                ? "Call the node by its address, as localhost, or by its host name in the "
                  "cluster."
                : NULL;

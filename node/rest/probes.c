@@ -3,6 +3,7 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "node/rest/rest_internal.h"
+#include "node/views/views.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -10,44 +11,48 @@
 /* The node learns its role through the cluster loop and the apply thread. Either may hang in
  * the disk while another node takes over. */
 static bool
-takes_writes(struct node *node)
+takes_writes(struct rest *rest)
 {
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
-    return node_is_primary(node) && state.leader && !cluster_has_dropped_out(node->cluster) &&
-           sql_engine_ready(node->engine);
+    cluster_state(rest->services->cluster, &state);
+    return role_is_primary(rest->services->role) && state.leader &&
+           !cluster_has_dropped_out(rest->services->cluster) &&
+           sql_engine_ready(rest->services->engine);
 }
 
 static const char *
-health_of(struct node *node)
+health_of(struct rest *rest)
 {
-    if (store_damaged(node->store)) {
+    if (store_damaged(rest->services->store)) {
         return "unhealthy";
     }
-    return sql_engine_ready(node->engine) && node_has_caught_up(node) ? node_own_health(node)
-                                                                      : "degraded";
+    return sql_engine_ready(rest->services->engine) &&
+                   log_waits_has_caught_up(rest->services->log_waits)
+               ? own_health(rest->services)
+               : "degraded";
 }
 
 static bool
-serves_as_replica(struct node *node)
+serves_as_replica(struct rest *rest)
 {
-    return !node_is_primary(node) && strcmp(health_of(node), "healthy") == 0;
+    return !role_is_primary(rest->services->role) && strcmp(health_of(rest), "healthy") == 0;
 }
 
 /* An upper bound; infinite while the node knows none. */
 static double
-lag_seconds(struct node *node)
+lag_seconds(struct rest *rest)
 {
     int64_t staleness_ns = 0;
-    return cluster_staleness_ns(node->cluster, &staleness_ns) ? (double)staleness_ns / 1e9
-                                                              : INFINITY;
+    return cluster_staleness_ns(rest->services->cluster, &staleness_ns)
+               ? (double)staleness_ns / 1e9
+               : INFINITY;
 }
 
 static enum status
 answer_probe(struct rest_call *call, bool passes)
 {
     call->code = passes ? MHD_HTTP_OK : MHD_HTTP_SERVICE_UNAVAILABLE;
-    call->answer = json_pack("{s:s}", "role", takes_writes(call->node) ? "primary" : "standby");
+    call->answer = json_pack("{s:s}", "role", takes_writes(call->rest) ? "primary" : "standby");
     return STATUS_OK;
 }
 
@@ -55,7 +60,7 @@ enum status
 rest__primary(struct rest_call *call, struct diag *diag)
 {
     UNUSED(diag);
-    return answer_probe(call, takes_writes(call->node));
+    return answer_probe(call, takes_writes(call->rest));
 }
 
 enum status
@@ -72,9 +77,9 @@ rest__replica(struct rest_call *call, struct diag *diag)
         diag_hint(diag, "Write lag=2s or lag=500ms.");
         return STATUS_INVALID;
     }
-    double lag = lag_seconds(call->node);
+    double lag = lag_seconds(call->rest);
     TRY(answer_probe(call,
-                     serves_as_replica(call->node) && lag <= (is_ms ? limit / 1000 : limit)));
+                     serves_as_replica(call->rest) && lag <= (is_ms ? limit / 1000 : limit)));
     json_object_set_new(call->answer, "lag_seconds", isinf(lag) ? json_null() : json_real(lag));
     return STATUS_OK;
 }
@@ -83,22 +88,24 @@ enum status
 rest__readiness(struct rest_call *call, struct diag *diag)
 {
     UNUSED(diag);
-    return answer_probe(call, takes_writes(call->node) || serves_as_replica(call->node));
+    return answer_probe(call, takes_writes(call->rest) || serves_as_replica(call->rest));
 }
 
 enum status
 rest__liveness(struct rest_call *call, struct diag *diag)
 {
     UNUSED(diag);
-    return answer_probe(call, node_is_alive(call->node));
+    return answer_probe(call, services_are_sound(call->services));
 }
 
 enum status
 rest__health(struct rest_call *call, struct diag *diag)
 {
-    struct node *node = call->node;
-    const char *status = health_of(node);
-    json_int_t uptime_s = (clock_monotonic_ns(node->env.clock) - node->started_ns) / 1000000000;
+    struct rest *rest = call->rest;
+    const char *status = health_of(rest);
+    json_int_t uptime_s =
+        (clock_monotonic_ns(rest->services->env.clock) - rest->services->started_ns) /
+        1000000000;
     UNUSED(diag);
     call->code = strcmp(status, "unhealthy") == 0 ? MHD_HTTP_SERVICE_UNAVAILABLE : MHD_HTTP_OK;
     call->answer =

@@ -60,7 +60,7 @@ answer_with(struct rest_call *call, json_t *data)
 enum status
 rest__query(struct rest_call *call, struct diag *diag)
 {
-    struct clock *clock = call->node->env.clock;
+    struct clock *clock = call->services->env.clock;
     json_t *data = NULL;
     call->settings = json_object_get(call->fields, "options");
     int64_t began_ns = clock_monotonic_ns(clock);

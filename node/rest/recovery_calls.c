@@ -10,7 +10,7 @@
 void
 rest__write_operator_key(struct rest *rest)
 {
-    const struct settings *settings = &rest->node->settings;
+    const struct settings *settings = &rest->services->settings;
     struct diag diag = {0};
     char key[INVITATION_TEXT_SIZE];
     invite_draw(key);
@@ -21,9 +21,9 @@ rest__write_operator_key(struct rest *rest)
                   settings->tls_enabled ? settings->tls_ca_path : NULL);
     char *text = json_dumps(content, 0);
     if (text == NULL ||
-        vfs_write_file(rest->node->env.vfs, settings->paths_run_dir, "operator.json", text,
+        vfs_write_file(rest->services->env.vfs, settings->paths_run_dir, "operator.json", text,
                        strlen(text), &diag) != STATUS_OK) {
-        log_warning(&rest->node->log, "node", "operator.json was not written: %s",
+        log_warning(&rest->services->log, "node", "operator.json was not written: %s",
                     diag.message);
     }
     free(text);
@@ -31,18 +31,19 @@ rest__write_operator_key(struct rest *rest)
 }
 
 static json_t *
-describe_plan(struct node *node, const struct recovery_plan *plan)
+describe_plan(struct rest *rest, const struct recovery_plan *plan)
 {
     struct arena arena;
     arena_init(&arena);
     const struct log_survey *log = &plan->log;
-    json_t *answer = json_pack(
-        "{s:s, s:s, s:s, s:I, s:I, s:I, s:I, s:s, s:s, s:s}", "summary",
-        outlook_summary(node, &arena), "survivor", plan->survivor.name, "survivor_site",
-        member_site(&plan->survivor), "position", (json_int_t)log->last_index, "known_position",
-        (json_int_t)log->agreed_index, "uncertain_commits", (json_int_t)log->uncertain_count,
-        "lost_positions", (json_int_t)(MAX(log->told_index, log->last_index) - log->last_index),
-        "known", plan->known, "uncertain", plan->uncertain, "lost", plan->lost);
+    json_t *answer =
+        json_pack("{s:s, s:s, s:s, s:I, s:I, s:I, s:I, s:s, s:s, s:s}", "summary",
+                  outlook_summary(rest->services, &arena), "survivor", plan->survivor.name,
+                  "survivor_site", member_site(&plan->survivor), "position",
+                  (json_int_t)log->last_index, "known_position", (json_int_t)log->agreed_index,
+                  "uncertain_commits", (json_int_t)log->uncertain_count, "lost_positions",
+                  (json_int_t)(MAX(log->told_index, log->last_index) - log->last_index),
+                  "known", plan->known, "uncertain", plan->uncertain, "lost", plan->lost);
     arena_deinit(&arena);
     return answer;
 }
@@ -53,7 +54,7 @@ rest__recover(struct rest_call *call, struct diag *diag)
     struct recovery_plan plan;
     char digest[INVITATION_TEXT_SIZE];
     invite_digest(rest_text(call, "key", ""), digest);
-    if (strcmp(digest, call->node->rest->operator_digest) != 0) {
+    if (strcmp(digest, call->rest->operator_digest) != 0) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                   "the key is not this node's");
         diag_hint(
@@ -61,8 +62,9 @@ rest__recover(struct rest_call *call, struct diag *diag)
             "Run `rusty-db-cluster recover --home DIR` on its machine, as the server's user.");
         return STATUS_INVALID;
     }
-    TRY(recovery_plan(call->node, rest_text(call, "site", ""), &call->waiter, &plan, diag));
-    call->answer = describe_plan(call->node, &plan);
+    TRY(recovery_plan(call->rest->of.recovery, rest_text(call, "site", ""), &call->waiter,
+                      &plan, diag));
+    call->answer = describe_plan(call->rest, &plan);
     json_t *position = json_object_get(call->fields, "position");
     if (position == NULL) {
         return STATUS_OK;
@@ -73,5 +75,5 @@ rest__recover(struct rest_call *call, struct diag *diag)
         diag_hint(diag, "Run the command again.");
         return STATUS_CONFLICT;
     }
-    return recovery_force(call->node, &plan, &call->waiter, diag);
+    return recovery_force(call->rest->of.recovery, &plan, &call->waiter, diag);
 }

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/long_texts.h"
+#include "node/auth/login.h"
 #include "node/rest/rest_internal.h"
 #include "node/rest/sql_session.h"
 
@@ -50,7 +51,7 @@ static bool
 count_request(struct rest *rest, struct MHD_Connection *connection)
 {
     struct throttle_source source = {.address = rest__address(connection)};
-    int64_t now_ns = clock_monotonic_ns(rest->node->env.clock);
+    int64_t now_ns = clock_monotonic_ns(rest->services->env.clock);
     bool allowed = throttle_allows(&rest->requests, source, now_ns);
     if (allowed) {
         throttle_count(&rest->requests, source, now_ns);
@@ -178,7 +179,8 @@ admit_caller(struct request *request, bool may_take_long)
     if (!needs_login && request->port->only_route.path == NULL) {
         return STATUS_OK;
     }
-    const char *hint = rest__foreign_page_hint(call->node, request->connection, call->route);
+    const char *hint =
+        rest__foreign_page_hint(call->rest->services, request->connection, call->route);
     if (hint != NULL) {
         return refuse(request, MHD_HTTP_FORBIDDEN, SQLSTATE_INSUFFICIENT_PRIVILEGE,
                       "the request may come from a foreign web page", hint);
@@ -299,13 +301,13 @@ audit_call(const struct rest_call *call, const char *status)
     enum refusal_kind kind = strcmp(status, SQLSTATE_INSUFFICIENT_PRIVILEGE) == 0
                                  ? REFUSAL_OF_CREDENTIALS
                                  : REFUSAL_OTHER;
-    if (is_refusal && !logins_may_record(call->node, kind, address)) {
+    if (is_refusal && !logins_may_record(call->rest->of.logins, kind, address)) {
         return;
     }
     address_format(address, host);
     snprintf(detail, sizeof(detail), "%s %s%s", route->method, route->path,
              rest_flag(call, "dry_run") ? " (dry run)" : "");
-    audit_write(call->node->audit,
+    audit_write(call->services->audit,
                 &(struct audit_event){.action = "rest",
                                       .status = status,
                                       .user = call->role_id != 0 ? call->user : NULL,
@@ -413,7 +415,8 @@ request_new(const struct rest_port *port, struct MHD_Connection *connection)
     request->connection = connection;
     request->visitor =
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
-    request->call.node = rest->node;
+    request->call.rest = rest;
+    request->call.services = rest->services;
     request->call.code = MHD_HTTP_OK;
     request->call.caller_fd = request->visitor->fd;
     socklen_t size = sizeof(request->call.caller_address);

@@ -34,14 +34,13 @@ note_visitor(void *arg, struct MHD_Connection *connection, void **context,
 }
 
 enum status
-rest_reload(struct node *node, struct diag *diag)
+rest_reload(struct rest *rest, struct diag *diag)
 {
-    struct rest *rest = node->rest;
     struct rest_certificate *fresh = NULL;
-    if (rest == NULL || node->env.tls == NULL) {
+    if (rest == NULL || rest->services->env.tls == NULL) {
         return STATUS_OK;
     }
-    TRY(rest__certificate_load(&node->settings, &fresh, diag));
+    TRY(rest__certificate_load(&rest->services->settings, &fresh, diag));
     mutex_lock(&rest->mu);
     struct rest_certificate *former = rest->certificate;
     rest->certificate = fresh;
@@ -64,7 +63,7 @@ unescape(void *arg, struct MHD_Connection *connection, char *text)
 static enum status
 serve_port(struct rest_port *port, struct diag *diag)
 {
-    const struct settings *settings = &port->rest->node->settings;
+    const struct settings *settings = &port->rest->services->settings;
     int fd = port->waiting_fd;
     if (fd < 0) {
         return STATUS_OK;
@@ -100,16 +99,15 @@ serve_port(struct rest_port *port, struct diag *diag)
 static void
 open_metrics_port(struct rest *rest)
 {
-    struct node *node = rest->node;
-    const char *host = node->settings.metrics_listen_host;
-    uint16_t number = settings_metrics_port(&node->settings);
+    const char *host = rest->services->settings.metrics_listen_host;
+    uint16_t number = settings_metrics_port(&rest->services->settings);
     struct rest_route route = *rest__route("GET", "/api/v1/metrics");
-    route.path = node->settings.metrics_path;
+    route.path = rest->services->settings.metrics_path;
     route.access = settings_is_loopback(host) ? REST_ANYBODY : route.access;
     rest->metrics_port.only_route = route;
     if (number != 0 && address_listen(host, number, &rest->metrics_port.waiting_fd,
                                       &(struct diag){0}) != STATUS_OK) {
-        log_warning(&node->log, "node",
+        log_warning(&rest->services->log, "node",
                     "could not listen for Prometheus on %s:%u: set [metrics] listen_port, or "
                     "scrape /api/v1/metrics of the REST port",
                     host, number);
@@ -119,8 +117,8 @@ open_metrics_port(struct rest *rest)
 static enum status
 open_ports(struct rest *rest, struct diag *diag)
 {
-    const struct settings *settings = &rest->node->settings;
-    TRY(rest_reload(rest->node, diag));
+    const struct settings *settings = &rest->services->settings;
+    TRY(rest_reload(rest, diag));
     enum status status =
         address_listen(settings->server_listen_host, (uint16_t)settings->server_api_port,
                        &rest->api_port.waiting_fd, diag);
@@ -133,32 +131,35 @@ open_ports(struct rest *rest, struct diag *diag)
 }
 
 enum status
-rest_open(struct node *node, struct diag *diag)
+rest_open(struct services *services, const struct rest_modules *modules, struct rest **rest_out,
+          struct diag *diag)
 {
+    *rest_out = NULL;
     struct rest *rest = calloc(1, sizeof(*rest));
     ASSERT(rest != NULL);
-    enum status status = visitors_start(&rest->visitors, node, diag);
+    enum status status = visitors_start(&rest->visitors, services, diag);
     if (status != STATUS_OK) {
         free(rest);
         return status;
     }
-    rest->node = node;
+    rest->services = services;
+    rest->of = *modules;
     rest->api_port = rest->metrics_port = (struct rest_port){.rest = rest, .waiting_fd = -1};
-    rest->requests.burst = node->settings.server_api_requests_per_second;
+    rest->requests.burst = rest->services->settings.server_api_requests_per_second;
     rest->requests.interval_ns = 1000000000 / rest->requests.burst;
-    rest->requests.seed = node->env.seed;
+    rest->requests.seed = rest->services->env.seed;
     mutex_init(&rest->mu, LOCK_RANK_NODE);
-    local_backup_init(&rest->backup, node);
-    node->rest = rest;
+    local_backup_init(&rest->backup, services, modules->backup_sources);
+    *rest_out = rest;
     rest__write_operator_key(rest);
     return open_ports(rest, diag);
 }
 
 enum status
-rest_start(struct node *node, struct diag *diag)
+rest_start(struct rest *rest, struct diag *diag)
 {
-    TRY(serve_port(&node->rest->api_port, diag));
-    return serve_port(&node->rest->metrics_port, diag);
+    TRY(serve_port(&rest->api_port, diag));
+    return serve_port(&rest->metrics_port, diag);
 }
 
 static void
@@ -173,9 +174,8 @@ close_port(struct rest_port *port)
 }
 
 void
-rest_stop(struct node *node)
+rest_stop(struct rest *rest)
 {
-    struct rest *rest = node->rest;
     if (rest == NULL) {
         return;
     }
@@ -187,5 +187,4 @@ rest_stop(struct node *node)
     rest__certificate_unref(rest->certificate);
     mutex_deinit(&rest->mu);
     free(rest);
-    node->rest = NULL;
 }

@@ -2,10 +2,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "node/auth/throttle.h"
 #include "node/backup/local_backup.h"
-#include "node/node_internal.h"
 #include "node/rest/call.h"
+#include "node/rest/rest.h"
 #include "node/rest/visitors.h"
+#include "node/services.h"
 
 #include <microhttpd.h>
 
@@ -58,7 +60,8 @@ struct rest_port {
 };
 
 struct rest {
-    struct node *node;
+    struct services *services;
+    struct rest_modules of;
     struct rest_port api_port, metrics_port;
     struct visitors visitors;
     struct throttle requests;
@@ -117,5 +120,6 @@ unsigned rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
 
 /* ---- origin.c ---- */
 /* Why a foreign web page may have made this request, as a hint; NULL: it cannot have. */
-const char *rest__foreign_page_hint(const struct node *node, struct MHD_Connection *connection,
+const char *rest__foreign_page_hint(const struct services *services,
+                                    struct MHD_Connection *connection,
                                     const struct rest_route *route);

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/wait.h"
+#include "node/auth/login.h"
 #include "node/rest/rest_internal.h"
 
 #include <stdio.h>
@@ -42,7 +43,8 @@ check_password(struct login *login, const char *password, bool may_take_long, st
 
 /* A call that runs no SQL must not admit a role that SQL would refuse. */
 static unsigned
-check_role(struct login *login, enum rest_access access, struct diag *diag)
+check_role(struct services *services, struct login *login, enum rest_access access,
+           struct diag *diag)
 {
     if (!login->role.can_login || (access != REST_ROLE && !login->role.is_superuser)) {
         UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
@@ -51,17 +53,17 @@ check_role(struct login *login, enum rest_access access, struct diag *diag)
         return MHD_HTTP_FORBIDDEN;
     }
     return login->role.is_superuser ||
-                   sql_login_check(login->node->engine, login->waiter, login->user,
+                   sql_login_check(services->engine, login->waiter, login->user,
                                    login->database, diag) == STATUS_OK
                ? MHD_HTTP_OK
                : MHD_HTTP_FORBIDDEN;
 }
 
 static unsigned
-judge(struct login *login, const char *password, enum rest_access access, bool may_take_long,
-      struct diag *diag)
+judge(struct services *services, struct login *login, const char *password,
+      enum rest_access access, bool may_take_long, struct diag *diag)
 {
-    if (!node_has_caught_up(login->node)) { /* it would go by former passwords */
+    if (!log_waits_has_caught_up(services->log_waits)) { /* it would go by former passwords */
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "the database system is starting up"));
         return MHD_HTTP_SERVICE_UNAVAILABLE;
@@ -81,14 +83,14 @@ judge(struct login *login, const char *password, enum rest_access access, bool m
     unsigned code = login->method == AUTH_TRUST
                         ? MHD_HTTP_OK
                         : check_password(login, password, may_take_long, diag);
-    return code == MHD_HTTP_OK ? check_role(login, access, diag) : code;
+    return code == MHD_HTTP_OK ? check_role(services, login, access, diag) : code;
 }
 
 unsigned
 rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
              enum rest_access *place_out, struct diag *diag)
 {
-    struct node *node = call->node;
+    struct rest *rest = call->rest;
     char *password = NULL;
     char *named = MHD_basic_auth_get_username_password(connection, &password);
     if (named == NULL &&
@@ -101,8 +103,8 @@ rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
     snprintf(call->user, sizeof(call->user), "%s", named != NULL ? named : DEFAULT_USER);
     struct waiter waiter;
     waiter_init(&waiter);
-    struct tls *tls = node->env.tls;
-    struct login login = {.node = node,
+    struct tls *tls = rest->services->env.tls;
+    struct login login = {.logins = rest->of.logins,
                           .waiter = &waiter,
                           .service = "rest",
                           .user = call->user,
@@ -115,7 +117,8 @@ rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
         login.has_any_certificate =
             login.has_certificate || rest__has_certificate_of(tls, connection, NULL, expiry_s);
     }
-    unsigned code = judge(&login, password, call->route->access, place_out == NULL, diag);
+    unsigned code =
+        judge(call->services, &login, password, call->route->access, place_out == NULL, diag);
     call->role_id = login.role.role_id;
     if (code == MHD_HTTP_FORBIDDEN && named == NULL) {
         code = MHD_HTTP_UNAUTHORIZED; /* the client may come back as another role */

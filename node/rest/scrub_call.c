@@ -1,5 +1,6 @@
 /* scrub_call.c: an operator starts a pass of the scrubber.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/integrity/integrity.h"
 #include "node/rest/rest_internal.h"
 
 enum status
@@ -7,9 +8,10 @@ rest__scrub(struct rest_call *call, struct diag *diag)
 {
     struct cluster_state state;
     unsigned started = 0;
-    cluster_state(call->node->cluster, &state);
-    enum status status = scrub_start(call->node, &state, rest_text(call, "name", NULL),
-                                     &call->waiter, &started, diag);
+    cluster_state(call->services->cluster, &state);
+    enum status status =
+        scrub_start(call->rest->of.integrity, &state, rest_text(call, "name", NULL),
+                    &call->waiter, &started, diag);
     call->error_code = status == STATUS_NOT_FOUND ? "CLU_NODE_NOT_FOUND" : NULL;
     TRY(status);
     json_t *nodes = json_array();

@@ -6,6 +6,7 @@
 #include "node/rest/sql_session.h"
 #include "base/errors.h"
 #include "node/client/client.h"
+#include "node/client/frontend.h"
 #include "node/rest/rest_internal.h"
 #include "node/rest/sql_result.h"
 
@@ -214,36 +215,17 @@ write_statement(struct buf *out, const char *text, const json_t *params)
 
 /* ---- the session ---- */
 
-struct hand_over {
-    struct loop_call post;
-    struct rest_call *call;
-    struct stream *stream;
-};
-
-/* Lane 0. */
-static void
-accept_session(void *arg)
-{
-    struct hand_over *hand_over = arg;
-    struct rest_call *call = hand_over->call;
-    client_accept_logged_in(call->node, hand_over->stream, call->role_id);
-    waiter_wake(&call->waiter);
-}
-
 static enum status
 open_session(struct rest_call *call, struct result_builder *result, struct diag *diag)
 {
     ASSERT(call->role_id != 0);
-    struct hand_over hand_over = {.call = call};
+    struct stream *stream = NULL;
     int fd = -1;
-    TRY(net_system_pair(&call->caller_address, &hand_over.stream, &fd, diag));
+    TRY(net_system_pair(&call->caller_address, &stream, &fd, diag));
     call->session = calloc(1, sizeof(*call->session));
     ASSERT(call->session != NULL);
     call->session->fd = fd;
-    loop_call_init(&hand_over.post, accept_session, &hand_over);
-    waiter_arm(&call->waiter);
-    loop_post(call->node->lanes[0].loop, &hand_over.post); /* lanes stop after REST */
-    STATUS_IGNORED(waiter_wait_woken(&call->waiter));      /* no hook, so it cannot fail */
+    frontend_adopt(call->rest->of.frontend, stream, call->role_id, &call->waiter);
     write_startup(&call->session->out, call);
     return exchange(call, "Z", result, diag);
 }
@@ -303,7 +285,7 @@ rest_sql_close(struct rest_call *call)
 {
     struct rest_session *session = call->session;
     if (session != NULL) {
-        clients_cancel(&call->node->clients, session->pid, session->secret);
+        frontend_cancel(call->rest->of.frontend, session->pid, session->secret);
         close(session->fd);
         buf_deinit(&session->in);
         buf_deinit(&session->out);

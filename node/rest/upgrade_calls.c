@@ -28,13 +28,13 @@ rest__upgrade_node(struct rest_call *call, struct diag *diag)
         return STATUS_INVALID;
     }
     if (request.version != release_running()->version) {
-        TRY(upgrade_restart(call->node, &request, diag));
+        TRY(upgrade_restart(call->rest->of.upgrade, &request, diag));
         outcome = request.dry_run ? "can restart as" : "restarts as";
     }
     call->answer =
         json_pack("{s:o}", "message",
-                  json_sprintf("node \"%s\" %s RustyDB %s", call->node->settings.instance_name,
-                               outcome, version));
+                  json_sprintf("node \"%s\" %s RustyDB %s",
+                               call->services->settings.instance_name, outcome, version));
     return STATUS_OK;
 }
 
@@ -43,8 +43,8 @@ rest__finalize(struct rest_call *call, struct diag *diag)
 {
     struct upgrade_request request = request_of(call, release_running()->version);
     struct release_text version = release_text(request.version);
-    uint32_t before = pages_versions(store_pages(call->node->store)).cluster;
-    TRY(upgrade_finalize(call->node, &request, diag));
+    uint32_t before = pages_versions(store_pages(call->services->store)).cluster;
+    TRY(upgrade_finalize(call->rest->of.upgrade, &request, diag));
     json_t *message = before == request.version
                           ? json_sprintf("the cluster version is %s already", version.text)
                           : json_sprintf("the cluster version %s %s, with no rollback to %s",

@@ -15,14 +15,14 @@ static_assert(KEY_HOLDER_PLACES + 2 * LOGIN_PLACES < VISITORS_MAX, "probes need 
 static int64_t
 now_ns(const struct visitors *visitors)
 {
-    return clock_monotonic_ns(visitors->node->env.clock);
+    return clock_monotonic_ns(visitors->services->env.clock);
 }
 
 static int64_t
 next_deadline_ns(const struct visitors *visitors)
 {
     return now_ns(visitors) +
-           visitors->node->settings.server_authentication_timeout_ms * 1000000;
+           visitors->services->settings.server_authentication_timeout_ms * 1000000;
 }
 
 /* MHD notices, and closes the connection. */
@@ -164,9 +164,9 @@ visitors_end_call(struct visitors *visitors, struct visitor *visitor)
 /* ---- life ---- */
 
 enum status
-visitors_start(struct visitors *visitors, struct node *node, struct diag *diag)
+visitors_start(struct visitors *visitors, struct services *services, struct diag *diag)
 {
-    *visitors = (struct visitors){.node = node};
+    *visitors = (struct visitors){.services = services};
     mutex_init(&visitors->mu, LOCK_RANK_NODE);
     cond_init(&visitors->stops);
     list_init(&visitors->list);

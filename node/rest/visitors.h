@@ -22,7 +22,7 @@
 
 enum rest_access { REST_ANYBODY, REST_KEY_HOLDER, REST_ROLE, REST_SUPERUSER };
 
-struct node;
+struct services;
 struct rest_call;
 
 /* An open connection; MHD's socket context. */
@@ -41,7 +41,7 @@ struct visitor {
 };
 
 struct visitors {
-    struct node *node;
+    struct services *services;
     struct thread watch;
     atomic_uint running_count; /* calls that have a thread; raised under mu */
     struct mutex mu;           /* guards all below */
@@ -50,7 +50,7 @@ struct visitors {
     bool stopping;
 };
 
-MUST_CHECK enum status visitors_start(struct visitors *visitors, struct node *node,
+MUST_CHECK enum status visitors_start(struct visitors *visitors, struct services *services,
                                       struct diag *diag);
 /* Cancels the calls that run, and waits for them. No call gets a place afterwards. */
 void visitors_stop(struct visitors *visitors);

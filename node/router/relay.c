@@ -8,7 +8,6 @@
 #include "base/tls.h"
 #include "cluster/transport/proof.h"
 #include "node/certificate.h"
-#include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 
 #include <stdio.h>
@@ -157,7 +156,7 @@ with_tls(const struct relay *relay, struct stream *stream)
     struct tls_start start = {.callee = relay->callee.name,
                               .greeting = slice_make(request, sizeof(request)),
                               .consent = 'S'};
-    return tls_wrap(relay->client->node->env.tls, stream, &start);
+    return tls_wrap(relay->client->services->env.tls, stream, &start);
 }
 
 /* net_connect_fn. */
@@ -206,7 +205,7 @@ relay_connect(void *arg)
     relay->connect_pending = true;
     mutex_unlock(&relay->mu);
     enum status status =
-        net_connect(client->node->env.net, client->lane->loop, relay->callee.host,
+        net_connect(client->services->env.net, client->lane->loop, relay->callee.host,
                     relay->callee.sql_port, relay_connected, relay, NULL);
     if (status != STATUS_OK) {
         mutex_lock(&relay->mu);
@@ -320,7 +319,7 @@ patience_ended(struct relay *relay, enum status status, struct diag *diag)
     }
     enum status reported =
         diag_fail(diag, status, SQLSTATE_CANNOT_CONNECT_NOW, "no primary could be reached");
-    certificate_explain_isolation(relay->client->node, diag);
+    certificate_explain_isolation(relay->client->services, diag);
     mutex_lock(&relay->mu);
     if (relay->tls_failure != NULL) {
         diag_detail(diag, "TLS with node \"%s\" failed: %s.", relay->callee.name,
@@ -403,23 +402,23 @@ take_message(struct relay *relay, struct buf *message_out)
 static int64_t
 now(const struct relay *relay)
 {
-    return clock_monotonic_ns(relay->client->node->env.clock);
+    return clock_monotonic_ns(relay->client->services->env.clock);
 }
 
 /* Another node leads, as far as this one knows. */
 static bool
 primary_moved(const struct relay *relay)
 {
-    uint64_t leader_id = cluster_leader_id(relay->client->node->cluster);
+    uint64_t leader_id = cluster_leader_id(relay->client->services->cluster);
     return leader_id != 0 && leader_id != relay->primary_id;
 }
 
 static int64_t
 primary_silent_ns(const struct relay *relay)
 {
-    struct node *node = relay->client->node;
+    struct services *services = relay->client->services;
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
+    cluster_state(services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         if (state.members[i].member.id == relay->primary_id) {
             return now(relay) - state.members[i].heard_ns;
@@ -437,7 +436,7 @@ is_given_up(struct relay *relay, enum relay_wait wait)
     if (wait == RELAY_WAIT_LINK) {
         return primary_moved(relay) || now(relay) >= relay->attempt_end_ns;
     }
-    if (cluster_leader_id(relay->client->node->cluster) == relay->primary_id) {
+    if (cluster_leader_id(relay->client->services->cluster) == relay->primary_id) {
         relay->deposed_ns = 0;
         return false;
     }
@@ -495,7 +494,7 @@ send_startup(struct relay *relay)
     wire_cstring(&packet, "database");
     wire_cstring(&packet, client->database);
     wire_cstring(&packet, "rustydb.relay");
-    snprintf(id, sizeof(id), "%llu %u %u %s", (unsigned long long)client->node->identity.id,
+    snprintf(id, sizeof(id), "%llu %u %u %s", (unsigned long long)client->services->identity.id,
              client->role_id, client->pid, client->peer);
     wire_cstring(&packet, id);
     wire_cstring(&packet, "_pq_.rustydb.tls"); /* an older node ignores names with _pq_. */
@@ -522,8 +521,9 @@ static void
 send_proof(struct relay *relay, const uint8_t *challenge)
 {
     struct client *client = relay->client;
-    struct proof_talk talk = {
-        .secret = client->node->secret, .caller = client->user, .listener = relay->callee.name};
+    struct proof_talk talk = {.secret = client->services->secret,
+                              .caller = client->user,
+                              .listener = relay->callee.name};
     uint8_t message[HEADER_BYTES + PROOF_BYTES] = {'p'};
     put_be32(message + 1, sizeof(message) - 1);
     memcpy(talk.challenge, challenge, PROOF_BYTES);
@@ -665,7 +665,7 @@ try_link(struct relay *relay, struct diag *diag)
 {
     struct cluster_state state;
     const struct member_state *primary = NULL;
-    cluster_state(relay->client->node->cluster, &state);
+    cluster_state(relay->client->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         if (state.leader_id != 0 && state.members[i].member.id == state.leader_id) {
             primary = &state.members[i];
@@ -675,7 +675,7 @@ try_link(struct relay *relay, struct diag *diag)
         return STATUS_NOT_FOUND;
     }
     if (primary->self) {
-        return node_is_primary(relay->client->node) ? STATUS_AGAIN : STATUS_NOT_FOUND;
+        return role_is_primary(relay->client->services->role) ? STATUS_AGAIN : STATUS_NOT_FOUND;
     }
     relay->primary_id = state.leader_id;
     send_startup(relay);
@@ -713,7 +713,7 @@ relay_ask_primary(void *arg, const char *query, bool may_connect, int64_t *numbe
     struct buf message = BUF_EMPTY;
     struct diag diag = {0};
     bool has_number = false;
-    relay->attempt_end_ns = now(relay) + RELAY_PATIENCE_NS;
+    relay->attempt_end_ns = now(relay) + PRIMARY_TIMEOUT_NS;
     enum status status = prime(relay, &diag);
     if (status == STATUS_OK) {
         relay__note_own_query(relay, true);
@@ -834,7 +834,7 @@ relay_ready_link(struct relay *relay, int64_t deadline_ns, struct diag *diag)
         if (status == STATUS_INVALID) {
             return diag_fail(diag, status, reason.sqlstate, "%s", reason.message);
         }
-        if (is_first && certificate_objection(relay->client->node) != NULL) {
+        if (is_first && certificate_objection(relay->client->services) != NULL) {
             return patience_ended(relay, STATUS_TIMEOUT, diag); /* waiting would not help */
         }
         TRY(relay_rest(relay, deadline_ns, diag));

@@ -12,7 +12,7 @@
  *                      <-> relay_there.c (a unit's fate) <-> relay.c (the connection)
  * Owns:     the connection to the primary; texts of prepared statements and SETs.
  * Thread:   "runner" functions by the client's runner; the connection itself by its lane.
- * Fails:    57P03 when there is no primary in RELAY_PATIENCE_NS.
+ * Fails:    57P03 when there is no primary in PRIMARY_TIMEOUT_NS.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -25,7 +25,6 @@ struct sql_prepared;
 /* A session for another node's router found itself on a replica: "ask the new primary". Goes
  * between nodes only. */
 #define SQLSTATE_NOT_PRIMARY "RN001"
-#define RELAY_PATIENCE_NS ((int64_t)9500 * 1000 * 1000) /* the client has its answer in 10 s */
 
 /* Runner: is this message the router's business? False: it runs here. */
 bool relay_takes(struct client *client, const struct wire_message *message);

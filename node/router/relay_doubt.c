@@ -5,7 +5,6 @@
  * which it cannot come any more (rule 4). A replacement for a primary that ended takes a
  * fraction of a second.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 #include "proto/ids.h"
 
@@ -35,7 +34,7 @@ relay__has_one_commit(struct slice unit, enum sql_txn_status block, unsigned sai
 enum txn_outcome
 relay__outcome(struct relay *relay, enum sql_txn_status block)
 {
-    struct node *node = relay->client->node;
+    struct services *services = relay->client->services;
     struct gtid gtid;
     struct diag diag = {0};
     if (relay->gtid[0] == '\0') { /* a block that has written nothing has nothing to lose */
@@ -45,7 +44,7 @@ relay__outcome(struct relay *relay, enum sql_txn_status block)
         return OUTCOME_UNKNOWN;
     }
     enum txn_outcome outcome = OUTCOME_IN_PROGRESS;
-    while ((outcome = store_txn_outcome(node->store, gtid)) == OUTCOME_IN_PROGRESS &&
+    while ((outcome = store_txn_outcome(services->store, gtid)) == OUTCOME_IN_PROGRESS &&
            relay_rest(relay, relay->patience_end_ns, &diag) == STATUS_OK) {
     }
     return outcome;

@@ -5,7 +5,6 @@
  * because another node might not give the rest of the same rows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
-#include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 
 struct bound_portal {

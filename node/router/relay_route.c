@@ -7,7 +7,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/memory.h"
-#include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 
 #include <stdio.h>
@@ -221,7 +220,7 @@ query_goes_there(struct client *client)
 bool
 relay_takes(struct client *client, const struct wire_message *message)
 {
-    bool primary = node_is_primary(client->node);
+    bool primary = role_is_primary(client->services->role);
     char type = message->type;
     if (client->is_relayed) {
         return !primary && client->state == CLIENT_IDLE && refuse_as_replica(client, message);
@@ -275,8 +274,9 @@ static const char *
 chained_block(struct client *client)
 {
     const char *begin = client->rolled_back ? sql_block_begin_statement(client->session) : NULL;
-    return begin != NULL && !client->is_relayed && !node_is_primary(client->node) ? begin
-                                                                                  : NULL;
+    return begin != NULL && !client->is_relayed && !role_is_primary(client->services->role)
+               ? begin
+               : NULL;
 }
 
 void
@@ -284,7 +284,7 @@ relay_move_chained_block(struct client *client)
 {
     const char *begin = chained_block(client);
     if (begin != NULL && client->state == CLIENT_IDLE && !relay_in_block(client) &&
-        cluster_leader_id(client->node->cluster) != 0 &&
+        cluster_leader_id(client->services->cluster) != 0 &&
         relay__begin_there(relay_of(client), begin)) {
         UNUSED(relay__run_quietly(client, "ROLLBACK"));
     }
@@ -373,7 +373,7 @@ enum status
 relay_run_refused(struct client *client, const char *text, struct diag *diag)
 {
     struct relay *relay = relay_of(client);
-    if (cluster_leader_id(client->node->cluster) == client->node->identity.id) {
+    if (cluster_leader_id(client->services->cluster) == client->services->identity.id) {
         /* It leads again and is about to take writes: not at once, or the text would be
          * refused again and again until then. */
         TRY(relay_rest(relay, INT64_MAX, diag));
@@ -585,7 +585,7 @@ relay_tell_position(struct client *client)
         return;
     }
     char gtid[GTID_TEXT_MAX];
-    tell_number(client, "rustydb.position", store_applied_index(client->node->store));
+    tell_number(client, "rustydb.position", store_applied_index(client->services->store));
     int64_t idle_ns = sql_idle_in_transaction_timeout_ns(client->session);
     if (idle_ns != client->idle_timeout_told_ns && block_is_here(client)) {
         client->idle_timeout_told_ns = idle_ns;

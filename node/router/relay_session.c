@@ -9,7 +9,6 @@
  * the session there knows: there are as many as there are names.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
-#include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 
 #include <stdlib.h>

@@ -6,7 +6,6 @@
  * placeholder, because the real text may have become invalid.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
-#include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 
 struct relay_statement *
@@ -110,7 +109,7 @@ relay_note_message(struct client *client, const struct wire_message *message)
     /* A primary does not pay for a copy of each unnamed statement. */
     const char *name = relay__statement_named(message);
     bool counts = client->state == CLIENT_IDLE && name != NULL &&
-                  (name[0] != '\0' || !node_is_primary(client->node));
+                  (name[0] != '\0' || !role_is_primary(client->services->role));
     if (counts || client->relay != NULL) {
         relay__note_message(relay_of(client), message, false, counts);
     }

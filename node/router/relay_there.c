@@ -10,7 +10,6 @@
  *                   +-----> told:  40001, or 08007 where a commit may have gone through
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 
 #include <limits.h>
@@ -181,16 +180,6 @@ message_is(const struct buf *message, const char *name)
     return strcmp((const char *)message->data + 5, name) == 0;
 }
 
-/* What a session here has seen or written on the primary, every session here sees from now on:
- * applications spread their work over a pool of them. */
-static void
-note_position(struct node *node, uint64_t index)
-{
-    uint64_t known = atomic_load(&node->seen_index);
-    while (known < index && !atomic_compare_exchange_weak(&node->seen_index, &known, index)) {
-    }
-}
-
 /* ParameterStatus. The client hears of settings only before a ReadyForQuery, because earlier
  * answers of a unit may be taken back. */
 static void
@@ -198,7 +187,7 @@ take_parameter(struct relay *relay, const struct buf *message)
 {
     const char *value = strchr((const char *)message->data + 5, '\0') + 1;
     if (message_is(message, "rustydb.position")) {
-        note_position(relay->client->node, strtoull(value, NULL, 10));
+        log_waits_note_seen(relay->client->services->log_waits, strtoull(value, NULL, 10));
     } else if (message_is(message, "rustydb.gtid")) {
         snprintf(relay->gtid, sizeof(relay->gtid), "%s", value);
     } else if (message_is(message, "rustydb.roles")) {
@@ -340,7 +329,7 @@ static enum status
 pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
 {
     struct buf message = BUF_EMPTY;
-    struct clock *clock = relay->client->node->env.clock;
+    struct clock *clock = relay->client->services->env.clock;
     int64_t sent_ns = clock_monotonic_ns(clock);
     enum status status = STATUS_OK;
     while (status == STATUS_OK && !attempt->ended) {
@@ -361,7 +350,7 @@ pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
     buf_deinit(&message);
     /* If the primary is lost, the client's 10 s began when it may have gone. */
     relay->patience_end_ns =
-        MAX(sent_ns, clock_monotonic_ns(clock) - NOTICE_NS) + RELAY_PATIENCE_NS;
+        MAX(sent_ns, clock_monotonic_ns(clock) - NOTICE_NS) + PRIMARY_TIMEOUT_NS;
     return status;
 }
 

@@ -1,7 +1,6 @@
 /* relay_unit.c: reads the messages of a unit without running them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
-#include "node/node_internal.h"
 #include "node/router/relay_internal.h"
 
 bool

@@ -4,9 +4,9 @@
 #include "node/views/views.h"
 
 static enum status
-no_rows(void *node, struct view_writer *out)
+no_rows(void *services, struct view_writer *out)
 {
-    UNUSED(node);
+    UNUSED(services);
     UNUSED(out);
     return STATUS_OK;
 }
@@ -58,9 +58,9 @@ const struct view_definition prepared_xacts_view = {
 };
 
 static enum status
-null_row(void *node, struct view_writer *out)
+null_row(void *services, struct view_writer *out)
 {
-    UNUSED(node);
+    UNUSED(services);
     view_put_nulls(out, out->table->column_count);
     return STATUS_OK;
 }

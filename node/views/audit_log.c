@@ -8,14 +8,15 @@
 #define TAIL_BYTES ((uint64_t)4 << 20)
 
 static enum status
-read_tail(struct node *node, struct sql_context *cx, struct slice *text_out)
+read_tail(struct services *services, struct sql_context *cx, struct slice *text_out)
 {
-    const char *path = arena_printf(cx->arena, "%s/audit.log", node->settings.paths_logs_dir);
+    const char *path =
+        arena_printf(cx->arena, "%s/audit.log", services->settings.paths_logs_dir);
     struct vfs_file *file = NULL;
     uint64_t file_size = 0;
     size_t size = 0;
     TRY(waiter_before_io(cx->diag));
-    TRY(vfs_open(node->env.vfs, path, VFS_READ, &file, cx->diag));
+    TRY(vfs_open(services->env.vfs, path, VFS_READ, &file, cx->diag));
     enum status status = vfs_size(file, &file_size, cx->diag);
     size_t wanted = (size_t)MIN(file_size, TAIL_BYTES);
     char *text = arena_alloc(cx->arena, wanted + 1);
@@ -47,11 +48,11 @@ put_line(struct view_writer *out, const uint8_t *line, size_t size)
 static enum status
 event_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct services *services = arg;
     struct slice text = slice_make("", 0);
     TRY(access_require_attribute(out->cx, ROLE_SUPERUSER,
                                  "must be a superuser to read the audit log"));
-    TRY(node->audit == NULL ? STATUS_OK : read_tail(node, out->cx, &text));
+    TRY(services->audit == NULL ? STATUS_OK : read_tail(services, out->cx, &text));
     const uint8_t *line = text.data, *end;
     while ((end = memchr(line, '\n', text.size - (size_t)(line - text.data))) != NULL) {
         put_line(out, line, (size_t)(end - line));

@@ -37,9 +37,9 @@ put_table(void *out, struct sql_context *cx, const struct table_def *table)
 }
 
 static enum status
-table_rows(void *node, struct view_writer *out)
+table_rows(void *services, struct view_writer *out)
 {
-    UNUSED(node);
+    UNUSED(services);
     return catalog_each_table(out->cx, put_table, out);
 }
 
@@ -63,9 +63,9 @@ put_indexes(void *out, struct sql_context *cx, const struct table_def *table)
 }
 
 static enum status
-index_rows(void *node, struct view_writer *out)
+index_rows(void *services, struct view_writer *out)
 {
-    UNUSED(node);
+    UNUSED(services);
     return catalog_each_table(out->cx, put_indexes, out);
 }
 

@@ -1,14 +1,14 @@
 /* instance.c: views of this node: its configuration, and other forms of what is measured.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/auth/login.h"
 #include "node/views/views.h"
 
 static enum status
 configuration_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
-    struct settings settings = node->settings;
+    struct logins *logins = arg;
+    struct settings settings = logins_settings(logins, out->cx->arena);
     struct buf text = BUF_EMPTY;
-    settings.auth_rules = logins_rule_lines(&node->logins, out->cx->arena);
     settings_list(&settings, &text);
     buf_u8(&text, 0);
     for (char *rest = (char *)text.data, *value; (value = strsep(&rest, "\n")) != NULL;) {

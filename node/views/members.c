@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 #include "base/tls.h"
+#include "node/integrity/integrity.h"
 #include "node/views/views.h"
 
 #include <inttypes.h>
@@ -23,10 +24,10 @@ struct view_of_member {
 };
 
 static struct view_of_member
-look_at(struct node *node, const struct cluster_state *cluster, unsigned member_no)
+look_at(struct services *services, const struct cluster_state *cluster, unsigned member_no)
 {
     const struct member_state *state = &cluster->members[member_no];
-    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    int64_t now_ns = clock_monotonic_ns(services->env.clock);
     struct view_of_member view = {.state = state};
     view.primary = cluster->leader_id != 0 && state->member.id == cluster->leader_id;
     view.heard = member_is_reached(state, now_ns);
@@ -34,8 +35,9 @@ look_at(struct node *node, const struct cluster_state *cluster, unsigned member_
     view.lag_known = state->due_ns != 0;
     if (!view.lag_known && !view.heard && state->member.id != 0) {
         /* It was away already when this node started, for example. This is a lower bound. */
-        view.lag_seconds = MIN(view.lag_seconds,
-                               (double)(now_ns - MAX(node->started_ns, state->heard_ns)) / 1e9);
+        view.lag_seconds =
+            MIN(view.lag_seconds,
+                (double)(now_ns - MAX(services->started_ns, state->heard_ns)) / 1e9);
         view.lag_known = true;
     }
     view.lag_bytes = -1;
@@ -44,22 +46,23 @@ look_at(struct node *node, const struct cluster_state *cluster, unsigned member_
 
 /* As look_at(), with lag_bytes, which needs the log's lock. */
 static struct view_of_member
-measure(struct node *node, const struct cluster_state *cluster, unsigned member_no)
+measure(struct services *services, const struct cluster_state *cluster, unsigned member_no)
 {
-    struct view_of_member view = look_at(node, cluster, member_no);
+    struct view_of_member view = look_at(services, cluster, member_no);
     if (view.state->log_index != 0) {
-        view.lag_bytes = (int64_t)cluster_log_bytes_after(node->cluster, view.state->log_index);
+        view.lag_bytes =
+            (int64_t)cluster_log_bytes_after(services->cluster, view.state->log_index);
     }
     return view;
 }
 
 void
-node_worst_lag(struct node *node, const struct cluster_state *cluster, double *seconds_out,
-               double *bytes_out)
+worst_lag(struct services *services, const struct cluster_state *cluster, double *seconds_out,
+          double *bytes_out)
 {
     *seconds_out = *bytes_out = 0;
     for (unsigned i = 0; i < cluster->member_count; i++) {
-        struct view_of_member view = measure(node, cluster, i);
+        struct view_of_member view = measure(services, cluster, i);
         if (!view.primary) {
             *seconds_out = MAX(*seconds_out, view.lag_known ? view.lag_seconds : 0);
             *bytes_out = MAX(*bytes_out, (double)view.lag_bytes);
@@ -89,20 +92,21 @@ health(const struct view_of_member *view, const struct cluster_state *cluster)
 }
 
 const char *
-node_member_health(struct node *node, const struct cluster_state *cluster, unsigned member_no)
+member_health_of(struct services *services, const struct cluster_state *cluster,
+                 unsigned member_no)
 {
-    struct view_of_member view = look_at(node, cluster, member_no);
+    struct view_of_member view = look_at(services, cluster, member_no);
     return health(&view, cluster);
 }
 
 const char *
-node_own_health(struct node *node)
+own_health(struct services *services)
 {
     struct cluster_state cluster;
-    cluster_state(node->cluster, &cluster);
+    cluster_state(services->cluster, &cluster);
     for (unsigned i = 0; i < cluster.member_count; i++) {
         if (cluster.members[i].self) {
-            return node_member_health(node, &cluster, i);
+            return member_health_of(services, &cluster, i);
         }
     }
     return "degraded"; /* no member yet */
@@ -116,15 +120,15 @@ by_name(const void *a, const void *b)
 }
 
 static enum status
-member_rows(struct node *node, struct view_writer *out, bool standbys_only,
+member_rows(struct services *services, struct view_writer *out, bool standbys_only,
             void (*fill)(struct view_writer *out, const struct view_of_member *view,
                          const struct cluster_state *cluster))
 {
     struct cluster_state *cluster = arena_new(out->cx->arena, struct cluster_state);
-    cluster_state(node->cluster, cluster);
+    cluster_state(services->cluster, cluster);
     qsort(cluster->members, cluster->member_count, sizeof(cluster->members[0]), by_name);
     for (unsigned i = 0; i < cluster->member_count; i++) {
-        struct view_of_member view = measure(node, cluster, i);
+        struct view_of_member view = measure(services, cluster, i);
         if (!standbys_only || !view.primary) {
             fill(out, &view, cluster);
         }
@@ -168,9 +172,9 @@ fill_cluster_node(struct view_writer *out, const struct view_of_member *view,
 }
 
 static enum status
-cluster_nodes_rows(void *node, struct view_writer *out)
+cluster_nodes_rows(void *services, struct view_writer *out)
 {
-    return member_rows(node, out, false, fill_cluster_node);
+    return member_rows(services, out, false, fill_cluster_node);
 }
 
 /* Each member, as this node sees it. `replication_lag_seconds` is the `lag_seconds` of
@@ -212,9 +216,9 @@ fill_replication_status(struct view_writer *out, const struct view_of_member *vi
 }
 
 static enum status
-replication_status_rows(void *node, struct view_writer *out)
+replication_status_rows(void *services, struct view_writer *out)
 {
-    return member_rows(node, out, true, fill_replication_status);
+    return member_rows(services, out, true, fill_replication_status);
 }
 
 /* Each standby, as this node sees it. `lag_seconds` is for how long it has not applied what was
@@ -239,9 +243,9 @@ fill_replication_lag(struct view_writer *out, const struct view_of_member *view,
 }
 
 static enum status
-replication_lag_rows(void *node, struct view_writer *out)
+replication_lag_rows(void *services, struct view_writer *out)
 {
-    return member_rows(node, out, true, fill_replication_lag);
+    return member_rows(services, out, true, fill_replication_lag);
 }
 
 /* A part of `v$replication_status`, with other names. */
@@ -281,11 +285,11 @@ put_lsn(struct view_writer *out, uint64_t index)
 static enum status
 wal_receiver_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct services *services = arg;
     struct cluster_state *cluster = arena_new(out->cx->arena, struct cluster_state);
-    cluster_state(node->cluster, cluster);
+    cluster_state(services->cluster, cluster);
     for (unsigned i = 0; i < cluster->member_count; i++) {
-        struct view_of_member sender = look_at(node, cluster, i);
+        struct view_of_member sender = look_at(services, cluster, i);
         if (sender.primary && sender.heard && !sender.state->self) {
             view_put_null(out);
             view_put_text(out, "streaming");

@@ -59,17 +59,17 @@ const struct view_definition user_privileges_view = {
 static enum status
 encryption_rows(void *arg, struct view_writer *out)
 {
-    const struct node *node = arg;
-    const struct cipher *cipher = node->env.cipher;
-    struct tls *tls = node->env.tls;
-    view_put_text(out, node->settings.instance_name);
+    const struct services *services = arg;
+    const struct cipher *cipher = services->env.cipher;
+    struct tls *tls = services->env.tls;
+    view_put_text(out, services->settings.instance_name);
     view_put_bool(out, cipher != NULL);
     view_put_text(out, cipher == NULL ? NULL : "AES-256-XTS");
     view_put_text(out, cipher == NULL
                            ? NULL
                            : arena_printf(out->cx->arena, "%08x", cipher_key_id(cipher)));
     view_put_bool(out, tls != NULL);
-    view_put_text(out, tls == NULL ? NULL : node->settings.tls_min_version);
+    view_put_text(out, tls == NULL ? NULL : services->settings.tls_min_version);
     view_put_time(out, tls == NULL ? 0 : tls_expiry_s(tls) * 1000000);
     return STATUS_OK;
 }

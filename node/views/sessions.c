@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/views/views.h"
 #include "sql/catalog/access.h"
+#include "sql/monitor.h"
 
 /* For a column of type int4; 0 is NULL. */
 static void
@@ -73,14 +74,14 @@ struct listed_session {
 };
 
 static enum status
-each_session(struct node *node, struct view_writer *out,
+each_session(struct services *services, struct view_writer *out,
              void (*put)(struct view_writer *out, const struct listed_session *listed))
 {
     struct cluster_state cluster;
     struct buf list = BUF_EMPTY;
     enum status status = STATUS_OK;
-    cluster_state(node->cluster, &cluster);
-    sql_list_sessions(node->engine, &list);
+    cluster_state(services->cluster, &cluster);
+    sql_list_sessions(services->engine, &list);
     const struct session_report *sessions = (const void *)list.data;
     for (size_t i = 0; status == STATUS_OK && i < list.size / sizeof(*sessions); i++) {
         uint64_t router_id = sessions[i].router_id;
@@ -115,9 +116,9 @@ put_session(struct view_writer *out, const struct listed_session *listed)
 }
 
 static enum status
-session_rows(void *node, struct view_writer *out)
+session_rows(void *services, struct view_writer *out)
 {
-    return each_session(node, out, put_session);
+    return each_session(services, out, put_session);
 }
 
 /* The source of `pg_stat_activity` and `v$active_sessions`. */
@@ -147,9 +148,9 @@ put_tls(struct view_writer *out, const struct listed_session *listed)
 }
 
 static enum status
-tls_rows(void *node, struct view_writer *out)
+tls_rows(void *services, struct view_writer *out)
 {
-    return each_session(node, out, put_tls);
+    return each_session(services, out, put_tls);
 }
 
 /* PostgreSQL's view, for the sessions of this node. A session that serves the client of a
@@ -198,9 +199,9 @@ put_copy(struct view_writer *out, const struct listed_session *listed)
 }
 
 static enum status
-copy_rows(void *node, struct view_writer *out)
+copy_rows(void *services, struct view_writer *out)
 {
-    return each_session(node, out, put_copy);
+    return each_session(services, out, put_copy);
 }
 
 /* PostgreSQL's view: each COPY that runs on this node. That of a replica's client runs on the
@@ -247,9 +248,9 @@ put_lock(struct view_writer *out, const struct lock_report *lock)
 static enum status
 lock_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct services *services = arg;
     struct buf list = BUF_EMPTY;
-    sql_list_locks(node->engine, &list);
+    sql_list_locks(services->engine, &list);
     const struct lock_report *locks = (const void *)list.data;
     for (size_t i = 0; i < list.size / sizeof(*locks); i++) {
         put_lock(out, &locks[i]);

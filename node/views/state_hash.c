@@ -1,17 +1,18 @@
 /* state_hash.c: v$state_hash: every member's hash at one position of the log.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/state_hashes.h"
 #include "node/views/views.h"
 
 #include <inttypes.h>
 
 static enum status
-state_hash_rows(void *node, struct view_writer *out)
+state_hash_rows(void *hashes, struct view_writer *out)
 {
     struct sql_context *cx = out->cx;
     struct member_hash members[CLUSTER_MEMBERS_MAX];
     unsigned count = 0;
     uint64_t position = 0;
-    TRY(state_hashes_ask(node, txn_waiter(cx->txn), members, &count, &position, cx->diag));
+    TRY(state_hashes_ask(hashes, txn_waiter(cx->txn), members, &count, &position, cx->diag));
     for (unsigned i = 0; i < count; i++) {
         const char *hex = arena_printf(cx->arena, "%016" PRIx64 "%016" PRIx64,
                                        members[i].hash.high, members[i].hash.low);

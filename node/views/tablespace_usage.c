@@ -2,13 +2,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/views/views.h"
 #include "sql/catalog/tablespaces.h"
+#include "storage/page/tablespaces.h"
 
 #include <math.h>
 
 /* `info` NULL: the tablespace has no folder here. `name` NULL: it was dropped. */
 static void
-put_row(struct node *node, struct view_writer *out, const char *name, const char *location,
-        const struct tablespace_info *info)
+put_row(struct services *services, struct view_writer *out, const char *name,
+        const char *location, const struct tablespace_info *info)
 {
     bool knows_room = info != NULL && info->free_bytes != UINT64_MAX;
     bool is_missing = info == NULL || (!knows_room && info->id != TABLESPACE_DEFAULT);
@@ -27,29 +28,29 @@ put_row(struct node *node, struct view_writer *out, const char *name, const char
                                           : "online");
     view_put_text(out, location);
     view_put_text(out, info != NULL ? info->folder.text : NULL);
-    view_put_text(out, node->settings.instance_name);
+    view_put_text(out, services->settings.instance_name);
 }
 
 static enum status
 tablespace_usage_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
-    struct pages *pages = store_pages(node->store);
+    struct services *services = arg;
+    struct pages *pages = store_pages(services->store);
     struct tablespace_list listed;
     struct tablespace_info *here =
         arena_array(out->cx->arena, struct tablespace_info, TABLESPACES_MAX + 1);
     TRY(catalog_tablespaces(out->cx, &listed));
     unsigned count = pages_tablespaces(pages, here);
-    put_row(node, out, listed.items[0].name, "", &here[0]);
+    put_row(services, out, listed.items[0].name, "", &here[0]);
     for (unsigned i = 1; i < count; i++) {
         const struct tablespace_def *known;
         TRY(catalog_find_tablespace(out->cx, NULL, here[i].id, &known));
         struct folder_path location = folder_location(&here[i].folder);
-        put_row(node, out, known != NULL ? known->name : NULL, location.text, &here[i]);
+        put_row(services, out, known != NULL ? known->name : NULL, location.text, &here[i]);
     }
     for (unsigned i = TABLESPACES_BUILTIN; i < listed.count; i++) {
         if (!pages_tablespace(pages, listed.items[i].id, &here[0])) {
-            put_row(node, out, listed.items[i].name, listed.items[i].location, NULL);
+            put_row(services, out, listed.items[i].name, listed.items[i].location, NULL);
         }
     }
     return STATUS_OK;

@@ -127,7 +127,7 @@ view_of_host(const struct table_def *table, struct sql_context *cx, struct value
     struct view_writer out = {.cx = cx, .table = table};
     TRY(view->for_monitors ? require_monitor(cx, table->name) : STATUS_OK);
     view_rows_init(&out.rows, table, cx);
-    TRY(view->rows(cx->host_arg, &out));
+    TRY(view->rows(cx->host->view_owner(cx->host_arg, view), &out));
     ASSERT(out.column_no == 0);
     return view_rows_give(&out.rows, values_out, row_count_out);
 }

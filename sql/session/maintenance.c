@@ -29,7 +29,7 @@ maintenance_begin(struct maintenance *m, const char *operation, const char *targ
                                         .stage_count = stage_count,
                                         .session_no = session->session_no,
                                         .waiter = session->waiter};
-    return ops_of(m)->begin(session->cx.host_arg, &request, &m->job, session->cx.diag);
+    return ops_of(m)->begin(session->cx.host->jobs_arg, &request, &m->job, session->cx.diag);
 }
 
 enum status

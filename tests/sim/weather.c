@@ -2,6 +2,7 @@
 #include "tests/sim/simulation_internal.h"
 
 #include "node/node_internal.h"
+#include "node/switchover.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -253,8 +254,8 @@ hand_over(void *arg)
     struct handover *handover = arg;
     char report[200];
     struct diag diag = {0};
-    if (switchover_run(handover->node, &handover->request, report, sizeof(report), &diag) ==
-        STATUS_OK) {
+    if (switchover_run(handover->node->switchover, &handover->request, report, sizeof(report),
+                       &diag) == STATUS_OK) {
         handover->simulation->result->switchover_count++;
     }
     handover->member->busy = false;

@@ -2,6 +2,7 @@
 #include "tests/world/sim_errand.h"
 #include "node/node_internal.h"
 #include "node/operate/upgrade.h"
+#include "node/switchover.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -30,7 +31,8 @@ switch_over(struct sim_errand *errand)
     char report[200];
     snprintf(request.from, sizeof(request.from), "n%u", errand->member->number + 1);
     snprintf(request.to, sizeof(request.to), "%s", errand->change.member.name);
-    return switchover_run(errand->node, &request, report, sizeof(report), &errand->diag);
+    return switchover_run(errand->node->switchover, &request, report, sizeof(report),
+                          &errand->diag);
 }
 
 static enum status
@@ -41,7 +43,7 @@ upgrade(struct sim_errand *errand, struct waiter *waiter)
                                       .caller_installs = true,
                                       .user = "operator",
                                       .waiter = waiter};
-    TRY(upgrade_restart(errand->node, &request, &errand->diag));
+    TRY(upgrade_restart(errand->node->upgrade, &request, &errand->diag));
     errand->member->release = errand->release;
     return STATUS_OK;
 }
@@ -51,7 +53,7 @@ finalize(struct sim_errand *errand, struct waiter *waiter)
 {
     struct upgrade_request request = {
         .version = release_running()->version, .user = "operator", .waiter = waiter};
-    return upgrade_finalize(errand->node, &request, &errand->diag);
+    return upgrade_finalize(errand->node->upgrade, &request, &errand->diag);
 }
 
 static enum status
@@ -59,8 +61,8 @@ carry_out(struct sim_errand *errand, struct waiter *waiter)
 {
     switch (errand->kind) {
     case SIM_CHANGE:
-        return operate_change(errand->node, errand->change, "operator", &errand->outcome,
-                              &errand->diag);
+        return operate_change(errand->node->member_admin, errand->change, "operator",
+                              &errand->outcome, &errand->diag);
     case SIM_SWITCHOVER:
         return switch_over(errand);
     case SIM_UPGRADE:
@@ -68,9 +70,10 @@ carry_out(struct sim_errand *errand, struct waiter *waiter)
     case SIM_FINALIZE:
         return finalize(errand, waiter);
     case SIM_PLAN:
-        return recovery_plan(errand->node, errand->site, waiter, &errand->plan, &errand->diag);
+        return recovery_plan(errand->node->recovery, errand->site, waiter, &errand->plan,
+                             &errand->diag);
     default:
-        return recovery_force(errand->node, &errand->plan, waiter, &errand->diag);
+        return recovery_force(errand->node->recovery, &errand->plan, waiter, &errand->diag);
     }
 }
 

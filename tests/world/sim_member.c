@@ -3,6 +3,7 @@
 #include "cluster/cluster_internal.h"
 #include "cluster/log/wal_internal.h"
 #include "node/node_internal.h"
+#include "node/state_hashes.h"
 #include "storage/page/pages_versions.h"
 #include "storage/store_internal.h"
 #include "storage/verify/verify.h"
@@ -199,7 +200,7 @@ void
 sim_member_lose_log_end(struct sim_member *member, unsigned block_count)
 {
     char path[128];
-    const struct wal *wal = member->node->cluster->wal;
+    const struct wal *wal = member->node->services->cluster->wal;
     const struct wal_segment *segment = wal->segments[wal->segment_count - 1];
     uint64_t first_block = wal->next_block - MIN((uint64_t)block_count, wal->next_block - 1);
     wal__segment_path(wal, segment->no, path, sizeof(path));
@@ -226,19 +227,19 @@ sim_member_is_primary(const struct sim_member *member)
 const struct membership *
 sim_member_list(const struct sim_member *member)
 {
-    return &member->node->cluster->newest;
+    return &member->node->services->cluster->newest;
 }
 
 uint64_t
 sim_member_id(const struct sim_member *member)
 {
-    return member->node->identity.id;
+    return member->node->services->identity.id;
 }
 
 bool
 sim_member_has_open_change(const struct sim_member *member)
 {
-    const struct cluster *cluster = member->node->cluster;
+    const struct cluster *cluster = member->node->services->cluster;
     return membership_precedes(&cluster->newest, core_members(cluster->core),
                                core_members_index(cluster->core));
 }
@@ -246,89 +247,95 @@ sim_member_has_open_change(const struct sim_member *member)
 bool
 sim_member_is_dismissed(const struct sim_member *member)
 {
-    return member->node != NULL && member->node->stop_requested;
+    return member->node != NULL &&
+           lifecycle_has_reason(member->node->services->lifecycle, NODE_STOPS);
 }
 
 bool
 sim_member_must_rewind(const struct sim_member *member)
 {
-    return sim_member_is_renewed(member) && member->node->cluster->has_left;
+    return sim_member_is_renewed(member) && member->node->services->cluster->has_left;
 }
 
 bool
 sim_member_is_damaged(const struct sim_member *member)
 {
-    return member->node != NULL && member->node->damaged; /* one thread runs: no lock */
+    return member->node != NULL &&
+           lifecycle_has_reason(member->node->services->lifecycle, NODE_DAMAGED);
 }
 
 bool
 sim_member_log_is_short(const struct sim_member *member)
 {
-    return member->node->cluster->wal->lost_end.index != 0; /* one thread runs: no lock */
+    return member->node->services->cluster->wal->lost_end.index !=
+           0; /* one thread runs: no lock */
 }
 
 bool
 sim_member_changes_release(const struct sim_member *member)
 {
-    return member->node != NULL && atomic_load(&member->node->restarts);
+    return member->node != NULL &&
+           lifecycle_has_reason(member->node->services->lifecycle, NODE_RESTARTS);
 }
 
 uint32_t
 sim_member_cluster_version(const struct sim_member *member)
 {
-    return member->node == NULL ? 0 : pages_versions(store_pages(member->node->store)).cluster;
+    return member->node == NULL
+               ? 0
+               : pages_versions(store_pages(member->node->services->store)).cluster;
 }
 
 bool
 sim_member_is_renewed(const struct sim_member *member)
 {
-    return member->node != NULL && member->node->renewed; /* one thread runs: no lock */
+    return member->node != NULL &&
+           lifecycle_has_reason(member->node->services->lifecycle, NODE_RENEWED);
 }
 
 uint64_t
 sim_member_applied_index(const struct sim_member *member)
 {
-    return member->node == NULL ? 0 : store_applied_index(member->node->store);
+    return member->node == NULL ? 0 : store_applied_index(member->node->services->store);
 }
 
 uint64_t
 sim_member_applied_term(const struct sim_member *member)
 {
-    return member->node == NULL ? 0 : member->node->store->applied_term; /* no lock */
+    return member->node == NULL ? 0 : member->node->services->store->applied_term; /* no lock */
 }
 
 uint64_t
 sim_member_root_index(const struct sim_member *member)
 {
-    return member->node == NULL ? 0 : store_checkpoint_index(member->node->store);
+    return member->node == NULL ? 0 : store_checkpoint_index(member->node->services->store);
 }
 
 uint64_t
 sim_member_durable_index(const struct sim_member *member)
 {
-    return member->node == NULL ? 0 : member->node->cluster->wal->durable_index; /* no lock */
+    return member->node == NULL
+               ? 0
+               : member->node->services->cluster->wal->durable_index; /* no lock */
 }
 
 uint64_t
 sim_member_hashed_index(const struct sim_member *member)
 {
-    return member->node == NULL ? 0 : member->node->state_hashes.newest;
+    return member->node == NULL ? 0 : state_hashes_find(member->node->state_hashes, 0).newest;
 }
 
 bool
 sim_member_hash_at(const struct sim_member *member, uint64_t index, struct hash128 *hash_out)
 {
-    const struct state_hashes *hashes = &member->node->state_hashes;
-    if (hashes->oldest == 0 || index < hashes->oldest || index > hashes->newest) {
-        return false;
-    }
-    *hash_out = hashes->ring[index % STATE_HASHES_KEPT];
-    return true;
+    struct position_hash found = state_hashes_find(member->node->state_hashes, index);
+    *hash_out = found.hash;
+    return found.known;
 }
 
 bool
 sim_member_verify(struct sim_member *member, struct diag *diag)
 {
-    return store_check(member->node->store, true, diag) &&
-           tables_check(member->node->store, diag);
+    return store_check(member->node->services->store, true, diag) &&
+           tables_check(member->node->services->store, diag);
 }

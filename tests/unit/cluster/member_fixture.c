@@ -164,6 +164,7 @@ fixture_open(struct fixture *f, unsigned i, struct diag *diag)
                                       .page_size = node->page_size,
                                       .apply = &apply_table,
                                       .checkpoint = &checkpoint_table,
+                                      .checkpoint_arg = node,
                                       .arg = node};
     return cluster_open(&options, &node->cluster, diag);
 }

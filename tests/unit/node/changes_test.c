@@ -1,5 +1,6 @@
 /* changes_test.c: changes of members at their worst moments (rule 13), with whole nodes.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/integrity/integrity_internal.h"
 #include "node/node_internal.h"
 #include "tests/unit/node/operated.h"
 
@@ -170,7 +171,7 @@ stop__standbys_are_a_little_late__hands_over(void **state)
     OPERATED_WAIT(cluster, cluster->members[0].state == SIM_DOWN);
     operated_sql(cluster, 1, "INSERT INTO t VALUES (2)");
     unsigned successor = sim_member_is_primary(&cluster->members[1]) ? 1 : 2;
-    cluster_state(cluster->members[successor].node->cluster, &seen);
+    cluster_state(cluster->members[successor].node->services->cluster, &seen);
     assert_true(seen.last_primary.handed_over);
 }
 
@@ -207,7 +208,7 @@ replace__old_machine_returns_empty__does_not_take_the_seat(void **state)
     sim_member_start(old);
     operated_run_for(cluster, 2 * OPERATED_S);
     struct cluster_state seen;
-    cluster_state(cluster->members[0].node->cluster, &seen);
+    cluster_state(cluster->members[0].node->services->cluster, &seen);
     assert_false(cluster_find(&seen, "n3")->connected);
 }
 
@@ -231,7 +232,7 @@ switchover__target_lags__is_refused_and_names_another(void **state)
 {
     UNUSED(state);
     struct operated *cluster = operated_found(3);
-    cluster->members[1].node->integrity.note.pending = true;
+    cluster->members[1].node->integrity->note.pending = true;
     operated_sql(cluster, 0, "INSERT INTO t VALUES (1)");
     operated_run_for(cluster, OPERATED_S);
     assert_switchover_to_n2_is_refused(cluster, "node \"n2\" did not catch up in time");

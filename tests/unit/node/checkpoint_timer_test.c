@@ -1,6 +1,7 @@
-/* checkpoint_timer_test.c: node/checkpoint_timer.h. SPDX-License-Identifier: Apache-2.0 */
+/* checkpoint_timer_test.c: node/background/checkpoint_timer.h.
+ * SPDX-License-Identifier: Apache-2.0 */
 #include "base/macros.h"
-#include "node/checkpoint_timer.h"
+#include "node/background/checkpoint_timer.h"
 #include "tests/lib/unit.h"
 
 #include <math.h>

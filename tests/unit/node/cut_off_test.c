@@ -1,6 +1,6 @@
 /* cut_off_test.c: what clients of a primary hear that is cut off from all other members.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "node/router/relay.h"
+#include "node/log_waits.h"
 #include "tests/lib/sim_client.h"
 #include "tests/lib/unit.h"
 #include "tests/world/sim_member.h"
@@ -10,7 +10,7 @@
 #define MEMBERS 3U
 #define CLIENT_HOST 10U
 #define S INT64_C(1000000000)
-#define ANSWER_NS_MAX (RELAY_PATIENCE_NS + S / 10) /* and the way to the client */
+#define ANSWER_NS_MAX (PRIMARY_TIMEOUT_NS + S / 10) /* and the way to the client */
 
 struct asked {
     struct sim_world *world;

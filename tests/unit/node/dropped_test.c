@@ -47,7 +47,7 @@ take_look(void *arg)
 {
     struct look *look = arg;
     struct cluster_state state;
-    cluster_state(look->member->node->cluster, &state);
+    cluster_state(look->member->node->services->cluster, &state);
     look->has_alarm = state.members[0].dropped_commits;
     look->has_list = dropped_file_exists(&look->member->env, "srv/data", "doubtful-");
     look->has_entries = dropped_file_exists(&look->member->env, "srv/data", "dropped-log");

@@ -230,6 +230,13 @@ no_rows(void *arg, struct view_writer *out)
     return STATUS_OK;
 }
 
+static void *
+view_owner(void *lab, const struct view_definition *view)
+{
+    UNUSED(view);
+    return lab;
+}
+
 static const struct host_view *
 views(void *arg, unsigned *count_out)
 {
@@ -390,8 +397,10 @@ lab_open(struct lab *lab)
                                   .confirm_term = confirm_term,
                                   .is_primary = is_primary,
                                   .views = views,
+                                  .view_owner = view_owner,
                                   .checkpoint = checkpoint,
                                   .jobs = &jobs,
+                                  .jobs_arg = lab,
                                   .txn_outcome = txn_outcome,
                                   .server_version = server_version};
     open_all(lab);

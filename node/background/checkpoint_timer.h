@@ -5,7 +5,7 @@
  *           meanwhile. The pages that it wrote before a stop do not count. No checkpoint waits
  *           on a disk that is nearly full, because it returns the space of what was dropped.
  *           There the interval is two seconds at most.
- * Does not: read a clock or the node; upkeep.c does.
+ * Does not: read a clock or the node; checkpointer.c does.
  * Thread:   the checkpoint thread.
  * See:      docs/adr/0088-routines-give-way.md.
  * SPDX-License-Identifier: Apache-2.0 */

@@ -1,29 +1,39 @@
-/* node_wait.c: sessions that wait for a position of the log.
- * SPDX-License-Identifier: Apache-2.0 */
+/* log_waits.c: see log_waits.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/log_waits.h"
 #include "base/errors.h"
-#include "node/client/client.h"
-#include "node/node_internal.h"
-#include "node/router/relay.h"
+#include "node/services.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>
 
-void
-applied_waits_init(struct applied_waits *waits)
+struct log_waits {
+    struct services *services;
+    struct mutex mu;
+    struct list waiting;           /* guarded by mu: struct applied_wait */
+    _Atomic(uint64_t) seen_index;  /* see log_waits_seen_index() */
+    _Atomic(uint64_t) start_index; /* what was agreed when this node came up; 0: not known */
+    atomic_bool caught_up;         /* that position is applied here */
+};
+
+struct log_waits *
+log_waits_new(struct services *services)
 {
+    struct log_waits *waits = arena_new(&services->arena, struct log_waits);
+    waits->services = services;
     mutex_init(&waits->mu, LOCK_RANK_NODE);
     list_init(&waits->waiting);
+    return waits;
 }
 
 void
-applied_waits_deinit(struct applied_waits *waits)
+log_waits_delete(struct log_waits *waits)
 {
     ASSERT(list_empty(&waits->waiting));
     mutex_deinit(&waits->mu);
 }
 
 void
-applied_waits_wake(struct applied_waits *waits, uint64_t index)
+log_waits_wake(struct log_waits *waits, uint64_t index)
 {
     mutex_lock(&waits->mu);
     LIST_EACH(link, &waits->waiting)
@@ -37,26 +47,25 @@ applied_waits_wake(struct applied_waits *waits, uint64_t index)
     mutex_unlock(&waits->mu);
 }
 
-/* Calls `reached` at once where the position is reached already. */
-static void
-applied_waits_add(struct node *node, struct applied_wait *wait)
+void
+log_waits_add(struct log_waits *waits, struct applied_wait *wait)
 {
-    mutex_lock(&node->applied_waits.mu);
-    if (store_applied_index(node->store) >= wait->index) {
+    mutex_lock(&waits->mu);
+    if (store_applied_index(waits->services->store) >= wait->index) {
         list_init(&wait->link);
         wait->reached(wait->arg);
     } else {
-        list_push_back(&node->applied_waits.waiting, &wait->link);
+        list_push_back(&waits->waiting, &wait->link);
     }
-    mutex_unlock(&node->applied_waits.mu);
+    mutex_unlock(&waits->mu);
 }
 
 static void
-applied_waits_remove(struct node *node, struct applied_wait *wait)
+remove_wait(struct log_waits *waits, struct applied_wait *wait)
 {
-    mutex_lock(&node->applied_waits.mu);
+    mutex_lock(&waits->mu);
     list_remove(&wait->link);
-    mutex_unlock(&node->applied_waits.mu);
+    mutex_unlock(&waits->mu);
 }
 
 static void
@@ -82,20 +91,20 @@ wait_failed(enum status status, const struct waiter *waiter, const char *what,
 }
 
 enum status
-node_wait_applied(struct node *node, uint64_t index, struct waiter *waiter, int64_t deadline_ns,
-                  struct diag *diag)
+log_waits_await(struct log_waits *waits, uint64_t index, struct waiter *waiter,
+                int64_t deadline_ns, struct diag *diag)
 {
-    if (store_applied_index(node->store) >= index) {
+    if (store_applied_index(waits->services->store) >= index) {
         return STATUS_OK;
     }
     struct applied_wait wait = {.index = index, .reached = wake, .arg = waiter};
     waiter_arm(waiter);
-    applied_waits_add(node, &wait);
+    log_waits_add(waits, &wait);
     enum status status = STATUS_OK;
-    while (store_applied_index(node->store) < index && status == STATUS_OK) {
+    while (store_applied_index(waits->services->store) < index && status == STATUS_OK) {
         status = waiter_wait(waiter, deadline_ns);
     }
-    applied_waits_remove(node, &wait);
+    remove_wait(waits, &wait);
     return status == STATUS_OK
                ? STATUS_OK
                : wait_failed(status, waiter, "waiting for the log to be applied", diag);
@@ -104,10 +113,10 @@ node_wait_applied(struct node *node, uint64_t index, struct waiter *waiter, int6
 /* The end of the leader's log, as it has told since this node came up; 0: none yet. What it has
  * applied is not enough: after a restart of all nodes it replays its own log, too. */
 static uint64_t
-told_by_primary(struct node *node)
+told_by_primary(struct log_waits *waits)
 {
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
+    cluster_state(waits->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         if (state.members[i].leader && !state.members[i].self) {
             return MAX(state.members[i].log_index, state.members[i].applied_index);
@@ -117,20 +126,20 @@ told_by_primary(struct node *node)
 }
 
 bool
-node_has_caught_up(struct node *node)
+log_waits_has_caught_up(struct log_waits *waits)
 {
-    if (atomic_load(&node->caught_up)) {
+    if (atomic_load(&waits->caught_up)) {
         return true;
     }
-    uint64_t index = atomic_load(&node->start_index), told = told_by_primary(node);
+    uint64_t index = atomic_load(&waits->start_index), told = told_by_primary(waits);
     if (index == 0 || (told != 0 && told < index)) { /* a later leader's log may be shorter */
         index = told;
-        atomic_store(&node->start_index, index);
+        atomic_store(&waits->start_index, index);
     }
-    bool caught_up =
-        node_is_primary(node) || (index != 0 && store_applied_index(node->store) >= index);
+    bool caught_up = role_is_primary(waits->services->role) ||
+                     (index != 0 && store_applied_index(waits->services->store) >= index);
     if (caught_up) {
-        atomic_store(&node->caught_up, true);
+        atomic_store(&waits->caught_up, true);
     }
     return caught_up;
 }
@@ -207,34 +216,33 @@ question_wait(struct index_question *question, int64_t deadline_ns, uint64_t *in
 #define LOG_WAIT_NS ((int64_t)10 * 1000 * 1000 * 1000)
 
 bool
-node_reads_at_once(void *host_arg)
+log_waits_reads_at_once(struct log_waits *waits)
 {
-    struct node *node = host_arg;
     uint64_t index = 0;
-    return cluster_read_index_now(node->cluster, &index) &&
-           store_applied_index(node->store) >= index;
+    return cluster_read_index_now(waits->services->cluster, &index) &&
+           store_applied_index(waits->services->store) >= index;
 }
 
 bool
-node_is_lately_confirmed(void *host_arg)
+log_waits_is_lately_confirmed(struct log_waits *waits)
 {
-    struct node *node = host_arg;
     int64_t staleness_ns = 0;
-    return cluster_staleness_ns(node->cluster, &staleness_ns) &&
-           staleness_ns / 1000000 < node->settings.clustering_election_timeout_ms / 2;
+    return cluster_staleness_ns(waits->services->cluster, &staleness_ns) &&
+           staleness_ns / 1000000 <
+               waits->services->settings.clustering_election_timeout_ms / 2;
 }
 
 enum status
-node_read_barrier(struct node *node, struct waiter *waiter, struct diag *diag)
+log_waits_read_barrier(struct log_waits *waits, struct waiter *waiter, struct diag *diag)
 {
     /* A replica that asks for itself reads its own state. */
-    if (!node_is_primary(node) || node_reads_at_once(node)) {
+    if (!role_is_primary(waits->services->role) || log_waits_reads_at_once(waits)) {
         return STATUS_OK;
     }
     uint64_t index = 0;
-    int64_t deadline_ns = clock_monotonic_ns(node->env.clock) + LOG_WAIT_NS;
+    int64_t deadline_ns = clock_monotonic_ns(waits->services->env.clock) + LOG_WAIT_NS;
     struct index_question *question = question_new(waiter);
-    cluster_read_index(node->cluster, question_answered, question);
+    cluster_read_index(waits->services->cluster, question_answered, question);
     enum status status = question_wait(question, deadline_ns, &index);
     if (status == STATUS_NOT_LEADER) {
         return diag_fail(diag, status, SQLSTATE_SERIALIZATION_FAILURE,
@@ -243,25 +251,25 @@ node_read_barrier(struct node *node, struct waiter *waiter, struct diag *diag)
     if (status != STATUS_OK) {
         return wait_failed(status, waiter, "asking the voters for a read position", diag);
     }
-    return node_wait_applied(node, index, waiter, deadline_ns, diag);
+    return log_waits_await(waits, index, waiter, deadline_ns, diag);
 }
 
 /* Finds an index that covers all commits acknowledged up to `since_ns`. */
 static enum status
-find_read_index(struct node *node, int64_t since_ns, struct waiter *waiter, int64_t deadline_ns,
-                uint64_t *index_out)
+find_read_index(struct log_waits *waits, int64_t since_ns, struct waiter *waiter,
+                int64_t deadline_ns, uint64_t *index_out)
 {
-    if (cluster_read_index_now(node->cluster, index_out) ||
-        cluster_index_since(node->cluster, since_ns, index_out)) {
+    if (cluster_read_index_now(waits->services->cluster, index_out) ||
+        cluster_index_since(waits->services->cluster, since_ns, index_out)) {
         return STATUS_OK;
     }
     enum status status = STATUS_NOT_LEADER;
     while (status == STATUS_NOT_LEADER) {
-        if (clock_monotonic_ns(node->env.clock) >= deadline_ns) {
+        if (clock_monotonic_ns(waits->services->env.clock) >= deadline_ns) {
             return STATUS_TIMEOUT;
         }
         struct index_question *question = question_new(waiter);
-        cluster_ask_read_index(node->cluster, question_answered, question);
+        cluster_ask_read_index(waits->services->cluster, question_answered, question);
         status = question_wait(question, deadline_ns, index_out);
     }
     return status;
@@ -269,14 +277,14 @@ find_read_index(struct node *node, int64_t since_ns, struct waiter *waiter, int6
 
 /* Replaces the diag of a wait that has timed out. */
 static enum status
-report_stale(struct node *node, bool lags, struct diag *diag)
+report_stale(struct log_waits *waits, bool lags, struct diag *diag)
 {
     int64_t staleness_ns = 0;
     diag_clear(diag);
     UNUSED(diag_fail(diag, STATUS_TIMEOUT, SQLSTATE_CANNOT_CONNECT_NOW,
                      "this node's data is not fresh enough for this read: %s",
                      lags ? "it has not caught up in time" : "no primary has answered"));
-    if (cluster_staleness_ns(node->cluster, &staleness_ns)) {
+    if (cluster_staleness_ns(waits->services->cluster, &staleness_ns)) {
         diag_detail(diag, "It may lack the commits of the last %.1f seconds.",
                     (double)staleness_ns / 1e9);
     }
@@ -286,53 +294,26 @@ report_stale(struct node *node, bool lags, struct diag *diag)
 }
 
 enum status
-node_await_read(void *host_arg, struct waiter *waiter, int64_t max_staleness_ns,
-                struct diag *diag)
+log_waits_await_read(struct log_waits *waits, struct waiter *waiter, int64_t max_staleness_ns,
+                     struct diag *diag)
 {
-    struct node *node = host_arg;
-    uint64_t seen = atomic_load(&node->seen_index), index = 0;
+    uint64_t seen = atomic_load(&waits->seen_index), index = 0;
     bool is_bounded = max_staleness_ns != STALENESS_UNBOUNDED;
-    if (!is_bounded && store_applied_index(node->store) >= seen) {
+    if (!is_bounded && store_applied_index(waits->services->store) >= seen) {
         return STATUS_OK;
     }
-    int64_t now_ns = clock_monotonic_ns(node->env.clock);
-    int64_t deadline_ns = now_ns + RELAY_PATIENCE_NS;
-    enum status status = is_bounded ? find_read_index(node, now_ns - max_staleness_ns, waiter,
+    int64_t now_ns = clock_monotonic_ns(waits->services->env.clock);
+    int64_t deadline_ns = now_ns + PRIMARY_TIMEOUT_NS;
+    enum status status = is_bounded ? find_read_index(waits, now_ns - max_staleness_ns, waiter,
                                                       deadline_ns, &index)
                                     : STATUS_OK;
     if (status != STATUS_OK) {
         return status == STATUS_TIMEOUT
-                   ? report_stale(node, false, diag)
+                   ? report_stale(waits, false, diag)
                    : wait_failed(status, waiter, "asking for a read position", diag);
     }
-    status = node_wait_applied(node, MAX(index, seen), waiter, deadline_ns, diag);
-    return status == STATUS_TIMEOUT ? report_stale(node, true, diag) : status;
-}
-
-static void
-read_admitted(void *arg)
-{
-    client_read_answered(arg, true);
-}
-
-/* read_index_fn: cluster loop. */
-static void
-read_position(void *arg, enum status status, uint64_t index)
-{
-    struct client *client = arg;
-    if (status != STATUS_OK) {
-        client_read_answered(client, false);
-        return;
-    }
-    client->read.wait =
-        (struct applied_wait){.index = index, .reached = read_admitted, .arg = client};
-    applied_waits_add(client->node, &client->read.wait);
-}
-
-void
-node_ask_read(struct node *node, struct client *client)
-{
-    cluster_read_index(node->cluster, read_position, client);
+    status = log_waits_await(waits, MAX(index, seen), waiter, deadline_ns, diag);
+    return status == STATUS_TIMEOUT ? report_stale(waits, true, diag) : status;
 }
 
 static void
@@ -344,18 +325,18 @@ nobody_asked(void *arg, enum status status, uint64_t index)
 }
 
 static enum status
-propose(struct node *node, uint64_t term, enum entry_kind kind, struct slice payload,
+propose(struct log_waits *waits, uint64_t term, enum entry_kind kind, struct slice payload,
         struct waiter *waiter, struct diag *diag)
 {
     uint64_t index = 0;
-    int64_t deadline_ns = clock_monotonic_ns(node->env.clock) + LOG_WAIT_NS;
+    int64_t deadline_ns = clock_monotonic_ns(waits->services->env.clock) + LOG_WAIT_NS;
     struct index_question *question = question_new(waiter);
-    cluster_submit(node->cluster, term, kind, payload, question_answered, question);
+    cluster_submit(waits->services->cluster, term, kind, payload, question_answered, question);
     enum status status = question_wait(question, deadline_ns, &index);
     if (status == STATUS_OK) {
-        status = node_wait_applied(node, index, waiter, deadline_ns, diag);
+        status = log_waits_await(waits, index, waiter, deadline_ns, diag);
         /* With our term still the newest applied one, the entry at our index is ours. */
-        if (status == STATUS_OK && store_applied_term(node->store) != term) {
+        if (status == STATUS_OK && store_applied_term(waits->services->store) != term) {
             status = STATUS_NOT_LEADER;
         }
     }
@@ -368,25 +349,54 @@ propose(struct node *node, uint64_t term, enum entry_kind kind, struct slice pay
 }
 
 enum status
-node_propose(void *arg, enum entry_kind kind, struct slice payload, struct waiter *waiter,
-             struct diag *diag)
+log_waits_propose(struct log_waits *waits, enum entry_kind kind, struct slice payload,
+                  struct waiter *waiter, struct diag *diag)
 {
-    struct node *node = arg;
-    uint64_t term = store_writer_term(node->store);
+    uint64_t term = store_writer_term(waits->services->store);
     if (waiter == NULL) {
-        cluster_submit(node->cluster, term, kind, payload, nobody_asked, NULL);
+        cluster_submit(waits->services->cluster, term, kind, payload, nobody_asked, NULL);
         return STATUS_OK;
     }
-    return propose(node, term, kind, payload, waiter, diag);
+    return propose(waits, term, kind, payload, waiter, diag);
 }
 
 enum status
-node_commit_barrier(struct node *node, uint64_t term, struct diag *diag)
+log_waits_commit_barrier(struct log_waits *waits, uint64_t term, struct diag *diag)
 {
     struct waiter waiter;
     waiter_init(&waiter);
     enum status status =
-        propose(node, term, ENTRY_SEQUENCE, slice_make(NULL, 0), &waiter, diag);
+        propose(waits, term, ENTRY_SEQUENCE, slice_make(NULL, 0), &waiter, diag);
     waiter_deinit(&waiter);
     return status;
+}
+
+uint64_t
+log_waits_seen_index(const struct log_waits *waits)
+{
+    return atomic_load(&waits->seen_index);
+}
+
+void
+log_waits_note_seen(struct log_waits *waits, uint64_t index)
+{
+    uint64_t known = atomic_load(&waits->seen_index);
+    while (known < index && !atomic_compare_exchange_weak(&waits->seen_index, &known, index)) {
+    }
+}
+
+void
+log_waits_forget_seen(struct log_waits *waits)
+{
+    atomic_store(&waits->seen_index, 0);
+}
+
+enum status
+waiter_leave_lane(struct waiter *waiter, struct diag *diag)
+{
+    enum status status =
+        waiter->about_to_block == NULL ? STATUS_OK : waiter->about_to_block(waiter);
+    return status == STATUS_OK ? STATUS_OK
+                               : diag_fail(diag, status, SQLSTATE_OUT_OF_MEMORY,
+                                           "no thread is left to wait on");
 }

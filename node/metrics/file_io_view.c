@@ -1,7 +1,8 @@
-/* file_io.c: views of the reads and writes of pages and of the log.
+/* file_io_view.c: views of the reads and writes of pages and of the log.
  * Monitors such as postgres_exporter take no NULL in PostgreSQL's views; a zero stands for a
  * mechanism that RustyDB does not have.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/metrics/metrics.h"
 #include "node/views/views.h"
 
 #include <math.h>
@@ -15,10 +16,10 @@ mean_ms(double seconds, double count)
 static enum status
 file_io_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct measurements *measurements = arg;
     struct metrics now, before;
-    metrics_read(node, &now);
-    samples_baseline(&node->measurements, now.uptime_seconds, &before);
+    metrics_read(measurements, &now);
+    samples_baseline(measurements, now.uptime_seconds, &before);
 #define RISE(counter) (now.counter - before.counter)
     view_put_text(out, "pages");
     view_put_text(out, "data");

@@ -1,5 +1,5 @@
 /* checkpoint_timer.c: see checkpoint_timer.h. SPDX-License-Identifier: Apache-2.0 */
-#include "node/checkpoint_timer.h"
+#include "node/background/checkpoint_timer.h"
 #include "base/macros.h"
 
 #define RETRY_MS 900

@@ -1,6 +1,7 @@
-/* resources.c: views of the node's measurements (node/metrics).
+/* resource_views.c: views of the node's measurements (node/metrics).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/metrics/health.h"
+#include "node/metrics/metrics_internal.h"
 #include "node/views/views.h"
 
 #include <math.h>
@@ -16,12 +17,12 @@ put_whole(struct view_writer *out, double value)
 }
 
 static enum status
-metrics_rows(void *node, struct view_writer *out)
+metrics_rows(void *measurements, struct view_writer *out)
 {
     struct metrics m;
     unsigned count = 0;
     const struct metric *table = metrics_table(&count);
-    metrics_read(node, &m);
+    metrics_read(measurements, &m);
     for (unsigned i = 0; i < count; i++) {
         view_put_text(out, table[i].name);
         view_put_float(out, metric_value(&table[i], &m));
@@ -41,9 +42,9 @@ const struct view_definition metrics_view = {
 static enum status
 history_rows(void *arg, struct view_writer *out)
 {
-    struct node *node = arg;
+    struct measurements *measurements = arg;
     unsigned count = 0;
-    const struct metrics *samples = samples_copy(&node->measurements, out->cx->arena, &count);
+    const struct metrics *samples = samples_copy(measurements, out->cx->arena, &count);
     for (const struct metrics *m = samples; m < samples + count; m++) {
         view_put_time(out, m->time_us);
         view_put_float(out, m->transactions_per_second);
@@ -85,10 +86,10 @@ health_rows(void *arg, struct view_writer *out)
         {"maintenance_mode", HEALTH_HEALTHY, "The mode is normal."},
         {"maintenance_mode", HEALTH_DEGRADED,
          "The mode is read_only; end it with ALTER SYSTEM SET maintenance_mode = 'normal'."}};
-    struct node *node = arg;
+    struct measurements *measurements = arg;
     struct health_check checks[HEALTH_CHECKS];
-    int64_t now_us = clock_wall_us(node->env.clock);
-    health_check_all(node, checks);
+    int64_t now_us = clock_wall_us(measurements->services->env.clock);
+    health_check_all(measurements, checks);
     for (unsigned i = 0; i < HEALTH_CHECKS; i++) {
         put_check(out, &checks[i], now_us);
     }
@@ -104,10 +105,10 @@ const struct view_definition database_health_view = {
 };
 
 static enum status
-resource_rows(void *node, struct view_writer *out)
+resource_rows(void *measurements, struct view_writer *out)
 {
     struct metrics m;
-    metrics_read(node, &m);
+    metrics_read(measurements, &m);
     const struct {
         const char *name, *unit, *key;
         double used, limit;
@@ -141,10 +142,10 @@ const struct view_definition resource_usage_view = {
 };
 
 static enum status
-pool_rows(void *node, struct view_writer *out)
+pool_rows(void *measurements, struct view_writer *out)
 {
     struct metrics m;
-    metrics_read(node, &m);
+    metrics_read(measurements, &m);
     view_put_text(out, "default");
     view_put_float(out, m.cache_hit_ratio);
     put_whole(out, m.buffer_pool_reads_total);

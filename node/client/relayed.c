@@ -5,7 +5,7 @@
  * apart: this node may have hung itself, and not have read what the others said.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
-#include "node/node_internal.h"
+#include "node/client/frontend_internal.h"
 #include "node/peer_calls.h"
 
 #define SILENCE_NS ((int64_t)4 * 1000 * 1000 * 1000)
@@ -22,12 +22,13 @@ was_silent(const struct silent_members *last, uint64_t id)
 }
 
 void
-relayed_look(struct node *node, struct silent_members *last)
+relayed_watch(struct frontend *frontend)
 {
+    struct silent_members *last = &frontend->silent;
     struct silent_members now = {0};
     struct cluster_state state;
-    cluster_state(node->cluster, &state);
-    int64_t now_ns = clock_monotonic_ns(node->env.clock);
+    cluster_state(frontend->services->cluster, &state);
+    int64_t now_ns = clock_monotonic_ns(frontend->services->env.clock);
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *member = &state.members[i];
         if (member->self || member->member.id == 0 || now_ns - member->heard_ns < SILENCE_NS) {
@@ -35,11 +36,12 @@ relayed_look(struct node *node, struct silent_members *last)
         }
         now.ids[now.count++] = member->member.id;
         unsigned ended = was_silent(last, member->member.id)
-                             ? clients_end_of(&node->clients, member->member.id)
+                             ? clients_end_of(&frontend->clients, member->member.id)
                              : 0;
         if (ended > 0) {
-            log_warning(&node->log, "node", "ended %u sessions of node=%s, which is silent",
-                        ended, member->member.name);
+            log_warning(&frontend->services->log, "node",
+                        "ended %u sessions of node=%s, which is silent", ended,
+                        member->member.name);
         }
     }
     *last = now;
@@ -48,17 +50,18 @@ relayed_look(struct node *node, struct silent_members *last)
 /* A router takes the end of the session here for a change of primary, and would run the
  * statement again. So its node ends the client, which closes the connection to this one. */
 void
-relayed_terminate(void *host_arg, uint64_t router_id, uint64_t session_no)
+relayed_terminate(struct frontend *frontend, uint64_t router_id, uint64_t session_no)
 {
     uint8_t body[4];
     put_u32(body, (uint32_t)session_no);
-    peer_tell(host_arg, router_id, PEER_CALL_TERMINATE, slice_make(body, sizeof(body)));
+    peer_tell(frontend->services, router_id, PEER_CALL_TERMINATE,
+              slice_make(body, sizeof(body)));
 }
 
 void
-relayed_hear_terminate(struct node *node, struct peer_caller caller, struct slice body)
+relayed_hear_terminate(struct frontend *frontend, struct peer_caller caller, struct slice body)
 {
     struct reader in = reader_make(body);
     UNUSED(caller);
-    clients_end(&node->clients, read_u32(&in));
+    clients_end(&frontend->clients, read_u32(&in));
 }

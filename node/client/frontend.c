@@ -1,0 +1,156 @@
+/* frontend.c: the limits of the SQL port, and what other modules ask of it. See frontend.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/process.h"
+#include "base/side_call.h"
+#include "node/client/client.h"
+#include "node/client/frontend_internal.h"
+
+#include <malloc.h>
+
+#define SESSION_BYTES ((size_t)256 << 10) /* more than an idle session has */
+#define FREE_BYTES_MAX ((size_t)64 << 20) /* kept for the next statements */
+
+struct frontend *
+frontend_new(struct services *services, struct logins *logins, struct integrity *integrity,
+             struct jobs *jobs)
+{
+    struct frontend *frontend = arena_new(&services->arena, struct frontend);
+    frontend->services = services;
+    frontend->logins = logins;
+    frontend->integrity = integrity;
+    frontend->jobs = jobs;
+    return frontend;
+}
+
+/* Clients, as many again that have not said who they are, and routers of other nodes; fewer
+ * where the limit of open files is low. */
+static unsigned
+connections_max(struct services *services)
+{
+    const struct settings *settings = &services->settings;
+    unsigned wanted = (unsigned)settings->server_max_connections * (CLUSTER_MEMBERS_MAX + 1);
+    if (services->is_simulated) {
+        return wanted;
+    }
+    unsigned possible = descriptors_for_clients(settings);
+    if (possible < (unsigned)settings->server_max_connections) {
+        log_warning(&services->log, "node",
+                    "the limit of open files allows %u connections, not max_connections = %lld",
+                    possible, (long long)settings->server_max_connections);
+    }
+    return MIN(wanted, possible);
+}
+
+static void
+open_client_memory(struct frontend *frontend)
+{
+    const struct settings *settings = &frontend->services->settings;
+    size_t set = (size_t)settings->server_client_memory_mb << 20;
+    size_t limit = set == 0 ? memory_budget_default() : set;
+    size_t wanted = (size_t)settings->server_max_connections * SESSION_BYTES;
+    memory_budget_init(&frontend->client_memory, limit);
+    frontend->client_memory.account_limit_bytes = (size_t)settings->server_session_memory_mb
+                                                  << 20;
+    if (limit < wanted) {
+        log_warning(
+            &frontend->services->log, "node",
+            "clients may use %zu MiB together, and max_connections = %lld idle sessions "
+            "alone may need %zu MiB",
+            limit >> 20, (long long)settings->server_max_connections, wanted >> 20);
+    }
+}
+
+void
+frontend_open(struct frontend *frontend)
+{
+    struct services *services = frontend->services;
+    open_client_memory(frontend);
+    frontend->side_calls = services->is_simulated ? NULL : side_calls_new();
+    clients_init(&frontend->clients, connections_max(services),
+                 services->is_simulated ? services->env.seed | 1 : 0);
+    frontend->is_open = true;
+}
+
+void
+frontend_stop(struct frontend *frontend)
+{
+    lanes_stop(frontend);
+    side_calls_delete(frontend->side_calls);
+}
+
+void
+frontend_delete(struct frontend *frontend)
+{
+    if (frontend->is_open) {
+        clients_deinit(&frontend->clients);
+    }
+}
+
+void
+frontend_set_rank(struct frontend *frontend, unsigned rank)
+{
+    clients_set_rank(&frontend->clients, rank);
+}
+
+struct frontend_usage
+frontend_usage(struct frontend *frontend)
+{
+    return (struct frontend_usage){
+        .client_count = clients_count_in(&frontend->clients, PLACE_PROGRAM),
+        .relayed_count = clients_count_in(&frontend->clients, PLACE_ROUTER),
+        .logging_in_count = clients_count_in(&frontend->clients, PLACE_UNNAMED),
+        .memory_bytes = atomic_load(&frontend->client_memory.used_bytes),
+        .memory_limit_bytes = frontend->client_memory.limit_bytes};
+}
+
+struct adoption {
+    struct frontend *frontend;
+    struct stream *stream;
+    uint32_t role_id;
+    struct waiter *waiter;
+};
+
+static void
+adopt_on_first_lane(void *arg)
+{
+    struct adoption *adoption = arg;
+    client_accept_logged_in(adoption->frontend, adoption->stream, adoption->role_id);
+    waiter_wake(adoption->waiter);
+}
+
+void
+frontend_adopt(struct frontend *frontend, struct stream *stream, uint32_t role_id,
+               struct waiter *waiter)
+{
+    struct adoption adoption = {frontend, stream, role_id, waiter};
+    struct loop_call call;
+    loop_call_init(&call, adopt_on_first_lane, &adoption);
+    waiter_arm(waiter);
+    loop_post(frontend->lanes[0].loop, &call); /* lanes stop after REST */
+    STATUS_IGNORED(waiter_wait_woken(waiter)); /* without a hook, it cannot fail */
+}
+
+void
+frontend_cancel(struct frontend *frontend, uint32_t pid, uint32_t secret)
+{
+    clients_cancel(&frontend->clients, pid, secret);
+}
+
+/* What a large statement has freed stays with malloc, which would keep it for ever. Here it
+ * goes back to the system, on a thread that no client waits for. Going through the heap each
+ * second would hold up those who allocate, so this waits until much more is resident than was
+ * kept. */
+void
+frontend_trim_memory(struct frontend *frontend)
+{
+    uint64_t resident = process_resident_bytes();
+    uint64_t clients = atomic_load(&frontend->client_memory.used_bytes);
+    uint64_t freed = frontend->seen_client_bytes - MIN(clients, frontend->seen_client_bytes);
+    uint64_t kept = frontend->kept_resident_bytes - MIN(freed, frontend->kept_resident_bytes);
+    if (resident > kept + FREE_BYTES_MAX && mallinfo2().fordblks > FREE_BYTES_MAX) {
+        UNUSED(malloc_trim(0));
+        kept = process_resident_bytes();
+    }
+    frontend->seen_client_bytes = clients;
+    frontend->kept_resident_bytes = MIN(kept, resident);
+}

@@ -1,0 +1,64 @@
+/* frontend.h: the SQL port: its connections, and the lanes and threads that serve them.
+ *
+ * Thread: open, start, shut and delete on the thread that opens the node; the others on any.
+ * See:    README.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/net.h"
+#include "base/status.h"
+#include "base/wait.h"
+
+struct frontend;
+struct integrity;
+struct jobs;
+struct logins;
+struct services;
+
+struct frontend *frontend_new(struct services *services, struct logins *logins,
+                              struct integrity *integrity, struct jobs *jobs);
+/* Ends all lanes and their threads, and closes the connections. Before the engine is closed. */
+void frontend_stop(struct frontend *frontend);
+void frontend_delete(struct frontend *frontend);
+/* Sets the limits of connections and memory. Before the cluster is opened. */
+void frontend_open(struct frontend *frontend);
+/* Listens. `lane_count` 0: as the settings say. */
+MUST_CHECK enum status lanes_start(struct frontend *frontend, unsigned lane_count,
+                                   struct diag *diag);
+/* Tells all clients 57P01 and returns when none is in work; who still comes is told 57P03.
+ * False: a statement has not ended for so long. */
+MUST_CHECK bool lanes_shut_clients(struct frontend *frontend, int64_t patience_ns);
+
+/* The node's place among the members, which makes its pids differ from theirs. */
+void frontend_set_rank(struct frontend *frontend, unsigned rank);
+
+struct frontend_usage {
+    unsigned client_count, relayed_count, logging_in_count;
+    uint64_t memory_bytes, memory_limit_bytes;
+};
+struct frontend_usage frontend_usage(struct frontend *frontend);
+
+/* Takes `stream` as the session of a REST call, whose caller has logged in as `role_id`.
+ * Returns when a lane has it. */
+void frontend_adopt(struct frontend *frontend, struct stream *stream, uint32_t role_id,
+                    struct waiter *waiter);
+/* Cancels what the client with this pid and secret runs; nothing if there is none. */
+void frontend_cancel(struct frontend *frontend, uint32_t pid, uint32_t secret);
+
+/* sql_host.terminate_relayed */
+void relayed_terminate(struct frontend *frontend, uint64_t router_id, uint64_t session_no);
+
+/* ---- keeping new transactions back while the primary changes ---- */
+/* Until hold_release(), a session outside a transaction starts no statement. */
+void hold_close(struct frontend *frontend);
+/* Every session looks at its input again. */
+void hold_release(struct frontend *frontend);
+enum drain_kind {
+    DRAIN_FOR_RESTART,
+    /* The sessions of jobs_count_waiting_sessions() outlive it, and are not waited for. They
+     * may still begin to write. */
+    DRAIN_FOR_SWITCHOVER,
+};
+/* Waits until no session is active, for `seconds` at most. True: all came to rest. */
+bool hold_drain(struct frontend *frontend, enum drain_kind kind, double seconds);
+bool hold_has_active_sessions(const struct frontend *frontend);

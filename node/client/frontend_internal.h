@@ -1,0 +1,38 @@
+/* frontend_internal.h: the insides of struct frontend. SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "node/client/clients.h"
+#include "node/client/frontend.h"
+#include "node/hold.h"
+#include "node/lane.h"
+#include "node/services.h"
+
+/* The members that were silent in the last round of relayed_watch(). */
+struct silent_members {
+    uint64_t ids[CLUSTER_MEMBERS_MAX];
+    unsigned count;
+};
+
+struct frontend {
+    struct services *services;
+    struct logins *logins;
+    struct integrity *integrity;
+    struct jobs *jobs;
+
+    bool is_open;
+    struct clients clients;
+    struct memory_budget client_memory; /* of all clients together */
+    struct side_calls *side_calls;      /* NULL in a simulation */
+    struct lane *lanes;
+    unsigned lane_count, next_lane;
+    struct drivers drivers;
+    struct hold hold;
+
+    /* the watch task's */
+    struct silent_members silent;
+    uint64_t kept_resident_bytes; /* after the last trim, less what clients have freed since */
+    uint64_t seen_client_bytes;   /* that clients held in the last round */
+};
+
+/* descriptors.c: the most connections that leave enough open files for the node itself. */
+unsigned descriptors_for_clients(const struct settings *settings);
