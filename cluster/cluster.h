@@ -16,6 +16,7 @@
 #include "base/slice.h"
 #include "base/status.h"
 #include "base/wait.h"
+#include "cluster/troubles.h"
 #include "proto/entry.h"
 
 #define CLUSTER_MEMBERS_MAX 16
@@ -232,27 +233,6 @@ void cluster_ask(struct cluster *cluster, uint64_t to_id, struct slice request,
                  int64_t timeout_ms, peer_reply_fn done, void *arg);
 
 /* ---- observers ---- */
-/* Why a member should not lead while another one can; told along with heartbeats. */
-enum member_trouble {
-    TROUBLE_DISK = 1,           /* its disk is nearly full, or takes no checkpoint */
-    TROUBLE_APPLY = 2,          /* it cannot apply the log for now */
-    TROUBLE_STOPPING = 4,       /* it is about to stop */
-    TROUBLE_REPAIR = 8,         /* it repairs its pages, and serves no client */
-    TROUBLE_HASH_DIFFERS = 16,  /* its state hash is not that of the majority */
-    TROUBLE_HASH_DISPUTED = 32, /* nor that of another voter, and there is no majority */
-    TROUBLE_LOG = 64,           /* its disk does not finish a write of the log */
-    TROUBLE_LACKS_ROWS = 128,   /* its repair waits for rows of another member */
-    TROUBLE_GIVES_ROWS = 256,   /* its repair is put off, and it gives rows to such a member */
-    TROUBLE_BAD_PAGES = 512,    /* its scrubber has left bad pages unrepaired */
-    TROUBLE_CERTIFICATE = 1024, /* its certificate has expired or is revoked */
-    TROUBLE_PAGES = 2048,       /* its disk does not finish a read, write or sync of a page */
-    TROUBLE_SHORT_LOG = 4096,   /* its disk has lost log, and it has not caught up */
-};
-#define TROUBLE_HUNG_DISK ((unsigned)(TROUBLE_LOG | TROUBLE_PAGES))
-/* Its rows cannot be trusted: it does not serve as the primary even if no other member can, and
- * nobody copies from it. */
-#define TROUBLE_UNSOUND ((unsigned)(TROUBLE_REPAIR | TROUBLE_HASH_DIFFERS))
-
 struct member_state {
     struct member member;
     bool self, leader, connected;

@@ -144,7 +144,8 @@ look_around(struct cluster *cluster)
         const struct member_state *row = &state.members[i];
         bool reached = member_is_reached(row, now_ns);
         /* These voters acknowledge nothing, or will not for long. */
-        bool is_out = row->expelled || (row->trouble & (TROUBLE_LOG | TROUBLE_STOPPING)) != 0;
+        bool is_out =
+            row->expelled || troubles_have(row->trouble, ACKNOWLEDGES_NOTHING | IS_LEAVING);
         scene.reached[row->member.seat] = reached && !(is_out && row->member.voter);
         scene.caught_up[row->member.seat] =
             reached && member_behind_ns(&state, row, now_ns) < CAUGHT_UP_NS;

@@ -3,7 +3,7 @@
  * until its TERM_START is applied: if that takes long and another voter is nearer to it, that
  * one is asked to take over.
  *
- * A member whose rows cannot be trusted (TROUBLE_UNSOUND) may win, too: it may have the only
+ * A member whose rows cannot be trusted (IS_UNSOUND) may win, too: it may have the only
  * log that can. It never serves, and hands over as soon as another voter has that log.
  *
  * How late a member is, is a time: its `due` position was agreed at `due_ns`; as long as the
@@ -82,7 +82,7 @@ most_applied(struct cluster *cluster, bool with_trouble)
     for (unsigned i = 0; i < cluster->member_count; i++) {
         const struct member_state *state = &cluster->members[i];
         if (state->self || !state->member.voter || !state->connected || state->expelled ||
-            (state->trouble & (with_trouble ? TROUBLE_UNSOUND : ~0U)) != 0) {
+            (with_trouble ? troubles_have(state->trouble, IS_UNSOUND) : state->trouble != 0)) {
             continue;
         }
         if (best == NULL || state->applied_index > best->applied_index ||
@@ -137,7 +137,7 @@ bool
 cluster__note_bar(struct cluster *cluster)
 {
     if (cluster->barred_term != cluster->led_term &&
-        (atomic_load(&cluster->trouble) & TROUBLE_UNSOUND) != 0) {
+        troubles_have(atomic_load(&cluster->trouble), IS_UNSOUND)) {
         cluster->barred_term = cluster->led_term;
         apply_lost(cluster->apply);
     }

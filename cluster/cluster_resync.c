@@ -123,7 +123,7 @@ choose_source(struct cluster *cluster, uint64_t *least_io, struct member *from_o
     for (unsigned i = 0; i < cluster->member_count; i++) {
         const struct member_state *state = &cluster->members[i];
         if (state->self || !state->connected || state->expelled ||
-            (state->trouble & TROUBLE_UNSOUND) != 0 || cluster->contacts[i].parted ||
+            troubles_have(state->trouble, IS_UNSOUND) || cluster->contacts[i].parted ||
             state->applied_index < *least_io) {
             continue;
         }

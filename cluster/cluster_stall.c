@@ -97,7 +97,7 @@ lacks_writing_majority(struct cluster *cluster)
         const struct member_state *state = &cluster->members[i];
         voters += state->member.voter;
         writing += state->member.voter && member_is_reached(state, now_ns) &&
-                   (state->trouble & TROUBLE_LOG) == 0;
+                   !troubles_have(state->trouble, ACKNOWLEDGES_NOTHING);
     }
     mutex_unlock(&cluster->mu);
     return writing <= voters / 2;

@@ -12,7 +12,6 @@
 #include "base/thread.h"
 #include "node/background/checkpointer.h"
 #include "node/client/frontend.h"
-#include "node/integrity/integrity.h"
 #include "node/operate/history.h"
 #include "node/switchover_internal.h"
 
@@ -105,16 +104,13 @@ check_target(struct switchover *switchover, const struct switchover_request *req
     if (!target->connected) {
         return refuse_for_now(diag, request->to, "cannot be reached");
     }
-    if ((target->trouble & TROUBLE_STOPPING) != 0) {
-        return refuse_for_now(diag, request->to, "is about to stop");
+    if (troubles_refusal(target->trouble) != NULL) {
+        return refuse_for_now(diag, request->to, troubles_refusal(target->trouble));
     }
-    if ((target->trouble & TROUBLE_HUNG_DISK) != 0) {
-        return refuse_for_now(diag, request->to, "has a disk that hangs");
-    }
-    if ((target->trouble & (TROUBLE_UNSOUND | TROUBLE_CERTIFICATE)) != 0) {
+    if (troubles_have(target->trouble, MUST_NOT_LEAD)) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "node \"%s\" must not lead: %s", request->to,
-                         integrity_alarm(target->trouble));
+                         troubles_alarm(target->trouble));
     }
     if (is_older(target) && !request->allows_older) {
         refuse(diag, request->to, "runs an older version than the primary");

@@ -48,15 +48,3 @@ integrity_announce(struct integrity *integrity)
     cluster_note_trouble(integrity->services->cluster, TROUBLE_BAD_PAGES,
                          integrity->scrub.result == SCRUB_UNREPAIRED);
 }
-
-const char *
-integrity_alarm(unsigned trouble)
-{
-    return (trouble & TROUBLE_HASH_DIFFERS) != 0    ? "state hash differs"
-           : (trouble & TROUBLE_HASH_DISPUTED) != 0 ? "state hash disputed"
-           : (trouble & TROUBLE_REPAIR) != 0        ? "repairing pages"
-           : (trouble & TROUBLE_SHORT_LOG) != 0     ? "end of log lost"
-           : (trouble & TROUBLE_BAD_PAGES) != 0     ? "bad pages"
-           : (trouble & TROUBLE_CERTIFICATE) != 0   ? "certificate not valid"
-                                                    : NULL;
-}

@@ -25,9 +25,6 @@ void integrity_announce(struct integrity *integrity);
 /* Gives up the rows that it keeps for another member. After the dispatcher has stopped. */
 void integrity_stop(struct integrity *integrity);
 
-/* What v$cluster_nodes.alarm says of a member's trouble; NULL: nothing. */
-const char *integrity_alarm(unsigned trouble);
-
 /* ---- repair ---- */
 /* Has an earlier run asked for a repair? Then this run serves no clients. */
 bool repair_is_pending(const struct integrity *integrity);

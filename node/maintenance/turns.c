@@ -129,8 +129,9 @@ read_stance(const struct member_state *member, const struct peer_answer *answer)
         return STANCE_SILENT;
     }
     enum stance stance = (enum stance)answer->bytes.data[0];
-    return stance == STANCE_WORKS && (member->trouble & TROUBLE_LOG) != 0 ? STANCE_SILENT
-                                                                          : stance;
+    return stance == STANCE_WORKS && troubles_have(member->trouble, ACKNOWLEDGES_NOTHING)
+               ? STANCE_SILENT
+               : stance;
 }
 
 /* `comes_first`: the other node does, if both have the same claim. */

@@ -192,10 +192,3 @@ health_check_all(struct measurements *measurements,
         checks[i].check(&e);
     }
 }
-
-const char *
-health_name(enum health health)
-{
-    static const char *const names[] = {"healthy", "degraded", "unhealthy"};
-    return names[health];
-}

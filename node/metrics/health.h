@@ -4,11 +4,9 @@
 #pragma once
 
 #include "base/status.h"
+#include "node/views/members.h"
 
 struct measurements;
-
-enum health { HEALTH_HEALTHY, HEALTH_DEGRADED, HEALTH_UNHEALTHY }; /* a greater one is worse */
-const char *health_name(enum health health);                       /* "healthy" .. */
 
 #define HEALTH_CHECKS 9U
 

@@ -9,7 +9,7 @@
 #include "node/backup/records.h"
 #include "node/client/frontend.h"
 #include "node/metrics/metrics_internal.h"
-#include "node/views/views.h"
+#include "node/views/members.h"
 #include "storage/buffer/pages_work.h"
 #include "storage/page/tablespaces.h"
 
@@ -91,20 +91,20 @@ count_unhealthy(struct services *services, const struct cluster_state *cluster)
 {
     unsigned count = 0;
     for (unsigned i = 0; i < cluster->member_count; i++) {
-        count += strcmp(member_health_of(services, cluster, i), "unhealthy") == 0;
+        count += member_health_of(services, cluster, i) == HEALTH_UNHEALTHY;
     }
     return count;
 }
 
-static bool
-has_own_trouble(const struct cluster_state *cluster, unsigned trouble)
+static unsigned
+own_troubles(const struct cluster_state *cluster)
 {
     for (unsigned i = 0; i < cluster->member_count; i++) {
         if (cluster->members[i].self) {
-            return (cluster->members[i].trouble & trouble) != 0;
+            return cluster->members[i].trouble;
         }
     }
-    return false;
+    return 0;
 }
 
 static unsigned

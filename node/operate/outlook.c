@@ -1,6 +1,7 @@
 /* outlook.c: v$cluster_status, with the sentence that --status begins with, and v$raft_status.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/operate/operate.h"
+#include "node/views/members.h"
 #include "node/views/views.h"
 
 #include <inttypes.h>
@@ -24,7 +25,8 @@ static bool
 acknowledges(const struct member_state *row, const struct outlook *outlook)
 {
     return row->member.voter && member_is_reached(row, outlook->now_ns) && !row->expelled &&
-           (row->trouble & TROUBLE_LOG) == 0 && !(row->self && outlook->state.damaged);
+           !troubles_have(row->trouble, ACKNOWLEDGES_NOTHING) &&
+           !(row->self && outlook->state.damaged);
 }
 
 static void
@@ -40,15 +42,15 @@ look(struct services *services, struct outlook *out)
     for (unsigned i = 0; i < out->state.member_count; i++) {
         const struct member_state *row = &out->state.members[i];
         const struct member *member = &row->member;
-        const char *health = member_health_of(services, &out->state, i);
+        enum health health = member_health_of(services, &out->state, i);
         out->short_log = (row->trouble & TROUBLE_SHORT_LOG) != 0 ? row : out->short_log;
         out->last_copy = row->has_last_copy ? row : out->last_copy;
         out->dropped_commits = row->dropped_commits ? row : out->dropped_commits;
         out->voters += member->voter;
         out->able_voters += acknowledges(row, out);
         sound_voters +=
-            acknowledges(row, out) && (row->trouble & (TROUBLE_UNSOUND | TROUBLE_PAGES)) == 0;
-        if (strcmp(health, "healthy") != 0 || (!member->voter && !member->stays_learner)) {
+            acknowledges(row, out) && !troubles_have(row->trouble, IS_UNSOUND | HAS_HUNG_DISK);
+        if (health != HEALTH_HEALTHY || (!member->voter && !member->stays_learner)) {
             out->ailing = out->ailing == NULL || (member->voter && !out->ailing->member.voter)
                               ? row
                               : out->ailing;
@@ -61,6 +63,17 @@ look(struct services *services, struct outlook *out)
     }
     out->spare_voters = out->able_voters - (out->voters / 2 + 1);
     out->tolerance = MAX(MIN(out->spare_voters, sound_voters - 1), 0);
+}
+
+/* Replaces each {} of `text`. */
+static const char *
+with_name(const char *text, const char *name, struct arena *arena)
+{
+    const char *filled = "";
+    for (const char *mark; (mark = strstr(text, "{}")) != NULL; text = mark + 2) {
+        filled = arena_printf(arena, "%s%.*s%s", filled, (int)(mark - text), text, name);
+    }
+    return arena_printf(arena, "%s%s", filled, text);
 }
 
 static const char *
@@ -82,43 +95,13 @@ remedy(const struct outlook *outlook, struct arena *arena)
         return arena_printf(
             arena, "start %s, or run `rusty-db-cluster replace %s` if it is lost", name, name);
     }
-    if ((row->trouble & TROUBLE_HASH_DIFFERS) != 0) {
-        return arena_printf(arena,
-                            "the rows of %s differ from the majority's, so run "
-                            "`rusty-db-cluster resync %s --force`",
-                            name, name);
+    if (outlook->state.member_count == 1 && (row->trouble & TROUBLE_BAD_PAGES) != 0 &&
+        !troubles_have(row->trouble, IS_UNSOUND)) { /* no other node can help */
+        return arena_printf(
+            arena, "%s has bad pages, which v$scrub_status names, so restore a backup", name);
     }
-    if ((row->trouble & TROUBLE_HASH_DISPUTED) != 0) {
-        return "state hashes differ and no majority decides, so compare the nodes in "
-               "v$state_hash";
-    }
-    if ((row->trouble & TROUBLE_REPAIR) != 0) {
-        return arena_printf(arena, "wait until %s has repaired its pages", name);
-    }
-    if ((row->trouble & TROUBLE_BAD_PAGES) != 0) {
-        return outlook->state.member_count == 1
-                   ? arena_printf(
-                         arena,
-                         "%s has bad pages, which v$scrub_status names, so restore a backup",
-                         name)
-                   : arena_printf(
-                         arena,
-                         "%s has bad pages, so run `rusty-db-cluster scrub %s` while another "
-                         "node is healthy, or `resync %s --force` if they stay",
-                         name, name, name);
-    }
-    if ((row->trouble & TROUBLE_CERTIFICATE) != 0) {
-        return arena_printf(arena, "renew the certificate of %s", name);
-    }
-    if ((row->trouble & TROUBLE_HUNG_DISK) != 0) {
-        return arena_printf(arena, "a disk of %s hangs, so check its volumes", name);
-    }
-    if ((row->trouble & TROUBLE_DISK) != 0) {
-        return arena_printf(arena, "make room on the disk of %s", name);
-    }
-    return (row->trouble & ~(unsigned)TROUBLE_SHORT_LOG) != 0
-               ? arena_printf(arena, "read the log of %s", name)
-               : arena_printf(arena, "wait until %s has caught up", name);
+    const char *advice = troubles_advice(row->trouble);
+    return with_name(advice != NULL ? advice : "wait until {} has caught up", name, arena);
 }
 
 static const char *
@@ -228,9 +211,10 @@ cluster_status_rows(void *arg, struct view_writer *out)
     struct outlook outlook;
     look(services, &outlook);
     view_put_text(out, services->settings.clustering_cluster_name);
-    view_put_text(out, outlook.primary == NULL || outlook.spare_voters < 0 ? "unhealthy"
-                       : outlook.ailing != NULL                            ? "degraded"
-                                                                           : "healthy");
+    view_put_text(out, health_name(outlook.primary == NULL || outlook.spare_voters < 0
+                                       ? HEALTH_UNHEALTHY
+                                   : outlook.ailing != NULL ? HEALTH_DEGRADED
+                                                            : HEALTH_HEALTHY));
     view_put_text(out, outlook.primary == NULL ? NULL : outlook.primary->member.name);
     view_put_count(out, outlook.state.member_count);
     view_put_int(out, outlook.voters);

@@ -144,7 +144,7 @@ choose_survivor(const struct cluster_state *state, const struct peer_replies *re
                           (state->members[i].trouble & TROUBLE_SHORT_LOG) == 0;
         has_primary |= log.leader_id != 0;
         site_is_reached |= in_site || plan->site[0] == '\0';
-        has_sound_rows |= (state->members[i].trouble & TROUBLE_UNSOUND) == 0;
+        has_sound_rows |= !troubles_have(state->members[i].trouble, IS_UNSOUND);
         told_index = MAX(told_index, log.told_index);
         heard_us = MAX(heard_us, log.primary_heard_us);
         if (is_better(&log, &plan->log, plan->site[0] != '\0' ? in_site : member->voter)) {

@@ -60,7 +60,7 @@ upgrade_answer_roll_call(struct upgrade *upgrade, struct peer_caller caller, str
     bool keeps_up =
         self != NULL && state.leader_id != 0 &&
         log_waits_has_caught_up(upgrade->services->log_waits) &&
-        (self->trouble & (TROUBLE_APPLY | TROUBLE_HUNG_DISK | TROUBLE_STOPPING)) == 0 &&
+        !troubles_have(self->trouble, FALLS_BEHIND) &&
         member_behind_ns(&state, self, clock_monotonic_ns(upgrade->services->env.clock)) <
             LAG_SECONDS_MAX * INT64_C(1000000000);
     buf_u32(&reply, release_running()->version);

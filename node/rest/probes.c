@@ -3,7 +3,7 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "node/rest/rest_internal.h"
-#include "node/views/views.h"
+#include "node/views/members.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -20,22 +20,22 @@ takes_writes(struct rest *rest)
            sql_engine_ready(rest->services->engine);
 }
 
-static const char *
+static enum health
 health_of(struct rest *rest)
 {
     if (store_damaged(rest->services->store)) {
-        return "unhealthy";
+        return HEALTH_UNHEALTHY;
     }
     return sql_engine_ready(rest->services->engine) &&
                    log_waits_has_caught_up(rest->services->log_waits)
                ? own_health(rest->services)
-               : "degraded";
+               : HEALTH_DEGRADED;
 }
 
 static bool
 serves_as_replica(struct rest *rest)
 {
-    return !role_is_primary(rest->services->role) && strcmp(health_of(rest), "healthy") == 0;
+    return !role_is_primary(rest->services->role) && health_of(rest) == HEALTH_HEALTHY;
 }
 
 /* An upper bound; infinite while the node knows none. */
@@ -102,14 +102,14 @@ enum status
 rest__health(struct rest_call *call, struct diag *diag)
 {
     struct rest *rest = call->rest;
-    const char *status = health_of(rest);
+    enum health health = health_of(rest);
     json_int_t uptime_s =
         (clock_monotonic_ns(rest->services->env.clock) - rest->services->started_ns) /
         1000000000;
     UNUSED(diag);
-    call->code = strcmp(status, "unhealthy") == 0 ? MHD_HTTP_SERVICE_UNAVAILABLE : MHD_HTTP_OK;
+    call->code = health == HEALTH_UNHEALTHY ? MHD_HTTP_SERVICE_UNAVAILABLE : MHD_HTTP_OK;
     call->answer =
-        json_pack("{s:s, s:s, s:I}", "status", status, "version",
+        json_pack("{s:s, s:s, s:I}", "status", health_name(health), "version",
                   release_text(release_running()->version).text, "uptime_seconds", uptime_s);
     return STATUS_OK;
 }

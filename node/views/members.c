@@ -1,9 +1,9 @@
 /* members.c: views of the cluster: the same rows on every node, NULL where this one cannot
  * know.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/views/members.h"
 #include "base/release.h"
 #include "base/tls.h"
-#include "node/integrity/integrity.h"
 #include "node/views/views.h"
 
 #include <inttypes.h>
@@ -74,24 +74,31 @@ static const char *
 alarm_of(const struct member_state *state)
 {
     const char *alarm =
-        state->has_last_copy ? "last copy of commits" : integrity_alarm(state->trouble);
+        state->has_last_copy ? "last copy of commits" : troubles_alarm(state->trouble);
     return alarm == NULL && state->dropped_commits ? "dropped commits" : alarm;
 }
 
-static const char *
+const char *
+health_name(enum health health)
+{
+    static const char *const names[] = {"healthy", "degraded", "unhealthy"};
+    return names[health];
+}
+
+static enum health
 health(const struct view_of_member *view, const struct cluster_state *cluster)
 {
-    bool is_unfit = (view->state->trouble & (TROUBLE_HASH_DIFFERS | TROUBLE_HUNG_DISK)) != 0;
+    bool is_unfit = troubles_have(view->state->trouble, IS_UNHEALTHY);
     if (!view->heard || view->state->expelled || is_unfit ||
         (view->state->self && cluster->damaged)) {
-        return "unhealthy";
+        return HEALTH_UNHEALTHY;
     }
     bool lags = view->lag_seconds > LAGGING_SECONDS;
     bool hampered = view->state->trouble != 0;
-    return lags || hampered || cluster->leader_id == 0 ? "degraded" : "healthy";
+    return lags || hampered || cluster->leader_id == 0 ? HEALTH_DEGRADED : HEALTH_HEALTHY;
 }
 
-const char *
+enum health
 member_health_of(struct services *services, const struct cluster_state *cluster,
                  unsigned member_no)
 {
@@ -99,7 +106,7 @@ member_health_of(struct services *services, const struct cluster_state *cluster,
     return health(&view, cluster);
 }
 
-const char *
+enum health
 own_health(struct services *services)
 {
     struct cluster_state cluster;
@@ -109,7 +116,7 @@ own_health(struct services *services)
             return member_health_of(services, &cluster, i);
         }
     }
-    return "degraded"; /* no member yet */
+    return HEALTH_DEGRADED; /* no member yet */
 }
 
 static int
@@ -147,7 +154,7 @@ fill_cluster_node(struct view_writer *out, const struct view_of_member *view,
     snprintf(id, sizeof(id), "%" PRIu64, state->member.id);
     view_put_text(out, state->member.name);
     view_put_text(out, state->version[0] == '\0' ? NULL : state->version);
-    view_put_text(out, health(view, cluster));
+    view_put_text(out, health_name(health(view, cluster)));
     view_put_text(out, id);
     view_put_text(out, view->primary ? "primary" : "standby");
     view_put_time(out, state->last_heard_us);

@@ -9,15 +9,6 @@
 #include "node/views/views.def"
 #undef VIEW
 
-/* ---- members.c ---- */
-/* "healthy", "degraded" or "unhealthy", as v$cluster_nodes shows a member, or this node. */
-const char *member_health_of(struct services *services, const struct cluster_state *cluster,
-                             unsigned member_no);
-const char *own_health(struct services *services);
-/* Of the standby that is furthest behind, as far as this node knows; 0 without standbys. */
-void worst_lag(struct services *services, const struct cluster_state *cluster,
-               double *seconds_out, double *bytes_out);
-
 /* ---- sessions.c ---- */
 /* May the role that reads see what a session of this role does? 0: the work has no role. */
 MUST_CHECK enum status view_shows_role(struct sql_context *cx, uint32_t role_id,
