@@ -9,6 +9,7 @@
 #include "base/errors.h"
 #include "base/lock.h"
 #include "base/log.h"
+#include "base/rate_limiter.h"
 #include "base/release.h"
 #include "base/thread.h"
 #include "cluster/resync/line.h"
@@ -17,9 +18,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 
-#define NS_PER_S ((int64_t)1000000000)
-#define SILENCE_MS 30000            /* a member that asks for nothing for so long is gone */
-#define CATCH_UP_NS (NS_PER_S / 10) /* so much of a delay is made up for */
+#define SILENCE_MS 30000 /* a member that asks for nothing for so long is gone */
 #define SLEEP_US_MAX 50000
 #define LOG_ENTRIES_MAX 256U
 #define LOG_BYTES_MAX ((size_t)256 << 10)
@@ -40,7 +39,7 @@ struct givers {
     struct givers_options options;
     struct giver list[GIVERS_MAX];
     struct mutex mu;
-    int64_t free_ns; /* guarded by mu: when the rate allows the next byte */
+    struct rate_limiter limiter; /* all givers share the rate */
 };
 
 struct givers *
@@ -68,18 +67,17 @@ givers_delete(struct givers *givers)
 
 /* ---- the rate ---- */
 
-/* Each piece takes its time from the end of the one before, whoever got that. */
 static void
 wait_for_rate(struct giver *giver, size_t bytes)
 {
     struct givers *givers = giver->givers;
     struct clock *clock = givers->options.env->clock;
-    double rate = (double)givers->options.ops->rate(givers->options.ops_arg);
     int64_t now_ns = clock_monotonic_ns(clock);
-    mutex_lock(&givers->mu);
-    int64_t due_ns = MAX(now_ns - CATCH_UP_NS, givers->free_ns);
-    givers->free_ns = due_ns + (int64_t)((double)bytes / rate * (double)NS_PER_S);
-    mutex_unlock(&givers->mu);
+    const struct rate_charge charge = {.bytes = bytes,
+                                       .bytes_per_second =
+                                           givers->options.ops->rate(givers->options.ops_arg),
+                                       .now_ns = now_ns};
+    int64_t due_ns = rate_limiter_charge(&givers->limiter, charge);
     while (now_ns < due_ns && !loop_stopping(giver->line.loop)) {
         thread_sleep_us(MIN((due_ns - now_ns) / 1000 + 1, (int64_t)SLEEP_US_MAX));
         now_ns = clock_monotonic_ns(clock);

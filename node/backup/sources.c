@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/backup/sources.h"
 #include "base/errors.h"
+#include "base/rate_limiter.h"
 #include "base/release.h"
 #include "node/background/checkpointer.h"
 #include "node/integrity/integrity.h"
@@ -37,8 +38,8 @@ struct source {
     int64_t rate_mb;
     uint64_t seen_index; /* applied at the last step */
     bool gives_way;      /* at that step */
-    int64_t due_ns;      /* when the rate allows the next step */
-    int64_t expiry_ns;   /* when it is given up */
+    struct rate_limiter limiter;
+    int64_t expiry_ns; /* when it is given up */
 };
 
 struct backup_sources {
@@ -315,8 +316,8 @@ backup_source_begin(struct backup_sources *sources, const struct backup_request 
 /* ---- reading and ending ---- */
 
 /* A backup without a rate of its own gives way while transactions commit. */
-static int64_t
-next_step_ns(struct backup_sources *sources, struct source *source)
+static uint64_t
+bytes_per_second(struct backup_sources *sources, struct source *source)
 {
     uint64_t index = store_applied_index(sources->services->store);
     source->gives_way = source->rate_mb == 0 && index != source->seen_index;
@@ -324,24 +325,20 @@ next_step_ns(struct backup_sources *sources, struct source *source)
                           ? source->rate_mb
                           : sources->services->settings.clustering_checkpoint_rate_mb;
     source->seen_index = index;
-    return STEP_BYTES * NS_PER_S / (rate_mb << 20) * (source->gives_way ? BUSY_SLOWDOWN : 1);
+    return ((uint64_t)rate_mb << 20) / (source->gives_way ? BUSY_SLOWDOWN : 1);
 }
 
-/* Time in which the reader was busy counts, up to a tenth of a second. */
 static enum status
 wait_for_rate(struct backup_sources *sources, struct source *source, struct waiter *waiter,
               struct diag *diag)
 {
-    int64_t now_ns = clock_monotonic_ns(sources->services->env.clock);
-    source->due_ns =
-        MAX(source->due_ns, now_ns - NS_PER_S / 10) + next_step_ns(sources, source);
-    waiter_arm(waiter);
-    if (source->due_ns > now_ns) {
-        STATUS_IGNORED(waiter_wait(waiter, source->due_ns)); /* a timeout is the rule */
-    }
-    return waiter_cancelled(waiter)
-               ? diag_fail(diag, STATUS_CANCELLED, SQLSTATE_ADMIN_SHUTDOWN, "the node stopped")
-               : STATUS_OK;
+    const struct rate_charge charge = {.bytes = STEP_BYTES,
+                                       .bytes_per_second = bytes_per_second(sources, source),
+                                       .now_ns =
+                                           clock_monotonic_ns(sources->services->env.clock)};
+    return rate_limiter_wait(&source->limiter, charge, waiter)
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_CANCELLED, SQLSTATE_ADMIN_SHUTDOWN, "the node stopped");
 }
 
 static enum status

@@ -6,6 +6,7 @@
  * can still serve all that does not touch the page.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/rate_limiter.h"
 #include "cluster/log/durable_file.h"
 #include "node/background/checkpointer.h"
 #include "node/integrity/integrity_internal.h"
@@ -106,7 +107,7 @@ scrub_request(struct integrity *integrity)
 struct pacing {
     struct integrity *integrity;
     uint64_t page_count;
-    int64_t due_ns; /* when the rate allows the next page */
+    struct rate_limiter limiter;
 };
 
 static bool
@@ -124,22 +125,20 @@ pace(void *arg, uint64_t page_count, struct diag *diag)
 {
     struct pacing *pacing = arg;
     struct integrity *integrity = pacing->integrity;
-    double bytes = (double)(page_count - pacing->page_count) *
-                   (double)integrity->services->settings.storage_page_size;
-    double rate = (double)(integrity->services->settings.storage_scrub_rate_mb << 20);
-    int64_t now_ns = clock_monotonic_ns(integrity->services->env.clock);
+    struct services *services = integrity->services;
+    const struct rate_charge charge = {
+        .bytes =
+            (page_count - pacing->page_count) * (uint64_t)services->settings.storage_page_size,
+        .bytes_per_second = (uint64_t)services->settings.storage_scrub_rate_mb << 20,
+        .now_ns = clock_monotonic_ns(services->env.clock)};
     pacing->page_count = page_count;
-    pacing->due_ns = MAX(now_ns, pacing->due_ns + (int64_t)(bytes / rate * (double)TURN_NS));
     mutex_lock(&integrity->mu);
     integrity->scrub.pages_read = page_count;
     mutex_unlock(&integrity->mu);
-    do {
-        if (!scheduler_sleep(integrity->services->scheduler, TASK_SCRUB,
-                             pacing->due_ns - now_ns)) {
-            return STATUS_CANCELLED;
-        }
-        now_ns = clock_monotonic_ns(integrity->services->env.clock);
-    } while (now_ns < pacing->due_ns);
+    if (!rate_limiter_wait(&pacing->limiter, charge,
+                           scheduler_waiter(services->scheduler, TASK_SCRUB))) {
+        return STATUS_CANCELLED;
+    }
     return disk_is_short(integrity)
                ? diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
                            "the disk needs the room of the pinned checkpoint")
@@ -197,8 +196,7 @@ static enum status
 scrub_pinned(struct integrity *integrity, uint64_t pin_id, struct scrub_pass *pass,
              struct diag *diag)
 {
-    struct pacing pacing = {.integrity = integrity,
-                            .due_ns = clock_monotonic_ns(integrity->services->env.clock)};
+    struct pacing pacing = {.integrity = integrity};
     struct survey survey = {.pace = pace, .arg = &pacing};
     enum status status =
         pages_survey_pin(store_pages(integrity->services->store), pin_id, &survey, diag);
