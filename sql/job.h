@@ -14,33 +14,12 @@
 #include "base/wait.h"
 #include "storage/ids.h"
 
-enum work_kind { /* the numbers go to other nodes */
-                 WORK_NONE = 0,
-                 /* on each node */
-                 WORK_VACUUM = 1,
-                 WORK_REBUILD_INDEX = 2,
-                 WORK_AWAIT_INDEX = 3,   /* until the node has built what the log has brought */
-                 WORK_RELEASE_SPACE = 4, /* of what was dropped, to the file system */
-                 WORK_CHECKPOINT = 5,
-                 WORK_AWAIT_STATISTICS = 6, /* these two only wait for the log */
-                 WORK_AWAIT_DROP = 7,
-                 WORK_COMPACT = 8,    /* a vacuum, and then the rows move together */
-                 WORK_AWAIT_MOVE = 9, /* these three have a tablespace in place of the table */
-                 WORK_AWAIT_NEW_FOLDER = 10,
-                 WORK_AWAIT_NO_FOLDER = 11,
-                 WORK_AWAIT_SNAPSHOT = 12,    /* has the snapshot in place of the table */
-                 WORK_AWAIT_NO_SNAPSHOT = 13, /* these two only wait for the log */
-                 WORK_AWAIT_RESTORE = 14,
-                 WORK_ERASE = 15, /* the values of dropped columns */
-                 WORK_ON_EACH_NODE_END,
-                 /* in the session's transaction */
-                 WORK_ANALYZE = 100,
-                 WORK_RESTORE,
-                 WORK_BUILD_INDEX,
-                 WORK_BUILD_INDEX_CONCURRENTLY,
-                 /* by a task of the node */
-                 WORK_MOVE_PAGES,
+enum work_kind {
+#define WORK(name, number, weight, rests, task, flags, outcome) WORK_##name = (number),
+#include "sql/work.def"
+#undef WORK
 };
+#define WORK_ON_EACH_NODE_END 100 /* see work.def */
 
 struct work {
     enum work_kind kind;

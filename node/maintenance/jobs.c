@@ -28,19 +28,14 @@ static int64_t
 rests_per_work(const struct job *job)
 {
     bool rests;
-    switch (job->work.kind) {
-    case WORK_COMPACT: /* the statement's own node locks the table */
+    switch (work_properties(job->work.kind)->rests) {
+    case RESTS_ELSEWHERE:
         rests = job->origin == JOB_OF_OTHER;
         break;
-    case WORK_BUILD_INDEX: /* writers on a primary may wait for a fill */
+    case RESTS_ON_REPLICA:
         rests = job->origin == JOB_OF_TURN && !role_is_primary(job->jobs->services->role);
         break;
-    case WORK_VACUUM:
-    case WORK_ERASE:
-    case WORK_CHECKPOINT:
-    case WORK_REBUILD_INDEX:
-    case WORK_BUILD_INDEX_CONCURRENTLY:
-    case WORK_MOVE_PAGES:
+    case RESTS_ALWAYS:
         rests = true;
         break;
     default:
@@ -86,15 +81,11 @@ pace(struct progress *progress)
 const struct job *
 job__doer(const struct job *job)
 {
-    enum work_kind kind = job->work.kind;
-    enum task_kind task = kind == WORK_CHECKPOINT    ? TASK_CHECKPOINT
-                          : kind == WORK_AWAIT_INDEX ? TASK_FILL
-                          : kind == WORK_AWAIT_MOVE  ? TASK_TABLESPACES
-                                                     : TASK_COUNT;
+    enum task_kind task = work_properties(job->work.kind)->awaited_task;
     LIST_EACH(it, &job->jobs->all)
     {
         const struct job *other = LIST_ITEM(it, struct job, link);
-        if (task != TASK_COUNT &&
+        if (task != TASK_NONE &&
             other->waiter == scheduler_waiter(job->jobs->services->scheduler, task)) {
             return other;
         }

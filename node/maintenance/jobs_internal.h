@@ -10,8 +10,9 @@
 #include "base/errors.h"
 #include "base/progress.h"
 #include "node/maintenance/jobs.h"
-#include "node/maintenance/rival.h"
+#include "node/maintenance/turn_protocol.h"
 #include "node/maintenance/turns.h"
+#include "node/maintenance/work_kinds.h"
 #include "node/peer_calls.h"
 #include "node/services.h"
 
@@ -139,14 +140,11 @@ struct jobs {
     struct job_worker workers[WORKERS_MAX];
     struct routine_state routines[ROUTINE_COUNT];
     struct turn_state turns[TURN_TASKS];
-    struct rival rivals[CLUSTER_MEMBERS_MAX];
-    int64_t turn_asked_ns;      /* when a job of this node last asked for stances */
-    unsigned turn_holder_count; /* jobs; without those that still ask for the second time */
-    int64_t turn_ended_ns;      /* this node's last one; 0: it has had none */
-    int64_t analyze_from_us;    /* wall clock: the interval of auto-analyze counts from here */
-    bool schedule_is_stored;    /* the runner's */
-    struct buf due_tables;      /* the vacuum thread's; see auto_vacuum.c */
-    struct buf stale_indexes;   /* the runner's; see stale_indexes.c */
+    struct turn_protocol protocol;
+    int64_t analyze_from_us;  /* wall clock: the interval of auto-analyze counts from here */
+    bool schedule_is_stored;  /* the runner's */
+    struct buf due_tables;    /* the vacuum thread's; see auto_vacuum.c */
+    struct buf stale_indexes; /* the runner's; see stale_indexes.c */
     char index_trouble[JOB_TEXT_BYTES]; /* guarded by mu; see jobs_index_trouble() */
 };
 
@@ -187,8 +185,6 @@ void turn__stop_for_primary(struct job *job);
 bool turn__is_held_by(struct jobs *jobs, enum turn_kind task);
 
 /* ---- work.c ---- */
-/* The log brings such work to a node, which then does it without being asked. */
-bool work__comes_through_log(enum work_kind kind);
 /* Light work takes no turn, and no other node pauses for it. Not under jobs.mu. */
 bool work__is_light(struct store *store, struct work work);
 /* Whenever the job's work may rest. It waits for a checkpoint if the disk is getting full. */

@@ -45,17 +45,6 @@ add_result(struct visit *visit, struct work work, const struct work_result *resu
     visit->keeps_old_trees = visit->keeps_old_trees || work.kind == WORK_REBUILD_INDEX;
 }
 
-static const char *const fixed_outcomes[WORK_ON_EACH_NODE_END] = {
-    [WORK_AWAIT_STATISTICS] = "has the new statistics",
-    [WORK_AWAIT_DROP] = "dropped the index",
-    [WORK_AWAIT_MOVE] = "moved the pages",
-    [WORK_AWAIT_NEW_FOLDER] = "created its folder",
-    [WORK_AWAIT_NO_FOLDER] = "removed its folder",
-    [WORK_AWAIT_SNAPSHOT] = "has the snapshot",
-    [WORK_AWAIT_NO_SNAPSHOT] = "dropped the snapshot",
-    [WORK_AWAIT_RESTORE] = "has the restored state",
-};
-
 static void
 describe(const struct visit *visit, struct buf *text)
 {
@@ -87,8 +76,8 @@ describe(const struct visit *visit, struct buf *text)
         buf_printf(text, "; checkpoint at position %" PRIu64, visit->sum.position);
     }
     for (unsigned kind = 0; kind < WORK_ON_EACH_NODE_END; kind++) {
-        if (counts[kind] > 0 && fixed_outcomes[kind] != NULL) {
-            buf_printf(text, "; %s", fixed_outcomes[kind]);
+        if (counts[kind] > 0 && work_properties((enum work_kind)kind)->outcome != NULL) {
+            buf_printf(text, "; %s", work_properties((enum work_kind)kind)->outcome);
         }
     }
     if (visit->skipped_count > 0) {

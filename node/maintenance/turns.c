@@ -3,12 +3,8 @@
  *   IDLE --work--> WANTS --nobody works, and nobody comes first--> WORKS --> IDLE
  *                    ^------------another one has begun, too---------'
  *
- * A replica asks all nodes for their stances. If none is in its way it takes the stance WORKS,
- * and asks again before it begins. Of two that do so at once, at least one sees the other.
- * The primary comes first and then the list of members, as in a tour. A node that has just had
- * a turn lets the waiting ones go first, so that none starves. The turn is the node's: while
- * one of its jobs holds it, the others begin at once, because one may need a table that another
- * has.
+ * A replica follows the rules of turn_protocol.h. Of nodes with the same claim, the primary
+ * comes first and then the list of members, as in a tour.
  *
  * The primary takes no part in that. It WORKS while a job of it gets on with heavy work, and so
  * not while the job waits for a lock: the holder of that lock might be waiting for a replica.
@@ -26,7 +22,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define JUST_NOW_NS JOB_SECOND_NS
 #define GIVE_WAY_NS (JOB_SECOND_NS / 10)
 
 static const struct {
@@ -43,11 +38,7 @@ static const struct {
 static enum stance
 stance_of_wish(const struct jobs *jobs)
 {
-    int64_t ended_ns = jobs->turn_ended_ns;
-    return ended_ns != 0 &&
-                   clock_monotonic_ns(jobs->services->env.clock) - ended_ns < JUST_NOW_NS
-               ? STANCE_WANTS_AGAIN
-               : STANCE_WANTS;
+    return turn_protocol_wish(&jobs->protocol, clock_monotonic_ns(jobs->services->env.clock));
 }
 
 /* Under jobs.mu. A routine counts by its claim, and makes none without a turn. */
@@ -63,7 +54,7 @@ gets_on(const struct job *job)
 static enum job_claim
 claim_of_node(struct jobs *jobs, bool is_primary)
 {
-    bool holds = !is_primary && jobs->turn_holder_count > 0;
+    bool holds = !is_primary && jobs->protocol.holder_count > 0;
     for (unsigned i = 0; i < ROUTINE_COUNT; i++) {
         holds = holds || jobs->routines[i].claim == CLAIM_HOLDS;
     }
@@ -134,48 +125,11 @@ read_stance(const struct member_state *member, const struct peer_answer *answer)
                : stance;
 }
 
-/* `comes_first`: the other node does, if both have the same claim. */
-static bool
-is_in_the_way(enum stance other, enum stance own, bool comes_first)
-{
-    if (other == STANCE_IDLE || other >= STANCE_WORKS || own == STANCE_WORKS) {
-        return other >= STANCE_WORKS;
-    }
-    return other > own || (comes_first && (other == own || other == STANCE_UNSURE));
-}
-
-/* The node remembers the stances from one turn to the next, so that a statement does not wait
- * the whole time again for each of its tables. It forgets them when it has stopped asking. */
-static void
-note_asking(struct jobs *jobs)
-{
-    int64_t now_ns = clock_monotonic_ns(jobs->services->env.clock);
-    mutex_lock(&jobs->mu);
-    if (now_ns - jobs->turn_asked_ns > DOUBT_NS) {
-        memset(jobs->rivals, 0, sizeof(jobs->rivals));
-    }
-    jobs->turn_asked_ns = now_ns;
-    mutex_unlock(&jobs->mu);
-}
-
 int64_t
 turn_timeout_ns(const struct jobs *jobs)
 {
     return JOB_SECOND_NS * __atomic_load_n(&jobs->services->settings.maintenance_turn_timeout,
                                            __ATOMIC_RELAXED);
-}
-
-/* Notes the stance. True: the other node has kept it for too long to be waited for. */
-static bool
-is_overdue(struct jobs *jobs, unsigned member_no, uint64_t id, enum stance stance)
-{
-    struct rival *rival = &jobs->rivals[member_no];
-    int64_t now_ns = clock_monotonic_ns(jobs->services->env.clock);
-    mutex_lock(&jobs->mu);
-    rival_note(rival, id, stance, now_ns);
-    bool is = rival_is_overdue(rival, now_ns, turn_timeout_ns(jobs));
-    mutex_unlock(&jobs->mu);
-    return is;
 }
 
 /* "": nobody. */
@@ -245,32 +199,38 @@ is_way_free(struct jobs *jobs, struct question question, char awaited_out[NODE_N
         STATUS_OK) {
         return false;
     }
-    note_asking(jobs);
+    struct turn_round round = {.own = question.own,
+                               .now_ns = clock_monotonic_ns(jobs->services->env.clock),
+                               .timeout_ns = turn_timeout_ns(jobs),
+                               .count = state.member_count};
     bool is_before_self = true;
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *member = &state.members[i];
-        enum stance stance = read_stance(member, &replies.of[i]);
         is_before_self = is_before_self && !member->self;
-        bool comes_first = is_before_self || member->member.id == state.leader_id;
-        if (is_asked(&state, i, question.asked) &&
-            !is_overdue(jobs, i, member->member.id, stance) &&
-            is_in_the_way(stance, question.own, comes_first) &&
-            (awaited_out[0] == '\0' || stance == STANCE_WORKS)) {
-            snprintf(awaited_out, NODE_NAME_MAX, "%s", member->member.name);
-        }
+        round.answers[i] = (struct turn_answer){
+            .id = member->member.id,
+            .stance = read_stance(member, &replies.of[i]),
+            .is_asked = is_asked(&state, i, question.asked),
+            .comes_first = is_before_self || member->member.id == state.leader_id};
     }
     peer_replies_deinit(&replies);
-    return awaited_out[0] == '\0';
+    mutex_lock(&jobs->mu);
+    int awaited = turn_protocol_judge(&jobs->protocol, &round);
+    mutex_unlock(&jobs->mu);
+    if (awaited >= 0) {
+        snprintf(awaited_out, NODE_NAME_MAX, "%s", state.members[awaited].member.name);
+    }
+    return awaited < 0;
 }
 
-/* Nobody is unsure about position 0. is_overdue() alone would wait for a lagging node for good,
+/* Nobody is unsure about position 0. The timeout alone would wait for a lagging node for good,
  * because each routine of either node changes the stance that it has noted. */
 static uint64_t
 awaited_position(const struct turn *turn)
 {
     int64_t waited_ns = clock_monotonic_ns(turn->jobs->services->env.clock) - turn->wanted_ns;
-    int64_t patience_ns = stance_patience_ns(STANCE_UNSURE, turn_timeout_ns(turn->jobs));
-    return waited_ns > patience_ns ? 0 : turn->position;
+    int64_t timeout_ns = stance_timeout_ns(STANCE_UNSURE, turn_timeout_ns(turn->jobs));
+    return waited_ns > timeout_ns ? 0 : turn->position;
 }
 
 static bool
@@ -304,8 +264,7 @@ join_holder(struct turn *turn)
 {
     struct jobs *jobs = turn->jobs;
     mutex_lock(&jobs->mu);
-    bool joins = jobs->turn_holder_count > 0;
-    jobs->turn_holder_count += joins;
+    bool joins = turn_protocol_join(&jobs->protocol);
     mutex_unlock(&jobs->mu);
     return joins;
 }
@@ -335,9 +294,11 @@ win(struct turn *turn)
                 (knows_who_is_up(turn->jobs) &&
                  has_right_of_way(turn, make_claim(turn, CLAIM_WANTS), ASK_ALL) &&
                  has_right_of_way(turn, make_claim(turn, CLAIM_HOLDS), ASK_ALL));
-    mutex_lock(&jobs->mu);
-    jobs->turn_holder_count += wins;
-    mutex_unlock(&jobs->mu);
+    if (wins) {
+        mutex_lock(&jobs->mu);
+        turn_protocol_hold(&jobs->protocol);
+        mutex_unlock(&jobs->mu);
+    }
     return wins;
 }
 
@@ -357,8 +318,7 @@ try_to_hold(struct turn *turn)
 static void
 release(struct jobs *jobs)
 {
-    jobs->turn_holder_count--;
-    jobs->turn_ended_ns = clock_monotonic_ns(jobs->services->env.clock);
+    turn_protocol_release(&jobs->protocol, clock_monotonic_ns(jobs->services->env.clock));
 }
 
 /* False: the job is cancelled. */

@@ -16,13 +16,6 @@
 #define SCANS_PATIENCE_NS (60 * JOB_SECOND_NS)
 #define LIGHT_BYTES ((uint64_t)2 << 20)
 
-bool
-work__comes_through_log(enum work_kind kind)
-{
-    return kind != WORK_VACUUM && kind != WORK_ERASE && kind != WORK_COMPACT &&
-           kind != WORK_REBUILD_INDEX && kind != WORK_RELEASE_SPACE && kind != WORK_CHECKPOINT;
-}
-
 static enum status
 vacuum(struct job *job, struct object_id table, struct work_result *result, struct diag *diag)
 {
@@ -90,20 +83,17 @@ checkpoint(struct job *job, struct work_result *result, struct diag *diag)
 void
 work__keep_room(struct job *job)
 {
-    enum work_kind kind = job->work.kind;
-    bool rewrites = kind == WORK_ERASE || kind == WORK_COMPACT ||
-                    (kind == WORK_VACUUM && job->origin != JOB_OF_NODE);
+    bool rewrites = work_has(job->work.kind, REWRITES_PAGES) && job->origin != JOB_OF_NODE;
     if (rewrites && ++job->yield_count % disk_step_pages(job->jobs->services->disk) == 0 &&
         disk_wants_checkpoint(job->jobs->services->disk)) {
         STATUS_IGNORED(checkpoint(job, &(struct work_result){0}, &(struct diag){0}));
     }
 }
 
-/* A new snapshot keeps dead rows and dropped values until a checkpoint has pinned its pages. */
 static bool
 needs_snapshot_pinned(struct store *store, struct work work)
 {
-    return (work.kind == WORK_ERASE || work.kind == WORK_COMPACT) &&
+    return work_has(work.kind, NEEDS_SNAPSHOTS_PINNED) &&
            named_snapshots_await_checkpoint(store);
 }
 
@@ -135,6 +125,9 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
     if (job->origin == JOB_OF_OTHER && needs_snapshot_pinned(store, work)) {
         TRY(checkpoint(job, result, diag)); /* the statement's node did so before its lock */
     }
+    if (work_has(work.kind, ONLY_AWAITS_LOG)) {
+        return STATUS_OK; /* a node applies the statement's commits before any work */
+    }
     switch (work.kind) {
     case WORK_VACUUM:
         return vacuum(job, work.table, result, diag);
@@ -157,11 +150,6 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
         return tablespaces_await(job->jobs->tablespaces, work.table.v, job->waiter, diag);
     case WORK_AWAIT_SNAPSHOT:
         return check_snapshot(job, work.table, diag);
-    case WORK_AWAIT_NO_SNAPSHOT:
-    case WORK_AWAIT_RESTORE:
-    case WORK_AWAIT_STATISTICS:
-    case WORK_AWAIT_DROP:
-        return STATUS_OK; /* a node applies the statement's commits before any work */
     default:
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "its version does not have this kind of maintenance");
@@ -183,25 +171,13 @@ work__is_light(struct store *store, struct work work)
     if (needs_snapshot_pinned(store, work) && !checkpoint_is_light(store)) {
         return false;
     }
-    switch (work.kind) {
-    case WORK_VACUUM:
-    case WORK_ERASE:
-    case WORK_COMPACT:
-    case WORK_REBUILD_INDEX:
-    case WORK_ANALYZE:
-    case WORK_BUILD_INDEX:
-    case WORK_BUILD_INDEX_CONCURRENTLY:
+    switch (work_properties(work.kind)->weight) {
+    case WEIGHT_BY_TABLE:
         return object_size(store, work.table, &size, NULL) != STATUS_OK ||
                size.heap_bytes + size.long_value_bytes <= LIGHT_BYTES;
-    case WORK_RELEASE_SPACE:
-    case WORK_CHECKPOINT:
+    case WEIGHT_BY_DIRTY_PAGES:
         return checkpoint_is_light(store);
-    case WORK_AWAIT_INDEX:
-    case WORK_AWAIT_MOVE:
-    case WORK_AWAIT_NEW_FOLDER:
-    case WORK_AWAIT_NO_FOLDER:
-    case WORK_MOVE_PAGES:
-    case WORK_RESTORE:
+    case WEIGHT_HEAVY:
         return false;
     default:
         return true;
@@ -230,11 +206,11 @@ work__run(struct job *job, struct work work, struct work_result *result_out, str
     }
     if (store_is_under_repair(job->jobs->services->store)) {
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
-                         work__comes_through_log(work.kind)
+                         !work_has(work.kind, ON_OWN_PAGES)
                              ? "is repairing its pages, and follows afterwards"
                              : "the node is being repaired");
     }
-    bool takes_turn = !work__comes_through_log(work.kind) && /* then a task takes it */
+    bool takes_turn = work_has(work.kind, ON_OWN_PAGES) && /* then a task takes it */
                       !work__is_light(job->jobs->services->store, work);
     enum status status = takes_turn ? dispatch_in_turn(job, work, result_out, diag)
                                     : dispatch(job, work, result_out, diag);

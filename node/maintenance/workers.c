@@ -150,7 +150,7 @@ workers__ask(struct jobs *jobs, uint64_t member_id, const struct work_order *ord
     job__copy_text(report_out->message,
                    presence_of(jobs, member_id) == PRESENCE_REMOVED
                        ? "was removed or resynced meanwhile"
-                   : work__comes_through_log(order->work.kind)
+                   : !work_has(order->work.kind, ON_OWN_PAGES)
                        ? "did not answer, and follows when it is back"
                        : "did not answer; repeat the statement when it is back");
     return status == STATUS_TIMEOUT ? STATUS_OK : status;
@@ -190,8 +190,8 @@ is_within_share(struct job_worker *worker, struct work work)
     mutex_lock(&jobs->mu);
     for (unsigned i = 0; i < WORKERS_MAX; i++) {
         const struct job_worker *other = &jobs->workers[i];
-        count += other->may_wait_long && work__comes_through_log(other->order.work.kind) ==
-                                             work__comes_through_log(work.kind);
+        count += other->may_wait_long && work_has(other->order.work.kind, ON_OWN_PAGES) ==
+                                             work_has(work.kind, ON_OWN_PAGES);
     }
     worker->may_wait_long = count < SHARE_WORKERS_MAX;
     mutex_unlock(&jobs->mu);
@@ -362,7 +362,7 @@ workers_answer(struct jobs *jobs, struct peer_caller caller, struct slice body)
     if (gives_up) {
         report.state = WORK_FAILED;
         job__copy_text(report.message,
-                       work__comes_through_log(order.work.kind)
+                       !work_has(order.work.kind, ON_OWN_PAGES)
                            ? "has a disk that hangs, and follows when it works again"
                            : "has a disk that hangs; repeat the statement when it works again");
     }
@@ -377,13 +377,6 @@ workers_answer(struct jobs *jobs, struct peer_caller caller, struct slice body)
 
 /* ---- the watch task ---- */
 
-static bool
-keeps_index_builds_out(enum work_kind kind)
-{
-    return kind == WORK_VACUUM || kind == WORK_ERASE || kind == WORK_COMPACT ||
-           kind == WORK_REBUILD_INDEX;
-}
-
 /* A new primary's writers wait for its unique indexes. So it builds them at once, and gives up
  * what it was doing to the tables for the old primary. */
 void
@@ -397,7 +390,7 @@ jobs_watch(struct jobs *jobs)
         struct job_worker *worker = &jobs->workers[i];
         if (worker->report.state == WORK_RUNS &&
             (now_ns - worker->asked_ns > LEASE_NS ||
-             (must_build && keeps_index_builds_out(worker->order.work.kind)))) {
+             (must_build && work_has(worker->order.work.kind, BLOCKS_INDEX_BUILDS)))) {
             waiter_cancel(&worker->waiter);
         }
     }
