@@ -38,6 +38,7 @@ struct acting {
     /* The tables of a constraint, in a query that the server wrote to enforce it; else 0.
      * Privileges and policies do not apply to them, except in functions that it calls. */
     uint32_t exempt[2];
+    bool finds_keys; /* that query looks for the keys that rows refer to */
 };
 
 /* The enable_* settings that are off, of those that the planner follows. */

@@ -350,7 +350,7 @@ read_table(struct sql_context *now, struct sql_context *then, const struct as_of
     struct partition_tree tree;
     TRY(find_table(now, then, name, &table));
     TRY(check_kind(now, name, table));
-    TRY(catalog_partition_tree(then, table, &tree));
+    TRY(catalog_staying_tree(then, table, &tree));
     TRY(check_privileges(now, then, &tree));
     TRY(keep_table(now, then, table, &kept->def));
     return table->partitioning == NULL ? STATUS_OK : keep_leaves(now, then, &tree, kept);

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
 #include "sql/types/array.h"
+#include "storage/txn/snapshot.h"
 
 #include <stdlib.h>
 
@@ -87,6 +88,20 @@ read_bound(const struct partitioning *p, const char *text, struct arena *arena,
     }
 }
 
+static bool
+says_detaching(struct slice text)
+{
+    const size_t size = strlen(PARTITION_DETACHING_MARK);
+    return text.size > size &&
+           memcmp(text.data + text.size - size, PARTITION_DETACHING_MARK, size) == 0;
+}
+
+bool
+table_is_detaching(const struct table_def *table)
+{
+    return table->bound != NULL && says_detaching(slice_from_text(table->bound));
+}
+
 uint32_t
 catalog__table_of_bound(const char *text)
 {
@@ -131,6 +146,29 @@ load_key(struct sql_context *cx, struct cached_table *table, struct partitioning
     return STATUS_OK;
 }
 
+/* The definitions of a REPEATABLE READ transaction may be ahead of its snapshot. */
+static enum status
+snapshot_shows_detaching(struct sql_context *cx, struct object_id table, bool *shows_out)
+{
+    *shows_out = true;
+    if (cx->catalog->ahead_csn.v == 0) {
+        return STATUS_OK;
+    }
+    struct sql_context behind = catalog__behind(cx);
+    struct value key = value_oid(table.v), *row = NULL;
+    const struct snapshot snapshot = txn_snapshot(cx->txn);
+    const bool looks_at_newest = txn_looks_at_newest(cx->txn);
+    txn_look_again(cx->txn);
+    enum status status = catalog__read_row(&behind, CLASS_OID_INDEX, &key, 1, &row);
+    if (looks_at_newest) {
+        txn_look_at_newest_again(cx->txn, snapshot);
+    }
+    *shows_out = status == STATUS_OK && row != NULL &&
+                 !row[COL_PG_CLASS_RELPARTBOUND].is_null &&
+                 says_detaching(row[COL_PG_CLASS_RELPARTBOUND].bytes);
+    return status;
+}
+
 static enum status
 load_bounds(struct sql_context *cx, struct cached_table *table, const struct buf *ids,
             struct partitioning *p)
@@ -138,12 +176,16 @@ load_bounds(struct sql_context *cx, struct cached_table *table, const struct buf
     p->count = (unsigned)(ids->size / sizeof(struct object_id));
     p->partitions = arena_array(&table->arena, struct partition, p->count + 1);
     for (unsigned i = 0; i < p->count; i++) {
+        struct partition *partition = &p->partitions[i];
         struct value *row;
         TRY(read_required(cx, CLASS_OID_INDEX, catalog__id_at(ids, i).v, &row));
         struct slice text = row[COL_PG_CLASS_RELPARTBOUND].bytes;
-        read_bound(p, arena_strndup(cx->arena, text.data, text.size), &table->arena,
-                   &p->partitions[i]);
-        p->partitions[i].is_partitioned = row[COL_PG_CLASS_RELKIND].b != catalog__kind_of(row);
+        read_bound(p, arena_strndup(cx->arena, text.data, text.size), &table->arena, partition);
+        partition->is_partitioned = row[COL_PG_CLASS_RELKIND].b != catalog__kind_of(row);
+        partition->is_detaching = says_detaching(text);
+        if (partition->is_detaching) {
+            TRY(snapshot_shows_detaching(cx, partition->table, &partition->has_left));
+        }
     }
     partitioning_index(p, &table->arena);
     return STATUS_OK;
@@ -219,9 +261,9 @@ partition_no(const struct partitioning *p, struct object_id table)
     return PARTITION_NONE;
 }
 
-enum status
-catalog_partition_tree(struct sql_context *cx, const struct table_def *table,
-                       struct partition_tree *tree)
+static enum status
+list_tree(struct sql_context *cx, const struct table_def *table, bool with_detaching,
+          struct partition_tree *tree)
 {
     *tree = (struct partition_tree){1, arena_new(cx->arena, const struct table_def *)};
     tree->tables[0] = table;
@@ -233,10 +275,44 @@ catalog_partition_tree(struct sql_context *cx, const struct table_def *table,
                                   tree->tables, tree->count * sizeof(*tree->tables));
         }
         for (unsigned k = 0; p != NULL && k < p->count; k++) {
-            TRY(catalog_table_by_id(cx, p->partitions[k].table, &tree->tables[tree->count++]));
+            if (with_detaching || !p->partitions[k].is_detaching) {
+                TRY(catalog_table_by_id(cx, p->partitions[k].table,
+                                        &tree->tables[tree->count++]));
+            }
         }
     }
     return STATUS_OK;
+}
+
+enum status
+catalog_partition_tree(struct sql_context *cx, const struct table_def *table,
+                       struct partition_tree *tree_out)
+{
+    return list_tree(cx, table, true, tree_out);
+}
+
+enum status
+catalog_staying_tree(struct sql_context *cx, const struct table_def *table,
+                     struct partition_tree *tree_out)
+{
+    return list_tree(cx, table, false, tree_out);
+}
+
+/* Constraints go by the newest state. No row may come to refer to a partition that is being
+ * detached, but the parent's foreign keys guard that partition's own rows until it is free. */
+bool
+partition_is_read(const struct sql_context *cx, const struct partition *partition)
+{
+    return !partition->is_detaching ||
+           (cx->acting.exempt[0] != 0 ? !cx->acting.finds_keys : !partition->has_left);
+}
+
+/* As in PostgreSQL, REPEATABLE READ still writes to a partition that it does not read. */
+bool
+partition_takes_rows(const struct sql_context *cx, const struct partition *partition)
+{
+    return partition_is_read(cx, partition) ||
+           txn_isolation(cx->txn) == ISOLATION_REPEATABLE_READ;
 }
 
 const struct index_def *
@@ -342,7 +418,11 @@ catalog__partition_member(struct sql_context *cx, uint32_t oid, struct partition
     if (row == NULL) {
         return STATUS_OK;
     }
-    TRY(row[COL_PG_CLASS_RELISPARTITION].b ? catalog__parent_of(cx, id, &parent) : STATUS_OK);
+    const struct value *bound = &row[COL_PG_CLASS_RELPARTBOUND];
+    out->is_detaching = !bound->is_null && says_detaching(bound->bytes);
+    if (row[COL_PG_CLASS_RELISPARTITION].b && !out->is_detaching) {
+        TRY(catalog__parent_of(cx, id, &parent));
+    }
     out->parent = parent.v;
     out->is_partitioned = row[COL_PG_CLASS_RELKIND].b != catalog__kind_of(row);
     return out->is_partitioned && children != NULL

@@ -14,12 +14,15 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/release.h"
 #include "sql/catalog/catalog.h"
 #include "sql/types/zone.h"
 
 #define PARTITION_KEYS_MAX 32
 #define PARTITION_MODULUS_MAX 65536
 #define PARTITION_NONE (-1)
+#define PARTITION_MARKS_SINCE RELEASE_NUMBER(0, 6, 1) /* earlier releases ignore the marks */
+#define PARTITION_DETACHING_MARK " detaching"         /* follows the text of the bound */
 
 enum partition_strategy { /* pg_partitioned_table.partstrat */
                           PARTITION_BY_RANGE = 'r',
@@ -43,6 +46,8 @@ struct partition {
     struct object_id table;
     struct partition_bound bound;
     bool is_partitioned; /* it has partitions of its own */
+    bool is_detaching;   /* DETACH CONCURRENTLY has begun, and is not finalized */
+    bool has_left;       /* the transaction's snapshot shows that, too */
 };
 
 struct partitioning {
@@ -107,6 +112,15 @@ struct partition_tree {
 MUST_CHECK enum status catalog_partition_tree(struct sql_context *cx,
                                               const struct table_def *table,
                                               struct partition_tree *tree_out);
+/* The same without the partitions that are being detached. */
+MUST_CHECK enum status catalog_staying_tree(struct sql_context *cx,
+                                            const struct table_def *table,
+                                            struct partition_tree *tree_out);
+/* Is the table a partition that is being detached? */
+bool table_is_detaching(const struct table_def *table);
+/* Does a scan of the parent read the partition? Can a row that is written there reach it? */
+bool partition_is_read(const struct sql_context *cx, const struct partition *partition);
+bool partition_takes_rows(const struct sql_context *cx, const struct partition *partition);
 /* Appends the ids of its own partitions, by age; none for a relation that is gone. */
 MUST_CHECK enum status catalog_partitions_of(struct sql_context *cx, struct object_id relation,
                                              struct buf *ids);
@@ -132,6 +146,9 @@ MUST_CHECK enum status catalog_attach_partition(struct sql_context *cx,
                                                 const struct table_def *parent,
                                                 const struct table_def *table,
                                                 const struct partition_bound *bound);
+/* The first half of DETACH CONCURRENTLY; needs cluster version PARTITION_MARKS_SINCE. */
+MUST_CHECK enum status catalog_begin_detach(struct sql_context *cx,
+                                            const struct table_def *table);
 /* Its indexes and constraints become its own. */
 MUST_CHECK enum status catalog_detach_partition(struct sql_context *cx,
                                                 const struct table_def *table);

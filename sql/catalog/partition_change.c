@@ -206,6 +206,13 @@ catalog_attach_partition(struct sql_context *cx, const struct table_def *parent,
 }
 
 enum status
+catalog_begin_detach(struct sql_context *cx, const struct table_def *table)
+{
+    const char *marked = arena_printf(cx->arena, "%s" PARTITION_DETACHING_MARK, table->bound);
+    return set_class(cx, table->id, COL_PG_CLASS_RELPARTBOUND, value_text(marked));
+}
+
+enum status
 catalog_detach_partition(struct sql_context *cx, const struct table_def *table)
 {
     for (unsigned i = 0; i < table->index_count; i++) {

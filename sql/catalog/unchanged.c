@@ -105,13 +105,20 @@ same_bound(const struct partitioning *p, const struct partition_bound *a,
     return same;
 }
 
+/* A running statement keeps a partition that begins to be detached. */
+static bool
+same_bound_text(const char *a, const char *b)
+{
+    return a == NULL || b == NULL ? a == b : strncmp(a, b, strcspn(a, "}") + 1) == 0;
+}
+
 /* Does each row still belong where `seen` puts it? A partition that is new, or was attached
  * again with another bound, takes rows from the default one. */
 static bool
 partitions_stand(const struct table_def *seen, const struct table_def *now)
 {
     const struct partitioning *p = seen->partitioning;
-    bool stand = seen->parent.v == now->parent.v && same_text(seen->bound, now->bound);
+    bool stand = seen->parent.v == now->parent.v && same_bound_text(seen->bound, now->bound);
     for (unsigned i = 0; stand && p != NULL && i < p->count; i++) {
         const struct partitioning *q = now->partitioning;
         int no = partition_no(q, p->partitions[i].table);
@@ -205,7 +212,9 @@ same_partitions(struct states *states, const struct table_def *seen,
     for (unsigned i = 0; *same_io && i < p->count; i++) {
         struct object_id id = p->partitions[i].table;
         const struct table_def *seen_below, *now_below;
-        if (partition_no(seen->partitioning, id) == PARTITION_NONE) {
+        int no = partition_no(seen->partitioning, id);
+        if (no == PARTITION_NONE ||
+            seen->partitioning->partitions[no].is_detaching != p->partitions[i].is_detaching) {
             *same_io = false;
         } else if (p->partitions[i].is_partitioned) {
             TRY(catalog_table_by_id(&states->then, id, &seen_below));

@@ -465,7 +465,7 @@ static enum status
 add_partitions(struct emptied *emptied, const struct table_def *table, bool by_cascade)
 {
     struct partition_tree tree;
-    TRY(catalog_partition_tree(&emptied->session->cx, table, &tree));
+    TRY(catalog_staying_tree(&emptied->session->cx, table, &tree));
     for (unsigned i = 1; i < tree.count; i++) {
         TRY(ddl__check_idle(emptied->session, tree.tables[i], "TRUNCATE"));
         if (is_emptied(emptied, tree.tables[i]->id)) {
@@ -512,16 +512,22 @@ refuse_referenced(struct sql_context *cx, const struct table_def *child,
     return STATUS_INVALID;
 }
 
-/* A table that refers to `parent` and is not in the list; 0: none. */
-static struct object_id
-next_referring(const struct emptied *emptied, const struct table_def *parent)
+/* The table if it is not in the list, or else a partition that stays out because it is being
+ * detached; 0: none. */
+static enum status
+find_left_out(const struct emptied *emptied, struct object_id id, struct object_id *found_out)
 {
-    for (unsigned i = 0; i < parent->reference_count; i++) {
-        if (!is_emptied(emptied, parent->references[i].table)) {
-            return parent->references[i].table;
+    const struct table_def *table;
+    *found_out = is_emptied(emptied, id) ? (struct object_id){0} : id;
+    TRY(thread_check_stack(emptied->session->cx.diag));
+    TRY(catalog_table_by_id(&emptied->session->cx, id, &table));
+    const struct partitioning *p = table->partitioning;
+    for (unsigned i = 0; found_out->v == 0 && p != NULL && i < p->count; i++) {
+        if (p->partitions[i].is_detaching || p->partitions[i].is_partitioned) {
+            TRY(find_left_out(emptied, p->partitions[i].table, found_out));
         }
     }
-    return (struct object_id){0};
+    return STATUS_OK;
 }
 
 /* Tables that refer to one of the list must be in it, or come into it by CASCADE. A table comes
@@ -533,7 +539,10 @@ add_referring(struct emptied *emptied, struct object_id table)
     for (struct object_id locked = {0};;) {
         const struct table_def *parent, *child;
         TRY(catalog_table_by_id(cx, table, &parent));
-        struct object_id id = next_referring(emptied, parent);
+        struct object_id id = {0};
+        for (unsigned i = 0; id.v == 0 && i < parent->reference_count; i++) {
+            TRY(find_left_out(emptied, parent->references[i].table, &id));
+        }
         if (id.v == 0) {
             return STATUS_OK;
         }

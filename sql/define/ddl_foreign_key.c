@@ -343,10 +343,11 @@ refuse_orphans(struct sql_session *session, const struct constraint_def *key, bo
     TRY(catalog_table_by_id(cx, key->referenced, &orphan.parent));
     struct buf text = BUF_EMPTY;
     write_query(&orphan, &text);
-    struct nested_statement statement = {
-        .text = arena_strndup(cx->arena, text.data, text.size),
-        .newest = true,
-        .acting = {of_detach ? orphan.child->owner : 0, {key->table.v, key->referenced.v}}};
+    struct nested_statement statement = {.text = arena_strndup(cx->arena, text.data, text.size),
+                                         .newest = true,
+                                         .acting = {of_detach ? orphan.child->owner : 0,
+                                                    {key->table.v, key->referenced.v},
+                                                    !of_detach}};
     buf_deinit(&text);
     struct nested_reader reader = {.rows = take_orphan, .arg = &orphan};
     uint64_t count = 0;

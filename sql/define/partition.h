@@ -58,6 +58,32 @@ MUST_CHECK enum status partition__columns_of(struct sql_session *session,
                                              const struct table_def *parent,
                                              struct ast_create_table *out);
 
+/* Locks the parent, its default partition and the tables that refer to it. */
+MUST_CHECK enum status partition__lock_parent(struct sql_session *session, struct object_id id,
+                                              enum table_lock_mode mode,
+                                              const struct table_def **parent_out);
+/* Locks a table that a command names, with its partitions. */
+MUST_CHECK enum status partition__lock_named(struct sql_session *session,
+                                             const struct ast_relation *name, bool must_own,
+                                             const struct table_def **table_out);
+/* 42P01: the table `name` is no partition of `parent`. */
+MUST_CHECK enum status partition__refuse_stranger(struct sql_context *cx, const char *name,
+                                                  const struct table_def *parent);
+
+/* ---- partition_detach.c ---- */
+/* All forms of DETACH, once the parent is locked. CONCURRENTLY commits on its way. */
+MUST_CHECK enum status partition__detach(struct sql_session *session,
+                                         const struct table_def *parent,
+                                         const struct ast_partition *command);
+/* Adds the hint to an error about a partition that is being detached. */
+MUST_CHECK enum status partition__hint_finalize(struct sql_context *cx);
+
+/* ---- partition_check.c ---- */
+/* Gives a partition its bound as a CHECK, unless its constraints say that already. No row is
+ * read. The partition is locked with all below it. */
+MUST_CHECK enum status partition__keep_bound(struct sql_session *session,
+                                             const struct table_def *table);
+
 /* ---- partition_inherit.c: the tables are locked ---- */
 /* Gives a new partition, and those below it, the constraints and indexes of its parent. */
 MUST_CHECK enum status partition__inherit(struct sql_session *session,

@@ -229,6 +229,11 @@ enum status
 partition__check_alter(struct sql_context *cx, const struct table_def *table,
                        const struct ast_alter_table *statement)
 {
+    if (table_is_detaching(table)) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                  "cannot alter partition \"%s\" with an incomplete detach", table->name);
+        return partition__hint_finalize(cx);
+    }
     for (unsigned i = 0; i < statement->command_count; i++) {
         const struct ast_alter_command *command = &statement->commands[i];
         TRY(table->parent.v == 0 ? STATUS_OK : check_partition(cx, table, command));

@@ -1,5 +1,5 @@
-/* partition_attach.c: tables become partitions and stop being so: PARTITION OF, ATTACH, DETACH,
- * and ADD and DROP PARTITION.
+/* partition_attach.c: tables become partitions: PARTITION OF, ATTACH and ADD PARTITION. DROP
+ * PARTITION is here, too.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
@@ -8,7 +8,6 @@
 #include "sql/define/tablespace.h"
 #include "sql/exec/exec.h"
 #include "sql/session/locked_names.h"
-#include "storage/store_room.h"
 
 /* ---- what all share ---- */
 static enum status
@@ -58,9 +57,9 @@ attach(struct sql_session *session, const struct table_def *parent,
 
 /* Locks the parent and its default partition. Without a default partition `mode` may let
  * writers go on: those that do not know a new partition yet are refused its rows, as before. */
-static enum status
-lock_parent(struct sql_session *session, struct object_id id, enum table_lock_mode mode,
-            const struct table_def **parent_out)
+enum status
+partition__lock_parent(struct sql_session *session, struct object_id id,
+                       enum table_lock_mode mode, const struct table_def **parent_out)
 {
     struct sql_context *cx = &session->cx;
     TRY(ddl__lock_alone(session, id, mode));
@@ -133,7 +132,7 @@ partition__begin_create(struct sql_session *session, const struct ast_create_tab
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
                              "\"%s\" is not partitioned", parent->name);
         }
-        TRY(lock_parent(session, parent->id, TABLE_LOCK_ACCESS_EXCLUSIVE, &parent));
+        TRY(partition__lock_parent(session, parent->id, TABLE_LOCK_ACCESS_EXCLUSIVE, &parent));
         TRY(ddl__name_moved(cx, name, parent->id, &moved));
     }
     TRY(schema_is_temporary(schema) ? refuse_temporary(cx, "create", parent) : STATUS_OK);
@@ -143,6 +142,7 @@ partition__begin_create(struct sql_session *session, const struct ast_create_tab
     *out->partition_of = (struct ast_partition){
         {.schema = arena_strdup(cx->arena, parent->schema_name), .name = name->name},
         statement->partition_of->bound,
+        false,
         false};
     TRY(partition__columns_of(session, parent, &inherited));
     out->column_count = inherited.column_count;
@@ -182,6 +182,7 @@ partition__add(struct sql_session *session, struct object_id id,
         struct ast_partition of = {
             {.schema = schema, .name = arena_strdup(session->cx.arena, parent->name)},
             partitions[i].bound,
+            false,
             false};
         const struct ast_create_table create = {
             .table = {.schema = schema, .name = partitions[i].table.name}, .partition_of = &of};
@@ -302,10 +303,9 @@ check_attachable(struct sql_context *cx, const struct table_def *parent,
     return partition__require_checks(cx, parent, table);
 }
 
-/* Locks a table that a command names, with its partitions. */
-static enum status
-lock_named(struct sql_session *session, const struct ast_relation *name, bool must_own,
-           const struct table_def **table_out)
+enum status
+partition__lock_named(struct sql_session *session, const struct ast_relation *name,
+                      bool must_own, const struct table_def **table_out)
 {
     struct sql_context *cx = &session->cx;
     struct object_id id = {0};
@@ -331,7 +331,7 @@ attach_table(struct sql_session *session, const struct table_def *parent,
     const struct table_def *table;
     struct partition_bound bound;
     struct object_id id = parent->id;
-    TRY(lock_named(session, &ast->table, true, &table));
+    TRY(partition__lock_named(session, &ast->table, true, &table));
     TRY(catalog_table_by_id(cx, id, &parent));
     TRY(check_attachable(cx, parent, table));
     TRY(partition__make_bound(cx, parent, table->name, &ast->bound, &bound));
@@ -341,141 +341,14 @@ attach_table(struct sql_session *session, const struct table_def *parent,
     return status;
 }
 
-/* ---- DETACH, DROP PARTITION ---- */
-static enum status
-refuse_stranger(struct sql_context *cx, const char *name, const struct table_def *parent)
+/* ---- DROP PARTITION ---- */
+enum status
+partition__refuse_stranger(struct sql_context *cx, const char *name,
+                           const struct table_def *parent)
 {
     return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
                      "relation \"%s\" is not a partition of relation \"%s\"", name,
                      parent->name);
-}
-
-/* A writer of a referenced table checks an inherited foreign key through the parent, perhaps
- * only at its commit. It would miss the rows of a partition that was detached meanwhile. */
-static bool
-is_inherited_key(const struct constraint_def *constraint)
-{
-    return constraint->kind == CONSTRAINT_FOREIGN && constraint->is_inherited;
-}
-
-/* Inherited foreign keys become the table's own, with derived keys of their own. */
-static enum status
-detach(struct sql_session *session, struct object_id id)
-{
-    struct sql_context *cx = &session->cx;
-    const struct table_def *table;
-    store_grant_reserve(cx->txn); /* a partition that keys refer to cannot be dropped before */
-    TRY(catalog_table_by_id(cx, id, &table));
-    TRY(partition__release_keys(session, table));
-    TRY(catalog_detach_partition(cx, table));
-    for (unsigned i = 0; i < table->constraint_count; i++) {
-        const struct constraint_def *key = &table->constraints[i];
-        if (is_inherited_key(key)) {
-            TRY(partition__check_key_idle(session, key));
-            TRY(partition__derive_keys(session, key->referenced));
-        }
-    }
-    return STATUS_OK;
-}
-
-static enum status
-detach_table(struct sql_session *session, struct object_id id, const struct ast_relation *name)
-{
-    struct sql_context *cx = &session->cx;
-    const struct table_def *table, *parent;
-    TRY(lock_named(session, name, false, &table));
-    TRY(catalog_table_by_id(cx, id, &parent));
-    if (table->parent.v != id.v) {
-        return refuse_stranger(cx, table->name, parent);
-    }
-    struct object_id detached = table->id;
-    for (unsigned i = 0; i < table->constraint_count; i++) {
-        if (is_inherited_key(&table->constraints[i])) {
-            TRY(ddl__lock(session, table->constraints[i].referenced,
-                          TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
-            TRY(catalog_table_by_id(cx, detached, &table));
-        }
-    }
-    return detach(session, detached);
-}
-
-/* Appends a struct gentle_lock for each table of a tree that is not locked so yet. */
-static enum status
-list_locks(struct sql_context *cx, struct gentle_lock top, struct buf *locks)
-{
-    const struct table_def *table;
-    struct partition_tree tree;
-    TRY(catalog_table_by_id(cx, top.table, &table));
-    TRY(catalog_partition_tree(cx, table, &tree));
-    for (unsigned i = 0; i < tree.count; i++) {
-        const struct gentle_lock lock = {tree.tables[i]->id, top.mode};
-        if (!table_lock_held(cx->txn, lock.table, lock.mode)) {
-            buf_append(locks, &lock, sizeof(lock));
-        }
-    }
-    return STATUS_OK;
-}
-
-/* A running statement keeps its partitions, so an instant without writers is enough. The lock
- * also awaits readers in REPEATABLE READ, whose next statement would miss rows. FOR
- * UPDATE and its kin count as writers: they follow a row to its newest version, which may have
- * been written when the table was no partition any more. Partitions may be added while it
- * waits, so it goes on until no lock is missing. */
-static enum status
-keep_writers_out(struct sql_session *session, const struct table_def *table, struct buf *locks)
-{
-    struct sql_context *cx = &session->cx;
-    const struct gentle_lock of_parent = {table->parent, TABLE_LOCK_EXCLUSIVE};
-    buf_append(locks, &of_parent, sizeof(of_parent));
-    for (;; buf_clear(locks)) {
-        TRY(list_locks(cx, (struct gentle_lock){table->id, TABLE_LOCK_EXCLUSIVE}, locks));
-        for (unsigned i = 0; i < table->constraint_count; i++) {
-            const struct constraint_def *key = &table->constraints[i];
-            const struct gentle_lock referenced = {key->referenced, TABLE_LOCK_SHARE};
-            TRY(is_inherited_key(key) ? list_locks(cx, referenced, locks) : STATUS_OK);
-        }
-        if (locks->size == 0) {
-            return STATUS_OK;
-        }
-        TRY(tables_lock_gently(cx->txn, (void *)locks->data, locks->size / sizeof(of_parent),
-                               cx->diag));
-        TRY(session__refresh_latest(session, cx->diag));
-    }
-}
-
-static enum status
-detach_concurrently(struct sql_session *session, const struct table_def *parent,
-                    const struct ast_relation *name)
-{
-    struct sql_context *cx = &session->cx;
-    const struct table_def *table;
-    struct object_id id = parent->id, locked = {0};
-    TRY(catalog_get_table(cx, name->schema, name->name, &table));
-    while (table->parent.v == id.v && table->id.v != locked.v) { /* the name may have moved */
-        locked = table->id;
-        TRY(ddl__lock(session, locked, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
-        TRY(catalog_get_table(cx, name->schema, name->name, &table));
-    }
-    if (table->parent.v != id.v) {
-        return refuse_stranger(cx, table->name, parent);
-    }
-    TRY(ddl__check_idle(session, table, "ALTER TABLE"));
-    struct buf locks = BUF_EMPTY;
-    enum status status = keep_writers_out(session, table, &locks);
-    buf_deinit(&locks);
-    return status == STATUS_OK ? detach(session, locked) : status;
-}
-
-static enum status
-check_concurrently(struct sql_session *session, const struct table_def *parent)
-{
-    struct diag *diag = session->cx.diag;
-    TRY(session__forbid_block(session, "ALTER TABLE ... DETACH CONCURRENTLY", diag));
-    return default_of(parent).v == 0
-               ? STATUS_OK
-               : diag_fail(
-                     diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-                     "cannot detach partitions concurrently when a default partition exists");
 }
 
 static enum status
@@ -492,10 +365,22 @@ drop_partition(struct sql_session *session, const struct table_def *parent, cons
             return ddl__drop_relations(session, &drop, sink);
         }
     }
-    return refuse_stranger(cx, name, parent);
+    return partition__refuse_stranger(cx, name, parent);
 }
 
 /* ---- ALTER TABLE ---- */
+static enum status
+check_concurrently(struct sql_session *session, const struct table_def *parent)
+{
+    struct diag *diag = session->cx.diag;
+    TRY(session__forbid_block(session, "ALTER TABLE ... DETACH CONCURRENTLY", diag));
+    return default_of(parent).v == 0
+               ? STATUS_OK
+               : diag_fail(
+                     diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                     "cannot detach partitions concurrently when a default partition exists");
+}
+
 bool
 partition__is_command(const struct ast_alter_table *statement)
 {
@@ -520,13 +405,13 @@ partition__run_command(struct sql_session *session, const struct ast_alter_table
     if (is_index) {
         return partition__attach_index(session, altered, &command->partition.table);
     }
-    bool concurrently = command->partition.concurrently;
-    TRY(concurrently ? check_concurrently(session, parent) : STATUS_OK);
-    TRY(lock_parent(session, altered,
-                    (attaches || concurrently) && default_of(parent).v == 0
-                        ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE
-                        : TABLE_LOCK_ACCESS_EXCLUSIVE,
-                    &parent));
+    bool concurrently = command->partition.concurrently || command->partition.finalize;
+    TRY(command->partition.concurrently ? check_concurrently(session, parent) : STATUS_OK);
+    TRY(partition__lock_parent(session, altered,
+                               (attaches || concurrently) && default_of(parent).v == 0
+                                   ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE
+                                   : TABLE_LOCK_ACCESS_EXCLUSIVE,
+                               &parent));
     TRY(ddl__name_moved(&session->cx, &statement->table, altered, &moved));
     if (moved) {
         return ddl__alter_table(session, statement, sink);
@@ -536,8 +421,7 @@ partition__run_command(struct sql_session *session, const struct ast_alter_table
     case AST_ALTER_ATTACH:
         return attach_table(session, parent, &command->partition);
     case AST_ALTER_DETACH:
-        return concurrently ? detach_concurrently(session, parent, &command->partition.table)
-                            : detach_table(session, altered, &command->partition.table);
+        return partition__detach(session, parent, &command->partition);
     case AST_ALTER_ADD_PARTITION:
         return partition__add(session, altered, &command->partition, 1);
     default:

@@ -287,8 +287,9 @@ partition_router__route(struct partition_router *router, struct row_writer **par
     struct route *route = router->root;
     while (route->table->partitioning != NULL) {
         TRY(compute_key(route, key));
-        int no = partition_find(route->table->partitioning, key);
-        if (no == PARTITION_NONE) {
+        const struct partitioning *p = route->table->partitioning;
+        int no = partition_find(p, key);
+        if (no == PARTITION_NONE || !partition_takes_rows(router->ex->cx, &p->partitions[no])) {
             return report_no_partition(router->ex->cx, route->table, key);
         }
         TRY(enter_partition(&route, no));

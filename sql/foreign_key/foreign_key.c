@@ -84,7 +84,9 @@ run_statement(struct looker *l, enum key_text kind, const struct key_values *val
         .params = values->values,
         /* PostgreSQL looks for the key of a partitioned table among the newest rows, too. */
         .newest = kind != KEY_TEXT_FIND_PARENT || l->t.parent->partitioning != NULL,
-        .acting = {l->t.child->owner, {l->t.child->id.v, l->t.parent->id.v}}};
+        .acting = {l->t.child->owner,
+                   {l->t.child->id.v, l->t.parent->id.v},
+                   kind == KEY_TEXT_FIND_PARENT || kind == KEY_TEXT_FIND_AGAIN}};
     prepared__ref(prepared); /* its place may be taken meanwhile */
     enum status status = nested__run_prepared(session, prepared, &statement, NULL, count_out);
     if (kind >= KEY_TEXT_CASCADE_DELETE) {
@@ -400,7 +402,7 @@ hold_partitions(struct sql_context *cx, const struct table_def *parent)
     if (parent->partitioning == NULL) {
         return STATUS_OK;
     }
-    TRY(catalog_partition_tree(cx, parent, &tree));
+    TRY(catalog_staying_tree(cx, parent, &tree));
     for (unsigned i = 1; i < tree.count; i++) {
         TRY(table_lock(cx->txn, tree.tables[i]->id, TABLE_LOCK_ROW_SHARE, LOCK_WAIT, cx->diag));
     }

@@ -39,6 +39,7 @@ struct privilege_inquiry {
 struct partition_member {
     uint32_t parent; /* 0: it is no partition */
     bool is_partitioned;
+    bool is_detaching; /* then it is the root of a tree of its own, without `parent` */
 };
 
 /* What pg_index_column_has_property() asks about an index and one of its columns. */

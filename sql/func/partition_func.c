@@ -27,7 +27,7 @@ read_member(struct func_call *call, struct tree_row *row, struct buf *children)
 static bool
 is_in_tree(const struct tree_row *row)
 {
-    return row->member.is_partitioned || row->member.parent != 0;
+    return row->member.is_partitioned || row->member.parent != 0 || row->member.is_detaching;
 }
 
 /* Appends the relation and those above it; nothing for a relation outside of any tree. */
@@ -57,8 +57,13 @@ collect_tree(struct func_call *call, uint32_t relation, struct buf *rows)
             row.level++;
         }
         row.relation = get_u32(queue.data + at);
+        size_t queued = queue.size;
         status = read_member(call, &row, &queue);
-        buf_append(rows, &row, is_in_tree(&row) ? sizeof(row) : 0);
+        if (row.level > 0 && row.member.is_detaching) {
+            queue.size = queued;
+        } else if (is_in_tree(&row)) {
+            buf_append(rows, &row, sizeof(row));
+        }
     }
     buf_deinit(&queue);
     return status;

@@ -21,5 +21,5 @@ struct ast_partition_bound {
 struct ast_partition {
     struct ast_relation table;
     struct ast_partition_bound bound;
-    bool concurrently; /* of DETACH */
+    bool concurrently, finalize; /* of DETACH */
 };

@@ -109,6 +109,7 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetTableSpace, AST_ALTER_SET_TABLESPACE},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AttachPartition, AST_ALTER_ATTACH},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartition, AST_ALTER_DETACH},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartitionFinalize, AST_ALTER_DETACH},
     };
     size_t i = 0;
     while (i < ARRAY_SIZE(kinds) && kinds[i].type != node->subtype) {
@@ -168,6 +169,8 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
         return STATUS_OK;
     case AST_ALTER_ATTACH:
     case AST_ALTER_DETACH:
+        command->partition.finalize =
+            node->subtype == PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartitionFinalize;
         return parse__partition_command(reader, node->def->partition_cmd, &command->partition);
     case AST_ALTER_OWNER:
         command->name = parse__role_name(reader, node->newowner);

@@ -55,7 +55,7 @@ find_leaves(const struct scan_request *request, const struct table_def *table,
     for (unsigned i = 0; i < p->count; i++) {
         const struct table_def *partition;
         first_scans[i] = leaves->count;
-        if (!kept[i]) {
+        if (!kept[i] || !partition_is_read(cx, &p->partitions[i])) {
             continue;
         }
         TRY(catalog_table_by_id(cx, p->partitions[i].table, &partition));

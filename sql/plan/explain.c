@@ -241,6 +241,12 @@ plan_explain(struct sql_context *cx, const struct plan *plan,
     return e.status;
 }
 
+struct object_id
+plan_locked_object(const struct plan *plan, unsigned no)
+{
+    return no < plan->lock_count ? plan->locks[no].table : (struct object_id){0};
+}
+
 bool
 plan_locks(const struct plan *plan, struct object_id table)
 {

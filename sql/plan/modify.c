@@ -250,7 +250,7 @@ lock_target(struct planner *pl, const struct table_def *table, bool routes)
     const struct partitioning *p = routes ? table->partitioning : NULL;
     plan__lock_table(pl, table->id, TABLE_LOCK_ROW_EXCLUSIVE);
     for (unsigned i = 0; p != NULL && i < p->count; i++) {
-        if (p->partitions[i].is_partitioned) {
+        if (p->partitions[i].is_partitioned && partition_is_read(pl->cx, &p->partitions[i])) {
             TRY(plan__proceed(pl, 1));
             TRY(catalog_table_by_id(pl->cx, p->partitions[i].table, &table));
             TRY(lock_target(pl, table, true));

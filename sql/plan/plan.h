@@ -29,6 +29,8 @@ bool plan_has_zoned_constant(const struct plan *plan);
 
 /* Does it lock, and so read or change, this table? */
 bool plan_locks(const struct plan *plan, struct object_id table);
+/* Those objects, from number 0 on; 0 after the last one. */
+struct object_id plan_locked_object(const struct plan *plan, unsigned no);
 bool plan_scans_index(const struct plan *plan, struct object_id index);
 
 /* The columns (from 0) of an index that could answer the conditions of a sequential scan: those

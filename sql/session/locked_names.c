@@ -59,7 +59,7 @@ ddl__lock_for_rows(struct sql_session *session, struct object_id id)
     }
     const struct partitioning *p = table->partitioning;
     for (unsigned i = 0; p != NULL && i < p->count; i++) {
-        TRY(p->partitions[i].is_partitioned
+        TRY(p->partitions[i].is_partitioned && !p->partitions[i].has_left
                 ? ddl__lock_for_rows(session, p->partitions[i].table)
                 : STATUS_OK);
     }

@@ -239,6 +239,23 @@ statement__show(struct sql_session *session, struct run *run, struct sql_sink *s
 }
 
 /* ---- PREPARE, EXECUTE, DEALLOCATE, DISCARD ---- */
+/* As in PostgreSQL, the tables that the statement names stay until the block ends. */
+static enum status
+hold_named_tables(struct sql_context *cx, const struct plan *plan)
+{
+    for (unsigned i = 0; plan_locked_object(plan, i).v != 0; i++) {
+        const struct table_def *table;
+        TRY(catalog_find_table_by_id(cx, plan_locked_object(plan, i), &table));
+        bool is_guarded = table != NULL && table->partitioning == NULL &&
+                          table->parent.v != 0 &&
+                          table_lock_held(cx->txn, table->parent, TABLE_LOCK_ACCESS_SHARE);
+        if (table != NULL && !is_guarded) {
+            TRY(table_lock(cx->txn, table->id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 statement__prepare(struct sql_session *session, struct run *run, struct sql_sink *sink,
                    struct sql_result *result)
@@ -268,6 +285,9 @@ statement__prepare(struct sql_session *session, struct run *run, struct sql_sink
                                                      types, prepare->type_count);
     enum status status =
         prepared__compile(session, prepared, &prepared->statements[0], cx->diag);
+    if (status == STATUS_OK && session->block == BLOCK_OPEN) {
+        status = hold_named_tables(cx, prepared->statements[0].unit->plan);
+    }
     if (status != STATUS_OK) {
         prepared__unref(prepared);
         return status;

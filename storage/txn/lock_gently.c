@@ -41,6 +41,66 @@ await_writers(struct txn *txn, struct gentle_lock lock, struct diag *diag)
     return STATUS_OK;
 }
 
+struct table_user {
+    struct txn *txn;
+    uint64_t life_no;
+};
+
+/* Under table_locks.mu and txns.mu. */
+static bool
+uses_table(struct table_user user, struct object_id table)
+{
+    return user.txn->in_use && user.txn->life_no == user.life_no && txn__alive(user.txn) &&
+           locks__holds_up(user.txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE);
+}
+
+/* A rollback to a savepoint wakes the sleeper, too. For the analysis: as await_writer(). */
+static enum status
+await_user(struct txn *txn, struct table_user user, struct object_id table, int64_t deadline_ns,
+           struct diag *diag) NO_THREAD_SAFETY_ANALYSIS
+{
+    struct store *store = txn->store;
+    for (;;) {
+        mutex_lock(&store->table_locks.mu);
+        mutex_lock(&store->txns.mu);
+        atomic_store(&user.txn->has_end_waiters, true); /* before the look at its locks */
+        bool uses = uses_table(user, table);
+        mutex_unlock(&store->table_locks.mu);
+        if (!uses) {
+            mutex_unlock(&store->txns.mu);
+            return STATUS_OK;
+        }
+        TRY(txn__sleep_until_end(txn, user.txn, deadline_ns, diag));
+    }
+}
+
+enum status
+table_await_users(struct txn *txn, struct object_id table, bool only_repeatable,
+                  struct diag *diag)
+{
+    struct store *store = txn->store;
+    struct buf found = BUF_EMPTY;
+    mutex_lock(&store->table_locks.mu);
+    mutex_lock(&store->txns.mu);
+    for (struct txn *it = atomic_load(&store->txns.all); it != NULL; it = it->all_next) {
+        const struct table_user user = {it, it->life_no};
+        if (it != txn && uses_table(user, table) &&
+            (!only_repeatable || it->isolation == ISOLATION_REPEATABLE_READ)) {
+            buf_append(&found, &user, sizeof(user));
+        }
+    }
+    mutex_unlock(&store->txns.mu);
+    mutex_unlock(&store->table_locks.mu);
+    const struct table_user *users = (const void *)found.data;
+    int64_t deadline_ns = txn__deadline(txn);
+    enum status status = STATUS_OK;
+    for (size_t i = 0; status == STATUS_OK && i < found.size / sizeof(*users); i++) {
+        status = await_user(txn, users[i], table, deadline_ns, diag);
+    }
+    buf_deinit(&found);
+    return status;
+}
+
 /* STATUS_AGAIN: the patience has ended, but not the transaction's own lock timeout. */
 static enum status
 try_lock(struct txn *txn, struct gentle_lock lock, int64_t patience_ns, struct diag *diag)

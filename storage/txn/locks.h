@@ -46,7 +46,7 @@ MUST_CHECK enum status table_lock_gently(struct txn *txn, struct object_id table
  * no writer is the victim of a deadlock with it. Reorders `locks`. */
 struct gentle_lock {
     struct object_id table;
-    enum table_lock_mode mode; /* SHARE; or EXCLUSIVE, which awaits row lockers as writers */
+    enum table_lock_mode mode; /* EXCLUSIVE awaits row lockers as writers, too */
 };
 MUST_CHECK enum status tables_lock_gently(struct txn *txn, struct gentle_lock *locks,
                                           size_t count, struct diag *diag);
@@ -55,6 +55,9 @@ MUST_CHECK enum status tables_lock_gently(struct txn *txn, struct gentle_lock *l
  * `locks`. */
 MUST_CHECK enum status tables_lock_together(struct txn *txn, struct gentle_lock *locks,
                                             size_t count, struct diag *diag);
+/* Waits for the end of the transactions that read or write the table now; takes nothing. */
+MUST_CHECK enum status table_await_users(struct txn *txn, struct object_id table,
+                                         bool only_repeatable, struct diag *diag);
 /* Waits until nobody's lock would keep ACCESS SHARE from this transaction; takes nothing. */
 MUST_CHECK enum status table_lock_pass(struct txn *txn, struct object_id table,
                                        struct diag *diag);

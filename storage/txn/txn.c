@@ -85,6 +85,7 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
         txn = txn_new(store);
     }
     txn->in_use = true;
+    txn->life_no++;
     txn->waiter = options->waiter;
     txn->owner = options->owner;
     atomic_store(&txn->state, TXN_RUNNING);

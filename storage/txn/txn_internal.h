@@ -131,6 +131,7 @@ struct txn {
     bool in_running;
     struct xid first_xid; /* while in_running; names the transaction in lists of locks */
     uint64_t owner;
+    uint64_t life_no;    /* tells the transactions apart that have used this struct */
     bool is_only_writer; /* read without the mutex by whoever ends the transaction */
     struct list end_waiters;
     struct txn *free_next;
