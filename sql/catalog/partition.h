@@ -138,6 +138,17 @@ const struct constraint_def *table_declared_key(const struct table_def *table,
 const struct constraint_def *table_reference_of(const struct table_def *table,
                                                 const struct constraint_def *key);
 
+/* ---- unchanged.c ---- */
+/* Others may attach a partition until a statement has locked the default partition. */
+struct newer_bounds {
+    const struct partitioning *partitioning; /* NULL: the statement's own are good */
+    struct catalog *owner;                   /* a reference, or NULL */
+};
+/* Replaces *newer_io by the bounds of a partitioned table that are committed now. */
+MUST_CHECK enum status catalog_newer_bounds(struct sql_context *cx,
+                                            const struct table_def *table,
+                                            struct newer_bounds *newer_io);
+
 /* ---- partition_change.c: the caller holds the locks ---- */
 /* A new table without indexes becomes a partitioned one. Only the key of `p` is read. */
 MUST_CHECK enum status catalog_set_partition_key(struct sql_context *cx, struct object_id table,

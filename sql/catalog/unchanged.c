@@ -112,8 +112,8 @@ same_bound_text(const char *a, const char *b)
     return a == NULL || b == NULL ? a == b : strncmp(a, b, strcspn(a, "}") + 1) == 0;
 }
 
-/* Does each row still belong where `seen` puts it? A partition that is new, or was attached
- * again with another bound, takes rows from the default one. */
+/* Does each row still belong where `seen` puts it, but for the rows that a new partition has
+ * taken from the default one (catalog_newer_bounds())? */
 static bool
 partitions_stand(const struct table_def *seen, const struct table_def *now)
 {
@@ -126,8 +126,7 @@ partitions_stand(const struct table_def *seen, const struct table_def *now)
                 (p->default_no == PARTITION_NONE ||
                  same_bound(q, &p->partitions[i].bound, &q->partitions[no].bound));
     }
-    return stand && (p == NULL || p->default_no == PARTITION_NONE ||
-                     p->count == now->partitioning->count);
+    return stand;
 }
 
 struct states {
@@ -297,6 +296,28 @@ check_unchanged(struct sql_context *cx, const struct table_def *table, bool rule
     TRY(begin_states(cx, &states));
     enum status status = compare_states(&states, table, rules_only);
     end_states(&states);
+    return status;
+}
+
+enum status
+catalog_newer_bounds(struct sql_context *cx, const struct table_def *table,
+                     struct newer_bounds *newer_io)
+{
+    struct sql_context state;
+    const struct table_def *now = NULL;
+    catalog_unref(newer_io->owner);
+    *newer_io = (struct newer_bounds){0};
+    /* Under the lock, the transaction may have removed a partition itself. */
+    if (table->partitioning->default_no == PARTITION_NONE || snapshot_has_newest(cx) ||
+        table_lock_held(cx->txn, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE)) {
+        return STATUS_OK;
+    }
+    TRY(begin_state(cx, (struct csn){0}, &state));
+    enum status status = find_table(&state, table->id, &now);
+    if (status == STATUS_OK && now != NULL) {
+        *newer_io = (struct newer_bounds){now->partitioning, catalog_ref(state.catalog)};
+    }
+    end_state(&state);
     return status;
 }
 

@@ -1,6 +1,7 @@
 /* partition_attach.c: tables become partitions: PARTITION OF, ATTACH and ADD PARTITION. DROP
  * PARTITION is here, too.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/references.h"
@@ -55,8 +56,25 @@ attach(struct sql_session *session, const struct table_def *parent,
     return others.v == 0 ? STATUS_OK : check_rows(cx, others, true);
 }
 
-/* Locks the parent and its default partition. Without a default partition `mode` may let
- * writers go on: those that do not know a new partition yet are refused its rows, as before. */
+/* Keeps rows out of a default partition. Writers lock the tables that have bounds at their
+ * start, also if no row goes there, so only the tables with rows are closed to them. */
+static enum status
+lock_default(struct sql_session *session, const struct partition *partition)
+{
+    const struct table_def *table;
+    TRY(thread_check_stack(session->cx.diag));
+    TRY(ddl__lock_alone(session, partition->table,
+                        partition->is_partitioned ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE
+                                                  : TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_table_by_id(&session->cx, partition->table, &table));
+    for (unsigned i = 0; table->partitioning != NULL && i < table->partitioning->count; i++) {
+        TRY(lock_default(session, &table->partitioning->partitions[i]));
+    }
+    return STATUS_OK;
+}
+
+/* `mode` may let writers go on: those that do not know a new partition yet are refused its
+ * rows (sql/exec/partition_route.c). */
 enum status
 partition__lock_parent(struct sql_session *session, struct object_id id,
                        enum table_lock_mode mode, const struct table_def **parent_out)
@@ -66,11 +84,10 @@ partition__lock_parent(struct sql_session *session, struct object_id id,
     TRY(references_check_seen(cx, id));
     TRY(catalog_table_by_id(cx, id, parent_out));
     TRY(access_require(cx, ACL_RELATION, id.v, RIGHT_OWNER));
-    struct object_id others = default_of(*parent_out);
+    const struct partitioning *p = (*parent_out)->partitioning;
     TRY(partition__lock_referring(session, *parent_out));
-    if (others.v != 0) {
-        TRY(ddl__lock_alone(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
-        TRY(ddl__lock(session, others, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    if (p->default_no != PARTITION_NONE) {
+        TRY(lock_default(session, &p->partitions[p->default_no]));
     }
     return catalog_table_by_id(cx, id, parent_out);
 }
@@ -408,15 +425,15 @@ partition__run_command(struct sql_session *session, const struct ast_alter_table
     bool concurrently = command->partition.concurrently || command->partition.finalize;
     TRY(command->partition.concurrently ? check_concurrently(session, parent) : STATUS_OK);
     TRY(partition__lock_parent(session, altered,
-                               (attaches || concurrently) && default_of(parent).v == 0
-                                   ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE
-                                   : TABLE_LOCK_ACCESS_EXCLUSIVE,
+                               attaches || concurrently ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE
+                                                        : TABLE_LOCK_ACCESS_EXCLUSIVE,
                                &parent));
     TRY(ddl__name_moved(&session->cx, &statement->table, altered, &moved));
     if (moved) {
         return ddl__alter_table(session, statement, sink);
     }
     TRY(ddl__check_idle(session, parent, "ALTER TABLE"));
+    TRY(command->partition.concurrently ? check_concurrently(session, parent) : STATUS_OK);
     switch (command->kind) {
     case AST_ALTER_ATTACH:
         return attach_table(session, parent, &command->partition);

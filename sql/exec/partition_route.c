@@ -21,6 +21,8 @@ struct route {
     struct route *parent, **partitions;
     const uint16_t *columns; /* its own, by those of the router's table */
     struct object_id *arbiters;
+    struct newer_bounds newer;
+    bool may_be_narrowed; /* a table above this partition has newer bounds */
 };
 
 struct partition_router {
@@ -50,6 +52,7 @@ partition_router__delete(struct partition_router *router)
     for (struct route *route = router->newest; route != NULL; route = route->older) {
         row_writer__deinit(&route->writer);
         execution_close(route->ex);
+        catalog_unref(route->newer.owner);
     }
     scratch__deinit(&router->scratch);
     arena_deinit(&router->arena);
@@ -149,13 +152,32 @@ hold(const struct route *route, bool is_ancestor)
     return table_check_current(cx->txn, route->table->id, cx->diag);
 }
 
+/* From the lock of a partition with rows on, no ATTACH can take keys from it. */
 static enum status
-renew_route(struct partition_router *router, struct object_id id, bool is_ancestor,
+read_newer_bounds(struct route *partition)
+{
+    partition->may_be_narrowed = false;
+    for (struct route *above = partition->parent; above != NULL; above = above->parent) {
+        TRY(catalog_newer_bounds(above->router->ex->cx, above->table, &above->newer));
+        partition->may_be_narrowed |= above->newer.partitioning != NULL;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+renew_route(struct partition_router *router, struct object_id id, struct route *above,
             struct route **route_io)
 {
     TRY(*route_io != NULL ? STATUS_OK : open_route(router, id, route_io));
     struct route *route = *route_io;
-    TRY(route == router->root ? STATUS_OK : hold(route, is_ancestor));
+    if (above != NULL) {
+        route->parent = above;
+        TRY(hold(route, false));
+        TRY(route->table->partitioning == NULL ? read_newer_bounds(route) : STATUS_OK);
+    } else if (route != router->root) {
+        TRY(hold(route, true));
+        TRY(catalog_newer_bounds(router->ex->cx, route->table, &route->newer));
+    }
     if (route->ex != NULL) {
         execution__renew(route->ex, router->ex->cx);
     }
@@ -164,9 +186,10 @@ renew_route(struct partition_router *router, struct object_id id, bool is_ancest
 }
 
 /* Makes the route to a table ready for this run. Its definition is read and compared through
- * the transaction's own snapshot, also while the action of a foreign key sees newer rows. */
+ * the transaction's own snapshot, also while the action of a foreign key sees newer rows.
+ * `above` is NULL for the router's own table and its ancestors. */
 static enum status
-enter(struct partition_router *router, struct object_id id, bool is_ancestor,
+enter(struct partition_router *router, struct object_id id, struct route *above,
       struct route **route_io)
 {
     if (*route_io != NULL && (*route_io)->run_no == router->ex->run_no) {
@@ -176,7 +199,7 @@ enter(struct partition_router *router, struct object_id id, bool is_ancestor,
     const struct snapshot snapshot = txn_snapshot(txn);
     bool looks_at_newest = txn_looks_at_newest(txn);
     txn_look_again(txn);
-    enum status status = renew_route(router, id, is_ancestor, route_io);
+    enum status status = renew_route(router, id, above, route_io);
     if (looks_at_newest) {
         txn_look_at_newest_again(txn, snapshot);
     }
@@ -188,7 +211,7 @@ enter_partition(struct route **route_io, int no)
 {
     struct route *route = *route_io;
     struct object_id id = route->table->partitioning->partitions[no].table;
-    TRY(enter(route->router, id, false, &route->partitions[no]));
+    TRY(enter(route->router, id, route, &route->partitions[no]));
     *route_io = route->partitions[no];
     return STATUS_OK;
 }
@@ -261,19 +284,44 @@ report_no_partition(struct sql_context *cx, const struct table_def *table,
 }
 
 /* ---- rows ---- */
+/* Has a new partition of the route's table taken the key from the default one? */
+static bool
+has_lost_key(const struct route *route, const struct value *key)
+{
+    const struct partitioning *p = route->table->partitioning, *q = route->newer.partitioning;
+    return q != NULL && partition_find(p, key) == p->default_no &&
+           partition_find(q, key) != q->default_no;
+}
+
+enum status
+partition_router__find_narrowed(struct row_writer *partition,
+                                const struct table_def **table_out)
+{
+    const struct route *route = CONTAINER_OF(partition, struct route, writer);
+    struct value key[PARTITION_KEYS_MAX];
+    *table_out = NULL;
+    for (const struct route *at = route; route->may_be_narrowed && at->parent != NULL;
+         at = at->parent) {
+        TRY(compute_key(at->parent, key));
+        *table_out = has_lost_key(at->parent, key) ? at->table : *table_out;
+    }
+    return STATUS_OK;
+}
+
 enum status
 partition_router__admits(struct partition_router *router, bool *admits_out)
 {
     struct value key[PARTITION_KEYS_MAX];
     *admits_out = true;
-    TRY(enter(router, router->writer->table->id, false, &router->root));
+    TRY(enter(router, router->writer->table->id, NULL, &router->root));
     for (struct route *route = router->root; *admits_out && route->table->parent.v != 0;
          route = route->parent) {
-        TRY(enter(router, route->table->parent, true, &route->parent));
+        TRY(enter(router, route->table->parent, NULL, &route->parent));
         TRY(compute_key(route->parent, key));
         const struct partitioning *p = route->parent->table->partitioning;
         int no = partition_find(p, key);
-        *admits_out = no != PARTITION_NONE && p->partitions[no].table.v == route->table->id.v;
+        *admits_out = no != PARTITION_NONE && p->partitions[no].table.v == route->table->id.v &&
+                      !has_lost_key(route->parent, key);
     }
     return STATUS_OK;
 }
@@ -283,7 +331,7 @@ partition_router__route(struct partition_router *router, struct row_writer **par
 {
     const struct row_writer *writer = router->writer;
     struct value key[PARTITION_KEYS_MAX];
-    TRY(enter(router, writer->table->id, false, &router->root));
+    TRY(enter(router, writer->table->id, NULL, &router->root));
     struct route *route = router->root;
     while (route->table->partitioning != NULL) {
         TRY(compute_key(route, key));
@@ -309,7 +357,7 @@ enter_by_id(struct partition_router *router, struct object_id id, struct route *
 {
     const struct table_def *table;
     if (id.v == router->writer->table->id.v) {
-        TRY(enter(router, id, false, &router->root));
+        TRY(enter(router, id, NULL, &router->root));
         *route_out = router->root;
         return STATUS_OK;
     }
@@ -404,10 +452,10 @@ admit_rows(struct partition_router *router, struct table_scan *scan, bool *all_f
 static enum status
 enter_ancestors(struct partition_router *router)
 {
-    TRY(enter(router, router->writer->table->id, false, &router->root));
+    TRY(enter(router, router->writer->table->id, NULL, &router->root));
     for (struct route *route = router->root; route->table->parent.v != 0;
          route = route->parent) {
-        TRY(enter(router, route->table->parent, true, &route->parent));
+        TRY(enter(router, route->table->parent, NULL, &route->parent));
     }
     return STATUS_OK;
 }

@@ -29,3 +29,7 @@ MUST_CHECK enum status partition_router__load(struct partition_router *router,
 MUST_CHECK enum status partition_router__arbiters(struct row_writer *partition,
                                                   const struct plan_conflict *conflict,
                                                   const struct object_id **arbiters_out);
+/* For the row that was just routed to `partition`: the default partition on its way that has
+ * lost its key to a partition attached while the statement ran; else NULL. */
+MUST_CHECK enum status partition_router__find_narrowed(struct row_writer *partition,
+                                                       const struct table_def **table_out);

@@ -382,6 +382,15 @@ refuse_move(struct sql_context *cx)
 }
 
 static enum status
+refuse_bound(struct row_writer *writer, struct sql_context *cx, const struct table_def *table)
+{
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_CHECK_VIOLATION,
+              "new row for relation \"%s\" violates partition constraint", table->name);
+    describe_row(writer, cx);
+    return STATUS_INVALID;
+}
+
+static enum status
 check_bounds(struct row_writer *writer, struct sql_context *cx)
 {
     bool admits;
@@ -389,13 +398,7 @@ check_bounds(struct row_writer *writer, struct sql_context *cx)
     if (admits) {
         return STATUS_OK;
     }
-    if (writer->is_upsert) {
-        return refuse_move(cx);
-    }
-    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_CHECK_VIOLATION,
-              "new row for relation \"%s\" violates partition constraint", writer->table->name);
-    describe_row(writer, cx);
-    return STATUS_INVALID;
+    return writer->is_upsert ? refuse_move(cx) : refuse_bound(writer, cx, writer->table);
 }
 
 /* The partition has all constraints of the table, and maybe more. A row that moves there cannot
@@ -406,6 +409,9 @@ encode_in_partition(struct row_writer *writer, struct sql_context *cx, struct sl
     TRY(check_bounds(writer, cx));
     TRY(partition_router__route(writer->router, &writer->target));
     struct row_writer *target = writer->target;
+    const struct table_def *narrowed;
+    TRY(partition_router__find_narrowed(target, &narrowed));
+    TRY(narrowed == NULL ? STATUS_OK : refuse_bound(writer, cx, narrowed));
     if (writer->updates && target->table != writer->source) {
         TRY(writer->is_upsert ? refuse_move(cx) : STATUS_OK);
         TRY(stored_values_load(cx, writer->source->id, target->values,
