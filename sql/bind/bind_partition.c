@@ -2,6 +2,7 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
+#include "sql/func/ascii_calls.h"
 
 static void
 note_column(void *found, struct expr *expr, unsigned depth)
@@ -68,6 +69,32 @@ stored_bind_partition_key(struct sql_context *cx, const struct table_def *table,
                                  .column.column_no = no};
     }
     *keys_out = keys;
+    return STATUS_OK;
+}
+
+static void
+note_basis(void *basis_io, struct expr *expr, unsigned depth)
+{
+    struct key_basis *basis = basis_io;
+    UNUSED(depth);
+    if (expr->kind == EXPR_FUNC || expr->kind == EXPR_ANY_ARRAY) {
+        key_basis_add(basis, expr->op.func);
+        basis->release = MAX(basis->release, expr->op.is_ascii ? ASCII_CALLS_SINCE : 0);
+    }
+}
+
+enum status
+partition_key_basis(struct sql_context *cx, const struct table_def *table,
+                    struct key_basis *basis_out)
+{
+    const char *text = table->partitioning->expressions;
+    struct expr **computed = NULL;
+    unsigned count = 0;
+    *basis_out = key_basis_first;
+    TRY(text == NULL ? STATUS_OK : stored_bind_list(cx, text, table, &computed, &count));
+    for (unsigned i = 0; i < count; i++) {
+        expr_walk(computed[i], 0, note_basis, basis_out);
+    }
     return STATUS_OK;
 }
 

@@ -22,6 +22,10 @@ MUST_CHECK enum status bind_partition_value(struct sql_context *cx, const struct
 MUST_CHECK enum status stored_bind_partition_key(struct sql_context *cx,
                                                  const struct table_def *table,
                                                  struct expr ***keys_out);
+/* The basis on which this node computes that key. */
+MUST_CHECK enum status partition_key_basis(struct sql_context *cx,
+                                           const struct table_def *table,
+                                           struct key_basis *basis_out);
 /* A copy of an expression over range 0, in which column n is column map[n] of `range_no`. `map`
  * NULL: columns keep their numbers. */
 struct expr *expr_map_columns(struct arena *arena, const struct expr *expr, const uint16_t *map,

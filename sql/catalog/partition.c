@@ -9,6 +9,7 @@
 
 /* ---- pg_class.relpartbound ---- */
 #define BOUND_PREFIX "{BOUND "
+#define BASIS_PREFIX " basis "
 
 static const struct type *
 type_of_value(const struct partitioning *p, unsigned no)
@@ -37,6 +38,10 @@ catalog__bound_text(struct arena *arena, const struct partitioning *p,
         for (size_t k = 0; k < column.bytes.size; k++) {
             buf_printf(&text, "%02x", column.bytes.data[k]);
         }
+    }
+    if (!key_basis_equal(&partition->basis, &key_basis_first)) {
+        buf_printf(&text, BASIS_PREFIX "%u %s", partition->basis.release,
+                   partition->basis.c_library);
     }
     const char *kept = arena_printf(arena, "%.*s}", (int)text.size, (const char *)text.data);
     buf_deinit(&text);
@@ -85,6 +90,12 @@ read_bound(const struct partitioning *p, const char *text, struct arena *arena,
             const struct column_value column = {.bytes = take_bytes(&text, arena)};
             value_from_column(type_of_value(p, i), &column, &one->value);
         }
+    }
+    out->basis = key_basis_first;
+    if (strncmp(text, BASIS_PREFIX, strlen(BASIS_PREFIX)) == 0) {
+        text += strlen(BASIS_PREFIX);
+        out->basis.release = take_number(&text);
+        out->basis.c_library = arena_strndup(arena, text + 1, strcspn(text + 1, "}"));
     }
 }
 

@@ -14,8 +14,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "base/release.h"
 #include "sql/catalog/catalog.h"
+#include "sql/func/key_basis.h"
 #include "sql/types/zone.h"
 
 #define PARTITION_KEYS_MAX 32
@@ -48,6 +48,9 @@ struct partition {
     bool is_partitioned; /* it has partitions of its own */
     bool is_detaching;   /* DETACH CONCURRENTLY has begun, and is not finalized */
     bool has_left;       /* the transaction's snapshot shows that, too */
+    /* On which the keys of all its rows were computed. Where a query computes them on another
+     * basis, the bound says nothing about these rows. */
+    struct key_basis basis;
 };
 
 struct partitioning {
@@ -156,7 +159,7 @@ MUST_CHECK enum status catalog_set_partition_key(struct sql_context *cx, struct 
 MUST_CHECK enum status catalog_attach_partition(struct sql_context *cx,
                                                 const struct table_def *parent,
                                                 const struct table_def *table,
-                                                const struct partition_bound *bound);
+                                                const struct partition *partition);
 /* The first half of DETACH CONCURRENTLY; needs cluster version PARTITION_MARKS_SINCE. */
 MUST_CHECK enum status catalog_begin_detach(struct sql_context *cx,
                                             const struct table_def *table);

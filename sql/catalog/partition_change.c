@@ -198,10 +198,9 @@ catalog_set_index_parent(struct sql_context *cx, const struct index_def *index,
 
 enum status
 catalog_attach_partition(struct sql_context *cx, const struct table_def *parent,
-                         const struct table_def *table, const struct partition_bound *bound)
+                         const struct table_def *table, const struct partition *partition)
 {
-    const struct partition partition = {.table = table->id, .bound = *bound};
-    const char *text = catalog__bound_text(cx->arena, parent->partitioning, &partition);
+    const char *text = catalog__bound_text(cx->arena, parent->partitioning, partition);
     return link_table(cx, table, (struct link){parent->id, text});
 }
 

@@ -9,6 +9,7 @@
 #include "sql/define/tablespace.h"
 #include "sql/exec/exec.h"
 #include "sql/session/locked_names.h"
+#include "storage/page/pages_versions.h"
 
 /* ---- what all share ---- */
 static enum status
@@ -50,7 +51,11 @@ attach(struct sql_session *session, const struct table_def *parent,
 {
     struct sql_context *cx = &session->cx;
     struct object_id others = default_of(parent);
-    TRY(catalog_attach_partition(cx, parent, table, bound));
+    struct partition partition = {.table = table->id, .bound = *bound};
+    TRY(partition_key_basis(cx, parent, &partition.basis));
+    partition.basis =
+        key_basis_at(partition.basis, pages_versions(store_pages(cx->store)).cluster);
+    TRY(catalog_attach_partition(cx, parent, table, &partition));
     TRY(partition__inherit(session, parent, table->id));
     TRY(check_rows(cx, table->id, false));
     return others.v == 0 ? STATUS_OK : check_rows(cx, others, true);

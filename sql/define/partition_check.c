@@ -41,14 +41,20 @@ is_declared(struct sql_context *cx, const struct table_def *table, const struct 
     return STATUS_OK;
 }
 
-/* The condition of a hash partition names its parent, so it cannot outlive the link. */
+/* The condition of a hash partition names its parent, so it cannot outlive the link. Rows whose
+ * keys were computed on another basis may not meet the bound. */
 static enum status
 can_keep_bound(struct sql_context *cx, const struct table_def *table, bool *can_out)
 {
     *can_out = true;
     while (*can_out && table->parent.v != 0) {
+        const struct object_id id = table->id;
+        struct key_basis basis;
         TRY(catalog_table_by_id(cx, table->parent, &table));
-        *can_out = table->partitioning->strategy != PARTITION_BY_HASH;
+        TRY(partition_key_basis(cx, table, &basis));
+        const struct partitioning *p = table->partitioning;
+        *can_out = p->strategy != PARTITION_BY_HASH &&
+                   key_basis_equal(&p->partitions[partition_no(p, id)].basis, &basis);
     }
     return STATUS_OK;
 }

@@ -58,6 +58,7 @@ prune(struct append_node *append)
     memset(append->is_pruned, false, plan->count);
     for (const struct prune_level *level = plan->levels; level != NULL; level = level->next) {
         const struct pruner pruner = {.partitioning = level->partitioning,
+                                      .basis = level->basis,
                                       .arena = &node->scratch.arena,
                                       .diag = node->ex->cx->diag,
                                       .zone = plan_zone(node->ex->cx),

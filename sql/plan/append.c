@@ -5,6 +5,7 @@
  * as a stand-in for that table: its own statistics and indexes under the query's numbers. So
  * the conditions stay as they are, and only the finished scan gets the partition's numbers.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind_partition.h"
 #include "sql/catalog/as_of.h"
 #include "sql/plan/access.h"
 #include "sql/plan/explain_internal.h"
@@ -48,9 +49,9 @@ find_leaves(const struct scan_request *request, const struct table_def *table,
     if (!access__disabled(request->pl).partition_pruning) {
         TRY(prune_steps__make(request, table, &step));
     }
-    TRY(prune_partitions(
-        &(struct pruner){.partitioning = p, .arena = cx->arena, .diag = cx->diag}, step,
-        &kept));
+    struct pruner pruner = {.partitioning = p, .arena = cx->arena, .diag = cx->diag};
+    TRY(partition_key_basis(cx, table, &pruner.basis));
+    TRY(prune_partitions(&pruner, step, &kept));
     unsigned *first_scans = arena_array(cx->arena, unsigned, p->count + 1);
     for (unsigned i = 0; i < p->count; i++) {
         const struct table_def *partition;
@@ -70,7 +71,7 @@ find_leaves(const struct scan_request *request, const struct table_def *table,
     first_scans[p->count] = leaves->count;
     if (step != NULL && step->varies) {
         struct prune_level *level = arena_new(cx->arena, struct prune_level);
-        *level = (struct prune_level){leaves->levels, p, step, first_scans};
+        *level = (struct prune_level){leaves->levels, p, step, pruner.basis, first_scans};
         leaves->levels = level;
     }
     return STATUS_OK;

@@ -116,5 +116,8 @@ prune_partitions(const struct pruner *pruner, const struct prune_step *step, boo
             (*kept_out)[owner] = true;
         }
     }
+    for (unsigned i = 0; p->expressions != NULL && i < p->count; i++) {
+        (*kept_out)[i] |= !key_basis_equal(&p->partitions[i].basis, &pruner->basis);
+    }
     return STATUS_OK;
 }

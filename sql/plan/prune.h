@@ -26,6 +26,7 @@ struct prune_level {
     const struct prune_level *next;
     const struct partitioning *partitioning;
     const struct prune_step *step;
+    struct key_basis basis;
     unsigned *first_scans; /* by partition, and one more: its scans end where the next begin */
 };
 
@@ -38,7 +39,8 @@ struct plan_append {
 
 struct pruner {
     const struct partitioning *partitioning;
-    struct arena *arena; /* for the result */
+    struct key_basis basis; /* of the key in queries; a partition of another one is kept */
+    struct arena *arena;    /* for the result */
     struct diag *diag;
     const struct zone *zone;
     /* Computes a value. NULL while planning. */
