@@ -547,6 +547,13 @@ MUST_CHECK enum status bind__merge_collations(struct binder *b, struct expr *exp
 /* Passes the collation of the arguments to the steps of a user's aggregate. */
 void bind__collate_aggregate(struct binder *b, struct expr *call);
 
+/* ---- bind_partition.c ---- */
+/* Is `type` the row type of a partition, at any depth, of the table of row type `above`? */
+bool bind__is_row_below(struct binder *b, const struct type *type, const struct type *above);
+/* Converts such a row. Fields go by their names. */
+MUST_CHECK enum status bind__row_to_above(struct binder *b, struct expr *row,
+                                          const struct type *above, struct expr **expr_out);
+
 /* ---- bind_select.c ---- */
 /* `keep_unknown`: literals without a type stay so (INSERT, UNION give them one). */
 MUST_CHECK enum status bind__select(struct binder *b, struct scope *parent,

@@ -98,6 +98,82 @@ partition_key_basis(struct sql_context *cx, const struct table_def *table,
     return STATUS_OK;
 }
 
+/* ---- the row of a partition as a row of a table above it ---- */
+bool
+bind__is_row_below(struct binder *b, const struct type *type, const struct type *above)
+{
+    struct sql_context quiet = *b->cx;
+    struct diag ignored;
+    struct object_id id = {type_without_domain(type)->oid}; /* that of the relation */
+    const struct table_def *table = NULL;
+    quiet.diag = &ignored;
+    diag_clear(&ignored);
+    if (!type_is_composite(type_without_domain(type)) || !type_is_composite(above)) {
+        return false;
+    }
+    while (id.v != 0 && catalog_table_by_id(&quiet, id, &table) == STATUS_OK) {
+        id = table->parent;
+        if (id.v == above->oid) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* CASE WHEN row::text IS NULL THEN NULL ELSE converted END. IS NULL of the row itself is also
+ * true for a row of NULLs. */
+static enum status
+keep_null(struct binder *b, struct expr *row, struct expr **converted_io)
+{
+    struct expr *test = bind__new(b, EXPR_IS_NULL, TYPE_BOOL, 0);
+    struct expr *choice = bind__new(b, EXPR_CASE, (*converted_io)->type, row->position);
+    test->arg_count = 1;
+    test->args = arena_new(b->arena, struct expr *);
+    TRY(bind__coerce(b, row, TYPE_TEXT, -1, CAST_EXPLICIT, 0, &test->args[0]));
+    choice->arg_count = 3;
+    choice->args = arena_array(b->arena, struct expr *, choice->arg_count);
+    choice->args[0] = test;
+    choice->args[1] = bind__null(b, choice->type);
+    choice->args[2] = *converted_io;
+    *converted_io = choice;
+    return STATUS_OK;
+}
+
+enum status
+bind__row_to_above(struct binder *b, struct expr *row, const struct type *above,
+                   struct expr **expr_out)
+{
+    const struct type *type = type_without_domain(row->type);
+    const char **names = arena_array(b->arena, const char *, above->field_count + 1);
+    struct expr **fields = arena_array(b->arena, struct expr *, above->field_count + 1);
+    const bool is_made = expr_makes_row(row);
+    if (!is_made && expr__is_volatile(row)) { /* each field would compute it again */
+        return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "converting a volatile row of a partition is not supported");
+    }
+    TRY(bind__coerce(b, row, type, -1, CAST_IMPLICIT, 0, &row));
+    for (unsigned i = 0; i < above->field_count; i++) {
+        unsigned no = 0;
+        names[i] = above->fields[i].name;
+        while (no < type->field_count && strcmp(type->fields[no].name, names[i]) != 0) {
+            no++;
+        }
+        if (no == type->field_count) { /* ALTER TABLE has changed the parent alone so far */
+            *expr_out = NULL;
+            return STATUS_OK;
+        }
+        struct expr *field =
+            bind__composite_field(b, is_made ? row : bind__copy(b, row, 0), no);
+        TRY(bind__coerce(b, field, above->fields[i].type, above->fields[i].typmod,
+                         CAST_ASSIGNMENT, 0, &fields[i]));
+    }
+    TRY(bind__make_row(b, expr_calls(row, "row_of_join"), names, above->field_count, fields,
+                       row->position, expr_out));
+    (*expr_out)->type = above;
+    return is_made ? STATUS_OK : keep_null(b, row, expr_out);
+}
+
+/* ---- columns ---- */
 struct column_mapping {
     struct arena *arena;
     const uint16_t *map;

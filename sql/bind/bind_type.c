@@ -190,7 +190,9 @@ bind__try_coerce(struct binder *b, struct expr *expr, const struct type *type, i
     }
     struct cast cast = cast_find(expr->type, type, context);
     if (cast.method == CAST_NONE) {
-        return STATUS_OK;
+        return bind__is_row_below(b, expr->type, type)
+                   ? bind__row_to_above(b, expr, type, expr_out)
+                   : STATUS_OK;
     }
     *expr_out = bind__convert(b, expr, type, typmod, cast, is_explicit);
     return cast.method == CAST_TEXT ? bind__check_fields(b, expr_out) : STATUS_OK;

@@ -105,8 +105,10 @@ make_candidate(struct binder *b, const struct user_function *function,
     one->seen.func.arg_count = MIN(count, FUNC_ARGS_DECLARED_MAX); /* the last type repeats */
     for (unsigned i = 0; i < one->seen.func.arg_count; i++) {
         const struct type *type = type_without_domain(wanted_type(one, i));
-        bool is_row = args[i]->type == TYPE_RECORD && type_is_composite(type);
-        one->seen.func.args[i] = is_row ? TYPE_RECORD : type; /* pass_argument() converts it */
+        bool is_row = (args[i]->type == TYPE_RECORD && type_is_composite(type)) ||
+                      bind__is_row_below(b, args[i]->type, type);
+        one->seen.func.args[i] =
+            is_row ? args[i]->type : type; /* pass_argument() converts it */
     }
     for (unsigned i = 0; i < count; i++) {
         one->is_exact &= wanted_type(one, i) == args[i]->type;

@@ -160,6 +160,10 @@ MUST_CHECK enum status catalog_attach_partition(struct sql_context *cx,
                                                 const struct table_def *parent,
                                                 const struct table_def *table,
                                                 const struct partition *partition);
+/* A new table with the columns of `parent` gets their SET STORAGE and SET COMPRESSION. */
+MUST_CHECK enum status catalog_inherit_storage(struct sql_context *cx,
+                                               const struct table_def *parent,
+                                               const struct table_def *table);
 /* The first half of DETACH CONCURRENTLY; needs cluster version PARTITION_MARKS_SINCE. */
 MUST_CHECK enum status catalog_begin_detach(struct sql_context *cx,
                                             const struct table_def *table);

@@ -190,6 +190,7 @@ partition__create(struct sql_session *session, const struct ast_create_table *st
     TRY(catalog_get_table(cx, of->table.schema, of->table.name, &parent));
     TRY(catalog_table_by_id(cx, id, &table));
     TRY(partition__make_bound(cx, parent, table->name, &of->bound, &bound));
+    TRY(catalog_inherit_storage(cx, parent, table));
     return attach(session, parent, table, &bound);
 }
 
