@@ -32,12 +32,28 @@ struct index_scan {
     struct page_counts all_pages; /* of the index and of the table */
 };
 
+/* A tree that was rebuilt or dropped since the snapshot does not get the transaction's entries.
+ * The new tree is of no use either, for it lacks the keys of old versions. An index that has
+ * moved to another tablespace has kept its tree. */
+static bool
+was_replaced(struct txn *txn, const struct generation *seen)
+{
+    if (txn_isolation(txn) == ISOLATION_READ_COMMITTED ||
+        store_catalog_csn(txn_store(txn)) <= txn_snapshot_csn(txn).v) {
+        return false;
+    }
+    const struct table_view *view = objects_table_write(txn, seen->id);
+    return view == NULL || view->table->body != seen->body ||
+           generation_index_state(view->table) != generation_index_state(seen);
+}
+
 bool
 index_usable(struct txn *txn, struct object_id index)
 {
     const struct generation *found = objects_index_read(txn, index);
+    bool may_write = !txn_read_only(txn) || txn_has_writes(txn);
     return found != NULL && generation_index_state(found) == INDEX_COMPLETE &&
-           !index_is_outdated(found->index_def);
+           !index_is_outdated(found->index_def) && !(may_write && was_replaced(txn, found));
 }
 
 enum status
@@ -45,7 +61,10 @@ index_pin_usable(struct txn *txn, struct object_id index, struct generation **in
                  struct diag *diag)
 {
     struct generation *found = objects_index_read(txn, index);
-    if (found == NULL && txn_looks_at_newest(txn)) { /* the plan is of the own snapshot */
+    /* The plan may be older than the drop or the rebuild. */
+    if (found == NULL ? txn_looks_at_newest(txn)
+                      : was_replaced(txn, found) &&
+                            table_lock_held(txn, found->table, TABLE_LOCK_ROW_EXCLUSIVE)) {
         (void)diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
                         "could not serialize access due to a concurrent drop of an index");
         return STATUS_CONFLICT;

@@ -143,8 +143,8 @@ struct index_range {
 };
 
 /* May it be read on this node, by this snapshot? False while it is filled in the background,
- * when it failed here, and when it is outdated. What it answered is good while
- * store_index_changes() stands. */
+ * when it failed here, when it is outdated, and when it would lack the entries of rows that the
+ * transaction writes. What it answered is good while store_index_changes() stands. */
 bool index_usable(struct txn *txn, struct object_id index);
 
 struct index_scan;
@@ -320,8 +320,7 @@ MUST_CHECK enum status table_check_key(struct txn *txn, const struct index_defin
                                        struct row_id row, struct slice tuple, bool waits,
                                        struct change_result *result_out, struct diag *diag);
 
-/* 40001 if a REPEATABLE READ snapshot shows rows that TRUNCATE or a rewrite has replaced since,
- * or an index that has been rebuilt or dropped since.
+/* 40001 if a REPEATABLE READ snapshot shows rows that TRUNCATE or a rewrite has replaced since.
  * Such a snapshot does not show the rows that its transaction inserts, either. */
 MUST_CHECK enum status table_check_current(struct txn *txn, struct object_id table,
                                            struct diag *diag);

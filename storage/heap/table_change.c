@@ -400,28 +400,6 @@ try_once(struct change *change, struct buf *newest_out, struct change_result *re
     return status == STATUS_OK ? answer(change, newest_out, result, done_out, diag) : status;
 }
 
-/* The snapshot would read an index that does not get this transaction's entries, because it was
- * rebuilt or dropped. One that has moved to another tablespace has kept its tree. */
-static bool
-index_was_replaced(struct txn *txn, struct object_id table)
-{
-    if (store_catalog_csn(txn->store) <= txn->snapshot.csn.v) {
-        return false;
-    }
-    for (unsigned i = 0;; i++) {
-        const struct table_view *view = objects_table_read(txn, table); /* anew: see below */
-        if (view == NULL || i >= view->index_count) {
-            return false;
-        }
-        const struct generation *seen = view->indexes[i];
-        view = objects_table_write(txn, seen->id); /* voids the view before */
-        if (view == NULL || view->table->body != seen->body ||
-            generation_index_state(view->table) != generation_index_state(seen)) {
-            return true;
-        }
-    }
-}
-
 bool
 txn_sees_replaced_rows(struct txn *txn, struct object_id table)
 {
@@ -434,8 +412,7 @@ txn_sees_replaced_rows(struct txn *txn, struct object_id table)
 enum status
 table_check_current(struct txn *txn, struct object_id table, struct diag *diag)
 {
-    return txn->isolation != ISOLATION_READ_COMMITTED &&
-                   (txn_sees_replaced_rows(txn, table) || index_was_replaced(txn, table))
+    return txn->isolation != ISOLATION_READ_COMMITTED && txn_sees_replaced_rows(txn, table)
                ? row_access_conflict(diag, "update")
                : STATUS_OK;
 }

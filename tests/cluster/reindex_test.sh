@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # reindex_test.sh: REINDEX makes a bloated index small on every node. Replicas answer throughout, an older snapshot
-# keeps its rows but may not write, and the new index survives kill -9.
+# keeps its rows and finds its own, and the new index survives kill -9.
 source "$(dirname "$0")/lib.sh"
 up 2
 primary=$(port_of "$(primary_name)")
@@ -25,7 +25,8 @@ for port in "$primary" "$replica"; do
     [ "$(size_at "$port")" -lt $((bloated / 3)) ] || fail "port $port: $(size_at "$port") bytes of $bloated are left"
 done
 expect 1 "SELECT a FROM t WHERE a = 11" "a; 11"
-expect 1 "INSERT INTO t VALUES (0)" "ERROR:  40001: "
+expect 1 "INSERT INTO t VALUES (0)" "INSERT 0 1"
+expect 1 "SELECT a FROM t WHERE a = 0" "a; 0"
 close_session 1
 close_session 2
 

@@ -219,15 +219,15 @@ write__definition_changed_since_the_snapshot__goes_by_it(void **state)
         {"ALTER TABLE p2 ADD CHECK (a <> 2)", "UPDATE r SET a = 2", false},
         {"CREATE UNIQUE INDEX ON p1 (a); CREATE TABLE z (a int REFERENCES p1 (a))",
          "DELETE FROM r", false},
-        {"DROP INDEX of_p1", "INSERT INTO p VALUES (1)", true},
-        {"DROP INDEX of_p1", "SET LOCAL enable_seqscan = off; DELETE FROM r", true},
+        {"DROP INDEX of_p1", "INSERT INTO p VALUES (1)", false},
+        {"DROP INDEX of_p1", "SET LOCAL enable_seqscan = off; DELETE FROM r", false},
         {"ALTER TABLE p ALTER a SET NOT NULL", "ALTER TABLE p1 ALTER a DROP NOT NULL", false},
         {"ALTER INDEX of_p ATTACH PARTITION of_p1", "ALTER TABLE p DETACH PARTITION p1", false},
         {"ALTER TABLE p RENAME a TO b", "CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3)",
          false},
         {"TRUNCATE p", "CREATE INDEX ON p1 (a DESC)", true},
         {"ALTER TABLE p1 ALTER a DROP NOT NULL", "ALTER TABLE p1 ADD PRIMARY KEY (a)", false},
-        {"DROP INDEX of_c", OWN_CHANGE "INSERT INTO c VALUES (1)", true},
+        {"DROP INDEX of_c", OWN_CHANGE "INSERT INTO c VALUES (1)", false},
     };
     struct fixture *f = *state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
