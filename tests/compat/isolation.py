@@ -10,6 +10,7 @@ from __future__ import annotations
 import argparse
 import contextlib
 import itertools
+import re
 import sys
 import time
 from collections import Counter
@@ -29,6 +30,8 @@ from schedules import report
 
 NOT_SUPPORTED = "0A000"
 ENDS_SESSION = "pg_terminate_backend"  # To a schedule, a lost connection means that the server has failed.
+SHAPES_TRANSACTION = re.compile(r"\b(SERIALIZABLE|PREPARE\s+TRANSACTION)\b"
+                                r"|^\s*(BEGIN|START|COMMIT|ROLLBACK)\b[^;]*;?\s*$", re.I)
 SEED = "SELECT setseed(0)"  # So that random() gives both servers the same rows.
 PAUSE_SECONDS = 0.002
 POSTGRES_PARAMETERS = {"jit": "off", "deadlock_timeout": "1h"}
@@ -137,7 +140,7 @@ def judge(theirs: Database, ours: Database, spec: Spec, steps: Sequence[Step]) -
             break
         result = ALIKE_IN_PART
         steps.remove(refused)
-        if "SERIALIZABLE" in refused.sql.upper():  # The remaining steps would run outside a transaction.
+        if SHAPES_TRANSACTION.search(refused.sql):  # The remaining steps would run in other transactions than meant.
             return REFUSED, ""
     if (difference := first_difference(their_trace, our_trace)) is None:
         return result, ""
