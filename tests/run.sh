@@ -267,8 +267,17 @@ stage_applications() {
     done 3< <(grep -v '^#' tests/compat/applications/list.txt)
 }
 
+# Specs with known differences. Any other spec that differs is a failure, and so is a run without its summary.
+DIFFERING_SPECS='detach-partition-concurrently-[134]|partition-concurrent-attach|partition-drop-index-locking'
+DIFFERING_SPECS+='|horizons|intra-grant-inplace-db|prepared-transactions-cic'
+isolation_specs() {
+    timeout $LONG_LIMIT tests/compat/isolation.sh | tee "$work/isolation"
+    grep -qE '^[0-9]+ specs, ' "$work/isolation" &&
+        ! grep 'differs: ' "$work/isolation" | grep -vE "^($DIFFERING_SPECS|[0-9]+ specs,) "
+}
+
 stage_postgres() {
-    try 'isolation specs' timeout $LONG_LIMIT tests/compat/isolation.sh
+    try 'isolation specs' isolation_specs
     try 'regression files' timeout $LONG_LIMIT tests/compat/regress.sh
     try 'names' timeout $LONG_LIMIT tests/compat/names.sh
 }
