@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+_Static_assert(DIAG_WHILE_MAX == DIAG_TEXT_MAX, "completed() takes both kinds of fields");
+
 static _Thread_local struct long_texts *kept;
 
 void
@@ -25,6 +27,7 @@ long_texts_end(struct long_texts *texts)
     free(texts->message);
     free(texts->detail);
     free(texts->hint);
+    free(texts->context);
 }
 
 /* A text that fills the field is also written to *whole_io, unless that is NULL. */
@@ -81,6 +84,22 @@ diag_texts(const struct diag *diag)
                                completed(diag->hint, last.hint)};
 }
 
+const char *
+diag_context(const struct diag *diag)
+{
+    return completed(diag->while_chain, kept != NULL ? kept->context : NULL);
+}
+
+void
+diag_vfail(struct diag *diag, enum status status, const char *sqlstate, const char *format,
+           va_list args)
+{
+    diag->status = status;
+    snprintf(diag->sqlstate, sizeof(diag->sqlstate), "%s", sqlstate);
+    diag->whole = NULL;
+    write_text(diag->message, kept != NULL ? &kept->message : NULL, format, args);
+}
+
 enum status
 diag_fail_at(struct diag *diag, enum status status, const char *sqlstate, const char *file,
              int line, const char *format, ...)
@@ -89,14 +108,11 @@ diag_fail_at(struct diag *diag, enum status status, const char *sqlstate, const 
     if (diag == NULL || diag->status != STATUS_OK) {
         return status;
     }
-    diag->status = status;
-    snprintf(diag->sqlstate, sizeof(diag->sqlstate), "%s", sqlstate);
-    diag->whole = NULL;
     diag->file = file;
     diag->line = line;
     va_list args;
     va_start(args, format);
-    write_text(diag->message, kept != NULL ? &kept->message : NULL, format, args);
+    diag_vfail(diag, status, sqlstate, format, args);
     va_end(args);
     return status;
 }
@@ -133,23 +149,54 @@ diag_position(struct diag *diag, int position)
     }
 }
 
+/* Keeps the chain with its new entry whole. Without memory, the diag's own field counts. */
+static PRINTF_LIKE(3, 0) void keep_context(const char *chain, const char *separator,
+                                           const char *format, va_list args)
+{
+    va_list again;
+    va_copy(again, args);
+    size_t used = strlen(chain) + strlen(separator);
+    size_t length = used + (size_t)vsnprintf(NULL, 0, format, args);
+    if (length >= DIAG_WHILE_MAX - 1 && used < LONG_TEXT_MAX) {
+        size_t size = MIN(length, LONG_TEXT_MAX) + 1;
+        char *whole = malloc(size);
+        if (whole != NULL) {
+            snprintf(whole, size, "%s%s", chain, separator);
+            vsnprintf(whole + used, size - used, format, again);
+        }
+        free(kept->context); /* not earlier: it may be `chain` */
+        kept->context = whole;
+    }
+    va_end(again);
+}
+
+void
+diag_add_context(struct diag *diag, const char *separator, const char *format, va_list args)
+{
+    char *chain = diag->while_chain;
+    size_t used = strlen(chain);
+    separator = used > 0 ? separator : "";
+    if (kept != NULL) {
+        va_list again;
+        va_copy(again, args);
+        keep_context(diag_context(diag), separator, format, again);
+        va_end(again);
+    }
+    used += (size_t)snprintf(chain + used, DIAG_WHILE_MAX - used, "%s", separator);
+    if (used < DIAG_WHILE_MAX) {
+        vsnprintf(chain + used, DIAG_WHILE_MAX - used, format, args);
+    }
+}
+
 void
 diag_while(struct diag *diag, const char *format, ...)
 {
     if (diag == NULL) {
         return;
     }
-    size_t used = strlen(diag->while_chain);
-    if (used > 0) {
-        used += (size_t)snprintf(diag->while_chain + used, sizeof(diag->while_chain) - used,
-                                 "; while ");
-    }
-    if (used >= sizeof(diag->while_chain)) {
-        return;
-    }
     va_list args;
     va_start(args, format);
-    vsnprintf(diag->while_chain + used, sizeof(diag->while_chain) - used, format, args);
+    diag_add_context(diag, "; while ", format, args);
     va_end(args);
 }
 

@@ -1,6 +1,7 @@
 /* wire.c: see wire.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/wire.h"
 #include "base/errors.h"
+#include "base/long_texts.h"
 #include "sql/types/utf8.h"
 
 enum status
@@ -145,7 +146,7 @@ wire_report(struct buf *out, char type, const char *severity, const struct diag 
         buf_printf(out, "%d", diag->position);
         buf_u8(out, 0);
     }
-    report_field(out, 'W', diag->while_chain);
+    report_field(out, 'W', diag_context(diag));
     report_field(out, 's', diag->schema_name);
     report_field(out, 't', diag->table_name);
     report_field(out, 'c', diag->column_name);

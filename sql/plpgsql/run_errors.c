@@ -1,5 +1,6 @@
 /* run_errors.c: RAISE, ASSERT, EXCEPTION and GET DIAGNOSTICS.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/long_texts.h"
 #include "sql/plpgsql/frame.h"
 #include "sql/session/audited.h"
 #include "sql/types/utf8.h"
@@ -40,6 +41,18 @@ format_message(struct pl_frame *f, const struct pl_statement *s, const char **me
     *message_out = arena_strndup(&f->scratch, message.data, message.size);
     buf_deinit(&message);
     return status;
+}
+
+/* The error of a running handler. pl_frame.caught points to its first field. */
+struct caught_error {
+    struct diag diag;
+    const char *context; /* at full length */
+};
+
+static const char *
+context_of(const struct diag *caught)
+{
+    return ((const struct caught_error *)caught)->context;
 }
 
 /* Texts that the diag has cut are copied into the arena, which must outlive its readers. */
@@ -123,6 +136,8 @@ raise_again(struct pl_frame *f)
     }
     *f->cx->diag = *f->caught;
     lend_error_texts(f, diag_texts(f->caught));
+    f->cx->diag->while_chain[0] = '\0'; /* another error may have replaced the long form */
+    diag_while(f->cx->diag, "%s", context_of(f->caught));
     f->has_context = true;
     return f->caught->status;
 }
@@ -191,10 +206,11 @@ static const char *
 caught_text(const struct diag *caught, enum pl_item_kind kind)
 {
     const struct diag_texts texts = diag_texts(caught);
-    return kind == ITEM_MESSAGE  ? texts.message
-           : kind == ITEM_DETAIL ? texts.detail
-           : kind == ITEM_HINT   ? texts.hint
-                                 : (const char *)caught + pl__item_names[kind].offset;
+    return kind == ITEM_MESSAGE   ? texts.message
+           : kind == ITEM_DETAIL  ? texts.detail
+           : kind == ITEM_HINT    ? texts.hint
+           : kind == ITEM_CONTEXT ? context_of(caught)
+                                  : (const char *)caught + pl__item_names[kind].offset;
 }
 
 enum status
@@ -233,8 +249,10 @@ static enum status
 run_handler(struct pl_frame *f, const struct pl_block *block, const struct pl_handler *handler)
 {
     const struct diag *outer = f->caught;
-    struct diag *caught = arena_alloc(&f->scratch, sizeof(*caught));
+    struct caught_error *error = arena_alloc(&f->scratch, sizeof(*error));
+    struct diag *caught = &error->diag;
     *caught = *f->cx->diag;
+    error->context = arena_strdup(&f->scratch, diag_context(caught));
     lend_texts(caught, diag_texts(caught), &f->scratch);
     diag_clear(f->cx->diag);
     f->has_context = false;

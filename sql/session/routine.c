@@ -1,6 +1,7 @@
 /* routine.c: the routines that a session keeps, and their calls: in expressions, CALL and DO.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/routine.h"
+#include "base/long_texts.h"
 #include "base/thread.h"
 #include "sql/bind/collate.h"
 #include "sql/plpgsql/plpgsql.h"
@@ -12,15 +13,10 @@
 void
 routine__add_context(struct diag *diag, const char *format, ...)
 {
-    char *lines = diag->while_chain;
-    size_t used = strlen(lines);
     diag->position = 0;
-    if (used > 0 && used + 1 < sizeof(diag->while_chain)) {
-        lines[used++] = '\n';
-    }
     va_list args;
     va_start(args, format);
-    vsnprintf(lines + used, sizeof(diag->while_chain) - used, format, args);
+    diag_add_context(diag, "\n", format, args);
     va_end(args);
 }
 

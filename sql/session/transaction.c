@@ -12,6 +12,7 @@
  * only: once others have changed a definition, its next statement gets a catalog that is ahead.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
+#include "base/long_texts.h"
 #include "sql/cursor/cursor.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/audited.h"
@@ -50,13 +51,13 @@ session__report(struct sql_session *session, struct sql_sink *sink, const char *
     }
 }
 
-static void
-give_notice(struct sql_session *session, struct sql_sink *sink, const struct notice *notice,
-            const char *text)
+static PRINTF_LIKE(4, 0) void give_notice(struct sql_session *session, struct sql_sink *sink,
+                                          const struct notice *notice, const char *format,
+                                          va_list args)
 {
     struct diag diag;
     diag_clear(&diag);
-    diag_fail(&diag, STATUS_INVALID, notice->sqlstate, "%s", text);
+    diag_vfail(&diag, STATUS_INVALID, notice->sqlstate, format, args);
     if (notice->detail != NULL) {
         diag_detail(&diag, "%s", notice->detail);
     }
@@ -68,24 +69,20 @@ session__notice(struct sql_session *session, struct sql_sink *sink, const char *
                 const char *sqlstate, const char *format, ...)
 {
     const struct notice notice = {.severity = severity, .sqlstate = sqlstate};
-    char text[DIAG_TEXT_MAX];
     va_list args;
     va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
+    give_notice(session, sink, &notice, format, args);
     va_end(args);
-    give_notice(session, sink, &notice, text);
 }
 
 void
 session__notice_detail(struct sql_session *session, struct sql_sink *sink,
                        const struct notice *notice, const char *format, ...)
 {
-    char text[DIAG_TEXT_MAX];
     va_list args;
     va_start(args, format);
-    vsnprintf(text, sizeof(text), format, args);
+    give_notice(session, sink, notice, format, args);
     va_end(args);
-    give_notice(session, sink, notice, text);
 }
 
 int64_t
