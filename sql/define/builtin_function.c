@@ -56,7 +56,7 @@ ddl__find_any_function(struct sql_context *cx, const struct ast_signature *ast,
         return ddl__refuse_ambiguous(cx, ast);
     }
     bool is_own = own != NULL && (builtin.found.oid == 0 || own->hides_builtin);
-    if (!is_own && builtin.is_aggregate) { /* pg_dump would miss its row of pg_aggregate */
+    if (!is_own && builtin.is_aggregate) { /* pg_dump would not find its steps */
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "GRANT or REVOKE on a built-in aggregate is not supported");
     }
