@@ -426,7 +426,7 @@ cursors__list(struct sql_context *cx, struct view_rows *rows)
         static const struct cursor of_protocol;
         const struct portal *portal = CONTAINER_OF(named, struct portal, named);
         const struct cursor *cursor = portal->cursor != NULL ? portal->cursor : &of_protocol;
-        if (named->name[0] == '\0') {
+        if (portal->is_superseded) {
             continue;
         }
         struct value *v = view_rows_add(rows);

@@ -190,7 +190,7 @@ portal__new(struct sql_session *session, const char *name)
         arena_init(&portal->arena);
     }
     portal->savepoint = session->savepoints == NULL ? 0 : session->savepoints->number;
-    portal->created_us = name[0] == 0 ? 0 : session__now_us(session); /* for pg_cursors */
+    portal->created_us = session__now_us(session); /* for pg_cursors */
     portal->params = NULL;
     portal->param_count = 0;
     portal->formats = slice_make(NULL, 0);
