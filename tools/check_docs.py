@@ -12,7 +12,7 @@ FOLDERS = ("base", "proto", "storage", "cluster", "sql", "node", "cli", "backup"
 PLACE = re.compile(r"`((?:" + "|".join(FOLDERS) + r")/[\w./*-]+)`")
 LINK = re.compile(r"\]\(([^)#\s]*)(?:#([^)\s]*))?\)")
 CELL_MAX = 200
-LONG_CELLS_ALLOWED = ("docs/sql/supported.md", "docs/sql/partitioning.md")
+LONG_CELLS_ALLOWED = ("docs/sql/partitioning.md",)
 KEY = re.compile(r'^(TEXT|INTEGER|LIST|BOOLEAN)\((\w+), (\w+)(?:, "([^"]*)"|, (\d+), (\d+), (\d+)|, (true|false))?\)$', re.M)
 
 
