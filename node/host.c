@@ -304,6 +304,14 @@ reset_counts(void *host_arg, struct waiter *waiter, bool of_statements, struct d
     return keeper_reset(node->keeper, waiter, of_statements, diag);
 }
 
+static enum status
+signal_elsewhere(void *host_arg, struct waiter *waiter, struct session_signal *signal_io,
+                 struct diag *diag)
+{
+    struct node *node = host_arg;
+    return signals_send(node->frontend, waiter, signal_io, diag);
+}
+
 static void
 terminate_relayed(void *host_arg, uint64_t router_id, uint64_t session_no)
 {
@@ -364,6 +372,7 @@ node__init_host(struct node *node)
                           .reset_counts = reset_counts,
                           .txn_outcome = txn_outcome,
                           .terminate_relayed = terminate_relayed,
+                          .signal_elsewhere = signal_elsewhere,
                           .slow_statement = slow_statement,
                           .audit = node->services->audit != NULL ? audit_statement : NULL,
                           .server_version = server_version};

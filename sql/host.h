@@ -13,6 +13,17 @@
 
 struct view_writer; /* sql/catalog/view_writer.h */
 
+/* pg_cancel_backend() or pg_terminate_backend() of another node's client. It is sent twice:
+ * without member and role to learn them, and again after the check of privileges. */
+struct session_signal {
+    uint64_t session_no, member_id;
+    uint32_t
+        role; /* that the session logged in as; 0 in the answer: there is no such session */
+    bool terminates;
+};
+/* Returns the role for the answer. Any thread; never blocks. */
+uint32_t sql_engine_signal(struct sql_engine *engine, const struct session_signal *signal);
+
 /* A view that node defines, either by a function or by a query. */
 struct view_definition {
     const char *columns; /* "node_name text, lag_seconds float8" */
@@ -115,6 +126,9 @@ struct sql_host {
                                enum txn_outcome *outcome_out, struct diag *diag);
     /* pg_terminate_backend() of a session that has a router_id. Never blocks. */
     void (*terminate_relayed)(void *host_arg, uint64_t router_id, uint64_t session_no);
+    /* Asks sql_engine_signal() of the other nodes. NULL is fine. */
+    enum status (*signal_elsewhere)(void *host_arg, struct waiter *waiter,
+                                    struct session_signal *signal_io, struct diag *diag);
     void (*slow_statement)(void *host_arg,
                            const struct slow_statement *slow); /* NULL is fine */
     /* NULL: nothing is audited. */

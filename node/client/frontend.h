@@ -14,6 +14,7 @@ struct integrity;
 struct jobs;
 struct logins;
 struct services;
+struct session_signal;
 
 struct frontend *frontend_new(struct services *services, struct logins *logins,
                               struct integrity *integrity, struct jobs *jobs);
@@ -47,6 +48,9 @@ void frontend_cancel(struct frontend *frontend, uint32_t pid, uint32_t secret);
 
 /* sql_host.terminate_relayed */
 void relayed_terminate(struct frontend *frontend, uint64_t router_id, uint64_t session_no);
+/* sql_host.signal_elsewhere */
+MUST_CHECK enum status signals_send(struct frontend *frontend, struct waiter *waiter,
+                                    struct session_signal *signal_io, struct diag *diag);
 
 /* ---- keeping new transactions back while the primary changes ---- */
 /* Until hold_release(), a session outside a transaction starts no statement. */

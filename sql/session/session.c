@@ -516,6 +516,39 @@ check_interrupt(struct sql_context *cx, uint32_t role, bool terminates)
                      terminates ? "process is being terminated" : "query is being canceled");
 }
 
+uint32_t
+sql_engine_signal(struct sql_engine *engine, const struct session_signal *signal)
+{
+    mutex_lock(&engine->sessions_mu);
+    struct sql_session *session = find_session(engine, signal->session_no);
+    /* For a relayed session, the node of its client answers. */
+    uint32_t role =
+        session != NULL && session->activity.router_id == 0 ? session->login_role : 0;
+    if (role != 0 && signal->role != 0 &&
+        (role != signal->role || !interrupt(session, signal->terminates))) {
+        role = 0;
+    }
+    mutex_unlock(&engine->sessions_mu);
+    return role;
+}
+
+static enum status
+interrupt_elsewhere(struct sql_context *cx, struct session_signal signal, bool *found_out)
+{
+    *found_out = false;
+    if (cx->host == NULL || cx->host->signal_elsewhere == NULL) {
+        return STATUS_OK;
+    }
+    TRY(cx->host->signal_elsewhere(cx->host_arg, cx->session->waiter, &signal, cx->diag));
+    if (signal.role == 0) {
+        return STATUS_OK;
+    }
+    TRY(check_interrupt(cx, signal.role, signal.terminates));
+    TRY(cx->host->signal_elsewhere(cx->host_arg, cx->session->waiter, &signal, cx->diag));
+    *found_out = signal.role != 0;
+    return STATUS_OK;
+}
+
 static enum status
 hook_interrupt(struct sql_context *cx, uint64_t session_no, bool terminates, bool *found_out)
 {
@@ -524,8 +557,12 @@ hook_interrupt(struct sql_context *cx, uint64_t session_no, bool terminates, boo
     struct sql_session *session = find_session(engine, session_no);
     uint32_t role = session != NULL ? session->login_role : 0;
     mutex_unlock(&engine->sessions_mu);
-    TRY(role == 0 ? STATUS_OK
-                  : check_interrupt(cx, role, terminates)); /* it may wait for pages */
+    if (role == 0) {
+        const struct session_signal signal = {.session_no = session_no,
+                                              .terminates = terminates};
+        return interrupt_elsewhere(cx, signal, found_out);
+    }
+    TRY(check_interrupt(cx, role, terminates)); /* it may wait for pages */
     mutex_lock(&engine->sessions_mu);
     session = find_session(engine, session_no);
     *found_out = session != NULL && session->login_role == role;

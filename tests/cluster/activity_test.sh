@@ -60,6 +60,24 @@ for port in "$PRIMARY" "$REPLICA"; do
 done
 equal "neither has changed the row" 1 "$(must "$PRIMARY" "SELECT id FROM seat")"
 
+say "a session that is on one node only can be cancelled and ended from the others, with the same privileges"
+OTHER=$(port_of "$(node_names | grep -vx -e "$(primary_name)" -e "$REPLICA_NAME")")
+must "$PRIMARY" "CREATE ROLE bystander"
+open_session 4 "$OTHER"
+SLEEPER=$(pid_of 4)
+for port in "$PRIMARY" "$REPLICA"; do
+    send 4 "SELECT pg_sleep(600)"
+    wait_for 30 shows "$OTHER" "SELECT state FROM pg_stat_activity WHERE pid = $SLEEPER" active
+    equal "a role without privileges" 42501 "$(sqlstate_of "$port" "SET ROLE bystander; SELECT pg_terminate_backend($SLEEPER)")"
+    equal "pg_cancel_backend" t "$(must "$port" "SELECT pg_cancel_backend($SLEEPER)")"
+    answer 4
+    [[ $GOT == *57014* ]] || fail "the cancelled statement said \"$GOT\""
+done
+equal "pg_terminate_backend" t "$(must "$REPLICA" "SELECT pg_terminate_backend($SLEEPER)")"
+wait_for 30 shows "$OTHER" "SELECT count(*) FROM pg_stat_activity WHERE pid = $SLEEPER" 0
+equal "a pid that nobody has" f "$(must "$REPLICA" "SELECT pg_cancel_backend($SLEEPER)")"
+close_session 4
+
 say "a password is not shown"
 open_session 3 "$REPLICA"
 expect 3 "CREATE ROLE clerk PASSWORD 'not for others'" "CREATE ROLE"
