@@ -81,6 +81,8 @@ bind__range_names(struct binder *b, const struct query *query, unsigned range_no
         .schema = schema,
         .column_count = names->column_count,
         .columns = names->columns,
+        .is_range = true,
+        .range_no = range_no,
     };
     return names;
 }

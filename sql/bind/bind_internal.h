@@ -68,6 +68,8 @@ struct visible_table {
     const char *schema; /* of a table without an alias; else NULL */
     unsigned column_count;
     const struct visible_column *columns;
+    bool is_range; /* else a join with an alias */
+    unsigned range_no;
 };
 
 /* What FROM makes visible. `columns` is what an unqualified name and `*` see: a column merged
@@ -283,6 +285,11 @@ MUST_CHECK enum status bind__stored_value(struct binder *b, const struct ast_exp
 /* ---- bind_scope.c: names ---- */
 MUST_CHECK enum status bind__column(struct binder *b, struct scope *scope,
                                     const struct ast_expr *ast, struct expr **expr_out);
+/* The table that `t` or `t.*` names. */
+MUST_CHECK enum status bind__named_table(struct binder *b, struct scope *scope,
+                                         const struct ast_expr *ast,
+                                         const struct visible_table **table_out,
+                                         unsigned *level_out);
 /* Tables that `*` (no names) or `t.*` stands for. */
 MUST_CHECK enum status bind__star(struct binder *b, struct scope *scope,
                                   const struct ast_expr *ast,

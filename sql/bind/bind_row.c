@@ -229,6 +229,65 @@ row_of_table(struct binder *b, const struct scope *scope, const struct visible_t
     return STATUS_OK;
 }
 
+static struct expr *
+move_inwards(void *arena, const struct expr *expr, unsigned depth)
+{
+    return expr->kind == EXPR_COLUMN && expr->column.level >= depth ? expr_move(arena, expr, 1)
+                                                                    : NULL;
+}
+
+/* Replaces a range r without columns by (SELECT true AS present FROM r). No name of the query
+ * leads to the new column. */
+static void
+add_presence_column(struct binder *b, const struct query *query, struct range *range)
+{
+    struct query *inner = bind__new_query(b, QUERY_SELECT);
+    inner->view_owner = query->view_owner;
+    bind__add_range(b, inner, range);
+    inner->ranges[0].lateral = false;
+    inner->from_count = 1;
+    inner->from = arena_array(b->arena, struct from_item *, 1);
+    inner->from[0] = arena_new(b->arena, struct from_item);
+    query_edit(&(struct tree_copy){b->arena, move_inwards, b->arena}, inner, 0);
+    inner->target_count = 1;
+    inner->targets = arena_new(b->arena, struct target);
+    inner->targets[0] = (struct target){.expr = bind__bool(b, true), .name = "present"};
+    inner->reads_only = range->subquery == NULL || range->subquery->reads_only;
+    *range = (struct range){.kind = RANGE_SUBQUERY,
+                            .alias = range->alias,
+                            .subquery = inner,
+                            .lateral = range->lateral || range->kind == RANGE_FUNCTION};
+    bind__describe(b, inner, range);
+}
+
+/* A row without fields cannot show that an outer join left it out, so it becomes
+ * CASE WHEN present THEN ROW() END. */
+static enum status
+empty_row_of_join(struct binder *b, const struct query *query, unsigned range_no,
+                  unsigned level, int position, struct expr **expr_out)
+{
+    struct range *range = &query->ranges[range_no];
+    if (range->kind != RANGE_SUBQUERY ||
+        range->column_count == 0) { /* else it has the column */
+        add_presence_column(b, query, range);
+    }
+    const struct table_def *table = range->subquery->ranges[0].table;
+    const struct type *type = NULL;
+    if (table != NULL && table->as_of == NULL && relation_has_row_type(table->id)) {
+        TRY(catalog_type_by_oid(b->cx, table->id.v, &type));
+    }
+    struct expr **args = arena_array(b->arena, struct expr *, 3);
+    args[0] = bind__copy(b, bind__range_column(b, query, range_no, 0), level);
+    args[0]->position = position;
+    TRY(bind__make_row(b, false, NULL, 0, NULL, position, &args[1]));
+    args[1]->type = type != NULL && type->field_count == 0 ? type : TYPE_RECORD;
+    args[2] = bind__null(b, args[1]->type);
+    *expr_out = bind__new(b, EXPR_CASE, args[1]->type, position);
+    (*expr_out)->arg_count = 3;
+    (*expr_out)->args = args;
+    return STATUS_OK;
+}
+
 enum status
 bind__whole_row(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                 struct expr **expr_out)
@@ -236,6 +295,15 @@ bind__whole_row(struct binder *b, struct scope *scope, const struct ast_expr *as
     const struct visible_column *columns;
     unsigned count, level, name_count = ast->column.name_count;
     TRY(bind__star(b, scope, ast, &columns, &count, &level));
+    if (count == 0 && name_count > 0) {
+        const struct visible_table *named;
+        TRY(bind__named_table(b, scope, ast, &named, &level));
+        const struct query *query = bind__query_at(scope, level);
+        if (named->is_range && query != NULL && query->kind != QUERY_MERGE &&
+            may_be_left_out(scope, level, named->range_no)) {
+            return empty_row_of_join(b, query, named->range_no, level, ast->position, expr_out);
+        }
+    }
     const struct visible_table table = {
         .alias = name_count > 0 ? ast->column.names[name_count - 1] : "",
         .column_count = count,

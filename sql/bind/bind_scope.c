@@ -436,6 +436,16 @@ bind__column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 }
 
 enum status
+bind__named_table(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+                  const struct visible_table **table_out, unsigned *level_out)
+{
+    unsigned count = ast->column.name_count;
+    const char *schema = count >= 2 ? ast->column.names[count - 2] : NULL;
+    return search_table(b, scope, schema, ast->column.names[count - 1], ast->position,
+                        table_out, level_out);
+}
+
+enum status
 bind__star(struct binder *b, struct scope *scope, const struct ast_expr *ast,
            const struct visible_column **columns_out, unsigned *count_out, unsigned *level_out)
 {
@@ -452,10 +462,8 @@ bind__star(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         note_read(*columns_out, *count_out);
         return STATUS_OK;
     }
-    const char *schema = name_count >= 2 ? ast->column.names[name_count - 2] : NULL;
     const struct visible_table *table;
-    TRY(search_table(b, scope, schema, ast->column.names[name_count - 1], ast->position, &table,
-                     level_out));
+    TRY(bind__named_table(b, scope, ast, &table, level_out));
     *columns_out = table->columns;
     *count_out = table->column_count;
     note_read(*columns_out, *count_out);

@@ -161,6 +161,16 @@ apply_typmod(struct binder *b, struct expr *expr, int32_t typmod, bool is_explic
     return STATUS_OK;
 }
 
+/* CASE WHEN .. THEN ROW() END stands for a row without columns that an outer join may lack. */
+static bool
+is_empty_row_or_null(const struct expr *expr)
+{
+    return expr->type == TYPE_RECORD && expr->kind == EXPR_CASE && expr->arg_count == 3 &&
+           expr->args[0]->kind == EXPR_COLUMN && expr_makes_row(expr->args[1]) &&
+           expr->args[1]->arg_count == 1 && expr->args[2]->kind == EXPR_CONST &&
+           expr->args[2]->constant.is_null;
+}
+
 enum status
 bind__try_coerce(struct binder *b, struct expr *expr, const struct type *type, int32_t typmod,
                  enum cast_context context, struct expr **expr_out)
@@ -180,6 +190,10 @@ bind__try_coerce(struct binder *b, struct expr *expr, const struct type *type, i
     }
     if (type_is_composite(type) && expr->type == TYPE_RECORD && expr_makes_row(expr)) {
         return bind__row_to_composite(b, expr, type, context, expr_out);
+    }
+    if (type_is_composite(type) && is_empty_row_or_null(expr)) {
+        /* As in PostgreSQL, the cast builds a new row, also of a missing one. */
+        return bind__row_to_composite(b, expr->args[1], type, context, expr_out);
     }
     if (expr->type == TYPE_UNKNOWN && expr->kind == EXPR_PARAM) {
         TRY(param_to(b, expr, type));
