@@ -439,7 +439,6 @@ node_init(struct node *node, const struct node_world *world)
 }
 
 static bool end_work(struct node *node);
-static void node_free(struct node *node);
 
 enum status
 node_open(const char *home, struct node **node_out, struct diag *diag)
@@ -505,7 +504,7 @@ end_work(struct node *node)
     return quiet;
 }
 
-static void
+void
 node_free(struct node *node)
 {
     struct services *services = node->services;
@@ -536,7 +535,7 @@ node_free(struct node *node)
 }
 
 bool
-node_close(struct node *node)
+node_stop(struct node *node)
 {
     log_info(&node->services->log, "node", "stopping");
     cluster_note_trouble(node->services->cluster, TROUBLE_STOPPING, true);
@@ -548,6 +547,15 @@ node_close(struct node *node)
         log_warning(&node->services->log, "node", "stopped, though a statement has not ended");
         return false;
     }
-    node_free(node);
     return true;
+}
+
+bool
+node_close(struct node *node)
+{
+    bool has_stopped = node_stop(node);
+    if (has_stopped) {
+        node_free(node);
+    }
+    return has_stopped;
 }

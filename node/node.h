@@ -35,6 +35,10 @@ MUST_CHECK enum status node_open_in(const struct node_world *world, const char *
 /* Lets transactions in progress go, checkpoints, closes. Takes node. False: a statement did not
  * end in time, its thread still uses the node, and the process must end without freeing it. */
 MUST_CHECK bool node_close(struct node *node);
+/* The two halves of node_close(), for a caller that watches the node: until node_stop()
+ * returns, the node may still win an election and commit. node_free() takes node. */
+MUST_CHECK bool node_stop(struct node *node);
+void node_free(struct node *node);
 /* Opens the log files anew, and takes over what of the configuration may change meanwhile. A
  * configuration that is refused changes nothing, and is logged. Any thread that may block.
  * `waiting_out`, unless NULL, gets "section.key" and a zero byte for each change that needs a

@@ -137,8 +137,9 @@ close_it(void *arg)
 {
     struct sim_member *member = arg;
     struct node *node = member->node;
+    ASSERT(node_stop(node)); /* statements take no time in this world */
     member->node = NULL;
-    ASSERT(node_close(node)); /* statements take no time in this world */
+    node_free(node);
     member->state = SIM_DOWN;
 }
 

@@ -21,7 +21,7 @@ enum sim_member_state {
     SIM_DOWN,    /* no power, or stopped */
     SIM_OPENING, /* node_open_in() runs */
     SIM_UP,
-    SIM_CLOSING, /* node_close() runs */
+    SIM_CLOSING, /* node_stop() or node_free() runs */
     SIM_REFUSED, /* it did not start: `diag` */
 };
 
@@ -38,7 +38,7 @@ struct sim_member {
     unsigned number;
     struct sim_member_options options;
     enum sim_member_state state;
-    struct node *node;    /* while it is up */
+    struct node *node;    /* while it is up, and while it stops */
     bool busy;            /* the test's threads are in the node: it may not be stopped */
     bool disk_lost;       /* and not yet empty */
     struct members seeds; /* for the configuration at its next start; none: it stays */
