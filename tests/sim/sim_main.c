@@ -9,6 +9,7 @@
 
 #include "base/macros.h"
 #include "base/release.h"
+#include "base/slice.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -290,15 +291,22 @@ run_all(const struct arguments *arguments, struct simulation_result *results)
 {
     struct run *runs = calloc(arguments->runs, sizeof(*runs));
     ASSERT(runs != NULL);
-    bool good = true;
+    struct buf failed = BUF_EMPTY;
     unsigned long started = 0;
     for (unsigned long i = 0; i < arguments->runs; i++) {
         while (started < arguments->runs && started < i + arguments->jobs) {
             run_start(&runs[started], arguments, arguments->seed + started);
             started++;
         }
-        good = run_wait(&runs[i], arguments, &results[i]) && good;
+        if (!run_wait(&runs[i], arguments, &results[i])) {
+            buf_printf(&failed, " %" PRIu64, runs[i].seed);
+        }
     }
+    bool good = failed.size == 0;
+    if (!good) { /* the last line, because a long output is cut */
+        printf("seeds that failed:%.*s\n", (int)failed.size, failed.data);
+    }
+    buf_deinit(&failed);
     free(runs);
     return good;
 }

@@ -8,6 +8,7 @@
 
 #define LOAD_NS_MOST (30 * NS_PER_S)
 #define LATE_NS (60 * NS_PER_S)
+#define LATE_CALMING_NS (100 * NS_PER_MS) /* added between faults by each second of overtime */
 #define END_NS_MOST (120 * NS_PER_S)
 
 void
@@ -249,6 +250,7 @@ simulation_run(const struct simulation_options *options, struct simulation_resul
               sim_world_now_ns(simulation->world) + options->seconds * NS_PER_S);
     while (!result_out->violated && !has_done_enough(simulation) &&
            sim_world_now_ns(simulation->world) < LATE_NS) {
+        simulation->fault_ns += LATE_CALMING_NS;
         run_until(simulation, NULL, sim_world_now_ns(simulation->world) + NS_PER_S);
     }
     if (!result_out->violated) {
