@@ -3,6 +3,7 @@
 # killed meanwhile, on one that has caught up by a checkpoint, and in a restore whose archive lacks the transaction's parts.
 # shellcheck source=tests/cluster/backup_lib.sh
 source "$(dirname "$0")/backup_lib.sh"
+export RUSTYDB_CLUSTERING_ELECTION_TIMEOUT_MS=5000 # A busy machine must not move the primary.
 mkdir "$B/log"
 up 3
 stop_all
@@ -36,6 +37,8 @@ done
 say "a restart, a catch-up and a backup"
 rm "$B"/log/*
 expect 1 "$(rows idle 3000)" "INSERT 0 3000"
+up_again # Two nodes are never down together: without its majority the primary steps down, and the transaction ends.
+wait_for 60 all_healthy
 kill_node "$killed"
 up_again
 wait_for 60 all_healthy
