@@ -33,7 +33,8 @@ printf '[storage]\nscrub_interval_s = 1\nscrub_rate_mb = 1\n' >>"$DIR/n1/conf/ru
 launch n1
 expect_repair n1 2 "repaired 2 bad pages: 1 tables rewritten, 2 indexes rebuilt, 0 rows fetched"
 equal "rows" "$wanted" "$(content "$P")"
-wait_for 30 says "$P" "SELECT result, extract(epoch FROM finished_at - started_at) >= (pages_read - 64) / 256.0 FROM v_scrub_status" 'clean|t'
+# The rate is 256 pages a second. The last 64 pages are not waited for, and the rate limiter gives a tenth of a second's credit.
+wait_for 30 says "$P" "SELECT result, extract(epoch FROM finished_at - started_at) >= (pages_read - 64) / 256.0 - 0.1 FROM v_scrub_status" 'clean|t'
 
 say "a heap page: the scrubber reports it, and the node goes on until a statement needs the page"
 stop_node n1
