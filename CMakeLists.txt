@@ -13,7 +13,7 @@ set(CMAKE_C_STANDARD 17)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-add_link_options(LINKER:--build-id) # node/crash_report.c tells builds apart by it
+add_link_options(LINKER:--build-id) # node/crash/crash_report.c tells builds apart by it
 set(CMAKE_C_FLAGS_RELEASE "-O2 -g1") # Backtraces need lines only. Describing variables slows the build down.
 set(CMAKE_C_FLAGS_DEBUG "-O1 -g -DRUSTYDB_DEBUG=1")
 
@@ -94,7 +94,7 @@ layer(proto LINK rustydb_base rustydb_messages)
 layer(storage/page LINK rustydb_base)
 layer(storage/buffer LINK rustydb_storage_page)
 layer(storage/checkpoint LINK rustydb_storage_buffer)
-layer(storage SUBFOLDERS txn temp btree heap vacuum verify repair snapshot LINK rustydb_storage_checkpoint
+layer(storage SUBFOLDERS value txn temp btree heap vacuum verify repair snapshot LINK rustydb_storage_checkpoint
       rustydb_proto PkgConfig::LZ4)
 layer(cluster/log LINK rustydb_proto)
 layer(cluster/transport LINK rustydb_proto PkgConfig::CRYPTO)
@@ -104,17 +104,20 @@ layer(cluster/apply LINK rustydb_cluster_consensus)
 layer(cluster/reads LINK rustydb_cluster_consensus)
 layer(cluster/control LINK rustydb_cluster_reads rustydb_cluster_apply)
 layer(cluster/resync LINK rustydb_cluster_control)
-layer(cluster LINK rustydb_cluster_resync)
+layer(cluster SUBFOLDERS health recovery roster LINK rustydb_cluster_resync)
 layer(sql/types LINK rustydb_storage PkgConfig::PCRE2)
 layer(sql/regex LINK rustydb_sql_types)
-layer(sql/func LINK rustydb_sql_regex PkgConfig::CRYPTO)
+layer(sql/func SUBFOLDERS aggregate array datetime json math scalar system text
+      LINK rustydb_sql_regex PkgConfig::CRYPTO)
 layer(sql/parse LINK rustydb_base rustydb_pg_query)
-layer(sql/catalog LINK rustydb_sql_types rustydb_sql_func)
+layer(sql/catalog SUBFOLDERS access cache conflicts objects partition rows text views
+      LINK rustydb_sql_types rustydb_sql_func)
 layer(sql/bind LINK rustydb_sql_parse rustydb_sql_catalog)
 layer(sql/plan LINK rustydb_sql_bind)
 layer(sql/exec LINK rustydb_sql_plan)
 layer(sql SUBFOLDERS accounting session define foreign_key copy cursor settings roles plpgsql LINK rustydb_sql_exec PkgConfig::IDN)
-layer(node SUBFOLDERS accounting auth background backup client integrity maintenance metrics operate rest router rpc views LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
+layer(node SUBFOLDERS accounting auth background backup client config crash integrity metrics operate rest router rpc
+      security services views LINK rustydb_sql rustydb_cluster PkgConfig::MHD PkgConfig::JANSSON
       PkgConfig::GNUTLS PkgConfig::SYSTEMD MAIN main.c)
 layer(cli LINK rustydb_proto PkgConfig::LIBPQ PkgConfig::JANSSON MAIN
       cli_main.c cluster_main.c)

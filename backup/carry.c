@@ -13,8 +13,8 @@
 #include "base/errors.h"
 #include "base/thread.h"
 #include "cluster/membership/restore_mark.h"
-#include "node/data_key.h"
 #include "node/node.h"
+#include "node/security/data_key.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -11,7 +11,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "node/settings.h"
+#include "node/config/settings.h"
 
 struct carry_options {
     const struct settings *settings; /* of the member that gets the data */

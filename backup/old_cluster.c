@@ -8,9 +8,9 @@
 #include "backup/scratch_node.h"
 #include "base/address.h"
 #include "base/codec.h"
+#include "base/durable_file.h"
 #include "base/errors.h"
 #include "base/thread.h"
-#include "cluster/log/durable_file.h"
 #include "node/backup/head.h"
 #include "storage/page/root_format.h"
 

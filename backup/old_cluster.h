@@ -6,7 +6,7 @@
 #pragma once
 
 #include "cluster/cluster.h"
-#include "node/settings.h"
+#include "node/config/settings.h"
 
 #include <libpq-fe.h>
 #include <sys/types.h>

@@ -3,14 +3,14 @@
 #include "backup/chain.h"
 #include "backup/place.h"
 #include "backup/unpack.h"
+#include "base/durable_file.h"
 #include "base/errors.h"
 #include "base/folder_link.h"
+#include "base/link_locks.h"
 #include "base/owner.h"
-#include "cluster/log/durable_file.h"
 #include "cluster/membership/restore_mark.h"
 #include "node/backup/restore_install.h"
-#include "node/data_key.h"
-#include "node/link_locks.h"
+#include "node/security/data_key.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -8,12 +8,12 @@
 #include "base/clock.h"
 #include "base/errors.h"
 #include "base/inherited.h"
+#include "base/link_locks.h"
 #include "base/owner.h"
 #include "base/release.h"
 #include "cluster/cluster.h"
 #include "node/backup/restore_install.h"
-#include "node/data_key.h"
-#include "node/link_locks.h"
+#include "node/security/data_key.h"
 #include "storage/page/pages_versions.h"
 
 #include <getopt.h>

@@ -17,7 +17,7 @@
 
 #define CIPHER_KEY_BYTES 64U
 #define CIPHER_AREA_SLOTS 0U               /* the area of a log segment is its number, from 1 */
-#define CIPHER_AREA_RECORD_KEYS UINT64_MAX /* keys of the files of node/record_file.h */
+#define CIPHER_AREA_RECORD_KEYS UINT64_MAX /* keys of the files of base/record_file.h */
 #define CIPHER_AREA_DROPPED_LOG (UINT64_MAX - 1) /* cluster/log/dropped_file.h */
 
 struct cipher;

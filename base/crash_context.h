@@ -3,7 +3,7 @@
  * Promises: crash_context_current() and crash_assertion() may be called in a signal handler.
  * Owns:     nothing. A context lies on its caller's stack, and borrows its texts.
  * Thread:   each thread has its own.
- * See:      node/crash_report.h.
+ * See:      node/crash/crash_report.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

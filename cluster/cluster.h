@@ -16,7 +16,7 @@
 #include "base/slice.h"
 #include "base/status.h"
 #include "base/wait.h"
-#include "cluster/troubles.h"
+#include "cluster/health/troubles.h"
 #include "proto/entry.h"
 
 #define CLUSTER_MEMBERS_MAX 16

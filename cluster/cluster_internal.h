@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/durable_file.h"
 #include "base/lock.h"
 #include "base/log.h"
 #include "base/loop.h"
@@ -9,7 +10,6 @@
 #include "cluster/changes.h"
 #include "cluster/consensus/core.h"
 #include "cluster/control/asks.h"
-#include "cluster/log/durable_file.h"
 #include "cluster/log/wal.h"
 #include "cluster/membership/formation.h"
 #include "cluster/membership/identity.h"
@@ -83,11 +83,11 @@ struct contact {
     uint64_t needs_index; /* of the log, from here on, as told at needs_ns */
     int64_t needs_ns;
     unsigned sending; /* checkpoints, as told */
-    bool compared;    /* its agreed log with ours, since it said hello: cluster_parted.c */
+    bool compared;    /* its agreed log with ours, since it said hello: recovery/diverged.c */
     bool parted;      /* they are not the same */
 };
 
-/* A checkpoint that this member wants: cluster_resync.c. */
+/* A checkpoint that this member wants: fetch.c. */
 struct fetch {
     bool joins;        /* this directory is new and joins with a checkpoint */
     bool log_is_whole; /* or could do without */
@@ -99,7 +99,7 @@ struct fetch {
     bool cleared; /* nothing of an earlier try is left */
 };
 
-/* This member's request for a read index: cluster_fresh.c. */
+/* This member's request for a read index: read_index.c. */
 struct read_question {
     struct read_list waiting, asked; /* for the next question; for the one under way */
     uint64_t leader_id;              /* who was asked; 0: no question is under way */
@@ -107,19 +107,19 @@ struct read_question {
     int64_t asked_ns;
 };
 
-/* The last tick: cluster_pace.c. */
+/* The last tick: health/pace.c. */
 struct pace {
     _Atomic(int64_t) tick_ns; /* any thread reads it; 0: there was no tick yet */
     struct thread_usage usage;
 };
 
-/* The log's writer as the ticks have seen it: cluster_stall.c. */
+/* The log's writer as the ticks have seen it: health/watchdog.c. */
 struct stall {
     uint64_t durable_index;
     int64_t waited_ns; /* since it last had nothing to write, or finished a write */
 };
 
-/* This member as a witness, and its own witnesses: cluster_witness.c. */
+/* This member as a witness, and its own witnesses: recovery/witness.c. */
 struct witness {
     uint64_t since_term; /* the first that it has led or caught up with in this run; 0: none */
     struct wal_end goal; /* of catching up */
@@ -127,7 +127,7 @@ struct witness {
     unsigned lacking_count;                    /* for a majority */
 };
 
-/* Dropped commits that may have been acknowledged: cluster_dropped.c. */
+/* Dropped commits that may have been acknowledged: recovery/dropped.c. */
 struct doubt {
     _Atomic(uint64_t) number; /* of the newest list of this run; 0: none */
     uint64_t seen_number;     /* at the last review; the cluster loop's */
@@ -159,7 +159,7 @@ struct cluster {
     bool is_restored;             /* it was opened with the mark of a restore */
     struct membership membership; /* as last agreed; index 0: none yet. Written under mu, too */
     struct membership
-        newest; /* agreed, by the log or by another member's word: cluster_lists.c */
+        newest; /* agreed, by the log or by another member's word: roster/lists.c */
     struct buf newest_bytes;
     struct buf last_copies;     /* the content of data/raft/last-copies */
     struct change_job *job;     /* an operator's change that is not agreed yet; or NULL */
@@ -169,7 +169,7 @@ struct cluster {
     struct read_question question;
     struct asks asks;
     struct transfer transfer;
-    struct list tail_readings; /* threads of cluster_tail.c, the oldest first */
+    struct list tail_readings; /* threads of recovery/lost_commits.c, the oldest first */
     atomic_uint listing_count; /* of those that list; no append is taken meanwhile */
     uint64_t led_term;         /* 0: not leading */
     uint64_t term_start_index; /* of led_term */
@@ -177,9 +177,9 @@ struct cluster {
     struct pace pace;
     struct stall stall;
     struct witness witness;
-    int64_t page_waited_ns; /* for the oldest call on a page; cluster_stall.c */
+    int64_t page_waited_ns; /* for the oldest call on a page; health/watchdog.c */
     atomic_bool is_stalled; /* cluster_is_stalled() */
-    uint64_t watched_term;  /* led, but not served yet, since watched_ns; cluster_lead.c */
+    uint64_t watched_term;  /* led, but not served yet, since watched_ns; health/lead.c */
     int64_t watched_ns;
     uint64_t barred_term; /* led, but never to be served */
     int64_t
@@ -231,7 +231,7 @@ log_leads_on(uint64_t first, uint64_t last)
     return first == 1 || first <= last;
 }
 
-/* ---- cluster_members.c ---- */
+/* ---- roster/members.c ---- */
 /* Makes the rows those of this list. */
 void cluster__list_members(struct cluster *cluster, const struct members *members);
 void cluster__call_members(struct cluster *cluster);
@@ -261,7 +261,7 @@ void cluster__handle_founding(struct cluster *cluster, uint64_t from_id,
 /* A new directory: consensus begins without a log. */
 void cluster__join(struct cluster *cluster);
 
-/* ---- cluster_lists.c ---- */
+/* ---- roster/lists.c ---- */
 /* The newest that is known here; the founders before any is. */
 const struct members *cluster__agreed_list(const struct cluster *cluster);
 void cluster__set_newest(struct cluster *cluster, const struct membership *newest);
@@ -271,20 +271,20 @@ void cluster__members_in_force(void *cluster);
 MUST_CHECK enum status cluster__members_agreed(void *cluster, uint64_t index,
                                                struct diag *diag);
 
-/* ---- cluster_changes.c ---- */
+/* ---- roster/changes.c ---- */
 void cluster__admit(struct cluster *cluster); /* each tick */
 /* The list in force is agreed; `before` is the one before it. */
 void cluster__change_agreed(struct cluster *cluster, const struct members *before,
                             uint64_t index);
 void cluster__abandon_change(struct cluster *cluster);
 
-/* ---- cluster_dropped.c ---- */
+/* ---- recovery/dropped.c ---- */
 /* Log writer. */
 void cluster__on_dropped(void *cluster, struct wal_item *const *items, size_t count);
 void cluster__recall_dropped(struct cluster *cluster); /* at open: is there an alarm? */
 void cluster__review_dropped(struct cluster *cluster); /* now and then: raises or ends it */
 
-/* ---- cluster_witness.c ---- */
+/* ---- recovery/witness.c ---- */
 void cluster__call_witnesses(struct cluster *cluster); /* once consensus has begun */
 /* A checkpoint should wait, for the run that follows it cannot hear them any more. */
 bool cluster__awaits_witnesses(struct cluster *cluster);
@@ -293,7 +293,7 @@ void cluster__testify(struct cluster *cluster, struct peer_message *state);
 void cluster__hear_witness(struct cluster *cluster, uint64_t from_id,
                            const struct peer_message *state);
 
-/* ---- cluster_tail.c ---- */
+/* ---- recovery/lost_commits.c ---- */
 /* Counts the commits of an entry, and gives each a line unless `lines` is NULL. */
 uint64_t cluster__commits_of(const struct wal_item *item, struct buf *lines);
 /* Writes lost-commits.TIMELINE: the commits behind entry `shared`, as far as the log still has
@@ -307,7 +307,7 @@ void cluster__count_uncertain(struct cluster *cluster, const struct log_survey *
 /* Frees the readings that have ended. If it `waits`, those are all. */
 void cluster__end_readings(struct cluster *cluster, bool waits);
 
-/* ---- cluster_recovery.c ---- */
+/* ---- recovery/forced.c ---- */
 /* This member has logged a forced list, which is not agreed yet. */
 bool cluster__is_forcing(const struct cluster *cluster);
 /* False: this member has left, to be rewound or because a write failed. */
@@ -315,7 +315,7 @@ bool cluster__enter_timeline(struct cluster *cluster, const struct membership *m
 /* The log is open, and the store is at an older root: completes a rewind if one is due. */
 MUST_CHECK enum status cluster__rewind_log(struct cluster *cluster, struct diag *diag);
 
-/* ---- cluster_resync.c ---- */
+/* ---- fetch.c ---- */
 void cluster__fetch(struct cluster *cluster); /* each tick */
 /* Is the log of its cluster, as a member describes it, too much for a new directory? */
 bool cluster__prefers_checkpoint(struct cluster *cluster, const struct peer_message *answer);
@@ -328,7 +328,7 @@ void cluster__fetcher(void *cluster, struct stream *stream);
 void cluster__look(void *cluster, struct membership *membership_out,
                    uint64_t *term_out); /* givers' threads */
 
-/* ---- cluster_parted.c ---- */
+/* ---- recovery/diverged.c ---- */
 uint64_t cluster__agreed_index(struct cluster *cluster);
 void cluster__tell_agreed(struct cluster *cluster, struct peer_message *state);
 /* Of a ping or pong: does its sender count as a member? */
@@ -343,12 +343,12 @@ bool cluster__has_last_copy(const struct cluster *cluster, uint64_t id);
 /* May consensus hear that directory, and be heard by it? */
 bool cluster__shares_log(const struct cluster *cluster, uint64_t id);
 
-/* ---- cluster_batch.c ---- */
+/* ---- batch.c ---- */
 void cluster__submit_units(void *cluster); /* loop call */
 void cluster__refuse_units(struct cluster *cluster, enum status status);
 void cluster__submit_term_start(struct cluster *cluster);
 
-/* ---- cluster_tasks.c ---- */
+/* ---- tasks.c ---- */
 typedef void (*task_fn)(struct cluster *cluster, struct task *task);
 void cluster__give(struct cluster *cluster, task_fn run, task_fn cancel,
                    void *arg);          /* any thread */
@@ -360,7 +360,7 @@ void cluster__end_transfer(struct cluster *cluster, enum status status, const ch
 void cluster__handle_request(struct cluster *cluster, uint64_t from_id, uint64_t number,
                              struct slice bytes);
 
-/* ---- cluster_fresh.c ---- */
+/* ---- read_index.c ---- */
 void cluster__handle_read(struct cluster *cluster, uint64_t from_id, uint64_t number);
 void cluster__handle_read_index(struct cluster *cluster, uint64_t from_id,
                                 const struct peer_message *answer);
@@ -368,7 +368,7 @@ void cluster__ask_for_waiting(struct cluster *cluster);
 void cluster__fail_question(struct cluster *cluster, enum status status);
 void cluster__keep_fresh(struct cluster *cluster); /* at each tick */
 
-/* ---- cluster_lead.c ---- */
+/* ---- health/lead.c ---- */
 /* mu held: the member has applied so much. */
 void cluster__note_applied(struct cluster *cluster, struct member_state *state,
                            uint64_t applied);
@@ -383,13 +383,13 @@ bool cluster__note_bar(struct cluster *cluster);
 void cluster__ask_to_take_over(struct cluster *cluster, uint64_t id, const char *reason);
 void cluster__watch_lead(struct cluster *cluster); /* at each tick */
 
-/* ---- cluster_pace.c ---- */
+/* ---- health/pace.c ---- */
 void cluster__watch_pace(struct cluster *cluster); /* at each tick */
 
-/* ---- cluster_stall.c ---- */
+/* ---- health/watchdog.c ---- */
 void cluster__watch_stall(struct cluster *cluster); /* at each tick */
 
-/* ---- cluster_events.c ---- */
+/* ---- events.c ---- */
 extern const struct core_ops cluster__core_ops;
 extern const struct transport_ops cluster__transport_ops;
 void cluster__on_durable(void *cluster);                         /* log writer */
@@ -405,7 +405,7 @@ void cluster__note_state(struct cluster *cluster, uint64_t from_id,
 struct member_state *cluster__member(struct cluster *cluster, uint64_t id);    /* mu held */
 void cluster__note_heard(struct cluster *cluster, struct member_state *state); /* mu held */
 
-/* ---- cluster_restore.c; only the third is for restored directories alone ---- */
+/* ---- recovery/restore.c; only the third is for restored directories alone ---- */
 /* Writes term and members of the cluster to be founded. */
 MUST_CHECK enum status cluster__prepare_restored(struct cluster *cluster, struct diag *diag);
 MUST_CHECK enum status cluster__begin_restored_log(struct cluster *cluster, struct diag *diag);

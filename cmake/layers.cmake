@@ -1,13 +1,13 @@
 # layer(FOLDER [SUBFOLDERS names...] [LINK libs...] [MAIN files...]): the static library
-# rustydb_FOLDER of a folder's own .c files and those of the sub-folders named (they know each
-# other's insides), less those that hold a main(). A folder without sources
+# rustydb_FOLDER of a folder's own .c files and those of the sub-folders named, with their own
+# sub-folders, less those that hold a main(). A folder without sources
 # is an interface library, so that the picture of layers stands before the code does.
 function(layer folder)
     cmake_parse_arguments(ARG "" "" "SUBFOLDERS;LINK;MAIN" ${ARGN})
     string(REPLACE "/" "_" name "rustydb_${folder}")
     file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/*.c)
     foreach(sub IN LISTS ARG_SUBFOLDERS)
-        file(GLOB more CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/${sub}/*.c)
+        file(GLOB_RECURSE more CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/${sub}/*.c)
         list(APPEND sources ${more})
     endforeach()
     foreach(main IN LISTS ARG_MAIN)

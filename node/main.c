@@ -5,13 +5,13 @@
 #include "base/vfs.h"
 #include "node/auth/rules.h"
 #include "node/backup/archiver.h"
-#include "node/certificate.h"
-#include "node/data_key.h"
-#include "node/installed.h"
+#include "node/config/secret.h"
+#include "node/config/seeds.h"
+#include "node/config/settings.h"
 #include "node/node.h"
-#include "node/secret.h"
-#include "node/seeds.h"
-#include "node/settings.h"
+#include "node/operate/installed.h"
+#include "node/security/certificate.h"
+#include "node/security/data_key.h"
 
 #include <errno.h>
 #include <getopt.h>

@@ -3,28 +3,28 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/accounting/keeper.h"
 #include "node/auth/login.h"
-#include "node/background/bootstrap.h"
+#include "node/auth/login_history.h"
 #include "node/background/checkpointer.h"
+#include "node/background/jobs.h"
+#include "node/background/tablespaces.h"
 #include "node/backup/archiver.h"
 #include "node/backup/sources.h"
-#include "node/certificate.h"
 #include "node/client/frontend.h"
-#include "node/copies.h"
-#include "node/crashed_statements.h"
+#include "node/crash/crashed_statements.h"
 #include "node/integrity/integrity.h"
-#include "node/log_files.h"
-#include "node/maintenance/jobs.h"
-#include "node/metrics/login_history.h"
+#include "node/integrity/state_hashes.h"
 #include "node/metrics/metrics.h"
 #include "node/node_internal.h"
+#include "node/operate/bootstrap.h"
+#include "node/operate/copies.h"
 #include "node/operate/operate.h"
+#include "node/operate/overrides.h"
+#include "node/operate/switchover.h"
 #include "node/operate/upgrade.h"
-#include "node/overrides.h"
 #include "node/rest/rest.h"
 #include "node/rpc/dispatcher.h"
-#include "node/state_hashes.h"
-#include "node/switchover.h"
-#include "node/tablespaces.h"
+#include "node/security/certificate.h"
+#include "node/services/log_files.h"
 
 /* ---- peer calls ---- */
 
@@ -38,7 +38,7 @@ handle_call(void *arg, unsigned kind, struct peer_caller caller, struct slice bo
         handler(node->owner, caller, body);                                                    \
         break;
 #define SLOW_PEER_CALL(name, number, timeout_ms, owner, handler, thread, limit, refusal)
-#include "node/peer_calls.def"
+#include "node/rpc/peer_calls.def"
 #undef PEER_CALL
 #undef SLOW_PEER_CALL
     default:
@@ -57,7 +57,7 @@ handle_slow_call(void *arg, unsigned kind, const struct peer_request *request,
     case number:                                                                               \
         handler(node->owner, request, reply_out);                                              \
         break;
-#include "node/peer_calls.def"
+#include "node/rpc/peer_calls.def"
 #undef PEER_CALL
 #undef SLOW_PEER_CALL
     default:
@@ -77,7 +77,7 @@ run_task(void *arg, enum task_kind task)
         function(node->owner);                                                                 \
         break;
 #define STEP(of_task, function, owner)
-#include "node/background/tasks.def"
+#include "node/services/tasks.def"
 #undef TASK
 #undef STEP
     default:
@@ -94,7 +94,7 @@ run_steps(void *arg, enum task_kind task)
     if (task == TASK_##of_task) {                                                              \
         function(node->owner);                                                                 \
     }
-#include "node/background/tasks.def"
+#include "node/services/tasks.def"
 #undef TASK
 #undef STEP
 }

@@ -11,7 +11,7 @@
 #pragma once
 
 #include "base/status.h"
-#include "node/lifecycle.h"
+#include "node/services/lifecycle.h"
 #include <stdbool.h>
 #include <stdint.h>
 

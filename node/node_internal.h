@@ -3,9 +3,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "node/link_locks.h"
+#include "base/link_locks.h"
 #include "node/node.h"
-#include "node/services.h"
+#include "node/services/services.h"
 
 #include <stdatomic.h>
 

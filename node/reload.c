@@ -3,10 +3,10 @@
 #include "base/tls.h"
 #include "node/auth/login.h"
 #include "node/backup/archiver.h"
-#include "node/data_key.h"
-#include "node/log_files.h"
 #include "node/node_internal.h"
 #include "node/rest/rest.h"
+#include "node/security/data_key.h"
+#include "node/services/log_files.h"
 
 #include <stdio.h>
 

@@ -68,13 +68,14 @@ struct sql_context {
     const char *database;
     const struct session_roles *roles; /* as they are now; NULL: the engine's own work */
     struct acting acting;
-    struct access_cache *access_cache; /* sql/catalog/access.h; or NULL */
+    struct access_cache *access_cache; /* sql/catalog/access/access.h; or NULL */
     const char *const *search_path;    /* the setting, as it is now; NULL: "public" */
     const struct text_style *style;    /* as it is now; NULL: that of stored texts */
     uint64_t memory_limit_bytes;       /* of one query; 0: none */
-    uint64_t work_bytes;           /* of one operator, before it uses files; 0: it never does */
-    struct temp_use *temp_use;     /* what its session has in files */
-    struct temporary *temporary;   /* its temporary objects: sql/catalog/temporary.h; or NULL */
+    uint64_t work_bytes;       /* of one operator, before it uses files; 0: it never does */
+    struct temp_use *temp_use; /* what its session has in files */
+    struct temporary
+        *temporary; /* its temporary objects: sql/catalog/rows/temporary.h; or NULL */
     struct object_id off_path;     /* a new table that must not hide its source; 0: none */
     struct object_id refilled;     /* a table whose rows the statement writes anew; 0: none */
     struct tally_writer *advice;   /* sql/exec/advice.h; NULL: scans are not counted */

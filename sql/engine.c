@@ -5,7 +5,7 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
-#include "sql/catalog/tablespaces.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/cursor/cursor.h"
 #include "sql/exec/key_text.h"
 #include "sql/session/session_internal.h"

@@ -11,7 +11,7 @@
 
 #define STALENESS_UNBOUNDED INT64_MAX
 
-struct view_writer; /* sql/catalog/view_writer.h */
+struct view_writer; /* sql/catalog/views/view_writer.h */
 
 /* pg_cancel_backend() or pg_terminate_backend() of another node's client. It is sent twice:
  * without member and role to learn them, and again after the check of privileges. */
@@ -29,7 +29,7 @@ struct view_definition {
     const char *columns; /* "node_name text, lag_seconds float8" */
     enum status (*rows)(void *owner, struct view_writer *out);
     bool for_monitors; /* `rows` is refused to roles without pg_read_all_stats */
-    const char *query; /* as in sql/catalog/system_views.def */
+    const char *query; /* as in sql/catalog/views/system_views.def */
 };
 struct host_view {
     uint32_t id; /* in pg_class, never changed: even, 15000 to 15999; v_name has the next */

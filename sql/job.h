@@ -7,7 +7,7 @@
  * Promises: between `begin` and `end` the job can be seen and cancelled from any node. Its
  *           progress is what the work reports to the waiter (base/progress.h).
  * Thread:   the session's.
- * See:      node/maintenance/README.md.
+ * See:      node/background/README.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

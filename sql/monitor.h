@@ -10,7 +10,7 @@
 #include "base/tally.h"
 #include "base/tls.h"
 #include "sql/sql.h"
-#include "storage/txn/lock_list.h"
+#include "storage/txn/locks/lock_list.h"
 
 #define ACTIVITY_TEXT_BYTES 1024U /* of a query; a longer one is cut */
 #define ACTIVITY_NAME_BYTES 64U

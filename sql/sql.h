@@ -39,7 +39,7 @@ MUST_CHECK enum status sql_engine_bootstrap(struct sql_engine *engine, struct wa
                                             struct diag *diag);
 /* The catalogs are there: clients may be let in. */
 bool sql_engine_ready(struct sql_engine *engine);
-/* The tablespaces that are committed now, in `arena` (sql/catalog/tablespaces.h). */
+/* The tablespaces that are committed now, in `arena` (sql/catalog/objects/tablespaces.h). */
 struct tablespace_list;
 MUST_CHECK enum status sql_engine_tablespaces(struct sql_engine *engine, struct waiter *waiter,
                                               struct arena *arena,

@@ -8,7 +8,7 @@
 #include "base/list.h"
 #include "storage/store.h"
 #include "storage/txn/gtids.h"
-#include "storage/txn/objects.h"
+#include "storage/txn/objects/objects.h"
 #include "storage/txn/part_copies.h"
 #include "storage/txn/parts.h"
 #include "storage/txn/xids.h"

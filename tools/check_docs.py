@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """check_docs.py [FOLDER]: what a program can check in the documents. Links lead to a file and a heading,
 files and folders that they name are there, table cells are short, and docs/ops/configuration.md has every key
-of node/settings.def with its default and range. With FOLDER, such as an unpacked package, only its links."""
+of node/config/settings.def with its default and range. With FOLDER, such as an unpacked package, only its links."""
 import pathlib
 import re
 import subprocess
@@ -73,13 +73,13 @@ def expected_row(kind, section, key, text, default, low, high, truth):
 
 def missing_keys():
     page = (ROOT / "docs/ops/configuration.md").read_text()
-    keys = KEY.findall((ROOT / "node/settings.def").read_text())
+    keys = KEY.findall((ROOT / "node/config/settings.def").read_text())
     for key in keys:
         if expected_row(*key) not in page:
             yield f"docs/ops/configuration.md lacks the row {expected_row(*key)}"
     rows = len(re.findall(r"^\| `\[\w+\] \w+` \|", page, re.M))
     if rows != len(keys):
-        yield f"docs/ops/configuration.md has {rows} keys, node/settings.def {len(keys)}"
+        yield f"docs/ops/configuration.md has {rows} keys, node/config/settings.def {len(keys)}"
 
 
 def main():

@@ -32,6 +32,11 @@ def sub_folder_may(may, place, name):
     return within in allowed or within.split("/")[0] + "/" in allowed
 
 
+def is_foreign_internal(place, name):
+    """An _internal.h is for its own folder and that folder's sub-folders."""
+    return name.endswith("_internal.h") and not place.startswith((name.rsplit("/", 1)[0] + "/", "tests/"))
+
+
 def main():
     may, only = read_layers()
     broken = 0
@@ -46,6 +51,7 @@ def main():
                 target = name.split("/")[0]
                 wrong = match.group(1) == '"' and target in FOLDERS and target not in may[folder]
                 wrong |= target == folder and not sub_folder_may(may, place, name)
+                wrong |= is_foreign_internal(place, name) and name not in only
                 for header, places in only.items():
                     hit = name.startswith(header) if header.endswith("/") else name == header or name.endswith("/" + header)
                     wrong |= hit and not any(place == p or place.startswith(p + "/") for p in places)

@@ -10,11 +10,11 @@
  * slowest timer of a majority: timers are staggered by rank, and a voter forgets a leader that
  * has been silent for nearly as long.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/durable_file.h"
 #include "base/errors.h"
 #include "base/log.h"
 #include "base/rng.h"
 #include "cluster/consensus/core_internal.h"
-#include "cluster/log/durable_file.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -1,9 +1,9 @@
 /* core_start.c: core_start(): what log, store and small files say becomes the state that
  * consensus starts from.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/durable_file.h"
 #include "base/errors.h"
 #include "cluster/consensus/core_internal.h"
-#include "cluster/log/durable_file.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

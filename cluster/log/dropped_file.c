@@ -2,7 +2,7 @@
 #include "cluster/log/dropped_file.h"
 #include "base/cipher.h"
 #include "base/data_dir.h"
-#include "cluster/log/durable_file.h"
+#include "base/durable_file.h"
 #include "cluster/log/wal_internal.h"
 
 #include <inttypes.h>

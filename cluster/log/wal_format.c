@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/cipher.h"
 #include "base/crc.h"
+#include "base/durable_file.h"
 #include "base/errors.h"
-#include "cluster/log/durable_file.h"
 #include "cluster/log/wal_internal.h"
 
 #include <assert.h>

@@ -13,8 +13,8 @@
  * says that the log is short, and keeps the lost end until the log has come as far.
  * Thread: whoever does the writer's work, unless said.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/durable_file.h"
 #include "base/fault.h"
-#include "cluster/log/durable_file.h"
 #include "cluster/log/wal_internal.h"
 
 #include <inttypes.h>

@@ -7,11 +7,11 @@
 #include "base/clock.h"
 #include "base/codec.h"
 #include "base/data_dir.h"
+#include "base/durable_file.h"
 #include "base/errors.h"
 #include "base/fault.h"
 #include "base/rng.h"
 #include "base/vfs.h"
-#include "cluster/log/durable_file.h"
 #include "cluster/membership/restore_mark.h"
 #include "cluster/membership/rewind.h"
 

@@ -1,9 +1,9 @@
 /* members.c: see members.h. SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/membership/members.h"
 #include "base/codec.h"
+#include "base/durable_file.h"
 #include "base/errors.h"
 #include "base/hash.h"
-#include "cluster/log/durable_file.h"
 
 #include <assert.h>
 #include <inttypes.h>

@@ -1,6 +1,6 @@
 /* restore_mark.c: see restore_mark.h. SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/membership/restore_mark.h"
-#include "cluster/log/durable_file.h"
+#include "base/durable_file.h"
 #include "cluster/membership/identity.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* rewind.c: see rewind.h. SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/membership/rewind.h"
-#include "cluster/log/durable_file.h"
+#include "base/durable_file.h"
 #include "cluster/membership/identity.h"
 
 #include <stdio.h>

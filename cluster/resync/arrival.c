@@ -2,10 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/resync/arrival.h"
 #include "base/codec.h"
+#include "base/durable_file.h"
 #include "base/folder_link.h"
 #include "base/log.h"
 #include "base/vfs.h"
-#include "cluster/log/durable_file.h"
 #include "cluster/membership/identity.h"
 
 #include <inttypes.h>

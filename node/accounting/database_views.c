@@ -4,7 +4,7 @@
 #include "node/accounting/keeper_internal.h"
 #include "node/accounting/listing.h"
 #include "sql/accounting/counters.h"
-#include "sql/catalog/access.h"
+#include "sql/catalog/access/access.h"
 #include "storage/txn/usage.h"
 
 static void

@@ -6,7 +6,7 @@
  *
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/accounting/keeper_internal.h"
-#include "node/peer_calls.h"
+#include "node/rpc/peer_calls.h"
 
 #define PIECE_BYTES_MAX ((size_t)512 << 10)
 

@@ -1,8 +1,8 @@
 /* keeper.c: see keeper.h; the files and the thread that saves.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/record_file.h"
 #include "cluster/membership/restore_mark.h"
 #include "node/accounting/keeper_internal.h"
-#include "node/record_file.h"
 #include "storage/txn/usage.h"
 
 #include <stdio.h>

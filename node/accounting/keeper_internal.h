@@ -2,7 +2,7 @@
 #pragma once
 
 #include "node/accounting/keeper.h"
-#include "node/services.h"
+#include "node/services/services.h"
 
 #define LONG_ANSWERS_MAX 8U
 

@@ -76,7 +76,7 @@ LISTING_VIEW(stat_xact_user_tables_view, USE_COLUMNS, LISTED_USERS, COUNTS_OF_TR
 LISTING_VIEW(stat_xact_sys_tables_view, USE_COLUMNS, LISTED_CATALOGS, COUNTS_OF_TRANSACTION,
              put_use)
 
-/* ---- pg_statio_*_tables; sql/catalog/system_views.def joins the two ---- */
+/* ---- pg_statio_*_tables; sql/catalog/views/system_views.def joins the two ---- */
 
 #define IO_COLUMNS                                                                             \
     "relid oid, schemaname name, relname name, heap_blks_read int8, heap_blks_hit int8, "      \

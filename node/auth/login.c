@@ -1,9 +1,9 @@
 /* login.c: see login.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/auth/login.h"
 #include "base/errors.h"
+#include "node/auth/login_history.h"
 #include "node/auth/scram.h"
-#include "node/metrics/login_history.h"
-#include "node/services.h"
+#include "node/services/services.h"
 #include "sql/types/utf8.h"
 
 #include <stdio.h>

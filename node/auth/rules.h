@@ -9,7 +9,7 @@
 #pragma once
 
 #include "base/address.h"
-#include "node/settings.h"
+#include "node/config/settings.h"
 
 enum auth_method { AUTH_REJECT, AUTH_TRUST, AUTH_PASSWORD };
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/background/checkpointer.h"
-#include "node/services.h"
+#include "node/services/services.h"
 
 #include <stdatomic.h>
 

@@ -7,11 +7,11 @@
  * Each node with a command archives the whole log, so a failover needs no hand-over.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/backup/archiver.h"
+#include "base/child.h"
+#include "base/durable_file.h"
 #include "base/errors.h"
-#include "cluster/log/durable_file.h"
 #include "node/backup/file.h"
 #include "node/backup/sources.h"
-#include "node/child.h"
 #include "node/views/views.h"
 
 #include <inttypes.h>

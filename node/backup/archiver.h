@@ -8,7 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "node/settings.h"
+#include "node/config/settings.h"
 
 struct archiver;
 struct services;

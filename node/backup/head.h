@@ -9,7 +9,7 @@
 #include "base/hash.h"
 #include "cluster/archive.h"
 #include "node/backup/restore_point.h"
-#include "node/master_keys.h"
+#include "node/security/master_keys.h"
 #include "storage/page/root.h"
 
 #define BACKUP_MAGIC "RDBBACKP"

@@ -3,7 +3,7 @@
 #include "base/data_dir.h"
 #include "base/errors.h"
 #include "node/backup/file.h"
-#include "node/services.h"
+#include "node/services/services.h"
 #include "sql/types/utf8.h"
 #include "storage/page/pages_stream.h"
 

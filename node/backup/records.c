@@ -1,10 +1,10 @@
 /* records.c: see records.h; and v$backup_history, which asks all members for theirs.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/backup/records.h"
+#include "base/durable_file.h"
 #include "base/errors.h"
-#include "cluster/log/durable_file.h"
-#include "node/peer_calls.h"
-#include "node/record_file.h"
+#include "base/record_file.h"
+#include "node/rpc/peer_calls.h"
 #include "node/views/views.h"
 #include "storage/buffer/changed_pages.h"
 

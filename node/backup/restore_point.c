@@ -1,6 +1,6 @@
 /* restore_point.c: see restore_point.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/backup/restore_point.h"
-#include "cluster/log/durable_file.h"
+#include "base/durable_file.h"
 
 #define POINT_MAGIC "RDBRPNT1"
 

@@ -9,7 +9,7 @@
 #include "base/release.h"
 #include "node/background/checkpointer.h"
 #include "node/integrity/integrity.h"
-#include "node/peer_calls.h"
+#include "node/rpc/peer_calls.h"
 #include "node/views/views.h"
 #include "sql/types/utf8.h"
 #include "storage/page/pages_copy.h"

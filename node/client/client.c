@@ -10,8 +10,8 @@
 #include "base/errors.h"
 #include "base/long_texts.h"
 #include "node/client/client_login.h"
+#include "node/client/farewell.h"
 #include "node/client/frontend_internal.h"
-#include "node/farewell.h"
 #include "node/router/relay.h"
 
 #include <stdio.h>

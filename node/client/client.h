@@ -14,10 +14,10 @@
 #include "base/wait.h"
 #include "node/client/client_state.h"
 #include "node/client/clients.h"
+#include "node/client/lane.h"
 #include "node/client/parameters.h"
-#include "node/lane.h"
-#include "node/services.h"
-#include "node/wire.h"
+#include "node/client/wire.h"
+#include "node/services/services.h"
 #include "sql/monitor.h"
 #include "sql/sql_text.h"
 

@@ -2,9 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/client/client.h"
-#include "node/hold.h"
+#include "node/client/hold.h"
 #include "node/router/relay.h"
-#include "node/services.h"
+#include "node/services/services.h"
 
 #include <stdio.h>
 #include <stdlib.h>

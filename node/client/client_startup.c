@@ -2,11 +2,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/tls.h"
-#include "node/certificate.h"
 #include "node/client/client_login.h"
 #include "node/client/frontend_internal.h"
 #include "node/integrity/integrity.h"
 #include "node/router/relay.h"
+#include "node/security/certificate.h"
 
 #include <stdio.h>
 #include <stdlib.h>

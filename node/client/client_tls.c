@@ -7,7 +7,7 @@
 #include "base/errors.h"
 #include "base/tls.h"
 #include "node/client/client.h"
-#include "node/services.h"
+#include "node/services/services.h"
 
 void
 client_tls_request(struct client *client)

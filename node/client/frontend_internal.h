@@ -3,9 +3,9 @@
 
 #include "node/client/clients.h"
 #include "node/client/frontend.h"
-#include "node/hold.h"
-#include "node/lane.h"
-#include "node/services.h"
+#include "node/client/hold.h"
+#include "node/client/lane.h"
+#include "node/services/services.h"
 
 /* The members that were silent in the last round of relayed_watch(). */
 struct silent_members {

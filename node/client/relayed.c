@@ -6,7 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
 #include "node/client/frontend_internal.h"
-#include "node/peer_calls.h"
+#include "node/rpc/peer_calls.h"
 
 #define SILENCE_NS ((int64_t)4 * 1000 * 1000 * 1000)
 

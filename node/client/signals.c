@@ -1,7 +1,7 @@
 /* signals.c: cancels and ends the sessions of other nodes. See docs/protocol/peer.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/frontend_internal.h"
-#include "node/peer_calls.h"
+#include "node/rpc/peer_calls.h"
 #include "sql/host.h"
 
 enum status

@@ -9,11 +9,11 @@
  * Without a majority nobody can tell which node is right, and to bar both would stop the
  * cluster. The mark is data/raft/diverged, so that it holds from the start of the next run.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/durable_file.h"
 #include "base/errors.h"
-#include "cluster/log/durable_file.h"
 #include "node/integrity/integrity_internal.h"
+#include "node/integrity/state_hashes.h"
 #include "node/operate/history.h"
-#include "node/state_hashes.h"
 
 #include <inttypes.h>
 #include <stdio.h>

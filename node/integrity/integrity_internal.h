@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/integrity/integrity.h"
-#include "node/services.h"
+#include "node/services/services.h"
 #include "storage/repair/repair.h"
 
 /* Stored, and sent to other nodes. */

@@ -17,9 +17,9 @@
  * data/raft/repair: u8 next_run | u32 recent_count | u64 recent_us | u64 noted_us | reason.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/repair/repair.h"
+#include "base/durable_file.h"
 #include "base/errors.h"
 #include "base/rng.h"
-#include "cluster/log/durable_file.h"
 #include "node/integrity/integrity_internal.h"
 #include "node/operate/history.h"
 

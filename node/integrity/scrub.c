@@ -5,9 +5,9 @@
  * serving. Else the node begins a repair. A node that cannot be repaired now only reports: it
  * can still serve all that does not touch the page.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/durable_file.h"
 #include "base/errors.h"
 #include "base/rate_limiter.h"
-#include "cluster/log/durable_file.h"
 #include "node/background/checkpointer.h"
 #include "node/integrity/integrity_internal.h"
 #include "node/operate/history.h"

@@ -5,7 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/integrity/integrity_internal.h"
-#include "node/peer_calls.h"
+#include "node/rpc/peer_calls.h"
 #include "node/views/views.h"
 
 #define ALL_MEMBERS "*"

@@ -1,8 +1,8 @@
 /* capacity.c: see capacity.h; and v$capacity_metrics.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/metrics/capacity.h"
+#include "base/record_file.h"
 #include "node/metrics/metrics_internal.h"
-#include "node/record_file.h"
 #include "node/views/views.h"
 
 #include <math.h>

@@ -1,8 +1,8 @@
 /* health.c: see health.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/metrics/health.h"
-#include "node/crashed_statements.h"
+#include "node/background/jobs.h"
+#include "node/crash/crashed_statements.h"
 #include "node/integrity/integrity.h"
-#include "node/maintenance/jobs.h"
 #include "node/metrics/metrics_internal.h"
 
 #include <assert.h>

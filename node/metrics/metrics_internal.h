@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/metrics/metrics.h"
-#include "node/services.h"
+#include "node/services/services.h"
 
 struct measurements {
     struct services *services;

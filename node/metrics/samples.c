@@ -1,9 +1,9 @@
 /* samples.c: the thread that reads all measurements every ten seconds, and the last hour of its
  * samples.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/auth/login_history.h"
 #include "node/backup/records.h"
 #include "node/metrics/capacity.h"
-#include "node/metrics/login_history.h"
 #include "node/metrics/metrics_internal.h"
 
 #include <stdlib.h>

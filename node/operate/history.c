@@ -1,8 +1,8 @@
 /* history.c: see history.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/operate/history.h"
+#include "base/durable_file.h"
 #include "base/release.h"
-#include "cluster/log/durable_file.h"
-#include "node/peer_calls.h"
+#include "node/rpc/peer_calls.h"
 #include "node/views/views.h"
 
 #include <stdio.h>

@@ -2,9 +2,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/rng.h"
 #include "node/auth/login.h"
+#include "node/config/seeds.h"
 #include "node/operate/operate.h"
-#include "node/seeds.h"
-#include "node/services.h"
+#include "node/services/services.h"
 
 #include <inttypes.h>
 #include <jansson.h>

@@ -1,10 +1,10 @@
 /* members.c: the node's side of changes of members. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/client/frontend.h"
+#include "node/config/seeds.h"
 #include "node/operate/operate.h"
-#include "node/seeds.h"
-#include "node/services.h"
-#include "node/switchover.h"
+#include "node/operate/switchover.h"
+#include "node/services/services.h"
 
 #include <stdio.h>
 

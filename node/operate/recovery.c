@@ -3,8 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/operate/operate.h"
-#include "node/peer_calls.h"
-#include "node/services.h"
+#include "node/rpc/peer_calls.h"
+#include "node/services/services.h"
 
 #include <inttypes.h>
 #include <stdio.h>

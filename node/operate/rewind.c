@@ -8,7 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/operate/operate.h"
-#include "node/services.h"
+#include "node/services/services.h"
 #include "storage/page/pins.h"
 
 #include <inttypes.h>

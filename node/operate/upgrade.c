@@ -4,10 +4,10 @@
 #include "base/release.h"
 #include "base/thread.h"
 #include "node/client/frontend.h"
-#include "node/installed.h"
 #include "node/operate/history.h"
-#include "node/peer_calls.h"
-#include "node/services.h"
+#include "node/operate/installed.h"
+#include "node/rpc/peer_calls.h"
+#include "node/services/services.h"
 #include "storage/page/pages_versions.h"
 
 #include <stdio.h>

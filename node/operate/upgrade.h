@@ -4,7 +4,8 @@
  *           reach each other one step runs at a time: a node marks itself busy first, and then
  *           asks the others whether they are.
  * Thread:   any that may block.
- * See:      docs/ops/upgrade.md, node/installed.h, cli/upgrade.c for the order of the steps.
+ * See:      docs/ops/upgrade.md, node/operate/installed.h, cli/upgrade.c for the order of the
+ * steps.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

@@ -2,9 +2,9 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "node/auth/login.h"
-#include "node/log_files.h"
 #include "node/rest/rest_internal.h"
 #include "node/rest/sql_session.h"
+#include "node/services/log_files.h"
 #include "sql/settings/settings_value.h"
 #include "sql/types/postgres_names.h"
 
@@ -46,7 +46,7 @@ rest__config(struct rest_call *call, struct diag *diag)
 #define INTEGER(section, key, ...) PUT(section, key, json_integer(now->section##_##key))
 #define BOOLEAN(section, key, ...) PUT(section, key, json_boolean(now->section##_##key))
 #define LIST(section, key) PUT(section, key, list_setting(now->section##_##key))
-#include "node/settings.def"
+#include "node/config/settings.def"
     arena_init(&arena);
     PUT(auth, rules, list_setting(logins_rule_lines(call->rest->of.logins, &arena)))
     arena_deinit(&arena);

@@ -1,7 +1,7 @@
 /* answer.c: results and errors as HTTP responses. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/certificate.h"
 #include "node/rest/rest_internal.h"
+#include "node/security/certificate.h"
 #include "sql/types/utf8.h"
 
 #include <stdio.h>

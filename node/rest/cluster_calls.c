@@ -2,10 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/tls.h"
+#include "node/config/seeds.h"
 #include "node/operate/operate.h"
+#include "node/operate/switchover.h"
 #include "node/rest/rest_internal.h"
-#include "node/seeds.h"
-#include "node/switchover.h"
 
 #include <stdio.h>
 

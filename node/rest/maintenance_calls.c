@@ -1,7 +1,7 @@
 /* maintenance_calls.c: starting, reading and cancelling maintenance jobs.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/maintenance/jobs.h"
+#include "node/background/jobs.h"
 #include "node/rest/rest_internal.h"
 #include "node/rest/sql_session.h"
 

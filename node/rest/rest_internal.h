@@ -7,7 +7,7 @@
 #include "node/rest/call.h"
 #include "node/rest/rest.h"
 #include "node/rest/visitors.h"
-#include "node/services.h"
+#include "node/services/services.h"
 
 #include <microhttpd.h>
 

@@ -6,7 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "node/wire.h"
+#include "node/client/wire.h"
 
 #include <jansson.h>
 

@@ -7,8 +7,8 @@
 #include "base/errors.h"
 #include "base/tls.h"
 #include "cluster/transport/proof.h"
-#include "node/certificate.h"
 #include "node/router/relay_internal.h"
+#include "node/security/certificate.h"
 
 #include <stdio.h>
 #include <stdlib.h>

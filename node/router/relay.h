@@ -16,7 +16,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "node/wire.h"
+#include "node/client/wire.h"
 
 struct client;
 struct relay;

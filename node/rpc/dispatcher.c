@@ -1,7 +1,7 @@
 /* dispatcher.c: see dispatcher.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/rpc/dispatcher.h"
 #include "base/thread.h"
-#include "node/services.h"
+#include "node/services/services.h"
 
 #include <stdlib.h>
 
@@ -13,7 +13,7 @@ static const struct slow_kind {
 #define PEER_CALL(name, number, timeout_ms, owner, handler)
 #define SLOW_PEER_CALL(name, number, timeout_ms, owner, handler, thread, limit, refusal)       \
     {(number), (limit), (thread), (refusal)},
-#include "node/peer_calls.def"
+#include "node/rpc/peer_calls.def"
 #undef PEER_CALL
 #undef SLOW_PEER_CALL
 };

@@ -8,7 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "node/peer_calls.h"
+#include "node/rpc/peer_calls.h"
 
 struct dispatcher;
 

@@ -1,7 +1,7 @@
 /* audit_log.c: v$audit_log, the end of logs/audit.log as rows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/views/views.h"
-#include "sql/catalog/access.h"
+#include "sql/catalog/access/access.h"
 
 #include <jansson.h>
 

@@ -4,7 +4,7 @@
  * of the session's role or of pg_read_all_stats see what it does.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/views/views.h"
-#include "sql/catalog/access.h"
+#include "sql/catalog/access/access.h"
 #include "sql/monitor.h"
 
 /* For a column of type int4; 0 is NULL. */

@@ -1,6 +1,6 @@
 /* state_hash.c: v$state_hash: every member's hash at one position of the log.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "node/state_hashes.h"
+#include "node/integrity/state_hashes.h"
 #include "node/views/views.h"
 
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* tablespace_usage.c: v$tablespace_usage: the tablespaces on the node that answers.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/views/views.h"
-#include "sql/catalog/tablespaces.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "storage/page/tablespaces.h"
 
 #include <math.h>

@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "node/services.h"
-#include "sql/catalog/view_writer.h"
+#include "node/services/services.h"
+#include "sql/catalog/views/view_writer.h"
 
 #define VIEW(id, name, definition, owner) extern const struct view_definition definition;
 #include "node/views/views.def"

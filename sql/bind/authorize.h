@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sql/bind/bind_internal.h"
-#include "sql/catalog/access.h"
+#include "sql/catalog/access/access.h"
 
 struct authorizer {
     struct sql_context *cx;

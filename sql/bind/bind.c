@@ -2,8 +2,8 @@
 #include "sql/bind/bind.h"
 
 #include "sql/bind/bind_internal.h"
-#include "sql/catalog/catalog_change.h"
-#include "storage/txn/locks.h"
+#include "sql/catalog/rows/change.h"
+#include "storage/txn/locks/locks.h"
 
 /* Every parameter has a type by now, or the statement cannot tell it. */
 static enum status

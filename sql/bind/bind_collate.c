@@ -3,8 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
-#include "sql/func/ascii_calls.h"
-#include "sql/func/user_aggregate.h"
+#include "sql/func/aggregate/user_aggregate.h"
+#include "sql/func/text/ascii_calls.h"
 #include "sql/types/collation.h"
 #include "sql/types/postgres_names.h"
 

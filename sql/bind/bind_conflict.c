@@ -4,7 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/implied.h"
 #include "sql/bind/stored_index.h"
-#include "sql/catalog/operator_class.h"
+#include "sql/catalog/objects/operator_class.h"
 #include "sql/types/collation.h"
 
 static enum status

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
-#include "sql/catalog/as_of.h"
+#include "sql/catalog/cache/as_of.h"
 
 #include <stdlib.h>
 

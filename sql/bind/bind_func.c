@@ -2,7 +2,7 @@
  * the name that a result column gets from its expression.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
-#include "sql/catalog/catalog_change.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/types/postgres_names.h"
 
 const char *

@@ -2,8 +2,8 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
-#include "sql/func/acl.h"
 #include "sql/func/func_catalog.h"
+#include "sql/func/system/acl.h"
 
 #include <stdlib.h>
 

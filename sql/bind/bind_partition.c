@@ -2,7 +2,7 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
-#include "sql/func/ascii_calls.h"
+#include "sql/func/text/ascii_calls.h"
 
 static void
 note_column(void *found, struct expr *expr, unsigned depth)

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "sql/bind/tree.h"
-#include "sql/catalog/partition.h"
+#include "sql/catalog/partition/partition.h"
 
 struct ast_expr;
 

@@ -4,7 +4,7 @@
  * and the number of arguments decide between the two, before any type is known.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
-#include "sql/func/user_aggregate.h"
+#include "sql/func/aggregate/user_aggregate.h"
 
 bool
 bind__means_user_aggregate(const struct user_function *list, const struct ast_expr *ast)

@@ -1,7 +1,7 @@
 /* bind_user_call.c: calls of users' functions and operators, and the bodies of functions.
  *
  * A call becomes user_call_stable(oid, arguments) or user_call_volatile(..). The body is bound
- * when the call first runs (sql/session/routine.c), so a function may call itself.
+ * when the call first runs (sql/session/routine/routine.c), so a function may call itself.
  * The call of a set-returning function is the argument of user_function_rows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"

@@ -1,7 +1,7 @@
 /* bind_walk.c: questions about bound expressions; whether two are the same.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
-#include "sql/func/user_aggregate.h"
+#include "sql/func/aggregate/user_aggregate.h"
 
 unsigned
 bind__visible_count(const struct query *query)

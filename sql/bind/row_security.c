@@ -6,7 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/authorize.h"
 #include "sql/bind/barrier.h"
-#include "sql/catalog/policy.h"
+#include "sql/catalog/access/policy.h"
 #include "sql/func/func_session.h"
 
 struct secured_range {

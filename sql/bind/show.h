@@ -10,7 +10,7 @@
 #pragma once
 
 #include "sql/bind/tree.h"
-#include "sql/catalog/catalog_change.h"
+#include "sql/catalog/rows/change.h"
 
 enum expr_text {
     EXPR_TEXT_PLAIN,  /* pg_get_expr(e, t): each operator in parentheses */

@@ -2,7 +2,7 @@
  * all of them are ordered by.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/show_internal.h"
-#include "sql/func/user_aggregate.h"
+#include "sql/func/aggregate/user_aggregate.h"
 
 /* ---- keys ---- */
 

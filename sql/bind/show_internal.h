@@ -5,7 +5,7 @@
 
 #include "base/thread.h"
 #include "sql/bind/show.h"
-#include "sql/catalog/catalog_change.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/func/value_text.h"
 
 /* A query being shown. An EXPR_COLUMN of level n is about the n-th frame outwards. */

@@ -7,7 +7,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/show_internal.h"
 #include "sql/bind/tree_walk.h"
-#include "sql/catalog/as_of.h"
+#include "sql/catalog/cache/as_of.h"
 
 #include <limits.h>
 

@@ -10,7 +10,7 @@
 #include "base/release.h"
 #include "sql/bind/show_internal.h"
 #include "sql/bind/tree_walk.h"
-#include "sql/catalog/catalog_change.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
 #include "storage/page/pages_versions.h"

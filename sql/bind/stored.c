@@ -4,7 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/show.h"
-#include "sql/catalog/policy.h"
+#include "sql/catalog/access/policy.h"
 #include "sql/types/collation.h"
 #include "storage/page/pages_versions.h"
 

@@ -3,9 +3,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "sql/catalog/catalog_internal.h"
-#include "sql/catalog/foreign.h"
-#include "sql/catalog/view_writer.h"
-#include "sql/catalog/views.h"
+#include "sql/catalog/objects/foreign.h"
+#include "sql/catalog/views/view_writer.h"
+#include "sql/catalog/views/views.h"
 
 struct builtin {
     uint32_t id, schema;
@@ -23,7 +23,7 @@ static const struct builtin builtins[] = {
 #undef BUILTIN
 #define SYSTEM_VIEW(id, schema, name, columns, query)                                          \
     {(id), SCHEMA_##schema, (name), 'v', view_nothing, (columns), (query)},
-#include "sql/catalog/system_views.def"
+#include "sql/catalog/views/system_views.def"
 #undef SYSTEM_VIEW
 };
 

@@ -32,8 +32,8 @@ enum relation_kind { /* pg_class.relkind */
 #define SCHEMA_PUBLIC 2200
 #define SCHEMA_INFORMATION 13000
 
-struct column_stats; /* sql/catalog/statistics.h */
-struct partitioning; /* sql/catalog/partition.h */
+struct column_stats; /* sql/catalog/objects/statistics.h */
+struct partitioning; /* sql/catalog/partition/partition.h */
 
 struct column_def {
     const char *name;
@@ -153,7 +153,7 @@ struct table_def {
     unsigned reference_count; /* foreign keys of any table that refer to this one, by id */
     struct constraint_def *references;
     bool row_security, forces_row_security;
-    struct policy_def *policies;     /* sql/catalog/policy.h; a list, by name */
+    struct policy_def *policies;     /* sql/catalog/access/policy.h; a list, by name */
     struct table_definition storage; /* kinds of the columns */
     double row_count;                /* of the last ANALYZE; -1: never */
     /* Views only: makes all rows (host views, pg_catalog views without a table). */

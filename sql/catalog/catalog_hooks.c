@@ -1,8 +1,8 @@
 /* catalog_hooks.c: what functions ask of the catalog (sql/func/func_catalog.h).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/catalog_internal.h"
-#include "sql/catalog/functions.h"
-#include "sql/catalog/search_path.h"
+#include "sql/catalog/objects/functions.h"
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
 

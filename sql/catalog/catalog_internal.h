@@ -5,13 +5,13 @@
 
 #include "base/errors.h"
 #include "base/lock.h"
-#include "sql/catalog/access.h"
-#include "sql/catalog/catalog_change.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/access/policy.h"
 #include "sql/catalog/columns.h"
-#include "sql/catalog/partition.h"
-#include "sql/catalog/policy.h"
-#include "sql/catalog/references.h"
-#include "sql/catalog/temporary.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/partition/partition.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/func/func_catalog.h"
 #include "sql/host.h"
 
@@ -188,7 +188,7 @@ const struct table_def *catalog__builtin_by_id(const struct catalogs *catalogs, 
 MUST_CHECK enum status catalog__named_type(struct sql_context *cx, uint32_t oid,
                                            const struct type **type_out);
 
-/* ---- dependencies (catalog_depend.c) ---- */
+/* ---- dependencies (depend.c) ---- */
 /* An object needs a relation, or a column of it. */
 struct dependency {
     uint32_t class_id, object;
@@ -212,7 +212,7 @@ catalog__id_at(const struct buf *ids, size_t no)
     return id;
 }
 
-/* ---- rows of catalog tables (catalog_rows.c) ---- */
+/* ---- rows of catalog tables (rows.c) ---- */
 /* Rows of the session's copy come after the others. */
 struct catalog_scan {
     const struct table_def *table;
@@ -324,7 +324,7 @@ value_array(struct arena *arena, const struct type *type, const char *text)
     return value;
 }
 
-/* Finds one row by a key, lets `edit` change its values, writes it back (catalog_change.c). */
+/* Finds one row by a key, lets `edit` change its values, writes it back (change.c). */
 typedef void (*catalog_edit_fn)(struct value *values, const void *arg);
 MUST_CHECK enum status catalog__edit_row(struct sql_context *cx, uint32_t index_id,
                                          const struct value *keys, unsigned key_count,
@@ -439,7 +439,7 @@ MUST_CHECK enum status catalog__load_statistics(struct sql_context *cx,
 /* table_definition.storage_flags for pg_attribute.attstorage. The mode of the type has none. */
 uint8_t catalog__storage_flags(const struct type *type, char storage);
 
-/* ---- comments (catalog_comment.c) ---- */
+/* ---- comments (comment.c) ---- */
 MUST_CHECK enum status catalog__add_comment_rows(struct sql_context *cx, bool of_shared,
                                                  struct view_rows *rows);
 MUST_CHECK enum status catalog__drop_comments(struct sql_context *cx, uint32_t object);
@@ -448,7 +448,7 @@ MUST_CHECK enum status catalog__drop_comments(struct sql_context *cx, uint32_t o
 MUST_CHECK enum status catalog__column_is_updatable(struct sql_context *cx, uint32_t relation,
                                                     unsigned attribute_no, bool *updatable_out);
 
-/* ---- views of users (catalog_view.c) ---- */
+/* ---- views of users (view.c) ---- */
 /* Records what a rule or policy reads. `needs`: struct column_need. */
 MUST_CHECK enum status catalog__add_needs(struct sql_context *cx, uint32_t class_id,
                                           uint32_t object, const struct buf *needs);
@@ -467,7 +467,7 @@ MUST_CHECK enum status catalog__drop_owned_sequences(struct sql_context *cx,
                                                      struct object_id table,
                                                      unsigned attribute_no);
 
-/* ---- constraints (catalog_constraint.c) ---- */
+/* ---- constraints (constraint.c) ---- */
 /* For qsort() of struct object_id. */
 int catalog__compare_ids(const void *a, const void *b);
 /* Those of the table, and those that refer to it; names of the keys' constraints go to the
@@ -526,7 +526,7 @@ MUST_CHECK enum status catalog__partition_member(struct sql_context *cx, uint32_
                                                  struct partition_member *out,
                                                  struct buf *children);
 
-/* ---- built-in relations (catalog_upgrade.c) ---- */
+/* ---- built-in relations (upgrade.c) ---- */
 /* What storage keeps of it, with its indexes; a view has nothing there. */
 MUST_CHECK enum status catalog__create_builtin(struct sql_context *cx,
                                                const struct table_def *table);
@@ -534,7 +534,7 @@ MUST_CHECK enum status catalog__create_builtin(struct sql_context *cx,
 MUST_CHECK enum status catalog__describe_builtin(struct sql_context *cx,
                                                  const struct table_def *table);
 
-/* ---- definitions from rows (catalog_load.c) ---- */
+/* ---- definitions from rows (load.c) ---- */
 /* NULL in *out: no such relation. The caller frees what it gets with cached_table_free(). */
 MUST_CHECK enum status catalog__load_by_name(struct sql_context *cx, uint32_t schema,
                                              const char *schema_name, const char *name,
@@ -543,7 +543,7 @@ MUST_CHECK enum status catalog__load_by_id(struct sql_context *cx, uint32_t id,
                                            struct cached_table **out);
 void catalog__cached_free(struct cached_table *table);
 
-/* ---- objects of types (known_types.c, catalog_row_type.c) ---- */
+/* ---- objects of types (known_types.c, row_type.c) ---- */
 
 /* The engine's object for a type. Of the names in `of` only `name` is read. `labels`: of an
  * enum, else NULL. */

@@ -6,8 +6,8 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/copy/copy.h"
 #include "sql/foreign_key/foreign_key.h"
-#include "sql/session/crash_scope.h"
 #include "sql/session/locked_names.h"
+#include "sql/session/monitor/crash_scope.h"
 #include "sql/types/utf8.h"
 
 #include <stdio.h>

@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/cursor/cursor.h"
 #include "base/env.h"
-#include "sql/catalog/views.h"
-#include "sql/session/crash_scope.h"
+#include "sql/catalog/views/views.h"
+#include "sql/session/monitor/crash_scope.h"
 
 #include <stdio.h>
 

@@ -3,7 +3,7 @@
  * no foreign tables.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/foreign.h"
-#include "sql/define/dependents.h"
+#include "sql/define/drop/dependents.h"
 #include "sql/types/array.h"
 
 enum status

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/catalog/foreign.h"
+#include "sql/catalog/objects/foreign.h"
 #include "sql/session/session_internal.h"
 
 /* One transaction at a time changes wrappers, servers and mappings. Afterwards the snapshot

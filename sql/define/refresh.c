@@ -3,7 +3,7 @@
  * readers go on meanwhile.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/locked_names.h"
-#include "sql/session/nested.h"
+#include "sql/session/routine/nested.h"
 #include "sql/session/session_internal.h"
 
 static enum status

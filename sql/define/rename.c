@@ -1,7 +1,7 @@
 /* rename.c: ALTER .. RENAME. Nothing else changes: definitions know numbers, not names.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
-#include "sql/define/partition.h"
+#include "sql/define/partition/partition.h"
 #include "sql/session/locked_names.h"
 #include "sql/session/session_internal.h"
 

@@ -1,5 +1,5 @@
 /* schema.c: CREATE SCHEMA, DROP SCHEMA. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/dependents.h"
+#include "sql/define/drop/dependents.h"
 
 #include <stdlib.h>
 

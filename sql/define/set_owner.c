@@ -1,6 +1,6 @@
 /* set_owner.c: ALTER .. OWNER TO.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/function.h"
+#include "sql/define/routine/function.h"
 
 /* A role can give an object only to a role that it may become, and that could have created
  * it. */

@@ -4,7 +4,7 @@
  * pages by itself, and the session waits for that after its commit, holding no lock.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/tablespace.h"
-#include "sql/catalog/tablespaces.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "storage/page/tablespaces.h"
 #include "storage/store_room.h"
 

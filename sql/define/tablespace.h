@@ -5,7 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/session/maintenance.h"
+#include "sql/session/maintenance/maintenance.h"
 
 /* For a new relation in `schema`. `name` NULL: default_tablespace decides. Checks the right to
  * create in it. */

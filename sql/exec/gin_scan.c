@@ -2,7 +2,7 @@
  * their visible versions and rechecks the conditions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/scan.h"
-#include "storage/heap/term_scan.h"
+#include "storage/heap/index/term_scan.h"
 #include "storage/txn/usage.h"
 
 #define SEARCH_ROWS_MAX 128U /* in a batch */

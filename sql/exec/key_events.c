@@ -1,7 +1,7 @@
 /* key_events.c: see key_events.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/key_events.h"
-#include "sql/catalog/partition.h"
-#include "sql/catalog/stored_value.h"
+#include "sql/catalog/partition/partition.h"
+#include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/exec_internal.h"
 
 /* The key's columns; returns how many are NULL. `columns` are attribute numbers. */

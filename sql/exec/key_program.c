@@ -5,7 +5,7 @@
  * run mostly allocates nothing.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/key_program_internal.h"
-#include "sql/func/ascii_calls.h"
+#include "sql/func/text/ascii_calls.h"
 #include "sql/types/datetime.h"
 #include "sql/types/text_style.h"
 #include "sql/types/zone.h"

@@ -4,12 +4,12 @@
  *           node, also while the log is applied. What key_program_make() gives can be opened.
  * Thread:   making: the session's. The operations: any.
  * Fails:    0A000 for what cannot be kept (types of users other than enums).
- * See:      storage/heap/key_program.h, docs/format/key_program.md.
+ * See:      storage/heap/index/key_program.h, docs/format/key_program.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "sql/bind/tree.h"
-#include "storage/heap/key_program.h"
+#include "storage/heap/index/key_program.h"
 
 struct key_program_source {
     const struct table_def *table; /* columns are those of range 0 */

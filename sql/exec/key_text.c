@@ -1,9 +1,9 @@
 /* key_text.c: see key_text.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/key_text.h"
 #include "sql/bind/stored_index.h"
-#include "sql/catalog/access.h"
-#include "sql/catalog/catalog_change.h"
-#include "sql/catalog/stored_value.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/key_program.h"
 
 /* A copy of the value in which nothing lies outside the row. False: it cannot be had. */

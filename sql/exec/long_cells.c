@@ -1,7 +1,7 @@
 /* long_cells.c: values of scanned rows that are compressed or lie beside them: loaded only if
  * somebody reads them.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/stored_value.h"
+#include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/scan.h"
 
 void

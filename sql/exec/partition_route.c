@@ -2,9 +2,9 @@
 #include "sql/exec/partition_route.h"
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
-#include "sql/catalog/access.h"
-#include "sql/catalog/catalog_change.h"
-#include "sql/catalog/stored_value.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/stored_value.h"
 #include "storage/txn/snapshot.h"
 
 #define VALIDATED_ROWS_AT_ONCE 64

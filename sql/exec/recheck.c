@@ -1,8 +1,8 @@
 /* recheck.c: see recheck.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/recheck.h"
 
-#include "sql/catalog/partition.h"
-#include "sql/catalog/stored_value.h"
+#include "sql/catalog/partition/partition.h"
+#include "sql/catalog/rows/stored_value.h"
 
 void
 recheck__begin(struct recheck *recheck, struct node *node, const struct batch *in, unsigned row)

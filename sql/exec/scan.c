@@ -2,9 +2,9 @@
  * share. Only the columns wanted are decoded; bytes are borrowed from the pinned page.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/scan.h"
-#include "sql/catalog/as_of.h"
-#include "sql/catalog/catalog_change.h"
-#include "sql/catalog/temporary.h"
+#include "sql/catalog/cache/as_of.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/exec/advice.h"
 
 #define COPIED_BYTES_MAX ((size_t)64 << 10) /* of a batch that is made of several pages */
@@ -83,7 +83,7 @@ put_fixed(void *data, unsigned row, unsigned size, const uint8_t *bytes)
     }
 }
 
-/* Walks the tuple once (storage/heap/tuple.h has its layout); storage checked it. */
+/* Walks the tuple once (storage/value/tuple.h has its layout); storage checked it. */
 static void
 decode_columns(struct decoder *decoder, struct slice tuple, unsigned row, unsigned capacity,
                struct vector *columns, struct arena *arena)

@@ -16,7 +16,7 @@
  * ids. So READ COMMITTED locks, reads and changes the row as of `rows_csn`, a CSN from after
  * the table's lock. Expressions and definitions are read through the statement's snapshot.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/stored_value.h"
+#include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/key_events.h"
 #include "sql/exec/partition_route.h"

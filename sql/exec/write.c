@@ -1,9 +1,9 @@
 /* write.c: rows to tuples, and the errors of PostgreSQL when one is refused.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/access.h"
-#include "sql/catalog/catalog_change.h"
-#include "sql/catalog/policy.h"
-#include "sql/catalog/stored_value.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/access/policy.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/key_text.h"
 #include "sql/exec/partition_route.h"

@@ -8,11 +8,11 @@
  * A deferred event stays in the list with the savepoint in which it was dealt with: if that is
  * rolled back, it is due again.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/partition.h"
-#include "sql/catalog/stored_value.h"
+#include "sql/catalog/partition/partition.h"
+#include "sql/catalog/rows/stored_value.h"
 #include "sql/foreign_key/foreign_key_internal.h"
-#include "sql/session/nested.h"
-#include "sql/session/vantage.h"
+#include "sql/session/routine/nested.h"
+#include "sql/session/routine/saved_context.h"
 
 #include <stdio.h>
 

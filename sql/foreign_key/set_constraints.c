@@ -1,5 +1,5 @@
 /* set_constraints.c: SET CONSTRAINTS. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/search_path.h"
+#include "sql/catalog/cache/search_path.h"
 #include "sql/foreign_key/foreign_key.h"
 
 static void

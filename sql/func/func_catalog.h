@@ -8,7 +8,7 @@
 #pragma once
 
 #include "sql/context.h"
-#include "sql/func/acl.h"
+#include "sql/func/system/acl.h"
 
 struct array_builder;   /* sql/types/array.h */
 struct function_search; /* sql/func/user_function.h */

@@ -5,7 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/access.h"
 #include "sql/bind/barrier.h"
-#include "sql/catalog/temporary.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/plan/rewrite.h"
 
 #include <limits.h>

@@ -6,7 +6,7 @@
  * the conditions stay as they are, and only the finished scan gets the partition's numbers.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_partition.h"
-#include "sql/catalog/as_of.h"
+#include "sql/catalog/cache/as_of.h"
 #include "sql/plan/access.h"
 #include "sql/plan/explain_internal.h"
 #include "sql/plan/prune.h"

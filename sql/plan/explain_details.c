@@ -1,6 +1,6 @@
 /* explain_details.c: the lines below an operator: its columns, keys, conditions and pages.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_change.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/plan/explain_internal.h"
 #include "sql/plan/prune.h"
 

@@ -1,7 +1,7 @@
 /* gin_path.c: which conditions a GIN index answers, what that costs, and its operators.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/implied.h"
-#include "sql/catalog/statistics.h"
+#include "sql/catalog/objects/statistics.h"
 #include "sql/plan/access.h"
 
 #define TERM_SELECTIVITY 0.005      /* of one term, where nothing is known */

@@ -1,6 +1,6 @@
 /* modify.c: INSERT, UPDATE and DELETE as the topmost operator over the rows they change.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/partition.h"
+#include "sql/catalog/partition/partition.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 

@@ -1,7 +1,7 @@
 /* plan.c: from a query to its operators: FROM, WHERE, groups, targets, order, limit.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
-#include "sql/catalog/catalog_change.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 

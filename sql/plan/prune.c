@@ -1,4 +1,5 @@
-/* prune.c: see prune.h. A step yields a set of the key's segments (sql/catalog/partition.h).
+/* prune.c: see prune.h. A step yields a set of the key's segments
+ * (sql/catalog/partition/partition.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/prune.h"
 #include "sql/types/array.h"

@@ -7,7 +7,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/catalog/partition.h"
+#include "sql/catalog/partition/partition.h"
 #include "sql/plan/plan_internal.h"
 
 /* What conditions say about the key of one partitioned table. A NULL step says nothing. */

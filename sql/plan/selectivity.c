@@ -1,7 +1,7 @@
 /* selectivity.c: the part of the rows for which a condition is true, by what ANALYZE has found
- * out (sql/catalog/statistics.h), else by constants that have proved themselves.
+ * out (sql/catalog/objects/statistics.h), else by constants that have proved themselves.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/statistics.h"
+#include "sql/catalog/objects/statistics.h"
 #include "sql/plan/planner.h"
 #include "sql/types/array.h"
 #include "sql/types/cross_type.h"

@@ -8,7 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/session/routine.h"
+#include "sql/session/routine/routine.h"
 
 /* Parses the body into routine->program. It looks up the types of declarations, and checks the
  * syntax of all SQL in the body. */

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/long_texts.h"
 #include "sql/plpgsql/frame.h"
-#include "sql/session/audited.h"
+#include "sql/session/monitor/audited.h"
 #include "sql/types/utf8.h"
 
 #include <stdio.h>

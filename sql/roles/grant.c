@@ -1,8 +1,8 @@
 /* grant.c: GRANT and REVOKE of privileges. As in PostgreSQL, objects are not locked: the second
  * of two concurrent changes of one ACL fails.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/functions.h"
-#include "sql/define/function.h"
+#include "sql/catalog/objects/functions.h"
+#include "sql/define/routine/function.h"
 #include "sql/roles/roles_internal.h"
 
 struct granting {

@@ -1,8 +1,8 @@
 /* owned.c: the objects that name a role: REASSIGN OWNED, DROP OWNED, and what keeps a role from
  * being dropped.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/large_object.h"
-#include "sql/define/dependents.h"
+#include "sql/catalog/objects/large_object.h"
+#include "sql/define/drop/dependents.h"
 #include "sql/define/foreign.h"
 #include "sql/roles/roles_internal.h"
 

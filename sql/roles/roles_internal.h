@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/catalog/roles.h"
+#include "sql/catalog/access/roles.h"
 #include "sql/session/session_internal.h"
 
 /* Serializes changes of roles until the transaction ends. */

@@ -1,6 +1,6 @@
 /* identity.c: SET ROLE, SET SESSION AUTHORIZATION, and settings that need privileges.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/session/routine.h"
+#include "sql/session/routine/routine.h"
 
 #include <strings.h>
 

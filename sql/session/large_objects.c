@@ -1,6 +1,6 @@
 /* large_objects.c: see large_objects.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/large_objects.h"
-#include "sql/catalog/large_object.h"
+#include "sql/catalog/objects/large_object.h"
 #include "sql/session/session_internal.h"
 
 #include <inttypes.h>

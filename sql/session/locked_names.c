@@ -1,7 +1,7 @@
 /* locked_names.c: see locked_names.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/locked_names.h"
 #include "base/thread.h"
-#include "sql/catalog/partition.h"
+#include "sql/catalog/partition/partition.h"
 
 enum status
 ddl__name_moved(struct sql_context *cx, const struct ast_relation *name,

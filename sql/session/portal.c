@@ -4,7 +4,7 @@
 #include "base/memory.h"
 #include "sql/cursor/cursor.h"
 #include "sql/func/func_session.h"
-#include "sql/session/crash_scope.h"
+#include "sql/session/monitor/crash_scope.h"
 #include "sql/session/spooled.h"
 
 #include <stdio.h>

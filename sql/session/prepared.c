@@ -7,7 +7,7 @@
 #include "base/memory.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/parse/long_names.h"
-#include "sql/session/crash_scope.h"
+#include "sql/session/monitor/crash_scope.h"
 #include "sql/session/session_internal.h"
 
 #include <stdlib.h>

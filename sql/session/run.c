@@ -6,10 +6,10 @@
 #include "base/env.h"
 #include "sql/exec/spool.h"
 #include "sql/foreign_key/foreign_key.h"
-#include "sql/session/audited.h"
-#include "sql/session/crash_scope.h"
-#include "sql/session/maintenance.h"
-#include "sql/session/routine.h"
+#include "sql/session/maintenance/maintenance.h"
+#include "sql/session/monitor/audited.h"
+#include "sql/session/monitor/crash_scope.h"
+#include "sql/session/routine/routine.h"
 
 #include <stdio.h>
 

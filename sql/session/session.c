@@ -5,10 +5,10 @@
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
-#include "sql/session/audited.h"
 #include "sql/session/large_objects.h"
-#include "sql/session/monitored.h"
-#include "sql/session/routine.h"
+#include "sql/session/monitor/audited.h"
+#include "sql/session/monitor/monitored.h"
+#include "sql/session/routine/routine.h"
 #include "sql/session/session_internal.h"
 #include "sql/types/zone.h"
 

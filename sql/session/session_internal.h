@@ -15,22 +15,22 @@
 #include "base/list.h"
 #include "base/names.h"
 #include "sql/bind/bind.h"
-#include "sql/catalog/access.h"
-#include "sql/catalog/catalog_change.h"
-#include "sql/catalog/policy.h"
-#include "sql/catalog/references.h"
-#include "sql/catalog/temporary.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/access/policy.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/exec/exec.h"
 #include "sql/exec/key_events.h"
 #include "sql/func/value_text.h"
 #include "sql/parse/parse.h"
-#include "sql/session/accounted.h"
-#include "sql/session/activity.h"
 #include "sql/session/advisory.h"
 #include "sql/session/commit.h"
+#include "sql/session/monitor/accounted.h"
+#include "sql/session/monitor/activity.h"
 #include "sql/settings/settings.h"
 #include "sql/sql_text.h"
-#include "storage/txn/sequence_cache.h"
+#include "storage/txn/objects/sequence_cache.h"
 #include "storage/txn/snapshot.h"
 
 #include <stdatomic.h>
@@ -281,7 +281,7 @@ struct sql_session {
     enum isolation chain_isolation;
     bool chain_read_only, chain_says_uncommitted;
 
-    /* routines (routine.h, vantage.h) */
+    /* routines (routine.h, saved_context.h) */
     struct arena raised;  /* diag.whole of the last long error that one has raised */
     struct list routines; /* those that are kept, the newest first */
     unsigned routine_count;

@@ -15,10 +15,10 @@
 #include "base/long_texts.h"
 #include "sql/cursor/cursor.h"
 #include "sql/foreign_key/foreign_key.h"
-#include "sql/session/audited.h"
 #include "sql/session/large_objects.h"
-#include "sql/session/maintenance.h"
-#include "sql/session/vantage.h"
+#include "sql/session/maintenance/maintenance.h"
+#include "sql/session/monitor/audited.h"
+#include "sql/session/routine/saved_context.h"
 
 #include <stdio.h>
 #include <stdlib.h>

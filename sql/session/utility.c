@@ -1,11 +1,11 @@
 /* utility.c: statements that are neither queries nor transaction control.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
-#include "sql/catalog/outdated.h"
-#include "sql/catalog/partition.h"
+#include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/partition/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/locked_names.h"
-#include "sql/session/routine.h"
+#include "sql/session/routine/routine.h"
 #include "sql/settings/options.h"
 #include "sql/types/postgres_names.h"
 #include "storage/txn/snapshot.h"

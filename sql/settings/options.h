@@ -6,7 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/catalog/operator_class.h"
+#include "sql/catalog/objects/operator_class.h"
 #include "sql/context.h"
 #include "sql/parse/ast.h"
 

@@ -11,8 +11,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/catalog/catalog_change.h"
-#include "sql/catalog/roles.h"
+#include "sql/catalog/access/roles.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/settings/settings_value.h"
 
 /* A value of the session. The first SETTING_COUNT are those of settings.def, in its order;

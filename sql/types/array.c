@@ -2,7 +2,7 @@
 #include "sql/types/array.h"
 #include "base/errors.h"
 #include "base/wait.h"
-#include "storage/heap/tuple_sized.h"
+#include "storage/value/tuple_sized.h"
 
 #define FLAG_NULLS 1
 #define HEADER_BYTES 3

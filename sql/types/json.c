@@ -3,7 +3,7 @@
 #include "sql/types/json.h"
 #include "base/thread.h"
 #include "base/wait.h"
-#include "storage/heap/tuple_sized.h"
+#include "storage/value/tuple_sized.h"
 
 #define CONTAINER_HEADER 9 /* kind, count, size */
 

@@ -5,7 +5,7 @@
  * Owns:     a tree lies in the arena given, with its strings.
  * Thread:   pure functions.
  * Fails:    42601 for what is no path, 54001 where it is nested too deeply.
- * See:      sql/func/jsonpath_run.c, which computes them.
+ * See:      sql/func/json/jsonpath_run.c, which computes them.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

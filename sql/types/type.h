@@ -10,7 +10,7 @@
 
 #include "base/arena.h"
 #include "base/status.h"
-#include "storage/heap/tuple.h"
+#include "storage/value/tuple.h"
 
 #include <stdatomic.h>
 
@@ -181,7 +181,7 @@ struct type {
 #undef PSEUDO_TYPE
 #define TYPE_INVALID ((const struct type *)NULL)
 
-/* The catalog makes the types of users (sql/catalog/known_types.c). */
+/* The catalog makes the types of users (sql/catalog/cache/known_types.c). */
 struct type_description {
     uint32_t oid, array_oid;
     const char *name, *sql_name, *array_name, *array_sql_name;

@@ -6,8 +6,7 @@
 const struct enum_labels *
 type_labels(const struct type *type)
 {
-    return atomic_load_explicit(type->labels,
-                                memory_order_acquire); /* catalog_type.c sets it */
+    return atomic_load_explicit(type->labels, memory_order_acquire); /* type.c sets it */
 }
 
 static enum status

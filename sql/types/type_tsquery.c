@@ -1,11 +1,11 @@
 /* type_tsquery.c: tsquery: a condition on words: 'cat':A & !( 'do':* | 'ox' ).
  *
- * A value is stored in the binary form of the protocol (storage/heap/words.h).
+ * A value is stored in the binary form of the protocol (storage/value/words.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/thread.h"
 #include "sql/types/type_internal.h"
-#include "storage/heap/words.h"
+#include "storage/value/words.h"
 
 #include <ctype.h>
 

@@ -7,7 +7,7 @@
 #include "base/hash.h"
 #include "base/wait.h"
 #include "sql/types/type_internal.h"
-#include "storage/heap/words.h"
+#include "storage/value/words.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/codec.h"
 #include "storage/btree/key_internal.h"
-#include "storage/heap/tuple_sized.h"
+#include "storage/value/tuple_sized.h"
 
 enum { ARRAY_END = 1, ARRAY_VALUE = 2, ARRAY_NULL = 3 };
 #define ARRAY_FLAG_NULLS 1

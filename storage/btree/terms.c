@@ -2,7 +2,7 @@
 #include "storage/btree/terms.h"
 #include "base/hash.h"
 #include "storage/btree/key_internal.h"
-#include "storage/heap/words.h"
+#include "storage/value/words.h"
 
 #define DEPTH_MAX 200U
 

@@ -4,7 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "storage/heap/free_space.h"
-#include "storage/heap/key_claims.h"
+#include "storage/heap/index/key_claims.h"
 #include <stdlib.h>
 
 #define TARGETS 16

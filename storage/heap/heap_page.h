@@ -8,8 +8,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/heap/tuple.h"
 #include "storage/page/pages.h"
+#include "storage/value/tuple.h"
 
 #define HEAP_LINES_AT 48
 #define VERSION_HEADER_BYTES 40

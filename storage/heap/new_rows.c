@@ -6,8 +6,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/new_rows.h"
 #include "storage/btree/key_list.h"
-#include "storage/heap/index_build.h"
-#include "storage/heap/key_claims.h"
+#include "storage/heap/index/index_build.h"
+#include "storage/heap/index/key_claims.h"
 
 #include <stdlib.h>
 

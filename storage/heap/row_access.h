@@ -18,7 +18,7 @@
 #pragma once
 
 #include "storage/heap/table_internal.h"
-#include "storage/txn/row_locks.h"
+#include "storage/txn/locks/row_locks.h"
 
 enum access_kind { ACCESS_UPDATE, ACCESS_DELETE, ACCESS_LOCK };
 

@@ -11,9 +11,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/heap/key_program.h"
-#include "storage/heap/tuple.h"
-#include "storage/txn/locks.h"
+#include "storage/heap/index/key_program.h"
+#include "storage/txn/locks/locks.h"
+#include "storage/value/tuple.h"
 
 /* Storage flags of a column: its values are never compressed; they leave the row only if it
  * would not fit into a page. */

@@ -7,7 +7,7 @@
 #include "base/env.h"
 #include "base/errors.h"
 #include "base/fault.h"
-#include "storage/heap/index_build.h"
+#include "storage/heap/index/index_build.h"
 #include "storage/heap/long_value.h"
 
 struct applying {

@@ -13,7 +13,7 @@
 #include "storage/btree/key.h"
 #include "storage/btree/terms.h"
 #include "storage/heap/heap_page.h"
-#include "storage/heap/page_watch.h"
+#include "storage/heap/index/page_watch.h"
 #include "storage/heap/table_apply.h"
 #include "storage/store_internal.h"
 #include "storage/txn/usage.h"

@@ -3,7 +3,7 @@
  * filled.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "storage/heap/index_build.h"
+#include "storage/heap/index/index_build.h"
 #include "storage/page/pages_versions.h"
 #include "storage/page/tablespaces.h"
 #include "storage/store_room.h"

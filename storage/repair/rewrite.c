@@ -8,7 +8,7 @@
 #include "base/errors.h"
 #include "base/log.h"
 #include "storage/heap/discard.h"
-#include "storage/heap/index_build.h"
+#include "storage/heap/index/index_build.h"
 #include "storage/page/survey.h"
 #include "storage/page/tablespaces.h"
 #include "storage/repair/repair_internal.h"

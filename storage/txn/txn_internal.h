@@ -4,7 +4,7 @@
 
 #include "base/memory.h"
 #include "storage/store_internal.h"
-#include "storage/txn/locks.h"
+#include "storage/txn/locks/locks.h"
 #include "storage/txn/snapshot.h"
 
 #define FAST_LOCKS 16u  /* weak table locks kept in the transaction */

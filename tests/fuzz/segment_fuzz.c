@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
 #include "base/crc.h"
-#include "cluster/log/durable_file.h"
+#include "base/durable_file.h"
 #include "cluster/log/wal_internal.h"
 #include "tests/fuzz/decoder.h"
 #include "tests/lib/sim_vfs.h"

@@ -2,7 +2,7 @@
 #include "tests/sim/simulation_internal.h"
 
 #include "node/node_internal.h"
-#include "node/switchover.h"
+#include "node/operate/switchover.h"
 
 #include <stdio.h>
 #include <stdlib.h>

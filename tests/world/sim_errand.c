@@ -1,8 +1,8 @@
 /* sim_errand.c: see sim_errand.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/world/sim_errand.h"
 #include "node/node_internal.h"
+#include "node/operate/switchover.h"
 #include "node/operate/upgrade.h"
-#include "node/switchover.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* cluster_test.c: members of one and of three, with real files, threads and sockets.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "cluster/log/durable_file.h"
+#include "base/durable_file.h"
 #include "cluster/membership/members.h"
 #include "cluster/transport/transport.h"
 #include "tests/unit/cluster/member_fixture.h"

@@ -1,7 +1,7 @@
-/* audit_test.c: node/audit.h, on the machine's file system.
+/* audit_test.c: node/services/audit.h, on the machine's file system.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
-#include "node/audit.h"
+#include "node/services/audit.h"
 #include "tests/lib/unit.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* child_test.c: a program that hangs is killed. SPDX-License-Identifier: Apache-2.0 */
+#include "base/child.h"
 #include "base/macros.h"
-#include "node/child.h"
 #include "tests/lib/unit.h"
 
 /* Either limit ends it: its patience without a hurry, and a hurry within its patience. */

@@ -1,6 +1,6 @@
 /* cut_off_test.c: what clients of a primary hear that is cut off from all other members.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "node/log_waits.h"
+#include "node/services/log_waits.h"
 #include "tests/lib/sim_client.h"
 #include "tests/lib/unit.h"
 #include "tests/world/sim_member.h"

@@ -1,6 +1,6 @@
-/* interval_test.c: node/interval.h. SPDX-License-Identifier: Apache-2.0 */
+/* interval_test.c: node/config/interval.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/macros.h"
-#include "node/interval.h"
+#include "node/config/interval.h"
 #include "tests/lib/unit.h"
 
 static void

@@ -1,6 +1,6 @@
-/* record_file_test.c: node/record_file.h. SPDX-License-Identifier: Apache-2.0 */
+/* record_file_test.c: base/record_file.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/cipher.h"
-#include "node/record_file.h"
+#include "base/record_file.h"
 #include "tests/lib/sim_vfs.h"
 #include "tests/lib/unit.h"
 

@@ -1,6 +1,6 @@
-/* seeds_test.c: node/seeds.h. SPDX-License-Identifier: Apache-2.0 */
+/* seeds_test.c: node/config/seeds.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/seeds.h"
+#include "node/config/seeds.h"
 #include "tests/lib/unit.h"
 
 #define CONFIG "[instance]\nname = \"n1\"\n[clustering]\nlisten_port = 7001\n"

@@ -1,6 +1,6 @@
-/* settings_test.c: node/settings.h. SPDX-License-Identifier: Apache-2.0 */
+/* settings_test.c: node/config/settings.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "node/settings.h"
+#include "node/config/settings.h"
 #include "tests/lib/unit.h"
 
 #include <string.h>

@@ -1,4 +1,4 @@
-/* state_hashes_test.c: node/state_hashes.h. SPDX-License-Identifier: Apache-2.0 */
+/* state_hashes_test.c: node/integrity/state_hashes.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/lib/unit.h"
 #include "tests/world/sim_member.h"
 

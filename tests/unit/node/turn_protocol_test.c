@@ -1,7 +1,7 @@
-/* turn_protocol_test.c: node/maintenance/turn_protocol.h.
+/* turn_protocol_test.c: node/background/turn_protocol.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/macros.h"
-#include "node/maintenance/turn_protocol.h"
+#include "node/background/turn_protocol.h"
 #include "tests/lib/unit.h"
 
 #define SECOND_NS ((int64_t)1000 * 1000 * 1000)

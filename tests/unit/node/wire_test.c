@@ -1,5 +1,5 @@
-/* wire_test.c: node/wire.h. SPDX-License-Identifier: Apache-2.0 */
-#include "node/wire.h"
+/* wire_test.c: node/client/wire.h. SPDX-License-Identifier: Apache-2.0 */
+#include "node/client/wire.h"
 #include "tests/lib/unit.h"
 
 /* A value that cannot be sent leaves no half message behind: the error comes after whole ones.

@@ -1,6 +1,6 @@
 /* interrupt_test.c: whatever a statement does, it looks at the clock, and ends when it is to.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/operator_class.h"
+#include "sql/catalog/objects/operator_class.h"
 #include "tests/unit/sql/cases.h"
 
 #define LOOKS_BEFORE_TIMEOUT 4U

@@ -1,7 +1,7 @@
 /* lab.c: see lab.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/lab.h"
 #include "proto/entry.h"
-#include "sql/catalog/view_writer.h"
+#include "sql/catalog/views/view_writer.h"
 #include "sql/exec/key_program.h"
 #include "storage/vacuum/erase.h"
 

@@ -2,11 +2,11 @@
  * leader does about members that answer late.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
+#include "base/durable_file.h"
 #include "base/thread.h"
 #include "base/vfs.h"
 #include "base/worker.h"
 #include "cluster/consensus/core.h"
-#include "cluster/log/durable_file.h"
 #include "tests/lib/sim_vfs.h"
 
 // clang-format off

@@ -1,7 +1,7 @@
 /* dropped_file_test.c: entries that are kept aside. SPDX-License-Identifier: Apache-2.0 */
 #include "base/cipher.h"
+#include "base/durable_file.h"
 #include "cluster/log/dropped_file.h"
-#include "cluster/log/durable_file.h"
 #include "tests/unit/cluster/log/wal_fixture.h"
 
 #define TEXT "a row that must not be seen"

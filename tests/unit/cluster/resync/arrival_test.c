@@ -1,7 +1,7 @@
 /* arrival_test.c: a checkpoint takes the place of a data directory, whenever the power goes.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/durable_file.h"
 #include "base/vfs.h"
-#include "cluster/log/durable_file.h"
 #include "cluster/resync/arrival.h"
 #include "tests/lib/sim_vfs.h"
 

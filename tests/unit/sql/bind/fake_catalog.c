@@ -1,7 +1,7 @@
 /* fake_catalog.c: see fake_catalog.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/bind/fake_catalog.h"
-#include "sql/catalog/as_of.h"
-#include "sql/catalog/catalog_change.h"
+#include "sql/catalog/cache/as_of.h"
+#include "sql/catalog/rows/change.h"
 
 #include "base/errors.h"
 #include "sql/func/func_catalog.h"
@@ -20,7 +20,7 @@ static const struct fake_relation {
 #include "sql/catalog/builtin.def"
 #undef BUILTIN
 #define SYSTEM_VIEW(id, schema, name, columns, query) {id, SCHEMA_##schema, name, 'v', columns},
-#include "sql/catalog/system_views.def"
+#include "sql/catalog/views/system_views.def"
 #undef SYSTEM_VIEW
     {20001, SCHEMA_PUBLIC, "t1", 'r', "id int4, name varchar, v numeric?, ts timestamptz?"},
     {20002, SCHEMA_PUBLIC, "t2", 'r', "a int4?, b text?"},

@@ -13,7 +13,7 @@
 #include "base/vfs.h"
 #include "storage/store.h"
 #include "storage/store_internal.h"
-#include "storage/txn/row_locks.h"
+#include "storage/txn/locks/row_locks.h"
 #include "tests/lib/sim_vfs.h"
 
 #define LAB_TABLE ((struct object_id){20000})

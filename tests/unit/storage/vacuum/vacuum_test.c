@@ -1,6 +1,6 @@
 /* vacuum_test.c: what goes, what stays, and that space comes back.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "storage/txn/objects.h"
+#include "storage/txn/objects/objects.h"
 #include "tests/lib/table_fixture.h"
 #include "tests/lib/unit.h"
 

@@ -1,0 +1,510 @@
+/* events.c: what happens to a member: roles, messages, durable entries, damage, ticks.
+ * Thread: the cluster loop unless said.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
+#include "cluster/cluster_internal.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define RETAIN_TICKS 16U
+#define MATCH_TIMEOUTS INT64_C(3) /* of elections: the leader finds a common entry by then */
+#define TERM_JUMP_MAX ((uint64_t)1 << 32) /* ages of elections: terms must not run out */
+#define SEGMENTS_KEPT 2U                  /* though nobody is known to need them */
+
+struct member_state *
+cluster__member(struct cluster *cluster, uint64_t id)
+{
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        if (id != 0 && cluster->members[i].member.id == id) {
+            return &cluster->members[i];
+        }
+    }
+    return NULL;
+}
+
+void
+cluster__note_heard(struct cluster *cluster, struct member_state *state)
+{
+    state->last_heard_us = clock_wall_us(cluster->env->clock);
+    state->heard_ns = clock_monotonic_ns(cluster->env->clock);
+}
+
+/* ---- from the consensus core ---- */
+
+static void
+core_send(void *arg, uint64_t to_id, const struct peer_message *message)
+{
+    struct cluster *cluster = arg;
+    if (cluster__shares_log(cluster, to_id)) {
+        cluster__send(cluster, to_id, message);
+    }
+}
+
+static bool
+core_reaches(void *arg, uint64_t id)
+{
+    const struct cluster *cluster = arg;
+    return cluster__shares_log(cluster, id) && cluster__can_send(cluster, id);
+}
+
+static void
+show(struct cluster *cluster)
+{
+    mutex_lock(&cluster->mu);
+    cluster->shown.term = core_term(cluster->core);
+    cluster->shown.cluster_id = membership_public_id(&cluster->membership);
+    cluster->shown.leader_id = core_leader_id(cluster->core);
+    cluster->shown.commit_index = core_commit_index(cluster->core);
+    mutex_unlock(&cluster->mu);
+}
+
+static void
+note_primary(struct cluster *cluster, const char *name, bool handed_over)
+{
+    struct last_primary primary = {.heard_us = clock_wall_us(cluster->env->clock),
+                                   .handed_over = handed_over};
+    snprintf(primary.name, sizeof(primary.name), "%s", name);
+    mutex_lock(&cluster->mu);
+    cluster->shown.last_primary = primary;
+    mutex_unlock(&cluster->mu);
+}
+
+static void
+lose_leadership(struct cluster *cluster)
+{
+    log_info(cluster->env->log, "cluster", "no longer primary term=%" PRIu64,
+             cluster->led_term);
+    cluster->led_term = 0;
+    atomic_store(&cluster->sole_leader, false);
+    note_primary(cluster, cluster->options.node_name, false);
+    cluster__abandon_change(cluster);
+    apply_lost(cluster->apply);
+    reads_fail(&cluster->reads, STATUS_NOT_LEADER);
+}
+
+static void
+core_changed(void *arg)
+{
+    struct cluster *cluster = arg;
+    bool leader = core_role(cluster->core) == CORE_LEADER;
+    uint64_t term = core_term(cluster->core);
+    bool has_leader = core_leader_id(cluster->core) != 0;
+    if (has_leader || cluster->shown.leader_id != 0) { /* else the last run's term stands */
+        wal_note_served_term(cluster->wal, has_leader ? term : 0);
+    }
+    show(cluster);
+    if (cluster->led_term != 0 && (!leader || term != cluster->led_term)) {
+        lose_leadership(cluster);
+    }
+    if (leader && cluster->led_term == 0) {
+        log_info(cluster->env->log, "cluster", "won the election term=%" PRIu64, term);
+        cluster__submit_term_start(cluster);
+    }
+    cluster__watch_transfer(cluster);
+}
+
+static void
+core_committed(void *arg, uint64_t index)
+{
+    struct cluster *cluster = arg;
+    mutex_lock(&cluster->mu);
+    cluster->shown.commit_index = index;
+    mutex_unlock(&cluster->mu);
+    atomic_store(&cluster->agreed_index, index);
+    atomic_store(&cluster->sole_leader,
+                 cluster->led_term != 0 && index >= cluster->term_start_index &&
+                     members_voter_count(core_members(cluster->core)) == 1);
+    apply_committed(cluster->apply, index);
+    cluster__pump_reads(cluster);
+}
+
+static void
+core_left_behind(void *arg, uint64_t id)
+{
+    struct cluster *cluster = arg;
+    mutex_lock(&cluster->mu);
+    struct member_state *state = cluster__member(cluster, id);
+    bool fresh = state != NULL && !state->expelled;
+    if (fresh) {
+        state->expelled = true;
+    }
+    mutex_unlock(&cluster->mu);
+    if (fresh) {
+        log_warning(cluster->env->log, "cluster",
+                    "member=%s is left behind: it needs log that is gone, and so a checkpoint",
+                    state->member.name);
+    }
+}
+
+static void
+core_failed(void *arg, const struct diag *diag)
+{
+    struct cluster *cluster = arg;
+    cluster__on_damage(cluster, diag);
+}
+
+const struct core_ops cluster__core_ops = {.send = core_send,
+                                           .reaches = core_reaches,
+                                           .is_crowded = cluster__is_crowded,
+                                           .changed = core_changed,
+                                           .members = cluster__members_in_force,
+                                           .members_agreed = cluster__members_agreed,
+                                           .committed = core_committed,
+                                           .left_behind = core_left_behind,
+                                           .has_last_copy = cluster__tell_last_copy,
+                                           .failed = core_failed};
+
+/* ---- from the log ---- */
+
+void
+cluster__on_durable(void *arg)
+{
+    struct cluster *cluster = arg;
+    loop_post(cluster->loop, &cluster->durable_call);
+}
+
+void
+cluster__durable(void *arg)
+{
+    struct cluster *cluster = arg;
+    if (!wal_damaged(cluster->wal)) {
+        core_persisted(cluster->core);
+    }
+}
+
+void
+cluster_mark_damaged(struct env *env, const char *raft_dir, const struct diag *diag)
+{
+    struct diag quiet = {0};
+    if (durable_file_write(env->vfs, raft_dir, "damaged", "RDBDAMG1",
+                           slice_from_text(diag->message), &quiet) != STATUS_OK) {
+        log_warning(env->log, "cluster", "the damage mark could not be written: %s",
+                    quiet.message);
+    }
+}
+
+/* Any thread. Where bytes or a sync are bad the latch is a file, so that a restart does not
+ * forget it; what a restart may cure (a full disk) only stops this run. */
+void
+cluster__on_damage(void *arg, const struct diag *diag)
+{
+    struct cluster *cluster = arg;
+    const struct apply_ops *ops = cluster->options.apply;
+    mutex_lock(&cluster->mu);
+    bool first = !cluster->shown.damaged;
+    cluster->shown.damaged = true;
+    mutex_unlock(&cluster->mu);
+    if (!first) {
+        return;
+    }
+    bool lasting = diag->status == STATUS_IO || diag->status == STATUS_CORRUPT;
+    if (lasting &&
+        (ops->will_repair == NULL || !ops->will_repair(cluster->options.arg, diag))) {
+        cluster_mark_damaged(cluster->env, cluster->raft_dir, diag);
+    }
+    loop_post(cluster->loop, &cluster->damage_call);
+    ops->damaged(cluster->options.arg, diag);
+}
+
+void
+cluster_report_damage(struct cluster *cluster, const struct diag *diag)
+{
+    cluster__on_damage(cluster, diag);
+}
+
+void
+cluster__damaged(void *arg)
+{
+    struct cluster *cluster = arg;
+    core_halt(cluster->core);
+    if (cluster->led_term != 0) {
+        lose_leadership(cluster);
+    }
+    reads_fail(&cluster->reads, STATUS_NOT_LEADER);
+    show(cluster);
+    cluster__end_transfer(cluster, STATUS_IO, "this node cannot go on; its log says why");
+}
+
+/* ---- from other members ---- */
+
+struct peer_message
+cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
+{
+    struct peer_message state = {
+        .kind = kind,
+        .term = core_term(cluster->core),
+        .number = number,
+        .first_index = wal_first_index(cluster->wal),
+        .log_bytes = wal_bytes(cluster->wal),
+        .log_index = wal_durable_index(cluster->wal),
+        .applied_index = apply_index(cluster->apply),
+        .commit_time_us = atomic_load(&cluster->commit_time_us),
+        .trouble = cluster__trouble(cluster),
+        .dropped_commits = atomic_load(&cluster->doubt.has_alarm),
+        .cluster_version = atomic_load(&cluster->cluster_version),
+        .page_format = atomic_load(&cluster->page_format),
+        .needs_index = cluster->taker == NULL ? 0 : taker_index(cluster->taker),
+        .sending = cluster->givers == NULL ? 0 : givers_busy(cluster->givers)};
+    cluster__tell_agreed(cluster, &state);
+    cluster__testify(cluster, &state);
+    return state;
+}
+
+/* With the number of the round of reads that is under way. */
+static void
+ping_all(struct cluster *cluster)
+{
+    struct peer_message message = cluster__my_state(cluster, PEER_PING, cluster->reads.round);
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        if (!cluster->members[i].self) {
+            transport_send(cluster->transport, cluster->contacts[i].address.id, &message);
+        }
+    }
+}
+
+void
+cluster__ping_for_reads(struct cluster *cluster)
+{
+    const struct reads *reads = &cluster->reads;
+    if (reads->quick_count == 0) {
+        ping_all(cluster);
+        return;
+    }
+    struct peer_message message = cluster__my_state(cluster, PEER_PING, reads->round);
+    for (unsigned i = 0; i < reads->quick_count; i++) {
+        cluster__send(cluster, reads->quick[i], &message);
+    }
+}
+
+void
+cluster__note_state(struct cluster *cluster, uint64_t from_id,
+                    const struct peer_message *message)
+{
+    if (message->cluster_version > release_running()->version) {
+        struct diag diag = {0};
+        STATUS_IGNORED(release_check_cluster(message->cluster_version, &diag)); /* fills diag */
+        cluster__on_damage(cluster, &diag);
+    }
+    cluster->told_agreed_index = MAX(cluster->told_agreed_index, message->commit_index);
+    mutex_lock(&cluster->mu);
+    struct member_state *state = cluster__member(cluster, from_id);
+    if (state != NULL) {
+        cluster__note_needs(cluster, (unsigned)(state - cluster->members), message);
+        state->first_index = message->first_index;
+        state->log_index = message->log_index;
+        cluster__note_applied(cluster, state, message->applied_index);
+        state->trouble = message->trouble;
+        state->dropped_commits = message->dropped_commits;
+        state->cluster_version = message->cluster_version;
+        state->page_format = message->page_format;
+        state->applied_commit_time_us = message->commit_time_us;
+        cluster__note_heard(cluster, state);
+        state->expelled = state->expelled &&
+                          !log_leads_on(wal_first_index(cluster->wal), message->applied_index);
+    }
+    mutex_unlock(&cluster->mu);
+}
+
+/* Our log may reach into the leader's and still have no entry in common with it: a former
+ * primary has entries of its own there. With a common entry we would soon know it as agreed. */
+static bool
+finds_no_common_entry(struct cluster *cluster, uint64_t first_index)
+{
+    int64_t now_ns = loop_now_ns(cluster->loop);
+    uint64_t agreed = MAX(atomic_load(&cluster->agreed_index), apply_index(cluster->apply));
+    if (log_leads_on(first_index, agreed)) {
+        cluster->unmatched_ns = 0;
+        return false;
+    }
+    cluster->unmatched_ns = cluster->unmatched_ns == 0 ? now_ns : cluster->unmatched_ns;
+    return (now_ns - cluster->unmatched_ns) / NS_PER_MS >
+           MATCH_TIMEOUTS * cluster->options.election_timeout_ms;
+}
+
+/* Can the leader's log bring this member up to date? */
+static void
+watch_leader(struct cluster *cluster, uint64_t from_id, const struct peer_message *message)
+{
+    if (from_id != core_leader_id(cluster->core)) {
+        return;
+    }
+    bool behind = finds_no_common_entry(cluster, message->first_index) ||
+                  !log_leads_on(message->first_index, wal_last_index(cluster->wal));
+    if (behind && !cluster->left_behind) {
+        log_warning(cluster->env->log, "cluster",
+                    "this member is left behind: it has the log up to %llu, the primary keeps "
+                    "it from %llu on; it needs a checkpoint",
+                    (unsigned long long)wal_last_index(cluster->wal),
+                    (unsigned long long)message->first_index);
+    }
+    cluster->left_behind = behind;
+}
+
+/* Messages that count only from a member whose log is this member's. */
+static void
+received_from_fellow(struct cluster *cluster, uint64_t from_id,
+                     const struct peer_message *message)
+{
+    if (message->kind == PEER_READ) {
+        cluster__handle_read(cluster, from_id, message->number);
+    } else if (message->kind == PEER_APPEND && atomic_load(&cluster->listing_count) > 0) {
+        return; /* it would overwrite the commits that are being listed */
+    } else if (message->kind == PEER_READ_INDEX) {
+        cluster__handle_read_index(cluster, from_id, message);
+    } else if (message->term <=
+               MAX(core_term(cluster->core), cluster->newest.members.timeline.term) +
+                   TERM_JUMP_MAX) {
+        core_receive(cluster->core, from_id, message);
+    }
+}
+
+static void
+received(void *arg, uint64_t key, const struct peer_message *message)
+{
+    struct cluster *cluster = arg;
+    struct peer_message answer;
+    uint64_t from_id = cluster__directory_of(cluster, key);
+    if (message->to_id != 0 && message->to_id != cluster->identity.id) {
+        return; /* for the directory that this node had before */
+    }
+    if (message->kind == PEER_PING || message->kind == PEER_PONG) {
+        cluster__check_memory(cluster, key, message);
+        if (!cluster__compare_logs(cluster, key, message)) {
+            return;
+        }
+        cluster__hear_witness(cluster, from_id, message);
+    }
+    if (from_id == core_leader_id(cluster->core) &&
+        (message->kind == PEER_PING || message->kind == PEER_TIMEOUT_NOW)) {
+        note_primary(cluster, cluster__address(cluster, key)->name,
+                     message->kind == PEER_TIMEOUT_NOW);
+    }
+    switch (message->kind) {
+    case PEER_PARTED:
+        cluster__handle_parted(cluster, key, message);
+        return;
+    case PEER_FORGOT:
+        cluster__handle_forgot(cluster, message->number);
+        return;
+    case PEER_PROMISE:
+        cluster__handle_promise(cluster, key, message);
+        return;
+    case PEER_FOUNDING:
+        cluster__handle_founding(cluster, from_id, message);
+        return;
+    case PEER_PING:
+        cluster__note_state(cluster, from_id, message);
+        watch_leader(cluster, from_id, message);
+        if (!wal_damaged(cluster->wal)) {
+            answer = cluster__my_state(cluster, PEER_PONG, message->number);
+            cluster__send(cluster, from_id, &answer);
+        }
+        return;
+    case PEER_PONG:
+        cluster__note_state(cluster, from_id, message);
+        if (reads_answered(&cluster->reads, from_id, message->term, message->number,
+                           core_members(cluster->core))) {
+            cluster__pump_reads(cluster);
+        }
+        return;
+    case PEER_REQUEST:
+        cluster__handle_request(cluster, from_id, message->number, message->payload);
+        return;
+    case PEER_REPLY:
+        asks_replied(&cluster->asks, from_id, message->number, message->payload);
+        return;
+    default:
+        if (cluster__shares_log(cluster, from_id)) {
+            received_from_fellow(cluster, from_id, message);
+        }
+    }
+}
+
+/* Nobody seems to listen there. A firewall says so, too, when it refuses our way to a member
+ * that lives: its own connection to us stands then. */
+static void
+gone(void *arg, uint64_t key)
+{
+    struct cluster *cluster = arg;
+    uint64_t id = cluster__directory_of(cluster, key);
+    if (id != 0 && id == core_leader_id(cluster->core) && !cluster__linked(cluster, key)) {
+        log_info(cluster->env->log, "cluster", "the primary's process has ended");
+        mutex_lock(&cluster->mu);
+        cluster->shown.last_primary.has_ended = true;
+        mutex_unlock(&cluster->mu);
+        core_member_gone(cluster->core, id);
+    }
+}
+
+const struct transport_ops cluster__transport_ops = {.received = received,
+                                                     .member = cluster__address,
+                                                     .introduced = cluster__introduced,
+                                                     .gone = gone,
+                                                     .heard = cluster__heard,
+                                                     .fetcher = cluster__fetcher};
+
+/* ---- the tick ---- */
+
+static void
+note_own_state(struct cluster *cluster)
+{
+    mutex_lock(&cluster->mu);
+    struct member_state *own = cluster__member(cluster, cluster->identity.id);
+    if (own != NULL) {
+        cluster__note_applied(cluster, own, apply_index(cluster->apply));
+        own->trouble = cluster__trouble(cluster);
+    }
+    mutex_unlock(&cluster->mu);
+}
+
+/* What a replay needs stays, what members need that catch up, and `keep_bytes` of log for those
+ * that are away. */
+static void
+retain(struct cluster *cluster)
+{
+    const struct checkpoint_ops *checkpoint = cluster->options.checkpoint;
+    const struct cluster_options *options = &cluster->options;
+    if (checkpoint == NULL || checkpoint->durable_index == NULL) {
+        return;
+    }
+    uint64_t durable = checkpoint->durable_index(options->checkpoint_arg);
+    uint64_t bytes = MAX(SEGMENTS_KEPT * options->segment_bytes, options->keep_bytes);
+    wal_retain(cluster->wal, MIN(durable, cluster__needed_index(cluster) - 1),
+               bytes - options->segment_bytes);
+    core_compacted(cluster->core, durable);
+}
+
+void
+cluster__tick(void *arg)
+{
+    struct cluster *cluster = arg;
+    loop_timer_start(cluster->tick, cluster->options.heartbeat_ms * NS_PER_MS);
+    cluster->tick_count++;
+    asks_expire(&cluster->asks, loop_now_ns(cluster->loop));
+    cluster__keep_fresh(cluster);
+    if (cluster->has_left) {
+        cluster->pace.tick_ns = 0; /* nobody waits for this loop any more */
+        return;
+    }
+    cluster__watch_pace(cluster);
+    cluster__fetch(cluster);
+    if (!cluster->begun) {
+        cluster__form(cluster);
+        return;
+    }
+    ping_all(cluster);
+    cluster__admit(cluster);
+    note_own_state(cluster);
+    cluster__watch_stall(cluster);
+    cluster__watch_transfer(cluster);
+    cluster__watch_lead(cluster);
+    if (apply_index(cluster->apply) < core_commit_index(cluster->core)) {
+        apply_kick(cluster->apply); /* it may wait for room on the disk */
+    }
+    if (cluster->tick_count % RETAIN_TICKS == 0) {
+        wal_note_agreed(cluster->wal, core_commit_index(cluster->core));
+        retain(cluster);
+        cluster__review_dropped(cluster);
+    }
+}

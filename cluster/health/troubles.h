@@ -1,0 +1,34 @@
+/* troubles.h: what follows from a member's troubles, by the table in troubles.def.
+ *
+ * Promises: a bit that this version does not know has no effect and no alarm.
+ * Thread:   pure functions.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include <stdbool.h>
+
+enum member_trouble {
+#define TROUBLE(name, bit, effects, alarm, refusal, advice) TROUBLE_##name = (bit),
+#include "cluster/health/troubles.def"
+#undef TROUBLE
+};
+
+enum trouble_effect {
+    ACKNOWLEDGES_NOTHING = 1, /* the member does not count towards a quorum */
+    IS_LEAVING = 2,           /* it will soon not count */
+    /* Its rows cannot be trusted. It does not serve as the primary even if no other member can,
+     * and no member copies from it. */
+    IS_UNSOUND = 4,
+    MUST_NOT_LEAD = 8,  /* a switchover to it is refused, also later */
+    HAS_HUNG_DISK = 16, /* its statements may never end */
+    FALLS_BEHIND = 32,  /* an upgrade does not count on it */
+    IS_UNHEALTHY = 64,  /* with any other trouble, it is degraded */
+};
+
+/* Has one of `troubles` (enum member_trouble, joined) one of `effects`? */
+bool troubles_have(unsigned troubles, unsigned effects);
+
+/* The columns of troubles.def; NULL: none of `troubles` has such a text. */
+const char *troubles_alarm(unsigned troubles);
+const char *troubles_refusal(unsigned troubles);
+const char *troubles_advice(unsigned troubles);

@@ -1,0 +1,148 @@
+/* lost_commits.c: the commits at the end of the log that a forced recovery may give up.
+ *
+ * That part of the log may be long and on disk only, so the cluster loop does not read it. Each
+ * reading has a thread of its own.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "cluster/cluster_internal.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define READ_ITEMS 256U
+#define READ_BYTES ((size_t)4 << 20)
+
+uint64_t
+cluster__commits_of(const struct wal_item *item, struct buf *lines)
+{
+    struct entry_view entry;
+    struct txn_record record;
+    uint64_t count = 0;
+    if (item->type != CORE_COMMAND || entry_decode(item->bytes, &entry, NULL) != STATUS_OK ||
+        entry.kind != ENTRY_TXNS) {
+        return 0;
+    }
+    for (struct reader reader = reader_make(entry.payload);
+         txn_record_decode(&reader, &record, NULL) == STATUS_OK; count++) {
+        if (lines != NULL) {
+            char gtid[GTID_TEXT_MAX];
+            gtid_format(record.gtid, gtid);
+            buf_printf(lines, "%" PRIu64 " %s %s\n", item->index,
+                       wall_time_text((int64_t)record.commit_time_us).text, gtid);
+        }
+    }
+    return count;
+}
+
+/* Counts the commits behind entry `index`, and gives each a line unless `lines` is NULL. */
+static uint64_t
+commits_behind(struct wal *wal, uint64_t index, struct buf *lines)
+{
+    struct wal_item *items[READ_ITEMS];
+    uint64_t count = 0;
+    for (unsigned got = 0;
+         wal_read(wal, index + 1, READ_ITEMS, READ_BYTES, items, &got, NULL) == STATUS_OK;
+         index += got) {
+        for (unsigned i = 0; i < got; i++) {
+            count += cluster__commits_of(items[i], lines);
+            wal_item_unref(items[i]);
+        }
+    }
+    return count;
+}
+
+enum status
+cluster__list_lost_commits(struct cluster *cluster, uint64_t timeline, uint64_t shared,
+                           struct diag *diag)
+{
+    char name[48];
+    struct buf lines = BUF_EMPTY;
+    uint64_t last_kept = MAX(shared, wal_first_index(cluster->wal) - 1);
+    uint64_t count = shared == 0 ? 0 : commits_behind(cluster->wal, last_kept, &lines);
+    enum status status = STATUS_OK;
+    snprintf(name, sizeof(name), "lost-commits.%" PRIu64, timeline);
+    if (count > 0) {
+        status = vfs_write_file(cluster->env->vfs, cluster->options.data_dir, name, lines.data,
+                                lines.size, diag);
+        log_warning(cluster->env->log, "cluster",
+                    "%" PRIu64 " commits are given up; %s/%s lists them", count,
+                    cluster->options.data_dir, name);
+    }
+    buf_deinit(&lines);
+    return status;
+}
+
+/* ---- threads ---- */
+
+struct tail_reading {
+    struct list link; /* in cluster->tail_readings */
+    struct cluster *cluster;
+    struct thread thread;
+    atomic_bool has_ended;
+    uint64_t timeline, shared; /* of a listing */
+    struct log_survey survey;  /* of a count, as the next two */
+    log_survey_fn done;
+    void *arg;
+};
+
+static void
+read_tail(void *arg)
+{
+    struct tail_reading *reading = arg;
+    struct cluster *cluster = reading->cluster;
+    if (reading->done != NULL) {
+        reading->survey.uncertain_count =
+            commits_behind(cluster->wal, reading->survey.agreed_index, NULL);
+        reading->done(reading->arg, &reading->survey);
+    } else {
+        STATUS_IGNORED(
+            cluster__list_lost_commits(cluster, reading->timeline, reading->shared, NULL));
+        atomic_fetch_sub(&cluster->listing_count, 1);
+    }
+    atomic_store(&reading->has_ended, true);
+}
+
+void
+cluster__end_readings(struct cluster *cluster, bool waits)
+{
+    for (struct tail_reading *oldest;
+         (oldest = LIST_FIRST(&cluster->tail_readings, struct tail_reading, link)) != NULL &&
+         (waits || atomic_load(&oldest->has_ended));) {
+        thread_join(&oldest->thread);
+        list_remove(&oldest->link);
+        free(oldest);
+    }
+}
+
+/* A machine that has no thread left reads at once. */
+static void
+start_reading(struct tail_reading wanted)
+{
+    struct tail_reading *reading = malloc(sizeof(*reading));
+    ASSERT(reading != NULL);
+    *reading = wanted;
+    cluster__end_readings(reading->cluster, false);
+    if (thread_start(&reading->thread, THREAD_BACKGROUND, "log tail", read_tail, reading,
+                     NULL) == STATUS_OK) {
+        list_push_back(&reading->cluster->tail_readings, &reading->link);
+    } else {
+        read_tail(reading);
+        free(reading);
+    }
+}
+
+void
+cluster__count_uncertain(struct cluster *cluster, const struct log_survey *survey,
+                         log_survey_fn done, void *arg)
+{
+    start_reading(
+        (struct tail_reading){.cluster = cluster, .survey = *survey, .done = done, .arg = arg});
+}
+
+void
+cluster__start_listing(struct cluster *cluster, uint64_t timeline, uint64_t shared)
+{
+    atomic_fetch_add(&cluster->listing_count, 1);
+    start_reading(
+        (struct tail_reading){.cluster = cluster, .timeline = timeline, .shared = shared});
+}

@@ -1,0 +1,160 @@
+/* disk.c: see disk.h. The reserve is a few log segments, because the log takes a whole segment
+ * at a time.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/services/disk.h"
+#include "node/services/services.h"
+#include "storage/page/tablespaces.h"
+#include "storage/store_room.h"
+
+#include <limits.h>
+#include <stdio.h>
+
+#define RESERVE_SEGMENTS 4U
+#define STEPS_IN_RESERVE 8U
+#define NEAR_FACTOR 16U /* within so many reserves it is looked at more often */
+#define LOOK_NS ((int64_t)1000 * 1000 * 1000)
+#define LOOK_NEAR_NS (LOOK_NS / 20)
+
+struct disk {
+    struct services *services;
+    atomic_bool is_low; /* written by the watch task */
+};
+
+struct disk *
+disk_new(struct services *services)
+{
+    struct disk *disk = arena_new(&services->arena, struct disk);
+    disk->services = services;
+    return disk;
+}
+
+bool
+disk_is_low(const struct disk *disk)
+{
+    return atomic_load(&disk->is_low);
+}
+
+/* The log and the pages may each have a volume of their own. */
+bool
+disk_space(const struct disk *disk, struct vfs_space *space_out)
+{
+    static const char *const folders[] = {"", "/wal", "/pages"};
+    *space_out = (struct vfs_space){.free_bytes = UINT64_MAX};
+    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
+        char path[PATH_MAX];
+        struct vfs_space space;
+        snprintf(path, sizeof(path), "%s%s", disk->services->settings.paths_data_dir,
+                 folders[i]);
+        if (vfs_space(disk->services->env.vfs, path, &space) &&
+            space.free_bytes < space_out->free_bytes) {
+            *space_out = space;
+        }
+    }
+    return space_out->free_bytes != UINT64_MAX;
+}
+
+static uint64_t
+least_free_bytes(const struct disk *disk)
+{
+    struct vfs_space space;
+    return disk_space(disk, &space) ? space.free_bytes : UINT64_MAX;
+}
+
+static uint64_t
+reserve_bytes(const struct disk *disk)
+{
+    return RESERVE_SEGMENTS * ((uint64_t)disk->services->settings.wal_max_segment_mb << 20);
+}
+
+uint64_t
+disk_reserve_for_move(const struct disk *disk)
+{
+    return 2 * reserve_bytes(disk);
+}
+
+bool
+disk_takes_checkpoint(const struct disk *disk)
+{
+    return vfs_free_bytes(disk->services->env.vfs, disk->services->settings.paths_data_dir) >=
+           reserve_bytes(disk) / 2;
+}
+
+uint64_t
+disk_lacks_for_restart(const struct disk *disk)
+{
+    struct pages_stats stats;
+    pages_stats(store_pages(disk->services->store), &stats);
+    uint64_t wanted = reserve_bytes(disk) +
+                      stats.dirty_pages * (uint64_t)disk->services->settings.storage_page_size;
+    uint64_t left = least_free_bytes(disk);
+    return wanted - MIN(wanted, left);
+}
+
+uint64_t
+disk_step_pages(const struct disk *disk)
+{
+    return reserve_bytes(disk) / STEPS_IN_RESERVE /
+           (uint64_t)disk->services->settings.storage_page_size;
+}
+
+bool
+disk_wants_checkpoint(const struct disk *disk)
+{
+    struct pages_stats stats;
+    pages_stats(store_pages(disk->services->store), &stats);
+    uint64_t dirty_bytes =
+        stats.dirty_pages * (uint64_t)disk->services->settings.storage_page_size;
+    return stats.dirty_pages + stats.placed_count >= disk_step_pages(disk) / 2 &&
+           least_free_bytes(disk) < disk_reserve_for_move(disk) + dirty_bytes;
+}
+
+/* The log may share the volume, so a segment and a half stay free. A node under repair has no
+ * thread for checkpoints. */
+static void
+set_room_for_pages(struct disk *disk)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/pages", disk->services->settings.paths_data_dir);
+    uint64_t left = vfs_free_bytes(disk->services->env.vfs, path);
+    uint64_t kept = reserve_bytes(disk) / RESERVE_SEGMENTS * 3 / 2;
+    if (!store_is_under_repair(disk->services->store)) {
+        store_set_room(disk->services->store, left - MIN(left, kept));
+    }
+}
+
+/* Admits or refuses growth by what is left. Returns when to look again. */
+static int64_t
+look(struct disk *disk)
+{
+    uint64_t reserve = reserve_bytes(disk);
+    uint64_t left = least_free_bytes(disk);
+    /* It ends a little later than it begins, so that it does not flutter. */
+    uint64_t enough = disk->is_low ? reserve + reserve / 4 : reserve;
+    bool low = left < enough;
+    if (low != disk->is_low) {
+        disk->is_low = low;
+        store_refuse_growth(disk->services->store, low);
+        if (low) {
+            log_warning(&disk->services->log, "node",
+                        "the disk is nearly full: %llu MiB are left, growth is refused (53100)",
+                        (unsigned long long)(left >> 20));
+        } else {
+            log_info(&disk->services->log, "node", "the disk has room again: %llu MiB are left",
+                     (unsigned long long)(left >> 20));
+        }
+    }
+    set_room_for_pages(disk);
+    uint64_t elsewhere = pages_watch_tablespaces(store_pages(disk->services->store));
+    return left < reserve * NEAR_FACTOR || elsewhere < reserve ? LOOK_NEAR_NS : LOOK_NS;
+}
+
+void
+disk_watch_run(struct disk *disk)
+{
+    struct scheduler *scheduler = disk->services->scheduler;
+    while (scheduler_sleep(scheduler, TASK_WATCH, look(disk))) {
+        scheduler_wake(scheduler, TASK_CHECKPOINT); /* so more often when space is short */
+        scheduler_run_steps(scheduler, TASK_WATCH);
+    }
+    store_set_room(disk->services->store, UINT64_MAX); /* apply outlives the checkpoint task */
+}

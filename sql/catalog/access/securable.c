@@ -1,0 +1,360 @@
+/* securable.c: see securable.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/foreign.h"
+#include "sql/func/func.h"
+
+#include <stdlib.h>
+
+#define NO_OWNER 0u /* column 0 is always the object's id */
+
+/* Where the owners and ACLs of one kind lie. */
+static const struct acl_place {
+    enum acl_kind kind;
+    uint32_t table, index;
+    unsigned key_count, owner_no, acl_no;
+} places[] = {
+    {0, RUSTYDB_ACL_OID, ACL_INDEX, 2, COL_RUSTYDB_ACL_OWNER,
+     COL_RUSTYDB_ACL_ACL}, /* all other kinds */
+    {ACL_RELATION, PG_CLASS_OID, CLASS_OID_INDEX, 1, COL_PG_CLASS_RELOWNER,
+     COL_PG_CLASS_RELACL},
+    {ACL_COLUMN, PG_ATTRIBUTE_OID, ATTRIBUTE_INDEX, 2, NO_OWNER, COL_PG_ATTRIBUTE_ATTACL},
+    {ACL_SCHEMA, PG_NAMESPACE_OID, NAMESPACE_OID_INDEX, 1, COL_PG_NAMESPACE_NSPOWNER,
+     COL_PG_NAMESPACE_NSPACL},
+    {ACL_DATABASE, PG_DATABASE_OID, DATABASE_OID_INDEX, 1, COL_PG_DATABASE_DATDBA,
+     COL_PG_DATABASE_DATACL},
+    {ACL_LARGE_OBJECT, LARGE_OBJECT_OID, LARGE_OBJECT_INDEX, 1,
+     COL_RUSTYDB_LARGE_OBJECT_LOMOWNER, COL_RUSTYDB_LARGE_OBJECT_LOMACL},
+    {ACL_DEFAULTS, DEFAULT_ACL_OID, DEFAULT_ACL_OID_INDEX, 1,
+     COL_RUSTYDB_DEFAULT_ACL_DEFACLROLE, COL_RUSTYDB_DEFAULT_ACL_DEFACLACL},
+};
+
+static bool
+is_relation(struct object_ref ref)
+{
+    return ref.kind == ACL_RELATION || ref.kind == ACL_SEQUENCE;
+}
+
+/* An upgrade rewrites the pg_class rows of built-in relations, so their ACLs lie elsewhere.
+ * Their relacl is only a copy. */
+static const struct acl_place *
+place_of(struct object_ref ref, struct value keys_out[2])
+{
+    enum acl_kind kind = is_relation(ref) ? ACL_RELATION : ref.kind;
+    keys_out[0] = value_oid(ref.id);
+    keys_out[1] =
+        kind == ACL_COLUMN ? value_i16((int)ref.attribute_no) : value_char((char)kind);
+    for (unsigned i = 1; i < ARRAY_SIZE(places); i++) {
+        if (places[i].kind == kind &&
+            (kind != ACL_RELATION || ref.id >= CATALOG_OBJECT_ID_END)) {
+            return &places[i];
+        }
+    }
+    return &places[0];
+}
+
+/* The built-in relations with passwords or users' values. Everybody may read the others. */
+static bool
+is_confidential(uint32_t relation)
+{
+    return relation == PG_AUTHID_OID || relation == PG_SHADOW_OID ||
+           relation == PG_STATISTIC_OID || relation == RUSTYDB_FOREIGN_OID ||
+           relation == PG_USER_MAPPING_OID || relation == PG_LARGEOBJECT_OID;
+}
+
+static bool
+is_restricted(struct object_ref ref)
+{
+    const struct func *func = ref.kind == ACL_FUNCTION ? func_by_oid(ref.id) : NULL;
+    return func != NULL && func_is_restricted(func);
+}
+
+static struct acl
+initial_acl(struct sql_context *cx, struct object_ref ref, uint32_t owner)
+{
+    struct acl acl = acl_default(cx->arena, (int)ref.kind, owner);
+    if (is_restricted(ref)) {
+        acl_remove(&acl, (struct acl_item){ROLE_PUBLIC, owner, RIGHT_EXECUTE});
+    }
+    if (is_relation(ref) && ref.id < CATALOG_OBJECT_ID_END && !is_confidential(ref.id)) {
+        acl_add(cx->arena, &acl, (struct acl_item){ROLE_PUBLIC, owner, RIGHT_SELECT});
+    }
+    return acl;
+}
+
+static enum status
+load_relation(struct sql_context *cx, struct securable *object)
+{
+    struct value key = value_oid(object->ref.id), *row;
+    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
+    if (row != NULL) {
+        object->owner = row[COL_PG_CLASS_RELOWNER].u32;
+        object->relation_kind = catalog__kind_of(row);
+    }
+    if (is_relation(object->ref)) {
+        object->ref.kind =
+            object->relation_kind == RELATION_SEQUENCE ? ACL_SEQUENCE : ACL_RELATION;
+    }
+    return STATUS_OK;
+}
+
+enum status
+securable_load(struct sql_context *cx, struct object_ref ref, struct securable *out)
+{
+    struct value keys[2], *row = NULL;
+    const struct acl_place *place = place_of(ref, keys);
+    bool exists;
+    *out = (struct securable){.ref = ref, .owner = BOOTSTRAP_ROLE};
+    TRY(catalog__has_table(cx, place->table, &exists));
+    TRY(exists ? catalog__read_row(cx, place->index, keys, place->key_count, &row) : STATUS_OK);
+    if (row == NULL && (is_relation(ref) || ref.kind == ACL_COLUMN) &&
+        catalog__keeps_tables(cx)) {
+        struct sql_context behind =
+            catalog__behind(cx); /* it was dropped with its privileges */
+        return securable_load(&behind, ref, out);
+    }
+    if (row != NULL && place->owner_no != NO_OWNER) {
+        out->owner = row[place->owner_no].u32;
+    }
+    if (is_relation(ref) || ref.kind == ACL_COLUMN ||
+        (ref.kind == ACL_TYPE && ref.id >= CATALOG_OBJECT_ID_END)) {
+        TRY(load_relation(cx, out));
+    }
+    if (row == NULL || row[place->acl_no].is_null) {
+        out->acl = initial_acl(cx, out->ref, out->owner);
+        return STATUS_OK;
+    }
+    out->has_acl = true;
+    return acl_read(cx, row[place->acl_no].bytes, &out->acl);
+}
+
+enum status
+catalog__show_securable(struct sql_context *cx, struct object_ref ref, struct value *owner_out,
+                        struct value *acl_out)
+{
+    struct securable object;
+    TRY(securable_load(cx, ref, &object));
+    object.has_acl |= is_restricted(ref); /* NULL would mean that PUBLIC may call it */
+    *owner_out = value_oid(object.owner);
+    *acl_out = (struct value){.is_null = !object.has_acl};
+    return object.has_acl ? acl_write(cx, &object.acl, &acl_out->bytes) : STATUS_OK;
+}
+
+/* ---- writing ---- */
+
+enum status
+catalog__acl_value(struct sql_context *cx, const struct acl *acl, struct value *value_out)
+{
+    for (unsigned i = 0; i < acl->count; i++) {
+        TRY(catalog_hold_role(cx, acl->items[i].grantee));
+        TRY(catalog_hold_role(cx, acl->items[i].grantor));
+    }
+    *value_out = (struct value){0};
+    return acl_write(cx, acl, &value_out->bytes);
+}
+
+struct acl_edit {
+    const struct acl_place *place;
+    struct value owner, acl;
+};
+
+/* catalog_edit_fn */
+static void
+edit_acl(struct value *values, const void *arg)
+{
+    const struct acl_edit *edit = arg;
+    if (edit->place->owner_no != NO_OWNER) {
+        values[edit->place->owner_no] = edit->owner;
+    }
+    values[edit->place->acl_no] = edit->acl;
+}
+
+enum status
+catalog__mirror_acl(struct sql_context *cx, uint32_t relation, unsigned *changed_io)
+{
+    struct value keys[2], key = value_oid(relation), *stored = NULL, *row;
+    const struct acl_place *place =
+        place_of((struct object_ref){ACL_RELATION, relation, 0}, keys);
+    txn_next_command(cx->txn);
+    bool exists;
+    TRY(catalog__has_table(cx, place->table, &exists));
+    TRY(exists ? catalog__read_row(cx, place->index, keys, place->key_count, &stored)
+               : STATUS_OK);
+    const struct value acl =
+        stored != NULL ? stored[place->acl_no] : (struct value){.is_null = true};
+    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
+    const struct value *shown = row != NULL ? &row[COL_PG_CLASS_RELACL] : &acl;
+    if (shown->is_null == acl.is_null &&
+        (acl.is_null || slice_equal(shown->bytes, acl.bytes))) {
+        return STATUS_OK;
+    }
+    (*changed_io)++;
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELACL, acl);
+}
+
+enum status
+securable_store(struct sql_context *cx, const struct securable *object)
+{
+    struct value keys[2];
+    struct acl_edit edit = {
+        place_of(object->ref, keys), value_oid(object->owner), {.is_null = true}};
+    TRY(catalog_hold_role(cx, object->owner));
+    if (object->has_acl && (object->acl.count > 0 || object->ref.kind != ACL_COLUMN)) {
+        TRY(catalog__acl_value(cx, &object->acl, &edit.acl));
+    }
+    TRY(references_hold_securable(cx, object->ref));
+    if (edit.place->table == RUSTYDB_ACL_OID) {
+        TRY(catalog__delete_where(cx, ACL_INDEX, keys, 2));
+        txn_next_command(cx->txn);
+        TRY(catalog__insert(cx, RUSTYDB_ACL_OID,
+                            (struct value[]){keys[0], keys[1], edit.owner, edit.acl}));
+        unsigned changed = 0;
+        TRY(is_relation(object->ref) ? catalog__mirror_acl(cx, object->ref.id, &changed)
+                                     : STATUS_OK);
+    } else {
+        TRY(catalog__edit_row(cx, edit.place->index, keys, edit.place->key_count, edit_acl,
+                              &edit));
+    }
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog__add_securable(struct sql_context *cx, enum acl_kind kind, uint32_t id, uint32_t schema)
+{
+    struct value row[] = {value_oid(id), value_char((char)kind), value_oid(sql_role(cx)), {0}};
+    TRY(catalog__new_acl(cx, kind, schema, &row[COL_RUSTYDB_ACL_ACL]));
+    return sql_role(cx) == BOOTSTRAP_ROLE && row[COL_RUSTYDB_ACL_ACL].is_null
+               ? STATUS_OK
+               : catalog__insert(cx, RUSTYDB_ACL_OID, row);
+}
+
+enum status
+catalog__drop_securable(struct sql_context *cx, uint32_t id)
+{
+    struct value key = value_oid(id);
+    bool exists;
+    TRY(catalog__has_table(cx, RUSTYDB_ACL_OID, &exists));
+    return exists ? catalog__delete_where(cx, ACL_INDEX, &key, 1) : STATUS_OK;
+}
+
+/* The new owner takes the place of the old one in the ACL, too. */
+static enum status
+hand_over(struct sql_context *cx, struct object_ref ref, uint32_t owner)
+{
+    struct securable object;
+    struct acl acl = {0};
+    TRY(securable_load(cx, ref, &object));
+    if (!object.has_acl && object.relation_kind != 0 && !is_relation(ref)) {
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < object.acl.count; i++) {
+        struct acl_item item = object.acl.items[i];
+        item.grantee = item.grantee == object.owner ? owner : item.grantee;
+        item.grantor = item.grantor == object.owner ? owner : item.grantor;
+        acl_add(cx->arena, &acl, item);
+    }
+    object.acl = acl;
+    object.owner = owner;
+    return securable_store(cx, &object);
+}
+
+static enum status
+hand_over_parts(struct sql_context *cx, const struct table_def *table, uint32_t owner)
+{
+    for (unsigned i = 0; i < table->column_count; i++) {
+        TRY(hand_over(cx, (struct object_ref){ACL_COLUMN, table->id.v, i + 1}, owner));
+    }
+    for (unsigned i = 0; i < table->index_count; i++) {
+        TRY(hand_over(cx, (struct object_ref){ACL_RELATION, table->indexes[i].id.v, 0}, owner));
+    }
+    TRY(hand_over(cx, (struct object_ref){ACL_TYPE, table->id.v, 0}, owner));
+    struct buf sequences = BUF_EMPTY;
+    enum status status =
+        catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, table->id, COL_RUSTYDB_DEPEND_OBJID,
+                             PG_CLASS_OID, &sequences);
+    for (size_t i = 0; status == STATUS_OK && i < sequences.size / sizeof(struct object_id);
+         i++) {
+        status = hand_over(
+            cx, (struct object_ref){ACL_SEQUENCE, catalog__id_at(&sequences, i).v, 0}, owner);
+    }
+    buf_deinit(&sequences);
+    return status;
+}
+
+enum status
+securable_set_owner(struct sql_context *cx, struct object_ref ref, uint32_t owner)
+{
+    struct securable object;
+    TRY(securable_load(cx, ref, &object));
+    if (object.owner == owner) {
+        return STATUS_OK;
+    }
+    if (object.relation_kind != 0 && object.relation_kind != RELATION_INDEX) {
+        const struct table_def *table;
+        TRY(catalog_table_by_id(cx, (struct object_id){ref.id}, &table));
+        TRY(hand_over_parts(cx, table, owner));
+        ref.kind = ACL_RELATION;
+    }
+    return hand_over(cx, ref, owner);
+}
+
+/* ---- listing ---- */
+
+/* Appends a struct object_ref for each row that has an ACL or this owner. */
+static enum status
+collect(struct sql_context *cx, const struct acl_place *place, uint32_t role, struct buf *refs)
+{
+    struct catalog_scan scan;
+    bool found;
+    enum status status;
+    TRY(catalog__scan_all(cx, place->table, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        const struct value *v = scan.values;
+        struct object_ref ref = {
+            place->kind != 0 ? place->kind : (enum acl_kind)v[COL_RUSTYDB_ACL_KIND].b, v[0].u32,
+            place->kind == ACL_COLUMN ? (unsigned)v[COL_PG_ATTRIBUTE_ATTNUM].i16 : 0};
+        bool is_mirror = place->kind == ACL_RELATION && ref.id < CATALOG_OBJECT_ID_END;
+        if ((!v[place->acl_no].is_null && !is_mirror) || v[place->owner_no].u32 == role) {
+            buf_append(refs, &ref, sizeof(ref));
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+static int
+compare_refs(const void *a, const void *b)
+{
+    const struct object_ref *x = a, *y = b;
+    return x->id != y->id ? (x->id < y->id ? -1 : 1)
+                          : (int)x->attribute_no - (int)y->attribute_no;
+}
+
+enum status
+securables_of_role(struct sql_context *cx, uint32_t role, struct securable_list *list_out)
+{
+    struct buf found = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    for (unsigned i = 0; status == STATUS_OK && i < ARRAY_SIZE(places); i++) {
+        status = collect(cx, &places[i], role, &found);
+    }
+    size_t count = found.size / sizeof(struct object_ref);
+    struct object_ref *refs = arena_array(cx->arena, struct object_ref, count + 1);
+    if (count > 0) {
+        qsort(memcpy(refs, found.data, found.size), count, sizeof(*refs), compare_refs);
+    }
+    buf_deinit(&found);
+    TRY(status);
+    *list_out = (struct securable_list){0, arena_array(cx->arena, struct securable, count + 1)};
+    for (size_t i = 0; i < count; i++) {
+        struct securable *object = &list_out->items[list_out->count];
+        const char *name; /* a GRANT beside a DROP can leave a row without an object */
+        TRY(txn_check(cx->txn, cx->diag));
+        TRY(securable_load(cx, refs[i], object));
+        TRY(securable_name(cx, refs[i], &name));
+        list_out->count += name != NULL && object->relation_kind != RELATION_INDEX &&
+                           (object->owner == role || acl_mentions(&object->acl, role));
+    }
+    return STATUS_OK;
+}

@@ -1,0 +1,83 @@
+/* securable.h: the owner and the ACL of any object, wherever the catalogs keep them.
+ *
+ * Promises: a role that is written into either is locked against DROP and RENAME.
+ * Does not: check that the caller may change them (access.h).
+ * Thread:   the session's. Results lie in cx->arena.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/catalog.h"
+#include "sql/func/system/acl.h"
+
+#define DATABASE_POSTGRES_OID 5u /* as PostgreSQL's */
+#define LANGUAGE_INTERNAL_OID 12u
+#define LANGUAGE_SQL_OID 14u
+#define LANGUAGE_PLPGSQL_OID 16300u
+
+struct object_ref {
+    enum acl_kind kind;
+    uint32_t id;
+    unsigned attribute_no; /* of ACL_COLUMN; else 0 */
+};
+
+struct securable {
+    struct object_ref ref;            /* a relation gets the kind that fits it */
+    enum relation_kind relation_kind; /* of a relation, its column or its row type; else 0 */
+    uint32_t owner;
+    bool has_acl; /* false: NULL is stored, and `acl` is the default */
+    struct acl acl;
+};
+
+struct securable_list {
+    size_t count;
+    struct securable *items;
+};
+
+/* An array or a multirange has the owner and the ACL of the type that it was made with. */
+static inline uint32_t
+type_securable_id(const struct type *type)
+{
+    return type_owner(type_named(type))->oid;
+}
+
+/* An object that does not exist reads as one of the first role. */
+MUST_CHECK enum status securable_load(struct sql_context *cx, struct object_ref ref,
+                                      struct securable *out);
+MUST_CHECK enum status securable_store(struct sql_context *cx, const struct securable *object);
+/* Indexes, the sequences of columns and the row type follow a relation. */
+MUST_CHECK enum status securable_set_owner(struct sql_context *cx, struct object_ref ref,
+                                           uint32_t owner);
+/* The objects that the role owns or whose ACL names it, the oldest first. Indexes are left
+ * out. */
+MUST_CHECK enum status securables_of_role(struct sql_context *cx, uint32_t role,
+                                          struct securable_list *list_out);
+
+/* ---- securable_name.c ---- */
+/* As "does not exist" and dependencies call the kind: "server", not "foreign server". */
+const char *securable_kind_name(enum acl_kind kind);
+/* "table", "view" .. */
+const char *securable_noun(const struct securable *object);
+/* The bare name; of a column that of its relation. NULL: there is no such object. */
+MUST_CHECK enum status securable_name(struct sql_context *cx, struct object_ref ref,
+                                      const char **name_out);
+/* "column a of table s.t", "function f(integer)" */
+MUST_CHECK enum status securable_describe(struct sql_context *cx,
+                                          const struct securable *object,
+                                          const char **text_out);
+/* Finds a schema, database, language, tablespace, wrapper, server or large object, or fails. */
+MUST_CHECK enum status securable_find(struct sql_context *cx, enum acl_kind kind,
+                                      const char *name, uint32_t *id_out);
+
+/* ---- default_acl.c: ALTER DEFAULT PRIVILEGES ---- */
+struct default_acl {
+    uint32_t role, schema; /* schema 0: all */
+    enum acl_kind kind;
+    uint32_t id; /* 0: it is not stored */
+    struct acl acl;
+};
+
+/* Fills `id` and `acl`. */
+MUST_CHECK enum status default_acl_load(struct sql_context *cx, struct default_acl *entry);
+MUST_CHECK enum status default_acl_store(struct sql_context *cx, struct default_acl *entry);
+MUST_CHECK enum status default_acl_drop(struct sql_context *cx, uint32_t id);
+MUST_CHECK enum status default_acl_replace(struct sql_context *cx, uint32_t id, struct acl acl);

@@ -1,0 +1,491 @@
+/* catalogs.c: generations of definitions, and look-ups along the search path.
+ *
+ * A shared generation belongs to one catalog CSN C. Sessions put into it what they read with a
+ * snapshot that shows the catalogs of C and no other (the session makes sure, see
+ * sql/session_snapshot.c), so that one entry is right for all. Definitions are read without the
+ * mutex: reading may wait for a page.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/hash.h"
+#include "base/memory.h"
+#include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/catalog_internal.h"
+#include "sql/host.h"
+#include "sql/types/postgres_names.h"
+#include "storage/txn/snapshot.h"
+
+#include <stdlib.h>
+
+enum status
+catalogs_open(const struct sql_host *host, void *host_arg, struct catalogs **catalogs_out,
+              struct diag *diag)
+{
+    *catalogs_out = NULL;
+    struct catalogs *catalogs = calloc(1, sizeof(*catalogs));
+    if (catalogs == NULL) {
+        return diag_fail(diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY, "out of memory");
+    }
+    arena_init(&catalogs->arena);
+    arena_init(&catalogs->type_arena);
+    list_init(&catalogs->referring);
+    mutex_init(&catalogs->mu, LOCK_RANK_LEAF);
+    atomic_init(&catalogs->next_version, 1);
+    catalog__build_builtins(catalogs, host, host_arg);
+    *catalogs_out = catalogs;
+    return STATUS_OK;
+}
+
+void
+catalogs_set_settings(struct catalogs *catalogs, catalog_settings_fn settings)
+{
+    catalogs->settings = settings;
+}
+
+void
+catalogs_set_cursors(struct catalogs *catalogs, catalog_settings_fn cursors)
+{
+    catalogs->cursors = cursors;
+}
+
+void
+catalogs_set_keys(struct catalogs *catalogs, catalog_key_fn show)
+{
+    catalogs->show_key = show;
+}
+
+void
+catalogs_set_index_keys(struct catalogs *catalogs, catalog_index_key_fn show)
+{
+    catalogs->show_index_key = show;
+}
+
+void
+catalogs_set_expressions(struct catalogs *catalogs, catalog_expression_fn show)
+{
+    catalogs->show_expression = show;
+}
+
+void
+catalogs_set_views(struct catalogs *catalogs, catalog_view_fn show,
+                   catalog_updatable_fn is_updatable)
+{
+    catalogs->view_is_updatable = is_updatable;
+    catalogs->show_view = show;
+}
+
+void
+catalogs_close(struct catalogs *catalogs)
+{
+    if (catalogs == NULL) {
+        return;
+    }
+    catalog_unref(catalogs->current);
+    mutex_deinit(&catalogs->mu);
+    arena_deinit(&catalogs->arena);
+    arena_deinit(&catalogs->type_arena);
+    free(catalogs);
+}
+
+static struct catalog *
+catalog_new(struct catalogs *catalogs)
+{
+    struct catalog *catalog = memory_zalloc_anyway(sizeof(*catalog));
+    catalog->catalogs = catalogs;
+    atomic_init(&catalog->reference_count, 1);
+    catalog->version = atomic_fetch_add(&catalogs->next_version, 1);
+    mutex_init(&catalog->mu, LOCK_RANK_CATALOG);
+    return catalog;
+}
+
+struct catalog *
+catalogs_at(struct catalogs *catalogs, struct csn csn)
+{
+    struct catalog *replaced = NULL;
+    mutex_lock(&catalogs->mu);
+    struct catalog *catalog = catalogs->current;
+    if (catalog == NULL || catalog->csn.v != csn.v) {
+        catalog = catalog_new(catalogs);
+        catalog->csn = csn;
+        /* A session that looked earlier must not bring an older generation back. */
+        if (catalogs->current == NULL || catalogs->current->csn.v < csn.v) {
+            replaced = catalogs->current;
+            catalogs->current = catalog_ref(catalog);
+        }
+    } else {
+        catalog_ref(catalog);
+    }
+    mutex_unlock(&catalogs->mu);
+    catalog_unref(replaced);
+    return catalog;
+}
+
+struct catalog *
+catalogs_private(struct catalogs *catalogs, struct catalog *previous)
+{
+    struct catalog *catalog = catalog_new(catalogs);
+    catalog->is_private = true;
+    catalog->previous = previous;
+    catalog->has_changes = previous != NULL;
+    catalog->ahead_csn = previous != NULL ? previous->ahead_csn : (struct csn){0};
+    return catalog;
+}
+
+struct catalog *
+catalogs_ahead(struct catalogs *catalogs, struct catalog *previous, struct csn csn)
+{
+    struct catalog *catalog = catalogs_private(catalogs, previous);
+    catalog->ahead_csn = csn;
+    return catalog;
+}
+
+struct csn
+catalog_ahead_csn(const struct catalog *catalog)
+{
+    return catalog->ahead_csn;
+}
+
+struct csn
+catalog_seen_csn(const struct sql_context *cx)
+{
+    return (struct csn){MAX(cx->catalog->ahead_csn.v, txn_snapshot_csn(cx->txn).v)};
+}
+
+bool
+catalog_has_changes(const struct catalog *catalog)
+{
+    return catalog->has_changes;
+}
+
+struct sql_context
+catalog__behind(const struct sql_context *cx)
+{
+    struct catalog *ahead = cx->catalog;
+    if (ahead->behind == NULL) {
+        ahead->behind = catalogs_private(ahead->catalogs, NULL);
+    }
+    struct sql_context behind = *cx;
+    behind.catalog = ahead->behind;
+    return behind;
+}
+
+bool
+catalog__keeps_tables(const struct sql_context *cx)
+{
+    return cx->catalog->ahead_csn.v != 0 && cx->host != NULL && cx->host->is_primary != NULL &&
+           !cx->host->is_primary(cx->host_arg) && !txn_looks_at_newest(cx->txn);
+}
+
+enum status
+catalog_view_rows(struct sql_context *cx, const struct table_def *view,
+                  struct value **values_out, unsigned *row_count_out)
+{
+    if (cx->catalog->ahead_csn.v == 0 || !relation_is_computed_catalog(view)) {
+        return view->view_rows(view, cx, values_out, row_count_out);
+    }
+    struct sql_context behind = catalog__behind(cx);
+    return view->view_rows(view, &behind, values_out, row_count_out);
+}
+
+struct catalog *
+catalogs_with_temporary(struct catalogs *catalogs, struct csn csn)
+{
+    struct catalog *catalog = catalog_new(catalogs);
+    catalog->csn = csn;
+    catalog->shared = catalogs_at(catalogs, csn);
+    return catalog;
+}
+
+struct catalog *
+catalog_ref(struct catalog *catalog)
+{
+    atomic_fetch_add(&catalog->reference_count, 1);
+    return catalog;
+}
+
+void
+catalog_unref(struct catalog *catalog)
+{
+    while (catalog != NULL && atomic_fetch_sub(&catalog->reference_count, 1) == 1) {
+        for (unsigned i = 0; i < CATALOG_BUCKETS; i++) {
+            for (struct cached_table *table = catalog->by_name[i]; table != NULL;) {
+                struct cached_table *next = table->next_by_name;
+                catalog__cached_free(table);
+                table = next;
+            }
+        }
+        struct catalog *previous = catalog->previous;
+        catalog_unref(catalog->shared);
+        catalog_unref(catalog->behind);
+        mutex_deinit(&catalog->mu);
+        memory_free(catalog);
+        catalog = previous;
+    }
+}
+
+bool
+catalog_is_private(const struct catalog *catalog)
+{
+    return catalog->is_private;
+}
+
+bool
+catalog_has_temporary(const struct catalog *catalog)
+{
+    return catalog->shared != NULL;
+}
+
+struct csn
+catalog_csn(const struct catalog *catalog)
+{
+    return catalog->csn;
+}
+
+uint64_t
+catalog_number(const struct catalog *catalog)
+{
+    return catalog->version;
+}
+
+uint64_t
+catalog_version(struct sql_context *cx)
+{
+    return cx->catalog->version;
+}
+
+void
+catalog_touch(struct sql_context *cx)
+{
+    cx->catalog = catalogs_private(cx->catalog->catalogs, cx->catalog);
+}
+
+void
+catalog_release_previous(struct catalog *catalog)
+{
+    if (catalog != NULL && catalog->is_private) {
+        catalog_unref(catalog->previous);
+        catalog->previous = NULL;
+    }
+}
+
+void
+catalog__renew(struct sql_context *cx)
+{
+    struct catalog *before = cx->catalog;
+    catalog_touch(cx);
+    if (cx->temporary != NULL && !cx->temporary->others_changed) {
+        struct catalog *shared =
+            before->shared != NULL || before->is_private ? before->shared : before;
+        cx->catalog->shared = shared == NULL ? NULL : catalog_ref(shared);
+    }
+}
+
+/* The generation that has the definition, or will have it. */
+static struct catalog *
+holder_of(struct catalog *catalog, struct object_id relation_or_schema)
+{
+    bool elsewhere = catalog->shared != NULL && !object_is_temporary(relation_or_schema);
+    return elsewhere ? catalog->shared : catalog;
+}
+
+void
+catalog__cached_free(struct cached_table *table)
+{
+    struct arena arena = table->arena; /* the table lies in it */
+    arena_deinit(&arena);
+}
+
+static unsigned
+bucket_of_name(uint32_t schema, const char *name)
+{
+    return (unsigned)hash64(slice_from_text(name), schema) & (CATALOG_BUCKETS - 1);
+}
+
+static unsigned
+bucket_of_id(uint32_t id)
+{
+    return (unsigned)hash_word(id) & (CATALOG_BUCKETS - 1);
+}
+
+/* Under catalog->mu. */
+static struct cached_table *
+find_cached_name(struct catalog *catalog, uint32_t schema, const char *name)
+{
+    struct cached_table *table = catalog->by_name[bucket_of_name(schema, name)];
+    while (table != NULL &&
+           (table->def.schema != schema || strcmp(table->def.name, name) != 0)) {
+        table = table->next_by_name;
+    }
+    return table;
+}
+
+static struct cached_table *
+find_cached_id(struct catalog *catalog, uint32_t id)
+{
+    struct cached_table *table = catalog->by_id[bucket_of_id(id)];
+    while (table != NULL && table->def.id.v != id) {
+        table = table->next_by_id;
+    }
+    return table;
+}
+
+/* Two sessions may have read the same table: the first one's stays. Takes `table`. */
+static struct cached_table *
+add_cached(struct catalog *catalog, struct cached_table *table)
+{
+    mutex_lock(&catalog->mu);
+    struct cached_table *there = find_cached_id(catalog, table->def.id.v);
+    if (there == NULL) {
+        unsigned by_name = bucket_of_name(table->def.schema, table->def.name);
+        unsigned by_id = bucket_of_id(table->def.id.v);
+        table->next_by_name = catalog->by_name[by_name];
+        catalog->by_name[by_name] = table;
+        table->next_by_id = catalog->by_id[by_id];
+        catalog->by_id[by_id] = table;
+    }
+    mutex_unlock(&catalog->mu);
+    if (there != NULL) {
+        catalog__cached_free(table);
+        return there;
+    }
+    return table;
+}
+
+static enum status
+find_stored(struct sql_context *cx, uint32_t schema, const char *schema_name, const char *name,
+            const struct table_def **table_out)
+{
+    struct catalog *catalog = holder_of(cx->catalog, (struct object_id){schema});
+    mutex_lock(&catalog->mu);
+    struct cached_table *table = find_cached_name(catalog, schema, name);
+    mutex_unlock(&catalog->mu);
+    if (table == NULL) {
+        TRY(catalog__load_by_name(cx, schema, schema_name, name, &table));
+        if (table != NULL) {
+            table = add_cached(catalog, table);
+        }
+    }
+    *table_out = table == NULL ? NULL : &table->def;
+    return STATUS_OK;
+}
+
+static enum status
+find_in_schema(struct sql_context *cx, uint32_t schema, const char *schema_name,
+               const char *name, const struct table_def **table_out)
+{
+    if (schema == SCHEMA_PG_CATALOG || schema == SCHEMA_INFORMATION) {
+        *table_out = catalog__builtin_by_name(cx->catalog->catalogs, schema, name);
+        return STATUS_OK;
+    }
+    return find_stored(cx, schema, schema_name, name, table_out);
+}
+
+enum status
+catalog_find_table_in(struct sql_context *cx, uint32_t schema, const char *name,
+                      const struct table_def **table_out)
+{
+    return find_in_schema(cx, schema, NULL, name, table_out);
+}
+
+enum status
+catalog_find_table(struct sql_context *cx, const char *schema, const char *name,
+                   const struct table_def **table_out)
+{
+    *table_out = NULL;
+    if (schema != NULL) {
+        uint32_t schema_id = 0;
+        TRY(catalog__usable_schema(cx, schema, &schema_id));
+        return schema_id == 0 ? STATUS_OK
+                              : find_in_schema(cx, schema_id, schema, name, table_out);
+    }
+    struct search_path_walk walk;
+    TRY(search_path_first_for(cx, name, &walk));
+    while (walk.schema != 0 && *table_out == NULL) {
+        TRY(find_in_schema(cx, walk.schema, walk.name, name, table_out));
+        if (*table_out != NULL && (*table_out)->id.v == cx->off_path.v) {
+            *table_out = NULL;
+        }
+        TRY(search_path_next(cx, &walk));
+    }
+    return STATUS_OK;
+}
+
+/* v$ views that are not built. */
+static bool
+is_absent_view(const char *name)
+{
+    static const char *const names[] = {"v$memory_leaks", "v$split_brain_detection",
+                                        "v$suspicious_queries", "v$transaction_log"};
+    bool found = false;
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+        found |= strcmp(name, names[i]) == 0;
+    }
+    return found;
+}
+
+static enum status
+report_missing(struct sql_context *cx, const char *schema, const char *name)
+{
+    bool is_system = schema == NULL || strcmp(schema, "pg_catalog") == 0;
+    if (postgres_has(POSTGRES_RELATION, schema, name) || (is_system && is_absent_view(name))) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "system relation \"%s\" is not supported", name);
+    }
+    diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
+              "relation \"%s%s%s\" does not exist", schema != NULL ? schema : "",
+              schema != NULL ? "." : "", name);
+    if (is_system && strcmp(name, "v") == 0) {
+        diag_detail(cx->diag, "A shell turns v$name into v inside double quotes.");
+        diag_hint(cx->diag, "Write v_name or v\\$name, or run "
+                            "\". /etc/profile.d/rustydb.sh\" in that shell first.");
+    } else if (is_system && strncmp(name, "v$", 2) == 0) {
+        diag_hint(cx->diag, "SELECT relname FROM pg_class WHERE relname LIKE 'v$%%' lists "
+                            "the views of the node.");
+    }
+    return STATUS_NOT_FOUND;
+}
+
+enum status
+catalog_get_table(struct sql_context *cx, const char *schema, const char *name,
+                  const struct table_def **table_out)
+{
+    TRY(catalog_find_table(cx, schema, name, table_out));
+    return *table_out != NULL ? STATUS_OK : report_missing(cx, schema, name);
+}
+
+enum status
+catalog_find_table_by_id(struct sql_context *cx, struct object_id id,
+                         const struct table_def **table_out)
+{
+    *table_out = NULL;
+    struct catalog *catalog = holder_of(cx->catalog, id);
+    if (id.v < CATALOG_OBJECT_ID_END) {
+        *table_out = catalog__builtin_by_id(catalog->catalogs, id.v);
+        if (*table_out != NULL) {
+            return STATUS_OK;
+        }
+    } else {
+        mutex_lock(&catalog->mu);
+        struct cached_table *table = find_cached_id(catalog, id.v);
+        mutex_unlock(&catalog->mu);
+        if (table == NULL) {
+            TRY(catalog__load_by_id(cx, id.v, &table));
+            if (table != NULL) {
+                table = add_cached(catalog, table);
+            }
+        }
+        if (table != NULL) {
+            *table_out = &table->def;
+            return STATUS_OK;
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_table_by_id(struct sql_context *cx, struct object_id id,
+                    const struct table_def **table_out)
+{
+    TRY(catalog_find_table_by_id(cx, id, table_out));
+    return *table_out != NULL ? STATUS_OK
+                              : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
+                                          "relation with OID %u does not exist", id.v);
+}

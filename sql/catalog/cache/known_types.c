@@ -1,0 +1,164 @@
+/* known_types.c: the objects of the types of users.
+ *
+ * Types are compared as pointers, also by statements that were planned under different
+ * generations of definitions. So an engine has one object for each form that a type has had,
+ * made when it is first met and kept until the engine ends. Only the labels of an enum change
+ * in place, behind an atomic pointer; older sets of labels are kept for those who still read
+ * them.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include <stdlib.h>
+
+#include "base/thread.h"
+#include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/catalog_internal.h"
+
+struct known_type {
+    struct known_type *next;
+    struct type type, array;
+    _Atomic(const struct enum_labels *) labels;
+};
+
+/* The type or one that was made with it; NULL: none has the oid. */
+static const struct type *
+with_oid(const struct type *type, uint32_t oid)
+{
+    return type == NULL || type->oid == oid ? type
+           : type->array_type->oid == oid   ? type->array_type
+                                            : with_oid(type->multirange, oid);
+}
+
+const struct type *
+catalog_known_type(struct catalogs *catalogs, uint32_t oid)
+{
+    const struct type *type = type_by_oid(oid);
+    if (type != NULL || oid < CATALOG_OBJECT_ID_END) {
+        return type;
+    }
+    mutex_lock(&catalogs->mu);
+    for (unsigned i = 0; i < CATALOG_BUCKETS && type == NULL;
+         i++) { /* an array's oid is a little above its element's */
+        const struct known_type *at = catalogs->types[(oid - i) % CATALOG_BUCKETS];
+        for (; at != NULL && type == NULL; at = at->next) {
+            type = with_oid(&at->type, oid);
+        }
+    }
+    mutex_unlock(&catalogs->mu);
+    return type;
+}
+
+static const char *
+quoted(struct arena *arena, const char *name, const char *end)
+{
+    struct buf text = BUF_EMPTY;
+    catalog_quote_identifier(name, &text);
+    buf_append_text(&text, end);
+    const char *copy = arena_strndup(arena, text.data, text.size);
+    buf_deinit(&text);
+    return copy;
+}
+
+static struct known_type *
+make_known(struct arena *arena, const struct type_description *given)
+{
+    struct known_type *known = arena_new(arena, struct known_type);
+    struct type_field *fields = arena_array(arena, struct type_field, given->field_count + 1);
+    struct type_description of = *given;
+    of.name = arena_strdup(arena, given->name);
+    of.sql_name = quoted(arena, of.name, "");
+    of.array_name = arena_printf(arena, "_%s", of.name);
+    of.array_sql_name = quoted(arena, of.name, "[]");
+    of.labels = &known->labels;
+    of.fields = fields;
+    for (unsigned i = 0; i < of.field_count; i++) {
+        fields[i] = given->fields[i];
+        fields[i].name = arena_strdup(arena, fields[i].name);
+    }
+    (given->fields != NULL ? type_make_composite
+     : of.subtype != NULL  ? type_make_range
+     : of.base != NULL     ? type_make_domain
+                           : type_make_enum)(&of, &known->type, &known->array);
+    if (of.multirange != NULL) {
+        struct type_description multirange = *of.multirange;
+        multirange.subtype = &known->type;
+        known->type.multirange = &make_known(arena, &multirange)->type;
+    }
+    return known;
+}
+
+const struct type *
+catalog__passing_type(struct arena *arena, const struct type_description *of)
+{
+    return &make_known(arena, of)->type;
+}
+
+static bool
+same_labels(const struct enum_labels *a, const struct enum_labels *b)
+{
+    bool same = a != NULL && a->count == b->count;
+    for (unsigned i = 0; same && i < a->count; i++) {
+        same = a->items[i].value == b->items[i].value &&
+               strcmp(a->items[i].name, b->items[i].name) == 0;
+    }
+    return same;
+}
+
+/* Under catalogs->mu. */
+static void
+set_labels(struct arena *arena, struct known_type *known, const struct enum_labels *labels)
+{
+    struct enum_labels *copy = arena_new(arena, struct enum_labels);
+    struct enum_label *items = arena_array(arena, struct enum_label, labels->count + 1);
+    for (unsigned i = 0; i < labels->count; i++) {
+        items[i].value = labels->items[i].value;
+        items[i].name = arena_strdup(arena, labels->items[i].name);
+    }
+    *copy = (struct enum_labels){labels->count, items};
+    atomic_store(&known->labels, copy); /* pairs with type_labels() */
+}
+
+/* The oid alone does not tell: ALTER changes a type, and a rollback frees an oid. */
+static bool
+is_as_described(const struct type *type, const struct type_description *of)
+{
+    bool same = type->oid == of->oid && strcmp(type->name, of->name) == 0 &&
+                type->array_type->oid == of->array_oid && type->base == of->base &&
+                (of->base != NULL || type->field_count == of->field_count);
+    if (same && of->multirange != NULL) {
+        same = type->element_type == of->subtype && type->multirange != NULL &&
+               is_as_described(type->multirange, of->multirange);
+    }
+    for (unsigned i = 0; same && i < of->field_count; i++) {
+        const struct type_field *a = &type->fields[i], *b = &of->fields[i];
+        same = a->type == b->type && a->typmod == b->typmod && a->collation == b->collation &&
+               a->attribute_no == b->attribute_no && strcmp(a->name, b->name) == 0;
+    }
+    return same;
+}
+
+/* What a named snapshot says of a type changes nothing for those who read the present. */
+const struct type *
+catalog__know_type(const struct catalog *catalog, const struct type_description *of,
+                   const struct enum_labels *labels)
+{
+    struct catalogs *catalogs = catalog->catalogs;
+    mutex_lock(&catalogs->mu);
+    struct known_type **first = &catalogs->types[of->oid % CATALOG_BUCKETS], **at = first;
+    while (*at != NULL && !is_as_described(&(*at)->type, of)) {
+        at = &(*at)->next;
+    }
+    struct known_type *known = *at != NULL ? *at : make_known(&catalogs->type_arena, of);
+    const struct enum_labels *before = atomic_load(&known->labels);
+    if (catalog->is_past) {
+        *at = known;
+        labels = before == NULL ? labels : NULL;
+    } else {
+        *at = known->next;
+        known->next = *first; /* catalog_known_type() finds the form that was met last */
+        *first = known;
+    }
+    if (labels != NULL && !same_labels(before, labels)) {
+        set_labels(&catalogs->type_arena, known, labels);
+    }
+    mutex_unlock(&catalogs->mu);
+    return &known->type;
+}

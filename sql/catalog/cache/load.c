@@ -1,0 +1,615 @@
+/* load.c: definitions read from the rows of catalog tables, with the caller's snapshot.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/views/views.h"
+#include "sql/types/array.h"
+#include "storage/txn/snapshot.h"
+
+static const char *
+keep_text(struct arena *arena, const struct value *value)
+{
+    return value->is_null ? NULL : arena_strndup(arena, value->bytes.data, value->bytes.size);
+}
+
+static unsigned
+read_vector(const struct type *type, const struct value *value, int *numbers_out,
+            unsigned capacity)
+{
+    struct array array = array_open(type, value->bytes);
+    struct value number;
+    unsigned count = 0;
+    while (count < capacity && array_next(&array, &number)) {
+        numbers_out[count++] = type == TYPE_OIDVECTOR ? (int)number.u32 : number.i16;
+    }
+    return count;
+}
+
+/* A column that was dropped has no type any more, but its bytes are still there. */
+static const struct type *
+type_of_length(int length)
+{
+    return length == 1                    ? TYPE_BOOL
+           : length == 2                  ? TYPE_INT2
+           : length == 4                  ? TYPE_INT4
+           : length == 8                  ? TYPE_INT8
+           : length == 12 || length == 16 ? TYPE_UUID /* timetz takes 16 in a row */
+                                          : TYPE_TEXT;
+}
+
+static enum status
+load_columns(struct sql_context *cx, struct cached_table *table)
+{
+    struct table_def *def = &table->def;
+    struct value key = value_oid(def->id.v);
+    struct catalog_scan scan;
+    uint32_t *type_oids = arena_array(cx->arena, uint32_t, def->column_count + 1);
+    char *modes = arena_array(cx->arena, char, def->column_count + 1);
+    bool *is_varying = arena_array(cx->arena, bool, def->column_count + 1);
+    TRY(catalog__scan(cx, ATTRIBUTE_INDEX, &key, 1, &scan));
+    bool found = true;
+    enum status status = STATUS_OK;
+    while (status == STATUS_OK && found) {
+        status = catalog__scan_next(cx, &scan, &found);
+        int no = scan.values[COL_PG_ATTRIBUTE_ATTNUM].i16;
+        if (status != STATUS_OK || !found || no < 1 || (unsigned)no > def->column_count) {
+            continue;
+        }
+        struct column_def *column = &def->columns[no - 1];
+        column->name = keep_text(&table->arena, &scan.values[COL_PG_ATTRIBUTE_ATTNAME]);
+        type_oids[no - 1] = scan.values[COL_PG_ATTRIBUTE_ATTTYPID].u32;
+        is_varying[no - 1] = scan.values[COL_PG_ATTRIBUTE_ATTLEN].i16 < 0;
+        modes[no - 1] = (char)scan.values[COL_PG_ATTRIBUTE_ATTSTORAGE].b;
+        column->typmod = scan.values[COL_PG_ATTRIBUTE_ATTTYPMOD].i32;
+        column->collation = scan.values[COL_PG_ATTRIBUTE_ATTCOLLATION].u32;
+        column->attribute_no = (uint16_t)no;
+        column->statistics_target = scan.values[COL_PG_ATTRIBUTE_ATTSTATTARGET].i32;
+        column->not_null = scan.values[COL_PG_ATTRIBUTE_ATTNOTNULL].b != 0;
+        column->identity = (char)scan.values[COL_PG_ATTRIBUTE_ATTIDENTITY].b;
+        column->generated = scan.values[COL_PG_ATTRIBUTE_ATTGENERATED].b != 0;
+        column->has_acl = !scan.values[COL_PG_ATTRIBUTE_ATTACL].is_null;
+        column->dropped = scan.values[COL_PG_ATTRIBUTE_ATTISDROPPED].b != 0;
+        column->missing = catalog__read_missing(&table->arena, scan.values);
+        if (column->dropped) {
+            column->type = type_of_length(scan.values[COL_PG_ATTRIBUTE_ATTLEN].i16);
+        }
+    }
+    catalog__scan_close(&scan);
+    def->storage.column_count = def->column_count;
+    for (unsigned i = 0; status == STATUS_OK && i < def->column_count; i++) {
+        const struct type *type = def->columns[i].type; /* of a dropped column */
+        if (type == NULL) {
+            status = is_varying[i] ? catalog_type_by_oid(cx, type_oids[i], &type)
+                                   : catalog__named_type(cx, type_oids[i], &type);
+        }
+        if (type == NULL) { /* a row type that DROP .. CASCADE took before this column */
+            type = TYPE_BYTEA;
+        }
+        def->columns[i].type = type;
+        if (def->columns[i].collation == type_collation(type)) {
+            def->columns[i].collation = 0;
+        }
+        def->storage.kinds[i] = type->column_kind;
+        def->storage.storage_flags[i] =
+            def->columns[i].dropped ? 0 : catalog__storage_flags(type, modes[i]);
+    }
+    if (status == STATUS_OK) {
+        catalog__encode_missing(&table->arena, def, def->column_count, (struct slice){0},
+                                &def->storage);
+    }
+    return status;
+}
+
+static enum status
+load_defaults(struct sql_context *cx, struct cached_table *table)
+{
+    struct value key = value_oid(table->def.id.v);
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, ATTRDEF_INDEX, &key, 1, &scan));
+    bool found = true;
+    enum status status = STATUS_OK;
+    while (status == STATUS_OK && found) {
+        status = catalog__scan_next(cx, &scan, &found);
+        int no = scan.values[COL_PG_ATTRDEF_ADNUM].i16;
+        if (status == STATUS_OK && found && no >= 1 &&
+            (unsigned)no <= table->def.column_count) {
+            table->def.columns[no - 1].default_sql =
+                keep_text(&table->arena, &scan.values[COL_PG_ATTRDEF_ADBIN]);
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+/* An identity column takes its values from the sequence that it owns with deptype 'i'. Earlier
+ * versions wrote 'a': then it is the newest one. */
+static enum status
+load_identity(struct sql_context *cx, struct cached_table *table, struct column_def *column)
+{
+    struct value keys[] = {value_oid(table->def.id.v), value_i32(column->attribute_no)};
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, DEPEND_REFERENCE_INDEX, keys, 2, &scan));
+    bool found = true;
+    enum status status = STATUS_OK;
+    while (status == STATUS_OK && found) {
+        status = catalog__scan_next(cx, &scan, &found);
+        if (status == STATUS_OK && found &&
+            scan.values[COL_RUSTYDB_DEPEND_CLASSID].u32 == PG_CLASS_OID) {
+            column->default_sql = arena_printf(&table->arena, "nextval('%u'::regclass)",
+                                               scan.values[COL_RUSTYDB_DEPEND_OBJID].u32);
+            column->identity_sequence.v = scan.values[COL_RUSTYDB_DEPEND_OBJID].u32;
+            if (scan.values[COL_RUSTYDB_DEPEND_DEPTYPE].b == 'i') {
+                break;
+            }
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+static enum status
+load_identities(struct sql_context *cx, struct cached_table *table)
+{
+    for (unsigned i = 0; i < table->def.column_count; i++) {
+        if (table->def.columns[i].identity != 0) {
+            TRY(load_identity(cx, table, &table->def.columns[i]));
+        }
+    }
+    return STATUS_OK;
+}
+
+static void
+read_index_row(struct cached_table *table, const struct value *values, struct index_def *index)
+{
+    int keys[INDEX_COLUMNS_MAX], options[INDEX_COLUMNS_MAX] = {0};
+    int classes[INDEX_COLUMNS_MAX] = {0}, collations[INDEX_COLUMNS_MAX] = {0};
+    index->id.v = values[COL_PG_INDEX_INDEXRELID].u32;
+    index->storage.index = index->id;
+    index->storage.table = table->def.id;
+    index->storage.deferrable = values[COL_PG_INDEX_INDIMMEDIATE].b == 0;
+    index->storage.unique =
+        values[COL_PG_INDEX_INDISUNIQUE].b != 0 && !index->storage.deferrable;
+    index->storage.nulls_not_distinct = values[COL_PG_INDEX_INDNULLSNOTDISTINCT].b != 0;
+    index->lacks_partitions =
+        table->def.partitioning != NULL && values[COL_PG_INDEX_INDISVALID].b == 0;
+    index->marks[MARK_CLUSTERED] = values[COL_PG_INDEX_INDISCLUSTERED].b != 0;
+    index->marks[MARK_REPLICA_IDENTITY] = values[COL_PG_INDEX_INDISREPLIDENT].b != 0;
+    index->constraint =
+        values[COL_PG_INDEX_INDISPRIMARY].b != 0 ? CONSTRAINT_PRIMARY : CONSTRAINT_NONE;
+    unsigned all =
+        read_vector(TYPE_INT2VECTOR, &values[COL_PG_INDEX_INDKEY], keys, INDEX_COLUMNS_MAX);
+    unsigned count = MIN(all, (unsigned)values[COL_PG_INDEX_INDNKEYATTS].i16);
+    index->expressions = keep_text(&table->arena, &values[COL_PG_INDEX_INDEXPRS]);
+    index->condition = keep_text(&table->arena, &values[COL_PG_INDEX_INDPRED]);
+    for (unsigned i = count; i < all; i++) {
+        index->includes[index->include_count++] = (uint16_t)(keys[i] - 1);
+    }
+    (void)read_vector(TYPE_INT2VECTOR, &values[COL_PG_INDEX_INDOPTION], options,
+                      INDEX_COLUMNS_MAX);
+    (void)read_vector(TYPE_OIDVECTOR, &values[COL_PG_INDEX_INDCLASS], classes,
+                      INDEX_COLUMNS_MAX);
+    (void)read_vector(TYPE_OIDVECTOR, &values[COL_PG_INDEX_INDCOLLATION], collations,
+                      INDEX_COLUMNS_MAX);
+    for (unsigned i = 0; i < count; i++) {
+        if (keys[i] < 0 || (unsigned)keys[i] > table->def.column_count) {
+            continue;
+        }
+        struct index_column *column = &index->storage.columns[index->storage.column_count++];
+        column->column_no = keys[i] == 0 ? COLUMN_COMPUTED : (uint16_t)(keys[i] - 1);
+        column->kind = keys[i] == 0 ? COLUMN_BYTES : table->def.storage.kinds[keys[i] - 1];
+        index->classes[i] = operator_class_by_oid((uint32_t)classes[i]);
+        index->collations[i] = (uint32_t)collations[i];
+        column->terms =
+            (uint8_t)(index->classes[i] == NULL ? TERMS_NONE : index->classes[i]->terms);
+        column->descending = (options[i] & 1) != 0;
+        column->nulls_first = (options[i] & 2) != 0;
+    }
+}
+
+/* The types of what an index computes are those of its own columns in pg_attribute. */
+static enum status
+load_computed(struct sql_context *cx, struct index_def *index)
+{
+    struct value key = value_oid(index->id.v);
+    struct catalog_scan scan;
+    uint32_t types[INDEX_COLUMNS_MAX] = {0};
+    TRY(catalog__scan(cx, ATTRIBUTE_INDEX, &key, 1, &scan));
+    bool found = true;
+    enum status status = STATUS_OK;
+    while (status == STATUS_OK && found) {
+        status = catalog__scan_next(cx, &scan, &found);
+        int no = scan.values[COL_PG_ATTRIBUTE_ATTNUM].i16;
+        if (status == STATUS_OK && found && no >= 1 && no <= INDEX_COLUMNS_MAX) {
+            types[no - 1] = scan.values[COL_PG_ATTRIBUTE_ATTTYPID].u32;
+        }
+    }
+    catalog__scan_close(&scan);
+    for (unsigned i = 0; status == STATUS_OK && i < index->storage.column_count; i++) {
+        struct index_column *column = &index->storage.columns[i];
+        if (column->column_no == COLUMN_COMPUTED) {
+            status = catalog__named_type(cx, types[i], &index->computed[i]);
+            if (index->computed[i] != NULL && index->classes[i] != NULL) {
+                index->computed[i] =
+                    operator_class_value_type(index->classes[i], index->computed[i]);
+            }
+            column->kind =
+                index->computed[i] == NULL ? COLUMN_BYTES : index->computed[i]->column_kind;
+        }
+    }
+    return status;
+}
+
+static enum status
+load_index_names(struct sql_context *cx, struct cached_table *table)
+{
+    for (unsigned i = 0; i < table->def.index_count; i++) {
+        struct value key = value_oid(table->def.indexes[i].id.v);
+        struct catalog_scan scan;
+        TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
+        bool found = false;
+        enum status status = catalog__scan_next(cx, &scan, &found);
+        if (status == STATUS_OK && found) {
+            table->def.indexes[i].name =
+                keep_text(&table->arena, &scan.values[COL_PG_CLASS_RELNAME]);
+            table->def.indexes[i].storage.tablespace =
+                scan.values[COL_PG_CLASS_RELTABLESPACE].u32;
+        }
+        catalog__scan_close(&scan);
+        TRY(status);
+        if (table->def.indexes[i].expressions != NULL) {
+            TRY(load_computed(cx, &table->def.indexes[i]));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+load_indexes(struct sql_context *cx, struct cached_table *table)
+{
+    struct value key = value_oid(table->def.id.v);
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, INDEX_TABLE_INDEX, &key, 1, &scan));
+    unsigned capacity = 0;
+    bool found = true;
+    enum status status = STATUS_OK;
+    while (status == STATUS_OK && found) {
+        status = catalog__scan_next(cx, &scan, &found);
+        if (status != STATUS_OK || !found) {
+            continue;
+        }
+        if (table->def.index_count == capacity) {
+            struct index_def *more =
+                arena_array(&table->arena, struct index_def, capacity * 2 + 4);
+            if (capacity > 0) {
+                memcpy(more, table->def.indexes, capacity * sizeof(*more));
+            }
+            table->def.indexes = more;
+            capacity = capacity * 2 + 4;
+        }
+        read_index_row(table, scan.values, &table->def.indexes[table->def.index_count++]);
+    }
+    catalog__scan_close(&scan);
+    TRY(status);
+    return load_index_names(cx, table);
+}
+
+/* What SELECT .. FROM a sequence shows: one row, of its state. */
+static void
+describe_sequence(struct cached_table *table)
+{
+    static const struct column_def columns[] = {
+        {.name = "last_value", .type = TYPE_INT8, .typmod = -1, .attribute_no = 1},
+        {.name = "log_cnt", .type = TYPE_INT8, .typmod = -1, .attribute_no = 2},
+        {.name = "is_called", .type = TYPE_BOOL, .typmod = -1, .attribute_no = 3},
+    };
+    struct table_def *def = &table->def;
+    def->column_count = ARRAY_SIZE(columns);
+    def->columns = arena_array(&table->arena, struct column_def, ARRAY_SIZE(columns));
+    memcpy(def->columns, columns, sizeof(columns));
+    def->view_rows = view_sequence;
+}
+
+/* The rest of a relation whose pg_class row was found. Takes `table`. */
+static enum status
+load_rest(struct sql_context *cx, struct cached_table *table, struct cached_table **out)
+{
+    enum status status = STATUS_OK;
+    if (table->def.kind == RELATION_SEQUENCE) {
+        describe_sequence(table);
+    } else if (table->def.column_count > 0) {
+        status = load_columns(cx, table);
+    }
+    if (status == STATUS_OK && table->def.kind != RELATION_SEQUENCE) {
+        status = load_defaults(cx, table);
+    }
+    if (status == STATUS_OK && relation_stores_rows(&table->def)) {
+        status = load_identities(cx, table);
+    }
+    if (status == STATUS_OK && relation_stores_rows(&table->def)) {
+        status = load_indexes(cx, table);
+    }
+    if (status == STATUS_OK && relation_stores_rows(&table->def)) {
+        status = catalog__load_constraints(cx, table);
+    }
+    if (status == STATUS_OK && relation_stores_rows(&table->def)) {
+        status = catalog__load_statistics(cx, table);
+    }
+    if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {
+        status = catalog__load_policies(cx, table);
+    }
+    if (status == STATUS_OK) {
+        status = catalog__load_partitions(cx, table);
+    }
+    if (status == STATUS_OK &&
+        (table->def.kind == RELATION_VIEW || table->def.kind == RELATION_MATERIALIZED)) {
+        status = catalog__load_view(cx, table);
+    }
+    if (status != STATUS_OK) {
+        catalog__cached_free(table);
+        return status;
+    }
+    *out = table;
+    return STATUS_OK;
+}
+
+static struct cached_table *
+table_from_class_row(const struct value *values)
+{
+    struct arena arena;
+    arena_init(&arena);
+    struct cached_table *table = arena_new(&arena, struct cached_table);
+    struct table_def *def = &table->def;
+    def->id.v = values[COL_PG_CLASS_OID].u32;
+    def->name = keep_text(&arena, &values[COL_PG_CLASS_RELNAME]);
+    def->schema = values[COL_PG_CLASS_RELNAMESPACE].u32;
+    def->owner = values[COL_PG_CLASS_RELOWNER].u32;
+    def->storage.tablespace = values[COL_PG_CLASS_RELTABLESPACE].u32;
+    def->row_security = values[COL_PG_CLASS_RELROWSECURITY].b != 0;
+    def->forces_row_security = values[COL_PG_CLASS_RELFORCEROWSECURITY].b != 0;
+    def->kind = catalog__kind_of(values);
+    def->bound = keep_text(&arena, &values[COL_PG_CLASS_RELPARTBOUND]);
+    if (values[COL_PG_CLASS_RELKIND].b == RELKIND_PARTITIONED_TABLE) {
+        def->partitioning = arena_new(&arena, struct partitioning);
+    }
+    def->column_count = (unsigned)MAX(values[COL_PG_CLASS_RELNATTS].i16, 0);
+    if (def->column_count > TUPLE_COLUMNS_MAX) {
+        def->column_count = TUPLE_COLUMNS_MAX;
+    }
+    def->columns = arena_array(&arena, struct column_def, def->column_count);
+    def->is_unpopulated = values[COL_PG_CLASS_RELISPOPULATED].b == 0;
+    def->is_unlogged = values[COL_PG_CLASS_RELPERSISTENCE].b == 'u';
+    def->disabled_keys = values[COL_PG_CLASS_RELDISABLEDKEYS].is_null
+                             ? 0
+                             : values[COL_PG_CLASS_RELDISABLEDKEYS].u32;
+    def->row_count = (double)values[COL_PG_CLASS_RELTUPLES].f32;
+    table->arena = arena;
+    return table;
+}
+
+enum status
+catalog__schema_name(struct sql_context *cx, uint32_t id, struct arena *arena,
+                     const char **name_out)
+{
+    *name_out = id == SCHEMA_PUBLIC ? "public" : id == SCHEMA_PG_CATALOG ? "pg_catalog" : NULL;
+    if (*name_out != NULL) {
+        return STATUS_OK;
+    }
+    struct value key = value_oid(id);
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, NAMESPACE_OID_INDEX, &key, 1, &scan));
+    bool found = false;
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    *name_out = status == STATUS_OK && found
+                    ? keep_text(arena, &scan.values[COL_PG_NAMESPACE_NSPNAME])
+                    : "?";
+    catalog__scan_close(&scan);
+    return status;
+}
+
+/* A built-in relation that this version does not have, but another version of the program. */
+static bool
+is_of_other_version(const struct value *values)
+{
+    return values[COL_PG_CLASS_OID].u32 < CATALOG_OBJECT_ID_END;
+}
+
+static enum status
+load_as_seen(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+             unsigned key_count, struct cached_table **out)
+{
+    *out = NULL;
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, index_id, keys, key_count, &scan));
+    bool found = false;
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    struct cached_table *table = NULL;
+    if (status == STATUS_OK && found && catalog__kind_of(scan.values) != RELATION_INDEX &&
+        !is_of_other_version(scan.values)) {
+        table = table_from_class_row(scan.values);
+    }
+    catalog__scan_close(&scan);
+    if (table == NULL) {
+        return status;
+    }
+    status =
+        catalog__schema_name(cx, table->def.schema, &table->arena, &table->def.schema_name);
+    if (status != STATUS_OK) {
+        catalog__cached_free(table);
+        return status;
+    }
+    return load_rest(cx, table, out);
+}
+
+static bool
+has_columns_of(const struct table_def *old, const struct table_def *newest)
+{
+    bool has = old->column_count == newest->column_count;
+    for (unsigned i = 0; has && i < newest->column_count; i++) {
+        const struct column_def *a = &old->columns[i], *b = &newest->columns[i];
+        has = b->dropped || (a->type == b->type && a->typmod == b->typmod);
+    }
+    return has;
+}
+
+/* The snapshot shows rows that TRUNCATE or a rewrite has replaced since. If they do not fit the
+ * newest columns, the transaction goes on with the new rows, which it does not see. */
+static enum status
+check_old_rows(struct sql_context *cx, const struct table_def *newest)
+{
+    struct sql_context behind = *cx;
+    struct value key = value_oid(newest->id.v);
+    struct cached_table *old;
+    behind.catalog = catalogs_private(cx->catalog->catalogs, NULL);
+    enum status status = load_as_seen(&behind, CLASS_OID_INDEX, &key, 1, &old);
+    catalog_unref(behind.catalog);
+    TRY(status);
+    if (old == NULL || !has_columns_of(&old->def, newest)) {
+        txn_leave_replaced_rows(cx->txn, newest->id);
+    }
+    if (old != NULL) {
+        catalog__cached_free(old);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+load_newest(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+            unsigned key_count, struct cached_table **out)
+{
+    TRY(load_as_seen(cx, index_id, keys, key_count, out));
+    struct cached_table *newest = *out;
+    if (cx->catalog->ahead_csn.v == 0 || newest == NULL ||
+        !relation_stores_rows(&newest->def)) {
+        return STATUS_OK;
+    }
+    const struct snapshot snapshot = txn_snapshot(cx->txn);
+    const bool looks_at_newest = txn_looks_at_newest(cx->txn);
+    enum status status = STATUS_OK;
+    txn_look_again(cx->txn);
+    if (txn_sees_replaced_rows(cx->txn, newest->def.id)) {
+        status = check_old_rows(cx, &newest->def);
+    }
+    if (status != STATUS_OK) {
+        catalog__cached_free(newest);
+        *out = NULL;
+    }
+    if (looks_at_newest) {
+        txn_look_at_newest_again(cx->txn, snapshot);
+    }
+    return status;
+}
+
+static bool
+has_partitions_of(const struct partitioning *old, const struct partitioning *newest)
+{
+    unsigned found = 0;
+    for (unsigned i = 0; old != NULL && found < old->count && i < newest->count; i++) {
+        found += newest->partitions[i].table.v == old->partitions[found].table.v;
+    }
+    return old == NULL || found == old->count;
+}
+
+/* Does each statement that read `old` read the same rows through `newest`? */
+static bool
+is_extended_by(struct sql_context *cx, const struct table_def *old,
+               const struct table_def *newest)
+{
+    bool is = old->schema == newest->schema && strcmp(old->name, newest->name) == 0 &&
+              has_partitions_of(old->partitioning, newest->partitioning) &&
+              (old->column_count == newest->column_count ||
+               (old->column_count < newest->column_count &&
+                !txn_sees_replaced_rows(cx->txn, old->id)));
+    for (unsigned i = 0; is && i < old->column_count; i++) {
+        const struct column_def *a = &old->columns[i], *b = &newest->columns[i];
+        is = a->dropped || (!b->dropped && a->type->oid == b->type->oid &&
+                            a->typmod == b->typmod && strcmp(a->name, b->name) == 0);
+    }
+    return is;
+}
+
+/* The snapshot's definition of a table that has been dropped or reshaped since; else NULL.
+ * Privileges are the newest all the same. The newest policies may not fit the old columns. */
+static enum status
+load_kept(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+          unsigned key_count, struct cached_table **out)
+{
+    struct sql_context behind = catalog__behind(cx);
+    struct cached_table *old, *newest = NULL;
+    *out = NULL;
+    TRY(load_as_seen(&behind, index_id, keys, key_count, &old));
+    if (old == NULL) {
+        return STATUS_OK;
+    }
+    struct value id = value_oid(old->def.id.v);
+    bool keeps = relation_stores_rows(&old->def);
+    enum status status = keeps ? load_as_seen(cx, CLASS_OID_INDEX, &id, 1, &newest) : STATUS_OK;
+    if (newest != NULL) {
+        keeps = !is_extended_by(cx, &old->def, &newest->def);
+        status = keeps && newest->def.row_security ? catalog__report_outdated(cx) : STATUS_OK;
+        old->def.owner = newest->def.owner;
+        catalog__cached_free(newest);
+    }
+    if (keeps && status == STATUS_OK) {
+        *out = old;
+    } else {
+        catalog__cached_free(old);
+    }
+    return status;
+}
+
+/* A table that was rewritten since the snapshot would be empty. A read-only transaction, such
+ * as that of pg_dump, keeps its rows instead. */
+static enum status
+load_for_reader(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+                unsigned key_count, struct cached_table **out)
+{
+    struct cached_table *newest;
+    *out = NULL;
+    TRY(load_as_seen(cx, index_id, keys, key_count, &newest));
+    if (newest == NULL) {
+        return STATUS_OK;
+    }
+    struct value id = value_oid(newest->def.id.v);
+    bool is_rewritten =
+        relation_stores_rows(&newest->def) && txn_sees_replaced_rows(cx->txn, newest->def.id);
+    catalog__cached_free(newest);
+    TRY(is_rewritten ? load_kept(cx, CLASS_OID_INDEX, &id, 1, out) : STATUS_OK);
+    return *out != NULL ? STATUS_OK : load_newest(cx, index_id, keys, key_count, out);
+}
+
+static enum status
+load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+            unsigned key_count, struct cached_table **out)
+{
+    if (!catalog__keeps_tables(cx)) {
+        bool only_reads = cx->catalog->ahead_csn.v != 0 && txn_read_only(cx->txn) &&
+                          !catalog_has_changes(cx->catalog) && !txn_looks_at_newest(cx->txn);
+        return (only_reads ? load_for_reader : load_newest)(cx, index_id, keys, key_count, out);
+    }
+    TRY(load_kept(cx, index_id, keys, key_count, out));
+    if (*out == NULL &&
+        index_id == CLASS_NAME_INDEX) { /* the name may be new, and the table old */
+        TRY(load_as_seen(cx, index_id, keys, key_count, out));
+        if (*out != NULL) {
+            struct value id = value_oid((*out)->def.id.v);
+            catalog__cached_free(*out);
+            return load_by_key(cx, CLASS_OID_INDEX, &id, 1, out);
+        }
+    }
+    return *out != NULL ? STATUS_OK : load_newest(cx, index_id, keys, key_count, out);
+}
+
+enum status
+catalog__load_by_name(struct sql_context *cx, uint32_t schema, const char *schema_name,
+                      const char *name, struct cached_table **out)
+{
+    UNUSED(schema_name);
+    struct value keys[] = {value_text(name), value_oid(schema)};
+    return load_by_key(cx, CLASS_NAME_INDEX, keys, 2, out);
+}
+
+enum status
+catalog__load_by_id(struct sql_context *cx, uint32_t id, struct cached_table **out)
+{
+    struct value key = value_oid(id);
+    return load_by_key(cx, CLASS_OID_INDEX, &key, 1, out);
+}

@@ -1,0 +1,270 @@
+/* names.c: look-ups by name beside tables: schemas, indexes, roles, databases; and
+ * lists.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/catalog_internal.h"
+
+#include <stdlib.h>
+
+/* The first column (an oid) of the row that the key finds, 0: none. */
+static enum status
+find_oid(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+         unsigned key_count, uint32_t *oid_out)
+{
+    *oid_out = 0;
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, index_id, keys, key_count, &scan));
+    bool found = false;
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    if (status == STATUS_OK && found) {
+        *oid_out = scan.values[0].u32;
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+/* Nearly every statement asks for it: a generation of the catalog looks it up once. */
+static enum status
+find_public(struct sql_context *cx, uint32_t *id_out)
+{
+    *id_out = atomic_load(&cx->catalog->public_schema);
+    if (*id_out == 0) {
+        struct value key = value_text("public");
+        TRY(find_oid(cx, NAMESPACE_NAME_INDEX, &key, 1, id_out));
+        atomic_store(&cx->catalog->public_schema, *id_out);
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_schema_id(struct sql_context *cx, const char *name, uint32_t *id_out)
+{
+    if (strcmp(name, "public") == 0) {
+        return find_public(cx, id_out);
+    }
+    if (strcmp(name, "pg_catalog") == 0) {
+        *id_out = SCHEMA_PG_CATALOG;
+        return STATUS_OK;
+    }
+    if (strcmp(name, "information_schema") == 0) {
+        *id_out = SCHEMA_INFORMATION;
+        return STATUS_OK;
+    }
+    if (strcmp(name, "pg_temp") == 0 && cx->temporary != NULL) {
+        *id_out = temporary_schema(cx);
+        return STATUS_OK;
+    }
+    struct value key = value_text(name); /* of the one database that has tables */
+    return find_oid(cx, NAMESPACE_NAME_INDEX, &key, 1, id_out);
+}
+
+enum status
+catalog__usable_schema(struct sql_context *cx, const char *name, uint32_t *id_out)
+{
+    TRY(catalog_schema_id(cx, name, id_out));
+    return *id_out == 0 || cx->acting.exempt[0] != 0
+               ? STATUS_OK
+               : access_require(cx, ACL_SCHEMA, *id_out, RIGHT_USAGE);
+}
+
+enum status
+catalog_role_id(struct sql_context *cx, const char *name, uint32_t *id_out)
+{
+    struct value key = value_text(name);
+    return find_oid(cx, AUTHID_NAME_INDEX, &key, 1, id_out);
+}
+
+/* A session in a template sees the tables of `postgres`, so it needs CONNECT on both. */
+static enum status
+check_connect(struct sql_context *cx, uint32_t role, const char *database)
+{
+    struct object_ref named = {.kind = ACL_DATABASE},
+                      shared = {ACL_DATABASE, DATABASE_POSTGRES_OID, 0};
+    uint32_t on_named, on_shared;
+    TRY(securable_find(cx, ACL_DATABASE, database, &named.id));
+    TRY(access_rights(cx, role, named, &on_named));
+    TRY(access_rights(cx, role, shared, &on_shared));
+    if ((on_named & on_shared & RIGHT_CONNECT) != 0) {
+        return STATUS_OK;
+    }
+    access_deny(cx, "permission denied for database \"%s\"", database);
+    diag_detail(cx->diag, "User does not have CONNECT privilege.");
+    return STATUS_INVALID;
+}
+
+enum status
+catalog_check_login(struct sql_context *cx, const char *name, const char *database,
+                    struct role *role_out)
+{
+    struct role role;
+    TRY(catalog_role_by_name(cx, name, &role));
+    if (!role.flags[ROLE_LOGIN]) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND,
+                         SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                         role.id == 0 ? "role \"%s\" does not exist"
+                                      : "role \"%s\" is not permitted to log in",
+                         name);
+    }
+    *role_out = role;
+    struct database_access access;
+    TRY(catalog_database_access(cx, database, &access));
+    if (!access.exists) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_CATALOG_NAME,
+                         "database \"%s\" does not exist", database);
+    }
+    if (!access.allows_connections) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                         "database \"%s\" is not currently accepting connections", database);
+    }
+    return check_connect(cx, role.id, database);
+}
+
+enum status
+catalog_name_taken(struct sql_context *cx, uint32_t schema, const char *name, bool *taken_out)
+{
+    uint32_t id;
+    struct value keys[] = {value_text(name), value_oid(schema)};
+    TRY(find_oid(cx, CLASS_NAME_INDEX, keys, 2, &id));
+    *taken_out = id != 0;
+    return STATUS_OK;
+}
+
+/* The row of pg_class; without a schema, the first one along the search path. 0: none. */
+static enum status
+find_class(struct sql_context *cx, const char *schema, const char *name, uint32_t *oid_out)
+{
+    struct value keys[] = {value_text(name), value_oid(0)};
+    *oid_out = 0;
+    if (schema != NULL) {
+        TRY(catalog__usable_schema(cx, schema, &keys[1].u32));
+        return find_oid(cx, CLASS_NAME_INDEX, keys, 2, oid_out);
+    }
+    struct search_path_walk walk;
+    TRY(search_path_first_for(cx, name, &walk));
+    while (walk.schema != 0 && *oid_out == 0) {
+        keys[1].u32 = walk.schema;
+        TRY(find_oid(cx, CLASS_NAME_INDEX, keys, 2, oid_out));
+        TRY(search_path_next(cx, &walk));
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_find_index(struct sql_context *cx, const char *schema, const char *name,
+                   const struct table_def **table_out, const struct index_def **index_out)
+{
+    *table_out = NULL;
+    *index_out = NULL;
+    uint32_t index_id, table_id = 0;
+    TRY(find_class(cx, schema, name, &index_id));
+    if (index_id == 0) {
+        return STATUS_OK;
+    }
+    struct value key = value_oid(index_id);
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, INDEX_ID_INDEX, &key, 1, &scan));
+    bool found = false;
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    if (status == STATUS_OK && found) {
+        table_id = scan.values[COL_PG_INDEX_INDRELID].u32;
+    }
+    catalog__scan_close(&scan);
+    TRY(status);
+    if (table_id == 0) {
+        return STATUS_OK;
+    }
+    const struct table_def *table;
+    TRY(catalog_table_by_id(cx, (struct object_id){table_id}, &table));
+    for (unsigned i = 0; i < table->index_count; i++) {
+        if (table->indexes[i].id.v == index_id) {
+            *table_out = table;
+            *index_out = &table->indexes[i];
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_relation_name(struct sql_context *cx, uint32_t id, const char **schema_out,
+                      const char **name_out)
+{
+    *schema_out = NULL;
+    *name_out = NULL;
+    const struct table_def *builtin =
+        id < CATALOG_OBJECT_ID_END ? catalog__builtin_by_id(cx->catalog->catalogs, id) : NULL;
+    if (builtin != NULL) {
+        *schema_out = builtin->schema_name;
+        *name_out = builtin->name;
+        return STATUS_OK;
+    }
+    struct value key = value_oid(id);
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
+    bool found = false;
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    uint32_t schema = 0;
+    if (status == STATUS_OK && found) {
+        schema = scan.values[COL_PG_CLASS_RELNAMESPACE].u32;
+        *name_out = arena_strndup(cx->arena, scan.values[COL_PG_CLASS_RELNAME].bytes.data,
+                                  scan.values[COL_PG_CLASS_RELNAME].bytes.size);
+    }
+    catalog__scan_close(&scan);
+    if (status != STATUS_OK || schema == 0) {
+        return status;
+    }
+    key = value_oid(schema);
+    TRY(catalog__scan(cx, NAMESPACE_OID_INDEX, &key, 1, &scan));
+    status = catalog__scan_next(cx, &scan, &found);
+    if (status == STATUS_OK && found) {
+        *schema_out = arena_strndup(cx->arena, scan.values[COL_PG_NAMESPACE_NSPNAME].bytes.data,
+                                    scan.values[COL_PG_NAMESPACE_NSPNAME].bytes.size);
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog_each_builtin(struct sql_context *cx, catalog_each_fn each, void *arg)
+{
+    const struct catalogs *catalogs = cx->catalog->catalogs;
+    for (unsigned i = 0; i < catalogs->builtin_count; i++) {
+        TRY(each(arg, cx, &catalogs->builtins[i]));
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_each_table(struct sql_context *cx, catalog_each_fn each, void *arg)
+{
+    /* Ids first: reading a definition would scan the same pages again under the scan's pins. */
+    struct catalog_scan scan;
+    TRY(catalog__scan_all(cx, PG_CLASS_OID, &scan));
+    struct buf ids = BUF_EMPTY;
+    bool found = true;
+    enum status status = STATUS_OK;
+    while (status == STATUS_OK && found) {
+        status = catalog__scan_next(cx, &scan, &found);
+        if (status == STATUS_OK && found && catalog__kind_of(scan.values) != RELATION_INDEX &&
+            scan.values[COL_PG_CLASS_OID].u32 >= CATALOG_OBJECT_ID_END) {
+            buf_append(&ids, &scan.values[COL_PG_CLASS_OID].u32, sizeof(uint32_t));
+        }
+    }
+    catalog__scan_close(&scan);
+    if (ids.size > 0) { /* the oldest first, wherever its row lies */
+        qsort(ids.data, ids.size / sizeof(uint32_t), sizeof(uint32_t), catalog__compare_ids);
+    }
+    for (size_t at = 0; status == STATUS_OK && at < ids.size; at += sizeof(uint32_t)) {
+        uint32_t id;
+        memcpy(&id, ids.data + at, sizeof(id));
+        const struct table_def *table;
+        status = catalog_table_by_id(cx, (struct object_id){id}, &table);
+        if (status == STATUS_OK) {
+            status = each(arg, cx, table);
+        } else if (strcmp(cx->diag->sqlstate, SQLSTATE_UNDEFINED_TABLE) == 0) {
+            diag_clear(cx->diag); /* dropped while `each` waited for a lock */
+            status = STATUS_OK;
+        }
+    }
+    buf_deinit(&ids);
+    return status;
+}

@@ -1,0 +1,611 @@
+/* references.c: see references.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/conflicts/outdated.h"
+#include "sql/types/array.h"
+#include "storage/txn/snapshot.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+struct object_kind {
+    const char *name, *sqlstate;
+    uint32_t index; /* finds the object's own row by its id */
+};
+static const struct object_kind schema_kind = {"schema", SQLSTATE_INVALID_SCHEMA_NAME,
+                                               NAMESPACE_OID_INDEX};
+static const struct object_kind type_kind = {"type", SQLSTATE_UNDEFINED_OBJECT, TYPE_OID_INDEX};
+static const struct object_kind relation_kind = {"relation", SQLSTATE_UNDEFINED_TABLE,
+                                                 CLASS_OID_INDEX};
+static const struct object_kind function_kind = {"function", SQLSTATE_UNDEFINED_FUNCTION,
+                                                 FUNCTION_OID_INDEX};
+static const struct object_kind tablespace_kind = {"tablespace", SQLSTATE_UNDEFINED_OBJECT,
+                                                   TABLESPACE_OID_INDEX};
+static const struct object_kind constraint_kind = {"constraint", SQLSTATE_UNDEFINED_OBJECT,
+                                                   CONSTRAINT_ID_INDEX};
+static const struct object_kind policy_kind = {"policy", SQLSTATE_UNDEFINED_OBJECT,
+                                               POLICY_OID_INDEX};
+
+/* The columns of catalog tables that name an object which another transaction may drop. */
+static const struct reference_column {
+    uint32_t table;
+    unsigned no;
+    const struct object_kind *kind;
+} columns[] = {
+    {DEFAULT_ACL_OID, COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE, &schema_kind},
+    {INHERIT_OID, COL_RUSTYDB_INHERIT_INHPARENT, &relation_kind},
+    {PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTTYPID, &type_kind},
+    {PG_CLASS_OID, COL_PG_CLASS_RELNAMESPACE, &schema_kind},
+    {PG_CLASS_OID, COL_PG_CLASS_RELTABLESPACE, &tablespace_kind},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONTYPID, &type_kind},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONFRELID, &relation_kind},
+    {PG_DEPEND_OID, COL_RUSTYDB_DEPEND_REFOBJID, &relation_kind},
+    {PG_ENUM_OID, COL_PG_ENUM_ENUMTYPID, &type_kind},
+    {PG_INDEX_OID, COL_PG_INDEX_INDRELID, &relation_kind},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PRONAMESPACE, &schema_kind},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PRORETTYPE, &type_kind},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_AGGTRANSFN, &function_kind},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_AGGFINALFN, &function_kind},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_OPRCODE, &function_kind},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_AGGTRANSTYPE, &type_kind},
+    {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPBASETYPE, &type_kind},
+    {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPNAMESPACE, &schema_kind},
+    {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPSUBTYPE, &type_kind},
+};
+
+/* The catalog tables that name functions and types in stored texts, lists or ACL rows. */
+static const uint32_t mentioning_tables[] = {
+    PG_ATTRDEF_OID,       PG_CONSTRAINT_OID,  PG_INDEX_OID,
+    PG_REWRITE_OID,       RUSTYDB_POLICY_OID, PARTITION_KEY_OID,
+    RUSTYDB_FUNCTION_OID, RUSTYDB_TYPE_OID,   RUSTYDB_ACL_OID};
+
+struct reference {
+    uint32_t object; /* 0: none, or one that no other session can drop */
+    uint32_t attribute_no;
+    bool is_type;
+};
+
+uint32_t
+catalog__type_owner_id(struct sql_context *cx, uint32_t oid)
+{
+    const struct type *type =
+        oid < CATALOG_OBJECT_ID_END ? NULL : catalog_known_type(cx->catalog->catalogs, oid);
+    return type != NULL ? type_owner(type_named(type))->oid : oid;
+}
+
+static struct reference
+reference_to(struct sql_context *cx, uint32_t object, bool is_type)
+{
+    struct reference reference = {.object = object, .is_type = is_type};
+    if (reference.object < CATALOG_OBJECT_ID_END ||
+        object_is_temporary((struct object_id){reference.object})) {
+        return (struct reference){0};
+    }
+    reference.object = is_type ? catalog__type_owner_id(cx, object) : object;
+    return reference;
+}
+
+static struct reference
+reference_of(struct sql_context *cx, const struct reference_column *column,
+             const struct value *values)
+{
+    struct reference reference =
+        reference_to(cx, values[column->no].u32, column->kind == &type_kind);
+    if (reference.object != 0 && column->table == PG_DEPEND_OID) {
+        reference.attribute_no = (uint32_t)values[COL_RUSTYDB_DEPEND_REFOBJSUBID].i32;
+    }
+    return reference;
+}
+
+/* ---- holding ---- */
+
+/* The id of an object as `snapshot` sees it, or by ATTRIBUTE_INDEX the type of a column; 0: it
+ * is not there. */
+static enum status
+read_oid(struct sql_context *cx, struct snapshot snapshot, uint32_t index, struct reference key,
+         uint32_t *oid_out)
+{
+    struct snapshot own = txn_snapshot(cx->txn);
+    const struct value keys[] = {value_oid(key.object), value_i16((int)key.attribute_no)};
+    bool of_column = index == ATTRIBUTE_INDEX, found = false;
+    struct catalog_scan scan;
+    txn_look_through(cx->txn, snapshot);
+    enum status status = catalog__scan(cx, index, keys, of_column ? 2 : 1, &scan);
+    if (status == STATUS_OK) {
+        status = catalog__scan_next(cx, &scan, &found);
+        catalog__scan_close(&scan);
+    }
+    txn_look_through(cx->txn, own);
+    *oid_out = found ? scan.values[of_column ? COL_PG_ATTRIBUTE_ATTTYPID : 0].u32 : 0;
+    return status;
+}
+
+static enum status
+hold(struct sql_context *cx, const struct object_kind *kind, struct reference reference)
+{
+    TRY(table_lock(cx->txn, (struct object_id){reference.object}, TABLE_LOCK_ACCESS_SHARE,
+                   LOCK_WAIT, cx->diag));
+    struct snapshot newest = txn_newest_snapshot(cx->txn);
+    uint32_t now, seen;
+    TRY(read_oid(cx, newest, kind->index, reference, &now));
+    if (now == 0 && kind == &type_kind) { /* the row type of a relation has its id */
+        TRY(read_oid(cx, newest, CLASS_OID_INDEX, reference, &now));
+    }
+    if (now == 0) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, kind->sqlstate,
+                         "%s %u was concurrently dropped", kind->name, reference.object);
+    }
+    TRY(catalog_refuse_outdated(cx, reference.object));
+    if (reference.attribute_no == 0) {
+        return STATUS_OK;
+    }
+    TRY(read_oid(cx, newest, ATTRIBUTE_INDEX, reference, &now));
+    TRY(read_oid(cx, (struct snapshot){catalog_seen_csn(cx), newest.command}, ATTRIBUTE_INDEX,
+                 reference, &seen));
+    return now == seen ? STATUS_OK : catalog__report_outdated(cx);
+}
+
+static bool
+takes_type_name(uint32_t table, const struct value *values)
+{
+    return table == RUSTYDB_TYPE_OID ||
+           (table == PG_CLASS_OID && catalog__kind_of(values) != RELATION_INDEX &&
+            values[COL_PG_CLASS_RELKIND].b != RELATION_SEQUENCE);
+}
+
+/* Row types and other types share their names, but lie in two catalog tables, which no unique
+ * index spans. A new name is looked for in the newest rows of the other table. */
+static enum status
+check_type_name(struct sql_context *cx, bool of_relation, const struct value *values,
+                const struct value *before)
+{
+    int name = of_relation ? (int)COL_PG_CLASS_RELNAME : (int)COL_RUSTYDB_TYPE_TYPNAME;
+    int schema =
+        of_relation ? (int)COL_PG_CLASS_RELNAMESPACE : (int)COL_RUSTYDB_TYPE_TYPNAMESPACE;
+    if (values[0].u32 < CATALOG_OBJECT_ID_END ||
+        (before != NULL && before[schema].u32 == values[schema].u32 &&
+         slice_equal(before[name].bytes, values[name].bytes))) {
+        return STATUS_OK;
+    }
+    const struct value keys[] = {values[name], values[schema]};
+    struct snapshot own = txn_snapshot(cx->txn);
+    struct catalog_scan scan;
+    bool found = false;
+    txn_look_through(cx->txn, txn_newest_snapshot(cx->txn));
+    enum status status =
+        catalog__scan(cx, of_relation ? TYPE_NAME_INDEX : CLASS_NAME_INDEX, keys, 2, &scan);
+    if (status == STATUS_OK) {
+        status = catalog__scan_next(cx, &scan, &found);
+        found = status == STATUS_OK && found && takes_type_name(scan.table->id.v, scan.values);
+        catalog__scan_close(&scan);
+    }
+    txn_look_through(cx->txn, own);
+    return !found ? status
+                  : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                              "type \"%.*s\" already exists", (int)keys[0].bytes.size,
+                              (const char *)keys[0].bytes.data);
+}
+
+enum status
+references_hold(struct sql_context *cx, uint32_t table, const struct value *values,
+                const struct value *before)
+{
+    for (const struct reference_column *column = columns;
+         column < columns + ARRAY_SIZE(columns); column++) {
+        if (column->table != table ||
+            (before != NULL && before[column->no].u32 == values[column->no].u32)) {
+            continue;
+        }
+        struct reference reference = reference_of(cx, column, values);
+        if (reference.object == 0) {
+            continue;
+        }
+        TRY(hold(cx, column->kind, reference));
+        if (temporary_used(cx)) {
+            cx->temporary->may_refer = true;
+        }
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(mentioning_tables); i++) {
+        if (mentioning_tables[i] == table && temporary_used(cx)) {
+            cx->temporary->may_refer = true;
+        }
+    }
+    return takes_type_name(table, values)
+               ? check_type_name(cx, table == PG_CLASS_OID, values, before)
+               : STATUS_OK;
+}
+
+enum status
+references_hold_type(struct sql_context *cx, const struct type *type, unsigned attribute_no)
+{
+    struct reference reference = {.object = type_owner(type_named(type))->oid,
+                                  .attribute_no = attribute_no};
+    return reference.object < CATALOG_OBJECT_ID_END ? STATUS_OK
+                                                    : hold(cx, &type_kind, reference);
+}
+
+enum status
+references_hold_function(struct sql_context *cx, uint32_t oid)
+{
+    return hold(cx, &function_kind, (struct reference){.object = oid});
+}
+
+enum status
+references_hold_securable(struct sql_context *cx, struct object_ref ref)
+{
+    const struct object_kind *kind = ref.kind == ACL_FUNCTION     ? &function_kind
+                                     : ref.kind == ACL_TYPE       ? &type_kind
+                                     : ref.kind == ACL_TABLESPACE ? &tablespace_kind
+                                     : ref.kind == ACL_COLUMN     ? &relation_kind
+                                                                  : NULL;
+    return kind == NULL || ref.id < CATALOG_OBJECT_ID_END ||
+                   object_is_temporary((struct object_id){ref.id})
+               ? STATUS_OK
+               : hold(cx, kind, (struct reference){.object = ref.id});
+}
+
+enum status
+references_hold_commented(struct sql_context *cx, uint32_t class_id, uint32_t object)
+{
+    const struct object_kind *kind = class_id == COMMENT_ON_TYPE         ? &type_kind
+                                     : class_id == COMMENT_ON_SCHEMA     ? &schema_kind
+                                     : class_id == COMMENT_ON_RELATION   ? &relation_kind
+                                     : class_id == COMMENT_ON_CONSTRAINT ? &constraint_kind
+                                     : class_id == COMMENT_ON_POLICY     ? &policy_kind
+                                                                         : NULL;
+    struct reference reference = reference_to(cx, object, kind == &type_kind);
+    return kind == NULL || reference.object == 0 ? STATUS_OK : hold(cx, kind, reference);
+}
+
+static bool
+sees_newest_catalog(struct sql_context *cx)
+{
+    return store_catalog_csn(cx->store) <= catalog_seen_csn(cx).v;
+}
+
+/* ---- all references ---- */
+
+/* Appends a struct reference for each one that the session's temporary objects make (`object`
+ * 0), or the id of each row that names `object`. */
+static enum status
+collect(struct sql_context *cx, uint32_t object, struct buf *out)
+{
+    enum status status = STATUS_OK;
+    for (size_t i = 0; status == STATUS_OK && i < ARRAY_SIZE(columns); i++) {
+        struct catalog_scan scan;
+        bool found;
+        TRY(catalog__scan_all(cx, columns[i].table, &scan));
+        scan.in_copy = object == 0;
+        while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+            struct reference reference = reference_of(cx, &columns[i], scan.values);
+            if (reference.object != 0 && object == 0) {
+                buf_append(out, &reference, sizeof(reference));
+            } else if (reference.object != 0 && reference.object == object) {
+                buf_u64(out, scan.row.v);
+            }
+        }
+        catalog__scan_close(&scan);
+    }
+    return status;
+}
+
+/* Does a stored text or a list of types contain the id? */
+static bool
+mentions(const struct type *type, const struct value *value, uint32_t id)
+{
+    if (type == TYPE_TEXT) {
+        char quoted[16]; /* how STORED_TYPE_FORMAT and STORED_FUNCTION_FORMAT end */
+        size_t size = (size_t)snprintf(quoted, sizeof(quoted), ".\"%u\"", id);
+        return value->bytes.size >= size &&
+               memmem(value->bytes.data, value->bytes.size, quoted, size) != NULL;
+    }
+    bool found = false;
+    struct array list = type == TYPE_TEXT_ARRAY || type == TYPE_OID->array_type
+                            ? array_open(type, value->bytes)
+                            : (struct array){0};
+    for (struct value one; !found && array_next(&list, &one);) {
+        found = !one.is_null &&
+                (type == TYPE_TEXT_ARRAY ? mentions(TYPE_TEXT, &one, id) : one.u32 == id);
+    }
+    return found;
+}
+
+static bool
+row_mentions(const struct catalog_scan *scan, uint32_t id)
+{
+    if (scan->table->id.v == RUSTYDB_ACL_OID) {
+        return scan->values[COL_RUSTYDB_ACL_OBJOID].u32 == id;
+    }
+    bool found = false;
+    for (unsigned i = 0; !found && i < scan->table->column_count; i++) {
+        found = !scan->values[i].is_null &&
+                mentions(scan->table->columns[i].type, &scan->values[i], id);
+    }
+    return found;
+}
+
+/* Appends the id of each row that names a function or type in another way than by one of
+ * `columns`. A type may be named by its array type or its multirange type. */
+static enum status
+collect_mentions(struct sql_context *cx, uint32_t object, struct buf *out)
+{
+    const struct type *type = catalog_known_type(cx->catalog->catalogs, object);
+    const struct type *multirange =
+        type != NULL && type->base == NULL ? type->multirange : NULL;
+    const uint32_t ids[] = {object,
+                            type != NULL ? type->array_type->oid : object | ROW_ARRAY_OID_BIT,
+                            multirange != NULL ? multirange->oid : 0,
+                            multirange != NULL ? multirange->array_type->oid : 0};
+    enum status status = STATUS_OK;
+    for (size_t i = 0; status == STATUS_OK && i < ARRAY_SIZE(mentioning_tables); i++) {
+        struct catalog_scan scan;
+        bool found;
+        TRY(catalog__has_table(cx, mentioning_tables[i], &found));
+        if (!found) {
+            continue;
+        }
+        TRY(catalog__scan_all(cx, mentioning_tables[i], &scan));
+        while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+            for (size_t k = 0; k < ARRAY_SIZE(ids) && ids[k] != 0; k++) {
+                if (row_mentions(&scan, ids[k])) {
+                    buf_u64(out, scan.row.v);
+                }
+            }
+        }
+        catalog__scan_close(&scan);
+    }
+    return status;
+}
+
+/* A sum over the rows that name the object, whatever their order. */
+static enum status
+digest_users(struct sql_context *cx, struct snapshot snapshot, uint32_t object,
+             uint64_t *digest_out)
+{
+    struct snapshot own = txn_snapshot(cx->txn);
+    struct buf rows = BUF_EMPTY;
+    txn_look_through(cx->txn, snapshot);
+    enum status status = collect(cx, object, &rows);
+    status = status == STATUS_OK ? collect_mentions(cx, object, &rows) : status;
+    txn_look_through(cx->txn, own);
+    *digest_out = rows.size;
+    for (size_t at = 0; at < rows.size; at += sizeof(uint64_t)) {
+        *digest_out += hash_word(get_u64(rows.data + at));
+    }
+    buf_deinit(&rows);
+    return status;
+}
+
+enum status
+references_check_seen(struct sql_context *cx, struct object_id object)
+{
+    struct snapshot newest = txn_newest_snapshot(cx->txn),
+                    own = {catalog_seen_csn(cx), newest.command};
+    uint64_t seen, now;
+    if (sees_newest_catalog(cx) || object_is_temporary(object)) {
+        return STATUS_OK;
+    }
+    TRY(digest_users(cx, own, object.v, &seen));
+    TRY(digest_users(cx, newest, object.v, &now));
+    return seen == now ? STATUS_OK : catalog__report_outdated(cx);
+}
+
+enum status
+references_check_uncommented(struct sql_context *cx, uint32_t object)
+{
+    uint32_t found = 0;
+    TRY(sees_newest_catalog(cx) ? STATUS_OK
+                                : read_oid(cx, txn_newest_snapshot(cx->txn), COMMENT_INDEX,
+                                           (struct reference){.object = object}, &found));
+    return found == 0 ? STATUS_OK : catalog__report_outdated(cx);
+}
+
+/* ---- temporary objects ---- */
+
+/* Appends a struct reference for each function, type and relation that a stored text names. */
+static void
+collect_of_text(struct sql_context *cx, struct slice stored, struct buf *out)
+{
+    const char *at = arena_strndup(cx->arena, stored.data, stored.size);
+    while ((at = strstr(at, "\"$")) != NULL) {
+        bool is_function = at[2] == 'f';
+        at += 2 + is_function;
+        if (strncmp(at, "\".\"", 3) != 0) {
+            continue;
+        }
+        char *end;
+        struct reference one =
+            reference_to(cx, (uint32_t)strtoul(at + 3, &end, 10), !is_function);
+        one.attribute_no = strncmp(end, "\").\"$", 5) == 0 /* STORED_FIELD_FORMAT */
+                               ? (uint32_t)strtoul(end + 5, NULL, 10)
+                               : 0;
+        one.is_type = false; /* a text keeps no rows of the type */
+        if (one.object != 0) {
+            buf_append(out, &one, sizeof(one));
+        }
+    }
+}
+
+/* The same for all stored texts of the session's temporary objects in one catalog table. */
+static enum status
+collect_of_texts(struct sql_context *cx, uint32_t table, struct buf *out)
+{
+    struct catalog_scan scan;
+    bool found;
+    enum status status;
+    TRY(catalog__has_table(cx, table, &found));
+    if (!found) {
+        return STATUS_OK;
+    }
+    TRY(catalog__scan_all(cx, table, &scan));
+    scan.in_copy = true;
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        for (unsigned i = 0; i < scan.table->column_count; i++) {
+            if (scan.table->columns[i].type == TYPE_TEXT && !scan.values[i].is_null) {
+                collect_of_text(cx, scan.values[i].bytes, out);
+            }
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+/* Takes `references`. A session is in the list while it has some. */
+static void
+replace_published(struct catalogs *catalogs, struct temporary *temporary, struct buf references)
+{
+    mutex_lock(&catalogs->mu);
+    struct buf before = temporary->references;
+    if (before.size > 0) {
+        list_remove(&temporary->link);
+    }
+    temporary->references = references;
+    if (references.size > 0) {
+        list_init(&temporary->link);
+        list_push_back(&catalogs->referring, &temporary->link);
+    }
+    mutex_unlock(&catalogs->mu);
+    buf_deinit(&before);
+    temporary->may_refer = references.size > 0;
+}
+
+enum status
+references_publish(struct sql_context *cx)
+{
+    if (!cx->temporary->may_refer || cx->catalog == NULL || !catalog_is_private(cx->catalog)) {
+        return STATUS_OK; /* the latter: this transaction has changed no definition */
+    }
+    struct buf references = BUF_EMPTY;
+    txn_next_command(cx->txn);
+    enum status status = collect(cx, 0, &references);
+    for (size_t i = 0; status == STATUS_OK && i < ARRAY_SIZE(mentioning_tables); i++) {
+        status = collect_of_texts(cx, mentioning_tables[i], &references);
+    }
+    if (status != STATUS_OK) {
+        buf_deinit(&references);
+        return status;
+    }
+    replace_published(cx->catalog->catalogs, cx->temporary, references);
+    return STATUS_OK;
+}
+
+void
+references_withdraw(struct catalogs *catalogs, struct temporary *temporary)
+{
+    replace_published(catalogs, temporary, BUF_EMPTY);
+}
+
+static bool
+refers_to(const struct temporary *temporary, uint32_t object, unsigned attribute_no)
+{
+    const struct reference *all =
+        (const struct reference *)(const void *)temporary->references.data;
+    for (size_t i = 0; i < temporary->references.size / sizeof(*all); i++) {
+        if (all[i].object == object &&
+            (attribute_no == 0 || all[i].attribute_no == attribute_no)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum status
+references_check_others(struct sql_context *cx, uint32_t object, unsigned attribute_no,
+                        const char *name)
+{
+    struct catalogs *catalogs = cx->catalog->catalogs;
+    bool needed = false;
+    mutex_lock(&catalogs->mu);
+    LIST_EACH(it, &catalogs->referring)
+    {
+        const struct temporary *temporary = LIST_ITEM(it, struct temporary, link);
+        needed = needed ||
+                 (temporary != cx->temporary && refers_to(temporary, object, attribute_no));
+    }
+    mutex_unlock(&catalogs->mu);
+    if (!needed) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop or change \"%s\" because a temporary object of another session "
+              "depends on it",
+              name);
+    diag_hint(cx->diag, "Drop the temporary object in its session, or end that session.");
+    return STATUS_INVALID;
+}
+
+bool
+references_are_published(struct sql_context *cx)
+{
+    struct catalogs *catalogs = cx->catalog->catalogs;
+    mutex_lock(&catalogs->mu);
+    bool any = !list_empty(&catalogs->referring);
+    mutex_unlock(&catalogs->mu);
+    return any;
+}
+
+/* ---- values inside other types ---- */
+
+static enum status
+check_temporary_values(struct sql_context *cx, uint32_t inner, const char *name)
+{
+    struct catalogs *catalogs = cx->catalog->catalogs;
+    struct buf all = BUF_EMPTY;
+    mutex_lock(&catalogs->mu);
+    LIST_EACH(it, &catalogs->referring)
+    {
+        const struct temporary *temporary = LIST_ITEM(it, struct temporary, link);
+        buf_append(&all, temporary->references.data, temporary->references.size);
+    }
+    mutex_unlock(&catalogs->mu);
+    enum status status = STATUS_OK;
+    struct reference one;
+    for (size_t at = 0; status == STATUS_OK && at < all.size; at += sizeof(one)) {
+        const struct type *type = NULL;
+        memcpy(&one, all.data + at, sizeof(one));
+        status = one.is_type ? catalog_type_by_oid(cx, one.object, &type) : STATUS_OK;
+        if (status == STATUS_OK && type != NULL && type_contains(type, inner)) {
+            status = references_check_others(cx, one.object, 0, name);
+        }
+    }
+    buf_deinit(&all);
+    return status;
+}
+
+struct inner_type {
+    struct sql_context *cx;
+    uint32_t oid;
+};
+
+static enum status
+check_outer_type(void *arg, const struct type *type, uint32_t schema)
+{
+    const struct inner_type *inner = arg;
+    UNUSED(schema);
+    return type_contains(type, inner->oid)
+               ? references_check_seen(inner->cx, (struct object_id){type->oid})
+               : STATUS_OK;
+}
+
+static enum status
+check_outer_relation(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct inner_type *inner = arg;
+    for (unsigned i = 0; i < table->column_count; i++) {
+        if (!table->columns[i].dropped && type_contains(table->columns[i].type, inner->oid)) {
+            return references_check_seen(cx, table->id);
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+references_check_values(struct sql_context *cx, uint32_t type, const char *name)
+{
+    struct inner_type inner = {cx, type};
+    if (!sees_newest_catalog(cx)) {
+        TRY(catalog_each_type(cx, check_outer_type, &inner));
+        TRY(catalog_each_table(cx, check_outer_relation, &inner));
+    }
+    return check_temporary_values(cx, type, name);
+}

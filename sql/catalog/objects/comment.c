@@ -1,0 +1,78 @@
+/* comment.c: what COMMENT ON says of objects: rows of rustydb_comment. pg_description
+ * shows them beside the texts that every cluster has, and in the place of these.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/conflicts/references.h"
+
+static void
+key_of(const struct comment_place *place, struct value *keys)
+{
+    keys[0] = value_oid(place->object);
+    keys[1] = value_oid(place->class_id);
+    keys[2] = value_i32((int32_t)place->attribute_no);
+}
+
+enum status
+catalog_set_comment(struct sql_context *cx, const struct comment_place *place, const char *text)
+{
+    struct value keys[3];
+    key_of(place, keys);
+    TRY(references_hold_commented(cx, place->class_id, place->object));
+    TRY(catalog__delete_where(cx, COMMENT_INDEX, keys, 3));
+    if (text != NULL && text[0] != '\0') {
+        struct catalog_row row;
+        catalog__row_init(cx->catalog->catalogs, &row, RUSTYDB_COMMENT_OID);
+        memcpy(row.values, keys, sizeof(keys));
+        row.values[COL_RUSTYDB_COMMENT_DESCRIPTION] = value_text(text);
+        txn_next_command(cx->txn);
+        TRY(catalog__insert(cx, RUSTYDB_COMMENT_OID, row.values));
+    }
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog__drop_comments(struct sql_context *cx, uint32_t object)
+{
+    struct value key = value_oid(object);
+    TRY(catalog__delete_where(cx, COMMENT_INDEX, &key, 1));
+    return references_check_uncommented(cx, object);
+}
+
+enum status
+catalog_comment(struct sql_context *cx, const struct comment_place *place, struct buf *out,
+                bool *found_out)
+{
+    struct value keys[3];
+    struct catalog_scan scan;
+    key_of(place, keys);
+    TRY(catalog__scan(cx, COMMENT_INDEX, keys, place->class_id == 0 ? 1 : 3, &scan));
+    enum status status = catalog__scan_next(cx, &scan, found_out);
+    if (status == STATUS_OK && *found_out) {
+        buf_append(out, scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes.data,
+                   scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes.size);
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog__add_comment_rows(struct sql_context *cx, bool of_shared, struct view_rows *rows)
+{
+    struct catalog_scan scan;
+    TRY(catalog__scan_all(cx, RUSTYDB_COMMENT_OID, &scan));
+    bool found = true;
+    enum status status = STATUS_OK;
+    while (status == STATUS_OK && found) {
+        status = catalog__scan_next(cx, &scan, &found);
+        if (status == STATUS_OK && found &&
+            (scan.values[COL_RUSTYDB_COMMENT_CLASSOID].u32 == COMMENT_ON_ROLE) == of_shared) {
+            struct value *v = view_rows_add(rows);
+            memcpy(v, scan.values, 3 * sizeof(*v));
+            v[rows->column_count - 1] = (struct value){
+                .bytes =
+                    arena_copy(cx->arena, scan.values[COL_RUSTYDB_COMMENT_DESCRIPTION].bytes)};
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}

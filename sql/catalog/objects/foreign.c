@@ -1,0 +1,128 @@
+/* foreign.c: see foreign.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/foreign.h"
+#include "sql/catalog/catalog_internal.h"
+
+static const char *
+keep_text(struct sql_context *cx, const struct value *value)
+{
+    return value->is_null ? NULL
+                          : arena_strndup(cx->arena, value->bytes.data, value->bytes.size);
+}
+
+static struct foreign_object *
+read_object(struct sql_context *cx, const struct value *v)
+{
+    struct foreign_object *object = arena_new(cx->arena, struct foreign_object);
+    *object = (struct foreign_object){.id = v[COL_RUSTYDB_FOREIGN_OID].u32,
+                                      .kind = (enum acl_kind)v[COL_RUSTYDB_FOREIGN_KIND].b,
+                                      .name = keep_text(cx, &v[COL_RUSTYDB_FOREIGN_NAME]),
+                                      .parent = v[COL_RUSTYDB_FOREIGN_PARENT].u32,
+                                      .role = v[COL_RUSTYDB_FOREIGN_UMUSER].u32,
+                                      .type = keep_text(cx, &v[COL_RUSTYDB_FOREIGN_TYPE]),
+                                      .version = keep_text(cx, &v[COL_RUSTYDB_FOREIGN_VERSION]),
+                                      .options = v[COL_RUSTYDB_FOREIGN_OPTIONS]};
+    if (!object->options.is_null) {
+        object->options.bytes = arena_copy(cx->arena, object->options.bytes);
+    }
+    return object;
+}
+
+static enum status
+read_objects(struct sql_context *cx, uint32_t index, const struct value *keys,
+             unsigned key_count, struct foreign_object **list_out)
+{
+    struct catalog_scan scan;
+    bool found;
+    enum status status;
+    *list_out = NULL;
+    TRY(catalog__has_table(cx, RUSTYDB_FOREIGN_OID, &found));
+    if (!found) {
+        return STATUS_OK;
+    }
+    TRY(catalog__scan(cx, index, keys, key_count, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        *list_out = read_object(cx, scan.values);
+        list_out = &(*list_out)->next;
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog_foreign_by_id(struct sql_context *cx, uint32_t id, struct foreign_object **object_out)
+{
+    struct value key = value_oid(id);
+    return read_objects(cx, FOREIGN_OID_INDEX, &key, 1, object_out);
+}
+
+enum status
+catalog_foreign_by_name(struct sql_context *cx, enum acl_kind kind, const char *name,
+                        struct foreign_object **object_out)
+{
+    const struct value keys[] = {value_char((char)kind), value_text(name)};
+    return read_objects(cx, FOREIGN_NAME_INDEX, keys, 2, object_out);
+}
+
+enum status
+catalog_foreign_children(struct sql_context *cx, uint32_t parent,
+                         struct foreign_object **list_out)
+{
+    struct value key = value_oid(parent);
+    return read_objects(cx, FOREIGN_PARENT_INDEX, &key, 1, list_out);
+}
+
+enum status
+catalog_user_mapping(struct sql_context *cx, uint32_t server, uint32_t role,
+                     struct foreign_object **object_out)
+{
+    TRY(catalog_foreign_children(cx, server, object_out));
+    while (*object_out != NULL && (*object_out)->role != role) {
+        *object_out = (*object_out)->next;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+delete_row(struct sql_context *cx, uint32_t id)
+{
+    struct value key = value_oid(id);
+    TRY(catalog__delete_where(cx, FOREIGN_OID_INDEX, &key, 1));
+    return catalog__finish_change(cx);
+}
+
+static enum status
+add_owner(struct sql_context *cx, struct foreign_object *object)
+{
+    struct object_id id;
+    TRY(object_id_next(cx->txn, &id, cx->diag));
+    object->id = id.v;
+    const struct securable owned = {.ref = {object->kind, id.v, 0},
+                                    .owner = object->kind == ACL_USER_MAPPING ? object->role
+                                                                              : sql_role(cx)};
+    return owned.owner == ROLE_PUBLIC ? STATUS_OK : securable_store(cx, &owned);
+}
+
+enum status
+catalog_put_foreign(struct sql_context *cx, struct foreign_object *object)
+{
+    TRY(object->id == 0 ? add_owner(cx, object) : delete_row(cx, object->id));
+    const struct value row[] = {
+        [COL_RUSTYDB_FOREIGN_OID] = value_oid(object->id),
+        [COL_RUSTYDB_FOREIGN_KIND] = value_char((char)object->kind),
+        [COL_RUSTYDB_FOREIGN_NAME] = value_text(object->name),
+        [COL_RUSTYDB_FOREIGN_PARENT] = value_oid(object->parent),
+        [COL_RUSTYDB_FOREIGN_UMUSER] = value_oid(object->role),
+        [COL_RUSTYDB_FOREIGN_TYPE] = value_text(object->type),
+        [COL_RUSTYDB_FOREIGN_VERSION] = value_text(object->version),
+        [COL_RUSTYDB_FOREIGN_OPTIONS] = object->options,
+    };
+    TRY(catalog__insert(cx, RUSTYDB_FOREIGN_OID, row));
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog_drop_foreign(struct sql_context *cx, uint32_t id)
+{
+    TRY(catalog__drop_securable(cx, id));
+    return delete_row(cx, id);
+}

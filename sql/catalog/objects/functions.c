@@ -1,0 +1,348 @@
+/* functions.c: see functions.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/functions.h"
+#include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/catalog_internal.h"
+#include "sql/types/array.h"
+
+static const char *
+copy_text(struct sql_context *cx, const struct value *value)
+{
+    return arena_strndup(cx->arena, value->bytes.data, value->bytes.size);
+}
+
+static struct array
+open_or_empty(const struct type *type, const struct value *value)
+{
+    return value->is_null ? (struct array){0} : array_open(type, value->bytes);
+}
+
+static enum status
+read_parameters(struct sql_context *cx, const struct value *v, struct user_function *out)
+{
+    unsigned column = v[COL_RUSTYDB_FUNCTION_PROALLARGTYPES].is_null
+                          ? COL_RUSTYDB_FUNCTION_PROARGTYPES
+                          : COL_RUSTYDB_FUNCTION_PROALLARGTYPES;
+    struct array types = array_open(TYPE_OID_ARRAY, v[column].bytes);
+    struct array modes = open_or_empty(TYPE_CHAR_ARRAY, &v[COL_RUSTYDB_FUNCTION_PROARGMODES]);
+    struct array names = open_or_empty(TYPE_TEXT_ARRAY, &v[COL_RUSTYDB_FUNCTION_PROARGNAMES]);
+    struct array defaults =
+        open_or_empty(TYPE_TEXT_ARRAY, &v[COL_RUSTYDB_FUNCTION_PROARGDEFAULTS]);
+    struct user_parameter *all = arena_array(cx->arena, struct user_parameter, types.count + 1);
+    struct value one;
+    for (unsigned i = 0; array_next(&types, &one); i++) {
+        TRY(catalog__named_type(cx, one.u32, &all[i].type));
+        all[i].mode = array_next(&modes, &one) ? (enum parameter_mode)one.b : PARAMETER_IN;
+        all[i].name = array_next(&names, &one) ? copy_text(cx, &one) : "";
+        if (array_next(&defaults, &one) && !one.is_null) {
+            all[i].default_sql = copy_text(cx, &one);
+        }
+    }
+    user_function_set_parameters(out, all, types.count, cx->arena);
+    return STATUS_OK;
+}
+
+static enum status
+read_steps(struct sql_context *cx, const struct value *v, struct aggregate_steps *steps)
+{
+    const struct value *initial = &v[COL_RUSTYDB_FUNCTION_AGGINITVAL];
+    steps->transition = v[COL_RUSTYDB_FUNCTION_AGGTRANSFN].u32;
+    steps->final = v[COL_RUSTYDB_FUNCTION_AGGFINALFN].u32;
+    steps->initial = initial->is_null ? NULL : copy_text(cx, initial);
+    return catalog__named_type(cx, v[COL_RUSTYDB_FUNCTION_AGGTRANSTYPE].u32,
+                               &steps->state_type);
+}
+
+static enum status
+read_function(struct sql_context *cx, const struct value *v, struct user_function *out)
+{
+    struct func *func = &out->func;
+    func->oid = v[COL_RUSTYDB_FUNCTION_OID].u32;
+    func->name = copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PRONAME]);
+    func->strict = v[COL_RUSTYDB_FUNCTION_PROISSTRICT].b;
+    func->volatility = volatility_of_letter((char)v[COL_RUSTYDB_FUNCTION_PROVOLATILE].b);
+    out->security_definer =
+        !v[COL_RUSTYDB_FUNCTION_PROSECDEF].is_null && v[COL_RUSTYDB_FUNCTION_PROSECDEF].b;
+    out->search_path = v[COL_RUSTYDB_FUNCTION_PROSEARCHPATH].is_null
+                           ? NULL
+                           : copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PROSEARCHPATH]);
+    out->schema = v[COL_RUSTYDB_FUNCTION_PRONAMESPACE].u32;
+    out->parallel = (char)v[COL_RUSTYDB_FUNCTION_PROPARALLEL].b;
+    out->body = copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PROSRC]);
+    out->is_plpgsql = v[COL_RUSTYDB_FUNCTION_PROLANG].u32 == LANGUAGE_PLPGSQL_OID;
+    out->cost =
+        v[COL_RUSTYDB_FUNCTION_PROCOST].is_null ? 0 : v[COL_RUSTYDB_FUNCTION_PROCOST].f32;
+    out->rows =
+        v[COL_RUSTYDB_FUNCTION_PROROWS].is_null ? 0 : v[COL_RUSTYDB_FUNCTION_PROROWS].f32;
+    out->returns_set =
+        !v[COL_RUSTYDB_FUNCTION_PRORETSET].is_null && v[COL_RUSTYDB_FUNCTION_PRORETSET].b;
+    out->kind = v[COL_RUSTYDB_FUNCTION_PROKIND].is_null
+                    ? ROUTINE_FUNCTION
+                    : (enum routine_kind)v[COL_RUSTYDB_FUNCTION_PROKIND].b;
+    TRY(out->kind == ROUTINE_AGGREGATE ? read_steps(cx, v, &out->steps) : STATUS_OK);
+    if (out->kind == ROUTINE_OPERATOR) {
+        out->parts = (struct operator_parts){v[COL_RUSTYDB_FUNCTION_OPRCODE].u32,
+                                             v[COL_RUSTYDB_FUNCTION_OPRREST].u32,
+                                             v[COL_RUSTYDB_FUNCTION_OPRJOIN].u32};
+    }
+    TRY(read_parameters(cx, v, out));
+    TRY(catalog__named_type(cx, v[COL_RUSTYDB_FUNCTION_PRORETTYPE].u32, &func->result));
+    return catalog__schema_name(cx, out->schema, cx->arena, &out->schema_name);
+}
+
+static enum status
+read_functions(struct sql_context *cx, uint32_t index, const struct value *keys,
+               unsigned key_count, struct user_function **list_out)
+{
+    struct catalog_scan scan;
+    bool found;
+    enum status status = STATUS_OK;
+    *list_out = NULL;
+    TRY(catalog__scan(cx, index, keys, key_count, &scan));
+    while (status == STATUS_OK &&
+           (status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        *list_out = arena_new(cx->arena, struct user_function);
+        status = read_function(cx, scan.values, *list_out);
+        list_out = &(*list_out)->next;
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+static enum status
+has_row(struct sql_context *cx, uint32_t index, const struct value *key, bool *found_out)
+{
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, index, key, key != NULL, &scan));
+    enum status status = catalog__scan_next(cx, &scan, found_out);
+    catalog__scan_close(&scan);
+    return status;
+}
+
+/* Every call of a built-in function asks, so a generation remembers that it has none. The table
+ * itself is missing while the primary runs an earlier version. */
+static enum status
+has_functions(struct sql_context *cx, bool *any_out)
+{
+    struct value table = value_oid(RUSTYDB_FUNCTION_OID);
+    *any_out = false;
+    if (cx->txn == NULL || cx->catalog == NULL || atomic_load(&cx->catalog->has_no_functions)) {
+        return STATUS_OK;
+    }
+    TRY(has_row(cx, CLASS_OID_INDEX, &table, any_out));
+    TRY(*any_out ? has_row(cx, FUNCTION_OID_INDEX, NULL, any_out) : STATUS_OK);
+    atomic_store(&cx->catalog->has_no_functions, !*any_out);
+    return STATUS_OK;
+}
+
+/* Every operator of a statement asks, so a generation remembers the answer. */
+static enum status
+has_operators(struct sql_context *cx, bool *any_out)
+{
+    enum operator_use use = atomic_load(&cx->catalog->operator_use);
+    *any_out = use == OPERATORS_SOME;
+    if (use != OPERATORS_UNKNOWN) {
+        return STATUS_OK;
+    }
+    struct catalog_scan scan;
+    bool found;
+    enum status status;
+    TRY(catalog__scan(cx, FUNCTION_OID_INDEX, NULL, 0, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        const struct value *kind = &scan.values[COL_RUSTYDB_FUNCTION_PROKIND];
+        *any_out |= !kind->is_null && kind->b == ROUTINE_OPERATOR;
+    }
+    catalog__scan_close(&scan);
+    TRY(status);
+    atomic_store(&cx->catalog->operator_use, *any_out ? OPERATORS_SOME : OPERATORS_NONE);
+    return STATUS_OK;
+}
+
+/* `schema` counts if the search names one. A function may have a sign as its quoted name. */
+static enum status
+read_named(struct sql_context *cx, const struct function_search *search, uint32_t schema,
+           struct user_function **list_out)
+{
+    const struct value keys[] = {value_text(search->name), value_oid(schema)};
+    TRY(read_functions(cx, FUNCTION_NAME_INDEX, keys, search->schema == NULL ? 1 : 2,
+                       list_out));
+    while (*list_out != NULL) {
+        if (((*list_out)->kind == ROUTINE_OPERATOR) == search->of_operators) {
+            list_out = &(*list_out)->next;
+        } else {
+            *list_out = (*list_out)->next;
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+find_along_path(struct sql_context *cx, const struct function_search *search,
+                struct user_function **list_out)
+{
+    struct user_function *all, **end = list_out;
+    struct search_path_walk walk = {0};
+    TRY(read_named(cx, search, 0, &all));
+    TRY(all == NULL ? STATUS_OK : search_path_first(cx, &walk));
+    for (bool before_catalog = true; walk.schema != 0;) {
+        before_catalog &= walk.schema != SCHEMA_PG_CATALOG;
+        for (const struct user_function *one = all; one != NULL; one = one->next) {
+            if (one->schema == walk.schema &&
+                user_function_like(*list_out, &one->func) == NULL) {
+                struct user_function *copy = arena_new(cx->arena, struct user_function);
+                *copy = *one;
+                copy->next = NULL;
+                copy->hides_builtin = before_catalog;
+                *end = copy;
+                end = &copy->next;
+            }
+        }
+        TRY(search_path_next(cx, &walk));
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_find_functions(struct sql_context *cx, const struct function_search *search,
+                       struct user_function **list_out)
+{
+    bool any;
+    *list_out = NULL;
+    TRY(has_functions(cx, &any));
+    TRY(any && search->of_operators ? has_operators(cx, &any) : STATUS_OK);
+    if (!any) {
+        return STATUS_OK;
+    }
+    if (search->name == NULL) {
+        struct value key = value_oid(search->oid);
+        return read_functions(cx, FUNCTION_OID_INDEX, &key, search->oid != 0, list_out);
+    }
+    if (search->schema == NULL) {
+        return find_along_path(cx, search, list_out);
+    }
+    uint32_t schema;
+    TRY(catalog__usable_schema(cx, search->schema, &schema));
+    return read_named(cx, search, schema, list_out);
+}
+
+const char *
+catalog_default_list(struct arena *arena, const struct user_function *function)
+{
+    const char *text = NULL;
+    for (unsigned i = 0; i < function->func.arg_count; i++) {
+        const char *one = function->inputs[i]->default_sql;
+        text = text == NULL ? one : arena_printf(arena, "%s, %s", text, one);
+    }
+    return text;
+}
+
+struct parameter_arrays
+catalog_parameter_arrays(struct arena *arena, const struct user_function *function)
+{
+    struct array_builder types, modes, names, defaults;
+    bool has_name = false, all_in = true;
+    array_begin(&types, TYPE_OID);
+    array_begin(&modes, TYPE_CHAR);
+    array_begin(&names, TYPE_TEXT);
+    array_begin(&defaults, TYPE_TEXT);
+    for (unsigned i = 0; i < function->parameter_count; i++) {
+        const struct user_parameter *one = &function->parameters[i];
+        struct value name = value_text(one->name), mode = value_char((char)one->mode);
+        struct value sql = one->default_sql != NULL ? value_text(one->default_sql)
+                                                    : (struct value){.is_null = true};
+        array_add(&types, &(struct value){.u32 = one->type->oid});
+        array_add(&modes, &mode);
+        array_add(&names, &name);
+        array_add(&defaults, &sql);
+        has_name |= name.bytes.size > 0;
+        all_in &= one->mode == PARAMETER_IN;
+    }
+    return (struct parameter_arrays){
+        .types = {.bytes = array_finish(&types, arena), .is_null = all_in},
+        .modes = {.bytes = array_finish(&modes, arena), .is_null = all_in},
+        .names = {.bytes = array_finish(&names, arena), .is_null = !has_name},
+        .defaults = {.bytes = array_finish(&defaults, arena),
+                     .is_null = function->default_count == 0},
+    };
+}
+
+uint32_t
+catalog_language_of(const struct user_function *function)
+{
+    return function->kind == ROUTINE_AGGREGATE ? LANGUAGE_INTERNAL_OID
+           : function->is_plpgsql              ? LANGUAGE_PLPGSQL_OID
+                                               : LANGUAGE_SQL_OID;
+}
+
+static enum status
+delete_row(struct sql_context *cx, uint32_t oid)
+{
+    struct value key = value_oid(oid);
+    TRY(catalog__delete_where(cx, FUNCTION_OID_INDEX, &key, 1));
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog_put_function(struct sql_context *cx, struct user_function *function)
+{
+    struct func *func = &function->func;
+    struct object_id id = {func->oid};
+    TRY(id.v == 0 ? object_id_next(cx->txn, &id, cx->diag) : delete_row(cx, id.v));
+    TRY(func->oid == 0 && function->kind != ROUTINE_OPERATOR
+            ? catalog__add_securable(cx, ACL_FUNCTION, id.v, function->schema)
+            : STATUS_OK);
+    func->oid = id.v;
+    struct array_builder types;
+    array_begin(&types, TYPE_OID);
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        array_add(&types, &(struct value){.u32 = func->args[i]->oid});
+    }
+    const struct parameter_arrays arrays = catalog_parameter_arrays(cx->arena, function);
+    const struct value row[] = {
+        [COL_RUSTYDB_FUNCTION_OID] = value_oid(id.v),
+        [COL_RUSTYDB_FUNCTION_PRONAME] = value_text(func->name),
+        [COL_RUSTYDB_FUNCTION_PRONAMESPACE] = value_oid(function->schema),
+        [COL_RUSTYDB_FUNCTION_PROARGTYPES] = {.bytes = array_finish(&types, cx->arena)},
+        [COL_RUSTYDB_FUNCTION_PROARGNAMES] = arrays.names,
+        [COL_RUSTYDB_FUNCTION_PRORETTYPE] = value_oid(func->result->oid),
+        [COL_RUSTYDB_FUNCTION_PROLANG] = value_oid(catalog_language_of(function)),
+        [COL_RUSTYDB_FUNCTION_PROVOLATILE] = value_char("isv"[func->volatility]),
+        [COL_RUSTYDB_FUNCTION_PROPARALLEL] = value_char(function->parallel),
+        [COL_RUSTYDB_FUNCTION_PROISSTRICT] = value_bool(func->strict),
+        [COL_RUSTYDB_FUNCTION_PROSECDEF] = value_bool(function->security_definer),
+        [COL_RUSTYDB_FUNCTION_PROSEARCHPATH] = value_text(function->search_path),
+        [COL_RUSTYDB_FUNCTION_PROSRC] = value_text(function->body),
+        [COL_RUSTYDB_FUNCTION_PROALLARGTYPES] = arrays.types,
+        [COL_RUSTYDB_FUNCTION_PROARGMODES] = arrays.modes,
+        [COL_RUSTYDB_FUNCTION_PROARGDEFAULTS] = arrays.defaults,
+        [COL_RUSTYDB_FUNCTION_PRORETSET] = value_bool(function->returns_set),
+        [COL_RUSTYDB_FUNCTION_PROKIND] = value_char((char)function->kind),
+        [COL_RUSTYDB_FUNCTION_AGGTRANSFN] = value_oid(function->steps.transition),
+        [COL_RUSTYDB_FUNCTION_AGGFINALFN] = value_oid(function->steps.final),
+        [COL_RUSTYDB_FUNCTION_AGGTRANSTYPE] = value_oid(type_oid(function->steps.state_type)),
+        [COL_RUSTYDB_FUNCTION_AGGINITVAL] = value_text(function->steps.initial),
+        [COL_RUSTYDB_FUNCTION_OPRCODE] = value_oid(function->parts.function),
+        [COL_RUSTYDB_FUNCTION_OPRREST] = value_oid(function->parts.restriction),
+        [COL_RUSTYDB_FUNCTION_OPRJOIN] = value_oid(function->parts.join),
+        [COL_RUSTYDB_FUNCTION_PROCOST] = {.f32 = function->cost,
+                                          .is_null = function->cost == 0},
+        [COL_RUSTYDB_FUNCTION_PROROWS] = {.f32 = function->rows,
+                                          .is_null = function->rows == 0},
+    };
+    TRY(catalog__insert(cx, RUSTYDB_FUNCTION_OID, row));
+    for (unsigned i = 0; i < function->parameter_count; i++) {
+        TRY(references_hold_type(cx, function->parameters[i].type, 0));
+    }
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog_drop_function(struct sql_context *cx, uint32_t oid)
+{
+    struct value key = value_oid(oid), *row; /* its types may be gone already */
+    TRY(catalog__read_row(cx, FUNCTION_OID_INDEX, &key, 1, &row));
+    TRY(row == NULL ? STATUS_OK
+                    : references_check_others(
+                          cx, oid, 0, copy_text(cx, &row[COL_RUSTYDB_FUNCTION_PRONAME])));
+    TRY(catalog__drop_securable(cx, oid));
+    return delete_row(cx, oid);
+}

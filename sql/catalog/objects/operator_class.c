@@ -1,0 +1,212 @@
+/* operator_class.c: see operator_class.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/operator_class.h"
+#include "base/wait.h"
+#include "sql/func/func.h"
+#include "sql/types/collation.h"
+
+const struct access_method index_methods[METHOD_COUNT] = {
+    [METHOD_BTREE] = {403, "btree", 330},
+    [METHOD_GIN] = {2742, "gin", 333},
+};
+
+static const struct operator_class classes[] = {
+#define CLASS(oid, method, name, family, family_name, input, is_default, key, terms)           \
+    {oid,        family,          name,          family_name, TYPE_##input,                    \
+     TYPE_##key, METHOD_##method, TERMS_##terms, is_default},
+#include "sql/catalog/objects/operator_classes.def"
+#undef CLASS
+};
+
+enum status
+index_method_find(const char *name, enum index_method *method_out, struct diag *diag)
+{
+    static const char *const not_built[] = {"hash", "gist", "spgist", "brin"};
+    for (unsigned i = 0; i < METHOD_COUNT; i++) {
+        if (strcmp(name, index_methods[i].name) == 0) {
+            *method_out = (enum index_method)i;
+            return STATUS_OK;
+        }
+    }
+    for (unsigned i = 0; i < ARRAY_SIZE(not_built); i++) {
+        if (strcmp(name, not_built[i]) == 0) {
+            return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "access method \"%s\" is not supported", name);
+        }
+    }
+    return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                     "access method \"%s\" does not exist", name);
+}
+
+const struct operator_class *
+operator_class_table(unsigned *count_out)
+{
+    *count_out = ARRAY_SIZE(classes);
+    return classes;
+}
+
+const struct operator_class *
+operator_class_by_oid(uint32_t oid)
+{
+    for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {
+        if (classes[i].oid == oid) {
+            return &classes[i];
+        }
+    }
+    return NULL;
+}
+
+/* The input type of the classes that accept `type`: text for varchar, anyenum for an enum. */
+static const struct type *
+input_for(const struct type *type)
+{
+    const struct operator_class *own = operator_class_by_oid(
+        type->operator_class != 0 ? type->operator_class : type->acts_as->operator_class);
+    return own == NULL ? NULL : own->input;
+}
+
+/* A type may have a GIN class without having a B-tree class. */
+static bool
+accepts(const struct operator_class *class, const struct type *type)
+{
+    return class->input == input_for(type) ||
+           (class->method == METHOD_GIN && class->input == type_without_domain(type));
+}
+
+const struct operator_class *
+operator_class_default(enum index_method method, const struct type *type)
+{
+    for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {
+        if (classes[i].method == method && classes[i].is_default &&
+            accepts(&classes[i], type)) {
+            return &classes[i];
+        }
+    }
+    return NULL;
+}
+
+static const struct operator_class *
+class_named(enum index_method method, const char *name)
+{
+    for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {
+        if (classes[i].method == method && strcmp(classes[i].name, name) == 0) {
+            return &classes[i];
+        }
+    }
+    return NULL;
+}
+
+static enum status
+report_missing(enum index_method method, const char *name, const struct type *type,
+               struct diag *diag)
+{
+    if (name == NULL) {
+        (void)diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                        "data type %s has no default operator class for access method \"%s\"",
+                        type->sql_name, index_methods[method].name);
+        diag_hint(diag, "You must specify an operator class for the index or define a "
+                        "default operator class for the data type.");
+        return STATUS_INVALID;
+    }
+    if (method == METHOD_BTREE && strcmp(name, "record_image_ops") == 0) {
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "operator class \"%s\" is not supported", name);
+    }
+    return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                     "operator class \"%s\" does not exist for access method \"%s\"", name,
+                     index_methods[method].name);
+}
+
+/* PostgreSQL also takes the class of another type with the same bytes, which has another
+ * order. */
+static enum status
+report_mismatch(const struct operator_class *class, const struct type *type, struct diag *diag)
+{
+    if (class->input->column_kind != 0 &&
+        cast_find(type, class->input, CAST_IMPLICIT).method == CAST_RELABEL) {
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "operator class \"%s\" is not supported for data type %s", class->name,
+                         type->sql_name);
+    }
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                     "operator class \"%s\" does not accept data type %s", class->name,
+                     type->sql_name);
+}
+
+bool
+type_sorts_as_key(const struct type *type)
+{
+    return !type_contains(type, TYPE_TSVECTOR->oid) && !type_contains(type, TYPE_TSQUERY->oid);
+}
+
+enum status
+operator_class_resolve(enum index_method method, const char *name, const struct type *type,
+                       const struct operator_class **class_out, struct diag *diag)
+{
+    const struct operator_class *class =
+        name == NULL ? operator_class_default(method, type) : class_named(method, name);
+    *class_out = class;
+    if (method == METHOD_BTREE && !type_sorts_as_key(type)) {
+        TRY(waiter_report_work(diag)); /* type_contains() says yes when it has to give up */
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a B-tree index over tsvector or tsquery is not supported");
+    }
+    if (class == NULL) {
+        return report_missing(method, name, type, diag);
+    }
+    if (!accepts(class, type)) {
+        return report_mismatch(class, type, diag);
+    }
+    const struct type *key = operator_class_key_type(class, type);
+    return input_for(key) != NULL
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
+                           "could not identify a comparison function for type %s",
+                           key->sql_name);
+}
+
+const char *
+index_class_name(const struct index_def *index, unsigned no)
+{
+    const struct operator_class *class = index->classes[no];
+    return class == NULL || class->is_default ? NULL : class->name;
+}
+
+uint32_t
+index_usual_collation(const struct table_def *table, uint16_t column_no,
+                      const struct type *type)
+{
+    uint32_t declared = column_no == COLUMN_COMPUTED ? 0 : table->columns[column_no].collation;
+    return declared != 0 ? declared : type_collation(type);
+}
+
+const char *
+index_collation_name(const struct table_def *table, const struct index_def *index, unsigned no)
+{
+    uint16_t column_no = index->storage.columns[no].column_no;
+    const struct type *type =
+        column_no == COLUMN_COMPUTED ? index->computed[no] : table->columns[column_no].type;
+    const struct collation *collation = collation_by_oid(index->collations[no]);
+    return collation == NULL || type == NULL ||
+                   collation->oid == index_usual_collation(table, column_no, type)
+               ? NULL
+               : collation->name;
+}
+
+const struct type *
+operator_class_key_type(const struct operator_class *class, const struct type *type)
+{
+    if (class->key_type == NULL) {
+        return type;
+    }
+    return class->key_type == TYPE_ANYELEMENT ? type_without_domain(type)->element_type
+                                              : class->key_type;
+}
+
+const struct type *
+operator_class_value_type(const struct operator_class *class, const struct type *key_type)
+{
+    if (class->key_type == NULL) {
+        return key_type;
+    }
+    return class->key_type == TYPE_ANYELEMENT ? key_type->array_type : class->input;
+}

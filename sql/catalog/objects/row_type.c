@@ -1,0 +1,248 @@
+/* row_type.c: composite types. Each is the row type of a table, of a view, or of a
+ * relation that CREATE TYPE made for it (ADR 0035).
+ * SPDX-License-Identifier: Apache-2.0 */
+#include <stdlib.h>
+
+#include "base/thread.h"
+#include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/types/array.h"
+
+bool
+catalog__has_row_type(uint32_t id, enum relation_kind kind)
+{
+    return relation_has_row_type((struct object_id){id}) && kind != RELATION_INDEX &&
+           kind != RELATION_SEQUENCE;
+}
+
+static struct type_description
+describe(uint32_t id, const char *name, const struct type_field *fields)
+{
+    return (struct type_description){
+        .oid = id, .array_oid = id | ROW_ARRAY_OID_BIT, .name = name, .fields = fields};
+}
+
+const struct type *
+catalog_row_type(struct sql_context *cx, const struct table_def *table)
+{
+    if (!catalog__has_row_type(table->id.v, table->kind)) {
+        return NULL;
+    }
+    struct type_field *fields =
+        arena_array(cx->arena, struct type_field, table->column_count + 1);
+    struct type_description of = describe(table->id.v, table->name, fields);
+    for (unsigned i = 0; i < table->column_count; i++) {
+        const struct column_def *column = &table->columns[i];
+        if (!column->dropped && column->type != NULL) {
+            fields[of.field_count++] =
+                (struct type_field){column->name, column->type, column->typmod,
+                                    column->attribute_no, column->collation};
+        }
+    }
+    return catalog__know_type(cx->catalog, &of, NULL);
+}
+
+enum status
+catalog__row_type_by_oid(struct sql_context *cx, uint32_t oid, const struct type **type_out)
+{
+    const struct value key = value_oid(oid & ~ROW_ARRAY_OID_BIT);
+    const struct table_def *table;
+    struct catalog_scan scan;
+    bool found = false;
+    *type_out = NULL;
+    TRY(thread_check_stack(cx->diag)); /* loading a relation loads the types of its columns */
+    TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    found = found && catalog__has_row_type(key.u32, catalog__kind_of(scan.values));
+    catalog__scan_close(&scan);
+    if (status != STATUS_OK || !found) {
+        return status;
+    }
+    TRY(catalog_table_by_id(cx, (struct object_id){key.u32}, &table));
+    const struct type *type = catalog_row_type(cx, table);
+    *type_out = type == NULL || oid == key.u32 ? type : type->array_type;
+    return STATUS_OK;
+}
+
+enum status
+catalog__each_row_type(struct sql_context *cx,
+                       enum status (*visit)(void *arg, const struct type *type,
+                                            uint32_t schema),
+                       void *arg)
+{
+    static const struct type_field none;
+    struct buf made = BUF_EMPTY; /* by CREATE TYPE */
+
+    struct catalog_scan scan;
+    bool found = true;
+    enum status status = STATUS_OK;
+    TRY(catalog__scan_all(cx, PG_CLASS_OID, &scan));
+    while (status == STATUS_OK && found) {
+        const struct value *v = scan.values;
+        status = catalog__scan_next(cx, &scan, &found);
+        if (status == STATUS_OK && found &&
+            catalog__has_row_type(v[COL_PG_CLASS_OID].u32, catalog__kind_of(v))) {
+            struct slice name = v[COL_PG_CLASS_RELNAME].bytes;
+            struct type_description of = describe(
+                v[COL_PG_CLASS_OID].u32, arena_strndup(cx->arena, name.data, name.size), &none);
+            status = visit(arg, catalog__passing_type(cx->arena, &of),
+                           v[COL_PG_CLASS_RELNAMESPACE].u32);
+            if (v[COL_PG_CLASS_RELKIND].b == RELATION_COMPOSITE) {
+                buf_u32(&made, of.oid);
+            }
+        }
+    }
+    catalog__scan_close(&scan);
+    /* A driver that has read these oids may declare parameters by them:
+     * catalog_known_type(). */
+    for (size_t at = 0; status == STATUS_OK && at < made.size; at += sizeof(uint32_t)) {
+        const struct type *type;
+        status = catalog__row_type_by_oid(cx, get_u32(made.data + at), &type);
+    }
+    buf_deinit(&made);
+    return status;
+}
+
+/* All types inside are locked, too: else two transactions could close a cycle together. */
+enum status
+catalog__hold_column_type(struct sql_context *cx, uint32_t relation, const struct type *type)
+{
+    type = type_named(type);
+    if (type->oid < CATALOG_OBJECT_ID_END) {
+        return STATUS_OK;
+    }
+    if (type->oid == relation) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
+                         "composite type %s cannot be made a member of itself", type->sql_name);
+    }
+    TRY(thread_check_stack(cx->diag));
+    TRY(txn_check(cx->txn, cx->diag));
+    TRY(table_lock(cx->txn, (struct object_id){type->oid}, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT,
+                   cx->diag));
+    if (type->base != NULL) {
+        return catalog__hold_column_type(cx, relation, type->base);
+    }
+    for (unsigned i = 0; i < type->field_count; i++) {
+        TRY(catalog__hold_column_type(cx, relation, type->fields[i].type));
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_add_composite(struct sql_context *cx, uint32_t schema, const char *name,
+                      const struct new_column *fields, unsigned count)
+{
+    struct object_id id;
+    TRY(catalog__relation_id(cx, schema, &id));
+    if (!relation_has_row_type(id)) {
+        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+                         "the object ids of composite types are used up");
+    }
+    const struct class_row row = {id.v, schema, name, RELATION_COMPOSITE, count, NULL};
+    TRY(catalog__add_class_row(cx, &row));
+    for (unsigned i = 0; i < count; i++) {
+        TRY(catalog__add_attribute_row(cx, id.v, i + 1, &fields[i]));
+    }
+    return catalog__finish_change(cx);
+}
+
+/* `value` is an oid or an array of oids. */
+static bool
+has_row_type_oid(const struct type *type, const struct value *value, uint32_t id)
+{
+    if (type == TYPE_OID) {
+        return (value->u32 & ~ROW_ARRAY_OID_BIT) == id;
+    }
+    struct array oids = array_open(type, value->bytes);
+    bool found = false;
+    for (struct value one; !found && array_next(&oids, &one);) {
+        found = has_row_type_oid(TYPE_OID, &one, id);
+    }
+    return found;
+}
+
+/* Does a column of a catalog table, of oids or stored texts, name the row type of `id` or its
+ * array type? */
+static enum status
+find_mention(struct sql_context *cx, uint32_t catalog, unsigned column_no, uint32_t id,
+             bool *used_out)
+{
+    const char *names[] = {arena_printf(cx->arena, STORED_TYPE_FORMAT, id),
+                           arena_printf(cx->arena, STORED_TYPE_FORMAT, id | ROW_ARRAY_OID_BIT)};
+    struct catalog_scan scan;
+    bool found = true;
+    enum status status = STATUS_OK;
+    TRY(catalog__scan_all(cx, catalog, &scan));
+    const struct type *type = scan.table->columns[column_no].type;
+    bool is_oid = type_named(type) == TYPE_OID;
+    while (status == STATUS_OK && found && !*used_out) {
+        const struct value *value = &scan.values[column_no];
+        status = catalog__scan_next(cx, &scan, &found);
+        for (size_t i = 0;
+             status == STATUS_OK && found && !value->is_null && i < ARRAY_SIZE(names); i++) {
+            *used_out |= is_oid ? has_row_type_oid(type, value, id)
+                                : memmem(value->bytes.data, value->bytes.size, names[i],
+                                         strlen(names[i])) != NULL;
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
+                      const struct type **type_out)
+{
+    static const struct {
+        uint32_t catalog;
+        unsigned column_no;
+    } places[] = {{PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTTYPID},
+                  {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPBASETYPE},
+                  {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPDEFAULTBIN},
+                  {PG_ATTRDEF_OID, COL_PG_ATTRDEF_ADBIN},
+                  {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONBIN},
+                  {PG_REWRITE_OID, COL_PG_REWRITE_EV_ACTION},
+                  {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLQUAL},
+                  {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLWITHCHECK},
+                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PRORETTYPE},
+                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROARGTYPES},
+                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROALLARGTYPES},
+                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROARGDEFAULTS},
+                  {PG_INDEX_OID, COL_PG_INDEX_INDEXPRS},
+                  {PG_INDEX_OID, COL_PG_INDEX_INDPRED}};
+    bool used = false;
+    for (size_t i = 0;
+         catalog__has_row_type(table->id.v, table->kind) && !used && i < ARRAY_SIZE(places);
+         i++) {
+        TRY(find_mention(cx, places[i].catalog, places[i].column_no, table->id.v, &used));
+    }
+    *type_out = used ? catalog_row_type(cx, table) : NULL;
+    return STATUS_OK;
+}
+
+enum status
+catalog__check_key_type(struct sql_context *cx, const struct type *type)
+{
+    const struct table_def *relation;
+    type = type_named(type);
+    TRY(thread_check_stack(cx->diag));
+    TRY(txn_check(cx->txn, cx->diag));
+    if (!type_is_of_relation(type)) {
+        return type->base == NULL ? STATUS_OK : catalog__check_key_type(cx, type->base);
+    }
+    const struct object_id id = {type->oid}; /* its lock keeps DROP ATTRIBUTE out */
+    TRY(table_lock(cx->txn, id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
+    TRY(catalog_refuse_changed(cx, id.v, catalog_seen_csn(cx)));
+    TRY(catalog_table_by_id(cx, id, &relation));
+    if (relation->column_count != type->field_count) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "an index on type %s, which has a dropped attribute, is not supported",
+                         type->sql_name);
+    }
+    for (unsigned i = 0; i < type->field_count; i++) {
+        TRY(catalog__check_key_type(cx, type->fields[i].type));
+    }
+    return STATUS_OK;
+}

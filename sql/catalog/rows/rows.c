@@ -1,0 +1,485 @@
+/* rows.c: rows of catalog tables as values. SPDX-License-Identifier: Apache-2.0 */
+#include "base/hash.h"
+#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/rows/stored_value.h"
+#include "storage/txn/snapshot.h"
+
+#define FIXED_BYTES                                                                            \
+    16 /* of a value that lies in its tuple at full length (value_to_column)                   \
+        */
+
+static const struct table_def *
+builtin_table(struct sql_context *cx, uint32_t id)
+{
+    const struct table_def *table = catalog__builtin_by_id(cx->catalog->catalogs, id);
+    ASSERT(table != NULL);
+    ASSERT(table->kind == RELATION_TABLE);
+    return table;
+}
+
+/* Definitions may be read as of a later CSN than rows: catalogs_ahead(). Large objects are no
+ * definitions. Returns the snapshot for look_back(). */
+static struct snapshot
+look_ahead(struct sql_context *cx, uint32_t table_id)
+{
+    const struct snapshot own = txn_snapshot(cx->txn);
+    if (cx->catalog->ahead_csn.v > own.csn.v && table_id != LARGE_OBJECT_OID &&
+        table_id != PG_LARGEOBJECT_OID) {
+        txn_look_through(cx->txn, (struct snapshot){cx->catalog->ahead_csn, own.command});
+    }
+    return own;
+}
+
+static void
+look_back(struct sql_context *cx, struct snapshot own)
+{
+    if (txn_snapshot_csn(cx->txn).v != own.csn.v) {
+        txn_look_through(cx->txn, own);
+    }
+}
+
+static void
+begin_scan(struct catalog_scan *scan)
+{
+    scan->index = scan->copy_index = NULL;
+    scan->heap = scan->copy_heap = NULL;
+    scan->in_copy = false;
+    scan->row_count = scan->next_row = 0;
+    scan->table = NULL;
+}
+
+static const struct index_def *
+builtin_index(struct sql_context *cx, uint32_t id, const struct table_def **table_out)
+{
+    unsigned count;
+    const struct builtin_index *all = builtin_indexes(&count);
+    for (unsigned i = 0; i < count; i++) {
+        if (all[i].id == id) {
+            *table_out = builtin_table(cx, all[i].table);
+            break;
+        }
+    }
+    ASSERT(*table_out != NULL);
+    for (unsigned i = 0; i < (*table_out)->index_count; i++) {
+        if ((*table_out)->indexes[i].id.v == id) {
+            return &(*table_out)->indexes[i];
+        }
+    }
+    return NULL;
+}
+
+enum status
+catalog__scan(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+              unsigned key_count, struct catalog_scan *scan)
+{
+    begin_scan(scan);
+    const struct index_def *index = builtin_index(cx, index_id, &scan->table);
+    ASSERT(index != NULL);
+    ASSERT(key_count <= index->storage.column_count);
+    struct column_value columns[3];
+    uint8_t scratch[3][FIXED_BYTES];
+    for (unsigned i = 0; i < key_count; i++) {
+        unsigned no = index->storage.columns[i].column_no;
+        value_to_column(scan->table->columns[no].type, &keys[i], scratch[i], &columns[i]);
+    }
+    struct buf key = BUF_EMPTY;
+    index_key_encode(&key, &index->storage, columns, key_count);
+    struct index_range range = {.low = buf_slice(&key),
+                                .high = buf_slice(&key),
+                                .low_inclusive = true,
+                                .high_inclusive = true};
+    const struct snapshot own = look_ahead(cx, scan->table->id.v);
+    enum status status =
+        index_scan_open(cx->txn, index->storage.index, &range, &scan->index, cx->diag);
+    const struct temporary_copy *copy = temporary__find(cx, scan->table->id);
+    if (status == STATUS_OK && copy != NULL) {
+        status = index_scan_open(cx->txn, copy->indexes[index - scan->table->indexes], &range,
+                                 &scan->copy_index, cx->diag);
+    }
+    look_back(cx, own);
+    buf_deinit(&key);
+    if (status != STATUS_OK) {
+        catalog__scan_close(scan);
+    }
+    return status;
+}
+
+enum status
+catalog__scan_all(struct sql_context *cx, uint32_t table_id, struct catalog_scan *scan)
+{
+    begin_scan(scan);
+    scan->table = builtin_table(cx, table_id);
+    TRY(table_scan_open(cx->txn, scan->table->id, &scan->heap, cx->diag));
+    struct object_id copy = temporary_copy_of(cx, scan->table->id);
+    if (copy.v == 0) {
+        return STATUS_OK;
+    }
+    enum status status = table_scan_open(cx->txn, copy, &scan->copy_heap, cx->diag);
+    if (status != STATUS_OK) {
+        catalog__scan_close(scan);
+    }
+    return status;
+}
+
+/* The next rows of the table or, behind them, of the session's copy. None: the end. */
+static enum status
+fetch_rows(struct sql_context *cx, struct catalog_scan *scan)
+{
+    for (;;) {
+        struct index_scan *index = scan->in_copy ? scan->copy_index : scan->index;
+        struct table_scan *heap = scan->in_copy ? scan->copy_heap : scan->heap;
+        scan->next_row = scan->row_count = 0;
+        if (index != NULL) {
+            TRY(index_scan_next(index, scan->rows, ARRAY_SIZE(scan->rows), &scan->row_count,
+                                cx->diag));
+        } else if (heap != NULL) {
+            TRY(table_scan_next(heap, scan->rows, ARRAY_SIZE(scan->rows), &scan->row_count,
+                                cx->diag));
+        }
+        if (scan->row_count > 0 || scan->in_copy) {
+            return STATUS_OK;
+        }
+        scan->in_copy = true;
+    }
+}
+
+/* `source` has the long values: the table, or the session's copy of it. */
+static enum status
+decode_row(struct sql_context *cx, const struct table_def *table, struct object_id source,
+           struct slice tuple, struct value *values_out)
+{
+    struct column_value columns[CATALOG_COLUMNS_MAX];
+    tuple_decode(tuple, table->storage.kinds, table->column_count, columns);
+    TRY(stored_values_load(cx, source, columns, table->column_count, cx->arena));
+    for (unsigned i = 0; i < table->column_count; i++) {
+        if (columns[i].is_null || columns[i].bytes.data == NULL) {
+            values_out[i] = (struct value){.is_null = true};
+        } else {
+            value_from_column(table->columns[i].type, &columns[i], &values_out[i]);
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+next_row(struct sql_context *cx, struct catalog_scan *scan, bool *found_out)
+{
+    *found_out = false;
+    if (scan->next_row == scan->row_count) {
+        TRY(fetch_rows(cx, scan));
+        if (scan->row_count == 0) {
+            return STATUS_OK;
+        }
+    }
+    const struct row_view *view = &scan->rows[scan->next_row++];
+    const struct table_def *table = scan->table;
+    struct object_id source = scan->in_copy ? temporary_copy_of(cx, table->id) : table->id;
+    TRY(decode_row(cx, table, source, view->tuple, scan->values));
+    scan->row.v = view->row.v | (scan->in_copy ? ROW_OF_COPY : 0);
+    *found_out = true;
+    return STATUS_OK;
+}
+
+enum status
+catalog__scan_next(struct sql_context *cx, struct catalog_scan *scan, bool *found_out)
+{
+    const struct snapshot own = look_ahead(cx, scan->table->id.v);
+    enum status status = next_row(cx, scan, found_out);
+    look_back(cx, own);
+    return status;
+}
+
+void
+catalog__scan_close(struct catalog_scan *scan)
+{
+    index_scan_close(scan->index);
+    index_scan_close(scan->copy_index);
+    table_scan_close(scan->heap);
+    table_scan_close(scan->copy_heap);
+    scan->index = scan->copy_index = NULL;
+    scan->heap = scan->copy_heap = NULL;
+}
+
+enum status
+catalog__read_row(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+                  unsigned key_count, struct value **row_out)
+{
+    struct catalog_scan scan;
+    bool found;
+    *row_out = NULL;
+    TRY(catalog__scan(cx, index_id, keys, key_count, &scan));
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    if (found) {
+        struct value *row = *row_out =
+            arena_array(cx->arena, struct value, scan.table->column_count);
+        for (unsigned i = 0; i < scan.table->column_count; i++) {
+            row[i] = scan.values[i];
+            if (!row[i].is_null && scan.table->columns[i].type->physical == PHYSICAL_BYTES) {
+                row[i].bytes = arena_copy(cx->arena, row[i].bytes);
+            }
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog__has_table(struct sql_context *cx, uint32_t table_id, bool *has_out)
+{
+    struct value key = value_oid(table_id);
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
+    enum status status = catalog__scan_next(cx, &scan, has_out);
+    catalog__scan_close(&scan);
+    return status;
+}
+
+static void
+encode_row(const struct table_def *table, const struct value *values, struct buf *out)
+{
+    struct column_value columns[CATALOG_COLUMNS_MAX];
+    uint8_t scratch[CATALOG_COLUMNS_MAX][FIXED_BYTES];
+    for (unsigned i = 0; i < table->column_count; i++) {
+        columns[i] = (struct column_value){.is_null = values[i].is_null};
+        if (!values[i].is_null) {
+            value_to_column(table->columns[i].type, &values[i], scratch[i], &columns[i]);
+        }
+    }
+    tuple_encode(out, table->storage.kinds, columns, table->column_count);
+}
+
+/* Names the index that a change to a catalog table ran into. */
+static enum status
+report_conflict(struct sql_context *cx, const struct table_def *table,
+                const struct change_result *result, enum status status)
+{
+    for (unsigned i = 0; i < table->index_count; i++) {
+        if (table->indexes[i].id.v == result->conflicting.v && result->conflicting.v != 0 &&
+            status == STATUS_CONFLICT) {
+            diag_clear(cx->diag);
+            return diag_fail(cx->diag, status, SQLSTATE_UNIQUE_VIOLATION,
+                             "duplicate key value violates unique constraint \"%s\"",
+                             table->indexes[i].name);
+        }
+    }
+    return status;
+}
+
+/* Another transaction changed the row since our snapshot: PostgreSQL's words for it. */
+static enum status
+check_outcome(struct sql_context *cx, enum row_outcome outcome)
+{
+    if (outcome == ROW_DONE) {
+        return STATUS_OK;
+    }
+    return diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_INTERNAL_ERROR,
+                     "tuple concurrently updated");
+}
+
+/* A row that names a temporary object is the session's own. */
+static bool
+is_temporary_row(const struct table_def *table, const struct value *values)
+{
+    for (unsigned i = 0; i < table->column_count; i++) {
+        if (table->columns[i].type == TYPE_OID && !values[i].is_null &&
+            object_is_temporary((struct object_id){values[i].u32})) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+note_change_for_others(struct sql_context *cx)
+{
+    if (cx->temporary != NULL) {
+        cx->temporary->others_changed = true;
+    }
+}
+
+/* Where a row is changed that a scan has found; `row` becomes its number there. */
+static struct object_id
+place_of(struct sql_context *cx, struct object_id table, struct row_id *row)
+{
+    if ((row->v & ROW_OF_COPY) == 0) {
+        note_change_for_others(cx);
+        return table;
+    }
+    row->v &= ~ROW_OF_COPY;
+    return temporary_copy_of(cx, table);
+}
+
+enum status
+catalog__insert(struct sql_context *cx, uint32_t table_id, const struct value *values)
+{
+    const struct table_def *table = builtin_table(cx, table_id);
+    struct object_id place = table->id;
+    TRY(references_hold(cx, table_id, values, NULL));
+    if (is_temporary_row(table, values)) {
+        const struct temporary_copy *copy = NULL;
+        TRY(temporary__make(cx, table, &copy));
+        place = copy->table;
+    } else {
+        note_change_for_others(cx);
+    }
+    struct buf tuple = BUF_EMPTY;
+    encode_row(table, values, &tuple);
+    struct change_result result = {0};
+    enum status status = table_insert(cx->txn, place, buf_slice(&tuple), &result, cx->diag);
+    buf_deinit(&tuple);
+    if (status == STATUS_CONFLICT) {
+        return report_conflict(cx, table, &result, status);
+    }
+    return status;
+}
+
+/* With ROW_CHANGED, *read_io and *newest_out are the version that another transaction has
+ * committed. */
+static enum status
+update_row(struct sql_context *cx, const struct table_def *table, struct row_version *read_io,
+           const struct value *values, enum row_outcome *outcome_out, struct slice *newest_out)
+{
+    struct buf tuple = BUF_EMPTY, newest = BUF_EMPTY;
+    encode_row(table, values, &tuple);
+    struct change_result result = {0};
+    struct row_version read = *read_io;
+    struct object_id place = place_of(cx, table->id, &read.row);
+    const struct snapshot own = look_ahead(cx, table->id.v);
+    enum status status =
+        table_update(cx->txn, place, read, buf_slice(&tuple), &newest, &result, cx->diag);
+    look_back(cx, own);
+    *outcome_out = result.outcome;
+    if (status == STATUS_OK && result.outcome == ROW_CHANGED) {
+        read_io->csn = result.csn;
+        *newest_out = arena_copy(cx->arena, buf_slice(&newest));
+    }
+    buf_deinit(&tuple);
+    buf_deinit(&newest);
+    return report_conflict(cx, table, &result, status);
+}
+
+static bool
+is_same_value(const struct type *type, const struct value *a, const struct value *b)
+{
+    struct column_value x = {0}, y = {0};
+    uint8_t scratch[2][FIXED_BYTES];
+    if (a->is_null || b->is_null) {
+        return a->is_null == b->is_null;
+    }
+    value_to_column(type, a, scratch[0], &x);
+    value_to_column(type, b, scratch[1], &y);
+    return slice_equal(x.bytes, y.bytes);
+}
+
+/* CREATE INDEX and ANALYZE note facts in the table's row of pg_class, under locks that admit
+ * another CREATE INDEX or a GRANT. Nothing else in the row depends on those facts, so such a
+ * change gets along with any other. */
+static bool
+is_class_fact(unsigned no)
+{
+    return no == COL_PG_CLASS_RELHASINDEX || no == COL_PG_CLASS_RELTUPLES ||
+           no == COL_PG_CLASS_RELPAGES;
+}
+
+uint64_t
+catalog__hash_definition(const struct table_def *table, const struct value *values)
+{
+    struct value defining[CATALOG_COLUMNS_MAX];
+    struct buf tuple = BUF_EMPTY;
+    for (unsigned i = 0; i < table->column_count; i++) {
+        defining[i] = values[i];
+        defining[i].is_null |= table->id.v == PG_CLASS_OID && is_class_fact(i);
+    }
+    encode_row(table, defining, &tuple);
+    uint64_t hash = hash64(buf_slice(&tuple), table->id.v);
+    buf_deinit(&tuple);
+    return hash;
+}
+
+/* Adds our change to theirs; false if both change more than facts. */
+static bool
+merge_class_rows(const struct table_def *table, const struct value *old,
+                 const struct value *ours, struct value *theirs_io)
+{
+    bool we_define = false, they_define = false;
+    for (unsigned i = 0; i < table->column_count; i++) {
+        const struct type *type = table->columns[i].type;
+        bool is_fact = is_class_fact(i);
+        they_define |= !is_fact && !is_same_value(type, &old[i], &theirs_io[i]);
+        if (!is_same_value(type, &old[i], &ours[i])) {
+            we_define |= !is_fact;
+            theirs_io[i] = ours[i];
+        }
+    }
+    return !(we_define && they_define);
+}
+
+enum status
+catalog__update(struct sql_context *cx, uint32_t table_id, struct row_id row,
+                const struct value *old, const struct value *values)
+{
+    const struct table_def *table = builtin_table(cx, table_id);
+    struct value merged[CATALOG_COLUMNS_MAX];
+    struct slice newest = {0};
+    enum row_outcome outcome;
+    struct row_version read = row_in_snapshot(row);
+    TRY(update_row(cx, table, &read, values, &outcome, &newest));
+    if (outcome == ROW_CHANGED && table_id == PG_CLASS_OID) { /* the row is locked now */
+        TRY(decode_row(cx, table, table->id, newest, merged));
+        TRY(merge_class_rows(table, old, values, merged)
+                ? update_row(cx, table, &read, merged, &outcome, &newest)
+                : STATUS_OK);
+    }
+    return check_outcome(cx, outcome);
+}
+
+enum status
+catalog__delete(struct sql_context *cx, uint32_t table_id, struct row_id row)
+{
+    struct buf newest = BUF_EMPTY;
+    struct change_result result = {0};
+    struct object_id place = place_of(cx, (struct object_id){table_id}, &row);
+    const struct snapshot own = look_ahead(cx, table_id);
+    enum status status =
+        table_delete(cx->txn, place, row_in_snapshot(row), &newest, &result, cx->diag);
+    look_back(cx, own);
+    buf_deinit(&newest);
+    return status == STATUS_OK ? check_outcome(cx, result.outcome) : status;
+}
+
+enum status
+catalog__delete_where(struct sql_context *cx, uint32_t index_id, const struct value *keys,
+                      unsigned key_count)
+{
+    /* Collect first: a delete may move what the scan stands on. */
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, index_id, keys, key_count, &scan));
+    struct buf rows = BUF_EMPTY;
+    bool found = true;
+    enum status status = STATUS_OK;
+    while (status == STATUS_OK && found) {
+        status = catalog__scan_next(cx, &scan, &found);
+        if (status == STATUS_OK && found) {
+            buf_append(&rows, &scan.row, sizeof(scan.row));
+        }
+    }
+    uint32_t table_id = scan.table->id.v;
+    catalog__scan_close(&scan);
+    for (size_t at = 0; status == STATUS_OK && at < rows.size; at += sizeof(struct row_id)) {
+        struct row_id row;
+        memcpy(&row, rows.data + at, sizeof(row));
+        status = catalog__delete(cx, table_id, row);
+    }
+    buf_deinit(&rows);
+    return status;
+}
+
+void
+catalog__row_init(const struct catalogs *catalogs, struct catalog_row *row, uint32_t table_id)
+{
+    row->table = catalog__builtin_by_id(catalogs, table_id);
+    ASSERT(row->table != NULL);
+    for (unsigned i = 0; i < row->table->column_count; i++) {
+        row->values[i] = (struct value){.is_null = !row->table->columns[i].not_null};
+    }
+}

@@ -1,0 +1,157 @@
+/* temporary.c: see temporary.h.
+ *
+ * A copy is made when its first row comes, by a transaction of its own that ends at once: it
+ * stays when the statement's is rolled back, and snapshots taken before find it, too.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/rows/temporary.h"
+#include "sql/catalog/catalog_internal.h"
+
+#include <stdio.h>
+
+#define FIRST_CSN ((struct csn){1}) /* the catalogs' own: no snapshot is older */
+
+uint32_t
+temporary_schema(struct sql_context *cx)
+{
+    struct temporary *temporary = cx->temporary;
+    ASSERT(temporary != NULL);
+    if (temporary->schema == 0) {
+        temporary->schema = object_id_temporary(cx->store).v;
+        snprintf(temporary->schema_name, sizeof(temporary->schema_name), "pg_temp_%u",
+                 temporary->schema - TEMPORARY_OBJECT_ID + 1);
+    }
+    return temporary->schema;
+}
+
+const struct temporary_copy *
+temporary__find(const struct sql_context *cx, struct object_id table)
+{
+    for (unsigned i = 0; temporary_used(cx) && i < cx->temporary->copy_count; i++) {
+        if (cx->temporary->copies[i].of.v == table.v) {
+            return &cx->temporary->copies[i];
+        }
+    }
+    return NULL;
+}
+
+struct object_id
+temporary_copy_of(const struct sql_context *cx, struct object_id table)
+{
+    const struct temporary_copy *copy = temporary__find(cx, table);
+    return copy == NULL ? (struct object_id){0} : copy->table;
+}
+
+static struct object_id
+next_id(struct sql_context *cx)
+{
+    struct object_id id = object_id_temporary(cx->store);
+    buf_append(&cx->temporary->objects, &id, sizeof(id));
+    return id;
+}
+
+static enum status
+make_objects(struct sql_context *cx, struct txn *txn, const struct table_def *table,
+             struct temporary_copy *copy)
+{
+    copy->of = table->id;
+    copy->table = next_id(cx);
+    TRY(table_create(txn, copy->table, &table->storage, cx->diag));
+    ASSERT(table->index_count <= TEMPORARY_INDEXES_MAX);
+    for (unsigned i = 0; i < table->index_count; i++) {
+        struct index_definition definition = table->indexes[i].storage;
+        struct change_result result;
+        definition.table = copy->table;
+        definition.index = copy->indexes[i] = next_id(cx);
+        TRY(index_create(txn, &definition, &result, cx->diag));
+    }
+    return STATUS_OK;
+}
+
+enum status
+temporary__make(struct sql_context *cx, const struct table_def *table,
+                const struct temporary_copy **copy_out)
+{
+    struct temporary *temporary = cx->temporary;
+    ASSERT(temporary != NULL);
+    atomic_store(&temporary->used, true);
+    *copy_out = temporary__find(cx, table->id);
+    if (*copy_out != NULL) {
+        return STATUS_OK;
+    }
+    ASSERT(temporary->copy_count < TEMPORARY_COPIES_MAX);
+    struct temporary_copy copy = {0};
+    struct txn *txn = NULL;
+    struct txn_options options = {.isolation = ISOLATION_READ_COMMITTED,
+                                  .waiter = txn_waiter(cx->txn)};
+    TRY(txn_begin(cx->store, &options, &txn, cx->diag));
+    txn_take_snapshot(txn);
+    enum status status = make_objects(cx, txn, table, &copy);
+    if (status == STATUS_OK) {
+        status = txn_end_local(txn, FIRST_CSN, cx->diag);
+    }
+    if (status != STATUS_OK) {
+        txn_abort(txn);
+        return status;
+    }
+    temporary->copies[temporary->copy_count] = copy;
+    *copy_out = &temporary->copies[temporary->copy_count++];
+    return STATUS_OK;
+}
+
+/* The schema's own row; a rollback may have taken it back. */
+static enum status
+describe_schema(struct sql_context *cx)
+{
+    struct value key = value_oid(temporary_schema(cx));
+    struct catalog_scan scan;
+    bool found = false;
+    TRY(catalog__scan(cx, NAMESPACE_OID_INDEX, &key, 1, &scan));
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    catalog__scan_close(&scan);
+    if (status != STATUS_OK || found) {
+        return status;
+    }
+    struct catalog_row row;
+    catalog__row_init(cx->catalog->catalogs, &row, PG_NAMESPACE_OID);
+    row.values[COL_PG_NAMESPACE_OID] = key;
+    row.values[COL_PG_NAMESPACE_NSPNAME] = value_text(cx->temporary->schema_name);
+    row.values[COL_PG_NAMESPACE_NSPOWNER] = value_oid(OWNER_OID);
+    row.values[COL_PG_NAMESPACE_NSPDATABASE] = value_oid(DATABASE_POSTGRES_OID);
+    TRY(catalog__insert(cx, PG_NAMESPACE_OID, row.values));
+    txn_next_command(cx->txn);
+    return STATUS_OK;
+}
+
+enum status
+catalog__relation_id(struct sql_context *cx, uint32_t schema, struct object_id *id_out)
+{
+    if (!schema_is_temporary(schema)) {
+        return object_id_next(cx->txn, id_out, cx->diag);
+    }
+    atomic_store(&cx->temporary->used, true); /* copies from before DISCARD count again */
+    TRY(describe_schema(cx));
+    *id_out = next_id(cx);
+    return STATUS_OK;
+}
+
+enum status
+catalog__part_id(struct sql_context *cx, struct object_id relation, struct object_id *id_out)
+{
+    if (!object_is_temporary(relation)) {
+        return object_id_next(cx->txn, id_out, cx->diag);
+    }
+    *id_out = next_id(cx);
+    return STATUS_OK;
+}
+
+void
+temporary_close(struct temporary *temporary, struct store *store)
+{
+    size_t count = temporary->objects.size / sizeof(struct object_id);
+    if (count > 0) {
+        store_forget_temporary(
+            store, (const struct object_id *)(const void *)temporary->objects.data, count);
+    }
+    buf_deinit(&temporary->objects);
+    *temporary = (struct temporary){0};
+}

@@ -1,0 +1,250 @@
+/* upgrade.c: what the catalogs say of the built-in relations: written by the bootstrap,
+ * brought up to this version's definitions at each new primary.
+ *
+ * A cluster keeps its catalogs when its program is replaced. A later version may have more
+ * relations, indexes and columns. While nodes are replaced one by one, an earlier one can be
+ * the primary again: it leaves alone what it does not know.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/catalog_internal.h"
+
+#include <string.h>
+
+/* ---- writing ---- */
+enum status
+catalog__create_builtin(struct sql_context *cx, const struct table_def *table)
+{
+    if (table->kind != RELATION_TABLE) {
+        return STATUS_OK;
+    }
+    TRY(table_create(cx->txn, table->id, &table->storage, cx->diag));
+    for (unsigned i = 0; i < table->index_count; i++) {
+        struct change_result result = {0};
+        TRY(index_create(cx->txn, &table->indexes[i].storage, &result, cx->diag));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+describe_column(struct sql_context *cx, uint32_t relation, unsigned no,
+                const struct column_def *column, bool not_null)
+{
+    struct new_column copy = {.name = column->name,
+                              .type = column->type,
+                              .typmod = column->typmod,
+                              .not_null = not_null};
+    return catalog__add_attribute_row(cx, relation, no, &copy);
+}
+
+/* Writes the constraint of a unique index, unless it is there. */
+static enum status
+describe_key(struct sql_context *cx, const struct table_def *table,
+             const struct index_def *index, unsigned *changed_io)
+{
+    struct value key = value_oid(index->id.v);
+    struct catalog_scan scan;
+    bool found = false;
+    txn_next_command(cx->txn);
+    TRY(catalog__scan(cx, CONSTRAINT_ID_INDEX, &key, 1, &scan));
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    catalog__scan_close(&scan);
+    if (status != STATUS_OK || found || index->constraint == CONSTRAINT_NONE) {
+        return status;
+    }
+    (*changed_io)++;
+    return catalog_add_key(cx, table, index, index->name, index->constraint);
+}
+
+static enum status
+describe_index(struct sql_context *cx, const struct table_def *table,
+               const struct index_def *index)
+{
+    unsigned count = index->storage.column_count;
+    struct class_row row = {index->id.v,    table->schema, index->name,
+                            RELATION_INDEX, count,         NULL};
+    TRY(catalog__add_class_row(cx, &row));
+    for (unsigned i = 0; i < count; i++) {
+        const struct column_def *column = &table->columns[index->storage.columns[i].column_no];
+        TRY(describe_column(cx, index->id.v, i + 1, column, false));
+    }
+    static const struct new_index plain = {0};
+    return catalog__add_index_row(cx, table, &index->storage, &plain);
+}
+
+static enum relation_kind
+shown_kind(const struct table_def *table)
+{
+    return relation_is_computed_catalog(table) ? RELATION_TABLE : table->kind;
+}
+
+static enum status
+describe_relation(struct sql_context *cx, const struct table_def *table)
+{
+    struct class_row row = {table->id.v,       table->schema,       table->name,
+                            shown_kind(table), table->column_count, NULL};
+    TRY(catalog__add_class_row(cx, &row));
+    for (unsigned i = 0; i < table->column_count; i++) {
+        const struct column_def *column = &table->columns[i];
+        TRY(describe_column(cx, table->id.v, i + 1, column, column->not_null));
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog__describe_builtin(struct sql_context *cx, const struct table_def *table)
+{
+    TRY(describe_relation(cx, table));
+    for (unsigned i = 0; i < table->index_count; i++) {
+        TRY(describe_index(cx, table, &table->indexes[i]));
+    }
+    return STATUS_OK;
+}
+
+/* ---- comparing ---- */
+static bool
+text_is(const struct value *value, const char *text)
+{
+    return slice_equal(value->bytes, slice_from_text(text));
+}
+
+/* *same_out: pg_class has the relation, with this name and kind. */
+static enum status
+has_class_row(struct sql_context *cx, uint32_t id, const char *name, enum relation_kind kind,
+              bool *exists_out, bool *same_out)
+{
+    struct value key = value_oid(id);
+    struct catalog_scan scan;
+    TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
+    enum status status = catalog__scan_next(cx, &scan, exists_out);
+    *same_out = status == STATUS_OK && *exists_out &&
+                text_is(&scan.values[COL_PG_CLASS_RELNAME], name) &&
+                scan.values[COL_PG_CLASS_RELKIND].b == kind;
+    catalog__scan_close(&scan);
+    return status;
+}
+
+/* Release 0.6.0 gave system relations no row type. */
+static enum status
+give_row_type(struct sql_context *cx, uint32_t id, unsigned *changed_io)
+{
+    struct value key = value_oid(id);
+    struct catalog_scan scan;
+    bool found = false;
+    txn_next_command(cx->txn);
+    TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
+    enum status status = catalog__scan_next(cx, &scan, &found);
+    bool lacks_it = status == STATUS_OK && found && scan.values[COL_PG_CLASS_RELTYPE].u32 == 0;
+    catalog__scan_close(&scan);
+    *changed_io += lacks_it;
+    return lacks_it
+               ? catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELTYPE, key)
+               : status;
+}
+
+/* How many columns pg_attribute has, and how many of them from the first on are this version's.
+ */
+static enum status
+compare_columns(struct sql_context *cx, const struct table_def *table, unsigned *count_out,
+                unsigned *same_out)
+{
+    struct value key = value_oid(table->id.v);
+    struct catalog_scan scan;
+    *count_out = *same_out = 0;
+    TRY(catalog__scan(cx, ATTRIBUTE_INDEX, &key, 1, &scan));
+    bool found = false;
+    enum status status;
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        unsigned no = (*count_out)++;
+        if (*same_out == no && no < table->column_count &&
+            text_is(&scan.values[COL_PG_ATTRIBUTE_ATTNAME], table->columns[no].name) &&
+            scan.values[COL_PG_ATTRIBUTE_ATTTYPID].u32 == table->columns[no].type->oid) {
+            (*same_out)++;
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+/* ---- bringing up to date ---- */
+static enum status
+describe_anew(struct sql_context *cx, const struct table_def *table)
+{
+    struct value key = value_oid(table->id.v);
+    TRY(catalog__delete_where(cx, CLASS_OID_INDEX, &key, 1));
+    TRY(catalog__delete_where(cx, ATTRIBUTE_INDEX, &key, 1));
+    txn_next_command(cx->txn);
+    return describe_relation(cx, table);
+}
+
+static enum status
+upgrade_indexes(struct sql_context *cx, const struct table_def *table, unsigned *changed_io)
+{
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        bool exists = false, same = false;
+        TRY(has_class_row(cx, index->id.v, index->name, RELATION_INDEX, &exists, &same));
+        if (!exists) {
+            struct change_result result = {0};
+            TRY(index_create(cx->txn, &index->storage, &result, cx->diag));
+            TRY(describe_index(cx, table, index));
+            (*changed_io)++;
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+upgrade_relation(struct sql_context *cx, const struct table_def *table, unsigned *changed_io)
+{
+    bool exists = false, same = false;
+    TRY(has_class_row(cx, table->id.v, table->name, shown_kind(table), &exists, &same));
+    if (!exists) {
+        (*changed_io)++;
+        TRY(catalog__create_builtin(cx, table));
+        return catalog__describe_builtin(cx, table);
+    }
+    unsigned stored = 0, alike = 0;
+    TRY(compare_columns(cx, table, &stored, &alike));
+    same = same && stored == table->column_count && alike == stored;
+    if (table->kind == RELATION_TABLE) {
+        /* Rows are there: columns can only be added, and a later version's stay. */
+        same = same || alike != stored;
+        if (!same) {
+            TRY(table_alter(cx->txn, table->id, &table->storage, cx->diag));
+        }
+    }
+    if (!same) {
+        (*changed_io)++;
+        TRY(describe_anew(cx, table));
+    }
+    TRY(give_row_type(cx, table->id.v, changed_io));
+    return upgrade_indexes(cx, table, changed_io);
+}
+
+enum status
+catalog__describe_keys(struct sql_context *cx, unsigned *changed_io)
+{
+    const struct catalogs *catalogs = cx->catalog->catalogs;
+    for (unsigned i = 0; i < catalogs->builtin_count; i++) {
+        const struct table_def *table = &catalogs->builtins[i];
+        for (unsigned k = 0; k < table->index_count; k++) {
+            TRY(describe_key(cx, table, &table->indexes[k], changed_io));
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_upgrade(struct sql_context *cx, unsigned *changed_out)
+{
+    const struct catalogs *catalogs = cx->catalog->catalogs;
+    *changed_out = 0;
+    for (unsigned i = 0; i < catalogs->builtin_count; i++) {
+        TRY(upgrade_relation(cx, &catalogs->builtins[i], changed_out));
+    }
+    for (unsigned i = 0; i < catalogs->builtin_count; i++) {
+        TRY(catalog__mirror_acl(cx, catalogs->builtins[i].id.v, changed_out));
+    }
+    TRY(catalog__describe_keys(cx, changed_out));
+    txn_next_command(cx->txn);
+    return catalog__add_predefined_roles(cx, changed_out);
+}

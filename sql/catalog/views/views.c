@@ -1,0 +1,413 @@
+/* views.c: rows of the built-in views that are not tables: types, functions, tables by name ...
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/views/views.h"
+#include "sql/catalog/catalog_internal.h"
+#include "sql/func/builtin_proc.h"
+#include "sql/func/descriptions.h"
+#include "sql/func/func.h"
+#include "sql/func/func_session.h"
+#include "sql/types/collation.h"
+#include "sql/types/span.h"
+
+void
+view_rows_init(struct view_rows *rows, const struct table_def *table, struct sql_context *cx)
+{
+    *rows = (struct view_rows){.arena = cx->arena, .column_count = table->column_count};
+}
+
+struct value *
+view_rows_add(struct view_rows *rows)
+{
+    if (rows->count == rows->capacity) {
+        unsigned capacity = rows->capacity == 0 ? 32 : rows->capacity * 2;
+        struct value *more =
+            arena_array(rows->arena, struct value, (size_t)capacity * rows->column_count);
+        if (rows->count > 0) {
+            memcpy(more, rows->values,
+                   (size_t)rows->count * rows->column_count * sizeof(struct value));
+        }
+        rows->values = more;
+        rows->capacity = capacity;
+    }
+    struct value *row = &rows->values[(size_t)rows->count++ * rows->column_count];
+    for (unsigned i = 0; i < rows->column_count; i++) {
+        row[i] = (struct value){.is_null = true};
+    }
+    return row;
+}
+
+enum status
+view_rows_give(const struct view_rows *rows, struct value **values_out, unsigned *row_count_out)
+{
+    *values_out = rows->values;
+    *row_count_out = rows->count;
+    return STATUS_OK;
+}
+
+enum status
+view_nothing(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+             unsigned *row_count_out)
+{
+    UNUSED(table);
+    UNUSED(cx);
+    *values_out = NULL;
+    *row_count_out = 0;
+    return STATUS_OK;
+}
+
+/* The oids below are those of func/type_io.def. An array has the modifiers of its elements. */
+static void
+show_modifier_functions(const struct type *type, struct value *v)
+{
+    const struct {
+        const struct type *type;
+        uint32_t in, out;
+    } all[] = {{TYPE_BPCHAR, 2913, 2914},    {TYPE_VARCHAR, 2915, 2916},
+               {TYPE_TIME, 2909, 2910},      {TYPE_TIMETZ, 2911, 2912},
+               {TYPE_TIMESTAMP, 2905, 2906}, {TYPE_TIMESTAMPTZ, 2907, 2908},
+               {TYPE_INTERVAL, 2903, 2904},  {TYPE_NUMERIC, 2917, 2918},
+               {TYPE_BIT, 2919, 2920},       {TYPE_VARBIT, 2902, 2921}};
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
+        if (type == all[i].type || type == all[i].type->array_type) {
+            v[COL_PG_TYPE_TYPMODIN] = value_oid(all[i].in);
+            v[COL_PG_TYPE_TYPMODOUT] = value_oid(all[i].out);
+        }
+    }
+}
+
+/* Clients tell a true array by its subscript handler. */
+static uint32_t
+subscript_handler(const struct type *type)
+{
+    enum { OF_JSONB = 6098, OF_ARRAY = 6179, OF_RAW_ARRAY = 6180 };
+    return type->base != NULL                        ? 0
+           : type->category == 'A'                   ? OF_ARRAY
+           : type == TYPE_NAME || type == TYPE_POINT ? OF_RAW_ARRAY
+           : type == TYPE_JSONB                      ? OF_JSONB
+                                                     : 0;
+}
+
+static enum status
+add_type(void *arg, const struct type *type, uint32_t schema)
+{
+    struct value *v = view_rows_add(arg);
+    for (unsigned c = 0; c < COL_PG_TYPE_TYPDEFAULTBIN; c++) {
+        v[c] = (struct value){0};
+    }
+    v[COL_PG_TYPE_OID] = value_oid(type->oid);
+    v[COL_PG_TYPE_TYPNAME] = value_text(type->name);
+    v[COL_PG_TYPE_TYPNAMESPACE] = value_oid(schema);
+    v[COL_PG_TYPE_TYPOWNER] = value_oid(OWNER_OID);
+    v[COL_PG_TYPE_TYPLEN] = value_i16(type->length);
+    v[COL_PG_TYPE_TYPBYVAL] = value_bool(type->length > 0 && type->length <= 8);
+    v[COL_PG_TYPE_TYPTYPE] = value_char(type->base != NULL                  ? 'd'
+                                        : type_named(type)->category == 'P' ? 'p'
+                                        : type_is_composite(type)           ? 'c'
+                                        : type->category == 'E'             ? 'e'
+                                        : type_is_range(type)               ? 'r'
+                                        : type_is_multirange(type)          ? 'm'
+                                                                            : 'b');
+    v[COL_PG_TYPE_TYPCATEGORY] = value_char(type->category);
+    v[COL_PG_TYPE_TYPISPREFERRED] = value_bool(type->preferred);
+    v[COL_PG_TYPE_TYPISDEFINED] = value_bool(true);
+    v[COL_PG_TYPE_TYPDELIM] = value_char(',');
+    v[COL_PG_TYPE_TYPRELID] = value_oid(type_is_of_relation(type) ? type->oid : 0);
+    bool has_elements = type->category != 'R' && type->base == NULL;
+    v[COL_PG_TYPE_TYPELEM] = value_oid(has_elements ? type_oid(type->element_type) : 0);
+    v[COL_PG_TYPE_TYPARRAY] = value_oid(type_oid(type->array_type));
+    for (unsigned c = 0; c < ARRAY_SIZE(type->io); c++) {
+        v[COL_PG_TYPE_TYPINPUT + c] = value_oid(type->io[c]); /* typinput .. typsend */
+    }
+    v[COL_PG_TYPE_TYPSUBSCRIPT] = value_oid(subscript_handler(type));
+    show_modifier_functions(type, v);
+    v[COL_PG_TYPE_TYPALIGN] = value_char(type->align);
+    v[COL_PG_TYPE_TYPSTORAGE] = value_char(type->storage);
+    v[COL_PG_TYPE_TYPBASETYPE] = value_oid(type_oid(type->base));
+    v[COL_PG_TYPE_TYPTYPMOD] = value_i32(type->base != NULL ? type->base_typmod : -1);
+    v[COL_PG_TYPE_TYPCOLLATION] = value_oid(type_collation(type));
+    return STATUS_OK;
+}
+
+struct user_types {
+    struct view_rows *rows;
+    struct sql_context *cx;
+};
+
+static enum status
+show_default(struct sql_context *cx, const struct table_def *domain, struct value *out)
+{
+    struct buf text = BUF_EMPTY;
+    enum status status = cx->catalog->catalogs->show_expression(
+        cx, domain, domain->columns[0].default_sql, false, &text);
+    *out = (struct value){.bytes = arena_copy(cx->arena, buf_slice(&text))};
+    buf_deinit(&text);
+    return status;
+}
+
+static enum status
+add_user_type(void *arg, const struct type *type, uint32_t schema)
+{
+    const struct user_types *types = arg;
+    TRY(add_type(types->rows, type, schema));
+    if (type->base != NULL) {
+        const struct table_def *domain;
+        TRY(catalog_domain(types->cx, type, &domain));
+        struct value *v =
+            &types->rows->values[(size_t)(types->rows->count - 1) * types->rows->column_count];
+        v[COL_PG_TYPE_TYPNOTNULL] = value_bool(domain->columns[0].not_null);
+        if (domain->columns[0].default_sql != NULL) {
+            v[COL_PG_TYPE_TYPDEFAULTBIN] = value_text(domain->columns[0].default_sql);
+            TRY(show_default(types->cx, domain, &v[COL_PG_TYPE_TYPDEFAULT]));
+        }
+    }
+    TRY(add_type(types->rows, type->array_type, schema));
+    unsigned width = types->rows->column_count;
+    struct value *both = &types->rows->values[(size_t)(types->rows->count - 2) * width];
+    TRY(catalog__show_securable(types->cx,
+                                (struct object_ref){ACL_TYPE, type_securable_id(type), 0},
+                                &both[COL_PG_TYPE_TYPOWNER], &both[COL_PG_TYPE_TYPACL]));
+    both[width + COL_PG_TYPE_TYPOWNER] = both[COL_PG_TYPE_TYPOWNER];
+    return STATUS_OK;
+}
+
+/* The types that no value has. */
+static enum status
+add_listed_types(struct view_rows *rows, const struct catalogs *catalogs)
+{
+    unsigned count;
+    const struct type *types = signature_type_table(&count);
+    for (unsigned i = 0; i < count; i++) {
+        TRY(add_type(rows, &types[i], SCHEMA_PG_CATALOG));
+    }
+    for (unsigned i = 0; i < catalogs->builtin_count; i++) {
+        static const struct type_field none;
+        const struct table_def *relation = &catalogs->builtins[i];
+        struct type_description of = {
+            .oid = relation->id.v, .name = relation->name, .fields = &none};
+        TRY(add_type(rows, catalog__passing_type(rows->arena, &of), relation->schema));
+    }
+    return STATUS_OK;
+}
+
+enum status
+view_types(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+           unsigned *row_count_out)
+{
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    unsigned count;
+    const struct type *const *types = type_table(&count);
+    for (unsigned i = 0; i < count; i++) {
+        TRY(add_type(&rows, types[i], SCHEMA_PG_CATALOG));
+    }
+    TRY(add_listed_types(&rows, cx->catalog->catalogs));
+    TRY(catalog_each_type(cx, add_user_type, &(struct user_types){&rows, cx}));
+    TRY(catalog__each_row_type(cx, add_user_type, &(struct user_types){&rows, cx}));
+    return view_rows_give(&rows, values_out, row_count_out);
+}
+
+static enum status
+add_range(void *arg, const struct type *type, uint32_t schema)
+{
+    const struct user_types *all = arg;
+    UNUSED(schema);
+    if (type->base == NULL && type_is_range(type)) {
+        const struct type *subtype = type->element_type;
+        struct range_options options;
+        TRY(catalog_range_options(all->cx, type->oid, &options));
+        struct value *v = view_rows_add(all->rows);
+        v[COL_PG_RANGE_RNGTYPID] = value_oid(type->oid);
+        v[COL_PG_RANGE_RNGSUBTYPE] = value_oid(subtype->oid);
+        v[COL_PG_RANGE_RNGMULTITYPID] = value_oid(type_oid(type_multirange(type)));
+        v[COL_PG_RANGE_RNGCOLLATION] =
+            value_oid(options.collation != 0 ? options.collation : type_collation(subtype));
+        v[COL_PG_RANGE_RNGSUBOPC] = value_oid(subtype->operator_class);
+        v[COL_PG_RANGE_RNGCANONICAL] =
+            value_oid(0); /* the functions of built-in ranges cannot be called */
+        v[COL_PG_RANGE_RNGSUBDIFF] = value_oid(options.difference);
+    }
+    return STATUS_OK;
+}
+
+enum status
+view_ranges(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+            unsigned *row_count_out)
+{
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    unsigned count;
+    const struct type *const *types = type_table(&count);
+    for (unsigned i = 0; i < count; i++) {
+        TRY(add_range(&(struct user_types){&rows, cx}, types[i], SCHEMA_PG_CATALOG));
+    }
+    TRY(catalog_each_type(cx, add_range, &(struct user_types){&rows, cx}));
+    return view_rows_give(&rows, values_out, row_count_out);
+}
+
+static enum status
+describe_objects(const struct table_def *table, struct sql_context *cx, bool of_shared,
+                 struct value **values_out, unsigned *row_count_out)
+{
+    unsigned count;
+    const struct object_description *all = object_descriptions(&count);
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    for (unsigned i = 0; i < count; i++) {
+        struct comment_place place = {all[i].object, all[i].class_id, 0};
+        struct buf ignored = BUF_EMPTY;
+        bool replaced = false; /* by COMMENT ON SCHEMA public */
+        if (all[i].class_id == COMMENT_ON_SCHEMA) {
+            TRY(catalog_comment(cx, &place, &ignored, &replaced));
+            buf_deinit(&ignored);
+        }
+        if (all[i].shared == of_shared && !replaced) {
+            struct value *v = view_rows_add(&rows);
+            v[COL_PG_DESCRIPTION_OBJOID] = value_oid(all[i].object);
+            v[COL_PG_DESCRIPTION_CLASSOID] = value_oid(all[i].class_id);
+            if (of_shared) {
+                v[COL_PG_SHDESCRIPTION_DESCRIPTION] = value_text(all[i].text);
+            } else {
+                v[COL_PG_DESCRIPTION_OBJSUBID] = value_i32(0);
+                v[COL_PG_DESCRIPTION_DESCRIPTION] = value_text(all[i].text);
+            }
+        }
+    }
+    TRY(catalog__add_comment_rows(cx, of_shared, &rows));
+    return view_rows_give(&rows, values_out, row_count_out);
+}
+
+enum status
+view_descriptions(const struct table_def *table, struct sql_context *cx,
+                  struct value **values_out, unsigned *row_count_out)
+{
+    return describe_objects(table, cx, false, values_out, row_count_out);
+}
+
+enum status
+view_shared_descriptions(const struct table_def *table, struct sql_context *cx,
+                         struct value **values_out, unsigned *row_count_out)
+{
+    return describe_objects(table, cx, true, values_out, row_count_out);
+}
+
+enum status
+view_languages(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+               unsigned *row_count_out)
+{
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {
+        if (one->kind == ACL_LANGUAGE) {
+            struct value *v = view_rows_add(&rows);
+            v[COL_PG_LANGUAGE_OID] = value_oid(one->id);
+            v[COL_PG_LANGUAGE_LANNAME] = value_text(one->name);
+            TRY(catalog__show_securable(cx, (struct object_ref){one->kind, one->id, 0},
+                                        &v[COL_PG_LANGUAGE_LANOWNER],
+                                        &v[COL_PG_LANGUAGE_LANACL]));
+            v[COL_PG_LANGUAGE_LANISPL] = value_bool(one->id == LANGUAGE_PLPGSQL_OID);
+            v[COL_PG_LANGUAGE_LANPLTRUSTED] = value_bool(one->id != LANGUAGE_INTERNAL_OID);
+            v[COL_PG_LANGUAGE_LANPLCALLFOID] = v[COL_PG_LANGUAGE_LANINLINE] =
+                v[COL_PG_LANGUAGE_LANVALIDATOR] = value_oid(0);
+        }
+    }
+    return view_rows_give(&rows, values_out, row_count_out);
+}
+
+enum status
+view_collations(const struct table_def *table, struct sql_context *cx,
+                struct value **values_out, unsigned *row_count_out)
+{
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    unsigned count;
+    const struct collation *collations = collation_table(&count);
+    for (unsigned i = 0; i < count; i++) {
+        struct value *v = view_rows_add(&rows);
+        v[COL_PG_COLLATION_OID] = value_oid(collations[i].oid);
+        v[COL_PG_COLLATION_COLLNAME] = value_text(collations[i].name);
+        v[COL_PG_COLLATION_COLLNAMESPACE] = value_oid(SCHEMA_PG_CATALOG);
+        v[COL_PG_COLLATION_COLLOWNER] = value_oid(OWNER_OID);
+        v[COL_PG_COLLATION_COLLPROVIDER] = value_char(collations[i].locale == NULL ? 'd' : 'c');
+        v[COL_PG_COLLATION_COLLISDETERMINISTIC] = value_bool(true);
+        v[COL_PG_COLLATION_COLLENCODING] = value_i32(collations[i].encoding);
+        v[COL_PG_COLLATION_COLLCOLLATE] = v[COL_PG_COLLATION_COLLCTYPE] =
+            value_text(collations[i].locale);
+    }
+    return view_rows_give(&rows, values_out, row_count_out);
+}
+
+enum status
+view_sequence(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+              unsigned *row_count_out)
+{
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    int64_t last = 0;
+    bool is_called = false;
+    TRY(sequence_read(cx->txn, table->id, &last, &is_called, cx->diag));
+    if (is_called && cx->session_hooks != NULL) {
+        cx->session_hooks->sequence_ask_last(cx, table->id.v, &last);
+    }
+    struct value *v = view_rows_add(&rows);
+    v[0] = value_i64(last);
+    v[1] = value_i64(0); /* nothing is fetched ahead of the log by this count */
+    v[2] = value_bool(is_called);
+    return view_rows_give(&rows, values_out, row_count_out);
+}
+
+/* Can rows of the table or view be written, and which columns? */
+static bool
+is_updatable(struct sql_context *cx, const struct table_def *def, bool **columns_out)
+{
+    *columns_out = arena_array(cx->arena, bool, def->column_count + 1);
+    memset(*columns_out, def->kind == RELATION_TABLE, def->column_count);
+    return relation_is_user_view(def)
+               ? cx->catalog->catalogs->view_is_updatable(cx, def, *columns_out)
+               : def->kind == RELATION_TABLE;
+}
+
+enum status
+catalog__column_is_updatable(struct sql_context *cx, uint32_t relation, unsigned attribute_no,
+                             bool *updatable_out)
+{
+    const char *schema, *name;
+    const struct table_def *def = NULL;
+    bool *columns;
+    TRY(catalog_relation_name(cx, relation, &schema, &name));
+    uint32_t schema_id = 0; /* information_schema also asks without USAGE on the schema */
+    TRY(name == NULL ? STATUS_OK : catalog_schema_id(cx, schema, &schema_id));
+    TRY(schema_id == 0 ? STATUS_OK : catalog_find_table_in(cx, schema_id, name, &def));
+    *updatable_out = def != NULL && attribute_no <= def->column_count &&
+                     is_updatable(cx, def, &columns) &&
+                     (attribute_no == 0 || columns[attribute_no - 1]);
+    return STATUS_OK;
+}
+
+/* Rows that the session knows. */
+static enum status
+ask_session(const struct table_def *table, struct sql_context *cx, catalog_settings_fn list,
+            struct value **values_out, unsigned *row_count_out)
+{
+    *values_out = NULL;
+    *row_count_out = 0;
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    if (list != NULL) {
+        TRY(list(cx, &rows));
+    }
+    return view_rows_give(&rows, values_out, row_count_out);
+}
+
+enum status
+view_settings(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+              unsigned *row_count_out)
+{
+    return ask_session(table, cx, cx->catalog->catalogs->settings, values_out, row_count_out);
+}
+
+enum status
+view_cursors(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+             unsigned *row_count_out)
+{
+    return ask_session(table, cx, cx->catalog->catalogs->cursors, values_out, row_count_out);
+}

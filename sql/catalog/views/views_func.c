@@ -1,0 +1,259 @@
+/* views_func.c: functions, aggregates, operators and casts as rows of pg_proc, pg_operator,
+ * pg_cast.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/objects/functions.h"
+#include "sql/catalog/views/views.h"
+#include "sql/func/builtin_proc.h"
+#include "sql/func/func.h"
+#include "sql/types/array.h"
+
+#define CASTS_OID 10035u /* casts are numbered from here, in the order of casts.def */
+
+static const char *
+argument_types(struct arena *arena, const struct type *const *args, unsigned count)
+{
+    char *text = arena_strdup(arena, "");
+    for (unsigned i = 0; i < count; i++) {
+        text = arena_printf(arena, "%s%s%u", text, i == 0 ? "" : " ", type_oid(args[i]));
+    }
+    return text;
+}
+
+static struct value *
+add_proc(struct view_rows *rows, const struct user_function *one, char kind)
+{
+    const struct func *func = &one->func;
+    struct value *v = view_rows_add(rows);
+    for (unsigned c = 0; c < COL_PG_PROC_PROARGTYPES; c++) {
+        v[c] = (struct value){0};
+    }
+    v[COL_PG_PROC_OID] = value_oid(func->oid);
+    v[COL_PG_PROC_PRONAME] = value_text(func->name);
+    v[COL_PG_PROC_PRONAMESPACE] = value_oid(SCHEMA_PG_CATALOG);
+    v[COL_PG_PROC_PROOWNER] = value_oid(OWNER_OID);
+    v[COL_PG_PROC_PROLANG] = value_oid(LANGUAGE_INTERNAL_OID);
+    v[COL_PG_PROC_PROCOST].f32 = 1;
+    v[COL_PG_PROC_PROROWS].f32 = one->returns_set ? 1000 : 0;
+    v[COL_PG_PROC_PROKIND] = value_char(kind);
+    v[COL_PG_PROC_PROISSTRICT] = value_bool(func->strict);
+    v[COL_PG_PROC_PRORETSET] = value_bool(one->returns_set);
+    v[COL_PG_PROC_PROVOLATILE] = value_char("isv"[func->volatility]);
+    v[COL_PG_PROC_PRONARGS] = value_i16((int)func->arg_count);
+    v[COL_PG_PROC_PRORETTYPE] = value_oid(type_oid(func->result));
+    v[COL_PG_PROC_PROARGTYPES] = value_array(
+        rows->arena, TYPE_OIDVECTOR, argument_types(rows->arena, func->args, func->arg_count));
+    v[COL_PG_PROC_PROPARALLEL] = value_char(one->parallel);
+    v[COL_PG_PROC_PROVARIADIC] = value_oid(type_oid(one->variadic_element));
+    v[COL_PG_PROC_PRONARGDEFAULTS] = value_i16((int)one->default_count);
+    const struct parameter_arrays arrays = catalog_parameter_arrays(rows->arena, one);
+    v[COL_PG_PROC_PROALLARGTYPES] = arrays.types;
+    v[COL_PG_PROC_PROARGMODES] = arrays.modes;
+    v[COL_PG_PROC_PROARGNAMES] = arrays.names;
+    v[COL_PG_PROC_PROARGDEFAULTS] = value_text(catalog_default_list(rows->arena, one));
+    v[COL_PG_PROC_PROSRC] = value_text(one->body);
+    return v;
+}
+
+struct builtin_rows {
+    struct view_rows *rows;
+    struct sql_context *cx;
+    bool *is_listed, *has_acl; /* by oid */
+    enum status status;
+};
+
+/* One scan is much cheaper than a look-up for each function. */
+static enum status
+find_acls(struct sql_context *cx, bool *has_acl)
+{
+    struct catalog_scan scan;
+    bool found;
+    enum status status;
+    TRY(catalog__has_table(cx, RUSTYDB_ACL_OID, &found));
+    if (!found) {
+        return STATUS_OK;
+    }
+    TRY(catalog__scan_all(cx, RUSTYDB_ACL_OID, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        uint32_t oid = scan.values[COL_RUSTYDB_ACL_OBJOID].u32;
+        if (oid < CATALOG_OBJECT_ID_END) {
+            has_acl[oid] = true;
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+static void
+add_builtin(void *arg, const struct builtin_proc *proc)
+{
+    struct builtin_rows *all = arg;
+    uint32_t oid = proc->func.oid;
+    ASSERT(oid < CATALOG_OBJECT_ID_END);
+    if (all->is_listed[oid] || all->status != STATUS_OK) {
+        return;
+    }
+    all->is_listed[oid] = true;
+    struct value *v =
+        add_proc(all->rows, builtin_proc_describe(proc, all->rows->arena), proc->kind);
+    if (all->has_acl[oid] || func_is_restricted(&proc->func)) {
+        all->status =
+            catalog__show_securable(all->cx, (struct object_ref){ACL_FUNCTION, oid, 0},
+                                    &v[COL_PG_PROC_PROOWNER], &v[COL_PG_PROC_PROACL]);
+    }
+}
+
+static enum status
+add_user_functions(struct sql_context *cx, struct view_rows *rows)
+{
+    struct user_function *one;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
+    for (; one != NULL; one = one->next) {
+        if (one->kind == ROUTINE_OPERATOR) {
+            continue;
+        }
+        struct value *v = add_proc(rows, one, (char)one->kind);
+        v[COL_PG_PROC_PRONAMESPACE] = value_oid(one->schema);
+        if (one->search_path != NULL) {
+            struct value item =
+                value_text(arena_printf(cx->arena, "search_path=%s", one->search_path));
+            struct array_builder config;
+            array_begin(&config, TYPE_TEXT);
+            array_add(&config, &item);
+            v[COL_PG_PROC_PROCONFIG] =
+                (struct value){.bytes = array_finish(&config, cx->arena)};
+        }
+        v[COL_PG_PROC_PROSECDEF] = value_bool(one->security_definer);
+        TRY(catalog__show_securable(cx, (struct object_ref){ACL_FUNCTION, one->func.oid, 0},
+                                    &v[COL_PG_PROC_PROOWNER], &v[COL_PG_PROC_PROACL]));
+        v[COL_PG_PROC_PROLANG] = value_oid(catalog_language_of(one));
+        v[COL_PG_PROC_PROCOST].f32 = one->cost > 0                    ? one->cost
+                                     : one->kind == ROUTINE_AGGREGATE ? 1
+                                                                      : 100;
+        if (one->rows > 0) {
+            v[COL_PG_PROC_PROROWS].f32 = one->rows;
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+view_functions(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+               unsigned *row_count_out)
+{
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    struct builtin_rows builtins = {
+        .rows = &rows,
+        .cx = cx,
+        .is_listed = arena_array(rows.arena, bool, CATALOG_OBJECT_ID_END),
+        .has_acl = arena_array(rows.arena, bool, CATALOG_OBJECT_ID_END)};
+    TRY(find_acls(cx, builtins.has_acl));
+    builtin_procs_each(add_builtin, &builtins);
+    TRY(builtins.status);
+    TRY(add_user_functions(cx, &rows));
+    return view_rows_give(&rows, values_out, row_count_out);
+}
+
+static uint32_t
+find_operator(const char *name, const struct type *left, const struct type *right)
+{
+    const struct operator_entry *found = builtin_operator_like(
+        &(struct func){.name = name, .arg_count = 2, .args = {left, right}});
+    return found != NULL ? found->oid : 0;
+}
+
+/* oprcom and oprnegate of a comparison. */
+static void
+add_relatives(const struct operator_entry *entry, struct value *v)
+{
+    static const struct {
+        const char *name, *commutator, *negator;
+    } signs[] = {{"=", "=", "<>"}, {"<>", "<>", "="}, {"<", ">", ">="},
+                 {">", "<", "<="}, {"<=", ">=", ">"}, {">=", "<=", "<"}};
+    const struct type *const *args = entry->func.args;
+    for (unsigned i = 0; i < ARRAY_SIZE(signs); i++) {
+        if (strcmp(signs[i].name, entry->name) == 0) {
+            v[COL_PG_OPERATOR_OPRCOM] =
+                value_oid(find_operator(signs[i].commutator, args[1], args[0]));
+            v[COL_PG_OPERATOR_OPRNEGATE] =
+                value_oid(find_operator(signs[i].negator, args[0], args[1]));
+        }
+    }
+}
+
+static struct value *
+add_operator(struct view_rows *rows, uint32_t oid, const char *sign, const struct func *func)
+{
+    bool is_prefix = func->arg_count == 1;
+    struct value *v = view_rows_add(rows);
+    memset(v, 0, rows->column_count * sizeof(*v));
+    v[COL_PG_OPERATOR_OID] = value_oid(oid);
+    v[COL_PG_OPERATOR_OPRNAME] = value_text(sign);
+    v[COL_PG_OPERATOR_OPRNAMESPACE] = value_oid(SCHEMA_PG_CATALOG);
+    v[COL_PG_OPERATOR_OPROWNER] = value_oid(OWNER_OID);
+    v[COL_PG_OPERATOR_OPRKIND] = value_char(is_prefix ? 'l' : 'b');
+    v[COL_PG_OPERATOR_OPRLEFT] = value_oid(is_prefix ? 0 : type_oid(func->args[0]));
+    v[COL_PG_OPERATOR_OPRRIGHT] = value_oid(type_oid(func->args[is_prefix ? 0 : 1]));
+    v[COL_PG_OPERATOR_OPRRESULT] = value_oid(type_oid(func->result));
+    v[COL_PG_OPERATOR_OPRCODE] = value_oid(func->oid);
+    return v;
+}
+
+static enum status
+add_user_operators(struct sql_context *cx, struct view_rows *rows)
+{
+    struct user_function *one;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
+    for (struct value no_acl; one != NULL; one = one->next) {
+        if (one->kind != ROUTINE_OPERATOR) {
+            continue;
+        }
+        struct value *v = add_operator(rows, one->func.oid, one->func.name, &one->func);
+        v[COL_PG_OPERATOR_OPRNAMESPACE] = value_oid(one->schema);
+        v[COL_PG_OPERATOR_OPRCODE] = value_oid(one->parts.function);
+        v[COL_PG_OPERATOR_OPRREST] = value_oid(one->parts.restriction);
+        v[COL_PG_OPERATOR_OPRJOIN] = value_oid(one->parts.join);
+        TRY(catalog__show_securable(cx, (struct object_ref){ACL_FUNCTION, one->func.oid, 0},
+                                    &v[COL_PG_OPERATOR_OPROWNER], &no_acl));
+    }
+    return STATUS_OK;
+}
+
+enum status
+view_operators(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+               unsigned *row_count_out)
+{
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    unsigned count;
+    for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
+        add_relatives(one, add_operator(&rows, one->oid, one->name, &one->func));
+    }
+    TRY(add_user_operators(cx, &rows));
+    return view_rows_give(&rows, values_out, row_count_out);
+}
+
+enum status
+view_casts(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+           unsigned *row_count_out)
+{
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    static const char contexts[] = {
+        [CAST_IMPLICIT] = 'i', [CAST_ASSIGNMENT] = 'a', [CAST_EXPLICIT] = 'e'};
+    static const char methods[] = {[CAST_RELABEL] = 'b', [CAST_FUNC] = 'f', [CAST_TEXT] = 'i'};
+    unsigned count;
+    const struct cast_entry *casts = cast_table(&count);
+    for (unsigned i = 0; i < count; i++) {
+        bool has_func = casts[i].method == CAST_FUNC;
+        struct value *v = view_rows_add(&rows);
+        v[COL_PG_CAST_OID] = value_oid(CASTS_OID + i);
+        v[COL_PG_CAST_CASTSOURCE] = value_oid(casts[i].from->oid);
+        v[COL_PG_CAST_CASTTARGET] = value_oid(casts[i].to->oid);
+        v[COL_PG_CAST_CASTFUNC] = value_oid(has_func ? casts[i].func.oid : 0);
+        v[COL_PG_CAST_CASTCONTEXT] = value_char(contexts[casts[i].context]);
+        v[COL_PG_CAST_CASTMETHOD] = value_char(methods[casts[i].method]);
+    }
+    return view_rows_give(&rows, values_out, row_count_out);
+}

@@ -1,0 +1,962 @@
+/* dependents.c: finds the objects that depend on another; see dependents.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/drop/dependents.h"
+#include "base/thread.h"
+#include "sql/bind/relation_kinds.h"
+#include "sql/catalog/conflicts/check_mentions.h"
+#include "sql/catalog/conflicts/outdated.h"
+#include "sql/define/partition/partition.h"
+
+#include <limits.h>
+
+#define ANY_COLUMN UINT_MAX
+
+const char *
+dependents__name(struct sql_context *cx, const struct table_def *table)
+{
+    struct value id = {.u32 = table->id.v};
+    struct buf text = BUF_EMPTY;
+    struct diag ignored;
+    struct sql_context quiet = *cx;
+    diag_clear(&ignored);
+    quiet.diag = &ignored;
+    const char *name = value_show(&quiet, TYPE_REGCLASS, &id, &text) == STATUS_OK
+                           ? arena_strndup(cx->arena, text.data, text.size)
+                           : table->name;
+    buf_deinit(&text);
+    return name;
+}
+
+/* To be called before anything is listed, and before a lock takes a newer snapshot. */
+static void
+note_start(struct dependents *d)
+{
+    struct sql_session *session = d->session;
+    if (d->cascade && d->since.v == 0) {
+        d->since = catalog_seen_csn(&session->cx);
+        session->kept_csn = session->kept_csn.v == 0 ? d->since : session->kept_csn;
+    }
+}
+
+void
+dependents__push(struct dependents *d, const struct dependent *dependent)
+{
+    note_start(d);
+    if (d->count == d->capacity) {
+        d->capacity = MAX(2 * d->capacity, 8U);
+        struct dependent *grown =
+            arena_array(d->session->cx.arena, struct dependent, d->capacity);
+        d->items = d->count == 0 ? grown : memcpy(grown, d->items, d->count * sizeof(*grown));
+    }
+    d->items[d->count++] = *dependent;
+}
+
+struct going_tree {
+    const struct going_tree *next;
+    struct partition_tree tree;
+};
+
+static void
+add(struct dependents *d, const struct dependent *dependent)
+{
+    for (const struct going_tree *at = d->trees; at != NULL; at = at->next) {
+        for (unsigned i = 0; i < at->tree.count; i++) {
+            if (at->tree.tables[i]->id.v == dependent->table.v) {
+                return;
+            }
+        }
+    }
+    for (unsigned i = 0; i < d->going_count; i++) {
+        if (d->going[i].v == dependent->table.v) {
+            return;
+        }
+    }
+    dependents__push(d, dependent);
+}
+
+/* Does the default of another column need a sequence that this one owns? */
+static enum status
+is_needed_by_column(struct dependents *d, const struct table_def *table, unsigned column_no,
+                    const struct default_user *user, bool *needed_out)
+{
+    struct object_id owner;
+    unsigned attribute_no = 0;
+    TRY(catalog_sequence_owner(&d->session->cx, user->relation, &owner, &attribute_no));
+    *needed_out = attribute_no == column_no + 1 &&
+                  (user->table.v != table->id.v || user->attribute_no != attribute_no);
+    return STATUS_OK;
+}
+
+/* Defaults that need the table or a sequence of its; `column_no` ANY_COLUMN: of any column. */
+static enum status
+add_defaults(struct dependents *d, const struct table_def *table, unsigned column_no)
+{
+    struct sql_context *cx = &d->session->cx;
+    struct buf found = BUF_EMPTY;
+    enum status status = catalog_default_users(cx, table->id, &found);
+    size_t count = found.size / sizeof(struct default_user);
+    for (size_t i = 0; status == STATUS_OK && i < count; i++) {
+        struct default_user user;
+        const struct table_def *owner, *relation;
+        bool needed = true;
+        memcpy(&user, found.data + i * sizeof(user), sizeof(user));
+        if (column_no != ANY_COLUMN) {
+            status = is_needed_by_column(d, table, column_no, &user, &needed);
+        }
+        if (status != STATUS_OK || !needed) {
+            continue;
+        }
+        status = catalog_table_by_id(cx, user.table, &owner);
+        if (status == STATUS_OK) {
+            status = catalog_table_by_id(cx, user.relation, &relation);
+        }
+        if (status != STATUS_OK) {
+            break;
+        }
+        const char *column = owner->columns[user.attribute_no - 1].name;
+        struct dependent one = {
+            .text = arena_printf(cx->arena, "default value for column %s of table %s", column,
+                                 dependents__name(cx, owner)),
+            .needs = arena_printf(cx->arena, "%s %s",
+                                  relation->kind == RELATION_SEQUENCE ? "sequence" : "table",
+                                  dependents__name(cx, relation)),
+            .table = user.table,
+            .attribute_no = user.attribute_no,
+        };
+        add(d, &one);
+    }
+    buf_deinit(&found);
+    return status;
+}
+
+static enum status
+add_reference(struct dependents *d, const struct constraint_def *key, const char *needs)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct table_def *child;
+    TRY(catalog_table_by_id(cx, key->table, &child));
+    key = table_declared_key(child, key); /* it cannot lose a single partition */
+    struct dependent one = {
+        .text = arena_printf(cx->arena, "constraint %s on table %s", key->name,
+                             dependents__name(cx, child)),
+        .needs = needs,
+        .table = key->table,
+        .constraint = key->name,
+    };
+    for (unsigned i = 0; i < d->count; i++) {
+        if (d->items[i].table.v == key->table.v && strcmp(d->items[i].text, one.text) == 0) {
+            return STATUS_OK;
+        }
+    }
+    add(d, &one);
+    return STATUS_OK;
+}
+
+static enum status add_row_users(struct dependents *d, const struct table_def *table,
+                                 unsigned column_no, const char *needs);
+
+/* "view v" */
+static const char *
+with_kind(struct sql_context *cx, const struct table_def *table)
+{
+    return arena_printf(cx->arena, "%s %s", relation_words_of(table->kind)->name,
+                        dependents__name(cx, table));
+}
+
+const char *
+dependents__column_name(struct sql_context *cx, const struct table_def *table, unsigned no)
+{
+    return arena_printf(cx->arena, "column %s of %s%s", table->columns[no].name,
+                        table->kind == RELATION_COMPOSITE ? "composite " : "",
+                        with_kind(cx, table));
+}
+
+void
+dependents__turn_around(struct dependent *items, unsigned count)
+{
+    for (unsigned i = 0; i < count / 2; i++) {
+        struct dependent one = items[i];
+        items[i] = items[count - 1 - i];
+        items[count - 1 - i] = one;
+    }
+}
+
+static bool
+is_known(const struct dependents *d, struct object_id relation)
+{
+    bool known = false;
+    for (unsigned i = 0; i < d->going_count; i++) {
+        known |= d->going[i].v == relation.v;
+    }
+    for (unsigned i = 0; i < d->count; i++) {
+        known |= d->items[i].is_relation && d->items[i].table.v == relation.v;
+    }
+    return known;
+}
+
+enum status
+dependents__policy_name(struct sql_context *cx, const struct policy_def *policy,
+                        const char **name_out)
+{
+    const struct table_def *table;
+    TRY(catalog_table_by_id(cx, policy->table, &table));
+    *name_out = arena_printf(cx->arena, "policy %s on %s", policy->name, with_kind(cx, table));
+    return STATUS_OK;
+}
+
+static enum status
+add_policy(struct dependents *d, const struct policy_def *policy, const char *needs)
+{
+    struct dependent one = {.needs = needs, .table = policy->table, .policy = policy->id};
+    for (unsigned i = 0; i < d->count; i++) {
+        if (d->items[i].policy.v == policy->id.v) {
+            return STATUS_OK;
+        }
+    }
+    TRY(dependents__policy_name(&d->session->cx, policy, &one.text));
+    add(d, &one);
+    return STATUS_OK;
+}
+
+/* Locks a view, so that no view can be made over it from now on. During the wait it may have
+ * been dropped, or replaced by a query that no longer reads the relation. */
+static enum status
+lock_view(struct dependents *d, struct object_id view, struct object_id relation,
+          unsigned attribute_no, bool *still_reads_out)
+{
+    struct sql_context *cx = &d->session->cx;
+    struct buf views = BUF_EMPTY;
+    note_start(d);
+    TRY(ddl__lock(d->session, view, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    *still_reads_out = store_catalog_csn(cx->store) <= d->since.v;
+    enum status status =
+        *still_reads_out ? STATUS_OK : catalog_view_users(cx, relation, attribute_no, &views);
+    for (size_t at = 0; at < views.size; at += sizeof(view)) {
+        *still_reads_out |= get_u32(views.data + at) == view.v;
+    }
+    buf_deinit(&views);
+    return status;
+}
+
+/* Policies and views that read a relation or need an index, each after those that read it in
+ * turn, the newest first: PostgreSQL's walk, which is shown backwards. */
+static enum status
+walk_views(struct dependents *d, struct object_id relation, unsigned attribute_no,
+           const char *needs)
+{
+    struct sql_context *cx = &d->session->cx;
+    struct buf views = BUF_EMPTY;
+    TRY(thread_check_stack(cx->diag));
+    TRY(txn_check(cx->txn, cx->diag));
+    struct policy_def *policy;
+    unsigned first = d->count;
+    TRY(catalog_policies_over(cx, relation, attribute_no, &policy));
+    for (; policy != NULL; policy = policy->next) {
+        TRY(add_policy(d, policy, needs));
+    }
+    dependents__turn_around(d->items + first, d->count - first);
+    enum status status = catalog_view_users(cx, relation, attribute_no, &views);
+    for (size_t i = views.size / sizeof(struct object_id); status == STATUS_OK && i > 0; i--) {
+        struct object_id id;
+        const struct table_def *view = NULL;
+        memcpy(&id, views.data + (i - 1) * sizeof(id), sizeof(id));
+        if (is_known(d, id)) {
+            continue;
+        }
+        bool reads = true;
+        status = d->cascade ? lock_view(d, id, relation, attribute_no, &reads) : STATUS_OK;
+        if (!reads) {
+            continue;
+        }
+        if (status == STATUS_OK) {
+            status = catalog_table_by_id(cx, id, &view);
+        }
+        if (status == STATUS_OK) {
+            const char *text = with_kind(cx, view);
+            status = walk_views(d, id, 0, text);
+            if (status == STATUS_OK) {
+                status = add_row_users(d, view, ANY_COLUMN, NULL);
+            }
+            dependents__push(
+                d, &(struct dependent){
+                       .text = text, .needs = needs, .table = id, .is_relation = true});
+        }
+    }
+    buf_deinit(&views);
+    return status;
+}
+
+static enum status add_constant_users(struct dependents *d, uint32_t id,
+                                      enum relation_kind kind, const char *needs);
+
+/* `column_no`: only if that column owns the sequence. */
+static enum status
+add_sequence_users(struct dependents *d, struct object_id id, unsigned column_no)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct table_def *sequence;
+    struct object_id owner;
+    unsigned attribute_no;
+    TRY(catalog_sequence_owner(cx, id, &owner, &attribute_no));
+    if (column_no != ANY_COLUMN && attribute_no != column_no + 1) {
+        return STATUS_OK;
+    }
+    note_start(d);
+    TRY(ddl__lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_table_by_id(cx, id, &sequence));
+    return dependents__add_views(d, &sequence, 1);
+}
+
+/* Views and domains that need a sequence which goes with the table or its column. */
+static enum status
+add_users_of_owned(struct dependents *d, const struct table_def *table, unsigned column_no)
+{
+    struct buf ids = BUF_EMPTY;
+    struct object_id id;
+    enum status status = catalog_owned_sequences(&d->session->cx, table->id, &ids);
+    for (size_t at = 0; status == STATUS_OK && at < ids.size; at += sizeof(id)) {
+        memcpy(&id, ids.data + at, sizeof(id));
+        status = add_sequence_users(d, id, column_no);
+    }
+    buf_deinit(&ids);
+    return status;
+}
+
+enum status
+dependents__add_views(struct dependents *d, const struct table_def *const *relations,
+                      unsigned count)
+{
+    unsigned first = d->count;
+    for (unsigned i = 0; i < count; i++) {
+        TRY(walk_views(d, relations[i]->id, 0, with_kind(&d->session->cx, relations[i])));
+    }
+    dependents__turn_around(d->items + first, d->count - first);
+    for (unsigned i = 0; i < count; i++) {
+        TRY(add_row_users(d, relations[i], ANY_COLUMN, NULL));
+        TRY(add_constant_users(d, relations[i]->id.v, relations[i]->kind,
+                               with_kind(&d->session->cx, relations[i])));
+        TRY(add_users_of_owned(d, relations[i], ANY_COLUMN));
+        for (unsigned k = 0; k < relations[i]->index_count; k++) {
+            TRY(dependents__add_index(d, relations[i], &relations[i]->indexes[k]));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+add_holders(struct dependents *d, const struct table_def *table)
+{
+    struct sql_context *cx = &d->session->cx;
+    const char *needs = with_kind(cx, table);
+    TRY(add_defaults(d, table, ANY_COLUMN));
+    for (unsigned i = 0; i < table->reference_count; i++) {
+        TRY(add_reference(d, &table->references[i], needs));
+    }
+    return STATUS_OK;
+}
+
+/* Partitions go with their parent without being named, but what needs them is. */
+enum status
+dependents__add_relation(struct dependents *d, const struct table_def *table)
+{
+    if (table->partitioning == NULL) {
+        return add_holders(d, table);
+    }
+    struct going_tree *going = arena_new(d->session->cx.arena, struct going_tree);
+    TRY(catalog_partition_tree(&d->session->cx, table, &going->tree));
+    going->next = d->trees;
+    d->trees = going;
+    for (unsigned i = 0; i < going->tree.count; i++) {
+        TRY(ddl__check_idle(d->session, going->tree.tables[i], "DROP TABLE"));
+        TRY(add_holders(d, going->tree.tables[i]));
+    }
+    return dependents__add_views(d, going->tree.tables + 1, going->tree.count - 1);
+}
+
+enum status
+dependents__spare_partitions(struct dependents *d, const struct table_def *table)
+{
+    struct going_tree *going = arena_new(d->session->cx.arena, struct going_tree);
+    TRY(catalog_partition_tree(&d->session->cx, table, &going->tree));
+    going->tree.tables++;
+    going->tree.count--;
+    going->next = d->trees;
+    d->trees = going;
+    return STATUS_OK;
+}
+
+typedef enum status attached_fn(struct dependents *d, const struct table_def *partition,
+                                const struct index_def *attached);
+
+static enum status
+each_attached(struct dependents *d, const struct table_def *table,
+              const struct index_def *index, attached_fn *visit)
+{
+    for (unsigned i = 0; table->partitioning != NULL && i < table->partitioning->count; i++) {
+        const struct table_def *partition;
+        TRY(catalog_table_by_id(&d->session->cx, table->partitioning->partitions[i].table,
+                                &partition));
+        const struct index_def *attached = partition_index(partition, index->id);
+        TRY(attached == NULL ? STATUS_OK : visit(d, partition, attached));
+    }
+    return STATUS_OK;
+}
+
+/* attached_fn */
+static enum status
+add_attached_key(struct dependents *d, const struct table_def *partition,
+                 const struct index_def *attached)
+{
+    struct sql_context *cx = &d->session->cx;
+    const char *schema, *parent;
+    if (attached->constraint == CONSTRAINT_NONE) {
+        return dependents__add_attached_keys(d, partition, attached);
+    }
+    TRY(catalog_relation_name(cx, attached->parent.v, &schema, &parent));
+    add(d, &(struct dependent){.text = dependents__index_name(cx, partition, attached),
+                               .needs = arena_printf(cx->arena, "index %s", parent),
+                               .table = partition->id,
+                               .index = attached->id});
+    return STATUS_OK;
+}
+
+enum status
+dependents__add_attached_keys(struct dependents *d, const struct table_def *table,
+                              const struct index_def *index)
+{
+    return index->constraint != CONSTRAINT_NONE
+               ? STATUS_OK
+               : each_attached(d, table, index, add_attached_key);
+}
+
+const char *
+dependents__index_name(struct sql_context *cx, const struct table_def *table,
+                       const struct index_def *index)
+{
+    return index->constraint == CONSTRAINT_NONE
+               ? arena_printf(cx->arena, "index %s", index->name)
+               : arena_printf(cx->arena, "constraint %s on table %s", index->constraint_name,
+                              dependents__name(cx, table));
+}
+
+enum status
+dependents__add_index(struct dependents *d, const struct table_def *table,
+                      const struct index_def *index)
+{
+    const char *needs = arena_printf(d->session->cx.arena, "index %s", index->name);
+    TRY(ddl__check_index_idle(d->session, index));
+    for (unsigned i = 0; i < table->reference_count; i++) {
+        if (table->references[i].index.v == index->id.v) {
+            TRY(add_reference(d, &table->references[i], needs));
+        }
+    }
+    unsigned first = d->count;
+    TRY(walk_views(d, index->id, 0, dependents__index_name(&d->session->cx, table, index)));
+    dependents__turn_around(d->items + first, d->count - first);
+    TRY(add_constant_users(d, index->id.v, RELATION_INDEX, needs));
+    return each_attached(d, table, index, dependents__add_index);
+}
+
+enum status
+dependents__add_column(struct dependents *d, const struct table_def *table, unsigned no)
+{
+    struct sql_context *cx = &d->session->cx;
+    const char *needs = dependents__column_name(cx, table, no);
+    TRY(add_row_users(d, table, no, needs));
+    TRY(add_defaults(d, table, no));
+    unsigned reader = 0;
+    for (unsigned from = 0; from < table->column_count; from = reader + 1) {
+        TRY(ddl__find_generated(cx, table, no, from, &reader));
+        if (reader == table->column_count) {
+            break;
+        }
+        const char *name = table->columns[reader].name;
+        add(d, &(struct dependent){.text = arena_printf(cx->arena, "column %s of table %s",
+                                                        name, dependents__name(cx, table)),
+                                   .needs = needs,
+                                   .table = table->id,
+                                   .column = name});
+    }
+    unsigned first = d->count;
+    TRY(walk_views(d, table->id, no + 1, needs));
+    dependents__turn_around(d->items + first, d->count - first);
+    for (unsigned i = 0; i < table->reference_count; i++) {
+        const struct constraint_def *key = &table->references[i];
+        for (unsigned k = 0; k < key->column_count; k++) {
+            if (key->referenced_columns[k] == no + 1) {
+                TRY(add_reference(d, key, needs));
+                break;
+            }
+        }
+    }
+    return add_users_of_owned(d, table, no);
+}
+
+/* ---- types ---- */
+
+/* Definitions name the type by its number (EXPR_TEXT_STORED): so their texts tell. */
+struct type_mentions {
+    struct dependents *d;
+    const struct type *type; /* NULL: only a field is looked for */
+    const char *needs;       /* "type mood" */
+    const char *numbers[2];  /* of the type and of arrays of it, as they stand in texts */
+};
+
+static bool
+names_type(const struct type_mentions *names, const char *text)
+{
+    return text != NULL &&
+           (strstr(text, names->numbers[0]) != NULL || strstr(text, names->numbers[1]) != NULL);
+}
+
+const char *
+dependents__type_name(struct sql_context *cx, const struct type *type)
+{
+    struct buf text = BUF_EMPTY;
+    struct diag ignored;
+    struct sql_context quiet = *cx;
+    diag_clear(&ignored);
+    quiet.diag = &ignored;
+    const char *name = type_show(&quiet, type, -1, &text) == STATUS_OK
+                           ? arena_strndup(cx->arena, text.data, text.size)
+                           : type->sql_name;
+    buf_deinit(&text);
+    return arena_printf(cx->arena, "type %s", name);
+}
+
+static void
+add_columns_of_type(const struct type_mentions *names, const struct table_def *table)
+{
+    struct arena *arena = names->d->session->cx.arena;
+    for (unsigned n = 0; n < 2 * table->column_count; n++) { /* arrays first, as PostgreSQL */
+        unsigned i = n % table->column_count;
+        const struct column_def *column = &table->columns[i];
+        bool is_array = type_named(column->type) != column->type;
+        if (is_array != (n < table->column_count)) {
+            continue;
+        }
+        struct dependent one = {.needs = names->needs, .table = table->id};
+        if (column->dropped) {
+            continue;
+        }
+        if (type_named(column->type) == names->type ||
+            (column->generated && names_type(names, column->default_sql))) {
+            one.column = column->name;
+            one.needs = is_array && type_named(column->type) == names->type
+                            ? arena_printf(arena, "%s[]", names->needs)
+                            : names->needs;
+            one.text = dependents__column_name(&names->d->session->cx, table, i);
+            add(names->d, &one);
+        } else if (names_type(names, column->default_sql)) {
+            one.attribute_no = i + 1;
+            one.text = arena_printf(arena, "default value for %s",
+                                    dependents__column_name(&names->d->session->cx, table, i));
+            add(names->d, &one);
+        }
+    }
+}
+
+static enum status
+add_checks(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct type_mentions *names = arg;
+    struct dependent one = {.needs = names->needs, .table = table->id};
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        if (names_type(names, table->constraints[i].condition)) {
+            one.constraint = table->constraints[i].name;
+            one.text = arena_printf(cx->arena, "constraint %s on table %s", one.constraint,
+                                    dependents__name(cx, table));
+            add(names->d, &one);
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+add_indexes(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct type_mentions *names = arg;
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        if (names_type(names, index->expressions) || names_type(names, index->condition)) {
+            add(names->d,
+                &(struct dependent){.text = arena_printf(cx->arena, "index %s", index->name),
+                                    .needs = names->needs,
+                                    .table = table->id,
+                                    .index = index->id});
+        }
+    }
+    return STATUS_OK;
+}
+
+/* A partitioned table cannot lose its key: it goes as a whole. */
+static enum status
+key_needs_type(const struct type_mentions *names, const struct table_def *table,
+               bool *needs_out)
+{
+    const struct partitioning *p = table->partitioning;
+    struct index_exprs key;
+    TRY(partition__bind_key(&names->d->session->cx, table, &key));
+    *needs_out = p != NULL && names_type(names, p->expressions);
+    for (unsigned i = 0; p != NULL && i < p->key_count; i++) {
+        *needs_out |= type_named(p->keys[i].type) == names->type;
+    }
+    for (unsigned i = 0; i < key.read_count; i++) {
+        *needs_out |= type_named(table->columns[key.reads[i]].type) == names->type;
+    }
+    return STATUS_OK;
+}
+
+/* Locks a relation that goes as a whole, before the search for what depends on it in turn.
+ * *table_io becomes its newest definition, or NULL if it was dropped during the wait. */
+static enum status
+lock_going(struct dependents *d, const struct table_def **table_io)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct object_id id = (*table_io)->id;
+    const char *schema, *name;
+    if (!d->cascade) {
+        return STATUS_OK;
+    }
+    note_start(d);
+    TRY(ddl__lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_relation_name(cx, id.v, &schema, &name));
+    *table_io = NULL;
+    if (name == NULL) {
+        return STATUS_OK;
+    }
+    TRY(catalog_refuse_changed(cx, id.v, d->since));
+    return catalog_table_by_id(cx, id, table_io);
+}
+
+static enum status
+add_going_relation(const struct type_mentions *names, const struct table_def *table)
+{
+    struct dependents *d = names->d;
+    TRY(lock_going(d, &table));
+    if (table == NULL) {
+        return STATUS_OK;
+    }
+    const struct dependent one = {.text = with_kind(&d->session->cx, table),
+                                  .needs = names->needs,
+                                  .table = table->id,
+                                  .is_relation = true};
+    if (table->view_query != NULL) {
+        TRY(walk_views(d, table->id, 0, one.text));
+        dependents__push(d, &one);
+        return add_row_users(d, table, ANY_COLUMN, NULL);
+    }
+    dependents__push(d, &one);
+    TRY(dependents__add_relation(d, table));
+    return dependents__add_views(d, &table, 1);
+}
+
+static enum status
+add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct type_mentions *names = arg;
+    if (table->view_query != NULL) {
+        bool uses = names_type(names, table->view_query);
+        for (unsigned i = 0; i < table->column_count; i++) {
+            uses |= type_named(table->columns[i].type) == names->type;
+        }
+        if (is_known(names->d, table->id)) {
+            return STATUS_OK;
+        }
+        if (uses) {
+            return add_going_relation(names, table);
+        }
+        add_columns_of_type(names, table); /* their defaults */
+        return STATUS_OK;
+    }
+    bool is_in_key;
+    TRY(key_needs_type(names, table, &is_in_key));
+    if (is_in_key && !is_known(names->d, table->id)) {
+        return add_going_relation(names, table);
+    }
+    add_columns_of_type(names, table);
+    for (const struct policy_def *policy = table->policies; policy != NULL;
+         policy = policy->next) {
+        if (names_type(names, policy->conditions[POLICY_USING]) ||
+            names_type(names, policy->conditions[POLICY_WITH_CHECK])) {
+            TRY(add_policy(names->d, policy, names->needs));
+        }
+    }
+    TRY(add_checks(arg, cx, table));
+    return add_indexes(arg, cx, table);
+}
+
+/* A type that goes, too, and what depends on it in turn. */
+static enum status
+add_going_type(struct dependents *d, const struct type *type, const char *needs)
+{
+    struct sql_context *cx = &d->session->cx;
+    for (unsigned i = 0; i < d->count; i++) {
+        if (d->items[i].type == type->oid) {
+            return STATUS_OK;
+        }
+    }
+    TRY(thread_check_stack(cx->diag));
+    note_start(d);
+    TRY(ddl__lock_object(d->session, type->oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    dependents__push(d, &(struct dependent){.text = dependents__type_name(cx, type),
+                                            .needs = needs,
+                                            .type = type->oid});
+    return dependents__add_type(d, type);
+}
+
+/* A CHECK that names the type or field goes alone; a default takes its domain with it. */
+static enum status
+add_domain_expressions(const struct type_mentions *names, const struct type *type)
+{
+    struct sql_context *cx = &names->d->session->cx;
+    const struct table_def *domain;
+    TRY(catalog_domain(cx, type, &domain));
+    if (names_type(names, domain->columns[0].default_sql)) {
+        return add_going_type(names->d, type, names->needs);
+    }
+    for (unsigned i = 0; i < domain->constraint_count; i++) {
+        const char *name = domain->constraints[i].name;
+        if (names_type(names, domain->constraints[i].condition)) {
+            add(names->d,
+                &(struct dependent){.text = arena_printf(cx->arena, "constraint %s", name),
+                                    .needs = names->needs,
+                                    .table = domain->id,
+                                    .constraint = name,
+                                    .is_of_domain = true});
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
+{
+    const struct type_mentions *names = arg;
+    UNUSED(schema);
+    TRY(txn_check(names->d->session->cx.txn, names->d->session->cx.diag));
+    const struct type *inner =
+        type->base == NULL && type->multirange != NULL ? type->element_type : type->base;
+    if (inner != NULL && type_named(inner) == names->type) {
+        return add_going_type(names->d, type, names->needs);
+    }
+    return type->base == NULL || type == names->type ? STATUS_OK
+                                                     : add_domain_expressions(names, type);
+}
+
+#define REGCLASS_CONSTANT "'::regclass"
+
+/* catalog_each_fn */
+static enum status
+note_constant(void *d, struct sql_context *cx, const struct table_def *table)
+{
+    UNUSED(cx);
+    UNUSED(table);
+    ((struct dependents *)d)->has_constants = true;
+    return STATUS_OK;
+}
+
+static enum status
+note_constant_of_domain(void *arg, const struct type *type, uint32_t schema)
+{
+    struct dependents *d = arg;
+    const struct type_mentions names = {.numbers = {REGCLASS_CONSTANT, REGCLASS_CONSTANT}};
+    const struct table_def *domain;
+    UNUSED(schema);
+    if (type->base == NULL) {
+        return STATUS_OK;
+    }
+    TRY(catalog_domain(&d->session->cx, type, &domain));
+    d->has_constants |= names_type(&names, domain->columns[0].default_sql);
+    for (unsigned i = 0; i < domain->constraint_count; i++) {
+        d->has_constants |= names_type(&names, domain->constraints[i].condition);
+    }
+    return STATUS_OK;
+}
+
+/* Once for a statement: most databases have none, and a schema may have many indexes. */
+static enum status
+look_for_constants(struct dependents *d)
+{
+    struct sql_context *cx = &d->session->cx;
+    d->knows_constants = true;
+    TRY(check_mentions_each(cx, REGCLASS_CONSTANT, note_constant, d));
+    TRY(index_mentions_each(cx, REGCLASS_CONSTANT, note_constant, d));
+    return catalog_each_type(cx, note_constant_of_domain, d);
+}
+
+/* What names the relation in a constant. Release 0.6.0 let some of these outlive it, so they
+ * refuse no DROP, and only CASCADE takes them along. */
+static enum status
+add_constant_users(struct dependents *d, uint32_t id, enum relation_kind kind,
+                   const char *needs)
+{
+    struct sql_context *cx = &d->session->cx;
+    const char *text = arena_printf(cx->arena, "'%u'::regclass", id);
+    struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
+    TRY(d->cascade && !d->knows_constants ? look_for_constants(d) : STATUS_OK);
+    TRY(d->has_constants || kind != RELATION_INDEX
+            ? check_mentions_each(cx, text, add_checks, &names)
+            : STATUS_OK);
+    TRY(d->has_constants ? index_mentions_each(cx, text, add_indexes, &names) : STATUS_OK);
+    return d->has_constants || kind == RELATION_SEQUENCE
+               ? catalog_each_type(cx, add_domain_of_type, &names)
+               : STATUS_OK;
+}
+
+enum status
+dependents__function_name(struct sql_context *cx, const struct user_function *function,
+                          const char **name_out)
+{
+    struct buf text = BUF_EMPTY;
+    buf_append_text(&text, function->kind == ROUTINE_OPERATOR ? "operator " : "function ");
+    enum status status = user_function_show(cx, function, true, &text);
+    *name_out = arena_strndup(cx->arena, text.data, text.size);
+    buf_deinit(&text);
+    return status;
+}
+
+/* A routine that goes, too, and what calls it in turn. */
+static enum status
+add_going_routine(struct dependents *d, const struct user_function *routine, const char *needs)
+{
+    struct dependent going = {.needs = needs, .function = routine->func.oid};
+    for (unsigned i = 0; i < d->count; i++) {
+        if (d->items[i].function == going.function) {
+            return STATUS_OK;
+        }
+    }
+    TRY(dependents__function_name(&d->session->cx, routine, &going.text));
+    dependents__push(d, &going);
+    return dependents__add_callers(d, going.function, going.text);
+}
+
+enum status
+dependents__add_callers(struct dependents *d, uint32_t function, const char *needs)
+{
+    struct sql_context *cx = &d->session->cx;
+    const char *call = arena_printf(cx->arena, STORED_FUNCTION_FORMAT, function);
+    struct type_mentions names = {.d = d, .needs = needs, .numbers = {call, call}};
+    TRY(ddl__lock_object(d->session, function, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    struct user_function *one;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
+    for (; one != NULL; one = one->next) {
+        bool calls = one->steps.transition == function || one->steps.final == function ||
+                     one->parts.function == function;
+        TRY(calls ? add_going_routine(d, one, needs) : STATUS_OK);
+    }
+    TRY(catalog_each_type(cx, add_domain_of_type, &names));
+    return catalog_each_table(cx, add_users_of_type, &names);
+}
+
+/* The functions that lie in `schema`, or have the type in a parameter, a default or the
+ * result. */
+static enum status
+add_functions(const struct type_mentions *names, uint32_t schema)
+{
+    struct dependents *d = names->d;
+    const struct type *type = names->type;
+    struct user_function *one;
+    TRY(catalog_find_functions(&d->session->cx, &(struct function_search){0}, &one));
+    for (; one != NULL; one = one->next) {
+        bool goes =
+            one->schema == schema || type_named(one->func.result) == type ||
+            (one->kind == ROUTINE_AGGREGATE && type_named(one->steps.state_type) == type);
+        /* A regnamespace in a default counts only for CASCADE: see add_constant_users(). */
+        for (unsigned i = 0; (type != NULL || d->cascade) && i < one->parameter_count; i++) {
+            goes |= type_named(one->parameters[i].type) == type ||
+                    names_type(names, one->parameters[i].default_sql);
+        }
+        TRY(goes ? add_going_routine(d, one, names->needs) : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
+struct schema_types {
+    struct dependents *d;
+    uint32_t schema;
+    const char *needs;
+};
+
+static enum status
+add_type_of_schema(void *arg, const struct type *type, uint32_t schema)
+{
+    const struct schema_types *of = arg;
+    return schema == of->schema && type_owner(type) == type
+               ? add_going_type(of->d, type, of->needs)
+               : STATUS_OK;
+}
+
+enum status
+dependents__add_types_of(struct dependents *d, uint32_t schema, const char *needs)
+{
+    struct sql_context *cx = &d->session->cx;
+    const char *text = arena_printf(cx->arena, "'%u'::regnamespace", schema);
+    struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
+    TRY(add_functions(&names, schema));
+    TRY(catalog_each_type(cx, add_type_of_schema, &(struct schema_types){d, schema, needs}));
+    TRY(catalog_each_type(cx, add_domain_of_type, &names));
+    return catalog_each_table(cx, add_users_of_type, &names);
+}
+
+enum status
+dependents__add_type(struct dependents *d, const struct type *type)
+{
+    struct sql_context *cx = &d->session->cx;
+    struct type_mentions names = {
+        .d = d,
+        .type = type,
+        .needs = dependents__type_name(cx, type),
+        .numbers = {arena_printf(cx->arena, STORED_TYPE_FORMAT, type->oid),
+                    arena_printf(cx->arena, STORED_TYPE_FORMAT, type->array_type->oid)},
+    };
+    if (type->base == NULL && type->multirange != NULL) {
+        TRY(dependents__add_type(d, type->multirange));
+    }
+    TRY(add_functions(&names, 0));
+    TRY(catalog_each_type(cx, add_domain_of_type, &names));
+    return catalog_each_table(cx, add_users_of_type, &names);
+}
+
+/* What uses the row type of a relation, or selects one field of it. */
+static enum status
+add_row_users(struct dependents *d, const struct table_def *table, unsigned column_no,
+              const char *needs)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct type *type;
+    TRY(thread_check_stack(cx->diag));
+    TRY(txn_check(cx->txn, cx->diag));
+    TRY(catalog_used_row_type(cx, table, &type));
+    if (type == NULL || column_no == ANY_COLUMN) {
+        return type == NULL ? STATUS_OK : dependents__add_type(d, type);
+    }
+    const char *field = arena_printf(cx->arena, STORED_FIELD_FORMAT, type->oid, column_no + 1);
+    struct type_mentions names = {.d = d, .needs = needs, .numbers = {field, field}};
+    TRY(catalog_each_type(cx, add_domain_of_type, &names));
+    return catalog_each_table(cx, add_users_of_type, &names);
+}
+
+enum status
+dependents__add_member(struct dependents *d, const struct table_def *table)
+{
+    struct object_id owner = {0};
+    unsigned no = 0;
+    bool is_sequence = table->kind == RELATION_SEQUENCE;
+    if (is_sequence) {
+        TRY(catalog_sequence_owner(&d->session->cx, table->id, &owner, &no));
+    }
+    if (owner.v != 0) {
+        return STATUS_OK; /* it goes with its column */
+    }
+    struct arena *arena = d->session->cx.arena;
+    struct dependent one = {
+        .text = with_kind(&d->session->cx, table),
+        .needs = arena_printf(arena, "schema %s", table->schema_name),
+        .table = table->id,
+        .is_relation = true,
+    };
+    dependents__push(d, &one);
+    TRY(dependents__add_relation(d, table));
+    return dependents__add_views(d, &table, 1);
+}

@@ -1,0 +1,101 @@
+/* dependents.h: what depends on something that is to be dropped: defaults of columns,
+ * foreign keys, views.
+ *
+ * Promises: without CASCADE the drop is refused (2BP01) and all are named; with it they go
+ *           first, and the client is told. 40001 if others change a type that is to go, or the
+ *           table of a column, default or constraint, before it is locked.
+ * Owns:     lies in the statement's arena.
+ * Thread:   the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/objects/functions.h"
+#include "sql/session/session_internal.h"
+
+struct dependent {
+    const char *text;       /* "constraint c_fkey on table c" */
+    const char *needs;      /* "table p" */
+    struct object_id table; /* whose default or constraint it is */
+    unsigned attribute_no;  /* of a default; 0: a constraint */
+    const char *constraint;
+    bool is_of_domain;       /* `table` is a domain, and this is its constraint */
+    bool is_relation;        /* `table` itself */
+    const char *column;      /* a column; else NULL */
+    uint32_t type;           /* else 0 */
+    uint32_t function;       /* else 0 */
+    uint32_t foreign;        /* a wrapper, server or user mapping; else 0 */
+    struct object_id policy; /* else 0 */
+    struct object_id index;  /* else 0 */
+};
+
+struct dependents {
+    struct sql_session *session;
+    bool cascade;
+    struct csn since;     /* of the snapshot with which the search began; 0: it has not */
+    unsigned going_count; /* relations that are dropped: what is theirs goes with them */
+    struct object_id *going;
+    const struct going_tree *trees;      /* of the partitioned tables that are dropped */
+    bool knows_constants, has_constants; /* does any CHECK, index or domain have a regclass? */
+    unsigned count, capacity;
+    struct dependent *items;
+};
+
+/* Appends to the list, whatever else is dropped. */
+void dependents__push(struct dependents *d, const struct dependent *dependent);
+void dependents__turn_around(struct dependent *items, unsigned count);
+/* As messages show it: with its schema if that is not in the search path. */
+const char *dependents__name(struct sql_context *cx, const struct table_def *table);
+MUST_CHECK enum status dependents__add_relation(struct dependents *d,
+                                                const struct table_def *table);
+/* Views that read one of them, views over these, and what needs their row types, indexes or
+ * sequences. */
+MUST_CHECK enum status dependents__add_views(struct dependents *d,
+                                             const struct table_def *const *relations,
+                                             unsigned count);
+/* Foreign keys that refer to the key of a unique index; views that group by a primary key. */
+MUST_CHECK enum status dependents__add_index(struct dependents *d,
+                                             const struct table_def *table,
+                                             const struct index_def *index);
+/* Constraints of partitions whose indexes are attached to an index that is no constraint's. */
+MUST_CHECK enum status dependents__add_attached_keys(struct dependents *d,
+                                                     const struct table_def *table,
+                                                     const struct index_def *index);
+/* What is the partitions' own is not named: they go, too, or lose the same next. */
+MUST_CHECK enum status dependents__spare_partitions(struct dependents *d,
+                                                    const struct table_def *table);
+/* Foreign keys that refer to a column (from 0), defaults that need a sequence of its. */
+MUST_CHECK enum status dependents__add_column(struct dependents *d,
+                                              const struct table_def *table, unsigned no);
+/* Columns of the type, domains made of it, what names it: defaults, CHECKs, indexes, views. */
+MUST_CHECK enum status dependents__add_type(struct dependents *d, const struct type *type);
+const char *dependents__column_name(struct sql_context *cx, const struct table_def *table,
+                                    unsigned no);
+/* "index i", or "constraint c on table t" if it is a constraint's */
+const char *dependents__index_name(struct sql_context *cx, const struct table_def *table,
+                                   const struct index_def *index);
+const char *dependents__type_name(struct sql_context *cx, const struct type *type);
+/* A relation of a schema that is dropped; it is in `going`. */
+MUST_CHECK enum status dependents__add_member(struct dependents *d,
+                                              const struct table_def *table);
+/* Locks a function, and adds the aggregates, operators and stored expressions that call it. */
+MUST_CHECK enum status dependents__add_callers(struct dependents *d, uint32_t function,
+                                               const char *needs);
+/* "policy p on table t" */
+MUST_CHECK enum status dependents__policy_name(struct sql_context *cx,
+                                               const struct policy_def *policy,
+                                               const char **name_out);
+/* "function f(integer)" */
+MUST_CHECK enum status dependents__function_name(struct sql_context *cx,
+                                                 const struct user_function *function,
+                                                 const char **name_out);
+/* The types and functions of a schema that is dropped; `needs`: "schema s". */
+MUST_CHECK enum status dependents__add_types_of(struct dependents *d, uint32_t schema,
+                                                const char *needs);
+/* `what` is dropped: "table p"; NULL: several things. */
+MUST_CHECK enum status dependents__release(struct dependents *d, const char *what,
+                                           struct sql_sink *sink);
+/* Drops the relations, types, functions and foreign objects of the list, which are locked. They
+ * may depend on each other. */
+MUST_CHECK enum status dependents__drop_together(struct dependents *d,
+                                                 const struct securable_list *list,
+                                                 struct sql_sink *sink);

@@ -1,0 +1,287 @@
+/* dependents_drop.c: names the dependents that were found, or drops them; see dependents.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/objects/foreign.h"
+#include "sql/define/drop/dependents.h"
+
+#define LINES_MAX 100U /* as in PostgreSQL */
+
+/* The first lines of a detail, and how many others there are. */
+static void
+describe(const struct dependents *d, bool with_needs, struct buf *text)
+{
+    unsigned shown = 0;
+    for (; shown < MIN(d->count, LINES_MAX); shown++) {
+        const struct dependent *one = &d->items[shown];
+        const char *line =
+            with_needs
+                ? arena_printf(d->session->cx.arena, "%s depends on %s", one->text, one->needs)
+                : arena_printf(d->session->cx.arena, "drop cascades to %s", one->text);
+        buf_printf(text, "%s%s", shown == 0 ? "" : "\n", line);
+    }
+    if (shown < d->count) {
+        buf_printf(text, "\nand %u other object%s", d->count - shown,
+                   d->count - shown == 1 ? "" : "s");
+    }
+}
+
+static enum status
+refuse(const struct dependents *d, const char *what)
+{
+    struct diag *diag = d->session->cx.diag;
+    struct buf text = BUF_EMPTY;
+    describe(d, true, &text);
+    diag_fail(diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+              what != NULL
+                  ? "cannot drop %s because other objects depend on it"
+                  : "cannot drop desired object(s) because other objects depend on them",
+              what);
+    diag_detail(diag, "%.*s", (int)text.size, (const char *)text.data);
+    diag_hint(diag, "Use DROP ... CASCADE to drop the dependent objects too.");
+    buf_deinit(&text);
+    return STATUS_INVALID;
+}
+
+static void
+tell(const struct dependents *d, struct sql_sink *sink)
+{
+    if (d->count == 1) {
+        session__notice(d->session, sink, "NOTICE", SQLSTATE_SUCCESS, "drop cascades to %s",
+                        d->items[0].text);
+        return;
+    }
+    struct buf text = BUF_EMPTY;
+    describe(d, false, &text);
+    struct notice notice = {.severity = "NOTICE",
+                            .sqlstate = SQLSTATE_SUCCESS,
+                            .detail =
+                                arena_strndup(d->session->cx.arena, text.data, text.size)};
+    buf_deinit(&text);
+    session__notice_detail(d->session, sink, &notice, "drop cascades to %u other objects",
+                           d->count);
+}
+
+static enum status
+drop_constraint(struct sql_context *cx, const struct table_def *table,
+                const struct dependent *one)
+{
+    for (unsigned i = 0; i < table->constraint_count && one->constraint != NULL; i++) {
+        if (strcmp(table->constraints[i].name, one->constraint) == 0) {
+            return catalog_drop_constraint(cx, table, &table->constraints[i]);
+        }
+    }
+    return STATUS_OK; /* another one was faster */
+}
+
+static enum status
+drop_of_domain(const struct dependents *d, const struct dependent *one)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct type *type;
+    const struct table_def *domain;
+    TRY(catalog_type_by_oid(cx, one->table.v, &type));
+    if (type == NULL) {
+        return STATUS_OK;
+    }
+    TRY(catalog_domain(cx, type, &domain));
+    return drop_constraint(cx, domain, one);
+}
+
+static enum status
+drop(const struct dependents *d, const struct dependent *one)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct table_def *table;
+    const char *schema, *name;
+    if (one->function != 0 || one->foreign != 0) {
+        return STATUS_OK; /* see drop_all() */
+    }
+    TRY(txn_check(cx->txn, cx->diag));
+    TRY(catalog_relation_name(cx, one->table.v, &schema, &name));
+    if (name == NULL) {
+        return STATUS_OK; /* it went with an earlier dependent */
+    }
+    TRY(ddl__lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_table_by_id(cx, one->table, &table));
+    if (one->policy.v != 0) {
+        return catalog_drop_policy(cx, one->policy);
+    }
+    if (one->column != NULL) {
+        const struct ast_alter_command command = {.name = one->column, .cascade = true};
+        return ddl__column_no(table, one->column) == table->column_count
+                   ? STATUS_OK
+                   : ddl__drop_column(d->session, one->table, &command, NULL);
+    }
+    if (one->is_relation) {
+        TRY(ddl__check_idle(d->session, table, "DROP TABLE"));
+        return catalog_drop_relation(cx, table);
+    }
+    if (one->attribute_no != 0) {
+        static const struct new_column none = {0};
+        return catalog_set_default(cx, table, one->attribute_no, &none);
+    }
+    for (unsigned i = 0; i < table->index_count && one->index.v != 0; i++) {
+        if (table->indexes[i].id.v == one->index.v) {
+            TRY(ddl__check_index_idle(d->session, &table->indexes[i]));
+            return catalog_drop_index(cx, table, &table->indexes[i]);
+        }
+    }
+    return drop_constraint(cx, table, one);
+}
+
+/* Dependents are listed before they are locked, and parts of tables by name or number. After a
+ * change by others, the list could miss a renamed one, or have one that depends no longer. What
+ * others have dropped does no harm. A whole relation is locked when it is listed. */
+static enum status
+lock_unchanged(const struct dependents *d, const struct dependent *one)
+{
+    struct sql_context *cx = &d->session->cx;
+    const uint32_t id = one->type != 0 ? one->type : one->table.v;
+    const struct type *type = NULL;
+    const char *schema, *name = NULL;
+    if (one->type != 0 || one->is_of_domain) {
+        TRY(ddl__lock_object(d->session, id, TABLE_LOCK_EXCLUSIVE));
+        TRY(catalog_type_by_oid(cx, id, &type));
+    } else if (!one->is_relation && one->function == 0 && one->foreign == 0) {
+        TRY(ddl__lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(catalog_relation_name(cx, id, &schema, &name));
+    }
+    return type == NULL && name == NULL ? STATUS_OK : catalog_refuse_changed(cx, id, d->since);
+}
+
+/* Before the client is told: the statement may begin anew. */
+static enum status
+lock_all(const struct dependents *d)
+{
+    for (unsigned i = 0; d->cascade && i < d->count; i++) {
+        TRY(lock_unchanged(d, &d->items[i]));
+    }
+    return STATUS_OK;
+}
+
+/* Definitions cannot be read without their types, nor a domain without its base: so all types
+ * are looked up first, and go last, with the functions. */
+static enum status
+drop_all(const struct dependents *d)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct type **types = arena_array(cx->arena, const struct type *, d->count);
+    for (unsigned i = 0; i < d->count; i++) {
+        TRY(catalog_type_by_oid(cx, d->items[i].type, &types[i]));
+        TRY(d->items[i].is_of_domain ? drop_of_domain(d, &d->items[i]) : STATUS_OK);
+    }
+    for (unsigned i = 0; i < d->count; i++) {
+        const struct dependent *one = &d->items[i];
+        TRY(one->type != 0 || one->is_of_domain || one->is_relation ? STATUS_OK : drop(d, one));
+    }
+    for (unsigned i = 0; i < d->count; i++) { /* the others may have named their row types */
+        TRY(d->items[i].is_relation ? drop(d, &d->items[i]) : STATUS_OK);
+    }
+    for (unsigned i = 0; i < d->count; i++) {
+        uint32_t function = d->items[i].function;
+        TRY(function == 0 ? STATUS_OK : catalog_drop_function(cx, function));
+        TRY(d->items[i].foreign == 0 ? STATUS_OK
+                                     : catalog_drop_foreign(cx, d->items[i].foreign));
+        TRY(types[i] == NULL ? STATUS_OK : catalog_drop_type(cx, types[i]));
+    }
+    return STATUS_OK;
+}
+
+enum status
+dependents__release(struct dependents *d, const char *what, struct sql_sink *sink)
+{
+    if (d->count == 0) {
+        return STATUS_OK;
+    }
+    if (!d->cascade) {
+        return refuse(d, what);
+    }
+    TRY(lock_all(d));
+    if (sink != NULL) {
+        tell(d, sink);
+    }
+    return drop_all(d);
+}
+
+/* The servers of a wrapper, or the user mappings of a server. */
+static enum status
+add_foreign_children(struct dependents *d, uint32_t parent, const char *needs)
+{
+    struct sql_context *cx = &d->session->cx;
+    struct foreign_object *child;
+    TRY(catalog_foreign_children(cx, parent, &child));
+    for (; child != NULL; child = child->next) {
+        const struct securable object = {.ref = {child->kind, child->id, 0}};
+        struct dependent one = {.needs = needs, .foreign = child->id};
+        bool is_listed = false;
+        for (unsigned i = 0; i < d->count; i++) {
+            is_listed |= d->items[i].foreign == child->id;
+        }
+        if (!is_listed) {
+            TRY(securable_describe(cx, &object, &one.text));
+            dependents__push(d, &one);
+            TRY(add_foreign_children(d, child->id, one.text));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+add_dependents_of(struct dependents *d, struct dependent one)
+{
+    struct sql_context *cx = &d->session->cx;
+    const struct table_def *table;
+    const struct type *type;
+    if (one.foreign != 0) {
+        return add_foreign_children(d, one.foreign, one.text);
+    }
+    if (one.function != 0) {
+        return dependents__add_callers(d, one.function, one.text);
+    }
+    if (one.type != 0) {
+        TRY(catalog_type_by_oid(cx, one.type, &type));
+        return dependents__add_type(d, type);
+    }
+    TRY(catalog_table_by_id(cx, one.table, &table));
+    TRY(dependents__add_relation(d, table));
+    return dependents__add_views(d, &table, 1);
+}
+
+enum status
+dependents__drop_together(struct dependents *d, const struct securable_list *list,
+                          struct sql_sink *sink)
+{
+    struct sql_context *cx = &d->session->cx;
+    d->going = arena_array(cx->arena, struct object_id, list->count + 1);
+    for (size_t i = list->count; i > 0; i--) {
+        const struct securable *object = &list->items[i - 1];
+        struct object_ref ref = object->ref;
+        struct dependent one = {
+            .table = {ref.id},
+            .function = ref.kind == ACL_FUNCTION ? ref.id : 0,
+            .foreign = acl_kind_is_foreign(ref.kind) ? ref.id : 0,
+            .type = ref.kind == ACL_TYPE || object->relation_kind == RELATION_COMPOSITE ? ref.id
+                                                                                        : 0,
+            .is_relation = object->relation_kind != 0};
+        if (ref.kind != ACL_SCHEMA) {
+            TRY(securable_describe(cx, object, &one.text));
+            dependents__push(d, &one);
+            d->going[d->going_count++] = one.table;
+        }
+    }
+    for (unsigned i = 0; i < d->going_count; i++) {
+        TRY(add_dependents_of(d, d->items[i]));
+    }
+    TRY(lock_all(d));
+    if (d->count > d->going_count) {
+        struct dependents others = *d;
+        others.items += d->going_count;
+        others.count -= d->going_count;
+        if (!d->cascade) {
+            return refuse(&others, d->going_count == 1 ? d->items[0].text : NULL);
+        }
+        tell(&others, sink);
+        dependents__turn_around(d->items, d->count); /* the others go first */
+    }
+    return drop_all(d);
+}

@@ -1,0 +1,349 @@
+/* create_index.c: CREATE INDEX. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind.h"
+#include "sql/bind/stored_index.h"
+#include "sql/define/partition/partition.h"
+#include "sql/define/tablespace.h"
+#include "sql/exec/key_program.h"
+#include "sql/session/locked_names.h"
+#include "sql/session/maintenance/maintenance.h"
+#include "sql/settings/options.h"
+#include "sql/types/collation.h"
+
+struct index_maker {
+    struct sql_session *session;
+    const struct ast_create_index *statement;
+    const struct table_def *table;
+    struct new_index index;
+    struct index_program program;
+    struct index_exprs exprs;
+    const char *names[2 * INDEX_COLUMNS_MAX]; /* of its columns, each once */
+    unsigned name_count;
+};
+
+/* Only B-trees have an order, unique keys and included columns. */
+static enum status
+check_method(struct sql_context *cx, const struct ast_create_index *statement,
+             enum index_method method)
+{
+    const char *what = statement->unique              ? "unique indexes"
+                       : statement->include.count > 0 ? "included columns"
+                                                      : NULL;
+    for (unsigned i = 0; what == NULL && i < statement->column_count; i++) {
+        what = statement->columns[i].order_given   ? "ASC/DESC options"
+               : statement->columns[i].nulls_given ? "NULLS FIRST/LAST options"
+                                                   : NULL;
+    }
+    if (method == METHOD_BTREE || what == NULL) {
+        return STATUS_OK;
+    }
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "access method \"%s\" does not support %s", index_methods[method].name,
+                     what);
+}
+
+/* A column's second time counts: "a_a1". */
+const char *
+ddl__column_names(struct arena *arena, const struct table_def *table,
+                  const struct index_column *columns, unsigned count)
+{
+    char *text = arena_strdup(arena, "");
+    for (unsigned i = 0; i < count; i++) {
+        unsigned again = 0;
+        for (unsigned k = 0; k < i; k++) {
+            again += columns[k].column_no == columns[i].column_no;
+        }
+        text = arena_printf(arena, "%s%s%s", text, i == 0 ? "" : "_",
+                            table->columns[columns[i].column_no].name);
+        if (again > 0) {
+            text = arena_printf(arena, "%s%u", text, again);
+        }
+    }
+    return text;
+}
+
+enum status
+ddl__check_key_size(struct sql_context *cx, unsigned count)
+{
+    if (count > INDEX_COLUMNS_MAX) {
+        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
+                         "cannot use more than %d columns in an index", INDEX_COLUMNS_MAX);
+    }
+    return STATUS_OK;
+}
+
+/* As PostgreSQL: a name that is there already gets a number. */
+static const char *
+add_name(struct index_maker *m, const char *wanted)
+{
+    const char *name = wanted;
+    for (unsigned again = 0;; again++) {
+        unsigned i = 0;
+        if (again > 0) {
+            name = arena_printf(m->session->cx.arena, "%s%u", wanted, again);
+        }
+        while (i < m->name_count && strcmp(m->names[i], name) != 0) {
+            i++;
+        }
+        if (i == m->name_count) {
+            m->names[m->name_count++] = name;
+            return name;
+        }
+    }
+}
+
+static enum status
+find_column(struct index_maker *m, const char *name, uint16_t *no_out)
+{
+    unsigned no = ddl__column_no(m->table, name);
+    *no_out = (uint16_t)no;
+    return no < m->table->column_count
+               ? STATUS_OK
+               : diag_fail(m->session->cx.diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
+                           "column \"%s\" does not exist", name);
+}
+
+static enum status
+add_expression(struct index_maker *m, const struct ast_expr *ast, unsigned no,
+               const struct type **type_out)
+{
+    struct expr *expr = NULL;
+    struct index_column *column = &m->index.columns[no];
+    TRY(bind_index_expr(&m->session->cx, ast, m->table, &expr));
+    *type_out = expr->type;
+    m->index.collations[no] =
+        expr->collation == NULL ? 0 : collation_by_name(expr->collation)->oid;
+    if (expr->kind == EXPR_COLUMN) { /* in parentheses */
+        column->column_no = (uint16_t)expr->column.column_no;
+        (void)add_name(m, m->table->columns[column->column_no].name);
+        return STATUS_OK;
+    }
+    const char *name = bind_column_name(ast);
+    column->column_no = COLUMN_COMPUTED;
+    m->program.computed[no].name = add_name(m, strcmp(name, "?column?") == 0 ? "expr" : name);
+    m->program.computed[no].type = expr->type;
+    m->program.computed[no].typmod = expr->typmod;
+    m->exprs.exprs[m->exprs.count++] = expr;
+    return STATUS_OK;
+}
+
+static enum status
+add_column(struct index_maker *m, unsigned no)
+{
+    struct sql_context *cx = &m->session->cx;
+    const struct ast_index_column *ast = &m->statement->columns[no];
+    struct index_column *column = &m->index.columns[no];
+    const struct type *type;
+    if (ast->name == NULL) {
+        TRY(add_expression(m, ast->expr, no, &type));
+    } else {
+        TRY(find_column(m, ast->name, &column->column_no));
+        type = m->table->columns[column->column_no].type;
+        (void)add_name(m, ast->name);
+    }
+    TRY(bind_check_collation_of(type, NULL, ast->collation, cx->diag));
+    if (ast->collation != NULL) {
+        m->index.collations[no] = collation_by_name(ast->collation)->oid;
+    }
+    column->descending = ast->descending;
+    column->nulls_first = ast->nulls_first;
+    const struct operator_class *class;
+    TRY(operator_class_resolve(m->index.method, ast->operator_class, type, &class, cx->diag));
+    if (ast->has_class_options) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "operator class %s has no options", class->name);
+    }
+    if (type->column_kind == 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
+                         "column \"%s\" has pseudo-type %s", m->names[no], type->sql_name);
+    }
+    m->index.class_names[no] = ast->operator_class;
+    return STATUS_OK;
+}
+
+static enum status
+add_includes(struct index_maker *m)
+{
+    const struct ast_name_list *names = &m->statement->include;
+    for (unsigned i = 0; i < names->count; i++) {
+        if (names->items[i].name == NULL) {
+            return diag_fail(m->session->cx.diag, STATUS_UNSUPPORTED,
+                             SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "expressions are not supported in included columns");
+        }
+        TRY(find_column(m, names->items[i].name, &m->index.includes[i]));
+        (void)add_name(m, names->items[i].name);
+        m->index.include_count++;
+    }
+    return STATUS_OK;
+}
+
+/* What the index computes, in its three forms. */
+static enum status
+make_program(struct index_maker *m)
+{
+    struct sql_context *cx = &m->session->cx;
+    struct index_exprs *exprs = &m->exprs;
+    if (m->statement->where != NULL) {
+        TRY(bind_index_condition(cx, m->statement->where, m->table, &exprs->condition));
+    }
+    if (exprs->count == 0 && exprs->condition == NULL) {
+        return STATUS_OK;
+    }
+    return ddl__make_index_program(cx, m->table, exprs, &m->program, &m->index);
+}
+
+enum status
+ddl__make_index_program(struct sql_context *cx, const struct table_def *table,
+                        struct index_exprs *exprs, struct index_program *program,
+                        struct new_index *index)
+{
+    index_exprs_note_reads(cx, exprs);
+    if (exprs->read_count > INDEX_READS_MAX) {
+        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
+                         "expressions of an index can read at most %d columns",
+                         INDEX_READS_MAX);
+    }
+    const struct key_program_source source = {.table = table,
+                                              .expr_count = exprs->count,
+                                              .exprs = exprs->exprs,
+                                              .condition = exprs->condition,
+                                              .read_count = exprs->read_count,
+                                              .reads = exprs->reads};
+    TRY(key_program_make(cx, &source, &program->code));
+    program->read_count = exprs->read_count;
+    program->reads = exprs->reads;
+    index->program = program;
+    return stored_make_index(cx, table, exprs, &program->expressions, &program->condition);
+}
+
+static enum status
+choose_name(struct index_maker *m)
+{
+    const char *columns = "";
+    for (unsigned i = 0; i < m->name_count; i++) {
+        columns = arena_printf(m->session->cx.arena, "%s%s%s", columns, i == 0 ? "" : "_",
+                               m->names[i]);
+    }
+    return ddl__make_name(m->session, m->table->schema, m->table->name, columns, "idx",
+                          &m->index.name);
+}
+
+/* The parent's owner needs no right on a partition. */
+static enum status
+lock_table(struct sql_session *session, const struct ast_create_index *statement,
+           bool concurrently, const struct table_def **table_out)
+{
+    struct sql_context *cx = &session->cx;
+    const struct object_id partition = {statement->partition};
+    bool moved = false;
+    TRY(partition.v != 0
+            ? catalog_table_by_id(cx, partition, table_out)
+            : ddl__find_table(session, &statement->table, "CREATE INDEX", table_out));
+    if (concurrently && (*table_out)->partitioning != NULL) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "cannot create index on partitioned table \"%s\" concurrently",
+                  (*table_out)->name);
+        diag_hint(cx->diag, "Create it on each partition first, and then on the table.");
+        return STATUS_UNSUPPORTED;
+    }
+    TRY(access_require(cx, ACL_SCHEMA, (*table_out)->schema, RIGHT_CREATE));
+    TRY(ddl__lock(session, (*table_out)->id,
+                  concurrently ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE : TABLE_LOCK_SHARE));
+    if (partition.v != 0) {
+        return catalog_table_by_id(cx, partition, table_out);
+    }
+    TRY(ddl__name_moved(cx, &statement->table, (*table_out)->id, &moved));
+    return moved ? lock_table(session, statement, concurrently, table_out)
+                 : ddl__find_table(session, &statement->table, "CREATE INDEX", table_out);
+}
+
+/* `job` is given for CONCURRENTLY, and gets the work of the other nodes. */
+static enum status
+create_index(struct sql_session *session, const struct ast_create_index *statement,
+             struct sql_sink *sink, struct maintenance *job)
+{
+    struct sql_context *cx = &session->cx;
+    struct index_maker *m = arena_new(cx->arena, struct index_maker);
+    *m = (struct index_maker){.session = session, .statement = statement};
+    m->index = (struct new_index){.name = statement->name,
+                                  .unique = statement->unique,
+                                  .concurrently = job != NULL,
+                                  .nulls_not_distinct =
+                                      statement->unique && statement->nulls_not_distinct,
+                                  .column_count = statement->column_count};
+    if (statement->method != NULL) {
+        TRY(index_method_find(statement->method, &m->index.method, cx->diag));
+    }
+    TRY(check_method(cx, statement, m->index.method));
+    TRY(storage_options(cx, &statement->options, options_of_index(m->index.method),
+                        &m->index.options));
+    TRY(ddl__check_key_size(cx, statement->column_count + statement->include.count));
+    TRY(lock_table(session, statement, job != NULL, &m->table));
+    TRY(ddl__choose_tablespace(session, statement->tablespace, m->table->schema,
+                               &m->index.tablespace));
+    m->exprs.exprs = arena_array(cx->arena, struct expr *, statement->column_count);
+    for (unsigned i = 0; i < statement->column_count; i++) {
+        TRY(add_column(m, i));
+    }
+    TRY(add_includes(m));
+    TRY(make_program(m));
+    if (m->index.name == NULL) {
+        TRY(choose_name(m));
+    }
+    bool taken = false;
+    TRY(ddl__check_free_name(session, m->table->schema, m->index.name, statement->if_not_exists,
+                             sink, &taken));
+    if (taken) {
+        return STATUS_OK;
+    }
+    struct work work = {.kind = WORK_BUILD_INDEX_CONCURRENTLY, .table = m->table->id};
+    if (job == NULL) {
+        return catalog_add_index(cx, m->table, &m->index, &work.index);
+    }
+    maintenance_begin_work(job, work);
+    TRY(catalog_add_index(cx, m->table, &m->index, &work.index));
+    maintenance_add(job, (struct work){WORK_AWAIT_INDEX, work.table, work.index});
+    return STATUS_OK;
+}
+
+enum status
+ddl__create_index(struct sql_session *session, const struct ast_create_index *statement,
+                  struct sql_sink *sink)
+{
+    return statement->concurrently
+               ? diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
+                           "CREATE INDEX CONCURRENTLY cannot be part of another statement")
+               : create_index(session, statement, sink, NULL);
+}
+
+static enum status
+create_concurrently(struct maintenance *job, const struct ast_create_index *statement)
+{
+    struct sql_session *session = job->session;
+    TRY(session__forbid_block(session, "CREATE INDEX CONCURRENTLY", session->cx.diag));
+    const struct table_def *table; /* a wrong name makes no job */
+    TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &table));
+    TRY(maintenance_begin(job, "CREATE INDEX CONCURRENTLY",
+                          maintenance_name(session->cx.arena, &statement->table), 2));
+    maintenance_begin_stage(job, 1);
+    TRY(create_index(session, statement, session->sink, job));
+    TRY(maintenance_commit(job));
+    return maintenance_await_nodes(job);
+}
+
+enum status
+statement__create_index(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                        struct sql_result *result)
+{
+    UNUSED(result);
+    const struct ast_create_index *statement = &run->compiled->ast->create_index;
+    if (statement->concurrently) {
+        struct maintenance job = {.session = session};
+        return maintenance_end(&job, create_concurrently(&job, statement));
+    }
+    const struct table_def *table;
+    TRY(create_index(session, statement, sink, NULL));
+    TRY(catalog_get_table(&session->cx, statement->table.schema, statement->table.name,
+                          &table));
+    return partition__pass_down(session, table->id, statement->table.only);
+}

@@ -1,0 +1,308 @@
+/* reindex.c: REINDEX. An index gets a new generation under its old id, as from CREATE INDEX;
+ * the log makes every other node build its own. Older snapshots keep the old generation.
+ * CONCURRENTLY takes no lock and logs nothing: one node after the other replaces its own tree.
+ * That is also the only way for catalogs, which sessions read without a lock, and the way for
+ * a database, whose tables one transaction would all keep from their writers.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/partition/partition.h"
+#include "sql/define/tablespace.h"
+#include "sql/session/maintenance/maintenance.h"
+#include "sql/settings/options.h"
+
+struct reindexing {
+    struct sql_session *session;
+    const struct ast_reindex *ast;
+    bool verbose, concurrently;
+    const char *target; /* of the job */
+    struct maintenance maintenance;
+    uint32_t schema;        /* of REINDEX SCHEMA; else 0 */
+    struct buf tables;      /* struct object_id: those of the schema or database */
+    size_t index_count;     /* of these tables */
+    const char *tablespace; /* NULL: each index stays where it is */
+};
+
+static enum status
+read_options(struct reindexing *r)
+{
+    struct sql_context *cx = &r->session->cx;
+    for (unsigned i = 0; i < r->ast->options.count; i++) {
+        const struct ast_option *option = &r->ast->options.items[i];
+        if (strcmp(option->name, "verbose") == 0) {
+            TRY(option_bool(cx, option, &r->verbose));
+        } else if (strcmp(option->name, "concurrently") == 0) {
+            TRY(option_bool(cx, option, &r->concurrently));
+        } else if (strcmp(option->name, "tablespace") == 0) {
+            r->tablespace = option->value;
+            TRY(r->tablespace != NULL
+                    ? STATUS_OK
+                    : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                                "tablespace requires a parameter"));
+            uint32_t id; /* a wrong name is refused also where there is no index */
+            TRY(securable_find(cx, ACL_TABLESPACE, r->tablespace, &id));
+        } else {
+            return option_unknown(cx, option, "REINDEX");
+        }
+    }
+    return r->concurrently ? session__forbid_block(r->session, "REINDEX CONCURRENTLY", cx->diag)
+                           : STATUS_OK;
+}
+
+/* The table's SHARE lock admits a second REINDEX, but an index can have only one uncommitted
+ * successor. Reads the table's definition again, because the other one may have changed it. */
+static enum status
+lock_indexes(struct sql_session *session, const struct table_def **table_io,
+             const struct index_def *only)
+{
+    const struct table_def *table = *table_io;
+    for (unsigned i = 0; i < table->index_count; i++) {
+        struct object_id id = table->indexes[i].id;
+        if (only == NULL || only->id.v == id.v) {
+            TRY(ddl__lock_object(session, id.v, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+        }
+    }
+    TRY(catalog_table_by_id(&session->cx, table->id, table_io));
+    bool has_more = (*table_io)->index_count > table->index_count; /* by a CREATE INDEX */
+    return has_more ? lock_indexes(session, table_io, only) : STATUS_OK;
+}
+
+/* `only` NULL: all indexes. The table is locked, unless it is done CONCURRENTLY. */
+static enum status
+rebuild(struct reindexing *r, const struct table_def *table, const struct index_def *only)
+{
+    struct sql_session *session = r->session;
+    struct maintenance *m = &r->maintenance;
+    TRY(ddl__check_idle(session, table, "REINDEX"));
+    TRY(r->concurrently ? STATUS_OK : lock_indexes(session, &table, only));
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        if (only != NULL && only->id.v != index->id.v) {
+            continue;
+        }
+        if (r->tablespace != NULL && r->concurrently) {
+            diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "REINDEX CONCURRENTLY with TABLESPACE is not supported");
+            diag_hint(session->cx.diag, "Use ALTER INDEX ... SET TABLESPACE.");
+            return STATUS_UNSUPPORTED;
+        }
+        if (r->tablespace != NULL) {
+            TRY(ddl__set_tablespace(session, table, index, r->tablespace));
+        }
+        if (r->concurrently) {
+            maintenance_add(m, (struct work){WORK_REBUILD_INDEX, table->id, index->id});
+            continue;
+        }
+        maintenance_follow_commit(session, "REINDEX", r->target,
+                                  (struct work){WORK_AWAIT_INDEX, table->id, index->id});
+        maintenance_begin_work(m, (struct work){WORK_BUILD_INDEX, table->id, index->id});
+        TRY(catalog_rebuild_index(&session->cx, table, index));
+        if (r->verbose) {
+            session__notice(session, session->sink, "INFO", SQLSTATE_SUCCESS,
+                            "index \"%s\" was reindexed", index->name);
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+choose_catalogs(struct reindexing *r)
+{
+    struct diag *diag = r->session->cx.diag;
+    if (r->tablespace != NULL) {
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "cannot move system relations");
+    }
+    r->concurrently = true;
+    return session__forbid_block(r->session, "REINDEX of a system catalog", diag);
+}
+
+/* ---- INDEX and TABLE ---- */
+
+static enum status
+find_target(const struct reindexing *r, const struct table_def **table_out,
+            const struct index_def **index_out)
+{
+    struct sql_context *cx = &r->session->cx;
+    const struct ast_relation *name = &r->ast->relation;
+    bool wants_index = r->ast->kind == AST_REINDEX_INDEX;
+    *index_out = NULL;
+    TRY(catalog_find_table(cx, name->schema, name->name, table_out));
+    if (*table_out == NULL) {
+        TRY(catalog_find_index(cx, name->schema, name->name, table_out, index_out));
+    }
+    if (*table_out == NULL) { /* for its error */
+        TRY(catalog_get_table(cx, name->schema, name->name, table_out));
+    }
+    if (wants_index != (*index_out != NULL) ||
+        !(relation_stores_rows(*table_out) || relation_is_computed_catalog(*table_out))) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "\"%s\" is not %s", name->name,
+                         wants_index ? "an index" : "a table or materialized view");
+    }
+    return access_require(cx, ACL_RELATION, (*table_out)->id.v, RIGHT_OWNER);
+}
+
+/* With the partitions' indexes: all, or those that are attached to `only`. */
+static enum status
+rebuild_tree(struct reindexing *r, const struct table_def *table, const struct index_def *only)
+{
+    const struct partitioning *p = table->partitioning;
+    TRY(rebuild(r, table, only));
+    for (unsigned i = 0; p != NULL && i < p->count; i++) {
+        const struct table_def *partition;
+        TRY(catalog_table_by_id(&r->session->cx, p->partitions[i].table, &partition));
+        const struct index_def *attached =
+            only == NULL ? NULL : partition_index(partition, only->id);
+        TRY(only != NULL && attached == NULL ? STATUS_OK
+                                             : rebuild_tree(r, partition, attached));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+reindex_relation(struct reindexing *r)
+{
+    const struct table_def *table;
+    const struct index_def *index;
+    struct object_id locked = {0};
+    TRY(find_target(r, &table, &index));
+    while (!r->concurrently && table->id.v != locked.v) { /* the name may have moved */
+        locked = table->id;
+        TRY(ddl__lock(r->session, locked, TABLE_LOCK_SHARE));
+        TRY(find_target(r, &table, &index));
+        TRY(table->id.v < CATALOG_OBJECT_ID_END ? choose_catalogs(r) : STATUS_OK);
+    }
+    if (table->index_count == 0 && !relation_is_computed_catalog(table)) {
+        session__notice(r->session, r->session->sink, "NOTICE", SQLSTATE_SUCCESS,
+                        "table \"%s\" has no indexes to reindex", table->name);
+    }
+    maintenance_begin_stage(&r->maintenance, index != NULL ? 1 : table->index_count);
+    return rebuild_tree(r, table, index);
+}
+
+/* ---- SCHEMA, SYSTEM and DATABASE ---- */
+
+/* catalog_each_fn */
+static enum status
+collect_table(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    struct reindexing *r = arg;
+    UNUSED(cx);
+    if ((r->schema == 0 || table->schema == r->schema) && table->index_count > 0) {
+        buf_append(&r->tables, &table->id, sizeof(table->id));
+        r->index_count += table->index_count;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+find_schema(struct reindexing *r)
+{
+    struct sql_context *cx = &r->session->cx;
+    TRY(session__forbid_block(r->session, "REINDEX SCHEMA", cx->diag));
+    TRY(catalog_schema_id(cx, r->ast->name, &r->schema));
+    if (r->schema == 0) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
+                         "schema \"%s\" does not exist", r->ast->name);
+    }
+    return access_require(cx, ACL_SCHEMA, r->schema, RIGHT_OWNER);
+}
+
+static enum status
+check_database(struct reindexing *r, const char *command)
+{
+    struct sql_context *cx = &r->session->cx;
+    TRY(session__forbid_block(r->session, command, cx->diag));
+    if (strcmp(r->ast->name, cx->database) != 0) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "can only reindex the currently open database");
+    }
+    return access_require(cx, ACL_DATABASE, DATABASE_POSTGRES_OID, RIGHT_OWNER);
+}
+
+static enum status
+reindex_tables(struct reindexing *r)
+{
+    struct sql_context *cx = &r->session->cx;
+    TRY(r->concurrently ? catalog_each_builtin(cx, collect_table, r) : STATUS_OK);
+    TRY(r->ast->kind == AST_REINDEX_SYSTEM ? STATUS_OK
+                                           : catalog_each_table(cx, collect_table, r));
+    maintenance_begin_stage(&r->maintenance, r->index_count);
+    for (size_t at = 0; at < r->tables.size; at += sizeof(struct object_id)) {
+        struct object_id id;
+        const struct table_def *table;
+        memcpy(&id, r->tables.data + at, sizeof(id));
+        TRY(r->concurrently ? STATUS_OK : ddl__lock_object(r->session, id.v, TABLE_LOCK_SHARE));
+        TRY(catalog_find_table_by_id(cx, id, &table));
+        TRY(table == NULL ? STATUS_OK : rebuild(r, table, NULL)); /* NULL: dropped meanwhile */
+    }
+    return STATUS_OK;
+}
+
+/* ---- the statement ---- */
+
+/* Checks what the statement names, and decides whether it works CONCURRENTLY. */
+static enum status
+choose_target(struct reindexing *r)
+{
+    struct sql_session *session = r->session;
+    struct arena *arena = session->cx.arena;
+    const struct table_def *table;
+    const struct index_def *index;
+    switch (r->ast->kind) {
+    case AST_REINDEX_SCHEMA:
+        r->target = arena_printf(arena, "schema %s", r->ast->name);
+        TRY(find_schema(r));
+        return r->schema == SCHEMA_PG_CATALOG ? choose_catalogs(r) : STATUS_OK;
+    case AST_REINDEX_SYSTEM:
+        r->target = "system catalogs";
+        TRY(check_database(r, "REINDEX SYSTEM"));
+        return choose_catalogs(r);
+    case AST_REINDEX_DATABASE:
+        r->target = arena_printf(arena, "database %s", r->ast->name);
+        TRY(check_database(r, "REINDEX DATABASE"));
+        r->concurrently |= r->tablespace == NULL;
+        if (!r->concurrently) {
+            session__notice(session, session->sink, "WARNING", SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                            "cannot move system relations, skipping all");
+        }
+        return STATUS_OK;
+    default:
+        r->target = maintenance_name(arena, &r->ast->relation);
+        TRY(find_target(r, &table, &index));
+        return table->id.v < CATALOG_OBJECT_ID_END ? choose_catalogs(r) : STATUS_OK;
+    }
+}
+
+static enum status
+reindex(struct reindexing *r)
+{
+    struct sql_session *session = r->session;
+    struct maintenance *m = &r->maintenance;
+    bool of_relation = r->ast->kind == AST_REINDEX_INDEX || r->ast->kind == AST_REINDEX_TABLE;
+    bool is_alone = maintenance_is_alone(session);
+    TRY(read_options(r));
+    TRY(choose_target(r));
+    m->verbose = r->verbose && r->concurrently;
+    TRY(maintenance_begin(m, r->concurrently ? "REINDEX CONCURRENTLY" : "REINDEX", r->target,
+                          1U + (is_alone && !r->concurrently)));
+    TRY(of_relation ? reindex_relation(r) : reindex_tables(r));
+    if (!r->concurrently && !is_alone) {
+        return STATUS_OK;
+    }
+    TRY(maintenance_commit(m)); /* for CONCURRENTLY it only lets the snapshot go */
+    return r->concurrently ? maintenance_on_each_node(m) : maintenance_await_nodes(m);
+}
+
+enum status
+statement__reindex(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                   struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    struct reindexing r = {.session = session,
+                           .ast = &run->compiled->ast->reindex,
+                           .maintenance.session = session};
+    enum status status = reindex(&r);
+    buf_deinit(&r.tables);
+    return maintenance_end(&r.maintenance, status);
+}

@@ -1,0 +1,92 @@
+/* aggregate.c: CREATE AGGREGATE. An aggregate is owned, granted and dropped like a function.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/stored.h"
+#include "sql/define/routine/function.h"
+#include "sql/func/aggregate/user_aggregate.h"
+#include "sql/session/routine/nested.h"
+
+static enum status
+find_step(struct sql_context *cx, const struct user_function *function,
+          const struct ast_relation *name, bool is_final, struct func *step_out)
+{
+    struct func wanted = user_aggregate_step_signature(function, is_final);
+    wanted.name = name->name;
+    TRY(user_aggregate_find_step(cx, name->schema, &wanted, step_out));
+    TRY(stored_check_function(cx, step_out));
+    TRY(access_require(cx, ACL_FUNCTION, step_out->oid, RIGHT_EXECUTE));
+    return ddl__refuse_pseudo_type(cx, step_out->result);
+}
+
+static enum status
+read_steps(struct sql_context *cx, const struct ast_aggregate *ast,
+           struct user_function *function)
+{
+    struct aggregate_steps *steps = &function->steps;
+    struct func step;
+    int32_t ignored;
+    TRY(bind_type_name(cx, &ast->state_type, &steps->state_type, &ignored));
+    TRY(ddl__refuse_pseudo_type(cx, steps->state_type));
+    TRY(access_require_type(cx, steps->state_type, RIGHT_USAGE));
+    TRY(find_step(cx, function, &ast->transition, false, &step));
+    if (step.result->oid != steps->state_type->oid) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                         "return type of transition function %s is not %s",
+                         ast->transition.name, steps->state_type->sql_name);
+    }
+    steps->transition = step.oid;
+    steps->initial = ast->initial;
+    if (ast->final.name != NULL) {
+        TRY(find_step(cx, function, &ast->final, true, &step));
+        steps->final = step.oid;
+    }
+    function->func.result = step.result;
+    return STATUS_OK;
+}
+
+/* Reading a value checks no domain, and a cast does. Only a type of a user can hold one. */
+static enum status
+check_initial_state(struct sql_session *session, const struct aggregate_steps *steps)
+{
+    if (steps->initial == NULL || steps->state_type->oid < CATALOG_OBJECT_ID_END) {
+        return STATUS_OK;
+    }
+    struct buf text = BUF_EMPTY;
+    uint64_t row_count;
+    buf_append_text(&text, "SELECT ");
+    func_quote_literal(slice_from_text(steps->initial), &text);
+    buf_append_text(&text, "::");
+    enum status status = type_show(&session->cx, steps->state_type, -1, &text);
+    buf_u8(&text, 0);
+    if (status == STATUS_OK) {
+        status =
+            nested__run(session, &(struct nested_statement){.text = (const char *)text.data},
+                        NULL, &row_count);
+    }
+    buf_deinit(&text);
+    return status;
+}
+
+enum status
+statement__create_aggregate(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                            struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_create_function *ast = &run->compiled->ast->create_function;
+    struct sql_context *cx = &session->cx;
+    struct user_function function;
+    const struct aggregate *checked;
+    TRY(ddl__begin_routine(session, ast, &function));
+    if (function.variadic_element != NULL ||
+        function.func.arg_count == FUNC_ARGS_DECLARED_MAX) {
+        return diag_fail(
+            cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            "an aggregate with VARIADIC or more than %d parameters is not supported",
+            FUNC_ARGS_DECLARED_MAX - 1);
+    }
+    function.body = "aggregate_dummy"; /* as pg_proc has it in PostgreSQL */
+    TRY(read_steps(cx, &ast->aggregate, &function));
+    TRY(user_aggregate_prepare(cx, &function, &checked));
+    TRY(check_initial_state(session, &function.steps));
+    return ddl__store_routine(session, ast->or_replace, &function);
+}

@@ -1,0 +1,65 @@
+/* builtin_function.c: finds the function that GRANT or REVOKE names, which may be built in.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/routine/function.h"
+#include "sql/func/builtin_proc.h"
+
+struct builtin_search {
+    const struct ast_signature *ast;
+    struct func wanted; /* its parameters, unless only the name is given */
+    struct func found;  /* oid 0: none */
+    bool is_ambiguous, is_aggregate;
+};
+
+/* builtin_proc_visit */
+static void
+consider(void *arg, const struct builtin_proc *proc)
+{
+    struct builtin_search *search = arg;
+    struct user_function one = {.func = proc->func};
+    if (strcmp(proc->func.name, search->ast->name.name) == 0 &&
+        (search->ast->is_name_only || user_function_like(&one, &search->wanted) != NULL)) {
+        search->is_ambiguous |= search->found.oid != 0 && search->found.oid != proc->func.oid;
+        search->found = proc->func;
+        search->is_aggregate = proc->kind == ROUTINE_AGGREGATE;
+    }
+}
+
+static enum status
+find_builtin(struct sql_context *cx, struct builtin_search *search)
+{
+    const struct ast_signature *ast = search->ast;
+    if (ast->kind == ROUTINE_PROCEDURE || ast->parameters.count > FUNC_ARGS_DECLARED_MAX ||
+        (ast->name.schema != NULL && strcmp(ast->name.schema, "pg_catalog") != 0)) {
+        return STATUS_OK;
+    }
+    search->wanted.arg_count = ast->parameters.count;
+    for (unsigned i = 0; i < ast->parameters.count; i++) {
+        int32_t ignored;
+        TRY(bind_type_name(cx, &ast->parameters.items[i].type, &search->wanted.args[i],
+                           &ignored));
+    }
+    builtin_procs_each(consider, search);
+    return STATUS_OK;
+}
+
+enum status
+ddl__find_any_function(struct sql_context *cx, const struct ast_signature *ast,
+                       uint32_t *oid_out)
+{
+    struct builtin_search builtin = {.ast = ast};
+    struct user_function *own;
+    TRY(find_builtin(cx, &builtin));
+    TRY(ddl__find_function(cx, ast, builtin.found.oid != 0, &own));
+    bool are_rivals =
+        builtin.found.oid != 0 && own != NULL && user_function_like(own, &builtin.found) != own;
+    if (builtin.is_ambiguous || are_rivals) {
+        return ddl__refuse_ambiguous(cx, ast);
+    }
+    bool is_own = own != NULL && (builtin.found.oid == 0 || own->hides_builtin);
+    if (!is_own && builtin.is_aggregate) { /* pg_dump would not find its steps */
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "GRANT or REVOKE on a built-in aggregate is not supported");
+    }
+    *oid_out = is_own ? own->func.oid : builtin.found.oid;
+    return STATUS_OK;
+}

@@ -1,0 +1,507 @@
+/* function.c: CREATE FUNCTION and PROCEDURE, and what all routines share: names and DROP.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/routine/function.h"
+#include "sql/bind/stored.h"
+#include "sql/define/drop/dependents.h"
+#include "sql/func/builtin_proc.h"
+#include "sql/session/routine/routine.h"
+#include "sql/types/postgres_names.h"
+
+static enum status
+unsupported(struct sql_context *cx, const char *what)
+{
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "a function %s is not supported", what);
+}
+
+enum status
+ddl__refuse_pseudo_type(struct sql_context *cx, const struct type *type)
+{
+    const struct type *named = type_named(type);
+    return named->category == 'P' || named == TYPE_UNKNOWN
+               ? unsupported(cx,
+                             arena_printf(cx->arena, "over pseudo-type %s", named->sql_name))
+               : STATUS_OK;
+}
+
+static enum status
+read_type(struct sql_context *cx, const struct ast_type_name *name,
+          const struct type **type_out)
+{
+    int32_t ignored;
+    TRY(bind_type_name(cx, name, type_out, &ignored));
+    return ddl__refuse_pseudo_type(cx, *type_out);
+}
+
+static enum status
+invalid(struct sql_context *cx, const char *message)
+{
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION, "%s",
+                     message);
+}
+
+static enum status
+read_default(struct sql_context *cx, const struct ast_expr *ast, struct user_parameter *out)
+{
+    struct expr *expr;
+    struct stored_expr stored;
+    if (!parameter_is_input(out->mode)) {
+        return invalid(cx, "only input parameters can have default values");
+    }
+    TRY(bind_parameter_default(cx, ast, out->type, &expr));
+    TRY(stored_make(cx, expr, NULL, &stored));
+    out->default_sql = stored.text;
+    return STATUS_OK;
+}
+
+/* Checks a parameter against those before it. */
+static enum status
+check_parameter(struct sql_context *cx, const struct user_parameter *first,
+                const struct user_parameter *one)
+{
+    if (one->mode == PARAMETER_VARIADIC &&
+        (!type_is_array(one->type) || one->type->element_type->array_type != one->type)) {
+        return invalid(cx, "VARIADIC parameter must be an array");
+    }
+    for (const struct user_parameter *before = first; before < one; before++) {
+        bool both_in = parameter_is_input(before->mode) && parameter_is_input(one->mode);
+        bool both_out = parameter_is_output(before->mode) && parameter_is_output(one->mode);
+        if (both_in && before->mode == PARAMETER_VARIADIC) {
+            return invalid(cx, "VARIADIC parameter must be the last input parameter");
+        }
+        if ((both_in || both_out) && one->name[0] != '\0' &&
+            strcmp(before->name, one->name) == 0) {
+            return invalid(cx,
+                           arena_printf(cx->arena, "parameter name \"%s\" used more than once",
+                                        one->name));
+        }
+        if (both_in && before->default_sql != NULL && one->default_sql == NULL) {
+            return invalid(
+                cx, "input parameters after one with a default value must also have defaults");
+        }
+    }
+    return STATUS_OK;
+}
+
+/* `modes` NULL: all parameters are IN. */
+static enum status
+read_signature(struct sql_context *cx, const struct ast_signature *ast, const char *modes,
+               struct user_function *out)
+{
+    unsigned count = ast->parameters.count, input_count = 0;
+    if (count > FUNC_ARGS_MAX) {
+        return unsupported(
+            cx, arena_printf(cx->arena, "with more than %d parameters", FUNC_ARGS_MAX));
+    }
+    struct user_parameter *all = arena_array(cx->arena, struct user_parameter, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        const struct ast_column_def *one = &ast->parameters.items[i];
+        all[i].name = one->name != NULL ? one->name : "";
+        all[i].mode = modes != NULL ? (enum parameter_mode)modes[i] : PARAMETER_IN;
+        TRY(read_type(cx, &one->type, &all[i].type));
+        TRY(one->default_expr == NULL ? STATUS_OK
+                                      : read_default(cx, one->default_expr, &all[i]));
+        TRY(check_parameter(cx, all, &all[i]));
+        input_count += parameter_is_input(all[i].mode);
+    }
+    if (input_count > FUNC_ARGS_DECLARED_MAX) {
+        return unsupported(cx, arena_printf(cx->arena, "with more than %d input parameters",
+                                            FUNC_ARGS_DECLARED_MAX));
+    }
+    out->func.name = ast->name.name;
+    user_function_set_parameters(out, all, count, cx->arena);
+    return STATUS_OK;
+}
+
+static enum status
+read_result(struct sql_context *cx, const struct ast_create_function *ast,
+            struct user_function *out)
+{
+    out->returns_set = ast->returns_set;
+    if (out->kind == ROUTINE_PROCEDURE) {
+        out->func.result = TYPE_VOID;
+        return out->output_count == 0
+                   ? STATUS_OK
+                   : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                               "a procedure with output parameters is not supported");
+    }
+    int32_t ignored;
+    if (ast->rows > 0 && !ast->returns_set) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "ROWS is not applicable when function does not return a set");
+    }
+    if (out->output_count == 0) {
+        TRY(ast->result.name == NULL
+                ? invalid(cx, "function result type must be specified")
+                : bind_type_name(cx, &ast->result, &out->func.result, &ignored));
+        return out->func.result == TYPE_VOID && !ast->returns_set
+                   ? STATUS_OK
+                   : ddl__refuse_pseudo_type(cx, out->func.result);
+    }
+    out->func.result = out->output_count > 1 ? TYPE_RECORD : out->outputs[0].type;
+    const struct type *written = out->func.result;
+    TRY(ast->result.name == NULL ? STATUS_OK
+                                 : bind_type_name(cx, &ast->result, &written, &ignored));
+    return written == out->func.result
+               ? STATUS_OK
+               : invalid(cx, arena_printf(
+                                 cx->arena,
+                                 "function result type must be %s because of OUT parameters",
+                                 out->func.result->sql_name));
+}
+
+static bool
+same_outputs(const struct user_function *a, const struct user_function *b)
+{
+    bool same = a->output_count == b->output_count;
+    for (unsigned i = 0; same && i < a->output_count; i++) {
+        same = a->outputs[i].type->oid == b->outputs[i].type->oid &&
+               strcmp(a->outputs[i].name, b->outputs[i].name) == 0;
+    }
+    return same;
+}
+
+/* Callers rely on the type of the result, the names of parameters, and that defaults exist. */
+static enum status
+compare_signatures(struct sql_context *cx, const struct user_function *old,
+                   const struct user_function *new)
+{
+    bool same_result =
+        old->func.result->oid == new->func.result->oid && old->returns_set == new->returns_set;
+    if (!same_result || (old->output_count > 1 && !same_outputs(old, new))) {
+        enum status status = invalid(cx, "cannot change return type of existing function");
+        if (same_result) {
+            diag_detail(cx->diag, "Row type defined by OUT parameters is different.");
+        }
+        return status;
+    }
+    for (unsigned i = 0; i < old->func.arg_count; i++) {
+        const char *name = old->inputs[i]->name;
+        if (name[0] != '\0' && strcmp(name, new->inputs[i]->name) != 0) {
+            return invalid(
+                cx,
+                arena_printf(cx->arena, "cannot change name of input parameter \"%s\"", name));
+        }
+    }
+    return new->default_count < old->default_count
+               ? invalid(cx, "cannot remove parameter defaults from existing function")
+               : STATUS_OK;
+}
+
+static enum status
+check_replacement(struct sql_context *cx, const struct user_function *old,
+                  const struct user_function *new)
+{
+    const char *name;
+    if (old->kind != new->kind) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "cannot change routine kind");
+        diag_detail(cx->diag, "\"%s\" is %s.", old->func.name,
+                    old->kind == ROUTINE_AGGREGATE   ? "an aggregate function"
+                    : old->kind == ROUTINE_PROCEDURE ? "a procedure"
+                                                     : "a function");
+        return STATUS_INVALID;
+    }
+    TRY(dependents__function_name(cx, old, &name));
+    enum status status = compare_signatures(cx, old, new);
+    if (status != STATUS_OK) {
+        diag_hint(cx->diag, "Use DROP %s %s first.",
+                  old->kind == ROUTINE_AGGREGATE   ? "AGGREGATE"
+                  : old->kind == ROUTINE_PROCEDURE ? "PROCEDURE"
+                                                   : "FUNCTION",
+                  name + strlen("function "));
+    }
+    return status;
+}
+
+static bool
+has_same_name(const struct user_function *a, const struct user_function *b)
+{
+    return a->schema == b->schema && strcmp(a->func.name, b->func.name) == 0;
+}
+
+/* A call tells an aggregate from another routine by its name and number of arguments alone. */
+static enum status
+check_namesakes(struct sql_context *cx, const struct user_function *all,
+                const struct user_function *new)
+{
+    for (const struct user_function *one = all; one != NULL; one = one->next) {
+        if (has_same_name(one, new) && one->func.arg_count == new->func.arg_count &&
+            (one->kind == ROUTINE_AGGREGATE) != (new->kind == ROUTINE_AGGREGATE)) {
+            return unsupported(cx,
+                               "with the name and the number of parameters of an aggregate");
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Gives `function` the oid of the function that it replaces, if there is one. */
+static enum status
+find_replaced(struct sql_session *session, bool may_replace, struct user_function *function)
+{
+    struct sql_context *cx = &session->cx;
+    struct user_function *all;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &all));
+    struct user_function *old = all;
+    while ((old = user_function_like(old, &function->func)) != NULL &&
+           !has_same_name(old, function)) {
+        old = old->next;
+    }
+    if (old == NULL) {
+        return check_namesakes(cx, all, function);
+    }
+    if (!may_replace) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_FUNCTION,
+                         old->kind == ROUTINE_OPERATOR
+                             ? "operator %s already exists"
+                             : "function \"%s\" already exists with same argument types",
+                         old->func.name);
+    }
+    function->func.oid = old->func.oid;
+    TRY(access_require(cx, ACL_FUNCTION, old->func.oid, RIGHT_OWNER));
+    TRY(ddl__lock_object(session, old->func.oid, TABLE_LOCK_EXCLUSIVE));
+    return check_replacement(cx, old, function);
+}
+
+enum status
+ddl__store_routine(struct sql_session *session, bool may_replace,
+                   struct user_function *function)
+{
+    struct sql_context *cx = &session->cx;
+    const struct func *func = &function->func;
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        TRY(access_require_type(cx, func->args[i], RIGHT_USAGE));
+    }
+    TRY(access_require_type(cx, func->result, RIGHT_USAGE));
+    TRY(find_replaced(session, may_replace, function));
+    return catalog_put_function(cx, function);
+}
+
+/* builtin_proc_visit: forgets the name if a built-in function has it. */
+static void
+forget_if_taken(void *name_io, const struct builtin_proc *proc)
+{
+    const char **name = name_io;
+    *name = *name != NULL && strcmp(*name, proc->func.name) == 0 ? NULL : *name;
+}
+
+/* The binder looks at these names before it looks at types. */
+static enum status
+check_name(struct sql_context *cx, const struct ast_signature *ast)
+{
+    const char *name = ast->name.name;
+    if (ast->kind != ROUTINE_AGGREGATE) {
+        return func_is_aggregate(name) || func_parameters(name) != NULL
+                   ? unsupported(cx, "named like an aggregate, or like a built-in function "
+                                     "with named parameters,")
+                   : STATUS_OK;
+    }
+    builtin_procs_each(forget_if_taken, &name);
+    return name != NULL && type_by_name(name) == NULL
+               ? STATUS_OK
+               : diag_fail(
+                     cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "an aggregate named like a built-in function or type is not supported");
+}
+
+enum status
+ddl__begin_routine(struct sql_session *session, const struct ast_create_function *ast,
+                   struct user_function *function_out)
+{
+    struct sql_context *cx = &session->cx;
+    *function_out = (struct user_function){.kind = (enum routine_kind)ast->signature.kind,
+                                           .parallel = ast->parallel};
+    TRY(ddl__schema(session, &ast->signature.name, &function_out->schema));
+    if (schema_is_temporary(function_out->schema)) {
+        return unsupported(cx, "in a temporary schema");
+    }
+    TRY(check_name(cx, &ast->signature));
+    return read_signature(cx, &ast->signature, ast->modes, function_out);
+}
+
+enum status
+statement__create_function(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                           struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_create_function *ast = &run->compiled->ast->create_function;
+    struct sql_context *cx = &session->cx;
+    struct user_function function;
+    TRY(ddl__begin_routine(session, ast, &function));
+    function.body = ast->body;
+    function.is_plpgsql = ast->is_plpgsql;
+    function.cost = ast->cost;
+    function.rows = ast->rows;
+    function.func.strict = ast->strict;
+    function.security_definer = ast->security_definer;
+    function.search_path =
+        ast->search_path == NULL ? NULL : utility__set_text(cx->arena, ast->search_path);
+    function.func.volatility = volatility_of_letter(ast->volatility);
+    TRY(read_result(cx, ast, &function));
+    TRY(access_require(cx, ACL_LANGUAGE, catalog_language_of(&function), RIGHT_USAGE));
+    TRY(ddl__store_routine(session, ast->or_replace, &function)); /* the body may call it */
+    bool checks = strcmp(settings_get(&session->settings, "check_function_bodies"), "on") == 0;
+    return checks ? routine__check(session, &function) : STATUS_OK;
+}
+
+/* "f(integer, text)" */
+static const char *
+written_signature(struct sql_context *cx, const struct ast_signature *ast,
+                  const struct func *func)
+{
+    if (ast->kind == ROUTINE_OPERATOR) {
+        const char *left = func->arg_count == 2 ? func->args[0]->sql_name : NULL;
+        return arena_printf(cx->arena, "%s%s%s %s", left != NULL ? left : "",
+                            left != NULL ? " " : "", ast->name.name,
+                            func->args[left != NULL]->sql_name);
+    }
+    const char *types = ast->kind == ROUTINE_AGGREGATE && func->arg_count == 0 ? "*" : "";
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        types = arena_printf(cx->arena, "%s%s%s", types, i == 0 ? "" : ", ",
+                             func->args[i]->sql_name);
+    }
+    return arena_printf(cx->arena, "%s(%s)", ast->name.name, types);
+}
+
+enum status
+ddl__refuse_ambiguous(struct sql_context *cx, const struct ast_signature *ast)
+{
+    const char *noun = routine_kind_name(ast->kind);
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_AMBIGUOUS_FUNCTION,
+              "%s name \"%s\" is not unique", noun, ast->name.name);
+    diag_hint(cx->diag, "Specify the argument list to select the %s unambiguously.", noun);
+    return STATUS_INVALID;
+}
+
+static bool
+names_builtin(const struct ast_signature *ast)
+{
+    return ast->kind != ROUTINE_PROCEDURE &&
+           postgres_has(POSTGRES_FUNCTION, ast->name.schema, ast->name.name);
+}
+
+static enum status
+refuse_builtin(struct sql_context *cx, const char *written)
+{
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "this use of PostgreSQL's function %s is not supported", written);
+}
+
+static enum status
+find_by_name(struct sql_context *cx, const struct ast_signature *ast, bool missing_ok,
+             struct user_function **function_io)
+{
+    const char *noun = routine_kind_name(ast->kind != 0 ? ast->kind : ROUTINE_FUNCTION);
+    struct user_function *one = *function_io;
+    for (*function_io = NULL; one != NULL; one = one->next) {
+        if (routine_is_called(one, ast->kind) && *function_io != NULL) {
+            return ddl__refuse_ambiguous(cx, ast);
+        }
+        *function_io = routine_is_called(one, ast->kind) ? one : *function_io;
+    }
+    if (*function_io == NULL && !missing_ok && names_builtin(ast)) {
+        return refuse_builtin(cx, ast->name.name);
+    }
+    return *function_io != NULL || missing_ok
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_FUNCTION,
+                           "could not find a %s named \"%s\"", noun, ast->name.name);
+}
+
+enum status
+ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool missing_ok,
+                   struct user_function **function_out)
+{
+    const struct function_search search = {.schema = ast->name.schema,
+                                           .name = ast->name.name,
+                                           .of_operators = ast->kind == ROUTINE_OPERATOR};
+    struct user_function wanted = {0};
+    TRY(catalog_find_functions(cx, &search, function_out));
+    if (*function_out == NULL && missing_ok) {
+        return STATUS_OK;
+    }
+    if (ast->is_name_only) {
+        return find_by_name(cx, ast, missing_ok, function_out);
+    }
+    enum status status = read_signature(cx, ast, NULL, &wanted);
+    if (status != STATUS_OK && missing_ok &&
+        (status == STATUS_UNSUPPORTED ||
+         strcmp(cx->diag->sqlstate, SQLSTATE_UNDEFINED_OBJECT) == 0)) {
+        diag_clear(cx->diag); /* nothing has a parameter of a type that is not here */
+        *function_out = NULL;
+        return STATUS_OK;
+    }
+    TRY(status);
+    *function_out = user_function_like(*function_out, &wanted.func);
+    if (search.of_operators && search.schema == NULL &&
+        builtin_operator_like(&wanted.func) != NULL &&
+        (*function_out == NULL || !(*function_out)->hides_builtin)) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a change of a built-in operator is not supported");
+    }
+    if (*function_out == NULL ? missing_ok : routine_is_called(*function_out, ast->kind)) {
+        return STATUS_OK;
+    }
+    const char *noun = routine_kind_name(ast->kind != 0 ? ast->kind : ROUTINE_FUNCTION);
+    const char *written = written_signature(cx, ast, &wanted.func);
+    if (*function_out == NULL && names_builtin(ast) &&
+        builtin_proc_is_in_postgres(ast->name.name, wanted.func.args, wanted.func.arg_count)) {
+        return refuse_builtin(cx, written);
+    }
+    if (*function_out == NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
+                         search.of_operators ? "%s does not exist: %s" : "%s %s does not exist",
+                         noun, written);
+    }
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                     ast->kind == ROUTINE_AGGREGATE ? "function %s is not an %s"
+                                                    : "%s is not a %s",
+                     written, noun);
+}
+
+/* Looks again after each wait, in which the name may have lost its routine or got another. */
+static enum status
+lock_for_drop(struct sql_session *session, const struct ast_signature *ast, bool missing_ok,
+              struct user_function **function_out)
+{
+    struct sql_context *cx = &session->cx;
+    for (uint32_t locked = 0;; locked = (*function_out)->func.oid) {
+        TRY(ddl__find_function(cx, ast, missing_ok, function_out));
+        const struct user_function *function = *function_out;
+        if (function == NULL) {
+            return STATUS_OK;
+        }
+        TRY(access_require_drop(cx, ACL_FUNCTION, function->func.oid, function->schema));
+        if (function->func.oid == locked) {
+            return STATUS_OK;
+        }
+        TRY(ddl__lock_object(session, function->func.oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    }
+}
+
+enum status
+ddl__drop_function(struct sql_session *session, const struct ast_drop *statement, unsigned no,
+                   struct sql_sink *sink, bool *found_out)
+{
+    struct sql_context *cx = &session->cx;
+    struct user_function *function;
+    const char *name;
+    TRY(lock_for_drop(session, &statement->signatures[no], statement->if_exists, &function));
+    *found_out = function != NULL;
+    if (function == NULL) {
+        return STATUS_OK;
+    }
+    if (statement->signatures[no].kind == ROUTINE_FUNCTION &&
+        function->kind == ROUTINE_AGGREGATE) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "\"%s\" is an aggregate function", function->func.name);
+        diag_hint(cx->diag, "Use DROP AGGREGATE to drop aggregate functions.");
+        return STATUS_INVALID;
+    }
+    struct dependents dependents = {.session = session, .cascade = statement->cascade};
+    TRY(dependents__function_name(cx, function, &name));
+    TRY(dependents__add_callers(&dependents, function->func.oid, name));
+    TRY(dependents__release(&dependents, name, sink));
+    return catalog_drop_function(cx, function->func.oid);
+}

@@ -1,0 +1,253 @@
+/* enum.c: CREATE TYPE .. AS ENUM, ALTER TYPE .. ADD and RENAME VALUE; DROP, RENAME and
+ * SET SCHEMA of all types.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/drop/dependents.h"
+#include "sql/types/postgres_names.h"
+
+enum status
+ddl__check_free_type(struct sql_context *cx, uint32_t schema, const char *name)
+{
+    if (schema_is_temporary(schema)) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "temporary types are not supported");
+    }
+    bool taken;
+    TRY(catalog_type_name_taken(cx, schema, name, &taken));
+    return !taken ? STATUS_OK
+                  : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                              "type \"%s\" already exists", name);
+}
+
+enum status
+ddl__find_type(struct sql_context *cx, const struct ast_relation *name,
+               const struct type **type_out)
+{
+    TRY(catalog_find_type(cx, name->schema, name->name, type_out));
+    if (*type_out == NULL && postgres_has_type(name->schema, name->name)) {
+        return postgres_refuse("type", name->name, cx->diag);
+    }
+    return *type_out != NULL ? access_require_type(cx, *type_out, RIGHT_OWNER)
+                             : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                                         "type \"%s%s%s\" does not exist",
+                                         name->schema != NULL ? name->schema : "",
+                                         name->schema != NULL ? "." : "", name->name);
+}
+
+enum status
+statement__create_enum(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                       struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_create_enum *statement = &run->compiled->ast->create_enum;
+    struct sql_context *cx = &session->cx;
+    uint32_t schema;
+    TRY(ddl__schema(session, &statement->name, &schema));
+    TRY(ddl__check_free_type(cx, schema, statement->name.name));
+    for (unsigned i = 0; i < statement->labels.count; i++) {
+        TRY(waiter_progress(i, cx->diag));
+        for (unsigned k = 0; k < i; k++) {
+            if (strcmp(statement->labels.items[i].name, statement->labels.items[k].name) == 0) {
+                return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNIQUE_VIOLATION,
+                                 "duplicate key value violates unique constraint "
+                                 "\"pg_enum_typid_label_index\"");
+            }
+        }
+    }
+    const char **labels = arena_array(cx->arena, const char *, statement->labels.count + 1);
+    for (unsigned i = 0; i < statement->labels.count; i++) {
+        labels[i] = statement->labels.items[i].name;
+    }
+    return catalog_add_enum(cx, schema, statement->name.name, statement->labels.count, labels);
+}
+
+static enum status
+find_enum(struct sql_context *cx, const struct ast_relation *name, const struct type **type_out)
+{
+    TRY(ddl__find_type(cx, name, type_out));
+    return (*type_out)->labels != NULL && (*type_out)->base == NULL
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                           "%s is not an enum", (*type_out)->sql_name);
+}
+
+/* Its number; `count`: there is none. */
+static unsigned
+find_label(const struct enum_labels *labels, const char *name)
+{
+    unsigned i = 0;
+    while (i < labels->count && strcmp(labels->items[i].name, name) != 0) {
+        i++;
+    }
+    return i;
+}
+
+static enum status
+no_label(struct sql_context *cx, const char *name)
+{
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                     "\"%s\" is not an existing enum label", name);
+}
+
+enum status
+statement__alter_enum(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                      struct sql_result *result)
+{
+    UNUSED(result);
+    const struct ast_alter_enum *statement = &run->compiled->ast->alter_enum;
+    struct sql_context *cx = &session->cx;
+    const struct type *type = NULL;
+    TRY(ddl__lock_type(session, &statement->name, TABLE_LOCK_EXCLUSIVE, &type));
+    TRY(find_enum(cx, &statement->name, &type));
+    const struct enum_labels *labels = type_labels(type);
+    if (find_label(labels, statement->label) < labels->count) {
+        if (statement->if_not_exists) {
+            session__notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_OBJECT,
+                            "enum label \"%s\" already exists, skipping", statement->label);
+            return STATUS_OK;
+        }
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                         "enum label \"%s\" already exists", statement->label);
+    }
+    if (statement->renamed != NULL) {
+        unsigned place = find_label(labels, statement->renamed);
+        return place == labels->count
+                   ? no_label(cx, statement->renamed)
+                   : catalog_rename_enum_label(cx, type, place, statement->label);
+    }
+    unsigned place = labels->count;
+    if (statement->neighbor != NULL) {
+        place = find_label(labels, statement->neighbor);
+        if (place == labels->count) {
+            return no_label(cx, statement->neighbor);
+        }
+        place += statement->is_after;
+    }
+    return catalog_add_enum_label(cx, type, place, statement->label);
+}
+
+enum status
+ddl__lock_type(struct sql_session *session, const struct ast_relation *name,
+               enum table_lock_mode mode, const struct type **type_out)
+{
+    for (const struct type *locked = NULL;;
+         locked = *type_out) { /* the name may be another type's by then */
+        TRY(catalog_find_type(&session->cx, name->schema, name->name, type_out));
+        if (*type_out != NULL) {
+            uint32_t schema;
+            TRY(catalog_type_schema(&session->cx, *type_out, &schema));
+            TRY(access_require_drop(&session->cx, ACL_TYPE, type_securable_id(*type_out),
+                                    schema));
+        }
+        if (*type_out == NULL || *type_out == locked ||
+            (*type_out)->oid < CATALOG_OBJECT_ID_END) {
+            return STATUS_OK;
+        }
+        TRY(ddl__lock_object(session, (*type_out)->oid, mode));
+    }
+}
+
+/* The relation whose row type it is, or NULL. */
+static enum status
+find_relation(struct sql_context *cx, const struct type *type,
+              const struct table_def **relation_out)
+{
+    *relation_out = NULL;
+    return type_is_of_relation(type)
+               ? catalog_table_by_id(cx, (struct object_id){type->oid}, relation_out)
+               : STATUS_OK;
+}
+
+enum status
+ddl__drop_type(struct sql_session *session, const struct ast_drop *statement,
+               const struct ast_relation *name, struct sql_sink *sink, bool *found_out)
+{
+    struct sql_context *cx = &session->cx;
+    const struct type *type = NULL;
+    TRY(ddl__lock_type(session, name, TABLE_LOCK_ACCESS_EXCLUSIVE, &type));
+    *found_out = type != NULL;
+    if (type == NULL) {
+        return STATUS_OK;
+    }
+    if (type->oid < CATALOG_OBJECT_ID_END) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+                         "cannot drop type %s because it is required by the database system",
+                         type->sql_name);
+    }
+    if (type->base == NULL && strcmp(statement->other->tag, "DROP DOMAIN") == 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "\"%s\" is not a domain", type->name);
+    }
+    const struct table_def *relation;
+    TRY(find_relation(cx, type, &relation));
+    if (type_owner(type) != type ||
+        (relation != NULL && relation->kind != RELATION_COMPOSITE)) {
+        const char *kind = relation == NULL                  ? "type"
+                           : relation->kind == RELATION_VIEW ? "view"
+                                                             : "table",
+                   *owner = type_owner(type)->sql_name;
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+                  "cannot drop type %s because %s %s requires it", type->sql_name, kind, owner);
+        diag_hint(cx->diag, "You can drop %s %s instead.", kind, owner);
+        return STATUS_INVALID;
+    }
+    struct dependents dependents = {.session = session, .cascade = statement->cascade};
+    TRY(dependents__add_type(&dependents, type));
+    TRY(dependents__release(&dependents, dependents__type_name(cx, type), sink));
+    return catalog_drop_type(cx, type);
+}
+
+static enum status
+move_composite(struct sql_session *session, const struct table_def *relation, uint32_t schema,
+               const char *name)
+{
+    struct sql_context *cx = &session->cx;
+    bool taken;
+    if (relation->kind != RELATION_COMPOSITE) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                  "%s is a table's row type", dependents__name(cx, relation));
+        diag_hint(cx->diag, "Use ALTER TABLE instead.");
+        return STATUS_INVALID;
+    }
+    TRY(ddl__check_free_name(session, schema, name, false, NULL, &taken));
+    return schema != relation->schema ? catalog_move_relation(cx, relation, schema)
+                                      : catalog_rename_relation(cx, relation->id, name);
+}
+
+enum status
+statement__move_type(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                     struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_move_type *ast = &run->compiled->ast->move_type;
+    struct sql_context *cx = &session->cx;
+    const char *name = ast->new_name != NULL ? ast->new_name : ast->type.name;
+    const struct type *type;
+    const struct table_def *relation;
+    uint32_t schema;
+    TRY(ddl__find_type(cx, &ast->type, &type));
+    if (ast->is_domain && type->base == NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "%s is not a domain", type->sql_name);
+    }
+    if (type->oid < CATALOG_OBJECT_ID_END) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "ALTER of a built-in type is not supported");
+    }
+    TRY(ddl__lock_type(session, &ast->type, TABLE_LOCK_ACCESS_EXCLUSIVE, &type));
+    TRY(ddl__find_type(cx, &ast->type, &type));
+    TRY(catalog_type_schema(cx, type, &schema));
+    if (ast->new_schema != NULL) {
+        uint32_t before = schema;
+        TRY(ddl__schema(
+            session, &(struct ast_relation){.schema = ast->new_schema, .name = name}, &schema));
+        if (schema == before) {
+            return STATUS_OK;
+        }
+    }
+    TRY(ddl__check_free_type(cx, schema, name));
+    TRY(find_relation(cx, type, &relation));
+    return relation != NULL ? move_composite(session, relation, schema, name)
+                            : catalog_move_type(cx, type, schema, name);
+}

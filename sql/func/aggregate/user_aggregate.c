@@ -1,0 +1,330 @@
+/* user_aggregate.c: see user_aggregate.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/aggregate/user_aggregate.h"
+#include "sql/func/builtin_proc.h"
+#include "sql/func/func_catalog.h"
+#include "sql/func/func_internal.h"
+#include "sql/func/func_session.h"
+#include "sql/func/value_text.h"
+
+/* A step without `run` is a function of a user. */
+struct user_aggregate {
+    struct aggregate aggregate;
+    struct func transition, final; /* final.oid 0: the state is the result */
+    struct value initial;
+    bool is_ascii; /* for struct func_call */
+};
+
+struct group_state {
+    bool has_value; /* false: the initial state still holds */
+    struct value value;
+    uint8_t *room; /* for the bytes of `value` */
+    size_t room_size;
+};
+
+/* func_call.state of the aggregate: those of its two functions, such as their plans. */
+struct step_states {
+    void *transition, *final;
+};
+
+/* ---- running ---- */
+
+static enum status
+begin_steps(struct func_call *call, struct step_states **steps_out)
+{
+    if (call->state == NULL) {
+        const struct user_aggregate *own =
+            CONTAINER_OF(call->aggregate, const struct user_aggregate, aggregate);
+        const uint32_t steps[] = {own->transition.oid, own->final.oid};
+        for (unsigned i = 0; i < ARRAY_SIZE(steps) && steps[i] != 0; i++) {
+            TRY(call->cx->catalog_hooks->require_step(call->cx, own->aggregate.oid, steps[i]));
+        }
+        call->state = arena_new(call->state_arena, struct step_states);
+    }
+    *steps_out = call->state;
+    return STATUS_OK;
+}
+
+/* Calls the function for one row. Its result lies in outer->arena, or in an argument. */
+static enum status
+call_step(const struct func_call *outer, const struct func *step, void **state,
+          const struct value *values, struct value *result_out)
+{
+    const struct user_aggregate *own =
+        CONTAINER_OF(outer->aggregate, const struct user_aggregate, aggregate);
+    struct func_call call = {.cx = outer->cx,
+                             .is_ascii = own->is_ascii,
+                             .arena = outer->arena,
+                             .diag = outer->diag,
+                             .result_type = step->result,
+                             .arg_count = step->arg_count,
+                             .typmod = -1,
+                             .state = *state,
+                             .state_arena = outer->state_arena};
+    enum status status;
+    if (step->run == NULL) {
+        call.aggregate = outer->aggregate; /* so the caller needs no EXECUTE on the step */
+        status = call.cx->session_hooks->call_function(&call, step->oid, values, result_out);
+    } else {
+        struct vector args[FUNC_ARGS_DECLARED_MAX], result;
+        for (unsigned i = 0; i < step->arg_count; i++) {
+            vector_set_constant(&args[i], step->args[i], &values[i], call.arena);
+        }
+        vector_init(&result, step->result, 1, call.arena);
+        status = step->run(&call, args, 1, &result);
+        vector_get(&result, 0, result_out);
+    }
+    *state = call.state;
+    return status;
+}
+
+/* The room doubles, so a state that grows leaves at most its own size behind. */
+static enum status
+keep_state(const struct func_call *call, const struct type *type, const struct value *value,
+           struct group_state *state)
+{
+    state->has_value = true;
+    state->value = *value;
+    if (value->is_null || type->physical != PHYSICAL_BYTES) {
+        return STATUS_OK;
+    }
+    size_t size = value->bytes.size;
+    if (size >= state->room_size) {
+        state->room_size = MAX(size + 1, 2 * state->room_size);
+        TRY(func__check_room(call, call->state_arena, state->room_size));
+        state->room = arena_alloc(call->state_arena, state->room_size);
+    }
+    if (size > 0) {
+        memmove(state->room, value->bytes.data, size);
+    }
+    state->value.bytes.data = state->room;
+    return STATUS_OK;
+}
+
+/* values[0] is free for the state, and the row's arguments follow. */
+static enum status
+advance(const struct func_call *call, const struct user_aggregate *own, void **step_state,
+        struct value *values, struct group_state *state)
+{
+    const struct func *step = &own->transition;
+    struct value next;
+    values[0] = state->has_value ? state->value : own->initial;
+    for (unsigned i = 1; step->strict && i < step->arg_count; i++) {
+        if (values[i].is_null) {
+            return STATUS_OK;
+        }
+    }
+    if (step->strict && values[0].is_null) { /* the first value becomes the state */
+        return state->has_value ? STATUS_OK : keep_state(call, step->result, &values[1], state);
+    }
+    TRY(call_step(call, step, step_state, values, &next));
+    return keep_state(call, step->result, &next, state);
+}
+
+static enum status
+update(struct func_call *call, void **states, const struct vector *args, unsigned count)
+{
+    const struct user_aggregate *own =
+        CONTAINER_OF(call->aggregate, const struct user_aggregate, aggregate);
+    struct step_states *steps;
+    TRY(begin_steps(call, &steps));
+    struct arena row_arena;
+    struct func_call of_row = *call;
+    enum status status = STATUS_OK;
+    arena_init(&row_arena);
+    of_row.arena = &row_arena;
+    for (unsigned row = 0; status == STATUS_OK && row < count; row++) {
+        struct value values[FUNC_ARGS_DECLARED_MAX] = {0};
+        for (unsigned i = 0; i < own->aggregate.arg_count; i++) {
+            vector_get(&args[i], row, &values[i + 1]);
+        }
+        arena_reset(&row_arena);
+        status = advance(&of_row, own, &steps->transition, values, states[row]);
+        status = status == STATUS_OK ? func__row_done(&of_row, ROW_STEPS) : status;
+    }
+    arena_deinit(&row_arena);
+    return status;
+}
+
+static enum status
+finish(struct func_call *call, const void *bytes, struct value *value_out)
+{
+    const struct user_aggregate *own =
+        CONTAINER_OF(call->aggregate, const struct user_aggregate, aggregate);
+    const struct group_state *state = bytes;
+    const struct value last = state->has_value ? state->value : own->initial;
+    struct step_states *steps;
+    TRY(begin_steps(call, &steps));
+    *value_out = last;
+    return own->final.oid == 0 || (own->final.strict && last.is_null)
+               ? STATUS_OK
+               : call_step(call, &own->final, &steps->final, &last, value_out);
+}
+
+static void
+init(void *state)
+{
+    *(struct group_state *)state = (struct group_state){0};
+}
+
+/* ---- finding the steps ---- */
+
+/* A value of a domain is one of its base type, too. */
+static bool
+takes_as_is(const struct type *const *parameters, const struct func *wanted)
+{
+    bool takes = true;
+    for (unsigned i = 0; i < wanted->arg_count; i++) {
+        takes &= parameters[i]->oid == wanted->args[i]->oid ||
+                 parameters[i]->oid == type_without_domain(wanted->args[i])->oid;
+    }
+    return takes;
+}
+
+/* Leaves step_out->oid 0 if no built-in function has the name and fits the types. */
+static enum status
+find_builtin(struct sql_context *cx, const struct func *wanted, struct func *step_out)
+{
+    struct func_match match;
+    *step_out = (struct func){0};
+    if (func_resolve(wanted->name, wanted->args, wanted->arg_count, &match, NULL) !=
+            STATUS_OK ||
+        match.kind != FUNC_KIND_PLAIN || match.func->oid == 0) {
+        return STATUS_OK;
+    }
+    if (!takes_as_is(match.arg_types, wanted)) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                         "function %s requires run-time type coercion", wanted->name);
+    }
+    if (match.func->volatility == VOLATILITY_VOLATILE) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a volatile built-in function in an aggregate is not supported");
+    }
+    *step_out = *match.func;
+    step_out->result = match.result;
+    step_out->arg_count = wanted->arg_count;
+    memcpy(step_out->args, match.arg_types, wanted->arg_count * sizeof(*match.arg_types));
+    return STATUS_OK;
+}
+
+enum status
+user_aggregate_find_step(struct sql_context *cx, const char *schema, const struct func *wanted,
+                         struct func *step_out)
+{
+    struct user_function *list, *own;
+    TRY(user_functions_find(
+        cx, &(struct function_search){.schema = schema, .name = wanted->name}, &list));
+    own = user_function_like(list, wanted);
+    for (; own == NULL && list != NULL; list = list->next) {
+        bool fits =
+            list->func.arg_count == wanted->arg_count && takes_as_is(list->func.args, wanted);
+        own = fits ? list : NULL;
+    }
+    own = own != NULL && own->kind == ROUTINE_FUNCTION && !own->returns_set ? own : NULL;
+    *step_out = (struct func){0};
+    if (schema == NULL ? own == NULL || !own->hides_builtin
+                       : strcmp(schema, "pg_catalog") == 0) {
+        enum status status = find_builtin(cx, wanted, step_out);
+        TRY(own == NULL ? status : STATUS_OK);
+        diag_clear(cx->diag);
+    }
+    if (step_out->oid == 0 && own == NULL) {
+        enum status status =
+            func_is_missing(wanted->name, wanted->args, wanted->arg_count, cx->diag);
+        cx->diag->hint[0] = '\0'; /* casts do not help here */
+        return status;
+    }
+    *step_out = step_out->oid != 0 ? *step_out : own->func;
+    return STATUS_OK;
+}
+
+struct func
+user_aggregate_step_signature(const struct user_function *function, bool is_final)
+{
+    struct func signature = {.arg_count = 1, .args = {function->steps.state_type}};
+    for (unsigned i = 0; !is_final && i < function->func.arg_count; i++) {
+        signature.args[signature.arg_count++] = function->func.args[i];
+    }
+    return signature;
+}
+
+/* A built-in function is resolved again, which gives a polymorphic one its types. */
+static enum status
+load_step(struct sql_context *cx, const struct user_function *function, bool is_final,
+          struct func *step_out)
+{
+    uint32_t oid = is_final ? function->steps.final : function->steps.transition;
+    struct func wanted = user_aggregate_step_signature(function, is_final);
+    struct builtin_proc builtin;
+    struct user_function *own;
+    if (builtin_proc_find(oid, &builtin)) {
+        wanted.name = builtin.func.name;
+        return user_aggregate_find_step(cx, "pg_catalog", &wanted, step_out);
+    }
+    TRY(user_function_get(cx, oid, &own));
+    *step_out = own->func;
+    return STATUS_OK;
+}
+
+enum status
+user_aggregate_prepare(struct sql_context *cx, const struct user_function *function,
+                       const struct aggregate **aggregate_out)
+{
+    const struct aggregate_steps *steps = &function->steps;
+    const struct func *func = &function->func;
+    struct user_aggregate *own = arena_new(cx->arena, struct user_aggregate);
+    own->aggregate = (struct aggregate){.oid = func->oid,
+                                        .name = func->name,
+                                        .result = func->result,
+                                        .arg_count = func->arg_count,
+                                        .args = {func->args[0], func->args[1]},
+                                        .counts_nulls = true,
+                                        .state_size = sizeof(struct group_state),
+                                        .init = init,
+                                        .update = update,
+                                        .finish = finish};
+    *aggregate_out = &own->aggregate;
+    TRY(load_step(cx, function, false, &own->transition));
+    TRY(steps->final == 0 ? STATUS_OK : load_step(cx, function, true, &own->final));
+    own->initial.is_null = steps->initial == NULL;
+    if (steps->initial != NULL) {
+        const struct value_source source = {steps->state_type, -1,
+                                            slice_from_text(steps->initial)};
+        return value_read(cx, &source, cx->arena, &own->initial, cx->diag);
+    }
+    /* CREATE OR REPLACE FUNCTION can make the transition function strict at any time. */
+    bool takes_first = func->arg_count > 0 &&
+                       (func->args[0]->oid == steps->state_type->oid ||
+                        type_without_domain(func->args[0])->oid == steps->state_type->oid);
+    return takes_first || !own->transition.strict
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
+                           "must not omit initial value when transition function is strict "
+                           "and transition type is not compatible with input type");
+}
+
+const struct aggregate *
+user_aggregate_under_ascii(struct arena *arena, const struct aggregate *aggregate)
+{
+    struct user_aggregate *copy = arena_new(arena, struct user_aggregate);
+    *copy = *CONTAINER_OF(aggregate, const struct user_aggregate, aggregate);
+    copy->is_ascii = true;
+    return &copy->aggregate;
+}
+
+/* ---- built-in transition functions ---- */
+
+/* int2_sum(), int4_sum(): NULL counts as no value. */
+DEFINE_ROWS_OF(sum_step, 2)
+{
+    int64_t addend = v[1].is_null ? 0 : types[1] == TYPE_INT2 ? v[1].i16 : v[1].i32;
+    out->is_null = v[0].is_null && v[1].is_null;
+    return __builtin_add_overflow(v[0].is_null ? 0 : v[0].i64, addend, &out->i64)
+               ? func__report_i64(call, false)
+               : STATUS_OK;
+}
+
+DEFINE_ROWS(count_step, 1)
+{
+    return __builtin_add_overflow(v[0].i64, 1, &out->i64) ? func__report_i64(call, false)
+                                                          : STATUS_OK;
+}

@@ -1,0 +1,258 @@
+/* acl.c: see acl.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/system/acl.h"
+
+#include "base/wait.h"
+#include "sql/func/func_catalog.h"
+#include "sql/types/array.h"
+
+#include <ctype.h>
+#include <strings.h>
+
+#define ITEM_STEPS 256 /* of waiter_work() */
+#define OF_COLUMNS (RIGHT_INSERT | RIGHT_SELECT | RIGHT_UPDATE | RIGHT_REFERENCES)
+
+/* Both are in the order of the bits. */
+static const char letters[] = "arwdDxtXUCTcsA";
+static const char *const names[] = {
+    "INSERT",  "SELECT", "UPDATE", "DELETE",    "TRUNCATE", "REFERENCES", "TRIGGER",
+    "EXECUTE", "USAGE",  "CREATE", "TEMPORARY", "CONNECT",  "SET",        "ALTER SYSTEM"};
+
+const struct acl_class *
+acl_class_of(int kind)
+{
+    static const struct acl_class classes[] = {
+        {ACL_RELATION, "table", OF_COLUMNS | RIGHT_DELETE | RIGHT_TRUNCATE | RIGHT_TRIGGER, 0},
+        {ACL_SEQUENCE, "sequence", RIGHT_SELECT | RIGHT_UPDATE | RIGHT_USAGE, 0},
+        {ACL_COLUMN, "column", OF_COLUMNS, 0},
+        {ACL_SCHEMA, "schema", RIGHT_USAGE | RIGHT_CREATE, 0},
+        {ACL_DATABASE, "database", RIGHT_CREATE | RIGHT_TEMPORARY | RIGHT_CONNECT,
+         RIGHT_TEMPORARY | RIGHT_CONNECT},
+        {ACL_FUNCTION, "function", RIGHT_EXECUTE, RIGHT_EXECUTE},
+        {ACL_TYPE, "type", RIGHT_USAGE, RIGHT_USAGE},
+        {ACL_LANGUAGE, "language", RIGHT_USAGE, RIGHT_USAGE},
+        {ACL_TABLESPACE, "tablespace", RIGHT_CREATE, 0},
+        {ACL_DEFAULTS, "default privileges", 0, 0},
+        {ACL_WRAPPER, "foreign-data wrapper", RIGHT_USAGE, 0},
+        {ACL_SERVER, "foreign server", RIGHT_USAGE, 0},
+        {ACL_USER_MAPPING, "user mapping", 0, 0},
+        {ACL_LARGE_OBJECT, "large object", RIGHT_SELECT | RIGHT_UPDATE, 0},
+        {'p', "parameter", RIGHT_SET | RIGHT_ALTER_SYSTEM, 0},
+    };
+    for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {
+        if (classes[i].kind == kind) {
+            return &classes[i];
+        }
+    }
+    return NULL;
+}
+
+uint32_t
+privilege_by_name(const char *name)
+{
+    for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
+        if (strcasecmp(name, names[i]) == 0) {
+            return 1U << i;
+        }
+    }
+    return strcasecmp(name, "temp") == 0 ? RIGHT_TEMPORARY : 0;
+}
+
+const char *
+privilege_name(uint32_t privileges)
+{
+    ASSERT((privileges & ALL_PRIVILEGES) != 0);
+    return names[__builtin_ctz(privileges)];
+}
+
+struct acl
+acl_default(struct arena *arena, int kind, uint32_t owner)
+{
+    const struct acl_class *class = acl_class_of(kind);
+    struct acl acl = {0};
+    if (class != NULL && kind != ACL_COLUMN) {
+        acl_add(arena, &acl, (struct acl_item){ROLE_PUBLIC, owner, class->of_public});
+        acl_add(arena, &acl, (struct acl_item){owner, owner, class->privileges});
+    }
+    return acl;
+}
+
+static unsigned
+find_item(const struct acl *acl, struct acl_item item)
+{
+    unsigned no = 0;
+    while (no < acl->count &&
+           (acl->items[no].grantee != item.grantee || acl->items[no].grantor != item.grantor)) {
+        no++;
+    }
+    return no;
+}
+
+void
+acl_add(struct arena *arena, struct acl *acl, struct acl_item item)
+{
+    unsigned no = find_item(acl, item);
+    if (no < acl->count) {
+        acl->items[no].rights |= item.rights;
+    } else if (item.rights != 0) {
+        if (no == acl->capacity) {
+            acl->capacity = 2 * no + 4;
+            struct acl_item *grown = arena_array(arena, struct acl_item, acl->capacity);
+            acl->items = no == 0 ? grown : memcpy(grown, acl->items, no * sizeof(item));
+        }
+        acl->items[acl->count++] = item;
+    }
+}
+
+void
+acl_add_all(struct arena *arena, struct acl *acl, const struct acl *more)
+{
+    for (unsigned i = 0; i < more->count; i++) {
+        acl_add(arena, acl, more->items[i]);
+    }
+}
+
+uint32_t
+acl_remove(struct acl *acl, struct acl_item item)
+{
+    unsigned no = find_item(acl, item);
+    if (no == acl->count) {
+        return 0;
+    }
+    uint32_t removed = acl->items[no].rights & item.rights;
+    acl->items[no].rights &= ~removed;
+    if (acl->items[no].rights == 0) {
+        acl->count--;
+        memmove(acl->items + no, acl->items + no + 1, (acl->count - no) * sizeof(item));
+    }
+    return removed;
+}
+
+bool
+acl_mentions(const struct acl *acl, uint32_t role)
+{
+    for (unsigned i = 0; i < acl->count; i++) {
+        if (acl->items[i].grantee == role || acl->items[i].grantor == role) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- texts ---- */
+
+/* Unquotes the name at `text` in place. Returns what follows `end`; NULL: `end` is missing. */
+static char *
+cut_name(char *text, char end)
+{
+    char *to = text;
+    for (bool quoted = false; *text != '\0' && (quoted || *text != end); text++) {
+        if (*text != '"') {
+            *to++ = *text;
+        } else if (quoted && text[1] == '"') {
+            *to++ = *text++;
+        } else {
+            quoted = !quoted;
+        }
+    }
+    char *rest = *text == end ? text + 1 : NULL;
+    *to = '\0';
+    return rest;
+}
+
+static enum status
+read_item(struct sql_context *cx, struct slice text, struct acl *acl)
+{
+    char *grantee = arena_strndup(cx->arena, text.data, text.size);
+    char *at = cut_name(grantee, '=');
+    struct acl_item item = {0};
+    for (const char *letter;
+         at != NULL && *at != '\0' && (letter = strchr(letters, *at)) != NULL; at++) {
+        uint32_t privilege = 1U << (letter - letters);
+        bool has_option = at[1] == '*';
+        item.rights |= privilege | (has_option ? GRANT_OPTIONS(privilege) : 0);
+        at += has_option;
+    }
+    if (at == NULL || *at != '/') {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TEXT_REPRESENTATION,
+                         "malformed item in an access control list");
+    }
+    cut_name(at + 1, '\0');
+    TRY(cx->catalog_hooks->role_id(cx, grantee, &item.grantee));
+    TRY(cx->catalog_hooks->role_id(cx, at + 1, &item.grantor));
+    if (item.grantor != 0 && (item.grantee != 0 || grantee[0] == '\0')) {
+        acl_add(cx->arena, acl, item);
+    }
+    return waiter_progress(ITEM_STEPS, cx->diag);
+}
+
+enum status
+acl_read(struct sql_context *cx, struct slice array, struct acl *acl_out)
+{
+    struct array items = array_open(TYPE_TEXT_ARRAY, array);
+    *acl_out = (struct acl){0};
+    for (struct value item; array_next(&items, &item);) {
+        TRY(read_item(cx, item.is_null ? slice_from_text("") : item.bytes, acl_out));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+write_name(struct sql_context *cx, uint32_t role, struct buf *out)
+{
+    const struct func_catalog_hooks *hooks = cx->catalog_hooks;
+    struct buf name = BUF_EMPTY;
+    bool found = false;
+    const char *quote = "";
+    enum status status = hooks == NULL || hooks->role_name == NULL
+                             ? STATUS_OK
+                             : hooks->role_name(cx, role, &name, &found);
+    if (!found) {
+        buf_printf(&name, "%u", role);
+    }
+    for (size_t i = 0; i < name.size; i++) {
+        quote = isalnum(name.data[i]) || name.data[i] == '_' ? quote : "\"";
+    }
+    buf_append_text(out, quote);
+    for (size_t i = 0; i < name.size; i++) {
+        buf_printf(out, "%s%c", name.data[i] == '"' ? "\"" : "", name.data[i]);
+    }
+    buf_append_text(out, quote);
+    buf_deinit(&name);
+    return status;
+}
+
+enum status
+acl_write_item(struct sql_context *cx, struct acl_item item, struct slice *text_out)
+{
+    struct buf text = BUF_EMPTY;
+    enum status status =
+        item.grantee == ROLE_PUBLIC ? STATUS_OK : write_name(cx, item.grantee, &text);
+    buf_append_text(&text, "=");
+    for (unsigned i = 0; letters[i] != '\0'; i++) {
+        if ((item.rights & 1U << i) != 0) {
+            buf_printf(&text, "%c%s", letters[i],
+                       (GRANTABLE(item.rights) & 1U << i) != 0 ? "*" : "");
+        }
+    }
+    buf_append_text(&text, "/");
+    status = status == STATUS_OK ? write_name(cx, item.grantor, &text) : status;
+    *text_out = arena_copy(cx->arena, buf_slice(&text));
+    buf_deinit(&text);
+    return status;
+}
+
+enum status
+acl_write(struct sql_context *cx, const struct acl *acl, struct slice *array_out)
+{
+    struct array_builder items;
+    enum status status = STATUS_OK;
+    array_begin(&items, TYPE_TEXT);
+    for (unsigned i = 0; status == STATUS_OK && i < acl->count; i++) {
+        struct value item = {0};
+        status = acl_write_item(cx, acl->items[i], &item.bytes);
+        array_add(&items, &item);
+    }
+    *array_out = array_finish(&items, cx->arena);
+    return status;
+}

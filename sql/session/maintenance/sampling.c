@@ -1,0 +1,376 @@
+/* sampling.c: a sample of a table's rows, and what it says about each column.
+ *
+ * Rows are taken at random distances over the whole table, so that every part of it counts. A
+ * table with fewer rows than a sample is taken whole, and its figures are exact.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/maintenance/sampling.h"
+#include "base/progress.h"
+#include "sql/catalog/objects/statistics.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/func/func.h"
+#include "sql/session/session_internal.h"
+
+#include <float.h>
+#include <math.h>
+#include <stdlib.h>
+
+#define SAMPLE_ROWS_MIN 30000U
+#define ROWS_PER_TARGET 300U
+#define WIDE_BYTES 1024U /* longer values are counted, and not kept */
+
+struct sampled {
+    struct value value;
+    uint32_t place; /* of its row in the sample */
+};
+
+struct column_sample {
+    const struct type *type;
+    unsigned target; /* how many common values, and parts of the histogram; 0: not wanted */
+    unsigned null_count, wide_count, count;
+    double width_sum;
+    struct sampled *items; /* neither NULL nor wide */
+};
+
+struct sample {
+    struct arena arena;
+    unsigned capacity, row_count;
+    double distance; /* between rows taken, on average */
+    uint64_t seen;
+    struct column_sample *columns; /* by column of the table; items NULL: not wanted */
+};
+
+/* ---- taking rows ---- */
+static void
+add_value(struct sample *sample, struct column_sample *column,
+          const struct column_value *stored)
+{
+    if (stored->is_null) {
+        column->null_count++;
+        return;
+    }
+    unsigned fixed = physical_size(column->type->physical);
+    bool varies = column->type->physical == PHYSICAL_BYTES;
+    size_t size = varies ? column_value_size(stored) : fixed;
+    column->width_sum += varies ? (double)size + (size < 127 ? 1 : 4) : column->type->length;
+    if (stored->form != COLUMN_PLAIN || size > WIDE_BYTES) {
+        column->wide_count++;
+        return;
+    }
+    struct sampled *item = &column->items[column->count++];
+    item->place = sample->row_count;
+    value_from_column(column->type, stored, &item->value);
+    if (varies) {
+        item->value.bytes = arena_copy(&sample->arena, item->value.bytes);
+    }
+}
+
+static void
+add_row(struct sample *sample, const struct table_def *table, struct slice tuple,
+        struct column_value *values)
+{
+    table_decode_row(&table->storage, tuple, table->column_count, values);
+    for (unsigned i = 0; i < table->column_count; i++) {
+        if (sample->columns[i].items != NULL) {
+            add_value(sample, &sample->columns[i], &values[i]);
+        }
+    }
+    sample->row_count++;
+}
+
+static enum status
+take_rows(struct sql_context *cx, const struct table_def *table, struct sample *sample)
+{
+    struct table_scan *scan = NULL;
+    struct row_view rows[64];
+    struct column_value *values =
+        arena_array(&sample->arena, struct column_value, MAX(table->column_count, 1U));
+    unsigned count = 0;
+    double next = 0;
+    TRY(table_scan_open(cx->txn, table->id, &scan, cx->diag));
+    table_scan_leave_uncounted(scan);
+    enum status status = STATUS_OK;
+    do {
+        status = table_scan_next(scan, rows, ARRAY_SIZE(rows), &count, cx->diag);
+        for (unsigned i = 0; status == STATUS_OK && i < count; i++, sample->seen++) {
+            if ((double)sample->seen >= next && sample->row_count < sample->capacity) {
+                add_row(sample, table, rows[i].tuple, values);
+                next += sample->distance <= 1 ? 1
+                                              : 1 + rng_double(&cx->session->sampling_rng) * 2 *
+                                                        (sample->distance - 1);
+            }
+        }
+        if (status == STATUS_OK) {
+            progress_reach(txn_waiter(cx->txn), sample->seen);
+            status = txn_check(cx->txn, cx->diag);
+        }
+    } while (status == STATUS_OK && count > 0);
+    table_scan_close(scan);
+    return status;
+}
+
+/* ---- what they say ---- */
+static int
+compare_items(const void *a, const void *b, void *type)
+{
+    const struct sampled *x = a, *y = b;
+    int order = value_compare(type, &x->value, &y->value);
+    return order != 0 ? order : (x->place > y->place) - (x->place < y->place);
+}
+
+/* Equal values that lie side by side. */
+struct run_of_equals {
+    unsigned first, count;
+};
+
+struct summary {
+    const struct column_sample *column;
+    double rows, sampled; /* of the table, of the sample */
+    unsigned distinct, repeated;
+    unsigned common_count;
+    struct run_of_equals *common; /* the longest first */
+};
+
+static void
+note_run(struct summary *s, struct run_of_equals run)
+{
+    s->distinct++;
+    if (run.count < 2) {
+        return;
+    }
+    s->repeated++;
+    unsigned at = s->common_count;
+    if (at == s->column->target && s->common[at - 1].count >= run.count) {
+        return;
+    }
+    at = at == s->column->target ? at - 1 : s->common_count++;
+    for (; at > 0 && s->common[at - 1].count < run.count; at--) {
+        s->common[at] = s->common[at - 1];
+    }
+    s->common[at] = run;
+}
+
+static void
+find_runs(struct summary *s)
+{
+    const struct column_sample *column = s->column;
+    for (unsigned first = 0, end; first < column->count; first = end) {
+        for (end = first + 1;
+             end < column->count && value_compare(column->type, &column->items[first].value,
+                                                  &column->items[end].value) == 0;) {
+            end++;
+        }
+        note_run(s, (struct run_of_equals){first, end - first});
+    }
+}
+
+/* How many values the whole table has (Haas and Stokes, 1998: "Duj1"): values met once in the
+ * sample speak for others that it missed. */
+static double
+estimate_distinct(const struct summary *s)
+{
+    double once = s->distinct - s->repeated + s->column->wide_count;
+    double distinct = s->distinct + s->column->wide_count;
+    double sampled = s->column->count + s->column->wide_count;
+    double rows = s->rows * sampled / s->sampled;
+    if (s->repeated == 0) {
+        float null_share = (float)(s->column->null_count / s->sampled); /* as it is stored */
+        return -(1 - (double)null_share); /* each its own: they grow with the table */
+    }
+    if (once > 0) {
+        double all = sampled * distinct / (sampled - once + once * sampled / rows);
+        distinct = floor(MIN(MAX(all, distinct), rows) + 0.5);
+    }
+    return distinct > 0.1 * s->rows ? -distinct / s->rows : distinct;
+}
+
+/* Of a part of the rows, a value counts as common only if it is met clearly more often than the
+ * values that are left out are on average: by two standard deviations of such a sample. */
+static unsigned
+count_common(const struct summary *s, double distinct, double null_share)
+{
+    unsigned kept = s->common_count;
+    double rows = s->rows, sampled = s->sampled, in_kept = 0;
+    if (sampled >= rows || (s->repeated == s->distinct && s->distinct <= s->column->target)) {
+        return kept;
+    }
+    for (unsigned i = 0; i + 1 < kept; i++) {
+        in_kept += s->common[i].count;
+    }
+    for (; kept > 0; kept--) {
+        double others = MAX((distinct < 0 ? -distinct * rows : distinct) - (kept - 1), 1);
+        double expected = MAX(sampled * (1 - null_share) - in_kept, 0) / others;
+        double having = s->common[kept - 1].count * rows / sampled;
+        double variance = sampled * (having / rows) * (1 - having / rows) * (rows - sampled) /
+                          MAX(rows - 1, 1);
+        if (s->common[kept - 1].count > expected + 2 * sqrt(variance) + 0.5) {
+            break;
+        }
+        in_kept -= kept > 1 ? s->common[kept - 2].count : 0;
+    }
+    return kept;
+}
+
+/* Values at equal distances among those that are not common. */
+static void
+find_bounds(const struct summary *s, unsigned kept, struct arena *arena,
+            struct column_stats *out)
+{
+    const struct column_sample *column = s->column;
+    unsigned count = MIN(s->distinct - kept, column->target + 1), left = 0;
+    if (count < 2) {
+        return;
+    }
+    bool *is_common = arena_array(arena, bool, column->count);
+    for (unsigned i = 0; i < kept; i++) {
+        memset(&is_common[s->common[i].first], true, s->common[i].count);
+    }
+    unsigned *others = arena_array(arena, unsigned, column->count);
+    for (unsigned i = 0; i < column->count; i++) {
+        if (!is_common[i]) {
+            others[left++] = i;
+        }
+    }
+    struct value *bounds = arena_array(arena, struct value, count);
+    for (unsigned i = 0; i < count; i++) {
+        uint64_t at = (uint64_t)i * (left - 1) / (count - 1);
+        bounds[i] = column->items[others[at]].value;
+    }
+    out->bounds = bounds;
+    out->bound_count = count;
+}
+
+/* Pearson's, of the places in both orders: both are 0 .. n - 1. */
+static void
+find_correlation(const struct column_sample *column, struct column_stats *out)
+{
+    double n = column->count, products = 0, places = 0, squares = 0;
+    if (column->count < 2) {
+        return;
+    }
+    for (unsigned i = 0; i < column->count; i++) {
+        double place = column->items[i].place;
+        products += place * i;
+        places += place;
+        squares += place * place;
+    }
+    double sum = n * (n - 1) / 2, square_sum = n * (n - 1) * (2 * n - 1) / 6;
+    double spread = (n * square_sum - sum * sum) * (n * squares - places * places);
+    out->has_correlation = spread > 0;
+    out->correlation = spread > 0 ? (n * products - sum * places) / sqrt(spread) : 0;
+}
+
+static void
+summarise(const struct sample *sample, struct column_sample *column, double rows,
+          struct arena *arena, struct column_stats *out)
+{
+    struct summary s = {.column = column, .rows = rows, .sampled = sample->row_count};
+    unsigned there = column->count + column->wide_count;
+    *out = (struct column_stats){.null_share = column->null_count / s.sampled,
+                                 .width = there > 0 ? (int32_t)(column->width_sum / there) : 0};
+    if (there == 0 || operator_func("=", column->type, column->type) == NULL) {
+        return;
+    }
+    qsort_r(column->items, column->count, sizeof(column->items[0]), compare_items,
+            (void *)column->type);
+    s.common = arena_array(arena, struct run_of_equals, column->target);
+    find_runs(&s);
+    out->distinct = estimate_distinct(&s);
+    unsigned kept = count_common(&s, out->distinct, out->null_share);
+    struct value *common = arena_array(arena, struct value, MAX(kept, 1U));
+    float *shares = arena_array(arena, float, MAX(kept, 1U));
+    for (unsigned i = 0; i < kept; i++) {
+        common[i] = column->items[s.common[i].first].value;
+        shares[i] = (float)(s.common[i].count / s.sampled);
+    }
+    out->common_count = kept;
+    out->common = common;
+    out->common_shares = shares;
+    find_bounds(&s, kept, arena, out);
+    find_correlation(column, out);
+}
+
+/* The column's option n_distinct replaces the estimate, unless it is 0. */
+static enum status
+override_distinct(struct sql_context *cx, struct object_id table, unsigned attribute_no,
+                  struct column_stats *stats)
+{
+    char **options;
+    unsigned count;
+    TRY(catalog_column_options(cx, table, attribute_no, &options, &count));
+    for (unsigned i = 0; i < count; i++) {
+        const char *name = strsep(&options[i], "=");
+        double value = strtod(options[i], NULL);
+        if (strcmp(name, "n_distinct") == 0 && value != 0) {
+            stats->distinct = MIN(value, (double)FLT_MAX);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* ---- all ---- */
+static enum status
+write_columns(struct sql_context *cx, const struct table_def *table, struct sample *sample)
+{
+    for (unsigned i = 0; i < table->column_count && sample->row_count > 0; i++) {
+        struct column_stats stats;
+        if (sample->columns[i].items != NULL) {
+            summarise(sample, &sample->columns[i], (double)sample->seen, &sample->arena,
+                      &stats);
+            TRY(override_distinct(cx, table->id, i + 1, &stats));
+            TRY(catalog_set_statistics(cx, table, i + 1, &stats));
+            TRY(txn_check(cx->txn, cx->diag));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* A high target makes the sample larger, as far as the statement's memory allows. */
+static uint64_t
+rows_to_take(const struct sql_context *cx, const struct sample *sample, unsigned column_count)
+{
+    uint64_t rows = 0, row_bytes = 1;
+    for (unsigned i = 0; i < column_count; i++) {
+        const struct column_sample *column = &sample->columns[i];
+        rows = MAX(rows, (uint64_t)column->target * ROWS_PER_TARGET);
+        if (column->target > 0) {
+            row_bytes += sizeof(struct sampled) +
+                         (column->type->physical == PHYSICAL_BYTES ? WIDE_BYTES : 0);
+        }
+    }
+    return MAX(MIN(rows, cx->memory_limit_bytes / row_bytes), (uint64_t)SAMPLE_ROWS_MIN);
+}
+
+enum status
+statistics_collect(struct sql_context *cx, const struct table_def *table, const bool *wanted,
+                   unsigned default_target, struct sample_counts *counts_out)
+{
+    struct sample sample = {0};
+    struct object_size size = table_size(cx->txn, table->id);
+    arena_init(&sample.arena);
+    sample.columns =
+        arena_array(&sample.arena, struct column_sample, MAX(table->column_count, 1U));
+    for (unsigned i = 0; i < table->column_count; i++) {
+        sample.columns[i].type = table->columns[i].type;
+        if (!table->columns[i].dropped && (wanted == NULL || wanted[i])) {
+            int32_t target = table->columns[i].statistics_target;
+            sample.columns[i].target = target < 0 ? default_target : (unsigned)target;
+        }
+    }
+    uint64_t rows = rows_to_take(cx, &sample, table->column_count);
+    sample.distance = (double)size.live_rows / (double)rows;
+    sample.capacity = (unsigned)MIN(size.live_rows + 1024, rows);
+    for (unsigned i = 0; i < table->column_count; i++) {
+        if (sample.columns[i].target > 0) {
+            sample.columns[i].items =
+                arena_array(&sample.arena, struct sampled, sample.capacity);
+        }
+    }
+    progress_begin(txn_waiter(cx->txn), PHASE_SAMPLING, size.live_rows);
+    enum status status = take_rows(cx, table, &sample);
+    if (status == STATUS_OK) {
+        status = write_columns(cx, table, &sample);
+    }
+    *counts_out = (struct sample_counts){.rows = sample.seen, .sampled = sample.row_count};
+    arena_deinit(&sample.arena);
+    return status;
+}

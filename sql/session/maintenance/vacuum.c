@@ -1,0 +1,545 @@
+/* vacuum.c: ANALYZE and VACUUM. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/partition/partition.h"
+#include "sql/session/maintenance/maintenance.h"
+#include "sql/session/maintenance/sampling.h"
+#include "sql/session/maintenance/vacuum_full.h"
+#include "sql/settings/options.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#define RELPAGE_BYTES 8192U /* what PostgreSQL's tools take for a page, whatever ours are */
+
+/* ---- tables ---- */
+/* A table to be looked at, and which of its columns. */
+struct task {
+    struct object_id table;
+    bool *columns; /* by column, free_tasks(); NULL: all */
+};
+
+struct analyzing {
+    struct sql_session *session;
+    bool verbose, skips_locked;
+    struct maintenance *maintenance;
+    bool commits; /* after each table, so that one at a time is locked */
+};
+
+static void
+report(const struct analyzing *a, const struct table_def *table, uint64_t pages,
+       const struct object_size *size, const struct sample_counts *counts)
+{
+    session__notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
+                    "\"%s\": scanned %" PRIu64 " of %" PRIu64 " pages, containing %" PRIu64
+                    " live rows and %" PRIu64 " dead rows; %" PRIu64 " rows in sample, %" PRIu64
+                    " estimated total rows",
+                    table->name, pages, pages, counts->rows, size->dead_rows, counts->sampled,
+                    counts->rows);
+}
+
+static void
+warn_of_skip(struct sql_session *session, const char *verb, const char *table_name)
+{
+    session__notice(session, session->sink, "WARNING", SQLSTATE_LOCK_NOT_AVAILABLE,
+                    "skipping %s of \"%s\" --- lock not available", verb, table_name);
+}
+
+/* With `skips_locked`, a table that another transaction has locked gets a warning. */
+static enum status
+lock_or_skip(struct sql_session *session, struct object_id id, bool skips_locked,
+             const char *verb, bool *is_locked_out)
+{
+    struct sql_context *cx = &session->cx;
+    const struct table_def *table;
+    enum status status = table_lock(cx->txn, id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE,
+                                    skips_locked ? LOCK_NOWAIT : LOCK_WAIT, cx->diag);
+    *is_locked_out = status == STATUS_OK;
+    if (*is_locked_out || !skips_locked ||
+        strcmp(cx->diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) != 0) {
+        return status;
+    }
+    diag_clear(cx->diag);
+    TRY(session__refresh_latest(session, cx->diag)); /* a new transaction has no catalog yet */
+    TRY(catalog_find_table_by_id(cx, id, &table));
+    if (table != NULL) {
+        warn_of_skip(session, verb, table->name);
+    }
+    return STATUS_OK;
+}
+
+/* A GRANT holds the table's row of pg_class without a lock on the table. */
+static enum status
+set_counts(const struct analyzing *a, const struct table_def *table, double rows, int32_t pages)
+{
+    struct sql_context *cx = &a->session->cx;
+    int64_t own_ns = a->session->settings.lock_timeout_ns;
+    txn_set_lock_timeout(cx->txn, a->skips_locked ? 1 : own_ns);
+    enum status status = catalog_set_counts(cx, table->id, rows, pages);
+    txn_set_lock_timeout(cx->txn, own_ns);
+    if (status == STATUS_OK || !a->skips_locked ||
+        strcmp(cx->diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) != 0) {
+        return status;
+    }
+    diag_clear(cx->diag);
+    warn_of_skip(a->session, "the row count", table->name);
+    return STATUS_OK;
+}
+
+static enum status
+analyze_table(const struct analyzing *a, const struct task *task)
+{
+    struct sql_context *cx = &a->session->cx;
+    const struct table_def *table;
+    struct sample_counts counts;
+    bool is_locked;
+    TRY(lock_or_skip(a->session, task->table, a->skips_locked, "analyze", &is_locked));
+    if (!is_locked) {
+        return STATUS_OK;
+    }
+    TRY(session__refresh_latest(a->session, cx->diag));
+    TRY(catalog_find_table_by_id(cx, task->table, &table));
+    if (table == NULL) {
+        return STATUS_OK; /* dropped meanwhile */
+    }
+    TRY(catalog_refuse_outdated(cx, table->id.v));
+    if (a->verbose) {
+        session__notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
+                        "analyzing \"%s.%s\"", table->schema_name, table->name);
+    }
+    const char *target = settings_get(&a->session->settings, "default_statistics_target");
+    TRY(statistics_collect(cx, table, task->columns, (unsigned)strtoul(target, NULL, 10),
+                           &counts));
+    struct object_size size = table_size(cx->txn, table->id);
+    uint64_t pages = (size.heap_bytes + RELPAGE_BYTES - 1) / RELPAGE_BYTES;
+    if (a->verbose) {
+        report(a, table, pages, &size, &counts);
+    }
+    accounting_note_analyze(cx->engine->accounting, table->id, a->session->is_of_node);
+    return set_counts(a, table, (double)counts.rows, (int32_t)MIN(pages, (uint64_t)INT32_MAX));
+}
+
+/* The owners of the table and of the database may. Others get a warning. */
+static enum status
+may_maintain(struct sql_context *cx, const struct table_def *table, const char *verb,
+             bool *may_out)
+{
+    uint32_t on_table, on_database;
+    TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_RELATION, table->id.v, 0},
+                      &on_table));
+    TRY(access_rights(cx, sql_role(cx),
+                      (struct object_ref){ACL_DATABASE, DATABASE_POSTGRES_OID, 0},
+                      &on_database));
+    *may_out = ((on_table | on_database) & RIGHT_OWNER) != 0;
+    if (!*may_out) {
+        session__notice(cx->session, cx->session->sink, "WARNING", SQLSTATE_WARNING,
+                        "skipping \"%s\" --- only %s or database owner can %s it", table->name,
+                        table->id.v < CATALOG_OBJECT_ID_END ? "superuser" : "table", verb);
+    }
+    return STATUS_OK;
+}
+
+struct collecting {
+    const char *verb;
+    struct buf *tasks;
+    const char *schema; /* NULL: any */
+};
+
+static enum status
+collect_task(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    bool may = false;
+    const struct collecting *collecting = arg;
+    if (relation_stores_rows(table) &&
+        (collecting->schema == NULL || strcmp(collecting->schema, table->schema_name) == 0)) {
+        TRY(may_maintain(cx, table, collecting->verb, &may));
+    }
+    if (may) {
+        const struct task task = {.table = table->id};
+        buf_append(collecting->tasks, &task, sizeof(task));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+collect_schema(struct sql_context *cx, const char *schema, const char *verb, struct buf *tasks)
+{
+    struct collecting collecting = {.tasks = tasks, .verb = verb, .schema = schema};
+    uint32_t id = 1;
+    if (schema != NULL) {
+        TRY(catalog_schema_id(cx, schema, &id));
+    }
+    return id != 0 ? catalog_each_table(cx, collect_task, &collecting)
+                   : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
+                               "schema \"%s\" does not exist", schema);
+}
+
+/* The table of that name; NULL, with PostgreSQL's warning, for another kind of relation. */
+static enum status
+find_table(struct sql_session *session, const struct ast_relation *relation, const char *verb,
+           struct sql_sink *sink, const struct table_def **table_out)
+{
+    struct sql_context *cx = &session->cx;
+    const struct index_def *index = NULL;
+    TRY(catalog_find_table(cx, relation->schema, relation->name, table_out));
+    if (*table_out == NULL) {
+        TRY(catalog_find_index(cx, relation->schema, relation->name, table_out, &index));
+    }
+    if (*table_out == NULL) { /* for its error */
+        return catalog_get_table(cx, relation->schema, relation->name, table_out);
+    }
+    if (relation_is_computed_catalog(*table_out)) { /* vacuumdb names it; it stores nothing */
+        *table_out = NULL;
+    } else if (index != NULL || (*table_out)->kind == RELATION_SEQUENCE ||
+               (*table_out)->kind == RELATION_COMPOSITE ||
+               (*table_out)->kind == RELATION_VIEW) {
+        session__notice(session, sink, "WARNING", SQLSTATE_WARNING,
+                        "skipping \"%s\" --- cannot %s non-tables or special system tables",
+                        relation->name, verb);
+        *table_out = NULL;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+collect_columns(struct sql_context *cx, const struct table_def *table,
+                const struct ast_name_list *columns, struct buf *tasks)
+{
+    struct task task = {.table = table->id};
+    if (columns->count > 0) {
+        task.columns = calloc(table->column_count, sizeof(bool));
+        ASSERT(task.columns != NULL);
+    }
+    buf_append(tasks, &task, sizeof(task)); /* from here on its columns are freed there */
+    for (unsigned k = 0; k < columns->count; k++) {
+        unsigned no = ddl__column_no(table, columns->items[k].name);
+        if (no < table->column_count && task.columns[no]) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
+                             "column \"%s\" of relation \"%s\" appears more than once",
+                             columns->items[k].name, table->name);
+        }
+        if (no < table->column_count) {
+            task.columns[no] = true;
+        } else {
+            return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
+                             "column \"%s\" of relation \"%s\" does not exist",
+                             columns->items[k].name, table->name);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* A table and each of its partitions go by their own owners. */
+static enum status
+collect_tree(struct sql_context *cx, const struct table_def *table, const char *verb,
+             const struct ast_name_list *columns, struct buf *tasks)
+{
+    struct partition_tree tree;
+    TRY(catalog_partition_tree(cx, table, &tree));
+    for (unsigned i = 0; i < tree.count; i++) {
+        bool may;
+        TRY(may_maintain(cx, tree.tables[i], verb, &may));
+        TRY(may ? collect_columns(cx, tree.tables[i], columns, tasks) : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
+/* The tables named, or all. */
+static enum status
+collect_tables(struct sql_session *session, const struct ast_vacuum *vacuum, const char *verb,
+               struct sql_sink *sink, struct buf *tasks)
+{
+    struct sql_context *cx = &session->cx;
+    if (vacuum->table_count == 0) {
+        return collect_schema(cx, vacuum->schema, verb, tasks);
+    }
+    for (unsigned i = 0; i < vacuum->table_count; i++) {
+        const struct ast_relation *relation = &vacuum->tables[i].table;
+        const struct table_def *table;
+        const struct ast_name_list *columns = &vacuum->tables[i].columns;
+        TRY(find_table(session, relation, verb, sink, &table));
+        TRY(table == NULL ? STATUS_OK : collect_tree(cx, table, verb, columns, tasks));
+    }
+    return STATUS_OK;
+}
+
+static unsigned
+task_count(const struct buf *tasks)
+{
+    return (unsigned)(tasks->size / sizeof(struct task));
+}
+
+static struct task
+task_at(const struct buf *tasks, unsigned no)
+{
+    struct task task;
+    memcpy(&task, tasks->data + no * sizeof(task), sizeof(task));
+    return task;
+}
+
+static void
+free_tasks(struct buf *tasks)
+{
+    for (unsigned i = 0; i < task_count(tasks); i++) {
+        free(task_at(tasks, i).columns);
+    }
+    buf_deinit(tasks);
+}
+
+/* VACUUM (SKIP_LOCKED): takes the tasks out whose tables cannot be locked at once. */
+static enum status
+drop_locked_tasks(struct sql_session *session, struct buf *tasks)
+{
+    for (unsigned i = 0; i < task_count(tasks);) {
+        const struct task task = task_at(tasks, i);
+        bool is_locked;
+        TRY(lock_or_skip(session, task.table, true, "vacuum", &is_locked));
+        if (is_locked) {
+            i++;
+        } else {
+            uint8_t *at = tasks->data + i * sizeof(task);
+            tasks->size -= sizeof(task);
+            memmove(at, at + sizeof(task), tasks->size - i * sizeof(task));
+            free(task.columns);
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+analyze_tables(const struct analyzing *a, const struct buf *tasks)
+{
+    maintenance_begin_stage(a->maintenance, task_count(tasks));
+    for (unsigned i = 0; i < task_count(tasks); i++) {
+        const struct task task = task_at(tasks, i);
+        maintenance_begin_work(a->maintenance,
+                               (struct work){.kind = WORK_ANALYZE, .table = task.table});
+        TRY(analyze_table(a, &task));
+        bool is_last = i + 1 == task_count(tasks);
+        if (a->commits && (is_last || task.table.v >= CATALOG_OBJECT_ID_END)) {
+            TRY(maintenance_commit(a->maintenance));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* ---- options ---- */
+/* Of VACUUM: which values ask for what is done anyway; others are refused. */
+enum meaning {
+    TAKEN,     /* true or false: the same is done */
+    TRUE_ONLY, /* what is always done */
+    FALSE_ONLY,
+};
+
+static enum status
+check_parallel(struct sql_context *cx, const struct ast_option *option)
+{
+    char *end = NULL;
+    long count = option->value == NULL ? -1 : strtol(option->value, &end, 10);
+    if (option->value != NULL && *end == 0 && count >= 0 && count <= 1024) {
+        return STATUS_OK; /* the most workers; none is used */
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+              option->value == NULL ? "parallel option requires a value between 0 and 1024"
+                                    : "parallel workers for vacuum must be between 0 and 1024");
+    diag_position(cx->diag, option->position);
+    return STATUS_INVALID;
+}
+
+static enum status
+check_meaning(struct sql_context *cx, const struct ast_option *option, enum meaning meaning,
+              const char *statement)
+{
+    bool on = true;
+    bool is_auto = strcmp(option->name, "index_cleanup") == 0 && option->value != NULL &&
+                   strcasecmp(option->value, "auto") == 0;
+    if (!is_auto) {
+        TRY(option_bool(cx, option, &on));
+    }
+    bool fits = meaning == TAKEN || on == (meaning == TRUE_ONLY);
+    return fits ? STATUS_OK : option_unsupported(cx, option, statement);
+}
+
+struct vacuum_options {
+    bool analyze, full, verbose, skips_locked;
+};
+
+/* NULL: the option is none of these, or not one of this statement. */
+static bool *
+flag_of(struct vacuum_options *options, const char *name, bool is_vacuum)
+{
+    return strcmp(name, "verbose") == 0       ? &options->verbose
+           : strcmp(name, "skip_locked") == 0 ? &options->skips_locked
+           : !is_vacuum                       ? NULL
+           : strcmp(name, "analyze") == 0     ? &options->analyze
+           : strcmp(name, "full") == 0        ? &options->full
+                                              : NULL;
+}
+
+static enum status
+check_options(struct sql_context *cx, const struct ast_vacuum *vacuum, bool is_vacuum,
+              struct vacuum_options *options_out)
+{
+    static const struct {
+        const char *name;
+        enum meaning meaning;
+    } known[] = {
+        {"freeze", TAKEN},                /* no version needs it later */
+        {"disable_page_skipping", TAKEN}, /* no page is skipped */
+        {"index_cleanup", TRUE_ONLY},     /* done as far as there are dead rows */
+        {"process_toast", TAKEN},         /* there are no such tables */
+        {"truncate", FALSE_ONLY},         /* free pages stay the table's */
+    };
+    const char *statement = is_vacuum ? "VACUUM" : "ANALYZE";
+    *options_out = (struct vacuum_options){0};
+    for (unsigned i = 0; i < vacuum->options.count; i++) {
+        const struct ast_option *option = &vacuum->options.items[i];
+        bool *flag = flag_of(options_out, option->name, is_vacuum);
+        unsigned k = 0;
+        while (k < ARRAY_SIZE(known) && strcmp(known[k].name, option->name) != 0) {
+            k++;
+        }
+        if (is_vacuum && k < ARRAY_SIZE(known)) {
+            TRY(check_meaning(cx, option, known[k].meaning, statement));
+        } else if (flag != NULL) {
+            TRY(option_bool(cx, option, flag));
+        } else if (is_vacuum && strcmp(option->name, "parallel") == 0) {
+            TRY(check_parallel(cx, option));
+        } else {
+            return option_unknown(cx, option, statement);
+        }
+    }
+    if (options_out->full && options_out->skips_locked) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "VACUUM option \"skip_locked\" is not supported with FULL");
+    }
+    for (unsigned i = 0; is_vacuum && !options_out->analyze && i < vacuum->table_count; i++) {
+        if (vacuum->tables[i].columns.count > 0) {
+            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "ANALYZE option must be specified when a column list is provided");
+        }
+    }
+    return STATUS_OK;
+}
+
+/* ---- the statements ---- */
+
+#define TARGET_NAMES_MAX 8U
+
+static const char *
+target_of(struct arena *arena, const struct ast_vacuum *vacuum)
+{
+    if (vacuum->table_count == 0) {
+        return vacuum->schema == NULL ? "all tables"
+                                      : arena_printf(arena, "schema %s", vacuum->schema);
+    }
+    const char *names = maintenance_name(arena, &vacuum->tables[0].table);
+    for (unsigned i = 1; i < MIN(vacuum->table_count, TARGET_NAMES_MAX); i++) {
+        names = arena_printf(arena, "%s, %s", names,
+                             maintenance_name(arena, &vacuum->tables[i].table));
+    }
+    return vacuum->table_count > TARGET_NAMES_MAX ? arena_printf(arena, "%s, ...", names)
+                                                  : names;
+}
+
+static enum status
+announce_tables(struct sql_session *session, const struct buf *tasks)
+{
+    for (unsigned i = 0; i < task_count(tasks); i++) {
+        const struct table_def *table;
+        TRY(catalog_find_table_by_id(&session->cx, task_at(tasks, i).table, &table));
+        if (table == NULL) {
+            continue;
+        }
+        session__notice(session, session->sink, "INFO", SQLSTATE_SUCCESS,
+                        "vacuuming \"%s.%s.%s\"", session->database, table->schema_name,
+                        table->name);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf *tasks)
+{
+    static const char *const operations[2][2] = {{"VACUUM", "VACUUM ANALYZE"},
+                                                 {"VACUUM FULL", "VACUUM FULL ANALYZE"}};
+    struct sql_session *session = m->session;
+    struct vacuum_options options;
+    TRY(check_options(&session->cx, vacuum, true, &options));
+    TRY(collect_tables(session, vacuum, "vacuum", session->sink, tasks));
+    TRY(options.skips_locked ? drop_locked_tasks(session, tasks) : STATUS_OK);
+    TRY(options.verbose ? announce_tables(session, tasks) : STATUS_OK);
+    m->verbose = options.verbose;
+    TRY(maintenance_begin(m, operations[options.full][options.analyze],
+                          target_of(session->cx.arena, vacuum), 1U + options.analyze));
+    for (unsigned i = 0; i < task_count(tasks); i++) {
+        struct object_id table = task_at(tasks, i).table;
+        if (options.full) {
+            TRY(vacuum_full_add(m, table));
+        } else {
+            maintenance_add(m, (struct work){.kind = WORK_VACUUM, .table = table});
+        }
+    }
+    if (options.full && task_count(tasks) > 0) { /* it costs every node a checkpoint */
+        maintenance_add(m, (struct work){.kind = WORK_RELEASE_SPACE});
+    }
+    TRY(maintenance_commit(m)); /* the statement's own snapshot would hold dead rows back */
+    TRY(maintenance_on_each_node(m));
+    const struct analyzing a = {session, options.verbose, options.skips_locked, m, true};
+    return options.analyze ? analyze_tables(&a, tasks) : STATUS_OK;
+}
+
+enum status
+statement__vacuum(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                  struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    TRY(session__forbid_block(session, "VACUUM", session->cx.diag));
+    if (txn_has_writes(session->txn)) {
+        return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
+                         "VACUUM cannot run inside a transaction block");
+    }
+    struct maintenance m = {.session = session};
+    struct buf tasks = BUF_EMPTY;
+    enum status status = vacuum_tables(&m, &run->compiled->ast->vacuum, &tasks);
+    free_tasks(&tasks);
+    return maintenance_end(&m, status);
+}
+
+/* Statistics of temporary tables reach no other node. */
+static enum status
+analyze_and_await(struct maintenance *m, const struct ast_vacuum *analyze, struct buf *tasks)
+{
+    struct sql_session *session = m->session;
+    struct vacuum_options options;
+    TRY(check_options(&session->cx, analyze, false, &options));
+    TRY(collect_tables(session, analyze, "analyze", session->sink, tasks));
+    const struct analyzing a = {session, options.verbose, options.skips_locked, m,
+                                maintenance_is_alone(session)};
+    const char *target = target_of(session->cx.arena, analyze);
+    const struct work await = {.kind = WORK_AWAIT_STATISTICS};
+    bool awaits = false;
+    for (unsigned i = 0; i < task_count(tasks); i++) {
+        awaits |= !object_is_temporary(task_at(tasks, i).table);
+    }
+    TRY(maintenance_begin(m, "ANALYZE", target, 1U + (awaits && a.commits)));
+    if (awaits) {
+        maintenance_follow_commit(session, "ANALYZE", target, await);
+    }
+    TRY(analyze_tables(&a, tasks));
+    return maintenance_await_nodes(m);
+}
+
+enum status
+statement__analyze(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                   struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    struct maintenance m = {.session = session};
+    struct buf tasks = BUF_EMPTY;
+    enum status status = analyze_and_await(&m, &run->compiled->ast->vacuum, &tasks);
+    free_tasks(&tasks);
+    return maintenance_end(&m, status);
+}

@@ -1,0 +1,26 @@
+/* monitored.c: see monitored.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/monitor/monitored.h"
+#include "sql/catalog/objects/tablespaces.h"
+#include "sql/session/session_internal.h"
+
+uint64_t
+monitored_table_count(struct sql_context *cx, uint32_t relation, unsigned counter)
+{
+    return relation == 0
+               ? 0
+               : accounting_read_table(cx->engine->accounting, (struct object_id){relation})
+                     .values[counter];
+}
+
+enum status
+monitored_temp_files(struct sql_context *cx, uint32_t tablespace, struct buf *files_out)
+{
+    bool may;
+    TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_MONITOR_OID, &may));
+    if (!may) {
+        return access_deny(cx, "permission denied for function pg_ls_tmpdir");
+    }
+    return tablespace == TABLESPACE_DEFAULT_OID /* no other one has temporary files */
+               ? temp_files_list(store_temp_files(cx->store), files_out, cx->diag)
+               : STATUS_OK;
+}

@@ -1,0 +1,170 @@
+/* route_calls.c: does a text call a routine that may write?
+ *
+ * The text is not bound, so all functions of a name count, with the texts of their bodies. Any
+ * doubt sends the statement to the primary, where it is always right: dynamic SQL, a body that
+ * cannot be read, or a function that this replica does not know yet.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
+#include "sql/func/builtin_proc.h"
+#include "sql/plpgsql/plpgsql.h"
+#include "sql/session/route/route.h"
+
+#define ROUTINES_SEEN_MAX 64u
+
+struct call_walk {
+    struct route_walk walk;
+    struct sql_context cx;
+    bool has_snapshot, has_own_transaction, is_first_snapshot;
+    bool is_in_doubt; /* the answer may be another one next time */
+    unsigned seen_count;
+    uint32_t seen[ROUTINES_SEEN_MAX];
+};
+
+/* builtin_proc_visit */
+static void
+forget_if_built_in(void *name_io, const struct builtin_proc *proc)
+{
+    const char **name = name_io;
+    *name = *name != NULL && strcmp(*name, proc->func.name) == 0 ? NULL : *name;
+}
+
+/* The small tables come first, because they have the usual names. */
+static bool
+is_built_in(const char *name)
+{
+    unsigned count;
+    const struct func *funcs = func_table(&count);
+    for (unsigned i = 0; i < count; i++) {
+        if (strcmp(funcs[i].name, name) == 0) {
+            return true;
+        }
+    }
+    if (func_is_aggregate(name) || type_by_name(name) != NULL) {
+        return true;
+    }
+    builtin_procs_each(forget_if_built_in, &name);
+    return name == NULL;
+}
+
+/* Outside a transaction the look-up has one of its own, which counts in no statistics. */
+static enum status
+begin_lookup(struct call_walk *w)
+{
+    struct sql_session *session = w->cx.session;
+    if (w->has_snapshot) {
+        return STATUS_OK;
+    }
+    w->has_own_transaction = session->block == BLOCK_NONE;
+    w->is_first_snapshot = !session->snapshot_taken;
+    TRY(w->has_own_transaction ? session__begin(session, BLOCK_IMPLICIT, w->cx.diag)
+                               : STATUS_OK);
+    w->has_snapshot = true;
+    TRY(session__snapshot(session, w->cx.diag));
+    w->cx.txn = session->cx.txn;
+    w->cx.catalog = session->cx.catalog;
+    return STATUS_OK;
+}
+
+static bool
+texts_need(struct call_walk *w, const struct routine *routine)
+{
+    struct sql_prepared *const *texts = (struct sql_prepared *const *)routine->texts.data;
+    for (size_t i = 0; i < routine->texts.size / sizeof(struct sql_prepared *); i++) {
+        for (unsigned no = 0; no < texts[i]->count; no++) {
+            const struct ast_statement *ast = texts[i]->statements[no].ast;
+            if (ast->kind != AST_SELECT || statement__config_set(ast) != NULL ||
+                route__needs_primary(&w->walk, ast)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool
+routine_needs(struct call_walk *w, const struct user_function *function)
+{
+    struct routine *routine;
+    for (unsigned i = 0; i < w->seen_count; i++) {
+        if (w->seen[i] == function->func.oid) {
+            return false;
+        }
+    }
+    if (function->kind != ROUTINE_FUNCTION) {
+        return false;
+    }
+    if (w->seen_count == ROUTINES_SEEN_MAX ||
+        routine__get(&w->cx, function->func.oid, false, &routine) != STATUS_OK) {
+        return true;
+    }
+    w->seen[w->seen_count++] = function->func.oid;
+    const char *const *search_path = w->cx.search_path;
+    w->cx.search_path = function->search_path != NULL ? &function->search_path : search_path;
+    bool needs = (function->is_plpgsql && plpgsql_has_dynamic_sql(routine->program)) ||
+                 texts_need(w, routine);
+    w->cx.search_path = search_path;
+    routine__unref(routine);
+    return needs;
+}
+
+static bool
+call_needs(struct route_walk *walk, const struct ast_expr *call)
+{
+    struct call_walk *w = CONTAINER_OF(walk, struct call_walk, walk);
+    const struct function_search search = {.schema = call->op.schema, .name = call->op.name};
+    struct user_function *list;
+    if (search.schema != NULL && (strcmp(search.schema, "pg_catalog") == 0 ||
+                                  strcmp(search.schema, "information_schema") == 0)) {
+        return false;
+    }
+    if (thread_check_stack(NULL) != STATUS_OK || begin_lookup(w) != STATUS_OK ||
+        user_functions_find(&w->cx, &search, &list) != STATUS_OK) {
+        w->is_in_doubt = true;
+        return !is_built_in(search.name);
+    }
+    if (list == NULL) {
+        return !is_built_in(search.name);
+    }
+    while (list != NULL && !routine_needs(w, list)) {
+        list = list->next;
+    }
+    return list != NULL;
+}
+
+bool
+prepared__calls_writer(struct sql_session *session, struct sql_prepared *prepared)
+{
+    uint64_t version = sql_routing_version(session);
+    if (prepared->calls.version == version || session->block == BLOCK_FAILED ||
+        session->commit != NULL) {
+        return prepared->calls.may_write;
+    }
+    struct arena arena;
+    struct diag ignored;
+    struct call_walk w = {.walk.call_needs = call_needs, .cx = session->cx};
+    arena_init(&arena);
+    diag_clear(&ignored);
+    w.cx.arena = &arena;
+    w.cx.diag = &ignored;
+    bool needs = false;
+    for (unsigned i = 0; !needs && i < prepared->count; i++) {
+        needs = route__needs_primary(&w.walk, prepared->statements[i].ast);
+    }
+    if (w.has_snapshot && w.has_own_transaction) {
+        session__end_unseen(session);
+    } else if (w.has_snapshot) {
+        session__end_lookup(session, w.is_first_snapshot);
+    }
+    arena_deinit(&arena);
+    prepared->calls.version = w.is_in_doubt ? 0 : version;
+    prepared->calls.may_write = needs;
+    return needs;
+}
+
+uint64_t
+sql_routing_version(const struct sql_session *session)
+{
+    const struct settings *settings = &session->settings;
+    return 1 + store_catalog_csn(session->cx.store) + settings->meaning_changes +
+           settings->role_changes;
+}

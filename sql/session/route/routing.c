@@ -1,0 +1,368 @@
+/* routing.c: what a text is to the router of another node: where it has to run, what it does to
+ * transactions, and what of it belongs to the session.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/monitor/crash_scope.h"
+#include "sql/session/session_internal.h"
+
+#include <stdio.h>
+
+static bool
+needs_primary(struct sql_session *session, struct sql_prepared *prepared)
+{
+    if (prepared->needs_primary) {
+        return true;
+    }
+    for (unsigned i = 0; i < prepared->count; i++) {
+        const struct plan_unit *unit = prepared->statements[i].unit;
+        if (unit != NULL && !unit->query->reads_only &&
+            statement__config_set(prepared->statements[i].ast) == NULL) {
+            return true;
+        }
+    }
+    struct crash_context scope;
+    crash_scope_of_text(session, slice_from_text(prepared->text), &scope);
+    bool calls_writer = prepared__calls_writer(session, prepared);
+    crash_context_leave(&scope);
+    return calls_writer;
+}
+
+bool
+sql_session_keeps(struct sql_session *session)
+{
+    return portal__any_held(session) || temporary_used(&session->cx) ||
+           !list_empty(&session->advisory.of_session);
+}
+
+uint64_t
+sql_role_changes(const struct sql_session *session)
+{
+    return session->settings.role_changes;
+}
+
+void
+sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TEXT_MAX])
+{
+    struct buf text = BUF_EMPTY;
+    buf_append_text(&text, "SET SESSION AUTHORIZATION ");
+    catalog_quote_identifier(settings_get(&session->settings, "session_authorization"), &text);
+    buf_append_text(&text, "; SET ROLE ");
+    catalog_quote_identifier(settings_get(&session->settings, "role"), &text);
+    snprintf(text_out, SQL_ROLE_TEXT_MAX, "%.*s", (int)text.size, (const char *)text.data);
+    buf_deinit(&text);
+}
+
+bool
+sql_name_needs_primary(struct sql_session *session, const char *name)
+{
+    const struct named_prepared *named = prepared__find(session, name);
+    return named == NULL || needs_primary(session, named->prepared) ||
+           (named->prepared->count == 1 &&
+            named->prepared->statements[0].ast->kind == AST_EXECUTE);
+}
+
+/* NULL: the text does not parse. Running it reports the error. */
+static const struct sql_prepared *
+parsed(struct sql_text *text)
+{
+    struct diag ignored;
+    diag_clear(&ignored);
+    return prepared__of_text(text, &ignored) == STATUS_OK ? text->parsed : NULL;
+}
+
+bool
+sql_text_needs_primary(struct sql_text *text)
+{
+    struct sql_session *session = text->session;
+    const struct sql_prepared *prepared = parsed(text);
+    if (prepared == NULL) {
+        return false; /* the error is the same anywhere */
+    }
+    bool needs = needs_primary(session, text->parsed);
+    for (unsigned i = 0; i < prepared->count; i++) {
+        const struct ast_statement *ast = prepared->statements[i].ast;
+        needs |= ast->kind == AST_EXECUTE && sql_name_needs_primary(session, ast->execute.name);
+    }
+    return needs;
+}
+
+bool
+sql_text_stays_here(struct sql_text *text)
+{
+    const struct sql_prepared *prepared = parsed(text);
+    return text->session->settings.read_only &&
+           text->session->settings.reads == SETTINGS_READS_LOCAL && prepared != NULL &&
+           prepared->count == 1 && statement__suits_local_reader(prepared->statements[0].ast);
+}
+
+bool
+sql_text_only_reads(struct sql_text *text)
+{
+    const struct sql_prepared *prepared = parsed(text);
+    if (prepared == NULL) {
+        return false;
+    }
+    bool reads = !needs_primary(text->session, text->parsed);
+    for (unsigned i = 0; i < prepared->count; i++) {
+        const struct ast_statement *ast = prepared->statements[i].ast;
+        reads = reads && run__reads_for_client(ast) && ast->kind != AST_EXECUTE &&
+                ast->kind != AST_EXPLAIN;
+    }
+    return reads;
+}
+
+static unsigned
+says(const struct ast_statement *ast)
+{
+    if (ast->kind != AST_TRANSACTION) {
+        return SQL_SAYS_OTHER;
+    }
+    unsigned chain = ast->transaction.chain ? SQL_SAYS_OTHER : 0;
+    switch (ast->transaction.kind) {
+    case AST_TXN_BEGIN:
+    case AST_TXN_START:
+        return SQL_SAYS_BEGIN;
+    case AST_TXN_COMMIT:
+        return SQL_SAYS_COMMIT | chain;
+    case AST_TXN_ROLLBACK:
+        return SQL_SAYS_ROLLBACK | chain;
+    default:
+        return SQL_SAYS_OTHER;
+    }
+}
+
+static unsigned
+all_say(const struct sql_prepared *prepared)
+{
+    unsigned said = 0;
+    for (unsigned i = 0; i < prepared->count; i++) {
+        said |= says(prepared->statements[i].ast);
+    }
+    return said;
+}
+
+unsigned
+sql_text_says(struct sql_text *text)
+{
+    const struct sql_prepared *prepared = parsed(text);
+    return prepared == NULL ? SQL_SAYS_OTHER : all_say(prepared);
+}
+
+unsigned
+sql_script_says(const struct sql_script *script)
+{
+    unsigned said = all_say(script->prepared);
+    for (unsigned i = 0; i < script->prepared->count; i++) {
+        const struct ast_statement *ast = script->prepared->statements[i].ast;
+        if (prepared__executed_utility(script->session, ast) != NULL) {
+            said |= SQL_SAYS_COMMIT; /* it may be one */
+        }
+    }
+    return said;
+}
+
+/* What a statement makes of the session, in `part`. */
+static void
+tell_own(const struct ast_statement *ast, struct sql_part *part)
+{
+    const char *name = "";
+    switch (ast->kind) {
+    case AST_SET:
+        if (ast->set.local || ast->set.kind == AST_SET_TRANSACTION) {
+            return;
+        }
+        part->own = SQL_OWN_SETTING;
+        part->undoes = ast->set.kind == AST_SET_RESET || ast->set.kind == AST_SET_RESET_ALL ||
+                       ast->set.kind == AST_SET_DEFAULT;
+        if (ast->set.kind == AST_SET_SESSION_CHARACTERISTICS) {
+            part->name = part->text; /* its modes are settings of their own */
+            return;
+        }
+        name = ast->set.kind == AST_SET_RESET_ALL ? "" : ast->set.name;
+        break;
+    case AST_PREPARE:
+        part->own = SQL_OWN_PREPARED;
+        name = ast->prepare.name;
+        break;
+    case AST_DEALLOCATE:
+        part->own = SQL_OWN_PREPARED;
+        part->undoes = true;
+        name = ast->deallocate.name == NULL ? "" : ast->deallocate.name;
+        break;
+    case AST_DISCARD:
+        part->own = SQL_OWN_ALL;
+        part->undoes = true;
+        if (ast->discard.target != AST_DISCARD_ALL) {
+            part->own = SQL_OWN_SETTING; /* of no name that there is */
+            part->name = part->text;
+            return;
+        }
+        break;
+    case AST_SELECT:
+        name = statement__config_set(ast);
+        if (name == NULL) {
+            return;
+        }
+        part->own = SQL_OWN_SETTING;
+        break;
+    default:
+        return;
+    }
+    if (part->own == SQL_OWN_SETTING && settings_role_id(name) != SETTING_COUNT) {
+        part->own = SQL_OWN_ROLE;
+        name = settings_role_id(name) == SETTING_ROLE ? "role" : ""; /* "" replaces both */
+    }
+    part->name = slice_from_text(name);
+}
+
+static const char *
+executed_name(const struct ast_statement *ast)
+{
+    ast = ast->kind == AST_EXPLAIN ? ast->explain.statement : ast;
+    ast = ast->kind == AST_CREATE_AS ? ast->create_as.query : ast;
+    return ast->kind == AST_EXECUTE ? ast->execute.name : NULL;
+}
+
+static struct sql_part
+part_of(const struct sql_prepared *prepared, const struct ast_statement *ast)
+{
+    struct sql_part part = {.text =
+                                slice_make(prepared->text + ast->text_offset, ast->text_size),
+                            .offset = ast->text_offset,
+                            .says = says(ast),
+                            .executed = executed_name(ast)};
+    tell_own(ast, &part);
+    if (ast->kind == AST_TRANSACTION && ast->transaction.kind >= AST_TXN_SAVEPOINT) {
+        part.savepoint = ast->transaction.kind == AST_TXN_SAVEPOINT ? SQL_SAVEPOINT_SET
+                         : ast->transaction.kind == AST_TXN_RELEASE ? SQL_SAVEPOINT_RELEASE
+                                                                    : SQL_SAVEPOINT_ROLLBACK;
+        part.name = slice_from_text(ast->transaction.savepoint);
+    }
+    return part;
+}
+
+void
+sql_prepared_each_part(const struct sql_prepared *prepared, sql_part_fn each, void *arg)
+{
+    for (unsigned i = 0; i < prepared->count; i++) {
+        struct sql_part part = part_of(prepared, prepared->statements[i].ast);
+        each(arg, &part);
+    }
+}
+
+void
+sql_text_each_part(struct sql_text *text, sql_part_fn each, void *arg)
+{
+    const struct sql_prepared *prepared = parsed(text);
+    if (prepared != NULL) {
+        sql_prepared_each_part(prepared, each, arg);
+    }
+}
+
+void
+sql_script_each_part(const struct sql_script *script, sql_part_fn each, void *arg)
+{
+    sql_prepared_each_part(script->prepared, each, arg);
+}
+
+const char *
+sql_script_text(const struct sql_script *script)
+{
+    return script->prepared->text;
+}
+
+size_t
+sql_script_rest_offset(const struct sql_script *script)
+{
+    unsigned left = script->prepared->count - script->next_no;
+    if (left == 0) {
+        return 0;
+    }
+    /* Such a DECLARE needs the implicit block of the whole text, and it computes no row. */
+    const struct ast_statement *next = script->prepared->statements[script->next_no].ast;
+    return left == 1 && next->kind == AST_DECLARE && !next->declare.with_hold
+               ? 0
+               : next->text_offset;
+}
+
+const char *
+sql_block_begin_statement(const struct sql_session *session)
+{
+    if (session->block != BLOCK_OPEN || session->snapshot_taken ||
+        session->savepoints != NULL || txn_read_only(session->txn)) {
+        return NULL;
+    }
+    return session->repeatable_read    ? "BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE"
+           : session->says_uncommitted ? "BEGIN ISOLATION LEVEL READ UNCOMMITTED, READ WRITE"
+                                       : "BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE";
+}
+
+struct part_counts {
+    unsigned all, own;
+};
+
+/* sql_part_fn */
+static void
+count_part(void *arg, const struct sql_part *part)
+{
+    struct part_counts *counts = arg;
+    counts->all++;
+    counts->own += part->own != SQL_OWN_NOT;
+}
+
+bool
+sql_text_is_of_session(struct sql_text *text)
+{
+    struct part_counts counts = {0};
+    sql_text_each_part(text, count_part, &counts);
+    return counts.all > 0 && counts.own == counts.all;
+}
+
+/* ---- set_config() ---- */
+
+void
+session__note_configured(struct sql_session *session, const char *name)
+{
+    const char *names = (const char *)session->configured.data;
+    for (size_t at = 0; at < session->configured.size; at += strlen(names + at) + 1) {
+        if (strcasecmp(names + at, name) == 0) {
+            return;
+        }
+    }
+    buf_append(&session->configured, name, strlen(name) + 1);
+}
+
+bool
+sql_custom_setting_statement(const struct sql_session *session, size_t no, struct buf *out)
+{
+    const struct settings *settings = &session->settings;
+    if (SETTING_COUNT + no >= settings->slot_count) {
+        return false;
+    }
+    buf_append_text(out, "SELECT pg_catalog.set_config(");
+    func_quote_literal(slice_from_text(settings->slots[SETTING_COUNT + no].name), out);
+    buf_append(out, ", '', true)", sizeof(", '', true)"));
+    return true;
+}
+
+void
+sql_each_configured(struct sql_session *session, void (*each)(void *arg, const char *text),
+                    void *arg)
+{
+    const char *names = (const char *)session->configured.data;
+    for (size_t at = 0; each != NULL && at < session->configured.size;
+         at += strlen(names + at) + 1) {
+        const char *value = sql_setting(session, names + at);
+        struct buf text = BUF_EMPTY;
+        if (value == NULL) {
+            continue;
+        }
+        buf_append_text(&text, "SELECT pg_catalog.set_config(");
+        func_quote_literal(slice_from_text(names + at), &text);
+        buf_append_text(&text, ", ");
+        func_quote_literal(slice_from_text(value), &text);
+        buf_append(&text, ", false)", sizeof(", false)"));
+        each(arg, (const char *)text.data);
+        buf_deinit(&text);
+    }
+    buf_clear(&session->configured);
+}

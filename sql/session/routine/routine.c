@@ -1,0 +1,377 @@
+/* routine.c: the routines that a session keeps, and their calls: in expressions, CALL and DO.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/routine/routine.h"
+#include "base/long_texts.h"
+#include "base/thread.h"
+#include "sql/bind/collate.h"
+#include "sql/plpgsql/plpgsql.h"
+
+#include <stdio.h>
+
+#define ROUTINES_KEPT_MAX 32u
+
+void
+routine__add_context(struct diag *diag, const char *format, ...)
+{
+    diag->position = 0;
+    va_list args;
+    va_start(args, format);
+    diag_add_context(diag, "\n", format, args);
+    va_end(args);
+}
+
+/* ---- reading and keeping ---- */
+
+static struct routine *
+routine_new(const struct sql_session *session)
+{
+    struct arena arena;
+    arena_init(&arena);
+    arena.budget_bytes = session->settings.statement_memory_bytes;
+    struct routine *routine = arena_new(&arena, struct routine);
+    routine->arena = arena;
+    routine->reference_count = 1;
+    return routine;
+}
+
+void
+routine__unref(struct routine *routine)
+{
+    if (routine == NULL || --routine->reference_count > 0) {
+        return;
+    }
+    struct sql_prepared **texts = (struct sql_prepared **)routine->texts.data;
+    for (size_t i = 0; i < routine->texts.size / sizeof(struct sql_prepared *); i++) {
+        prepared__unref(texts[i]);
+    }
+    buf_deinit(&routine->texts);
+    struct arena arena = routine->arena; /* the routine lies in it */
+    arena_deinit(&arena);
+}
+
+enum status
+routine__add_text(struct sql_session *session, struct routine *routine, const char *text,
+                  struct sql_prepared **text_out)
+{
+    TRY(prepared__read(session, text, NULL, 0, text_out, session->cx.diag));
+    buf_append(&routine->texts, text_out, sizeof(struct sql_prepared *));
+    routine->text_bytes += (*text_out)->arena.used_bytes;
+    size_t limit_bytes = routine->arena.budget_bytes;
+    return limit_bytes != 0 && routine->text_bytes + routine->arena.used_bytes > limit_bytes
+               ? sql_out_of_memory(&session->cx)
+               : STATUS_OK;
+}
+
+/* Gives the session the role and the search path of the routine. */
+static void
+enter(struct sql_context *cx, const struct sql_context *caller, const struct routine *routine)
+{
+    const struct user_function *function = routine->function;
+    cx->acting =
+        (struct acting){.role = routine->owner != 0 ? routine->owner : caller->acting.role};
+    cx->search_path =
+        function->search_path != NULL ? &function->search_path : caller->search_path;
+    cx->diag = caller->diag;
+    cx->refilled = caller->refilled;
+}
+
+/* Undoes enter(), and what statements have done to the context since. */
+static void
+leave(struct sql_context *cx, const struct sql_context *before)
+{
+    struct catalog *catalog = cx->catalog;
+    *cx = *before;
+    cx->catalog = catalog;
+}
+
+static enum status
+read_body(struct sql_context *caller, struct routine *routine)
+{
+    struct sql_session *session = caller->session;
+    const struct user_function *function = routine->function;
+    if (function->security_definer) {
+        struct securable object;
+        struct sql_context cx = *caller;
+        cx.arena = &routine->arena;
+        TRY(securable_load(&cx, (struct object_ref){ACL_FUNCTION, function->func.oid, 0},
+                           &object));
+        routine->owner = object.owner;
+    }
+    const struct sql_context before = session->cx;
+    enter(&session->cx, caller, routine);
+    session->cx.arena = &routine->arena;
+    enum status status = function->is_plpgsql ? plpgsql_read(session, routine)
+                                              : routine_sql__read(session, routine);
+    leave(&session->cx, &before);
+    return status;
+}
+
+static void
+forget(struct sql_session *session, struct routine *routine)
+{
+    list_remove(&routine->link);
+    session->routine_count--;
+    routine__unref(routine);
+}
+
+void
+routine__forget_all(struct sql_session *session)
+{
+    while (!list_empty(&session->routines)) {
+        forget(session, LIST_FIRST(&session->routines, struct routine, link));
+    }
+}
+
+static const char *
+search_path_of(const struct sql_context *cx)
+{
+    return cx->search_path != NULL ? *cx->search_path : "public";
+}
+
+static struct routine *
+find_kept(struct sql_context *cx, uint32_t oid, bool is_ascii)
+{
+    struct sql_session *session = cx->session;
+    LIST_EACH(it, &session->routines)
+    {
+        struct routine *one = LIST_ITEM(it, struct routine, link);
+        if (one->function->func.oid != oid || one->caller != sql_role(cx) ||
+            one->is_ascii != is_ascii || strcmp(one->search_path, search_path_of(cx)) != 0) {
+            continue;
+        }
+        if (one->catalog == catalog_number(cx->catalog) &&
+            one->meaning_changes == session->settings.meaning_changes) {
+            list_remove(it);
+            list_push_front(&session->routines, it);
+            return one;
+        }
+        forget(session, one);
+        break;
+    }
+    return NULL;
+}
+
+static enum status
+load(struct sql_context *caller, uint32_t oid, struct routine *routine)
+{
+    struct sql_context cx = *caller;
+    cx.arena = &routine->arena;
+    routine->catalog = catalog_number(cx.catalog);
+    routine->meaning_changes = cx.session->settings.meaning_changes;
+    routine->caller = sql_role(&cx);
+    routine->search_path = arena_strdup(cx.arena, search_path_of(&cx));
+    TRY(user_function_get(&cx, oid, &routine->function));
+    return read_body(&cx, routine);
+}
+
+enum status
+routine__get(struct sql_context *cx, uint32_t oid, bool is_ascii, struct routine **routine_out)
+{
+    struct sql_session *session = cx->session;
+    struct routine *routine = find_kept(cx, oid, is_ascii);
+    *routine_out = NULL;
+    if (routine == NULL) {
+        routine = routine_new(session);
+        routine->is_ascii = is_ascii;
+        enum status status = load(cx, oid, routine);
+        if (status != STATUS_OK) {
+            routine__unref(routine);
+            return status;
+        }
+        if (session->routine_count == ROUTINES_KEPT_MAX) {
+            forget(session, LIST_ITEM(session->routines.prev, struct routine, link));
+        }
+        list_push_front(&session->routines, &routine->link);
+        session->routine_count++;
+    }
+    routine->reference_count++;
+    *routine_out = routine;
+    return STATUS_OK;
+}
+
+/* ---- calls ---- */
+
+enum status
+routine__give(struct routine_call *call, const struct value *value)
+{
+    struct sql_context *cx = &call->session->cx;
+    const struct user_function *function = call->routine->function;
+    if (!function->returns_set) {
+        call->result = *value;
+        if (!value->is_null && function->func.result->physical == PHYSICAL_BYTES) {
+            call->result.bytes = arena_copy(call->result_arena, value->bytes);
+        }
+        return STATUS_OK;
+    }
+    TRY(array_check_count((uint64_t)call->rows.count + 1, cx->diag));
+    array_add(&call->rows, value);
+    size_t size = call->rows.bytes.size;
+    return size > TUPLE_VALUE_MAX ||
+                   (cx->memory_limit_bytes != 0 && size > cx->memory_limit_bytes)
+               ? sql_out_of_memory(cx)
+               : STATUS_OK;
+}
+
+/* Runs `body` for `call`, of which routine, arguments and result_arena are set. */
+static enum status
+visit(struct sql_context *caller, struct routine_call *call,
+      enum status (*body)(struct routine_call *call))
+{
+    struct sql_session *session = caller->session;
+    TRY(thread_check_stack(caller->diag));
+    call->session = session;
+    call->result = (struct value){.is_null = true};
+    call->refilled = caller->refilled;
+    call->outer = session->routine_call;
+    call->outer_cx = session->cx;
+    session->routine_call = call;
+    enter(&session->cx, caller, call->routine);
+    vantage__save(session, &call->vantage);
+    enum status status = body(call);
+    vantage__restore(session, &call->vantage);
+    leave(&session->cx, &call->outer_cx);
+    session->routine_call = call->outer;
+    return status;
+}
+
+/* The rows of a set-returning function become the argument of user_function_rows. */
+static enum status
+run_body(struct routine_call *call)
+{
+    const struct user_function *function = call->routine->function;
+    if (function->returns_set) {
+        array_begin(&call->rows, function->func.result);
+    }
+    enum status status = function->is_plpgsql ? plpgsql_run(call) : routine_sql__run(call);
+    if (function->returns_set && status == STATUS_OK) {
+        call->result = (struct value){.bytes = array_finish(&call->rows, call->result_arena)};
+    } else if (function->returns_set) {
+        array_abandon(&call->rows);
+    }
+    return status;
+}
+
+/* run_body() under track_functions. */
+static enum status
+run_tracked(struct routine_call *call)
+{
+    uint32_t oid = call->routine->function->func.oid;
+    const struct routine_call *same = call->outer;
+    while (same != NULL && same->routine->function->func.oid != oid) {
+        same = same->outer;
+    }
+    struct accounted_call accounted = accounted_call_begin(call->session);
+    TRY(run_body(call));
+    accounted_call_end(call->session, accounted, oid, same != NULL);
+    return STATUS_OK;
+}
+
+/* The owner of an aggregate needs the privilege for its steps, and its caller does not. */
+static enum status
+check_privilege(const struct func_call *call, struct routine *routine)
+{
+    if (!routine->may_execute && call->aggregate == NULL) {
+        TRY(access_require(call->cx, ACL_FUNCTION, routine->function->func.oid, RIGHT_EXECUTE));
+        routine->may_execute = true;
+    }
+    return STATUS_OK;
+}
+
+enum status
+routine__call(struct func_call *call, uint32_t oid, const struct value *args,
+              struct value *result_out)
+{
+    struct routine_call inner = {
+        .args = args, .result_arena = call->arena, .result.is_null = true};
+    TRY(routine__get(call->cx, oid, call->is_ascii, &inner.routine));
+    const struct func *func = &inner.routine->function->func;
+    bool is_skipped = false;
+    for (unsigned i = 0; func->strict && i < func->arg_count; i++) {
+        is_skipped |= args[i].is_null;
+    }
+    enum status status = check_privilege(call, inner.routine);
+    if (status == STATUS_OK && !is_skipped) {
+        const struct settings *settings = &call->cx->session->settings;
+        bool is_tracked = inner.routine->function->is_plpgsql ? settings->tracks_plpgsql
+                                                              : settings->tracks_sql;
+        status = visit(call->cx, &inner, is_tracked ? run_tracked : run_body);
+    }
+    routine__unref(inner.routine);
+    *result_out = inner.result;
+    return status;
+}
+
+/* For a routine that the session does not keep. `body` NULL: it is only read. */
+static enum status
+visit_once(struct sql_session *session, struct user_function function,
+           enum status (*body)(struct routine_call *call))
+{
+    struct sql_context *cx = &session->cx;
+    struct routine_call call = {.routine = routine_new(session), .result_arena = cx->arena};
+    call.routine->function = &function;
+    call.routine->is_checked = body != run_body;
+    enum status status = read_body(cx, call.routine);
+    if (status == STATUS_OK && body != NULL) {
+        status = visit(cx, &call, body);
+    }
+    routine__unref(call.routine);
+    return status;
+}
+
+enum status
+routine__check(struct sql_session *session, const struct user_function *function)
+{
+    return visit_once(session, *function, function->is_plpgsql ? NULL : routine_sql__check);
+}
+
+enum status
+statement__do(struct sql_session *session, struct run *run, struct sql_sink *sink,
+              struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct user_function block = {.func = {.name = "inline_code_block",
+                                                 .result = TYPE_VOID,
+                                                 .volatility = VOLATILITY_VOLATILE},
+                                        .kind = ROUTINE_FUNCTION,
+                                        .is_plpgsql = true,
+                                        .body = run->compiled->ast->create_function.body};
+    TRY(access_require(&session->cx, ACL_LANGUAGE, LANGUAGE_PLPGSQL_OID, RIGHT_USAGE));
+    return visit_once(session, block, run_body);
+}
+
+/* The query of a CALL has one row: the oid of the procedure, then its arguments. */
+static enum status
+read_arguments(struct sql_session *session, struct run *run, struct sql_result *result,
+               struct value *values_out)
+{
+    struct batch *batch;
+    TRY(run__open(session, run, result));
+    do {
+        TRY(execution_next(run->execution, &batch));
+        ASSERT(batch != NULL);
+    } while (batch->row_count == 0);
+    for (unsigned i = 0; i < run->unit->column_count; i++) {
+        struct value *value = &values_out[i];
+        vector_get(&batch->columns[i], 0, value);
+        if (!value->is_null && batch->columns[i].type->physical == PHYSICAL_BYTES) {
+            value->bytes = arena_copy(run->cx.arena, value->bytes);
+        }
+    }
+    run__stop(run);
+    return STATUS_OK;
+}
+
+enum status
+statement__call(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                struct sql_result *result)
+{
+    UNUSED(sink);
+    struct value values[FUNC_ARGS_DECLARED_MAX + 1] = {0}, ignored;
+    TRY(read_arguments(session, run, result, values));
+    struct func_call call = {.cx = &session->cx, .arena = run->cx.arena};
+    for (unsigned i = 0; i < run->unit->column_count; i++) {
+        call.is_ascii |= query_column_is_ascii(run->unit->query, i);
+    }
+    return routine__call(&call, values[0].u32, values + 1, &ignored);
+}

@@ -1,0 +1,109 @@
+/* routine.h: what functions, procedures and DO blocks of all languages share: the parsed body,
+ * one call of it, and the SQL statements that the call runs.
+ *
+ * Promises: the statements run in the caller's transaction. Those of a VOLATILE routine take a
+ *           snapshot each, and see all that the transaction has done. Those of another routine
+ *           read by the caller's snapshot and may not write. The caller goes on with its own
+ *           snapshot (saved_context.h).
+ * Owns:     a session keeps the routines that it called last, with their plans.
+ * Thread:   the session's.
+ * Fails:    in session->cx.diag; the transaction is left to the outermost statement.
+ * See:      ADR 0077.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/func/user_function.h"
+#include "sql/session/routine/saved_context.h"
+#include "sql/types/array.h"
+
+struct pl_program;
+
+struct routine {
+    struct list link; /* in session->routines while it is kept */
+    unsigned reference_count;
+    struct arena arena;
+    struct user_function *function; /* oid 0: a DO block */
+    uint32_t owner;                 /* of a SECURITY DEFINER routine; else 0 */
+    struct buf texts;               /* struct sql_prepared *, each a reference */
+    size_t text_bytes;
+    struct pl_program *program; /* NULL: the language is SQL, and the body is the only text */
+    /* what it was read for */
+    uint64_t catalog, meaning_changes;
+    uint32_t caller;
+    const char *search_path; /* the caller's */
+    bool is_ascii;           /* its arguments have a collation such as "C" (bind/collate.h) */
+    bool is_checked;         /* it is read by CREATE FUNCTION */
+    bool may_execute;        /* the caller is known to have the privilege */
+};
+
+struct routine_call {
+    struct sql_session *session;
+    struct routine *routine;
+    const struct value *args;
+    struct arena *result_arena;
+    struct value result;       /* NULL until routine__give() */
+    struct array_builder rows; /* of a set-returning function */
+    struct object_id refilled; /* the caller's sql_context.refilled */
+    struct routine_call *outer;
+    struct sql_context outer_cx;
+    struct vantage vantage;
+};
+
+/* ---- routine.c ---- */
+/* The hook call_function (func_session.h). It checks the privilege EXECUTE. */
+MUST_CHECK enum status routine__call(struct func_call *call, uint32_t oid,
+                                     const struct value *args, struct value *result_out);
+/* CREATE FUNCTION: reads the body, and plans the queries of a body in SQL. */
+MUST_CHECK enum status routine__check(struct sql_session *session,
+                                      const struct user_function *function);
+/* The parsed routine with a reference, as the role and the search path of `cx` see it. */
+MUST_CHECK enum status routine__get(struct sql_context *cx, uint32_t oid, bool is_ascii,
+                                    struct routine **routine_out);
+void routine__unref(struct routine *routine); /* NULL is fine */
+void routine__forget_all(struct sql_session *session);
+/* Parses a text of the body. The routine keeps it. */
+MUST_CHECK enum status routine__add_text(struct sql_session *session, struct routine *routine,
+                                         const char *text, struct sql_prepared **text_out);
+/* The result, or one more row of it. The value has the result's type and is copied. */
+MUST_CHECK enum status routine__give(struct routine_call *call, const struct value *value);
+/* Adds a line to the CONTEXT of an error, and forgets a position in the routine's text. */
+void routine__add_context(struct diag *diag, const char *format, ...) PRINTF_LIKE(2, 3);
+
+/* ---- routine_query.c ---- */
+/* One statement that is running. Other statements of the routine may run between its batches.
+ */
+struct routine_query {
+    struct routine_call *call;
+    struct arena arena;
+    struct run run;
+    bool has_result;
+    unsigned column_count;
+    const struct sql_column *columns;
+    uint64_t row_count; /* changed, or else given out so far */
+    struct sql_sink sink;
+    struct kept_row *kept, **kept_end; /* the result of a utility statement */
+};
+/* 0A000 if the plan uses the table that a statement around the call has half changed, or one of
+ * its partitions. It is asked of each plan that runs in the call, also of a foreign key's. */
+MUST_CHECK enum status routine_query__check_tables(const struct routine_call *call,
+                                                   struct sql_context *cx,
+                                                   const struct plan *plan);
+/* `params` have the types of compiled->params, and stay as they are until the query is closed.
+ * It must be closed after a failure, too. */
+MUST_CHECK enum status routine_query__open(struct routine_query *query,
+                                           struct routine_call *call,
+                                           struct sql_prepared *prepared,
+                                           struct compiled *compiled,
+                                           const struct value *params);
+/* *batch_out is NULL at the end; else it has rows, and is borrowed until the next call. */
+MUST_CHECK enum status routine_query__next(struct routine_query *query,
+                                           struct batch **batch_out);
+bool routine_query__changes_rows(const struct routine_query *query);
+/* Skips the remaining rows. */
+MUST_CHECK enum status routine_query__finish(struct routine_query *query);
+void routine_query__close(struct routine_query *query);
+
+/* ---- routine_sql.c: bodies in SQL ---- */
+MUST_CHECK enum status routine_sql__read(struct sql_session *session, struct routine *routine);
+MUST_CHECK enum status routine_sql__check(struct routine_call *call);
+MUST_CHECK enum status routine_sql__run(struct routine_call *call);

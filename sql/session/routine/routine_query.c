@@ -1,0 +1,324 @@
+/* routine_query.c: one SQL statement of a routine; see routine.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/partition/partition.h"
+#include "sql/foreign_key/foreign_key.h"
+#include "sql/session/monitor/audited.h"
+#include "sql/session/routine/routine.h"
+
+struct kept_row {
+    struct kept_row *next;
+    struct batch batch;
+};
+
+static bool
+is_volatile(const struct routine_call *call)
+{
+    return call->routine->function->func.volatility == VOLATILITY_VOLATILE;
+}
+
+static enum status
+refuse_in_stable(struct diag *diag, const char *command)
+{
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "%s is not allowed in a non-volatile function", command);
+}
+
+/* ---- queries ---- */
+
+enum status
+routine_query__check_tables(const struct routine_call *call, struct sql_context *cx,
+                            const struct plan *plan)
+{
+    const struct table_def *table;
+    struct partition_tree tree;
+    if (call->refilled.v == 0) {
+        return STATUS_OK;
+    }
+    TRY(catalog_table_by_id(cx, call->refilled, &table));
+    TRY(catalog_partition_tree(cx, table, &tree));
+    for (unsigned i = 0; i < tree.count; i++) {
+        if (plan_locks(plan, tree.tables[i]->id)) {
+            return diag_fail(
+                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                "a function that reads the table being rewritten is not supported");
+        }
+    }
+    return STATUS_OK;
+}
+
+static bool
+changes_rows(const struct query *query)
+{
+    bool changes = query->table != NULL;
+    for (unsigned i = 0; i < query->with_count; i++) {
+        changes |= query->with[i]->query->table != NULL;
+    }
+    return changes;
+}
+
+bool
+routine_query__changes_rows(const struct routine_query *query)
+{
+    return query->run.unit != NULL && changes_rows(query->run.unit->query);
+}
+
+static enum status
+check_plan(const struct routine_query *query, struct diag *diag)
+{
+    const struct compiled *compiled = query->run.compiled;
+    const struct query *bound = compiled->unit->query;
+    if (is_volatile(query->call) || bound->reads_only) {
+        return STATUS_OK;
+    }
+    if (changes_rows(bound)) {
+        return refuse_in_stable(diag, statement_kind(compiled->ast->kind)->tag);
+    }
+    bool locks_rows = bound->effect != NULL && strncmp(bound->effect, "SELECT", 6) == 0;
+    return locks_rows ? refuse_in_stable(diag, bound->effect) : STATUS_OK;
+}
+
+static enum status
+open_query(struct routine_query *query, struct sql_result *result)
+{
+    struct sql_session *session = query->call->session;
+    struct run *run = &query->run;
+    run->keeps_snapshot = !is_volatile(query->call);
+    TRY(prepared__compile(session, run->prepared, run->compiled, &result->diag));
+    TRY(check_plan(query, &result->diag));
+    TRY(run__open(session, run, result));
+    query->has_result = run->unit->has_result;
+    query->columns = run->unit->columns;
+    query->column_count = run->unit->column_count;
+    return STATUS_OK;
+}
+
+static enum status
+next_of_query(struct routine_query *query, struct batch **batch_out)
+{
+    struct sql_session *session = query->call->session;
+    struct run *run = &query->run;
+    vantage__look_back(session, run->unit->catalog);
+    txn_look_through(session->txn, run->snapshot);
+    run->cx.diag = session->cx.diag;
+    do {
+        TRY(execution_next(run->execution, batch_out));
+    } while (*batch_out != NULL && ((*batch_out)->row_count == 0 || !query->has_result));
+    if (run->unit->query->table != NULL) {
+        query->row_count = execution_changed_count(run->execution);
+    } else if (*batch_out != NULL) {
+        query->row_count += (*batch_out)->row_count;
+    }
+    if (*batch_out == NULL) {
+        run__keep_execution(run);
+    } else if (execution_has_changes_left(run->execution)) {
+        return STATUS_OK;
+    }
+    return foreign_keys__check(session, session->cx.diag);
+}
+
+/* ---- utility statements ---- */
+
+static void
+keep_columns(struct sql_sink *sink, const struct sql_column *columns, unsigned count)
+{
+    struct routine_query *query = CONTAINER_OF(sink, struct routine_query, sink);
+    query->has_result = true;
+    query->columns = columns;
+    query->column_count = count;
+}
+
+/* SHOW and EXPLAIN give texts. */
+static enum status
+keep_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
+{
+    UNUSED(diag);
+    struct routine_query *query = CONTAINER_OF(sink, struct routine_query, sink);
+    for (unsigned row = 0; row < batch->row_count; row++) {
+        struct kept_row *kept = arena_new(&query->arena, struct kept_row);
+        kept->batch =
+            (struct batch){1, batch->column_count,
+                           arena_array(&query->arena, struct vector, batch->column_count)};
+        for (unsigned i = 0; i < batch->column_count; i++) {
+            struct value value;
+            vector_get(&batch->columns[i], row, &value);
+            value.bytes = value.is_null ? value.bytes : arena_copy(&query->arena, value.bytes);
+            vector_set_constant(&kept->batch.columns[i], batch->columns[i].type, &value,
+                                &query->arena);
+        }
+        *query->kept_end = kept;
+        query->kept_end = &kept->next;
+        query->row_count++;
+    }
+    return STATUS_OK;
+}
+
+static void
+pass_notice(struct sql_sink *sink, const char *severity, const struct diag *diag)
+{
+    struct sql_sink *client =
+        CONTAINER_OF(sink, struct routine_query, sink)->call->session->sink;
+    if (client != NULL && client->notice != NULL) {
+        client->notice(client, severity, diag);
+    }
+}
+
+/* These end the transaction, talk to the client, or make an object of the session that would
+ * keep the role and the search path of the routine. */
+static const char *
+refused_name(const struct ast_statement *ast)
+{
+    switch (ast->kind) {
+    case AST_TRANSACTION:
+        return "transaction control";
+    case AST_EXPLAIN:
+        return ast->explain.statement->kind == AST_EXECUTE ? "EXPLAIN EXECUTE" : NULL;
+    case AST_CREATE_AS:
+        return ast->create_as.query->kind == AST_EXECUTE ? "CREATE TABLE AS EXECUTE" : NULL;
+    case AST_SET: /* it would pass the checks of session__set(), and the router */
+        return ast->set.kind == AST_SET_RESET_ALL ? "RESET ALL" : NULL;
+    case AST_EXECUTE:
+        return "EXECUTE of a prepared statement";
+    case AST_COPY:
+    case AST_PREPARE:
+    case AST_DEALLOCATE:
+    case AST_DISCARD:
+    case AST_DECLARE:
+    case AST_FETCH:
+    case AST_CLOSE:
+    case AST_SET_CONSTRAINTS:
+        return statement_kind(ast->kind)->tag;
+    default:
+        return NULL;
+    }
+}
+
+static enum status
+check_utility(const struct routine_query *query, bool defines, struct diag *diag)
+{
+    const struct sql_session *session = query->call->session;
+    const struct ast_statement *ast = query->run.compiled->ast;
+    if (refused_name(ast) != NULL) {
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "%s in a function or procedure is not supported", refused_name(ast));
+    }
+    if (!is_volatile(query->call)) {
+        return refuse_in_stable(diag, ast->tag);
+    }
+    /* Only queries register the tables that they read (ddl__check_idle()). */
+    const char *outer = session->copying != NULL ? "COPY"
+                        : session->checks_keys   ? "the check of a foreign key"
+                                                 : session->busy_with;
+    if (defines && outer != NULL) {
+        diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "%s in a function that %s calls is not supported", ast->tag, outer);
+        diag_hint(diag, "Call the function from a query, CALL or DO.");
+        return STATUS_UNSUPPORTED;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+run_utility(struct routine_query *query, struct sql_result *result)
+{
+    struct sql_session *session = query->call->session;
+    struct run *run = &query->run;
+    const struct ast_statement *ast = run->compiled->ast;
+    bool defines = (statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0 ||
+                   (ast->kind == AST_EXPLAIN && ast->explain.statement->kind == AST_CREATE_AS);
+    TRY(check_utility(query, defines, &result->diag));
+    query->sink =
+        (struct sql_sink){.columns = keep_columns, .rows = keep_rows, .notice = pass_notice};
+    session->definition_count += defines;
+    if (defines) {
+        catalog_release_previous(session->cx.catalog);
+    }
+    enum status status = run__utility(session, run, &query->sink, result);
+    audited_statement(session, run->prepared, ast, result);
+    if (ast->kind == AST_CREATE_AS) {
+        query->row_count = run->row_count;
+    }
+    return status;
+}
+
+/* ---- both ---- */
+
+static enum status
+open_statement(struct routine_query *query, struct sql_result *result)
+{
+    struct sql_session *session = query->call->session;
+    const struct ast_statement *ast = query->run.compiled->ast;
+    if (ast->kind == AST_UNSUPPORTED) {
+        result->diag = *ast->unsupported;
+        return STATUS_UNSUPPORTED;
+    }
+    TRY(txn_check(session->txn, &result->diag));
+    if (is_volatile(query->call)) {
+        TRY(session__snapshot(session, &result->diag));
+        TRY(session__read_maintenance(session, &result->diag));
+    }
+    return statement__is_query(ast) ? open_query(query, result) : run_utility(query, result);
+}
+
+enum status
+routine_query__open(struct routine_query *query, struct routine_call *call,
+                    struct sql_prepared *prepared, struct compiled *compiled,
+                    const struct value *params)
+{
+    struct sql_session *session = call->session;
+    struct diag *diag = session->cx.diag;
+    struct arena *arena = session->cx.arena;
+    struct sql_result result;
+    *query = (struct routine_query){.call = call, .kept_end = &query->kept};
+    arena_init(&query->arena);
+    run__init(&query->run, session, prepared, compiled, &query->arena);
+    query->run.cx.params = params;
+    query->run.cx.param_types = compiled->params.types;
+    query->run.cx.param_count = compiled->params.count;
+    diag_clear(&result.diag);
+    result.state = SQL_DONE;
+    session->cx.diag = &result.diag;
+    session->cx.arena = &query->arena;
+    enum status status = open_statement(query, &result);
+    session->cx.diag = diag;
+    session->cx.arena = arena;
+    if (status != STATUS_OK) {
+        *diag = result.diag;
+    }
+    return status;
+}
+
+enum status
+routine_query__next(struct routine_query *query, struct batch **batch_out)
+{
+    *batch_out = NULL;
+    if (query->run.execution != NULL) {
+        return next_of_query(query, batch_out);
+    }
+    if (query->kept != NULL) {
+        *batch_out = &query->kept->batch;
+        query->kept = query->kept->next;
+    }
+    return STATUS_OK;
+}
+
+enum status
+routine_query__finish(struct routine_query *query)
+{
+    struct batch *batch;
+    do {
+        TRY(routine_query__next(query, &batch));
+    } while (batch != NULL);
+    return STATUS_OK;
+}
+
+void
+routine_query__close(struct routine_query *query)
+{
+    struct compiled *compiled = query->run.compiled;
+    if (compiled->unit != NULL && compiled->unit->now_was_read) {
+        plan_unit__unref(compiled->unit);
+        compiled->unit = NULL;
+    }
+    run__close(&query->run);
+    arena_deinit(&query->arena);
+}

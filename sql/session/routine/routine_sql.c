@@ -1,0 +1,137 @@
+/* routine_sql.c: bodies in LANGUAGE sql. The statements run in order, and the last one gives
+ * the result.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/routine/routine.h"
+
+static struct sql_prepared *
+body_of(const struct routine *routine)
+{
+    return *(struct sql_prepared **)routine->texts.data;
+}
+
+static bool
+gives_rows(const struct sql_prepared *body)
+{
+    const struct ast_statement *last =
+        body->count > 0 ? body->statements[body->count - 1].ast : NULL;
+    return last != NULL &&
+           (last->kind == AST_UNSUPPORTED || (statement__is_query(last) && last->returns_rows));
+}
+
+static enum status
+read_statements(struct sql_session *session, struct routine *routine)
+{
+    const struct user_function *function = routine->function;
+    const struct func *func = &function->func;
+    struct sql_prepared *body;
+    TRY(routine__add_text(session, routine, function->body, &body));
+    if (func->result != TYPE_VOID && !gives_rows(body)) {
+        diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
+                  "return type mismatch in function declared to return %s",
+                  func->result->sql_name);
+        diag_detail(session->cx.diag, "Function's final statement must be SELECT or "
+                                      "INSERT/UPDATE/DELETE RETURNING.");
+        return STATUS_INVALID;
+    }
+    for (unsigned i = 0; i < body->count; i++) {
+        const struct type **types =
+            arena_array(&body->arena, const struct type *, func->arg_count + 1);
+        memcpy(types, func->args, func->arg_count * sizeof(const struct type *));
+        body->statements[i].params = (struct bind_params){
+            .count = func->arg_count,
+            .capacity = func->arg_count,
+            .types = types,
+            .routine = function,
+            .is_closed = true,
+            .is_ascii = routine->is_ascii,
+            .gives_result = i + 1 == body->count && func->result != TYPE_VOID};
+    }
+    return STATUS_OK;
+}
+
+static enum status
+name_function(struct sql_session *session, const struct routine *routine, enum status status)
+{
+    if (status != STATUS_OK) {
+        routine__add_context(session->cx.diag, "SQL function \"%s\"",
+                             routine->function->func.name);
+    }
+    return status;
+}
+
+enum status
+routine_sql__read(struct sql_session *session, struct routine *routine)
+{
+    return name_function(session, routine, read_statements(session, routine));
+}
+
+enum status
+routine_sql__check(struct routine_call *call)
+{
+    struct sql_session *session = call->session;
+    struct sql_prepared *body = body_of(call->routine);
+    for (struct compiled *one = body->statements; one < body->statements + body->count; one++) {
+        if (one->ast->kind == AST_UNSUPPORTED || statement__is_query(one->ast)) {
+            TRY(name_function(session, call->routine,
+                              prepared__compile(session, body, one, session->cx.diag)));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+give_rows(struct routine_call *call, struct routine_query *query)
+{
+    bool wants_all = call->routine->function->returns_set;
+    for (bool wants_more = true; wants_more; wants_more = wants_all) {
+        struct batch *batch;
+        TRY(routine_query__next(query, &batch));
+        if (batch == NULL) {
+            break;
+        }
+        for (unsigned row = 0; row < (wants_all ? batch->row_count : 1); row++) {
+            struct value value;
+            vector_get(&batch->columns[0], row, &value);
+            TRY(routine__give(call, &value));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* PostgreSQL puts such a body in the place of its call, so its errors have no context. */
+static bool
+is_one_expression(const struct routine *routine)
+{
+    const struct sql_prepared *body = body_of(routine);
+    const struct ast_statement *first = body->statements[0].ast;
+    return body->count == 1 && first->kind == AST_SELECT && first->select.from.count == 0 &&
+           first->select.with.count == 0 && routine->function->kind == ROUTINE_FUNCTION;
+}
+
+enum status
+routine_sql__run(struct routine_call *call)
+{
+    struct sql_prepared *body = body_of(call->routine);
+    for (unsigned i = 0; i < body->count; i++) {
+        struct compiled *compiled = &body->statements[i];
+        struct routine_query query;
+        enum status status = routine_query__open(&query, call, body, compiled, call->args);
+        if (status == STATUS_OK && compiled->params.gives_result) {
+            status = give_rows(call, &query);
+        }
+        if (status == STATUS_OK) {
+            status = routine_query__finish(&query);
+        }
+        routine_query__close(&query);
+        if (status != STATUS_OK) {
+            struct diag *diag = call->session->cx.diag;
+            diag->position = 0;
+            if (!is_one_expression(call->routine)) {
+                routine__add_context(diag, "SQL function \"%s\" statement %u",
+                                     call->routine->function->func.name, i + 1);
+            }
+            return status;
+        }
+    }
+    return STATUS_OK;
+}

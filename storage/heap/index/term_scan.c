@@ -1,0 +1,194 @@
+/* term_scan.c: see term_scan.h. The entries of a term are a stream of rising row ids. A group
+ * is the union of some streams. The scan gives the intersection of its groups, and the rows
+ * that have the overflow term.
+ *
+ * Writers do not disturb it: the entries of a visible version were made before the snapshot,
+ * and vacuum leaves them while the snapshot lives.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/heap/index/term_scan.h"
+#include "base/arena.h"
+#include "base/memory.h"
+#include "storage/heap/table_internal.h"
+
+#define REQUIRED_TERMS_MAX ((size_t)32) /* of one query; the others are left to the recheck */
+#define STREAM_ROWS_MAX ((size_t)64)    /* read in one descent */
+#define GROUP_ROWS_MAX ((size_t)2 * TERMS_MAX)
+#define SEEK_STEPS 32U /* for waiter_progress() */
+
+struct stream {
+    struct slice key;
+    uint64_t row; /* the current one; 0 before the first, BTREE_ROWS_END after the last */
+    struct btree_rows read;
+    unsigned next; /* in `read` */
+};
+
+struct group {
+    struct group *next;
+    struct stream **streams; /* a binary heap, the lowest row first */
+    size_t count;
+};
+
+struct term_scan {
+    struct arena arena;
+    struct generation *index; /* pinned */
+    struct btree tree;
+    struct group *groups, *overflow;
+    struct term_set overflow_term;
+    uint64_t last;               /* the row given last */
+    struct table_scan *all_rows; /* used if there is no group */
+    struct scan_usage usage;
+};
+
+/* ---- opening ---- */
+
+static struct group *
+make_group(struct arena *arena, const struct term_set *terms, size_t first, size_t count)
+{
+    struct group *group = arena_new(arena, struct group);
+    group->count = count;
+    group->streams = arena_array(arena, struct stream *, count + 1);
+    for (size_t i = 0; i < count; i++) {
+        struct stream *stream = group->streams[i] = arena_new(arena, struct stream);
+        stream->key = term_set_key(terms, first + i);
+        stream->read.capacity = (unsigned)MIN(STREAM_ROWS_MAX, GROUP_ROWS_MAX / count);
+        stream->read.items = arena_array(arena, struct row_id, stream->read.capacity);
+    }
+    return group;
+}
+
+static void
+add_query(struct term_scan *scan, const struct term_query *query)
+{
+    size_t count = query->terms.count;
+    size_t group_count = query->needs_all ? MIN(count, REQUIRED_TERMS_MAX) : 1;
+    for (size_t i = 0; i < group_count; i++) {
+        struct group *group =
+            make_group(&scan->arena, &query->terms, i, query->needs_all ? 1 : count);
+        group->next = scan->groups;
+        scan->groups = group;
+    }
+}
+
+enum status
+term_scan_open(struct txn *txn, struct object_id index, const struct term_query *queries,
+               unsigned query_count, struct term_scan **scan_out, struct diag *diag)
+{
+    struct generation *found = NULL;
+    *scan_out = NULL;
+    TRY(index_pin_usable(txn, index, &found, diag));
+    struct term_scan *scan = memory_zalloc_anyway(sizeof(*scan));
+    arena_init(&scan->arena);
+    scan->index = found;
+    scan->usage = usage_begin_scan(txn);
+    scan->tree = btree_of(txn_store(txn), found);
+    term_set_add(&scan->overflow_term, TERM_OVERFLOW);
+    scan->overflow = make_group(&scan->arena, &scan->overflow_term, 0, 1);
+    for (unsigned i = 0; i < query_count; i++) {
+        add_query(scan, &queries[i]);
+    }
+    enum status status = scan->groups != NULL
+                             ? STATUS_OK
+                             : table_scan_open(txn, found->table, &scan->all_rows, diag);
+    if (status != STATUS_OK) {
+        term_scan_close(scan);
+        return status;
+    }
+    *scan_out = scan;
+    return STATUS_OK;
+}
+
+void
+term_scan_close(struct term_scan *scan)
+{
+    if (scan != NULL) {
+        usage_end_scan(&scan->usage, scan->index->id);
+        table_scan_close(scan->all_rows);
+        generation_unpin(scan->index);
+        term_set_deinit(&scan->overflow_term);
+        arena_deinit(&scan->arena);
+        memory_free(scan);
+    }
+}
+
+/* ---- seeking the first row at or above a target ---- */
+
+static enum status
+seek_stream(const struct btree *tree, struct stream *stream, uint64_t target, struct diag *diag)
+{
+    while (stream->row < target) {
+        if (stream->next < stream->read.count) {
+            stream->row = stream->read.items[stream->next++].v;
+        } else if (stream->read.rest.v == BTREE_ROWS_END) {
+            stream->row = BTREE_ROWS_END;
+        } else {
+            struct btree_entry from = {.key = stream->key,
+                                       .row = {MAX(target, stream->read.rest.v)}};
+            stream->next = 0;
+            TRY(btree_read_rows(tree, from, &stream->read, diag));
+        }
+    }
+    return waiter_progress(SEEK_STEPS, diag);
+}
+
+static void
+sift_down(struct group *group)
+{
+    struct stream **streams = group->streams, *moved = streams[0];
+    size_t at = 0;
+    for (size_t child = 1; child < group->count; at = child, child = 2 * at + 1) {
+        child += child + 1 < group->count && streams[child + 1]->row < streams[child]->row;
+        if (moved->row <= streams[child]->row) {
+            break;
+        }
+        streams[at] = streams[child];
+    }
+    streams[at] = moved;
+}
+
+/* *row is the target, and becomes the row found. */
+static enum status
+seek_group(const struct btree *tree, struct group *group, uint64_t *row, struct diag *diag)
+{
+    while (group->count > 0 && group->streams[0]->row < *row) {
+        TRY(seek_stream(tree, group->streams[0], *row, diag));
+        sift_down(group);
+    }
+    *row = group->count > 0 ? group->streams[0]->row : BTREE_ROWS_END;
+    return STATUS_OK;
+}
+
+static enum status
+seek_all_groups(struct term_scan *scan, uint64_t *row, struct diag *diag)
+{
+    for (uint64_t before = 0; before != *row;) {
+        before = *row;
+        for (struct group *group = scan->groups; group != NULL && *row != BTREE_ROWS_END;
+             group = group->next) {
+            TRY(seek_group(&scan->tree, group, row, diag));
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+term_scan_next(struct term_scan *scan, struct row_id *row_out, struct diag *diag)
+{
+    row_out->v = 0;
+    if (scan->all_rows != NULL) {
+        struct row_view view;
+        unsigned count = 0;
+        TRY(table_scan_next(scan->all_rows, &view, 1, &count, diag));
+        row_out->v = count > 0 ? view.row.v : 0;
+        return STATUS_OK;
+    }
+    uint64_t matching = scan->last + 1, overflowing = scan->last + 1;
+    struct page_counts before = pages_counts_of_thread();
+    TRY(seek_all_groups(scan, &matching, diag));
+    TRY(seek_group(&scan->tree, scan->overflow, &overflowing, diag));
+    page_counts_add_since(&scan->usage.pages, before);
+    if (MIN(matching, overflowing) != BTREE_ROWS_END) {
+        scan->usage.read++;
+        row_out->v = scan->last = MIN(matching, overflowing);
+    }
+    return STATUS_OK;
+}

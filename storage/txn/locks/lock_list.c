@@ -1,0 +1,150 @@
+/* lock_list.c: see lock_list.h. SPDX-License-Identifier: Apache-2.0 */
+#include "storage/txn/locks/lock_list.h"
+#include "storage/txn/locks/lock_entry.h"
+
+/* All three lock mutexes are held while one exists. */
+struct listing {
+    struct buf *reports;
+    struct lock_report report; /* the next one */
+};
+
+static void
+add(struct listing *listing)
+{
+    buf_append(listing->reports, &listing->report, sizeof(listing->report));
+}
+
+static void
+add_blocker(void *arg, const struct txn *blocker)
+{
+    struct listing *listing = arg;
+    listing->report.blocker = blocker->owner;
+    add(listing);
+}
+
+static void
+add_modes(struct listing *listing, uint32_t table, unsigned modes)
+{
+    listing->report.table = table;
+    for (unsigned mode = TABLE_LOCK_ACCESS_SHARE; mode <= TABLE_LOCK_ACCESS_EXCLUSIVE; mode++) {
+        if ((modes >> mode & 1) != 0) {
+            listing->report.mode = (enum table_lock_mode)mode;
+            add(listing);
+        }
+    }
+}
+
+static void
+list_held(struct listing *listing, const struct txn *txn)
+{
+    if (txn->in_running) {
+        listing->report = (struct lock_report){.owner = txn->owner,
+                                               .kind = LOCK_OF_TRANSACTION,
+                                               .number = txn->first_xid.v,
+                                               .mode = TABLE_LOCK_EXCLUSIVE,
+                                               .granted = true};
+        add(listing);
+    }
+    listing->report = (struct lock_report){
+        .owner = txn->owner, .kind = LOCK_OF_TABLE, .granted = true, .is_fast = true};
+    for (unsigned i = 0, count = atomic_load(&txn->fast_count); i < count; i++) {
+        uint64_t word = atomic_load(&txn->fast[i].word);
+        add_modes(listing, (uint32_t)(word >> 8), (unsigned)(word & 0xff) << 1);
+    }
+    listing->report.is_fast = false;
+    LIST_EACH(it, &txn->table_locks)
+    {
+        const struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, txn_link);
+        add_modes(listing, holder->entry->table, holder->modes);
+    }
+}
+
+/* The strong table lock that the transaction has its place for, while it waits for the ends of
+ * those who came before. NULL: none. */
+static const struct lock_holder *
+find_arriving(const struct txn *txn)
+{
+    LIST_EACH(it, &txn->table_locks)
+    {
+        const struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, txn_link);
+        if (holder->arriving != 0) {
+            return holder;
+        }
+    }
+    return NULL;
+}
+
+static void
+list_wait(struct listing *listing, struct txn *txn)
+{
+    static const enum table_lock_mode shown_for_row[] = {
+        [ROW_LOCK_KEY_SHARE] = TABLE_LOCK_ACCESS_SHARE,
+        [ROW_LOCK_SHARE] = TABLE_LOCK_ROW_SHARE,
+        [ROW_LOCK_NO_KEY_UPDATE] = TABLE_LOCK_EXCLUSIVE,
+        [ROW_LOCK_UPDATE] = TABLE_LOCK_ACCESS_EXCLUSIVE};
+    const struct lock_request *request = txn->requests;
+    const struct lock_holder *arriving = find_arriving(txn);
+    struct lock_report *report = &listing->report;
+    *report = (struct lock_report){.owner = txn->owner, .waits_since_us = txn->sleeps_since_us};
+    if (request != NULL && !request->granted) {
+        bool of_row = request->entry->row != 0;
+        report->kind = of_row ? LOCK_OF_ROW : LOCK_OF_TABLE;
+        report->table = request->entry->table;
+        report->number = request->entry->row;
+        report->mode =
+            of_row ? shown_for_row[request->mode] : (enum table_lock_mode)request->mode;
+        locks__visit_in_the_way(request, add_blocker, listing);
+    } else if (arriving != NULL) {
+        report->kind = LOCK_OF_TABLE;
+        report->table = arriving->entry->table;
+        report->mode = (enum table_lock_mode)arriving->arriving;
+        locks__visit_before_arrival(arriving, add_blocker, listing);
+    } else if (txn->waits_for != NULL && txn->waits_for->in_use) {
+        report->kind = LOCK_OF_TRANSACTION; /* a gentle lock awaits some that have no xid */
+        report->number = txn->waits_for->in_running ? txn->waits_for->first_xid.v : 0;
+        report->mode = TABLE_LOCK_SHARE;
+        add_blocker(listing, txn->waits_for);
+    }
+}
+
+void
+locks_list(struct store *store, struct buf *reports_out)
+{
+    struct listing listing = {.reports = reports_out};
+    mutex_lock(&store->table_locks.mu);
+    mutex_lock(&store->row_locks.mu);
+    mutex_lock(&store->txns.mu);
+    for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {
+        if (txn->in_use && txn__alive(txn)) {
+            list_held(&listing, txn);
+            if (txn->sleeps) {
+                list_wait(&listing, txn);
+            }
+        }
+    }
+    mutex_unlock(&store->txns.mu);
+    mutex_unlock(&store->row_locks.mu);
+    mutex_unlock(&store->table_locks.mu);
+}
+
+struct lock_counts
+locks_count(struct store *store)
+{
+    struct lock_counts counts = {0};
+    mutex_lock(&store->table_locks.mu);
+    mutex_lock(&store->row_locks.mu);
+    mutex_lock(&store->txns.mu);
+    counts.held = store->table_locks.held_count + store->row_locks.held_count;
+    for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {
+        if (txn->sleeps) {
+            lock_counts_add_waiter(&counts, txn->sleeps_since_us);
+        }
+        for (unsigned i = 0, count = atomic_load(&txn->fast_count); i < count; i++) {
+            counts.held += atomic_load(&txn->fast[i].word) != 0;
+        }
+    }
+    mutex_unlock(&store->txns.mu);
+    mutex_unlock(&store->row_locks.mu);
+    mutex_unlock(&store->table_locks.mu);
+    return counts;
+}

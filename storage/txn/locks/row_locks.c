@@ -1,0 +1,168 @@
+/* row_locks.c: see row_locks.h. The queues are those of locks.c; a turn is the `arriving` mode
+ * of a holder.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/txn/locks/row_locks.h"
+
+#include "storage/txn/locks/lock_entry.h"
+
+#define ALL_MODES (~0U)
+
+static enum row_lock_mode
+strongest(unsigned modes)
+{
+    unsigned mode = ROW_LOCK_UPDATE;
+    while (mode > 0 && (modes >> mode & 1) == 0) {
+        mode--;
+    }
+    return (enum row_lock_mode)mode;
+}
+
+static bool
+is_locked(const struct lock_entry *entry)
+{
+    LIST_EACH(it, &entry->holders)
+    {
+        const struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, entry_link);
+        if (holder->modes != 0 && txn__alive(holder->txn)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* An update or delete that has waited for a new version, of which others hold KEY SHARE, comes
+ * after the waiters that only lock or already hold the row. PostgreSQL has that order. */
+static bool
+is_overtaken(const struct row_request *request, const struct lock_entry *entry)
+{
+    if (!request->has_turn || !request->has_changed || request->only_locks ||
+        request->held != 0 || !is_locked(entry)) {
+        return false;
+    }
+    LIST_EACH(it, &entry->queue)
+    {
+        const struct lock_request *waiter = LIST_ITEM(it, struct lock_request, link);
+        if (waiter->only_locks || waiter->held != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+has_locked_in_statement(const struct txn *txn)
+{
+    return txn->locking_command == txn->command && !list_empty(&txn->row_locks);
+}
+
+/* Waiters count only while nobody holds the row. They are about to wake then, and a newcomer
+ * that went first would send them back to sleep, perhaps again and again. But a statement that
+ * has locked other rows does go first. One commit may have woken it together with the waiter,
+ * and if the waiter wanted one of those rows next, the two would deadlock every time. */
+static bool
+must_wait(const struct row_request *request, struct lock_entry *entry)
+{
+    const struct lock_request probe = {
+        .locks = &request->txn->store->row_locks,
+        .entry = entry,
+        .txn = request->txn,
+        .mode = request->mode,
+        .passes = request->has_turn || request->has_waited || request->is_writer ||
+                  request->has_writer || has_locked_in_statement(request->txn) ||
+                  is_locked(entry),
+    };
+    return locks__is_blocked(&probe) || is_overtaken(request, entry);
+}
+
+/* A writer that had to wait keeps a lock too, so that the next waiter sleeps on until the
+ * writer's transaction has ended. */
+static enum status
+take(struct row_request *request, struct lock_entry *entry, bool keeps, struct diag *diag)
+{
+    struct txn *txn = request->txn;
+    struct lock_table *locks = &txn->store->row_locks;
+    bool adds = request->held < request->mode && (keeps || request->has_turn);
+    if (!adds && !request->has_turn) {
+        return STATUS_OK;
+    }
+    TRY(request->has_turn ? STATUS_OK : locks__check_room(locks, diag));
+    if (entry == NULL) {
+        entry = lock_entry__find_or_add(locks, request->table.v, request->row.v);
+    }
+    struct lock_holder *holder = locks__holder(locks, entry, txn);
+    if (adds) {
+        holder->modes |= 1U << request->mode;
+        request->held = request->added = request->mode;
+        txn->locking_command = txn->command;
+    }
+    if (request->has_turn) {
+        request->has_turn = false;
+        locks__settle(locks, holder);
+    }
+    return STATUS_OK;
+}
+
+enum status
+row_lock_try(struct row_request *request, bool keeps, struct diag *diag)
+{
+    struct lock_table *locks = &request->txn->store->row_locks;
+    uint32_t table = request->table.v;
+    ASSERT(request->row.v != 0);
+    request->held = 0;
+    if (LIKELY(!keeps && atomic_load(lock_entry__counter(locks, table, request->row.v)) == 0)) {
+        return STATUS_OK;
+    }
+    mutex_lock(&locks->mu);
+    struct lock_entry *entry = lock_entry__find(locks, table, request->row.v);
+    if (entry != NULL) {
+        request->held = strongest(locks__modes_held(entry, request->txn));
+        if (request->has_turn && request->has_changed) { /* their 40001 need not wait for us */
+            locks__wake_repeatable_readers(entry);
+        }
+    }
+    enum status status = entry != NULL && must_wait(request, entry)
+                             ? STATUS_CONFLICT
+                             : take(request, entry, keeps, diag);
+    mutex_unlock(&locks->mu);
+    return status;
+}
+
+enum status
+row_lock_await_turn(struct row_request *request, struct diag *diag)
+{
+    struct txn *txn = request->txn;
+    /* Every waiter waits for the row's writer, so the writer must not queue behind any. */
+    bool goes_first = request->is_writer || request->has_turn;
+    struct lock_request queued = {.locks = &txn->store->row_locks,
+                                  .txn = txn,
+                                  .mode = request->mode,
+                                  .only_locks = request->only_locks,
+                                  .held = goes_first ? ALL_MODES : 0};
+    bool busy;
+    TRY(locks__queue(&queued, request->table.v, request->row.v, false, txn__deadline(txn),
+                     &busy, diag));
+    request->has_turn = true;
+    return STATUS_OK;
+}
+
+void
+row_lock_end(struct row_request *request)
+{
+    if (request->has_turn) {
+        struct txn *txn = request->txn;
+        locks__give_back(txn, &txn->store->row_locks, request->table.v, request->row.v, 0);
+        request->has_turn = false;
+    }
+}
+
+void
+row_lock_undo(struct row_request *request)
+{
+    if (request->added != 0) {
+        struct txn *txn = request->txn;
+        locks__give_back(txn, &txn->store->row_locks, request->table.v, request->row.v,
+                         request->added);
+        request->added = 0;
+        request->has_turn = false;
+    }
+}

@@ -1,0 +1,56 @@
+/* row_locks.h: row locks, and the order in which transactions get a row that is in use.
+ *
+ * A row is held by the transaction whose xid is on its newest version (storage/heap knows that
+ * one) and by those that have a lock here. As in PostgreSQL, a request that gets along with all
+ * of them is granted at once, even if others wait. Any other request waits for a *turn*:
+ *
+ *   row_lock_try() -- conflict --> row_lock_await_turn() --> wait for the writer, if any
+ *          ^                                                          |
+ *          +----------------------------------------------------------+
+ *
+ * A turn is no lock. It only keeps later waiters behind this one. While nobody holds the row,
+ * it also keeps most newcomers behind it (must_wait() in row_locks.c).
+ *
+ * Promises: PostgreSQL's four modes and its conflict table. Waiters get their turns in order,
+ *           but holders of the row go first, and a new version can change the order as it does
+ *           in PostgreSQL. Locks go when their transaction ends or its savepoint is rolled
+ *           back.
+ * Owns:     nothing; locks belong to the store, and a request lies on its caller's stack.
+ * Thread:   sessions.
+ * Fails:    40P01, 55P03, 57014 or 53200, as each function says.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "storage/txn/locks/locks.h"
+
+/* One transaction's attempt to get one row. It must end with row_lock_end(). */
+struct row_request {
+    struct txn *txn;
+    struct object_id table;
+    struct row_id row;
+    enum row_lock_mode mode;
+    bool only_locks;  /* SELECT .. FOR UPDATE and its kin, as against an update or delete */
+    bool has_waited;  /* for the row's writer, elsewhere and without a turn */
+    bool is_writer;   /* the transaction itself has written the newest version */
+    bool has_writer;  /* another running one has, in a mode that `mode` gets along with */
+    bool has_changed; /* the row got a new version while this request waited for its turn */
+
+    /* Set by the functions below. */
+    bool has_turn;
+    enum row_lock_mode held;  /* the transaction's strongest lock of the row; 0: none */
+    enum row_lock_mode added; /* the lock that this request has taken; 0: none */
+};
+
+/* Never waits. Call it inside the gate and under the latch of the newest version, so that no
+ * writer comes in between. `keeps` false is for a caller that writes the row next, whose xid
+ * is its lock. Fails with 53200; STATUS_CONFLICT, without a diag, means that the caller must
+ * wait. */
+MUST_CHECK enum status row_lock_try(struct row_request *request, bool keeps, struct diag *diag);
+/* Waits for the holders of conflicting locks, and for conflicting requests that came earlier.
+ * A request that has its turn already waits only for holders. Outside the gate. Fails with
+ * 40P01, 55P03, 57014 or 53200. */
+MUST_CHECK enum status row_lock_await_turn(struct row_request *request, struct diag *diag);
+/* Gives up the turn, if the request has one. */
+void row_lock_end(struct row_request *request);
+/* Gives back request->added, if there is one. */
+void row_lock_undo(struct row_request *request);

@@ -1,0 +1,227 @@
+/* tuple.c: see tuple.h. SPDX-License-Identifier: Apache-2.0 */
+#include "storage/value/tuple.h"
+#include "base/errors.h"
+
+unsigned
+column_kind_size(enum column_kind kind)
+{
+    static const uint8_t sizes[] = {
+        [COLUMN_BOOL] = 1,      [COLUMN_INT2] = 2,      [COLUMN_INT4] = 4,
+        [COLUMN_INT8] = 8,      [COLUMN_UINT4] = 4,     [COLUMN_FLOAT8] = 8,
+        [COLUMN_BYTES] = 0,     [COLUMN_BPCHAR] = 0,    [COLUMN_NUMERIC] = 0,
+        [COLUMN_DATE] = 4,      [COLUMN_TIMESTAMP] = 8, [COLUMN_FLOAT4] = 4,
+        [COLUMN_INTERVAL] = 16, [COLUMN_UUID] = 16,     [COLUMN_TIMETZ] = 16,
+        [COLUMN_BITS] = 0,      [COLUMN_ARRAY] = 0,     [COLUMN_JSONB] = 0,
+        [COLUMN_RANGE] = 0,     [COLUMN_COMPOSITE] = 0,
+    };
+    ASSERT((unsigned)kind < ARRAY_SIZE(sizes));
+    return sizes[kind];
+}
+
+static uint64_t
+varying_head(const struct column_value *value)
+{
+    uint64_t size = value->bytes.size;
+    return value->form == COLUMN_PLAIN ? size << 1 : size << 3 | (uint64_t)value->form << 1 | 1;
+}
+
+size_t
+tuple_column_bytes(const struct column_value *value)
+{
+    size_t size = value->bytes.size + 1;
+    for (uint64_t head = varying_head(value); head > 0x7f; head >>= 7) {
+        size++;
+    }
+    return size;
+}
+
+static void
+encode_varying(struct buf *out, const struct column_value *value)
+{
+    buf_varint(out, varying_head(value));
+    buf_append(out, value->bytes.data, value->bytes.size);
+}
+
+static void
+encode(struct buf *out, const enum column_kind *kinds, const struct column_value *values,
+       unsigned count, size_t copied_max)
+{
+    ASSERT(count <= TUPLE_COLUMNS_MAX);
+    size_t start = out->size;
+    bool plain = true;
+    buf_u8(out, TUPLE_VERSION_PLAIN);
+    buf_u8(out, 0);
+    buf_u16(out, (uint16_t)count);
+    size_t bitmap_size = (count + 7U) / 8U;
+    size_t bitmap_at = out->size;
+    memset(buf_extend(out, bitmap_size), 0, bitmap_size);
+    for (unsigned i = 0; i < count; i++) {
+        const struct column_value *value = &values[i];
+        if (value->is_null) {
+            out->data[bitmap_at + i / 8] |= (uint8_t)(1U << (i % 8));
+            continue;
+        }
+        unsigned size = column_kind_size(kinds[i]);
+        if (size != 0) {
+            ASSERT(value->bytes.size == size);
+            buf_append(out, value->bytes.data, size);
+            continue;
+        }
+        if (UNLIKELY(value->form == COLUMN_PLAIN && value->bytes.size > copied_max)) {
+            encode_varying(out, &(struct column_value){
+                                    .form = COLUMN_LENT,
+                                    .bytes = slice_make(&value->bytes, sizeof(value->bytes))});
+            plain = false;
+            continue;
+        }
+        encode_varying(out, value);
+        plain = plain && value->form == COLUMN_PLAIN;
+    }
+    if (!plain) {
+        out->data[start] = TUPLE_VERSION;
+        out->data[start + 1] = (TUPLE_VERSION - 1) << TUPLE_MIN_READER_SHIFT;
+    }
+}
+
+void
+tuple_encode(struct buf *out, const enum column_kind *kinds, const struct column_value *values,
+             unsigned count)
+{
+    encode(out, kinds, values, count, TUPLE_COPIED_MAX);
+}
+
+void
+tuple_encode_whole(struct buf *out, const enum column_kind *kinds,
+                   const struct column_value *values, unsigned count)
+{
+    encode(out, kinds, values, count, SIZE_MAX);
+}
+
+unsigned
+tuple_column_count(struct slice tuple)
+{
+    ASSERT(tuple.size >= TUPLE_HEADER_BYTES);
+    return get_u16(tuple.data + 2);
+}
+
+void
+tuple_decode(struct slice tuple, const enum column_kind *kinds, unsigned count,
+             struct column_value *values_out)
+{
+    unsigned stored = tuple_column_count(tuple);
+    const uint8_t *bitmap = tuple.data + TUPLE_HEADER_BYTES;
+    const uint8_t *next = bitmap + (stored + 7U) / 8U;
+    for (unsigned i = 0; i < count; i++) {
+        values_out[i] = (struct column_value){0};
+        if (i >= stored) {
+            continue;
+        }
+        if (((unsigned)bitmap[i / 8] >> (i % 8) & 1U) != 0) {
+            values_out[i].is_null = true;
+            continue;
+        }
+        uint64_t size = column_kind_size(kinds[i]);
+        if (size == 0) {
+            size = tuple_next_varint(&next);
+            if (UNLIKELY((size & 1) != 0)) {
+                values_out[i].form = (enum column_form)(size >> 1 & 3);
+                size >>= 2;
+            }
+            size >>= 1;
+        }
+        values_out[i].bytes = slice_make(next, (size_t)size);
+        next += size;
+    }
+    ASSERT(next <= tuple.data + tuple.size);
+}
+
+/* A compressed value: its size, then at least a byte. A long one: its size, that of its pieces
+ * together, the number of the first. */
+static void
+check_form(struct reader *reader, uint64_t head)
+{
+    struct slice bytes = read_slice(reader, (size_t)(head >> 3));
+    struct reader in = reader_make(bytes);
+    enum column_form form = (enum column_form)(head >> 1 & 3);
+    uint64_t size = read_varint(&in);
+    if (form == COLUMN_PACKED) {
+        reader->failed =
+            reader->failed || in.failed || size > TUPLE_PACKED_MAX || reader_left(&in) == 0;
+        return;
+    }
+    uint64_t stored = read_varint(&in);
+    uint64_t first = read_varint(&in);
+    reader->failed = reader->failed || form != COLUMN_LONG || !reader_done(&in) ||
+                     size > TUPLE_VALUE_MAX || stored == 0 || first == 0;
+}
+
+static void
+check_varying(struct reader *reader, bool plain)
+{
+    uint64_t head = read_varint(reader);
+    if (UNLIKELY((head & 1) != 0)) {
+        check_form(reader, head);
+        reader->failed = reader->failed || plain;
+        return;
+    }
+    (void)read_slice(reader, (size_t)(head >> 1));
+}
+
+static enum status
+check_columns(struct slice tuple, struct reader *reader, const enum column_kind *kinds,
+              unsigned stored, struct diag *diag)
+{
+    size_t bitmap_size = (stored + 7U) / 8U;
+    struct slice bitmap = read_slice(reader, bitmap_size);
+    if (reader->failed) {
+        goto corrupt;
+    }
+    if (stored % 8 != 0 && bitmap.data[bitmap_size - 1] >> (stored % 8) != 0) {
+        goto corrupt; /* one encoding only: spare bits are zero */
+    }
+    for (unsigned i = 0; i < stored; i++) {
+        if (((unsigned)bitmap.data[i / 8] >> (i % 8) & 1U) != 0) {
+            continue;
+        }
+        unsigned size = column_kind_size(kinds[i]);
+        if (size != 0) {
+            (void)read_slice(reader, size);
+        } else {
+            check_varying(reader, tuple_is_plain(tuple));
+        }
+    }
+    if (reader_done(reader)) {
+        return STATUS_OK;
+    }
+corrupt:
+    return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+                     "a stored row of %zu bytes does not hold the %u columns it names",
+                     tuple.size, stored);
+}
+
+enum status
+tuple_check(struct slice tuple, const enum column_kind *kinds, unsigned count,
+            struct diag *diag)
+{
+    struct reader reader = reader_make(tuple);
+    unsigned version = read_u8(&reader);
+    unsigned flags = read_u8(&reader);
+    unsigned stored = read_u16(&reader);
+    if (reader.failed || version == 0 || stored > count) {
+        return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+                         "bytes that are no row: %zu bytes, version %u, %u of %u columns",
+                         tuple.size, version, stored, count);
+    }
+    unsigned min_reader = (flags >> TUPLE_MIN_READER_SHIFT) + 1;
+    bool known = version == TUPLE_VERSION_PLAIN ? flags == 0
+                 : version == TUPLE_VERSION
+                     ? flags == (TUPLE_VERSION - 1) << TUPLE_MIN_READER_SHIFT
+                     : min_reader <= TUPLE_VERSION;
+    if (!known) {
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a stored row of format %u asks for a reader of format %u; this "
+                         "version reads format %d",
+                         version, MAX(min_reader, version), TUPLE_VERSION);
+    }
+    return check_columns(tuple, &reader, kinds, stored, diag);
+}
