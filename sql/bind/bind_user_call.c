@@ -453,9 +453,9 @@ static void
 note_unsupported(void *arg, struct expr *expr, unsigned depth)
 {
     UNUSED(depth);
-    *(bool *)arg |=
-        expr->kind == EXPR_FUNC && (expr->op.func->has_effects || expr->op.user_call != NULL ||
-                                    expr_calls(expr, "record_field"));
+    *(bool *)arg |= expr->kind == EXPR_FUNC &&
+                    (expr->op.func->effect == EFFECT_WRITES || expr->op.user_call != NULL ||
+                     expr_calls(expr, "record_field"));
 }
 
 enum status

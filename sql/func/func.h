@@ -45,6 +45,17 @@ typedef enum status (*func_fn)(struct func_call *call, const struct vector *args
 
 enum volatility { VOLATILITY_IMMUTABLE, VOLATILITY_STABLE, VOLATILITY_VOLATILE };
 
+/* A statement that calls a function with any effect runs on the primary. */
+enum func_effect {
+    EFFECT_NONE,
+    EFFECT_WRITES,
+    EFFECT_READS_SEQUENCE, /* the value that the session has drawn last */
+    /* It needs what only the primary has: advisory locks, the session's settings there, or the
+     * fate of a transaction, because a rollback writes no log entry. Unlocking needs no effect:
+     * a session that holds a lock is served by the primary. */
+    EFFECT_ON_PRIMARY,
+};
+
 struct func {
     uint32_t
         oid; /* PostgreSQL's where it has one; 0: behind syntax, not to be called by name */
@@ -54,8 +65,8 @@ struct func {
     const struct type *args[FUNC_ARGS_DECLARED_MAX];
     bool strict, variadic; /* variadic: the last type repeats */
     enum volatility volatility;
-    bool has_effects; /* nextval, setval: the statement writes and must run on the primary */
-    func_fn run;      /* NULL for a set-returning one */
+    enum func_effect effect;
+    func_fn run; /* NULL for a set-returning one */
 };
 
 /* A function in FROM: generate_series. Rows come in batches. */
@@ -217,6 +228,8 @@ struct cast_entry {
 bool func_is_restricted(const struct func *func);
 /* A function behind syntax, which has the oid 0. It must exist. */
 const struct func *func_behind_syntax(const char *name);
+/* Has a built-in function of this name an effect? For texts that are not bound yet. */
+bool func_name_has_effect(const char *name);
 const struct func *func_by_oid(uint32_t oid); /* of functions.def; NULL: none */
 
 /* All of them, for pg_proc and friends. */

@@ -38,7 +38,7 @@ static const struct operator_entry operators[] = {
      .strict = strict_,                                                                        \
      .variadic = variadic_,                                                                    \
      .volatility = VOLATILITY_##volatility_,                                                   \
-     .has_effects = effects_,                                                                  \
+     .effect = EFFECT_##effects_,                                                              \
      .run = run_},
 #define FUNCTION(...) FUNCTION_AS(false, __VA_ARGS__)
 #define VARIADIC_FUNCTION(...) FUNCTION_AS(true, __VA_ARGS__)
@@ -47,6 +47,30 @@ static const struct func functions[] = {
 };
 #undef FUNCTION
 #undef VARIADIC_FUNCTION
+
+/* The router asks for each call, so these few names have a list of their own. */
+#define NAME_IF_NONE(name)
+#define NAME_IF_WRITES(name) name,
+#define NAME_IF_READS_SEQUENCE(name) name,
+#define NAME_IF_ON_PRIMARY(name) name,
+#define FUNCTION(oid, name, result, run, volatility, strict, effect, ...) NAME_IF_##effect(name)
+#define VARIADIC_FUNCTION FUNCTION
+static const char *const names_with_effects[] = {
+#include "sql/func/functions.def"
+};
+#undef FUNCTION
+#undef VARIADIC_FUNCTION
+
+bool
+func_name_has_effect(const char *name)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(names_with_effects); i++) {
+        if (strcmp(names_with_effects[i], name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
 
 #define CAST_AS(from_, to_, context_, oid_, name_, run_, volatility_)                          \
     {.from = TYPE_##from_,                                                                     \

@@ -21,13 +21,6 @@ meet(const struct sequence_use *a, const struct sequence_use *b)
     return ((a->moved & b->used) | (b->moved & a->used)) != 0;
 }
 
-static bool
-reads_sequence(const struct func *func)
-{
-    return func->volatility == VOLATILITY_VOLATILE &&
-           (strcmp(func->name, "currval") == 0 || strcmp(func->name, "lastval") == 0);
-}
-
 /* Of the call itself, without its arguments. A volatile sub-query may use any sequence. */
 static struct sequence_use
 use_of_call(const struct px *px)
@@ -35,13 +28,15 @@ use_of_call(const struct px *px)
     if (px->subplan != NULL) {
         return (struct sequence_use){.used = ANY_SEQUENCE, .moved = ANY_SEQUENCE};
     }
-    if (px->kind != EXPR_FUNC || !(px->func->has_effects || reads_sequence(px->func))) {
+    if (px->kind != EXPR_FUNC ||
+        !(px->func->effect == EFFECT_WRITES || px->func->effect == EFFECT_READS_SEQUENCE)) {
         return (struct sequence_use){0};
     }
     const struct px *first = px->arg_count > 0 ? px->args[0] : NULL;
     bool is_named = first != NULL && first->kind == EXPR_CONST && !first->constant.is_null;
     uint64_t used = is_named ? UINT64_C(1) << first->constant.u32 % 64 : ANY_SEQUENCE;
-    return (struct sequence_use){.used = used, .moved = px->func->has_effects ? used : 0};
+    return (struct sequence_use){.used = used,
+                                 .moved = px->func->effect == EFFECT_WRITES ? used : 0};
 }
 
 static void

@@ -2,29 +2,7 @@
  * A block runs where it began: BEGIN READ ONLY here, every other BEGIN on the primary.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/route/route.h"
-
-/* By name, for the tree is not bound yet: functions with effects (func.has_effects), and what
- * the primary alone can tell: that a transaction of its own term was undone stands in no log.
- */
-static bool
-is_of_primary(const char *name)
-{
-    static const char *const names[] = {"nextval",       "setval",
-                                        "currval",       "lastval",
-                                        "set_config",    "lo_creat",
-                                        "lo_create",     "lo_from_bytea",
-                                        "lo_put",        "lo_truncate",
-                                        "lo_truncate64", "lo_unlink",
-                                        "lowrite",       "rustydb_transaction_status"};
-    for (unsigned i = 0; i < ARRAY_SIZE(names); i++) {
-        if (strcmp(names[i], name) == 0) {
-            return true;
-        }
-    }
-    /* Unlocking needs no rule: a session that holds a lock is served by the primary. */
-    return strstr(name, "_advisory_lock") != NULL ||
-           strstr(name, "_advisory_xact_lock") != NULL;
-}
+#include "sql/func/func.h"
 
 static bool select_needs(struct route_walk *walk, const struct ast_select *select);
 static bool expr_needs(struct route_walk *walk, const struct ast_expr *expr);
@@ -58,7 +36,8 @@ expr_needs(struct route_walk *walk, const struct ast_expr *expr)
     }
     switch (expr->kind) {
     case AST_FUNC:
-        if (is_of_primary(expr->op.name) || (walk != NULL && walk->call_needs(walk, expr)) ||
+        if (func_name_has_effect(expr->op.name) ||
+            (walk != NULL && walk->call_needs(walk, expr)) ||
             expr_needs(walk, expr->op.filter) || order_needs(walk, &expr->op.order_by) ||
             (expr->op.over != NULL && window_needs(walk, expr->op.over))) {
             return true;
