@@ -62,6 +62,7 @@ diag_clear(struct diag *diag)
         /* Ends of texts, not all 2.5 KiB: every statement begins with this. */
         diag->status = STATUS_OK;
         memset(diag->sqlstate, 0, sizeof(diag->sqlstate));
+        diag->is_stale = false;
         diag->position = 0;
         diag->message[0] = diag->detail[0] = diag->hint[0] = diag->while_chain[0] = 0;
         diag->schema_name[0] = diag->table_name[0] = diag->column_name[0] = 0;

@@ -40,7 +40,8 @@ struct diag_texts {
 struct diag {
     enum status status; /* STATUS_OK: nothing reported */
     char sqlstate[6];
-    int position; /* 1-based character position in the statement's text; 0: none */
+    bool is_stale; /* the operation went by something that has changed, and may begin anew */
+    int position;  /* 1-based character position in the statement's text; 0: none */
     char message[DIAG_TEXT_MAX];
     char detail[DIAG_TEXT_MAX];
     char hint[DIAG_TEXT_MAX];

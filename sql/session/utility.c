@@ -564,8 +564,8 @@ run_until_current(struct sql_session *session, struct run *run, struct sql_sink 
     for (;;) {
         const struct csn since = txn_snapshot_csn(session->txn);
         enum status status = run_function(run->compiled->ast->kind)(session, run, sink, result);
-        if (status == STATUS_OK || !catalog_reported_outdated(&result->diag) ||
-            session->repeatable_read || txn_write_count(session->txn) != write_count ||
+        if (status == STATUS_OK || !result->diag.is_stale || session->repeatable_read ||
+            txn_write_count(session->txn) != write_count ||
             store_catalog_csn(session->cx.store) <= since.v) {
             return status;
         }

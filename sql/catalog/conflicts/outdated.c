@@ -9,7 +9,6 @@
 #include "sql/types/array.h"
 #include "storage/txn/snapshot.h"
 
-#define OUTDATED "could not serialize access due to a concurrent change of definitions"
 #define NO_PART 0u /* the first column of a catalog table never names a type */
 
 /* Where the rows of a definition are: each index finds them by the object's id. */
@@ -157,11 +156,9 @@ catalog_hold_domains(struct sql_context *cx, const struct type *type)
 enum status
 catalog__report_outdated(struct sql_context *cx)
 {
-    return diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE, OUTDATED);
-}
-
-bool
-catalog_reported_outdated(const struct diag *diag)
-{
-    return diag->status == STATUS_CONFLICT && strcmp(diag->message, OUTDATED) == 0;
+    if (cx->diag != NULL && cx->diag->status == STATUS_OK) { /* the first error wins */
+        cx->diag->is_stale = true;
+    }
+    return diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                     "could not serialize access due to a concurrent change of definitions");
 }

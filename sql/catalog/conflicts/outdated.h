@@ -24,6 +24,3 @@ MUST_CHECK enum status catalog_refuse_changed(struct sql_context *cx, uint32_t o
 /* For a new column of a table, whose values must meet the newest conditions: keeps ALTER DOMAIN
  * away from each domain inside the type. 40001 as by catalog_refuse_changed(). */
 MUST_CHECK enum status catalog_hold_domains(struct sql_context *cx, const struct type *type);
-/* Is that the error? In READ COMMITTED, a statement that has not written yet begins anew then:
- * so call these functions before the first write. */
-bool catalog_reported_outdated(const struct diag *diag);
