@@ -1,9 +1,8 @@
 /* catalogs.c: generations of definitions, and look-ups along the search path.
  *
  * A shared generation belongs to one catalog CSN C. Sessions put into it what they read with a
- * snapshot that shows the catalogs of C and no other (the session makes sure, see
- * sql/session_snapshot.c), so that one entry is right for all. Definitions are read without the
- * mutex: reading may wait for a page.
+ * snapshot that shows the catalogs of C and no other (the session makes sure), so that one
+ * entry is right for all. Definitions are read without the mutex: reading may wait for a page.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "base/memory.h"

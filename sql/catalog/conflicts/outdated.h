@@ -5,6 +5,8 @@
  *           no list of the changes that matter. What ANALYZE notes is no part of a definition.
  * Does not: look for new dependents (references.h), or decide whether rows may still be
  *           written (unchanged.c, which lets harmless changes pass).
+ * Fails:    with 40001 and diag.is_stale. In READ COMMITTED, a statement that has not written
+ *           yet then begins anew, so call these functions before the first write.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
