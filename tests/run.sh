@@ -268,8 +268,8 @@ stage_applications() {
 }
 
 # Specs with known differences. Any other spec that differs is a failure, and so is a run without its summary.
-DIFFERING_SPECS='detach-partition-concurrently-[134]|partition-concurrent-attach|partition-drop-index-locking'
-DIFFERING_SPECS+='|horizons|intra-grant-inplace-db|prepared-transactions-cic'
+# In the spec timeouts, the runner races with the timeout.
+DIFFERING_SPECS='partition-drop-index-locking|horizons|intra-grant-inplace-db|timeouts'
 isolation_specs() {
     timeout $LONG_LIMIT tests/compat/isolation.sh | tee "$work/isolation"
     grep -qE '^[0-9]+ specs, ' "$work/isolation" &&
