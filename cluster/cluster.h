@@ -241,8 +241,9 @@ struct member_state {
     uint32_t cluster_version, page_format;          /* as last told; 0: not yet */
     uint64_t first_index, log_index, applied_index; /* as last told; of self: now */
     int64_t last_heard_us;          /* wall clock of this node; self: now; 0: never */
-    int64_t connected_ns;           /* monotonic: when it last said hello */
     int64_t heard_ns;               /* the same on the monotonic clock, for how long ago */
+    int64_t connected_ns;           /* monotonic: when it last said hello */
+    bool has_answered;              /* a ping since that hello: our messages reach it */
     int64_t applied_commit_time_us; /* as last told: commit time of its newest applied txn */
     unsigned trouble;               /* as last told: enum member_trouble, joined */
     bool dropped_commits;           /* as last told: they may have been acknowledged */

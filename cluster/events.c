@@ -294,6 +294,7 @@ cluster__note_state(struct cluster *cluster, uint64_t from_id,
         state->first_index = message->first_index;
         state->log_index = message->log_index;
         cluster__note_applied(cluster, state, message->applied_index);
+        state->has_answered = state->has_answered || message->kind == PEER_PONG;
         state->trouble = message->trouble;
         state->dropped_commits = message->dropped_commits;
         state->cluster_version = message->cluster_version;

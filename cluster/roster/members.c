@@ -233,6 +233,7 @@ cluster__heard(void *arg, uint64_t key, const struct peer_hello *hello)
     show_member(cluster, i, member);
     if (state->connected) {
         state->connected_ns = contact->linked_ns;
+        state->has_answered = false;
         state->due_ns = 0;        /* it may have been started anew */
         state->applied_index = 0; /* and tells soon */
         cluster__note_heard(cluster, state);

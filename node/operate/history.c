@@ -235,7 +235,7 @@ history_watch(struct history *history, const struct cluster_state *state)
     note_version(history); /* a new data directory learns its past from the others */
     for (unsigned i = 0; i < state->member_count; i++) {
         const struct member_state *member = &state->members[i];
-        connected += member->connected && member->applied_index != 0
+        connected += member->connected && member->has_answered && member->applied_index != 0
                          ? member->member.id + (uint64_t)member->connected_ns
                          : 0;
     }
