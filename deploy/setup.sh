@@ -196,7 +196,7 @@ main() {
         packages+=(prometheus libfaketime)
         packages+=(libcmocka-dev postgresql-15 postgresql-contrib clang-14
             clang-format-14 clang-tidy-14 cppcheck libclang-rt-14-dev strace ccache python3 procps
-            flake8 mypy shellcheck sqlsmith
+            flake8 mypy shellcheck sqlsmith python3-psycopg2
             openssl curl iproute2 jq chromium chromium-driver python3-selenium fonts-dejavu-core
             dpkg-dev systemd iputils-ping e2fsprogs mount)
         ;;

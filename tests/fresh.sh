@@ -15,15 +15,17 @@ root=${FRESH_ROOT:-/var/tmp/rustydb-fresh}
 source tests/deploy/debian_tree.sh
 
 # What an earlier run left that was killed: its mounts, and perhaps half a system.
-for place in proc dev; do
+for place in proc sys dev/pts dev; do
     ! mountpoint -q "$root/$place" || umount "$root/$place"
 done
 make_debian_tree "$root" --include=ca-certificates,git
 rm -rf "$root/src"
 git clone -q . "$root/src"
-trap 'umount "$root/proc" "$root/dev" 2>/dev/null || true' EXIT
+trap 'umount "$root/proc" "$root/sys" "$root/dev/pts" "$root/dev" 2>/dev/null || true' EXIT
 mount --bind /proc "$root/proc" 2>/dev/null || mount -t proc proc "$root/proc"
+mount --bind /sys "$root/sys"
 mount --bind /dev "$root/dev"
+mount --bind /dev/pts "$root/dev/pts"
 case $what in
 quickstart)
     chroot "$root" bash -c 'cd /src && deploy/quickstart.sh && deploy/quickstart.sh && deploy/quickstart.sh --stop'
