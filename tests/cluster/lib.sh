@@ -302,21 +302,29 @@ all_healthy() {
     done
 }
 
-# v_state_hash has a row for each node, all with one hash, and says so on every node.
+# one_hash [POSITION]: v_state_hash has a row for each node, all with one hash, and says so on every node. The view compares
+# at the position of the slowest member, which must have reached POSITION.
 one_hash() {
     local port count
     count=$(node_names | wc -l)
     for port in $(all_ports); do
-        [ "$(sql "$port" 'SELECT count(state_hash), count(DISTINCT state_hash) FROM v_state_hash')" = "$count|1" ] ||
-            return 1
+        [ "$(sql "$port" "SELECT count(state_hash), count(DISTINCT state_hash) FROM v_state_hash
+            WHERE log_position >= ${1:-0}")" = "$count|1" ] || return 1
     done
 }
 
 show_hashes() { sql "$(all_ports | head -n 1)" 'SELECT * FROM v_state_hash' >&2; }
 
+# A position of the log that includes every acknowledged commit.
+acknowledged_position() {
+    PGOPTIONS='-c rustydb.read_consistency=strong' sql "$(all_ports | head -n 1)" \
+        "SELECT coalesce(pg_last_wal_replay_lsn(), pg_current_wal_lsn()) - '0/0'"
+}
+
+# Every node has applied all that was acknowledged, with the same result.
 expect_one_hash() {
-    local end=$((SECONDS + 20))
-    until one_hash; do
+    local end=$((SECONDS + 60)) position=
+    until position=${position:-$(acknowledged_position)} && one_hash "$position"; do
         [ $SECONDS -lt $end ] || { show_hashes; fail "state hashes differ"; }
         sleep 0.2
     done

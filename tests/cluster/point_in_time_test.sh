@@ -41,6 +41,7 @@ mv "$B/away" "$B/log"
 grow "$other"
 to_us=$(now_us)
 ledger_end
+expect_one_hash
 IFS='|' read -r position hash < <(must "$other" 'SELECT DISTINCT log_position, state_hash FROM v_state_hash')
 rows=$(count "$other")
 gtid=$(must "$other" "BEGIN; DELETE FROM large; SELECT rustydb_current_gtid(); COMMIT")
