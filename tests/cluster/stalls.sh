@@ -1,20 +1,18 @@
 #!/usr/bin/env bash
-# stalls.sh [--lag] [--ms N] [--every N] TEST...: runs process tests (held_up for held_up_test.sh) on a machine
+# stalls.sh [--ms N] [--every N] TEST...: runs process tests (held_up for held_up_test.sh) on a machine
 # that stands still now and then, to find checks that a timing decides. About every 4 seconds (--every),
-# either the disk or all processes of the test stand still for up to 1500 ms (--ms). With --lag, one server after
-# the other stands still for up to 200 ms instead, which finds checks that expect a member to have caught up.
+# either the disk or all processes of the test stand still for up to 1500 ms (--ms).
 # Not a stage of tests/run.sh. It needs root, a loop device and the freezer of cgroup v2.
 set -uo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-disturb=stall longest_ms=1500 every=4
+longest_ms=1500 every=4
 while [[ ${1:-} == --* ]]; do
     case $1 in
-        --lag) disturb=lag longest_ms=200 ;;
-        --ms) longest_ms=$2 && shift ;;
-        --every) every=$2 && shift ;;
-        *) sed -n '2,6p' "$0" >&2; exit 2 ;;
+        --ms) longest_ms=$2 ;;
+        --every) every=$2 ;;
+        *) sed -n '2,5p' "$0" >&2; exit 2 ;;
     esac
-    shift
+    shift 2
 done
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/rustydb-stalls.XXXXXX")
@@ -25,7 +23,7 @@ staller=
 clean_up() {
     touch "$work/over"
     [ -z "$staller" ] || wait "$staller"
-    rmdir "$group/lagging" "$group"
+    rmdir "$group"
     umount "$disk" && rm -rf "$work"
 }
 trap clean_up EXIT
@@ -48,24 +46,9 @@ stall() {
     done
 }
 
-# The freezer does not undo a SIGSTOP of the test, as SIGCONT would. A server may end at any moment.
-lag() {
-    local pid
-    trap '' INT
-    until [ -e "$work/over" ]; do
-        pid=$(ps -o pid=,comm= -p "$(paste -sd, "$group/cgroup.procs")" | awk '$2 == "rusty-db-server" { print $1 }' | shuf -n 1)
-        [ -z "$pid" ] || echo "$pid" >"$group/lagging/cgroup.procs"
-        echo 1 >"$group/lagging/cgroup.freeze"
-        random_sleep "$longest_ms"
-        echo 0 >"$group/lagging/cgroup.freeze"
-        while read -r pid; do echo "$pid" >"$group/cgroup.procs"; done <"$group/lagging/cgroup.procs"
-        random_sleep "$longest_ms"
-    done 2>/dev/null
-}
-
-chmod 755 "$work" && mkdir "$disk" "$group" "$group/lagging" && truncate -s 16G "$work/image" && mkfs.ext4 -q "$work/image" &&
+chmod 755 "$work" && mkdir "$disk" "$group" && truncate -s 16G "$work/image" && mkfs.ext4 -q "$work/image" &&
     mount -o loop,discard "$work/image" "$disk" && chmod 1777 "$disk" || exit 2
-$disturb &
+stall &
 staller=$!
 failed=0
 for test in "$@"; do
