@@ -63,6 +63,7 @@ equal "neither has changed the row" 1 "$(must "$PRIMARY" "SELECT id FROM seat")"
 say "a session that is on one node only can be cancelled and ended from the others, with the same privileges"
 OTHER=$(port_of "$(node_names | grep -vx -e "$(primary_name)" -e "$REPLICA_NAME")")
 must "$PRIMARY" "CREATE ROLE bystander"
+expect_one_hash # every node has the role
 open_session 4 "$OTHER"
 SLEEPER=$(pid_of 4)
 for port in "$PRIMARY" "$REPLICA"; do
