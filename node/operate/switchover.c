@@ -10,6 +10,7 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "base/thread.h"
+#include "cluster/archive.h"
 #include "node/background/checkpointer.h"
 #include "node/client/frontend.h"
 #include "node/operate/history.h"
@@ -425,6 +426,31 @@ switchover_run(struct switchover *switchover, const struct switchover_request *r
                                       .user = request->user,
                                       .detail = report_out});
     return status;
+}
+
+/* A leader serves as the primary when it has applied the first entry of its term. */
+static bool
+is_about_to_serve(struct switchover *switchover, const char *name)
+{
+    struct cluster *cluster = switchover->services->cluster;
+    struct cluster_state state;
+    cluster_state(cluster, &state);
+    const struct member_state *target = cluster_find(&state, name);
+    return target != NULL && target->leader && !cluster_has_dropped_out(cluster) &&
+           cluster_term_of(cluster, target->applied_index) != state.term;
+}
+
+enum status
+switchover__run_until_served(struct switchover *switchover,
+                             const struct switchover_request *request,
+                             char report_out[DIAG_TEXT_MAX], struct diag *diag)
+{
+    TRY(switchover_run(switchover, request, report_out, DIAG_TEXT_MAX, diag));
+    int64_t deadline_ms = now_ms(switchover) + LEADER_MS;
+    while (is_about_to_serve(switchover, request->to) && now_ms(switchover) < deadline_ms) {
+        thread_sleep_us(POLL_US);
+    }
+    return STATUS_OK;
 }
 
 void

@@ -15,3 +15,11 @@ struct switchover {
     atomic_bool is_running;
     int64_t away_ns; /* the watch task's: when it last tried to leave a failing disk */
 };
+
+/* switchover_run() for somebody who waits for the answer and may use the new primary at once.
+ * It returns when the target serves as the primary, or a few seconds after the roles have
+ * changed. */
+MUST_CHECK enum status switchover__run_until_served(struct switchover *switchover,
+                                                    const struct switchover_request *request,
+                                                    char report_out[DIAG_TEXT_MAX],
+                                                    struct diag *diag);

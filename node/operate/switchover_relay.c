@@ -56,7 +56,7 @@ switchover_answer(struct switchover *switchover, const struct peer_request *aske
     enum status status =
         reader.failed ? diag_fail(&diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION,
                                   "the request for a switchover is malformed")
-                      : switchover_run(switchover, &request, report, sizeof(report), &diag);
+                      : switchover__run_until_served(switchover, &request, report, &diag);
     write_reply(status, report, &diag, reply_out);
 }
 
@@ -113,7 +113,7 @@ switchover_ask(struct switchover *switchover, const struct switchover_request *r
         return STATUS_INVALID;
     }
     if (state.leader_id == state.id) {
-        return switchover_run(switchover, request, report_out, DIAG_TEXT_MAX, diag);
+        return switchover__run_until_served(switchover, request, report_out, diag);
     }
     uint32_t drain_ms = (uint32_t)(request->drain_seconds * 1000);
     struct buf body = BUF_EMPTY, answer = BUF_EMPTY;

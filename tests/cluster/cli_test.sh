@@ -95,7 +95,11 @@ primary=$(primary_name)
 standby=$(node_names | grep -vx "$primary" | head -n 1)
 says 1 "switchover --from $primary --to" "$CLUSTER" --switchover --from "$standby" --to "$standby" --dir "$DIR"
 says 1 'nosuch' "$CLUSTER" --switchover --from "$primary" --to nosuch --dir "$DIR"
+# The command ends when the new primary serves, also if that node applies the first entry of its term late.
+hang_thread "$standby" apply futex -e inject=futex:delay_exit=300ms
 says 0 . "$CLUSTER" switchover --from "$primary" --to "$standby" --dir "$DIR"
+equal "the new primary is in recovery" f "$(sql "$(port_of "$standby")" 'SELECT pg_is_in_recovery()')"
+let_go
 equal "after the switchover" "$standby" "$(primary_name)"
 
 # ---- rusty-db-cli ----
