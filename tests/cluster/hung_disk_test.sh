@@ -58,8 +58,8 @@ replica=$(node_names | grep -vx -m 1 "$(primary_name)")
 open_session 4 "$(port_of "$replica")"
 expect 4 "INSERT INTO t VALUES (7)" INSERT
 expect_one_hash # the apply thread is idle, and holds no lock
-hang_thread "$replica" apply futex
-wait_for 30 grep -q futex "$HUNG"
+hang_thread "$replica" apply futex,restart_syscall # a wait with a timeout resumes as restart_syscall
+wait_for 30 test -s "$HUNG"
 expect 4 "INSERT INTO t VALUES (8)" INSERT
 cluster status -p "$(port_of "$replica")" >/dev/null || fail "the status"
 recover

@@ -132,4 +132,4 @@ refused 'has no primary' cluster add-node n5 --address "$(peer 4)"
 says_recover() { cluster status | sed -n 1p | grep -q 'no quorum.*rusty-db-cluster recover'; }
 wait_for 30 says_recover
 refused 'nothing was changed' cluster recover
-equal "the timeline" 0 "$(sql "$(port_of n4)" "SELECT timeline FROM v_raft_status")"
+equal "the timeline" 0 "$(PGOPTIONS='-c rustydb.read_consistency=local' sql "$(port_of n4)" "SELECT timeline FROM v_raft_status")"

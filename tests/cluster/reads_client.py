@@ -237,6 +237,7 @@ def newest_rights(writer, replica):
         must(writer, f"CREATE TABLE {table} AS SELECT 1 a")
     must(writer, "GRANT SELECT ON parts, gone, revoked, guarded TO reader")
     block = connect(replica, "strong")
+    must(block, "SELECT 1")  # a read waits until the replica has the role, and SET does not
     must(block, "SET ROLE reader")
     must(block, "BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; SELECT 1; SAVEPOINT s")
     must(writer, "DROP TABLE part, gone; REVOKE ALL ON revoked FROM reader; ALTER TABLE revoked ALTER a TYPE text")
