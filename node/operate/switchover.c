@@ -428,7 +428,8 @@ switchover_run(struct switchover *switchover, const struct switchover_request *r
     return status;
 }
 
-/* A leader serves as the primary when it has applied the first entry of its term. */
+/* Does the member lead without serving yet? A leader serves as the primary when it has applied
+ * the first entry of its term. A node that has dropped out cannot tell, and answers no. */
 static bool
 is_about_to_serve(struct switchover *switchover, const char *name)
 {

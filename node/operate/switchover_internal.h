@@ -17,8 +17,8 @@ struct switchover {
 };
 
 /* switchover_run() for somebody who waits for the answer and may use the new primary at once.
- * It returns when the target serves as the primary, or a few seconds after the roles have
- * changed. */
+ * It then waits up to 5 s until the target serves as the primary. It fails only as
+ * switchover_run() does: the roles have changed even if that wait runs out. */
 MUST_CHECK enum status switchover__run_until_served(struct switchover *switchover,
                                                     const struct switchover_request *request,
                                                     char report_out[DIAG_TEXT_MAX],
