@@ -142,19 +142,58 @@ local_any_port(const struct connect_options *options, char port_out[8])
 
 /* ---- processes ---- */
 
+#define PROCESS_EXITING 0x4        /* PF_EXITING of Linux */
+#define PROCESS_OF_KERNEL 0x200000 /* PF_KTHREAD */
+#define EXEC_MS_MAX 10000
+
+/* The state letter of /proc/PID/stat; 'X' for a kernel thread, and for a process that has ended
+ * or is ending. */
+static char
+process_state(pid_t pid)
+{
+    char path[64], state = 'X';
+    unsigned flags = 0;
+    snprintf(path, sizeof(path), "/proc/%d/stat", (int)pid);
+    FILE *file = fopen(path, "r");
+    if (file == NULL) {
+        return 'X';
+    }
+    bool is_read = fscanf(file, "%*d (%*[^)]) %c %*d %*d %*d %*d %*d %u", &state, &flags) == 2;
+    fclose(file);
+    return is_read && (flags & (PROCESS_EXITING | PROCESS_OF_KERNEL)) == 0 ? state : 'X';
+}
+
+/* Returns the size of the arguments; 0 if there is no such process. A process shows no
+ * arguments while it is in exec(), which a server calls for a repair or an upgrade, so this
+ * function waits for them. */
+static size_t
+read_arguments_of(pid_t pid, char *words, size_t capacity)
+{
+    char path[64];
+    size_t size = 0;
+    snprintf(path, sizeof(path), "/proc/%d/cmdline", (int)pid);
+    for (int waited_ms = 0; waited_ms < EXEC_MS_MAX; waited_ms++) {
+        FILE *file = fopen(path, "r");
+        if (file == NULL) {
+            break;
+        }
+        size = fread(words, 1, capacity, file);
+        fclose(file);
+        if (size > 0 || process_state(pid) == 'X') {
+            break;
+        }
+        usleep(1000);
+    }
+    return size;
+}
+
 /* A number in run/rustydb.pid counts only while that process is a server with this home. */
 static bool
 is_our_server(const struct local_cluster *cluster, const struct local_node *node, pid_t pid)
 {
-    char path[64], words[8192], home[4096];
-    snprintf(path, sizeof(path), "/proc/%d/cmdline", (int)pid);
+    char words[8192], home[4096];
     snprintf(home, sizeof(home), "%s/%s", cluster->dir, node->name);
-    FILE *file = fopen(path, "r");
-    if (file == NULL) {
-        return false;
-    }
-    size_t size = fread(words, 1, sizeof(words) - 1, file);
-    fclose(file);
+    size_t size = read_arguments_of(pid, words, sizeof(words) - 1);
     words[size] = '\0';
     for (size_t at = 0; at < size; at += strlen(words + at) + 1) {
         if (strcmp(words + at, home) == 0) {
@@ -183,22 +222,12 @@ local_pid(const struct local_cluster *cluster, const struct local_node *node)
 enum local_state
 local_state(const struct local_cluster *cluster, const struct local_node *node)
 {
-    char path[64], state = 'X';
     pid_t pid = local_pid(cluster, node);
     if (pid == 0) {
         return LOCAL_STOPPED;
     }
-    snprintf(path, sizeof(path), "/proc/%d/stat", (int)pid);
-    FILE *file = fopen(path, "r");
-    if (file != NULL) {
-        if (fscanf(file, "%*d (%*[^)]) %c", &state) != 1) {
-            state = 'X';
-        }
-        fclose(file);
-    }
-    return state == 'T'                   ? LOCAL_PAUSED
-           : state == 'Z' || state == 'X' ? LOCAL_STOPPED
-                                          : LOCAL_RUNNING;
+    char state = process_state(pid);
+    return state == 'T' ? LOCAL_PAUSED : state == 'X' ? LOCAL_STOPPED : LOCAL_RUNNING;
 }
 
 const char *

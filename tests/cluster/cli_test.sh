@@ -166,3 +166,15 @@ cp "$WORK/good.json" "$DIR/cluster.json"
 says 0 '' "$CLUSTER" local down --dir "$DIR"
 says 0 '' "$CLUSTER" local down --dir "$DIR"
 for name in a b c; do [ -z "$(node_pid $name)" ] || fail "$name still runs"; done
+
+# A node runs also while it replaces its program, as for a repair or an upgrade. This stand-in does nothing else.
+AGAIN='exec sh -c "$AGAIN" "$0"' sh -c 'eval "$AGAIN"' "$DIR/a" &
+HELPERS+=($!)
+echo $! >"$DIR/a/run/rustydb.pid"
+wait_for 30 node_pid a
+for _ in {1..100}; do
+    says 0 "a +${HELPERS[-1]} +running" "$CLUSTER" local status --dir "$DIR"
+    equal "the process of a node in exec()" "${HELPERS[-1]}" "$(node_pid a)"
+done
+says 0 '' "$CLUSTER" local down --dir "$DIR"
+stopped a || fail "the stand-in still runs"

@@ -155,12 +155,26 @@ port_of() {
 
 all_ports() { sed -n 's/.*"sql_port": *\([0-9]*\).*/\1/p' "$DIR/cluster.json"; }
 
-# The process of a node; empty when it does not run.
+# process_lives PID: it is neither ending (PF_EXITING) nor a kernel thread (PF_KTHREAD).
+process_lives() {
+    local stat flags
+    read -r stat 2>/dev/null <"/proc/$1/stat" || return 1
+    read -r _ _ _ _ _ _ flags _ <<<"${stat##*) }"
+    ((!(flags & 0x200004)))
+}
+
+# The process of a node; empty when it does not run. A server calls exec() for a repair or an upgrade, and shows no arguments
+# meanwhile.
 node_pid() {
-    local pid
-    pid=$(cat "$DIR/$1/run/rustydb.pid" 2>/dev/null)
-    [ -n "$pid" ] && tr '\0' '\n' 2>/dev/null <"/proc/$pid/cmdline" | grep -qxF "$DIR/$1" &&
-        echo "$pid"
+    local pid word words=()
+    read -r pid 2>/dev/null <"$DIR/$1/run/rustydb.pid" || return 1
+    while [ ${#words[@]} = 0 ] && process_lives "$pid"; do
+        mapfile -d '' words 2>/dev/null <"/proc/$pid/cmdline"
+    done
+    for word in "${words[@]}"; do
+        [ "$word" != "$DIR/$1" ] || { echo "$pid" && return; }
+    done
+    return 1
 }
 
 # await_pause PID...: after SIGSTOP the threads of a process go on until one of them has taken the signal.
