@@ -106,10 +106,10 @@ reload(struct node *node, struct buf *waiting_out, struct diag *diag)
         audit_settings(node->services->audit, "reload", &fresh);
         __atomic_store_n(&node->services->log.level, settings_log_level(&fresh),
                          __ATOMIC_RELAXED);
-        log_info(&node->services->log, "node", "reloaded");
         archiver_reload(node->archiver, &fresh);
         settings_take(&node->services->settings, &fresh, note_stays,
                       &(struct waiting_keys){node, waiting_out});
+        log_info(&node->services->log, "node", "reloaded"); /* last: scripts wait for it */
         *diag = of_key.status != STATUS_OK ? of_key : of_certificate; /* the caller must know */
     } else {
         audit_write(node->services->audit,
