@@ -44,6 +44,10 @@ expect_repair "$first" 1 "1 tables rewritten, 3 indexes rebuilt, [1-9][0-9]* row
 all_agree
 
 say "the primary's scrubber finds pages of an index, a row map and a page map: it hands over, and fetches no row"
+# Work that is left from the last step would meet the pages before the scrubber does.
+has_new_index() { [[ $(sql "$1" "SET enable_seqscan = off; EXPLAIN SELECT id FROM t WHERE n = 2") == *t_n_md5_idx* ]]; }
+wait_for 60 has_new_index "$(port_of "$second")"
+wait_for 60 says "$(port_of "$second")" "SELECT n_dead_tup FROM pg_stat_user_tables WHERE relname = 't'" 0
 ledger_start --clients 2 --damage
 stop_node "$second"
 spoil "$second" page "$IN_INDEX"
