@@ -32,6 +32,10 @@ load_end
 say "the primary site is lost, with commits and checkpoints that the standby site has not got"
 must "$P" "CREATE TABLE marks (what text PRIMARY KEY); INSERT INTO marks VALUES ('known')"
 whole
+# No commit waits for a learner, and a learner may apply an entry before it has written it.
+position=$(acknowledged_position) || fail "no position"
+has_written() { [ "$(sql "$(port_of "$1")" "SELECT flushed_lsn - '0/0' >= $position FROM pg_stat_wal_receiver")" = t ]; }
+for name in dr-1 dr-2; do wait_for 30 has_written $name; done
 kill_node dr-1 dr-2
 for round in 1 2 3; do
     must "$P" "INSERT INTO marks VALUES ('lost $round'); UPDATE pgbench_branches SET bbalance = bbalance + 1"
