@@ -186,7 +186,13 @@ for round in {1..10}; do
     client=$!
     is_under_way() { [ "$(grep -c INSERT "$WORK/in.log")" -gt 100 ]; }
     wait_for 20 is_under_way
+    # On a fast disk a kill at a random moment seldom hits a commit. One waits while no replica can sync its log.
+    for name in $(node_names | grep -vx "$primary"); do
+        hang_thread "$name" log-writer fdatasync
+        wait_for 30 test -s "$HUNG"
+    done
     kill_node "$primary"
+    let_go
     wait_for 30 a_primary_that_is_not "$primary"
     sleep 0.3
     pkill -P "$client" psql # what comes now says nothing new
