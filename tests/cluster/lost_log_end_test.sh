@@ -22,6 +22,18 @@ with open(sys.argv[-1], 'r+b') as file:
 PY
 }
 
+# Every 16 heartbeats the log notes what is agreed. Its last block then holds only such a record (docs/format/log.md).
+log_ends_with_note() {
+    python3 - "$DIR/$1"/data/wal/*.seg <<'PY'
+import struct, sys
+with open(sys.argv[-1], 'rb') as file:
+    log = file.read()
+last_block = (len(log.rstrip(b'\0')) - 1) // 512 * 512
+used, kind = struct.unpack_from('<12xH2xB', log, last_block)
+sys.exit((used, kind) != (24, 3))
+PY
+}
+
 # Sets primary, hurt and late.
 take_roles() {
     wait_for 60 all_healthy
@@ -30,12 +42,13 @@ take_roles() {
     read -r hurt late < <(node_names | grep -vx "$primary" | xargs)
 }
 
-# Only `primary` and `hurt` get 20 rows. After $1 seconds both go down, and `hurt` loses some of the rows.
+# lose_log_end [noted]: only `primary` and `hurt` get 20 rows. Both go down, and `hurt` loses some of the rows.
+# With `noted`, the log of `primary` has noted by then that the rows are agreed.
 lose_log_end() {
     take_roles
     stop_node "$late"
     insert_rows "$primary"
-    sleep "$1"
+    [ "${1:-}" != noted ] || wait_for 30 log_ends_with_note "$primary"
     kill_node "$primary" "$hurt"
     zero_log_end "$hurt"
 }
@@ -50,7 +63,7 @@ up 3
 must "$P" "CREATE TABLE t (id int)"
 
 say "the two nodes without the rows elect nobody, also after another restart"
-lose_log_end 0
+lose_log_end
 start_node "$hurt"
 start_node "$late"
 wait_for 30 status_says "disk of $hurt has lost the end of the log.*start or reconnect $primary\."
@@ -62,7 +75,7 @@ start_node "$primary"
 expect_rows 20
 
 say "the node with the rows is elected with the vote of the node that lost them"
-lose_log_end 0
+lose_log_end
 start_node "$hurt"
 start_node "$primary"
 wait_for 30 primary_is "$primary"
@@ -80,7 +93,7 @@ expect_rows 60
 expect_one_hash
 
 say "if the node with the rows stays away, a forced recovery goes on without them"
-lose_log_end 0
+lose_log_end
 start_node "$hurt"
 start_node "$late"
 wait_for 30 status_says "disk of $hurt has lost the end of the log"
@@ -89,7 +102,7 @@ wait_for 30 sql "$(port_of "$late")" "INSERT INTO t VALUES (0)"
 
 # The two others elect a primary without the rows, and then the former primary returns.
 lose_log_end_and_mark() {
-    lose_log_end "$1"
+    lose_log_end "$@"
     rm "$DIR/$hurt/data/raft/synced"
     start_node "$hurt"
     start_node "$late"
@@ -106,10 +119,10 @@ fresh_cluster() {
 
 say "without the mark the rows go; the former primary keeps them aside and raises an alarm"
 has_reacted() { stopped "$primary" || has_alarm "$late" "$primary" "dropped commits"; }
-# Every 16 heartbeats the log notes what is agreed. If that falls just before the kill, the node stops instead.
+# If the note of what is agreed falls just before the kill, the node stops instead.
 for _ in {1..10}; do
     fresh_cluster 3
-    lose_log_end_and_mark 0
+    lose_log_end_and_mark
     wait_for 30 has_reacted
     stopped "$primary" || break
 done
@@ -124,7 +137,7 @@ rm "$DIR/$primary"/data/doubtful-commits.*
 wait_for 30 status_says "nothing needs to be done"
 
 say "a node that knows the rows as agreed stops, and the status does not offer to replace it"
-lose_log_end_and_mark 2
+lose_log_end_and_mark noted
 wait_for 30 stopped "$primary"
 wait_for 30 status_says "$primary has acknowledged commits.*their only copy"
 for name in "$hurt" "$late"; do wait_for 30 has_alarm "$name" "$primary" "last copy of commits"; done
