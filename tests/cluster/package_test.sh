@@ -103,8 +103,8 @@ rmdir "$LOGS/rustydb.log.new"
 wait_for 30 rotations_are 2
 equal "after the gap" "3:1 4:2 5:3 6:4 7:5 8:7" "$(generations)"
 
-# By age.
-echo '2020-01-01T00:00:00.000Z [SLOW QUERY] of another day' >>"$LOGS/slow-query.log"
+# By the age of the first line. A statement above may have been slow, so the file begins anew.
+echo '2020-01-01T00:00:00.000Z [SLOW QUERY] of another day' >"$LOGS/slow-query.log"
 wait_for 30 grep -q 'rotated slow-query.log' "$MACHINE/journal"
 grep -q 'of another day' "$LOGS/slow-query.log.1" || fail "the slow queries of another day"
 must "$P" "SET log_min_duration_statement = 0; SELECT 'of today'" >/dev/null
