@@ -29,7 +29,8 @@
 #define RETRY_TIMES_MAX 20 /* of RETRY_MS */
 #define TRIES_A_SOURCE 2U
 #define TRIES_BEFORE_LOG 4U
-#define SURE_TICKS 256U /* after which a member would know that it needs a checkpoint */
+#define ORIGIN_PATIENCE_MS 3000 /* from the start on, for the last source to answer */
+#define SURE_TICKS 256U         /* after which a member would know that it needs a checkpoint */
 #define REACH_NS ((int64_t)20 * 1000 * NS_PER_MS) /* a member may be opened anew meanwhile */
 #define KEEP_FACTOR 4U /* of keep_bytes: so much log for members that catch up */
 
@@ -139,6 +140,16 @@ choose_source(struct cluster *cluster, uint64_t *least_io, struct member *from_o
     return best < CLUSTER_MEMBERS_MAX;
 }
 
+/* The source of a transfer that was broken off may be the last to answer a member that has just
+ * started. With any other source, the pages that have come are lost. */
+static bool
+awaits_origin(const struct cluster *cluster, uint64_t source_id)
+{
+    uint64_t origin_id = taker_origin(cluster->taker);
+    return origin_id != 0 && origin_id != source_id &&
+           cluster->tick_count < ORIGIN_PATIENCE_MS / cluster->options.heartbeat_ms;
+}
+
 static void
 start_taker(struct cluster *cluster, uint64_t least)
 {
@@ -147,7 +158,7 @@ start_taker(struct cluster *cluster, uint64_t least)
     if (cluster->begun) {
         cluster->fetch.leader_id = core_leader_id(cluster->core);
     }
-    if (!choose_source(cluster, &least, &from)) {
+    if (!choose_source(cluster, &least, &from) || awaits_origin(cluster, from.id)) {
         return;
     }
     cluster->fetch.from_id = from.id;

@@ -91,6 +91,14 @@ done
 source_name() { sed -n 's/.*asks member=\([^ ]*\) for a checkpoint.*/\1/p' "$DIR/$victim/logs/rustydb.log" | tail -n 1; }
 source=$(source_name)
 kill_node "$victim"
+had=$(coming_kb "$victim")
+start_node "$victim"
+pause_pids "$(node_pid "$source")"
+sleep 0.5
+kill -CONT "$(node_pid "$source")"
+wait_for 30 more_has_come "$victim" "$had"
+equal "the source, which has answered last" "$source" "$(source_name)"
+kill_node "$victim"
 primary_is "$source" || cluster --switchover --from "$(primary_name)" --to "$source" >/dev/null || fail "switchover to $source"
 had=$(coming_kb "$victim")
 start_node "$victim"
