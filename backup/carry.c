@@ -213,7 +213,7 @@ make_home(struct carrying *c, const char *home, unsigned *sql_port_out, struct d
     unsigned ports[PORT_COUNT];
     TRY(vfs_make_dir(c->env.vfs, home, diag));
     TRY(vfs_make_dir(c->env.vfs, conf, diag));
-    TRY(scratch_find_ports(ports, diag));
+    TRY(scratch_find_ports(ports, PORT_COUNT, diag));
     *sql_port_out = ports[PORT_SQL];
     setenv(settings_variable("storage", "encryption_key_file", c->arena),
            settings->storage_encryption_key_file, 1);

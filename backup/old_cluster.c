@@ -166,13 +166,11 @@ append_text_key(struct buf *out, const char *key, const char *value)
 
 /* The member's own file may have keys that the old server does not know. */
 static enum status
-write_configuration(const char *cluster_name, struct old_member *member, struct arena *arena,
-                    struct diag *diag)
+write_configuration(const char *cluster_name, struct old_member *member,
+                    const unsigned ports[PORT_COUNT], struct arena *arena, struct diag *diag)
 {
     const char *conf = arena_printf(arena, "%s/conf", member->home);
-    unsigned ports[PORT_COUNT];
     TRY(vfs_make_dir(vfs_system(), conf, diag));
-    TRY(scratch_find_ports(ports, diag));
     member->sql_port = ports[PORT_SQL];
     struct buf text = BUF_EMPTY;
     buf_append_text(&text, "[instance]\n");
@@ -257,10 +255,13 @@ old_cluster_start(struct old_cluster *cluster, struct old_start start, struct ar
             TRY(copy_data(member, arena, diag));
         }
     }
-    for (unsigned i = 0; i < cluster->count; i++) {
+    unsigned ports[CLUSTER_MEMBERS_MAX * PORT_COUNT];
+    TRY(scratch_find_ports(ports, cluster->count * PORT_COUNT, diag));
+    for (size_t i = 0; i < cluster->count; i++) {
         struct old_member *member = &cluster->members[i];
         if (member->data_dir != NULL) {
-            TRY(write_configuration(cluster->name, member, arena, diag));
+            TRY(write_configuration(cluster->name, member, &ports[i * PORT_COUNT], arena,
+                                    diag));
             TRY(start_server(member, start.program, arena, diag));
         }
     }

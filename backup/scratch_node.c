@@ -1,17 +1,21 @@
 /* scratch_node.c: see scratch_node.h. SPDX-License-Identifier: Apache-2.0 */
 #include "backup/scratch_node.h"
+#include "cluster/cluster.h"
 
 #include <errno.h>
 #include <netinet/in.h>
 #include <stdlib.h>
 #include <unistd.h>
 
+#define PORTS_MAX (CLUSTER_MEMBERS_MAX * PORT_COUNT)
+
 /* The system chooses them; all are held at once, so that they differ. */
 enum status
-scratch_find_ports(unsigned ports_out[PORT_COUNT], struct diag *diag)
+scratch_find_ports(unsigned *ports_out, unsigned count, struct diag *diag)
 {
-    int sockets[PORT_COUNT], error = 0;
-    for (unsigned i = 0; i < PORT_COUNT; i++) {
+    int sockets[PORTS_MAX], error = 0;
+    ASSERT(count <= PORTS_MAX);
+    for (unsigned i = 0; i < count; i++) {
         struct sockaddr_in at = {.sin_family = AF_INET,
                                  .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
         socklen_t size = sizeof(at);
@@ -22,7 +26,7 @@ scratch_find_ports(unsigned ports_out[PORT_COUNT], struct diag *diag)
         }
         ports_out[i] = ntohs(at.sin_port);
     }
-    for (unsigned i = 0; i < PORT_COUNT; i++) {
+    for (unsigned i = 0; i < count; i++) {
         close(sockets[i]);
     }
     return error == 0 ? STATUS_OK : diag_errno(diag, error, "find free ports on loopback");

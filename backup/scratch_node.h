@@ -9,8 +9,10 @@
 
 enum { PORT_SQL, PORT_REST, PORT_PEER, PORT_COUNT };
 
-/* Different ports that are free at this moment. */
-MUST_CHECK enum status scratch_find_ports(unsigned ports_out[PORT_COUNT], struct diag *diag);
+/* Different ports that are free at this moment. Servers that start together need theirs from
+ * one call, because another call may find the same. */
+MUST_CHECK enum status scratch_find_ports(unsigned *ports_out, unsigned count,
+                                          struct diag *diag);
 /* Removes the variables of RustyDB and libpq. Those of an instance would give the scratch node
  * that instance's ports and data directory, and those of libpq would lead clients elsewhere. */
 void scratch_clear_environment(struct arena *arena);

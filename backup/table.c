@@ -54,7 +54,7 @@ make_home(struct tool *tool, const char *input, const struct table_options *opti
     TRY(status);
     TRY(vfs_make_dir(tool->env.vfs, conf, diag));
     TRY(make_secrets(tool, conf, options->user, diag));
-    TRY(scratch_find_ports(ports, diag));
+    TRY(scratch_find_ports(ports, PORT_COUNT, diag));
     const char *text = arena_printf(
         &tool->arena,
         "[instance]\nname = \"" NAME "\"\n"
