@@ -74,7 +74,7 @@ collect machine/kernel uname -a
 collect machine/facts tail -n +1 /etc/os-release /proc/{uptime,loadavg,meminfo,diskstats}
 collect machine/processors lscpu
 collect machine/disk df -hT "$data"
-collect machine/files find "$data" -printf '%M %u %12s %T+ %P\n'
+collect machine/files find "$data" -ignore_readdir_race -printf '%M %u %12s %T+ %P\n'
 pid=$(cat "$(key paths.run_dir "$home/run")/rustydb.pid" 2>/dev/null)
 [ -z "$pid" ] || collect machine/process tail -n +1 "/proc/$pid"/{status,limits,io}
 
