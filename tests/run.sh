@@ -61,7 +61,8 @@ try() {
 }
 
 # start NAME COMMAND...: beside others, one for each processor and four at most; reported by finish.
-# Each of these places has ports of its own (RUSTYDB_PORTS of tests/cluster/lib.sh).
+# Each of these places has ports of its own (RUSTYDB_PORTS of tests/cluster/lib.sh). They lie above the fixed ports of the
+# stored homes (tests/releases/README.md), and below those that the system gives to outgoing connections.
 places=$(($(nproc) < 4 ? $(nproc) : 4))
 running=() # the process id at each place
 started=()
@@ -71,7 +72,7 @@ start() {
         place=$(((place + 1) % places))
         [ $place != 0 ] || sleep 0.05
     done
-    RUSTYDB_PORTS=$((15000 + place * 3000)) run "$@" &
+    RUSTYDB_PORTS=$((17000 + place * 3000)) run "$@" &
     running[place]=$!
     started+=("$1")
 }
@@ -285,7 +286,9 @@ stage_postgres() {
 stage_upgrades() {
     local test
     build_old_releases
-    for test in carry upgrade stale_indexes guide_upgrade old_data; do process_test build $test; done
+    for test in carry upgrade stale_indexes guide_upgrade; do process_test build $test; done
+    finish # the stored homes of carry and old_data share the port 14000
+    process_test build old_data
 }
 
 stage_trials() {
