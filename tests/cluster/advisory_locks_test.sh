@@ -28,8 +28,10 @@ wait_for 30 is_free
 for port in $(all_ports); do
     [ "$(ask "$port" -c "SELECT pg_is_in_recovery()")" = f ] || replica=$port
 done
-ask "$replica" -c "SELECT pg_advisory_lock(7)" -c "$(until_file killed)" -c "SELECT 'went' || ' on'" >"$WORK/holder" &
+ask "$replica" -c "SELECT pg_advisory_lock(7)" -c "\\! touch $WORK/held" -c "$(until_file killed)" \
+    -c "SELECT 'went' || ' on'" >"$WORK/holder" &
 holder=$!
+wait_for 30 test -e "$WORK/held" # without its answer, the replica would take the lock anew on the next primary
 wait_for 30 is_taken
 kill_node "$(primary_name)"
 up_again
