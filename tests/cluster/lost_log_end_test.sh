@@ -8,7 +8,11 @@ start_node() { cluster local start "$1" --dir "$DIR" >"$WORK/start.log" 2>&1; }
 stop_node() { cluster local stop "$1" --dir "$DIR" >/dev/null || fail "stopping $1"; }
 status_says() { grep -q "$1" <<<"$(cluster status --dir "$DIR" 2>&1)"; }
 has_alarm() { [ "$(sql "$(port_of "$1")" "SELECT alarm FROM v_cluster_nodes WHERE node_name = '$2'")" = "$3" ]; }
-insert_rows() { for i in {1..20}; do echo "INSERT INTO t VALUES ($i);"; done | psql -Xq -v ON_ERROR_STOP=1 -p "$(port_of "$1")" || fail "inserts"; }
+# The rows take more log than zero_log_end removes, also on a replica that lags and writes them all at once.
+insert_rows() {
+    for i in {1..20}; do echo "INSERT INTO t VALUES ($i, repeat('x', 250));"; done |
+        psql -Xq -v ON_ERROR_STOP=1 -p "$(port_of "$1")" || fail "inserts"
+}
 # A node refuses to start if its checkpoint is ahead of its log. So none may become due among the rows that are lost.
 checkpoint_now() { must "$P" CHECKPOINT 2>/dev/null; }
 
@@ -60,7 +64,7 @@ expect_rows() {
 }
 
 up 3
-must "$P" "CREATE TABLE t (id int)"
+must "$P" "CREATE TABLE t (id int, filler text)"
 
 say "the two nodes without the rows elect nobody, also after another restart"
 lose_log_end
@@ -114,7 +118,7 @@ fresh_cluster() {
     cluster local down --dir "$DIR" >/dev/null || fail "local down"
     rm -r "${DIR:?}"/*
     up "$1"
-    must "$P" "CREATE TABLE t (id int)"
+    must "$P" "CREATE TABLE t (id int, filler text)"
 }
 
 say "without the mark the rows go; the former primary keeps them aside and raises an alarm"
