@@ -100,12 +100,12 @@ trap 'exit 130' INT TERM
 
 port_is_free() { ! (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 
-# A base P of 15000, 15010, ... (or from RUSTYDB_PORTS on) where SQL, REST and peer ports of five nodes are free. The search
+# A base P of 17000, 17010, ... (or from RUSTYDB_PORTS on) where SQL, REST and peer ports of five nodes are free. The search
 # begins at a place of this process: tests that start together do not find the same ports free.
 free_base() {
     local base offset i free turn
     for ((turn = 0; turn < 90; turn++)); do
-        base=$((${RUSTYDB_PORTS:-15000} + (BASHPID + turn) % 90 * 10))
+        base=$((${RUSTYDB_PORTS:-17000} + (BASHPID + turn) % 90 * 10))
         free=yes
         for offset in 0 1000 2000; do
             for i in 0 1 2 3 4; do
@@ -207,14 +207,24 @@ let_go() {
     TRACERS=()
 }
 
+# process_is_gone PID: its last thread has ended. Until then, as during a sync, it holds its ports and writes to its files.
+process_is_gone() {
+    local status
+    read -r -d '' status 2>/dev/null <"/proc/$1/status"
+    [[ -z ${status:-} || $status == *$'State:\tZ'*$'Threads:\t1\n'* ]]
+}
+
 # kill_node NAME...: SIGKILL to all of them at once. Sets KILLED_US, wall clock.
 kill_node() {
-    local name pids=()
+    local name pid pids=() end=$((SECONDS + 60))
     for name in "$@"; do pids+=("$(node_pid "$name")"); done
     kill -9 "${pids[@]}" || fail "kill -9 of $*"
     KILLED_US=${EPOCHREALTIME/[.,]/}
-    for name in "$@"; do
-        while [ -n "$(node_pid "$name")" ]; do sleep 0.01; done
+    for pid in "${pids[@]}"; do
+        until process_is_gone "$pid"; do
+            [ $SECONDS -lt $end ] || fail "process $pid does not end"
+            sleep 0.01
+        done
     done
 }
 
