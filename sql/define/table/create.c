@@ -274,17 +274,16 @@ same_key(const struct ast_constraint *a, const struct ast_constraint *b)
     return same;
 }
 
-/* As PostgreSQL, one index serves constraints over the same columns: the primary key, else the
- * first one stays, and takes a name from the others if it has none. */
+/* Returns whether another constraint's index serves constraint `no`, too. As in PostgreSQL, of
+ * several keys over the same columns only the primary key, or else the first, is created. */
 static bool
 is_redundant(const struct ast_create_table *statement, unsigned no)
 {
     for (unsigned i = 0; i < statement->constraint_count; i++) {
-        struct ast_constraint *other = &statement->constraints[i];
+        const struct ast_constraint *other = &statement->constraints[i];
         bool before = other->kind == AST_CONSTRAINT_PRIMARY || i < no;
         if (i != no && before && statement->constraints[no].kind != AST_CONSTRAINT_PRIMARY &&
             same_key(other, &statement->constraints[no])) {
-            other->name = other->name != NULL ? other->name : statement->constraints[no].name;
             return true;
         }
     }

@@ -3,6 +3,8 @@
 #include "base/long_texts.h"
 #include "tests/unit/sql/cases.h"
 
+#include <stdio.h>
+
 /* Goal: messages and rules of definitions are PostgreSQL's. */
 static void
 definitions__good_and_bad__answered_as_in_postgresql(void **state)
@@ -284,6 +286,25 @@ key_using_index__column_twice__refused(void **state)
     expect_state(&f->a, "ALTER TABLE t ADD UNIQUE USING INDEX i", "42809");
 }
 
+/* A session caches the tree of a text, so a statement that wrote to its tree would define
+ * something else when it runs again. */
+static void
+create_table__redundant_key_run_again__same_names(void **state)
+{
+    static const char create[] = "CREATE TABLE t (a int PRIMARY KEY, CONSTRAINT u UNIQUE (a))";
+    static const char list[] =
+        "SELECT conname FROM pg_constraint WHERE conrelid = 't'::regclass";
+    struct fixture *f = *state;
+    char first[64];
+    expect_state(&f->a, "BEGIN", NULL);
+    expect_state(&f->a, create, NULL);
+    snprintf(first, sizeof(first), "%s", lab_run(&f->a, list));
+    assert_non_null(strstr(first, "SELECT 1\n"));
+    expect_state(&f->a, "ROLLBACK", NULL);
+    expect_state(&f->a, create, NULL);
+    expect(&f->a, list, first);
+}
+
 int
 main(void)
 {
@@ -294,6 +315,7 @@ main(void)
         CASE(serial__column__owns_its_sequence),
         CASE(drop__held_by_many_defaults__refused),
         CASE(key_using_index__column_twice__refused),
+        CASE(create_table__redundant_key_run_again__same_names),
         CASE(alter_table__rows_there__are_checked),
         CASE(definitions__in_a_transaction__are_its_own),
         CASE(restart__catalogs_and_rows__are_there),
