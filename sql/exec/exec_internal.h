@@ -15,7 +15,7 @@
 #include "base/word_sort.h"
 #include "sql/exec/exec.h"
 #include "sql/func/value_text.h"
-#include "sql/plan/plan_internal.h"
+#include "sql/plan/operators.h"
 
 #define ROWS_UNBOUNDED UINT64_MAX
 #define LONG_BYTES_MAX ((size_t)1 << 20) /* of a batch's long values, but for one row */

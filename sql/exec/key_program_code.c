@@ -290,7 +290,7 @@ read_operation(struct reading *r, struct px *px, unsigned depth)
     }
     r->failed = r->failed || !is_sound(px);
     if (!r->failed) {
-        px__note_slots(r->arena, px);
+        px_note_slots(r->arena, px);
     }
 }
 

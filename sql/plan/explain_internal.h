@@ -5,7 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/plan/plan_internal.h"
+#include "sql/plan/operators.h"
 
 /* The row that a scalar reads: the columns of `left`, then those of `right`. */
 struct explain_row {

@@ -12,7 +12,7 @@
 #include "sql/plan/explain_output.h"
 #include "storage/page/pages.h"
 
-struct plan; /* nodes: plan_internal.h, shared by sql/plan and sql/exec */
+struct plan; /* operators.h defines it, for sql/plan and sql/exec */
 
 MUST_CHECK enum status plan_query(struct sql_context *cx, const struct query *query,
                                   struct plan **plan_out);

@@ -5,8 +5,9 @@
 #pragma once
 
 #include "sql/bind/tree_walk.h"
-#include "sql/plan/plan_internal.h"
+#include "sql/plan/operators.h"
 
+#define RANGES_MAX 64            /* in one FROM, because a set of ranges is a 64-bit mask */
 #define RANGE_NO_EXPR UINT32_MAX /* a slot that holds an expression: of an aggregate */
 
 struct slot_ref {
@@ -384,3 +385,7 @@ bool plan__order_calls(struct planner *pl, struct plan_node **root);
 
 /* ---- sequence_order.c: of a projection, aggregate, row lock or change with its input ---- */
 void plan__order_sequences(struct planner *pl, struct plan_node *node);
+
+/* Returns whether one call in the scalars may advance a sequence that another call uses.
+ * Elements of `exprs` may be NULL. */
+bool px__needs_order(struct px *const *exprs, unsigned count);

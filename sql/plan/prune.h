@@ -8,7 +8,7 @@
 #pragma once
 
 #include "sql/catalog/partition/partition.h"
-#include "sql/plan/plan_internal.h"
+#include "sql/plan/operators.h"
 
 /* What conditions say about the key of one partitioned table. A NULL step says nothing. */
 struct prune_step {

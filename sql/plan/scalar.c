@@ -1,4 +1,4 @@
-/* scalar.c: bound expressions to scalars over slots (plan_internal.h).
+/* scalar.c: bound expressions to scalars over slots (scalar.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_catalog.h"
 #include "sql/plan/planner.h"
@@ -262,7 +262,7 @@ compile_subquery(struct planner *pl, const struct expr *expr, const struct layou
 }
 
 void
-px__note_slots(struct arena *arena, struct px *px)
+px_note_slots(struct arena *arena, struct px *px)
 {
     unsigned most = 0;
     for (unsigned i = 0; i < px->arg_count; i++) {
@@ -403,7 +403,7 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
     if (expr_has_query(expr)) {
         TRY(compile_subquery(pl, expr, layout, px));
     }
-    px__note_slots(pl->cx->arena, px);
+    px_note_slots(pl->cx->arena, px);
     plan__fold(pl->cx, px);
     pl->plan->has_zoned_constant |= expr->kind == EXPR_CAST && px->kind == EXPR_CONST &&
                                     px->cast.method == CAST_FUNC && px->type->category == 'D';
@@ -453,7 +453,7 @@ plan__and(struct planner *pl, struct px *a, struct px *b)
     px->args = arena_array(pl->cx->arena, struct px *, 2);
     px->args[0] = a;
     px->args[1] = b;
-    px__note_slots(pl->cx->arena, px);
+    px_note_slots(pl->cx->arena, px);
     return px;
 }
 
@@ -466,7 +466,7 @@ plan__all_of(struct planner *pl, struct px **terms, unsigned count)
     struct px *px = new_px(pl, EXPR_AND, TYPE_BOOL, -1);
     px->arg_count = count;
     px->args = terms;
-    px__note_slots(pl->cx->arena, px);
+    px_note_slots(pl->cx->arena, px);
     return px;
 }
 
@@ -482,7 +482,7 @@ plan__in_row(struct planner *pl, const struct expr *in, struct px *left, struct 
     equal->args = arena_array(pl->cx->arena, struct px *, 2);
     equal->args[0] = left;
     equal->args[1] = right;
-    px__note_slots(pl->cx->arena, equal);
+    px_note_slots(pl->cx->arena, equal);
     if (!unknown) {
         return equal;
     }
@@ -490,7 +490,7 @@ plan__in_row(struct planner *pl, const struct expr *in, struct px *left, struct 
     px->arg_count = 1;
     px->args = arena_array(pl->cx->arena, struct px *, 1);
     px->args[0] = equal;
-    px__note_slots(pl->cx->arena, px);
+    px_note_slots(pl->cx->arena, px);
     return px;
 }
 
@@ -520,7 +520,7 @@ plan__conjunction(struct planner *pl, const struct expr *const *exprs, unsigned 
             px->args[safe++] = arg;
         }
     }
-    px__note_slots(pl->cx->arena, px);
+    px_note_slots(pl->cx->arena, px);
     *px_out = px;
     return STATUS_OK;
 }

@@ -1,83 +1,24 @@
-/* plan_internal.h: the operators of a plan and their scalars: what sql/plan makes and sql/exec
- * runs.
+/* operators.h: the operator tree of a plan, which sql/plan builds and sql/exec runs.
  *
- * Picture:  a node gives batches; its columns are numbered slots. A scalar (`px`) names slots
- *           of the batch it is evaluated over, $n of the client, or a parameter of the
- *           executor: a value of an outer row, set before an inner plan is run again.
- * Owns:     everything lies in one arena, immutable once plan_query() is done.
- * Thread:   read by any.
+ * Each operator (`struct plan_node`) returns batches of rows, whose columns are numbered slots.
+ * Callers that only plan, explain or run a query need plan.h and not this header.
+ *
+ * Promises: a plan is immutable once plan_query() has returned. All state of a run belongs to
+ *           the executor, so several runs may share one plan.
+ * Owns:     nothing. The whole plan lies in one arena.
+ * Thread:   any thread may read a finished plan.
+ * See:      scalar.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "base/errors.h"
 #include "base/thread.h"
-#include "sql/plan/plan.h"
+#include "sql/plan/scalar.h"
 #include "sql/types/text_style.h"
 #include "storage/btree/terms.h"
 
-#define RANGES_MAX 64 /* in one FROM: sets of ranges are words */
-
 /* Slots of a table scan that are no columns. */
 #define COLUMN_NO_TUPLE 0xfffffff1U /* bytea: the stored row */
-
-struct plan_node;
-
-/* A scalar. Kinds are expr_kind's with these readings: EXPR_COLUMN is a slot; EXPR_PARAM is
- * $no+1, or the executor's parameter `no`. Aggregates are slots by now. */
-struct px {
-    enum expr_kind kind;
-    const struct type *type;
-    int32_t typmod;
-    int position;
-    enum physical physical;
-    bool is_safe;     /* cannot fail and is cheap: may be evaluated on rows nobody asks for */
-    bool is_volatile; /* two rows may differ though the arguments do not */
-    bool is_ordered;  /* volatile, and must run row by row: call_order.c */
-    bool of_executor; /* EXPR_PARAM */
-    bool cast_explicit, negated;
-    bool is_ascii;         /* for struct func_call */
-    bool has_operand;      /* CASE: the last argument is what the conditions read as a slot */
-    unsigned operand_slot; /* the first behind those of the input */
-    unsigned no;           /* slot or parameter, from 0 */
-    unsigned state_no;     /* of functions: their memory between batches */
-    struct value constant;
-    const struct func *func;
-    struct cast cast;
-    const struct px_domain *domain; /* of CAST_DOMAIN */
-    struct subplan *subplan;
-    unsigned arg_count;
-    struct px **args;
-    unsigned slot_count; /* slots that it reads, each once */
-    unsigned *slots;
-};
-
-/* What CAST_DOMAIN asks of values; the conditions read slot 0. */
-struct px_domain {
-    const struct type *domain;
-    bool not_null;
-    unsigned count;
-    struct px **conditions;
-    const char **names;
-};
-
-/* An executor's parameter and what it is set to, over the outer row. */
-struct param_set {
-    unsigned param_no;
-    struct px *px;
-};
-
-/* A query inside a scalar. */
-struct subplan {
-    unsigned no; /* of its state in an execution */
-    struct plan_node *root;
-    unsigned set_count;
-    struct param_set *sets;
-    bool is_constant; /* reads no outer row: runs once */
-    /* It gives the same rows until one of `params` is set anew, by a query further out. */
-    bool is_reusable;
-    unsigned param_count;
-    unsigned *params;
-};
 
 /* A WITH query whose rows are kept while the statement runs, for all its scans. */
 struct plan_with {
@@ -453,27 +394,3 @@ struct plan {
     bool changes;            /* INSERT, UPDATE, DELETE */
     bool has_zoned_constant; /* see plan_has_zoned_constant() */
 };
-
-/* A scalar without a plan around it; `plan` counts its states and subqueries. */
-struct px_scope {
-    struct plan *plan;
-    struct px *px;
-};
-MUST_CHECK enum status plan_scalar(struct sql_context *cx, const struct expr *expr,
-                                   struct px_scope *scope_out);
-/* The same over a row of `table`: slot n is its column n. */
-MUST_CHECK enum status plan_over_row(struct sql_context *cx, const struct table_def *table,
-                                     const struct expr *expr, struct px_scope *scope_out);
-/* The same over some columns of a table's row: slot n is column columns[n]. */
-struct px_over_columns {
-    unsigned count;
-    const uint16_t *columns;
-};
-MUST_CHECK enum status plan_over_columns(struct sql_context *cx,
-                                         const struct px_over_columns *over,
-                                         const struct expr *expr, struct px **px_out);
-/* May one call in them move a sequence that another one uses? Some may be NULL. */
-bool px__needs_order(struct px *const *exprs, unsigned count);
-/* Which slots it reads: all that its parts read. */
-void px__note_slots(struct arena *arena, struct px *px);
-/* Integers of different widths compare as int8. */

@@ -1,0 +1,94 @@
+/* scalar.h: planned scalar expressions, which sql/plan builds and sql/exec evaluates.
+ *
+ * A scalar (`struct px`) is evaluated over a batch of rows, whose columns are numbered slots.
+ * It reads slots, parameters of the client ($n), and parameters of the executor. The latter
+ * hold values of an outer row, and are set before an inner plan runs again.
+ *
+ * Owns:     nothing. A scalar lies in the arena of its plan, and is immutable after planning.
+ * Thread:   any thread may read a planned scalar.
+ * See:      operators.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/plan/plan.h"
+
+struct plan_node;
+
+/* A scalar expression. EXPR_COLUMN reads slot `no`. EXPR_PARAM reads the client's $no+1, or the
+ * executor's parameter `no`. The planner has replaced each aggregate with a slot. */
+struct px {
+    enum expr_kind kind;
+    const struct type *type;
+    int32_t typmod;
+    int position;
+    enum physical physical;
+    bool is_safe;     /* cannot fail and is cheap: may be evaluated on rows nobody asks for */
+    bool is_volatile; /* two rows may differ though the arguments do not */
+    bool is_ordered;  /* volatile, and must run row by row: call_order.c */
+    bool of_executor; /* EXPR_PARAM */
+    bool cast_explicit, negated;
+    bool is_ascii;         /* for struct func_call */
+    bool has_operand;      /* CASE: the last argument is what the conditions read as a slot */
+    unsigned operand_slot; /* the first behind those of the input */
+    unsigned no;           /* slot or parameter, from 0 */
+    unsigned state_no;     /* of functions: their memory between batches */
+    struct value constant;
+    const struct func *func;
+    struct cast cast;
+    const struct px_domain *domain; /* of CAST_DOMAIN */
+    struct subplan *subplan;
+    unsigned arg_count;
+    struct px **args;
+    unsigned slot_count; /* slots that it reads, each once */
+    unsigned *slots;
+};
+
+/* The constraints that CAST_DOMAIN checks. The conditions read the value as slot 0. */
+struct px_domain {
+    const struct type *domain;
+    bool not_null;
+    unsigned count;
+    struct px **conditions;
+    const char **names;
+};
+
+/* A parameter of the executor, and the scalar that computes it from the outer row. */
+struct param_set {
+    unsigned param_no;
+    struct px *px;
+};
+
+/* A query inside a scalar. */
+struct subplan {
+    unsigned no; /* of its state in an execution */
+    struct plan_node *root;
+    unsigned set_count;
+    struct param_set *sets;
+    bool is_constant; /* reads no outer row: runs once */
+    /* It gives the same rows until one of `params` is set anew, by a query further out. */
+    bool is_reusable;
+    unsigned param_count;
+    unsigned *params;
+};
+
+/* A scalar that belongs to no query. `plan` only counts its states and subqueries. */
+struct px_scope {
+    struct plan *plan;
+    struct px *px;
+};
+/* Plans an expression that reads no row, in cx->arena. */
+MUST_CHECK enum status plan_scalar(struct sql_context *cx, const struct expr *expr,
+                                   struct px_scope *scope_out);
+/* Plans an expression over a row of `table`: slot n is its column n. */
+MUST_CHECK enum status plan_over_row(struct sql_context *cx, const struct table_def *table,
+                                     const struct expr *expr, struct px_scope *scope_out);
+struct px_over_columns {
+    unsigned count;
+    const uint16_t *columns;
+};
+/* Plans an expression over some columns of a table's row: slot n is column columns[n]. */
+MUST_CHECK enum status plan_over_columns(struct sql_context *cx,
+                                         const struct px_over_columns *over,
+                                         const struct expr *expr, struct px **px_out);
+/* Fills px->slots from the slots that its parts read. The builder of a scalar calls it last. */
+void px_note_slots(struct arena *arena, struct px *px);
