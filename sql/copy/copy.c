@@ -1,7 +1,7 @@
 /* copy.c: columns of COPY, and COPY TO STDOUT.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/copy/copy.h"
 #include "sql/bind/relation_kinds.h"
+#include "sql/copy/copy_internal.h"
 #include "sql/foreign_key/foreign_key.h"
 
 #include <stdio.h>
@@ -146,7 +146,7 @@ send_line(struct copy_out *copy)
     enum status status = copy->sink->copy_out(copy->sink, buf_slice(&copy->line));
     copy->progress.bytes += copy->line.size;
     buf_clear(&copy->line);
-    return run__sink_status(copy->cx, status);
+    return run_sink_status(copy->cx, status);
 }
 
 static enum status
@@ -197,12 +197,12 @@ static enum status
 table_query(struct sql_session *session, const struct ast_copy *statement,
             struct copy_out *copy, const struct ast_statement **query_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     TRY(catalog_get_table(cx, statement->table.schema, statement->table.name, &table));
     TRY(table_lock(cx->txn, table->id, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
-    if (session__definitions_moved(session)) {
-        TRY(session__snapshot(session, cx->diag));
+    if (session_definitions_moved(session)) {
+        TRY(session_snapshot(session, cx->diag));
         TRY(catalog_get_table(cx, statement->table.schema, statement->table.name, &table));
     }
     TRY(relation_refuse_composite(table, cx->diag));
@@ -248,7 +248,7 @@ table_query(struct sql_session *session, const struct ast_copy *statement,
 static enum status
 send_batches(struct copy_out *copy, struct execution *execution)
 {
-    struct activity *activity = &copy->cx->session->activity;
+    struct activity *activity = session_activity(copy->cx->session);
     activity_note_copy(activity, &copy->progress);
     for (;;) {
         struct batch *batch = NULL;
@@ -296,36 +296,36 @@ static enum status
 open_query(struct sql_session *session, const struct ast_statement *ast,
            const struct query **query_out, struct execution **execution_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     for (unsigned attempt = 0;; attempt++) {
         struct query *query = NULL;
         struct plan *plan = NULL;
-        TRY(run__plan_query(session, ast, &query, &plan));
+        TRY(run_plan_query(session, ast, &query, &plan));
         if (query->table != NULL && query->returning_count == 0) {
             return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "COPY query must have a RETURNING clause");
         }
         if (!query->reads_only) {
             const char *command = query->table != NULL ? ast->tag : query->effect;
-            TRY(session__forbid_read_only(session, command));
-            TRY(session__forbid_maintenance(session, command));
+            TRY(session_forbid_read_only(session, command));
+            TRY(session_forbid_maintenance(session, command));
         }
         *query_out = query;
         TRY(execution_open(cx, plan, execution_out));
-        if (attempt == RESTARTS_MAX || !session__definitions_moved(session)) {
+        if (attempt == RESTARTS_MAX || !session_definitions_moved(session)) {
             return STATUS_OK;
         }
         execution_close(*execution_out);
         *execution_out = NULL;
-        TRY(session__snapshot(session, cx->diag));
+        TRY(session_snapshot(session, cx->diag));
     }
 }
 
-enum status
-copy__out(struct sql_session *session, const struct ast_copy *statement, struct sql_sink *sink,
-          uint64_t *row_count_out)
+static enum status
+copy_to_client(struct sql_session *session, const struct ast_copy *statement,
+               struct sql_sink *sink, uint64_t *row_count_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     *row_count_out = 0;
     struct copy_out copy = {.cx = cx, .sink = sink, .progress.direction = COPIES_OUT};
     const struct ast_statement *ast = statement->query;
@@ -337,7 +337,7 @@ copy__out(struct sql_session *session, const struct ast_copy *statement, struct 
         *cx->diag = options_diag;
     }
     TRY(options_status);
-    if (!statement__is_query(ast)) {
+    if (!statement_is_query(ast)) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "COPY of this statement is not supported");
     }
@@ -346,11 +346,11 @@ copy__out(struct sql_session *session, const struct ast_copy *statement, struct 
     TRY(open_query(session, ast, &query, &execution));
     const struct query returned = {.target_count = query->returning_count,
                                    .targets = query->returning};
-    enum status status = session__check_changed_tables(session, cx, query);
+    enum status status = session_check_changed_tables(session, cx, query);
     if (status == STATUS_OK) {
         status = send_all(&copy, query->table != NULL ? &returned : query, execution);
     }
-    activity_note_copy(&session->activity, &(struct copy_report){0});
+    activity_note_copy(session_activity(session), &(struct copy_report){0});
     *row_count_out = copy.progress.rows;
     execution_close(execution);
     buf_deinit(&copy.field);
@@ -359,20 +359,20 @@ copy__out(struct sql_session *session, const struct ast_copy *statement, struct 
 }
 
 enum status
-statement__copy(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                struct sql_result *result)
+statement_copy(struct sql_session *session, struct run *run, struct sql_sink *sink,
+               struct sql_result *result)
 {
     const struct ast_copy *copy = &run->compiled->ast->copy;
     if (copy->from) {
-        TRY(session__forbid_read_only(session, "COPY FROM"));
-        TRY(session__forbid_maintenance(session, "COPY FROM"));
+        TRY(session_forbid_read_only(session, "COPY FROM"));
+        TRY(session_forbid_maintenance(session, "COPY FROM"));
         TRY(copy__start_in(session, run, copy, sink));
         result->state = SQL_COPY_IN;
         return STATUS_OK;
     }
     uint64_t rows = 0;
-    TRY(copy__out(session, copy, sink, &rows));
-    TRY(foreign_keys__check(session, &result->diag));
+    TRY(copy_to_client(session, copy, sink, &rows));
+    TRY(foreign_keys_check(session, &result->diag));
     snprintf(result->tag, sizeof(result->tag), "COPY %llu", (unsigned long long)rows);
     return STATUS_OK;
 }

@@ -1,87 +1,24 @@
-/* copy.h: what COPY FROM and COPY TO share: options and columns.
+/* copy.h: a COPY FROM STDIN that waits for the client's data.
+ *
+ * statement_copy() leaves a `struct copy_in` in its run, and the session feeds it.
+ *
+ * Promises: the input may be cut into pieces anywhere, also inside a line.
+ * Does not: check foreign keys, or end the statement; the session does both.
+ * Thread:   the session's.
+ * Fails:    in the diag of session_context(). After a failure the copy can only be closed.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/session/session_internal.h"
+#include "sql/sql.h"
 
-enum copy_format { COPY_TEXT, COPY_CSV, COPY_BINARY };
-/* FORCE_QUOTE and its like. */
-struct copy_columns {
-    bool all;
-    struct ast_name_list names;
-};
-struct copy_options {
-    enum copy_format format;
-    char delimiter;
-    char quote, escape; /* CSV */
-    struct slice null_text;
-    bool header, header_match, freeze;
-    struct copy_columns force_quote, force_not_null, force_null; /* CSV */
-};
+struct copy_in;
 
-/* ---- rows that come: copy_in.c ---- */
-enum line_end { LINE_END_UNKNOWN, LINE_END_LF, LINE_END_CRLF };
+/* Reads the complete rows of `data`, and keeps the rest for the next call. */
+MUST_CHECK enum status copy_in_take(struct copy_in *copy, struct slice data);
+/* At the end of the input: inserts the rows that are still pending. */
+MUST_CHECK enum status copy_in_finish(struct copy_in *copy);
+void copy_in_close(struct copy_in *copy); /* takes copy; NULL is fine */
 
-struct copy_in {
-    struct sql_session *session;
-    const struct table_def *table;
-    struct copy_options options;
-    unsigned column_count;
-    const unsigned *columns;
-    bool *not_null, *null_if_quoted; /* by place: FORCE_NOT_NULL, FORCE_NULL */
-    struct row_inserter *inserter;
-    struct value *values; /* by column_no */
-    struct buf pending, field;
-    struct arena line_arena;
-    struct copy_report progress;
-    uint64_t line_no;
-    uint64_t first_line;      /* of the first row */
-    unsigned batch_rows;      /* not yet inserted */
-    size_t batch_input_bytes; /* their lines */
-    bool skip_header, ended;  /* ended: \. was seen, or the trailer */
-    enum line_end line_end;   /* of the first line; all are to end like it */
-    bool quoted, escaped;     /* CSV: where the input stands */
-    unsigned inner_lines;     /* CSV: line ends within quotes, of the line at hand */
-};
-
-/* 22P04 with the line as context. */
-MUST_CHECK enum status copy__fail_line(struct copy_in *copy, struct slice line,
-                                       const char *message);
-/* The same without the line's text. */
-MUST_CHECK enum status copy__fail_input(const struct copy_in *copy, const char *message,
-                                        const char *hint);
-/* `whole`: it had its newline. */
-MUST_CHECK enum status copy__take_line(struct copy_in *copy, struct slice line, bool whole);
-/* copy->values is a row, read from `size` bytes of input. */
-MUST_CHECK enum status copy__take_row(struct copy_in *copy, struct slice line, size_t size);
-
-/* ---- copy_csv.c ---- */
-MUST_CHECK enum status copy_csv__take(struct copy_in *copy, struct slice data);
-/* Looks for an unquoted CR that is none of the end, and for \. */
-MUST_CHECK enum status copy_csv__check_line(struct copy_in *copy, const struct slice *line);
-/* The field that begins at *at, without quotes; *at then stands on the delimiter or the end. */
-struct slice copy_csv__field(struct copy_in *copy, const uint8_t **at, const uint8_t *end,
-                             bool *is_null_out);
-void copy_csv__append(struct buf *line, struct slice text, const struct copy_options *options,
-                      bool quote, bool is_only);
-
-/* ---- copy_binary.c ---- */
-MUST_CHECK enum status copy_binary__take(struct copy_in *copy, struct slice data);
-MUST_CHECK enum status copy_binary__finish(struct copy_in *copy);
-void copy_binary__header(struct buf *out);
-void copy_binary__trailer(struct buf *out);
-MUST_CHECK enum status copy_binary__row(struct sql_context *cx, const struct batch *batch,
-                                        unsigned row, struct buf *field, struct buf *out);
-
-MUST_CHECK enum status copy__read_options(struct sql_context *cx,
-                                          const struct ast_copy *statement,
-                                          struct copy_options *options_out);
-/* 42P10 for a column that is not copied, 42703 for one that is not there. */
-MUST_CHECK enum status copy__check_forced(struct sql_context *cx, const struct table_def *table,
-                                          const unsigned *numbers, unsigned count,
-                                          const struct copy_columns *forced,
-                                          const char *option);
-/* Numbers (from 0) of the columns copied, in their order, in cx->arena. */
-MUST_CHECK enum status copy__columns(struct sql_context *cx, const struct table_def *table,
-                                     const struct ast_name_list *names, unsigned **numbers_out,
-                                     unsigned *count_out);
+/* Adds the table and the number of the next line to the context of an error. */
+void copy_in_add_context(const struct copy_in *copy, struct diag *diag);
+uint64_t copy_in_row_count(const struct copy_in *copy);

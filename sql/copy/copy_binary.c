@@ -4,7 +4,7 @@
  *   row: number of fields, then for each its size (-1: NULL) and its bytes; all big-endian
  *
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/copy/copy.h"
+#include "sql/copy/copy_internal.h"
 
 #define SIGNATURE_BYTES 11U
 #define HEADER_BYTES (SIGNATURE_BYTES + 8U)
@@ -108,7 +108,7 @@ static enum status
 read_value(struct copy_in *copy, unsigned no, struct slice bytes, struct value *value_out)
 {
     const struct column_def *column = &copy->table->columns[no];
-    struct diag *diag = copy->session->cx.diag;
+    struct diag *diag = copy->cx->diag;
     TRY(memory_check_room(bytes.size, diag));
     bytes = arena_copy(&copy->line_arena, bytes);
     enum status status = value_from_binary(type_without_domain(column->type),
@@ -226,7 +226,7 @@ copy_binary__finish(struct copy_in *copy)
     }
     size_t size;
     unsigned reached = 0;
-    struct diag *diag = copy->session->cx.diag;
+    struct diag *diag = copy->cx->diag;
     if (copy->pending.size >= 2) {
         TRY(measure_row(copy, buf_slice(&copy->pending), &size, &reached));
     }

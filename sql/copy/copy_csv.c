@@ -3,7 +3,7 @@
  * A line ends at a newline outside of quotes; the input comes in pieces of any size, so whether
  * it stands within quotes is kept between them. Every byte is looked at once.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/copy/copy.h"
+#include "sql/copy/copy_internal.h"
 
 /* ---- lines ---- */
 /* An escape before a quote makes it data. Where both are the same character, two quotes end

@@ -4,10 +4,8 @@
  * `pending`. A newline after an odd number of backslashes belongs to the data.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
-#include "sql/copy/copy.h"
-#include "sql/foreign_key/foreign_key.h"
-#include "sql/session/locked_names.h"
-#include "sql/session/monitor/crash_scope.h"
+#include "sql/copy/copy_internal.h"
+#include "sql/define/locked_names.h"
 #include "sql/types/utf8.h"
 
 #include <stdio.h>
@@ -20,12 +18,12 @@
 #define BATCH_INPUT_BYTES ((size_t)65535)
 
 void
-copy__close_in(struct copy_in *copy)
+copy_in_close(struct copy_in *copy)
 {
     if (copy == NULL) {
         return;
     }
-    activity_note_copy(&copy->session->activity, &(struct copy_report){0});
+    activity_note_copy(copy->activity, &(struct copy_report){0});
     row_inserter_close(copy->inserter);
     buf_deinit(&copy->pending);
     buf_deinit(&copy->field);
@@ -109,16 +107,16 @@ enum status
 copy__start_in(struct sql_session *session, struct run *run, const struct ast_copy *statement,
                struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct copy_options options;
     TRY(copy__read_options(cx, statement, &options));
     const struct table_def *table;
     TRY(catalog_get_table(cx, statement->table.schema, statement->table.name, &table));
     TRY(check_target(cx, table));
     if (table->kind == RELATION_TABLE) {
-        TRY(ddl__lock_for_rows(session, table->id));
+        TRY(ddl_lock_for_rows(session, table->id));
         bool moved;
-        TRY(ddl__name_moved(cx, &statement->table, table->id, &moved));
+        TRY(ddl_name_moved(cx, &statement->table, table->id, &moved));
         if (moved) {
             return copy__start_in(session, run, statement, sink);
         }
@@ -148,10 +146,11 @@ copy__start_in(struct sql_session *session, struct run *run, const struct ast_co
     struct copy_in *copy = calloc(1, sizeof(*copy));
     ASSERT(copy != NULL);
     arena_init(&copy->line_arena);
-    copy->session = session;
+    copy->cx = cx;
+    copy->activity = session_activity(session);
     copy->table = table;
     copy->progress = (struct copy_report){.direction = COPIES_IN, .table = table->id.v};
-    activity_note_copy(&session->activity, &copy->progress);
+    activity_note_copy(copy->activity, &copy->progress);
     copy->options = options;
     copy->options.null_text = arena_copy(cx->arena, options.null_text);
     copy->column_count = count;
@@ -183,7 +182,7 @@ shown_input(struct copy_in *copy, struct slice data)
 static void
 say_line(struct copy_in *copy, struct slice line)
 {
-    struct diag *diag = copy->session->cx.diag;
+    struct diag *diag = copy->cx->diag;
     if (line.size <= SHOWN_BYTES_MAX && utf8_valid_prefix(line) < line.size) {
         diag_while(diag, "COPY %s, line %llu", copy->table->name,
                    (unsigned long long)copy->line_no);
@@ -196,7 +195,7 @@ say_line(struct copy_in *copy, struct slice line)
 enum status
 copy__fail_line(struct copy_in *copy, struct slice line, const char *message)
 {
-    struct diag *diag = copy->session->cx.diag;
+    struct diag *diag = copy->cx->diag;
     diag_fail(diag, STATUS_INVALID, SQLSTATE_BAD_COPY_FILE_FORMAT, "%s", message);
     say_line(copy, line);
     return STATUS_INVALID;
@@ -276,15 +275,14 @@ read_value(struct copy_in *copy, struct slice line, unsigned no, struct slice te
            struct value *value_out)
 {
     const struct column_def *column = &copy->table->columns[no];
-    struct diag *diag = copy->session->cx.diag;
+    struct diag *diag = copy->cx->diag;
     if (column->type->physical == PHYSICAL_BYTES) {
         TRY(memory_check_room(text.size, diag));
         text = arena_copy(&copy->line_arena, text); /* the field's buffer is used again */
     }
     struct value_source source = {type_without_domain(column->type),
                                   type_base_typmod(column->type, column->typmod), text};
-    enum status status =
-        value_read(&copy->session->cx, &source, &copy->line_arena, value_out, diag);
+    enum status status = value_read(copy->cx, &source, &copy->line_arena, value_out, diag);
     if (status == STATUS_OK && column->typmod >= 0) {
         status = value_apply_typmod(column->type, column->typmod, false, value_out,
                                     &copy->line_arena, diag);
@@ -370,7 +368,7 @@ check_header(struct copy_in *copy, struct slice line)
 enum status
 copy__fail_input(const struct copy_in *copy, const char *message, const char *hint)
 {
-    struct diag *diag = copy->session->cx.diag;
+    struct diag *diag = copy->cx->diag;
     diag_fail(diag, STATUS_INVALID, SQLSTATE_BAD_COPY_FILE_FORMAT, "%s", message);
     if (hint != NULL) {
         diag_hint(diag, "%s", hint);
@@ -459,7 +457,7 @@ check_line_end(struct copy_in *copy, struct slice *line, bool whole)
 static enum status
 say_refused(struct copy_in *copy, struct slice line, enum status status)
 {
-    struct diag *diag = copy->session->cx.diag;
+    struct diag *diag = copy->cx->diag;
     if (strcmp(diag->sqlstate, SQLSTATE_NOT_NULL_VIOLATION) == 0 ||
         strcmp(diag->sqlstate, SQLSTATE_CHECK_VIOLATION) == 0) {
         say_line(copy, line);
@@ -518,7 +516,7 @@ copy__take_row(struct copy_in *copy, struct slice line, size_t size)
     }
     copy->progress.rows += taken;
     copy->progress.excluded_rows += !taken;
-    activity_note_copy(&copy->session->activity, &copy->progress);
+    activity_note_copy(copy->activity, &copy->progress);
     copy->batch_rows++;
     copy->batch_input_bytes += size;
     bool full = copy->batch_rows >= BATCH_ROWS || copy->batch_input_bytes >= BATCH_INPUT_BYTES;
@@ -550,7 +548,7 @@ find_line_end(const uint8_t *from, const uint8_t *start, const uint8_t *end)
 static enum status
 keep_part(struct copy_in *copy, const uint8_t *at, size_t size)
 {
-    struct diag *diag = copy->session->cx.diag;
+    struct diag *diag = copy->cx->diag;
     enum status status = value_make_room(&copy->pending, 0, size, diag);
     if (status != STATUS_OK) {
         diag_while(diag, "COPY %s, line %llu", copy->table->name,
@@ -593,65 +591,33 @@ take_data(struct copy_in *copy, struct slice data)
     return at == end ? STATUS_OK : keep_part(copy, at, (size_t)(end - at));
 }
 
-/* The statement is over with an error. */
-static void
-fail_copy(struct sql_session *session, struct sql_result *result)
-{
-    struct run *run = session->copying;
-    STATUS_IGNORED(
-        session__confirm_snapshot(session, NULL, result->diag.status, &result->diag));
-    session->copying = NULL;
-    copy__close_in(run->copy_in);
-    run->copy_in = NULL;
-    run->finished = true;
-    result->state = SQL_FAILED;
-    if (run == &session->script_run) {
-        run__close(run);
-    }
-    session__fail(session);
-}
-
 /* Between two pieces the client may have been silent for long. As with PostgreSQL, what ends
  * the statement meanwhile does so when the next piece comes. */
 static enum status
-check_clock(struct sql_session *session, struct diag *diag)
+check_clock(const struct copy_in *copy, struct waiter *waiter)
 {
-    struct waiter *waiter = session->waiter;
-    const struct copy_in *copy = session->copying->copy_in;
     if (waiter->breathe != NULL) {
         waiter->breathe(waiter);
     }
     if (!waiter_cancelled(waiter)) {
         return STATUS_OK;
     }
-    enum status status = waiter_report_cancel(waiter, diag);
-    diag_while(diag, "COPY %s, line %llu", copy->table->name,
-               (unsigned long long)copy->line_no + 1);
+    enum status status = waiter_report_cancel(waiter, copy->cx->diag);
+    copy_in_add_context(copy, copy->cx->diag);
     return status;
 }
 
-void
-sql_copy_data(struct sql_session *session, struct slice data, struct sql_result *result)
+enum status
+copy_in_take(struct copy_in *copy, struct slice data)
 {
-    ASSERT(session->copying != NULL);
-    struct run *run = session->copying;
-    diag_clear(&result->diag);
-    result->state = SQL_COPY_IN;
-    session->cx.diag = run->cx.diag = &result->diag;
-    run->copy_in->progress.bytes += data.size;
-    activity_note_copy(&session->activity, &run->copy_in->progress);
-    struct crash_context scope;
-    crash_scope_of_statement(session, run->prepared, run->compiled, &scope);
-    bool is_taken = check_clock(session, &result->diag) == STATUS_OK &&
-                    take_data(run->copy_in, data) == STATUS_OK;
-    crash_context_leave(&scope);
-    if (!is_taken) {
-        fail_copy(session, result);
-    }
+    copy->progress.bytes += data.size;
+    activity_note_copy(copy->activity, &copy->progress);
+    TRY(check_clock(copy, session_waiter(copy->cx->session)));
+    return take_data(copy, data);
 }
 
-static enum status
-finish_copy(struct copy_in *copy)
+enum status
+copy_in_finish(struct copy_in *copy)
 {
     if (copy->options.format == COPY_BINARY) {
         TRY(copy_binary__finish(copy));
@@ -666,39 +632,14 @@ finish_copy(struct copy_in *copy)
 }
 
 void
-sql_copy_end(struct sql_session *session, const char *failure, struct sql_sink *sink,
-             struct sql_result *result)
+copy_in_add_context(const struct copy_in *copy, struct diag *diag)
 {
-    UNUSED(sink);
-    ASSERT(session->copying != NULL);
-    struct run *run = session->copying;
-    diag_clear(&result->diag);
-    result->empty_query = false;
-    session->cx.diag = run->cx.diag = &result->diag;
-    if (failure != NULL) {
-        diag_fail(&result->diag, STATUS_CANCELLED, SQLSTATE_QUERY_CANCELED,
-                  "COPY from stdin failed: %s", failure);
-        diag_while(&result->diag, "COPY %s, line %llu", run->copy_in->table->name,
-                   (unsigned long long)run->copy_in->line_no + 1);
-    }
-    struct crash_context scope;
-    crash_scope_of_statement(session, run->prepared, run->compiled, &scope);
-    bool is_done = failure == NULL && finish_copy(run->copy_in) == STATUS_OK &&
-                   foreign_keys__check(session, &result->diag) == STATUS_OK;
-    crash_context_leave(&scope);
-    if (!is_done) {
-        fail_copy(session, result);
-        return;
-    }
-    snprintf(result->tag, sizeof(result->tag), "COPY %llu",
-             (unsigned long long)run->copy_in->progress.rows);
-    result->state = SQL_DONE;
-    accounted_copy_end(session, run, result);
-    copy__close_in(run->copy_in);
-    run->copy_in = NULL;
-    run->finished = true;
-    session->copying = NULL;
-    if (run == &session->script_run) {
-        script__copy_done(session, result);
-    }
+    diag_while(diag, "COPY %s, line %llu", copy->table->name,
+               (unsigned long long)copy->line_no + 1);
+}
+
+uint64_t
+copy_in_row_count(const struct copy_in *copy)
+{
+    return copy->progress.rows;
 }

@@ -1,6 +1,6 @@
 /* copy_options.c: options of COPY, checked in PostgreSQL's order.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/copy/copy.h"
+#include "sql/copy/copy_internal.h"
 #include "sql/settings/options.h"
 
 #include <strings.h>

@@ -1,8 +1,8 @@
 /* cursor.c: DECLARE, FETCH, MOVE and CLOSE; cursors at the end of their transaction.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/cursor/cursor.h"
 #include "base/env.h"
 #include "sql/catalog/views/views.h"
+#include "sql/cursor/cursor_internal.h"
 #include "sql/session/monitor/crash_scope.h"
 
 #include <stdio.h>
@@ -11,13 +11,19 @@
 #define KEPT_BYTES_MAX ((size_t)4 << 20)
 
 bool
-cursor__is_held(const struct cursor *cursor)
+cursor_is_held(const struct cursor *cursor)
 {
     return cursor->is_held;
 }
 
+bool
+cursor_is_at_end(const struct cursor *cursor)
+{
+    return cursor->is_behind;
+}
+
 void
-cursor__delete(struct cursor *cursor)
+cursor_delete(struct cursor *cursor)
 {
     if (cursor != NULL) {
         cursor_rows__deinit(&cursor->rows);
@@ -84,10 +90,11 @@ make_cursor(struct sql_session *session, struct portal *portal,
         .run = &portal->run,
         .keeps = cursor->scrolls,
         .stops_at_limit = is_said,
-        .limit_bytes = is_said ? session->settings.statement_memory_bytes : KEPT_BYTES_MAX,
+        .limit_bytes =
+            is_said ? session_settings(session)->statement_memory_bytes : KEPT_BYTES_MAX,
     };
     portal->cursor = cursor;
-    portal->created_us = session->cx.statement_start_us;
+    portal->created_us = session_context(session)->statement_start_us;
 }
 
 static enum status
@@ -111,11 +118,11 @@ take_params(struct portal *portal, const struct run *run)
 }
 
 enum status
-statement__declare(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                   struct sql_result *result)
+statement_declare(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                  struct sql_result *result)
 {
     const struct ast_declare *declare = &run->compiled->ast->declare;
-    if (!declare->with_hold && !session__in_block(session)) {
+    if (!declare->with_hold && !session_in_block(session)) {
         return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
                          "DECLARE CURSOR can only be used in transaction blocks");
     }
@@ -123,25 +130,25 @@ statement__declare(struct sql_session *session, struct run *run, struct sql_sink
         return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_INVALID_CURSOR_NAME,
                          "invalid cursor name: must not be empty");
     }
-    TRY(prepared__compile(session, run->prepared, run->compiled, &result->diag));
+    TRY(prepared_compile(session, run->prepared, run->compiled, &result->diag));
     TRY(check_query(declare, run->compiled->unit->query, &result->diag));
-    if (portal__find(session, declare->name) != NULL) {
+    if (portal_find(session, declare->name) != NULL) {
         return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_CURSOR,
                          "cursor \"%s\" already exists", declare->name);
     }
     UNUSED(sink);
-    struct portal *portal = portal__new(session, declare->name);
-    run__init(&portal->run, session, run->prepared, run->compiled, &portal->arena);
+    struct portal *portal = portal_new(session, declare->name);
+    run_init(&portal->run, session, run->prepared, run->compiled, &portal->arena);
     enum status status = take_params(portal, run);
     if (status == STATUS_OK) {
-        status = run__open(session, &portal->run, result);
+        status = run_open(session, &portal->run, result);
     }
     if (status == STATUS_OK) {
         make_cursor(session, portal, run->compiled->ast);
-        status = portal__take_bytes(session, portal, &result->diag);
+        status = portal_take_bytes(session, portal, &result->diag);
     }
     if (status != STATUS_OK) {
-        portal__close(session, portal);
+        portal_close(session, portal);
     }
     return status;
 }
@@ -151,7 +158,7 @@ static enum status
 find_cursor(struct sql_session *session, const char *name, struct portal **portal_out,
             struct diag *diag)
 {
-    *portal_out = portal__find(session, name);
+    *portal_out = portal_find(session, name);
     if (*portal_out != NULL) {
         return STATUS_OK;
     }
@@ -172,7 +179,7 @@ make_cursor_of_portal(struct sql_session *session, struct portal *portal,
                       struct sql_result *result)
 {
     struct run *run = &portal->run;
-    if (!portal__runs_in_steps(portal)) {
+    if (!portal_runs_in_steps(portal)) {
         return diag_fail(
             &result->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
             "FETCH or MOVE in a portal that is not a plain SELECT is not supported");
@@ -181,14 +188,14 @@ make_cursor_of_portal(struct sql_session *session, struct portal *portal,
     if (run->failed) {
         return refuse_to_run(portal, &result->diag);
     }
-    enum status status = run->started ? STATUS_OK : run__open(session, run, result);
+    enum status status = run->started ? STATUS_OK : run_open(session, run, result);
     if (status != STATUS_OK) {
-        run__stop(run);
+        run_stop(run);
         run->finished = run->failed = true;
         return status;
     }
     run->is_bound = false;
-    TRY(run->finished ? STATUS_OK : run__pace(run));
+    TRY(run->finished ? STATUS_OK : run_pace(run));
     uint64_t position = run->earlier_row_count + run->row_count;
     struct cursor *cursor = arena_new(&portal->arena, struct cursor);
     *cursor = (struct cursor){.position = position, .is_behind = run->finished};
@@ -219,26 +226,26 @@ fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch
     enum status status = STATUS_OK;
     if (reads) {
         crash_scope_of_cursor(session, run, &scope);
-        run__enter(session, run, result);
+        run_enter(session, run, result);
         status = crash_scope_admit(session, &result->diag);
     }
     if (status == STATUS_OK) {
         status = cursor__fetch(cursor, fetch->direction, fetch->count, sink, count_out);
     }
     if (reads) {
-        run__leave(session);
+        run_leave(session);
         crash_context_leave(&scope);
     }
     if (status != STATUS_OK) {
-        run__stop(run);
+        run_stop(run);
         cursor->rows.ended = false;
     }
     return status;
 }
 
 enum status
-statement__fetch(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                 struct sql_result *result)
+statement_fetch(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                struct sql_result *result)
 {
     const struct ast_fetch *ast = &run->compiled->ast->fetch;
     struct portal *portal = NULL;
@@ -246,7 +253,7 @@ statement__fetch(struct sql_session *session, struct run *run, struct sql_sink *
     TRY(find_cursor(session, ast->name, &portal, &result->diag));
     TRY(portal->cursor != NULL ? STATUS_OK : make_cursor_of_portal(session, portal, result));
     if (!ast->is_move) {
-        sink->binary = portal->cursor->is_binary && !session->runs_executed;
+        sink->binary = portal->cursor->is_binary && !run_replaces_execute(session);
         sink->columns(sink, portal->run.unit->columns, portal->run.unit->column_count);
     }
     enum status status =
@@ -257,42 +264,26 @@ statement__fetch(struct sql_session *session, struct run *run, struct sql_sink *
     return status;
 }
 
-void
-cursor__run_portal(struct sql_session *session, struct portal *portal, uint64_t row_limit,
-                   struct sql_sink *sink, struct sql_result *result)
+enum status
+cursor_send_next(struct sql_session *session, struct portal *portal, uint64_t row_limit,
+                 struct sql_sink *sink, struct sql_result *result, uint64_t *count_out)
 {
     const struct ast_fetch forward = {
         .direction = AST_FETCH_FORWARD,
         .count = row_limit == 0 ? INT64_MAX : (int64_t)row_limit,
     };
-    uint64_t count = 0;
-    bool is_first = !session->snapshot_taken;
-    sql_start_clock(session);
-    session->sink = sink; /* for the notices of functions */
-    bool fetched = run__start_fetch(session, result) == STATUS_OK &&
-                   fetch(session, portal, &forward, sink, result, &count) == STATUS_OK;
-    session->sink = NULL;
-    sql_stop_clock(session);
-    if (!fetched) {
-        result->state = SQL_FAILED;
-        session__fail(session);
-        return;
-    }
-    session__end_lookup(session, is_first); /* the cursor has a snapshot of its own */
-    bool is_over = portal->cursor->is_behind || row_limit == 0;
-    result->state = is_over ? SQL_DONE : SQL_SUSPENDED;
-    snprintf(result->tag, sizeof(result->tag), "SELECT %llu", (unsigned long long)count);
+    return fetch(session, portal, &forward, sink, result, count_out);
 }
 
 enum status
-statement__close(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                 struct sql_result *result)
+statement_close(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                struct sql_result *result)
 {
     UNUSED(sink);
     const char *name = run->compiled->ast->close.name;
     struct portal *portal = NULL;
     if (name == NULL) {
-        portal__close_others(session, run);
+        portal_close_others(session, run);
         return STATUS_OK;
     }
     TRY(find_cursor(session, name, &portal, &result->diag));
@@ -300,7 +291,7 @@ statement__close(struct sql_session *session, struct run *run, struct sql_sink *
         return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_INVALID_CURSOR_STATE,
                          "cannot drop active portal \"%s\"", name);
     }
-    portal__close(session, portal);
+    portal_close(session, portal);
     return STATUS_OK;
 }
 
@@ -317,10 +308,10 @@ hold(struct sql_session *session, struct portal *portal, struct diag *diag)
         struct crash_context scope;
         crash_scope_of_cursor(session, run, &scope);
         scope.is_admitted = true; /* a commit is never refused */
-        run__enter(session, run, &result);
+        run_enter(session, run, &result);
         status =
             cursor_rows__keep_rest(&cursor->rows, cursor->scrolls ? 1 : cursor->position + 1);
-        run__leave(session);
+        run_leave(session);
         crash_context_leave(&scope);
     }
     if (status != STATUS_OK) {
@@ -332,15 +323,13 @@ hold(struct sql_session *session, struct portal *portal, struct diag *diag)
 }
 
 enum status
-cursors__hold(struct sql_session *session, struct diag *diag)
+cursors_hold(struct sql_session *session, struct diag *diag)
 {
-    for (struct named *named = NULL; (named = names_next(&session->portals, named)) != NULL;) {
-        struct portal *portal = CONTAINER_OF(named, struct portal, named);
+    for (struct portal *portal = NULL; (portal = portal_next(session, portal)) != NULL;) {
         const struct cursor *cursor = portal->cursor;
         if (cursor != NULL && cursor->with_hold && !cursor->is_held) {
             TRY(hold(session, portal, diag));
-            portal->savepoint = 0;
-            portal->awaits_commit = session->holds_uncommitted = true;
+            portal_hold(session, portal);
         }
     }
     return STATUS_OK;
@@ -378,8 +367,8 @@ fail_state(struct diag *diag, const char *format, const char *name, const char *
 }
 
 enum status
-cursor__row_of(struct sql_context *cx, const char *name, const struct table_def *table,
-               struct row_id *row_out, bool *found_out)
+cursor_row_of(struct sql_context *cx, const char *name, const struct table_def *table,
+              struct row_id *row_out, bool *found_out)
 {
     struct portal *portal = NULL;
     *found_out = false;
@@ -419,18 +408,16 @@ cursor__row_of(struct sql_context *cx, const char *name, const struct table_def 
 
 /* ---- pg_cursors ---- */
 enum status
-cursors__list(struct sql_context *cx, struct view_rows *rows)
+cursors_list(struct sql_context *cx, struct view_rows *rows)
 {
-    const struct sql_session *session = cx->session;
-    for (struct named *named = NULL; (named = names_next(&session->portals, named)) != NULL;) {
-        static const struct cursor of_protocol;
-        const struct portal *portal = CONTAINER_OF(named, struct portal, named);
+    static const struct cursor of_protocol;
+    for (struct portal *portal = NULL; (portal = portal_next(cx->session, portal)) != NULL;) {
         const struct cursor *cursor = portal->cursor != NULL ? portal->cursor : &of_protocol;
         if (portal->is_superseded) {
             continue;
         }
         struct value *v = view_rows_add(rows);
-        v[COL_PG_CURSORS_NAME] = (struct value){.bytes = slice_from_text(named->name)};
+        v[COL_PG_CURSORS_NAME] = (struct value){.bytes = slice_from_text(portal->named.name)};
         v[COL_PG_CURSORS_STATEMENT] =
             (struct value){.bytes = slice_from_text(portal->run.prepared->text)};
         v[COL_PG_CURSORS_IS_HOLDABLE] = (struct value){.b = cursor->with_hold};

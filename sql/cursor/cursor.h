@@ -7,66 +7,30 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/session/session_internal.h"
+#include "sql/context.h"
+#include "sql/sql.h"
 
-/* All kept chunks but for the last one are whole. */
-struct cursor_chunk {
-    uint64_t first_no; /* of its first row, from 1 */
-    struct arena arena;
-    struct batch batch;
-};
-
-struct cursor_rows {
-    struct run *run;     /* reads them */
-    bool keeps;          /* those that were read */
-    size_t limit_bytes;  /* of them */
-    bool stops_at_limit; /* 53200; else it keeps them no more */
-    struct batch *lent;  /* of the execution, until more is read; not kept */
-    uint64_t lent_first_no;
-    uint64_t read_count;
-    bool ended; /* read_count is all */
-    unsigned count, capacity;
-    struct cursor_chunk **chunks;
-    size_t bytes;
-};
-
-struct cursor {
-    bool scrolls;    /* SCROLL, or neither is said and it may */
-    bool has_scroll; /* SCROLL was said */
-    bool with_hold, is_binary;
-    bool is_held;      /* its transaction has committed */
-    bool is_behind;    /* the last row; `position` is that row's */
-    uint64_t position; /* 0: before the first row */
-    struct cursor_rows rows;
-};
-
-/* ---- cursor.c ---- */
-bool cursor__is_held(const struct cursor *cursor);
-void cursor__delete(struct cursor *cursor); /* NULL is fine; it lies in its portal */
-/* At COMMIT: cursors WITH HOLD read the rest of their rows. */
-MUST_CHECK enum status cursors__hold(struct sql_session *session, struct diag *diag);
-/* Execute of the protocol: `row_limit` 0 is all. */
-void cursor__run_portal(struct sql_session *session, struct portal *portal, uint64_t row_limit,
-                        struct sql_sink *sink, struct sql_result *result);
-/* Where a cursor stands in a table (WHERE CURRENT OF). 34000, 24000. *found_out false: there
- * is no row of that table. */
-MUST_CHECK enum status cursor__row_of(struct sql_context *cx, const char *name,
-                                      const struct table_def *table, struct row_id *row_out,
-                                      bool *found_out);
+struct cursor;
+struct portal;
+struct table_def;
 struct view_rows;
-MUST_CHECK enum status cursors__list(struct sql_context *cx, struct view_rows *rows);
 
-/* ---- cursor_move.c ---- */
-/* `sink` NULL: MOVE. *count_out: rows passed, as the tag says. */
-MUST_CHECK enum status cursor__fetch(struct cursor *cursor, enum ast_fetch_direction direction,
-                                     int64_t count, struct sql_sink *sink, uint64_t *count_out);
+void cursor_delete(struct cursor *cursor); /* NULL is fine; the struct lies in its portal */
+/* Returns whether the cursor has read all its rows in order to outlive its transaction. */
+bool cursor_is_held(const struct cursor *cursor);
+/* Returns whether the cursor stands after its last row. */
+bool cursor_is_at_end(const struct cursor *cursor);
 
-/* ---- cursor_rows.c ---- */
-/* Row `no` from 1: in which batch, and where in it. *batch_out NULL: there are fewer rows.
- * Lent until the next call. 55000 when it was not kept. */
-MUST_CHECK enum status cursor_rows__find(struct cursor_rows *rows, uint64_t no,
-                                         const struct batch **batch_out, unsigned *row_out);
-/* Reads all that is left, and keeps it from row `from_no` on. */
-MUST_CHECK enum status cursor_rows__keep_rest(struct cursor_rows *rows, uint64_t from_no);
-void cursor_rows__deinit(struct cursor_rows *rows);
-enum status cursor__fail_backward(struct diag *diag);
+/* Sends the next `row_limit` rows (0: all) of a portal's cursor, for the protocol's Execute. */
+MUST_CHECK enum status cursor_send_next(struct sql_session *session, struct portal *portal,
+                                        uint64_t row_limit, struct sql_sink *sink,
+                                        struct sql_result *result, uint64_t *count_out);
+/* At COMMIT: the cursors WITH HOLD read the rest of their rows. */
+MUST_CHECK enum status cursors_hold(struct sql_session *session, struct diag *diag);
+/* Finds the row of `table` on which a cursor stands, for WHERE CURRENT OF. *found_out is false
+ * if the cursor's row has no part from that table. Fails with 34000 or 24000. */
+MUST_CHECK enum status cursor_row_of(struct sql_context *cx, const char *name,
+                                     const struct table_def *table, struct row_id *row_out,
+                                     bool *found_out);
+/* Adds the rows of pg_cursors. */
+MUST_CHECK enum status cursors_list(struct sql_context *cx, struct view_rows *rows);

@@ -4,7 +4,7 @@
  *
  * FETCH FORWARD 2 of three rows leaves it on row 2, FETCH FORWARD 5 behind the last one.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/cursor/cursor.h"
+#include "sql/cursor/cursor_internal.h"
 
 static struct diag *
 diag_of(const struct cursor *cursor)
@@ -20,9 +20,9 @@ send(struct cursor *cursor, const struct batch *batch, unsigned row, unsigned co
     struct run *run = cursor->rows.run;
     struct arena arena;
     arena_init(&arena);
-    struct batch *part = run__cut_batch(&arena, batch, row, count);
+    struct batch *part = run_cut_batch(&arena, batch, row, count);
     part->column_count = run->unit->column_count;
-    enum status status = run__sink_status(&run->cx, sink->rows(sink, part, run->cx.diag));
+    enum status status = run_sink_status(&run->cx, sink->rows(sink, part, run->cx.diag));
     arena_deinit(&arena);
     return status;
 }

@@ -1,7 +1,7 @@
 /* cursor_rows.c: rows of a cursor by their number. See README.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
-#include "sql/cursor/cursor.h"
+#include "sql/cursor/cursor_internal.h"
 
 #include <stdlib.h>
 
@@ -94,7 +94,7 @@ read_more(struct cursor_rows *rows)
     } while (batch != NULL && batch->row_count == 0);
     if (batch == NULL) {
         rows->ended = true;
-        run__keep_execution(run);
+        run_keep_execution(run);
         return STATUS_OK;
     }
     uint64_t first_no = rows->read_count + 1;

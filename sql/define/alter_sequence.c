@@ -1,14 +1,14 @@
 /* alter_sequence.c: ALTER SEQUENCE: its options, its value, its owner.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/session/locked_names.h"
-#include "sql/session/session_internal.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 
 /* OWNED BY table.column, or NONE. */
 static enum status
 change_owner(struct sql_session *session, const struct ast_create_sequence *ast,
              const struct table_def *sequence)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct object_id owner;
     unsigned attribute_no = 0;
     const struct table_def *table;
@@ -43,7 +43,7 @@ enum status
 ddl__change_sequence(struct sql_session *session, const struct ast_create_sequence *ast,
                      const struct table_def *sequence)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct type *type, *old_type;
     struct sequence_definition definition;
     int64_t value = 0;
@@ -51,7 +51,7 @@ ddl__change_sequence(struct sql_session *session, const struct ast_create_sequen
     if (!changes_generator(ast)) {
         return STATUS_OK;
     }
-    TRY(ddl__lock(session, sequence->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(session, sequence->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_table_by_id(cx, sequence->id, &sequence)); /* it may have been dropped */
     TRY(catalog_read_sequence(cx, sequence->id, &old_type, &definition));
     type = old_type;
@@ -86,21 +86,21 @@ lock_old_owner(struct sql_session *session, struct object_id sequence)
 {
     struct object_id table;
     unsigned attribute_no;
-    TRY(catalog_sequence_owner(&session->cx, sequence, &table, &attribute_no));
-    return table.v == 0 ? STATUS_OK : ddl__lock(session, table, TABLE_LOCK_ACCESS_SHARE);
+    TRY(catalog_sequence_owner(session_context(session), sequence, &table, &attribute_no));
+    return table.v == 0 ? STATUS_OK : ddl_lock(session, table, TABLE_LOCK_ACCESS_SHARE);
 }
 
 enum status
-statement__alter_sequence(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                          struct sql_result *result)
+statement_alter_sequence(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                         struct sql_result *result)
 {
     const struct ast_create_sequence *ast = &run->compiled->ast->create_sequence;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *sequence;
     TRY(catalog_find_table(cx, ast->sequence.schema, ast->sequence.name, &sequence));
     if (sequence == NULL && ast->if_not_exists) { /* IF EXISTS here */
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "relation \"%s\" does not exist, skipping", ast->sequence.name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "relation \"%s\" does not exist, skipping", ast->sequence.name);
         return STATUS_OK;
     }
     TRY(ddl__get_owned(cx, &ast->sequence, &sequence));
@@ -109,11 +109,11 @@ statement__alter_sequence(struct sql_session *session, struct run *run, struct s
                          "\"%s\" is not a sequence", sequence->name);
     }
     TRY(ast->has_owner ? lock_old_owner(session, sequence->id) : STATUS_OK);
-    TRY(ddl__lock(session, sequence->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(session, sequence->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     bool moved;
-    TRY(ddl__name_moved(cx, &ast->sequence, sequence->id, &moved));
+    TRY(ddl_name_moved(cx, &ast->sequence, sequence->id, &moved));
     if (moved) {
-        return statement__alter_sequence(session, run, sink, result);
+        return statement_alter_sequence(session, run, sink, result);
     }
     TRY(ddl__get_owned(cx, &ast->sequence, &sequence));
     TRY(ast->has_owner ? lock_old_owner(session, sequence->id)

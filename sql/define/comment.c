@@ -1,8 +1,8 @@
 /* comment.c: COMMENT ON. The object is locked, so that DROP finds the comment.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
-#include "sql/session/locked_names.h"
-#include "sql/session/session_internal.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 #include "sql/types/postgres_names.h"
 
 static enum status
@@ -33,7 +33,7 @@ static enum status
 find_in_relation(struct sql_session *session, const struct ast_comment *ast,
                  struct comment_place *place)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     const struct index_def *index = NULL;
     place->class_id = COMMENT_ON_RELATION;
@@ -43,7 +43,7 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
     if (index != NULL) {
         TRY(access_require(cx, ACL_RELATION, index->id.v, RIGHT_OWNER));
         place->object = index->id.v;
-        TRY(ddl__lock(session, table->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+        TRY(ddl_lock(session, table->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
         TRY(catalog_find_index(cx, ast->relation.schema, ast->relation.name, &table, &index));
         return index != NULL && index->id.v == place->object
                    ? access_require(cx, ACL_RELATION, place->object, RIGHT_OWNER)
@@ -53,9 +53,9 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
     if (ast->kind == AST_COMMENT_RELATION) {
         TRY(relation_check_kind(cx, table->name, table->kind, ast->object));
     }
-    TRY(ddl__lock(session, table->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+    TRY(ddl_lock(session, table->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
     bool moved;
-    TRY(ddl__name_moved(cx, &ast->relation, table->id, &moved));
+    TRY(ddl_name_moved(cx, &ast->relation, table->id, &moved));
     if (moved) {
         return find_in_relation(session, ast, place);
     }
@@ -74,7 +74,7 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
     place->object = table->id.v;
     if (ast->kind == AST_COMMENT_COLUMN) {
         unsigned no;
-        TRY(ddl__find_column(session, table->id, ast->name, &table, &no));
+        TRY(ddl_find_column(session, table->id, ast->name, &table, &no));
         place->attribute_no = no + 1;
     }
     return STATUS_OK;
@@ -84,7 +84,7 @@ static enum status
 find_place(struct sql_session *session, const struct ast_comment *ast,
            struct comment_place *place)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct type *type;
     switch (ast->kind) {
     case AST_COMMENT_ROLE:
@@ -111,13 +111,13 @@ find_place(struct sql_session *session, const struct ast_comment *ast,
 }
 
 enum status
-statement__comment(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                   struct sql_result *result)
+statement_comment(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                  struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_comment *ast = &run->compiled->ast->comment;
     struct comment_place place = {0};
     TRY(find_place(session, ast, &place));
-    return catalog_set_comment(&session->cx, &place, ast->text);
+    return catalog_set_comment(session_context(session), &place, ast->text);
 }

@@ -3,10 +3,11 @@
 #include "base/thread.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/foreign_key/foreign_key.h"
-#include "sql/session/locked_names.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/routine/routine.h"
 #include "sql/settings/options.h"
 
 #include <stdio.h>
@@ -34,7 +35,7 @@ enum status
 ddl__schema(struct sql_session *session, const struct ast_relation *relation,
             uint32_t *schema_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const char *schema = relation->schema;
     if (relation->is_temporary && schema == NULL) {
         *schema_out = temporary_schema(cx);
@@ -80,9 +81,9 @@ ddl__get_owned(struct sql_context *cx, const struct ast_relation *name,
 }
 
 enum status
-ddl__require_newest_catalog(struct sql_session *session)
+ddl_require_newest_catalog(struct sql_session *session)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     if (catalog_may_be_outdated(cx)) {
         return diag_fail(
             cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
@@ -113,31 +114,31 @@ check_other_table(struct sql_context *cx, const struct table_def *changed, uint3
 static enum status
 check_not_being_changed(struct sql_session *session, uint32_t object)
 {
-    LIST_EACH(it, &session->open_runs)
-    {
-        const struct query *query = LIST_ITEM(it, struct run, link)->unit->query;
+    for (const struct run *run = NULL; (run = run_next_open(session, run)) != NULL;) {
+        const struct query *query = run->unit->query;
         for (unsigned i = 0; i <= query->with_count; i++) {
             const struct query *part = i < query->with_count ? query->with[i]->query : query;
-            TRY(part->table == NULL ? STATUS_OK
-                                    : check_other_table(&session->cx, part->table, object));
+            TRY(part->table == NULL
+                    ? STATUS_OK
+                    : check_other_table(session_context(session), part->table, object));
         }
     }
     return STATUS_OK;
 }
 
 enum status
-ddl__lock_object(struct sql_session *session, uint32_t object, enum table_lock_mode mode)
+ddl_lock_object(struct sql_session *session, uint32_t object, enum table_lock_mode mode)
 {
-    struct sql_context *cx = &session->cx;
-    if (session->routine_call != NULL && mode >= TABLE_LOCK_SHARE) {
+    struct sql_context *cx = session_context(session);
+    if (routine_is_running(session) && mode >= TABLE_LOCK_SHARE) {
         TRY(check_not_being_changed(session, object));
     }
     TRY(table_lock(cx->txn, (struct object_id){object}, mode, LOCK_WAIT, cx->diag));
-    TRY(session__refresh_latest(session, cx->diag));
+    TRY(session_refresh_latest(session, cx->diag));
     if (mode != TABLE_LOCK_ROW_EXCLUSIVE) { /* that is COPY, which only writes rows */
         TRY(catalog_refuse_outdated(cx, object));
     }
-    return session->repeatable_read && mode >= TABLE_LOCK_EXCLUSIVE
+    return session_is_repeatable_read(session) && mode >= TABLE_LOCK_EXCLUSIVE
                ? references_check_seen(cx, (struct object_id){object})
                : STATUS_OK;
 }
@@ -146,20 +147,21 @@ ddl__lock_object(struct sql_session *session, uint32_t object, enum table_lock_m
 enum status
 ddl__lock_alone(struct sql_session *session, struct object_id table, enum table_lock_mode mode)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     TRY(table_lock(cx->txn, table, mode, LOCK_WAIT, cx->diag));
-    if (session->repeatable_read && session->snapshot_taken) { /* it looks with what it has */
+    if (session_is_repeatable_read(session) &&
+        session_has_snapshot(session)) { /* it looks with what it has */
         const struct table_def *seen = NULL;
         TRY(catalog_table_by_id(cx, table, &seen));
         TRY(catalog_check_unchanged(cx, seen));
     }
-    return ddl__lock_object(session, table.v, mode);
+    return ddl_lock_object(session, table.v, mode);
 }
 
 enum status
 ddl__lock_tree(struct sql_session *session, struct object_id id, enum table_lock_mode mode)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct buf partitions = BUF_EMPTY;
     TRY(thread_check_stack(cx->diag));
     TRY(ddl__lock_alone(session, id, mode));
@@ -173,7 +175,7 @@ ddl__lock_tree(struct sql_session *session, struct object_id id, enum table_lock
 }
 
 enum status
-ddl__lock(struct sql_session *session, struct object_id id, enum table_lock_mode mode)
+ddl_lock(struct sql_session *session, struct object_id id, enum table_lock_mode mode)
 {
     return (mode < TABLE_LOCK_SHARE ? ddl__lock_alone : ddl__lock_tree)(session, id, mode);
 }
@@ -190,36 +192,25 @@ refuse_in_use(struct diag *diag, const char *verb, const char *name)
 enum status
 ddl__check_index_idle(struct sql_session *session, const struct index_def *index)
 {
-    portal__close_superseded(session);
-    LIST_EACH(it, &session->open_runs)
-    {
-        struct run *run = LIST_ITEM(it, struct run, link);
-        if (plan_scans_index(run->unit->plan, index->id) && !run__unbind(run)) {
-            return refuse_in_use(session->cx.diag, "DROP INDEX", index->name);
-        }
-    }
-    return STATUS_OK;
+    return runs_release_index(session, index->id)
+               ? STATUS_OK
+               : refuse_in_use(session_context(session)->diag, "DROP INDEX", index->name);
 }
 
 enum status
 ddl__check_idle(struct sql_session *session, const struct table_def *table, const char *verb)
 {
-    portal__close_superseded(session);
-    LIST_EACH(it, &session->open_runs)
-    {
-        struct run *run = LIST_ITEM(it, struct run, link);
-        if (plan_locks(run->unit->plan, table->id) && !run__unbind(run)) {
-            return refuse_in_use(session->cx.diag, verb, table->name);
-        }
+    if (!runs_release_table(session, table->id)) {
+        return refuse_in_use(session_context(session)->diag, verb, table->name);
     }
-    return foreign_keys__check_idle(session, table, verb);
+    return foreign_keys_check_idle(session, table, verb);
 }
 
 enum status
-ddl__find_table(struct sql_session *session, const struct ast_relation *relation,
-                const char *verb, const struct table_def **table_out)
+ddl_find_table(struct sql_session *session, const struct ast_relation *relation,
+               const char *verb, const struct table_def **table_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct index_def *index = NULL;
     TRY(catalog_find_table(cx, relation->schema, relation->name, table_out));
     if (*table_out == NULL) {
@@ -280,7 +271,7 @@ enum status
 ddl__make_constraint_name(struct sql_session *session, const struct table_def *table,
                           const char *columns, const char *label, const char **name_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const char *try_label = label;
     for (unsigned attempt = 1;; attempt++) {
         *name_out = join_name(cx->arena, table->name, columns, try_label);
@@ -297,7 +288,7 @@ enum status
 ddl__make_name(struct sql_session *session, uint32_t schema, const char *name1,
                const char *name2, const char *label, const char **name_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const char *try_label = label;
     for (unsigned attempt = 1;; attempt++) {
         *name_out = join_name(cx->arena, name1, name2, try_label);
@@ -315,14 +306,14 @@ enum status
 ddl__check_free_name(struct sql_session *session, uint32_t schema, const char *name,
                      bool if_not_exists, struct sql_sink *sink, bool *taken_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     TRY(catalog_name_taken(cx, schema, name, taken_out));
     if (!*taken_out) {
         return STATUS_OK;
     }
     if (if_not_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_TABLE,
-                        "relation \"%s\" already exists, skipping", name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_TABLE,
+                       "relation \"%s\" already exists, skipping", name);
         return STATUS_OK;
     }
     return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_TABLE,
@@ -431,18 +422,19 @@ ddl__add_sequence(struct sql_session *session, uint32_t schema, const char *name
                   const struct type *type, const struct ast_create_sequence *options,
                   struct object_id *id_out)
 {
+    struct sql_context *cx = session_context(session);
     static const struct ast_create_sequence none = {0};
     struct sequence_definition d = {.increment = 1, .cache = 1};
-    TRY(access_require(&session->cx, ACL_SCHEMA, schema, RIGHT_CREATE));
-    TRY(ddl__sequence_options(&session->cx, options == NULL ? &none : options, NULL, type, &d));
-    return catalog_add_sequence(&session->cx, schema, name, type, &d, id_out);
+    TRY(access_require(cx, ACL_SCHEMA, schema, RIGHT_CREATE));
+    TRY(ddl__sequence_options(cx, options == NULL ? &none : options, NULL, type, &d));
+    return catalog_add_sequence(cx, schema, name, type, &d, id_out);
 }
 
 enum status
 ddl__own_sequence(struct sql_session *session, const struct ast_create_sequence *statement,
                   struct object_id sequence)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     const struct ast_relation name = {.schema = statement->owned_by_schema,
                                       .name = statement->owned_by_table};
@@ -451,8 +443,8 @@ ddl__own_sequence(struct sql_session *session, const struct ast_create_sequence 
     do {
         TRY(catalog_get_table(cx, name.schema, name.name, &table));
         id = table->id;
-        TRY(ddl__lock(session, id, TABLE_LOCK_ACCESS_SHARE));
-        TRY(ddl__name_moved(cx, &name, id, &moved));
+        TRY(ddl_lock(session, id, TABLE_LOCK_ACCESS_SHARE));
+        TRY(ddl_name_moved(cx, &name, id, &moved));
     } while (moved);
     TRY(catalog_table_by_id(cx, id, &table));
     TRY(relation_refuse_composite(table, cx->diag));
@@ -478,12 +470,12 @@ ddl__own_sequence(struct sql_session *session, const struct ast_create_sequence 
 }
 
 enum status
-statement__create_sequence(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                           struct sql_result *result)
+statement_create_sequence(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                          struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_create_sequence *statement = &run->compiled->ast->create_sequence;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     uint32_t schema;
     TRY(ddl__schema(session, &statement->sequence, &schema));
     bool taken = false;

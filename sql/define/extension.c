@@ -1,15 +1,15 @@
 /* extension.c: CREATE EXTENSION pg_stat_statements, which monitoring tools and dumps send. Its
  * views are built in, and the parser refuses all other extensions.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/session/session_internal.h"
+#include "sql/define/define_internal.h"
 
 enum status
-statement__create_extension(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                            struct sql_result *result)
+statement_create_extension(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                           struct sql_result *result)
 {
     UNUSED(run);
     UNUSED(result);
-    session__notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_OBJECT,
-                    "extension \"pg_stat_statements\" is built in, skipping");
+    session_notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_OBJECT,
+                   "extension \"pg_stat_statements\" is built in, skipping");
     return STATUS_OK;
 }

@@ -3,14 +3,15 @@
  * no foreign tables.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/foreign.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/types/array.h"
 
 enum status
 foreign__lock(struct sql_session *session)
 {
-    TRY(ddl__lock_object(session, RUSTYDB_FOREIGN_OID, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
-    return ddl__require_newest_catalog(session);
+    TRY(ddl_lock_object(session, RUSTYDB_FOREIGN_OID, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
+    return ddl_require_newest_catalog(session);
 }
 
 /* ---- options ---- */
@@ -89,12 +90,12 @@ static enum status
 report(struct sql_session *session, bool may_skip, const char *sqlstate, const char *what)
 {
     if (!may_skip) {
-        return diag_fail(session->cx.diag, STATUS_INVALID, sqlstate, "%s", what);
+        return diag_fail(session_context(session)->diag, STATUS_INVALID, sqlstate, "%s", what);
     }
-    session__notice(session, session->sink, "NOTICE",
-                    strcmp(sqlstate, SQLSTATE_DUPLICATE_OBJECT) == 0 ? sqlstate
-                                                                     : SQLSTATE_SUCCESS,
-                    "%s, skipping", what);
+    session_notice(session, session_sink(session), "NOTICE",
+                   strcmp(sqlstate, SQLSTATE_DUPLICATE_OBJECT) == 0 ? sqlstate
+                                                                    : SQLSTATE_SUCCESS,
+                   "%s, skipping", what);
     return STATUS_OK;
 }
 
@@ -103,7 +104,7 @@ static enum status
 look_up(struct sql_session *session, const struct ast_foreign *ast, const char *name,
         bool must_exist, struct foreign_object **object_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     enum acl_kind kind = ast->kind == ACL_WRAPPER ? ACL_WRAPPER : ACL_SERVER;
     TRY(catalog_foreign_by_name(cx, kind, name, object_out));
     if ((*object_out != NULL) == must_exist) {
@@ -178,7 +179,7 @@ static enum status
 find_user(struct sql_session *session, const struct ast_foreign *ast, bool may_lack,
           struct role *user_out, bool *found_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     *found_out = true;
     if (ast->role != NULL && strcmp(ast->role, "public") == 0) {
         *user_out = (struct role){.id = ROLE_PUBLIC, .name = "public"};
@@ -206,7 +207,7 @@ require_mapping_right(struct sql_context *cx, uint32_t server, uint32_t user)
 static enum status
 change_mapping(struct sql_session *session, const struct ast_statement *statement)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct ast_foreign *ast = &statement->foreign;
     bool creates = statement->kind == AST_CREATE_FOREIGN, found;
     const struct ast_foreign of_server = {.kind = ACL_SERVER,
@@ -242,7 +243,7 @@ change_mapping(struct sql_session *session, const struct ast_statement *statemen
 static enum status
 create(struct sql_session *session, const struct ast_foreign *ast)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct foreign_object *rival, object = {.kind = (enum acl_kind)ast->kind,
                                             .name = ast->names[0],
                                             .type = ast->type,
@@ -263,7 +264,7 @@ create(struct sql_session *session, const struct ast_foreign *ast)
 static enum status
 alter(struct sql_session *session, const struct ast_foreign *ast)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct foreign_object *object, *rival;
     if (ast->kind == ACL_WRAPPER && !ast->sets_owner && ast->new_name == NULL) {
         TRY(require_superuser(cx, "alter", ast->names[0]));
@@ -285,7 +286,7 @@ alter(struct sql_session *session, const struct ast_foreign *ast)
 static enum status
 drop(struct sql_session *session, const struct ast_foreign *ast, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct securable_list list = {0, arena_array(cx->arena, struct securable, ast->name_count)};
     for (unsigned i = 0; i < ast->name_count; i++) {
         struct foreign_object *object;
@@ -300,8 +301,8 @@ drop(struct sql_session *session, const struct ast_foreign *ast, struct sql_sink
 }
 
 enum status
-statement__foreign(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                   struct sql_result *result)
+statement_foreign(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                  struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_statement *statement = run->compiled->ast;

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "sql/catalog/objects/foreign.h"
-#include "sql/session/session_internal.h"
+#include "sql/define/define.h"
 
 /* One transaction at a time changes wrappers, servers and mappings. Afterwards the snapshot
  * shows all earlier changes; 40001 under REPEATABLE READ if it may not. */

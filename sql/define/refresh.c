@@ -2,9 +2,9 @@
  * makes the new ones. CONCURRENTLY deletes the rows instead of truncating the table, so that
  * readers go on meanwhile.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/session/locked_names.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 #include "sql/session/routine/nested.h"
-#include "sql/session/session_internal.h"
 
 static enum status
 check_concurrently(struct sql_context *cx, const struct ast_refresh *ast,
@@ -33,13 +33,13 @@ check_concurrently(struct sql_context *cx, const struct ast_refresh *ast,
 }
 
 enum status
-statement__refresh(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                   struct sql_result *result)
+statement_refresh(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                  struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_refresh *ast = &run->compiled->ast->refresh;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *view;
     uint64_t count;
     TRY(ddl__get_owned(cx, &ast->view, &view));
@@ -47,12 +47,12 @@ statement__refresh(struct sql_session *session, struct run *run, struct sql_sink
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "\"%s\" is not a materialized view", view->name);
     }
-    TRY(ddl__lock(session, view->id,
-                  ast->concurrently ? TABLE_LOCK_EXCLUSIVE : TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(session, view->id,
+                 ast->concurrently ? TABLE_LOCK_EXCLUSIVE : TABLE_LOCK_ACCESS_EXCLUSIVE));
     bool moved;
-    TRY(ddl__name_moved(cx, &ast->view, view->id, &moved));
+    TRY(ddl_name_moved(cx, &ast->view, view->id, &moved));
     if (moved) {
-        return statement__refresh(session, run, sink, result);
+        return statement_refresh(session, run, sink, result);
     }
     TRY(catalog_table_by_id(cx, view->id, &view));
     TRY(ddl__check_idle(session, view, "REFRESH MATERIALIZED VIEW"));

@@ -1,9 +1,9 @@
 /* rename.c: ALTER .. RENAME. Nothing else changes: definitions know numbers, not names.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
-#include "sql/session/locked_names.h"
-#include "sql/session/session_internal.h"
 
 enum status
 ddl__find_relation(struct sql_context *cx, const struct ast_relation *name,
@@ -39,7 +39,7 @@ check_kind(struct sql_context *cx, const struct ast_rename *ast, const struct ta
 static enum status
 rename_relation(struct sql_session *session, const struct ast_rename *ast)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     const struct index_def *index;
     bool taken = false;
@@ -61,14 +61,14 @@ static enum status
 rename_column(struct sql_session *session, const struct ast_rename *ast,
               const struct table_def *table)
 {
-    struct sql_context *cx = &session->cx;
-    unsigned no = ddl__column_no(table, ast->name);
+    struct sql_context *cx = session_context(session);
+    unsigned no = ddl_column_no(table, ast->name);
     if (no == table->column_count) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
                          "column \"%s\" does not exist", ast->name);
     }
     TRY(ddl__check_column_name(cx, ast->new_name));
-    if (ddl__column_no(table, ast->new_name) < table->column_count) {
+    if (ddl_column_no(table, ast->new_name) < table->column_count) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
                          "column \"%s\" of relation \"%s\" already exists", ast->new_name,
                          table->name);
@@ -81,7 +81,7 @@ static enum status
 rename_constraint(struct sql_session *session, const struct ast_rename *ast,
                   const struct table_def *table)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     for (unsigned i = 0; i < table->constraint_count; i++) {
         if (strcmp(table->constraints[i].name, ast->name) == 0) {
             TRY(ddl__check_constraint_name(cx, table, ast->new_name));
@@ -129,12 +129,12 @@ rename_schema(struct sql_context *cx, const struct ast_rename *ast)
 }
 
 enum status
-statement__rename(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                  struct sql_result *result)
+statement_rename(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                 struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_rename *ast = &run->compiled->ast->rename;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table = NULL;
     const struct index_def *index;
     if (ast->kind == AST_RENAME_SCHEMA) {
@@ -142,18 +142,18 @@ statement__rename(struct sql_session *session, struct run *run, struct sql_sink 
     }
     TRY(ddl__find_relation(cx, &ast->relation, &table, &index));
     if (table == NULL && ast->if_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "relation \"%s\" does not exist, skipping", ast->relation.name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "relation \"%s\" does not exist, skipping", ast->relation.name);
         return STATUS_OK;
     }
     if (table == NULL) {
         return catalog_get_table(cx, ast->relation.schema, ast->relation.name, &table);
     }
-    TRY(ddl__lock(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     bool moved;
-    TRY(ddl__name_moved(cx, &ast->relation, table->id, &moved));
+    TRY(ddl_name_moved(cx, &ast->relation, table->id, &moved));
     if (moved) {
-        return statement__rename(session, run, sink, result);
+        return statement_rename(session, run, sink, result);
     }
     if (ast->kind == AST_RENAME_RELATION) {
         return rename_relation(session, ast);
@@ -162,7 +162,7 @@ statement__rename(struct sql_session *session, struct run *run, struct sql_sink 
     bool is_view = ast->kind == AST_RENAME_COLUMN && table != NULL && index == NULL &&
                    (table->view_query != NULL || table->kind == RELATION_COMPOSITE);
     if (!is_view) {
-        TRY(ddl__find_table(session, &ast->relation, "ALTER TABLE", &table));
+        TRY(ddl_find_table(session, &ast->relation, "ALTER TABLE", &table));
     }
     return ast->kind == AST_RENAME_COLUMN ? rename_column(session, ast, table)
                                           : rename_constraint(session, ast, table);

@@ -1,4 +1,5 @@
 /* schema.c: CREATE SCHEMA, DROP SCHEMA. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/define_internal.h"
 #include "sql/define/drop/dependents.h"
 
 #include <stdlib.h>
@@ -12,13 +13,13 @@ create_elements(struct sql_session *session, struct run *run, struct sql_sink *s
         enum ast_statement_kind kind;
         statement_fn *create;
     } order[] = {
-        {AST_CREATE_SEQUENCE, statement__create_sequence},
-        {AST_CREATE_TABLE, statement__create_table},
-        {AST_CREATE_VIEW, statement__create_view},
-        {AST_CREATE_INDEX, statement__create_index},
+        {AST_CREATE_SEQUENCE, statement_create_sequence},
+        {AST_CREATE_TABLE, statement_create_table},
+        {AST_CREATE_VIEW, statement_create_view},
+        {AST_CREATE_INDEX, statement_create_index},
     };
     const struct ast_create_schema *ast = &run->compiled->ast->create_schema;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const char *const *setting = cx->search_path;
     struct buf text = BUF_EMPTY;
     catalog_quote_identifier(ast->name, &text);
@@ -33,9 +34,9 @@ create_elements(struct sql_session *session, struct run *run, struct sql_sink *s
             if (ast->elements[i].kind == order[k].kind) {
                 struct compiled compiled = {.ast = &ast->elements[i]};
                 struct run element;
-                run__init(&element, session, run->prepared, &compiled, cx->arena);
+                run_init(&element, session, run->prepared, &compiled, cx->arena);
                 status = order[k].create(session, &element, sink, result);
-                run__close(&element);
+                run_close(&element);
             }
         }
     }
@@ -44,11 +45,11 @@ create_elements(struct sql_session *session, struct run *run, struct sql_sink *s
 }
 
 enum status
-statement__create_schema(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                         struct sql_result *result)
+statement_create_schema(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                        struct sql_result *result)
 {
     const struct ast_create_schema *ast = &run->compiled->ast->create_schema;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     uint32_t id = 0;
     struct role owner;
     TRY(catalog_named_role(cx, ast->owner, &owner));
@@ -76,8 +77,8 @@ statement__create_schema(struct sql_session *session, struct run *run, struct sq
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_SCHEMA,
                          "schema \"%s\" already exists", name);
     }
-    session__notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_SCHEMA,
-                    "schema \"%s\" already exists, skipping", name);
+    session_notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_SCHEMA,
+                   "schema \"%s\" already exists, skipping", name);
     return STATUS_OK;
 }
 
@@ -110,12 +111,12 @@ compare_ids(const void *a, const void *b)
 static enum status
 lock_members(struct dependents *d, uint32_t schema)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     unsigned count = 0;
     for (unsigned i = 0; i < d->going_count; i++) {
         const struct table_def *table = NULL;
         const char *schema_name, *name;
-        TRY(ddl__lock(d->session, d->going[i], TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(ddl_lock(d->session, d->going[i], TABLE_LOCK_ACCESS_EXCLUSIVE));
         TRY(catalog_relation_name(cx, d->going[i].v, &schema_name, &name));
         TRY(name == NULL ? STATUS_OK : catalog_table_by_id(cx, d->going[i], &table));
         if (table != NULL && table->schema == schema) {
@@ -130,7 +131,7 @@ static enum status
 drop_members(struct sql_session *session, uint32_t schema, const char *what, bool cascade,
              struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct members members = {.schema = schema, .ids = BUF_EMPTY};
     enum status status = catalog_each_table(cx, note_member, &members);
     struct dependents dependents = {.session = session, .cascade = cascade};
@@ -158,30 +159,30 @@ drop_members(struct sql_session *session, uint32_t schema, const char *what, boo
 static enum status
 lock_schema(struct sql_session *session, const char *name, uint32_t *id_out)
 {
+    struct sql_context *cx = session_context(session);
     for (uint32_t locked = 0;; locked = *id_out) {
-        TRY(catalog_schema_id(&session->cx, name, id_out));
+        TRY(catalog_schema_id(cx, name, id_out));
         *id_out = schema_is_temporary(*id_out) ? 0 : *id_out;
-        TRY(*id_out == 0 ? STATUS_OK
-                         : access_require(&session->cx, ACL_SCHEMA, *id_out, RIGHT_OWNER));
+        TRY(*id_out == 0 ? STATUS_OK : access_require(cx, ACL_SCHEMA, *id_out, RIGHT_OWNER));
         if (*id_out < CATALOG_OBJECT_ID_END || *id_out == locked) {
             return STATUS_OK;
         }
-        TRY(ddl__lock_object(session, *id_out, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(ddl_lock_object(session, *id_out, TABLE_LOCK_ACCESS_EXCLUSIVE));
     }
 }
 
 enum status
-ddl__drop_schemas(struct sql_session *session, const struct ast_drop *statement,
-                  struct sql_sink *sink)
+ddl_drop_schemas(struct sql_session *session, const struct ast_drop *statement,
+                 struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     for (unsigned i = 0; i < statement->names.count; i++) {
         const char *name = statement->names.items[i].name;
         uint32_t id = 0;
         TRY(lock_schema(session, name, &id));
         if (id == 0 && statement->if_exists) {
-            session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                            "schema \"%s\" does not exist, skipping", name);
+            session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                           "schema \"%s\" does not exist, skipping", name);
             continue;
         }
         if (id == 0) {

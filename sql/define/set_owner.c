@@ -1,5 +1,6 @@
 /* set_owner.c: ALTER .. OWNER TO.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/define_internal.h"
 #include "sql/define/routine/function.h"
 
 /* A role can give an object only to a role that it may become, and that could have created
@@ -27,8 +28,8 @@ check_handover(struct sql_context *cx, struct object_ref ref, uint32_t schema,
 }
 
 enum status
-ddl__change_owner(struct sql_context *cx, struct object_ref ref, uint32_t schema,
-                  const char *role)
+ddl_change_owner(struct sql_context *cx, struct object_ref ref, uint32_t schema,
+                 const char *role)
 {
     struct role owner;
     struct securable object;
@@ -51,12 +52,12 @@ ddl__change_owner(struct sql_context *cx, struct object_ref ref, uint32_t schema
 static enum status
 change_type_owner(struct sql_session *session, const struct ast_set_owner *ast)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct type *type;
     struct securable object;
     uint32_t schema;
     TRY(ddl__lock_type(session, &ast->object.name, TABLE_LOCK_EXCLUSIVE, &type));
-    TRY(ddl__find_type(cx, &ast->object.name, &type));
+    TRY(ddl_find_type(cx, &ast->object.name, &type));
     TRY(catalog_type_schema(cx, type, &schema));
     TRY(securable_load(cx, (struct object_ref){ACL_TYPE, type_securable_id(type), 0}, &object));
     if (object.relation_kind != 0 && object.relation_kind != RELATION_COMPOSITE) {
@@ -65,22 +66,22 @@ change_type_owner(struct sql_session *session, const struct ast_set_owner *ast)
         diag_hint(cx->diag, "Use ALTER TABLE instead.");
         return STATUS_INVALID;
     }
-    return ddl__change_owner(cx, object.ref, schema, ast->role);
+    return ddl_change_owner(cx, object.ref, schema, ast->role);
 }
 
 enum status
-statement__set_owner(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                     struct sql_result *result)
+statement_set_owner(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                    struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_set_owner *ast = &run->compiled->ast->set_owner;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     if (ast->kind == AST_OWNED_FUNCTION) {
         struct user_function *function;
         TRY(ddl__find_function(cx, &ast->object, false, &function));
-        return ddl__change_owner(cx, (struct object_ref){ACL_FUNCTION, function->func.oid, 0},
-                                 function->schema, ast->role);
+        return ddl_change_owner(cx, (struct object_ref){ACL_FUNCTION, function->func.oid, 0},
+                                function->schema, ast->role);
     }
     if (ast->kind == AST_OWNED_TYPE) {
         return change_type_owner(session, ast);
@@ -89,5 +90,5 @@ statement__set_owner(struct sql_session *session, struct run *run, struct sql_si
                                      : ast->kind == AST_OWNED_DATABASE ? ACL_DATABASE
                                                                        : ACL_LARGE_OBJECT};
     TRY(securable_find(cx, ref.kind, ast->object.name.name, &ref.id));
-    return ddl__change_owner(cx, ref, 0, ast->role);
+    return ddl_change_owner(cx, ref, 0, ast->role);
 }

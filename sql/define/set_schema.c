@@ -1,7 +1,7 @@
 /* set_schema.c: ALTER .. SET SCHEMA of tables, views and sequences.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/session/locked_names.h"
-#include "sql/session/session_internal.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 
 struct move {
     const struct table_def *table;
@@ -53,26 +53,26 @@ check_not_owned(struct sql_context *cx, const struct table_def *sequence)
 }
 
 enum status
-statement__set_schema(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                      struct sql_result *result)
+statement_set_schema(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                     struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_set_schema *ast = &run->compiled->ast->set_schema;
     const struct ast_relation *name = &ast->relation;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct move move = {0};
     TRY(catalog_find_table(cx, name->schema, name->name, &move.table));
     if (move.table == NULL && ast->if_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "relation \"%s\" does not exist, skipping", name->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "relation \"%s\" does not exist, skipping", name->name);
         return STATUS_OK;
     }
     TRY(ddl__get_owned(cx, name, &move.table));
-    TRY(ddl__lock(session, move.table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(session, move.table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     bool moved;
-    TRY(ddl__name_moved(cx, name, move.table->id, &moved));
+    TRY(ddl_name_moved(cx, name, move.table->id, &moved));
     if (moved) {
-        return statement__set_schema(session, run, sink, result);
+        return statement_set_schema(session, run, sink, result);
     }
     TRY(ddl__get_owned(cx, name, &move.table));
     TRY(ddl__check_idle(session, move.table, "ALTER TABLE"));

@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/tablespace.h"
 #include "sql/catalog/objects/tablespaces.h"
+#include "sql/define/define_internal.h"
 #include "storage/page/tablespaces.h"
 #include "storage/store_room.h"
 
@@ -33,14 +34,15 @@ enum status
 ddl__choose_tablespace(struct sql_session *session, const char *name, uint32_t schema,
                        uint32_t *tablespace_out)
 {
-    const char *preferred = settings_get(&session->settings, "default_tablespace");
+    struct sql_context *cx = session_context(session);
+    const char *preferred = settings_get(session_settings(session), "default_tablespace");
     *tablespace_out = 0;
     if (name == NULL && preferred[0] != '\0' && !schema_is_temporary(schema)) {
         const struct tablespace_def *found;
-        TRY(catalog_find_tablespace(&session->cx, preferred, 0, &found));
+        TRY(catalog_find_tablespace(cx, preferred, 0, &found));
         name = found != NULL ? found->name : NULL;
     }
-    return name == NULL ? STATUS_OK : find_usable(&session->cx, name, tablespace_out);
+    return name == NULL ? STATUS_OK : find_usable(cx, name, tablespace_out);
 }
 
 enum status
@@ -58,20 +60,21 @@ enum status
 ddl__check_default_tablespace(struct sql_session *session, const char *setting,
                               const char *value)
 {
+    struct sql_context *cx = session_context(session);
     if (strcasecmp(setting, "default_tablespace") != 0 || value == NULL || value[0] == '\0') {
         return STATUS_OK;
     }
     const struct tablespace_def *found;
     bool is_first;
-    TRY(session__begin_lookup(session, &is_first));
-    TRY(catalog_find_tablespace(&session->cx, value, 0, &found));
-    session__end_lookup(session, is_first);
+    TRY(session_begin_lookup(session, &is_first));
+    TRY(catalog_find_tablespace(cx, value, 0, &found));
+    session_end_lookup(session, is_first);
     if (found != NULL) {
         return STATUS_OK;
     }
-    diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
               "invalid value for parameter \"default_tablespace\": \"%s\"", value);
-    diag_detail(session->cx.diag, "Tablespace \"%s\" does not exist.", value);
+    diag_detail(cx->diag, "Tablespace \"%s\" does not exist.", value);
     return STATUS_INVALID;
 }
 
@@ -104,7 +107,7 @@ enum status
 ddl__set_tablespace(struct sql_session *session, const struct table_def *table,
                     const struct index_def *index, const char *name)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct object_id relation = index != NULL ? index->id : table->id;
     uint32_t tablespace, before = tablespace_of(table, index);
     TRY(find_usable(cx, name, &tablespace));
@@ -125,10 +128,10 @@ ddl__set_tablespace(struct sql_session *session, const struct table_def *table,
 enum status
 ddl__move_back(struct sql_session *session, const struct relation_move *move)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     const struct index_def *index = NULL;
-    TRY(ddl__lock(session, move->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(session, move->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(move->relation.v != move->table.v
             ? catalog_index_by_id(cx, move->relation.v, &table, &index)
             : catalog_table_by_id(cx, move->table, &table));
@@ -207,21 +210,21 @@ check_beside_others(struct sql_context *cx, const char *location)
 static enum status
 lock_list(struct sql_session *session)
 {
-    return ddl__lock_object(session, TABLESPACE_DEFAULT_OID, TABLE_LOCK_EXCLUSIVE);
+    return ddl_lock_object(session, TABLESPACE_DEFAULT_OID, TABLE_LOCK_EXCLUSIVE);
 }
 
 enum status
-statement__create_tablespace(struct sql_session *session, struct run *run,
-                             struct sql_sink *sink, struct sql_result *result)
+statement_create_tablespace(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                            struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_tablespace *ast = &run->compiled->ast->tablespace;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct role owner = {.id = sql_role(cx)};
     const char *location;
     bool is_superuser;
-    TRY(session__forbid_block(session, "CREATE TABLESPACE", cx->diag));
+    TRY(session_forbid_block(session, "CREATE TABLESPACE", cx->diag));
     TRY(access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &is_superuser));
     if (!is_superuser) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
@@ -235,7 +238,8 @@ statement__create_tablespace(struct sql_session *session, struct run *run,
     TRY(check_name(cx, ast->name));
     TRY(check_beside_others(cx, location));
     if (cx->host->check_location != NULL) {
-        TRY(cx->host->check_location(cx->host_arg, session->waiter, location, cx->diag));
+        TRY(cx->host->check_location(cx->host_arg, session_waiter(session), location,
+                                     cx->diag));
     }
     struct work work = {.kind = WORK_AWAIT_NEW_FOLDER};
     store_grant_reserve(cx->txn);
@@ -247,18 +251,18 @@ statement__create_tablespace(struct sql_session *session, struct run *run,
 /* ---- ALTER and DROP ---- */
 
 enum status
-statement__alter_tablespace(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                            struct sql_result *result)
+statement_alter_tablespace(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                           struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_tablespace *ast = &run->compiled->ast->tablespace;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct object_ref ref = {.kind = ACL_TABLESPACE};
     TRY(lock_list(session));
     TRY(securable_find(cx, ACL_TABLESPACE, ast->name, &ref.id));
     if (ast->has_owner) {
-        return ddl__change_owner(cx, ref, 0, ast->owner);
+        return ddl_change_owner(cx, ref, 0, ast->owner);
     }
     uint32_t rights;
     TRY(access_rights(cx, sql_role(cx), ref, &rights));
@@ -271,20 +275,20 @@ statement__alter_tablespace(struct sql_session *session, struct run *run, struct
 }
 
 enum status
-statement__drop_tablespace(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                           struct sql_result *result)
+statement_drop_tablespace(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                          struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_tablespace *ast = &run->compiled->ast->tablespace;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct tablespace_def *tablespace;
     uint32_t id;
-    TRY(session__forbid_block(session, "DROP TABLESPACE", cx->diag));
+    TRY(session_forbid_block(session, "DROP TABLESPACE", cx->diag));
     TRY(lock_list(session));
     TRY(catalog_find_tablespace(cx, ast->name, 0, &tablespace));
     if (tablespace == NULL && ast->if_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "tablespace \"%s\" does not exist, skipping", ast->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "tablespace \"%s\" does not exist, skipping", ast->name);
         return STATUS_OK;
     }
     TRY(securable_find(cx, ACL_TABLESPACE, ast->name, &id));
@@ -292,7 +296,7 @@ statement__drop_tablespace(struct sql_session *session, struct run *run, struct 
     if (id < CATALOG_OBJECT_ID_END) {
         return access_refuse(cx, (struct object_ref){ACL_TABLESPACE, id, 0}, RIGHT_CREATE);
     }
-    TRY(ddl__lock_object(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock_object(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     maintenance_follow_commit(session, "DROP TABLESPACE", ast->name,
                               (struct work){.kind = WORK_AWAIT_NO_FOLDER, .table = {id}});
     return catalog_drop_tablespace(cx, tablespace);

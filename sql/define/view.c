@@ -3,8 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/collate.h"
 #include "sql/bind/stored.h"
-#include "sql/session/locked_names.h"
-#include "sql/session/session_internal.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 #include "sql/settings/options.h"
 
 enum status
@@ -99,7 +99,7 @@ static enum status
 find_replaced(struct sql_session *session, const struct ast_create_view *ast, uint32_t schema,
               const struct table_def **old_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const char *name = ast->view.name;
     bool taken = false;
     *old_out = NULL;
@@ -116,7 +116,7 @@ find_replaced(struct sql_session *session, const struct ast_create_view *ast, ui
                          "\"%s\" is not a view", name);
     }
     TRY(access_require(cx, ACL_RELATION, (*old_out)->id.v, RIGHT_OWNER));
-    TRY(ddl__lock(session, (*old_out)->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(session, (*old_out)->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_find_table_in(cx, schema, name, old_out));
     return *old_out == NULL ? STATUS_OK
                             : access_require(cx, ACL_RELATION, (*old_out)->id.v, RIGHT_OWNER);
@@ -153,13 +153,13 @@ choose_schema(struct sql_session *session, const struct ast_relation *view,
 {
     struct ast_relation name = *view;
     if (name.is_unlogged) {
-        return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+        return diag_fail(session_context(session)->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "views cannot be unlogged because they do not have storage");
     }
     if (!name.is_temporary && name.schema == NULL && reads_temporary(needs)) {
         name.is_temporary = true;
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "view \"%s\" will be a temporary view", view->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "view \"%s\" will be a temporary view", view->name);
     }
     name.is_temporary |= reads_temporary(needs);
     return ddl__schema(session, &name, schema_out);
@@ -169,27 +169,28 @@ static enum status
 add_view(struct sql_session *session, const struct ast_create_view *ast, struct new_view *view,
          struct sql_sink *sink)
 {
+    struct sql_context *cx = session_context(session);
     const struct table_def *old = NULL;
     uint32_t schema;
     TRY(choose_schema(session, &ast->view, view->needs, sink, &schema));
     TRY(find_replaced(session, ast, schema, &old));
     if (old != NULL) {
-        TRY(check_replacement(&session->cx, old, view));
+        TRY(check_replacement(cx, old, view));
     }
-    return catalog_add_view(&session->cx, schema, view, old);
+    return catalog_add_view(cx, schema, view, old);
 }
 
 enum status
-statement__create_view(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                       struct sql_result *result)
+statement_create_view(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                      struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_create_view *ast = &run->compiled->ast->create_view;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct new_view view = {.name = ast->view.name};
     struct query *query = NULL;
     struct buf needs = BUF_EMPTY;
-    TRY(ddl__bind_source(session, ast->query, NULL, &query));
+    TRY(ddl_bind_source(session, ast->query, NULL, &query));
     TRY(refuse_changes(cx, query));
     TRY(view_options(cx, &ast->options, &view.options));
     TRY(ddl__check_view_options(cx, query, view.options));

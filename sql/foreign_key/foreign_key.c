@@ -18,6 +18,8 @@
 
 struct looker {
     struct sql_session *session;
+    struct sql_context *cx;    /* the session's */
+    struct foreign_keys *keys; /* the session's */
     struct key_tables t;
     const struct index_def *unique; /* of a KEY_REPEATED event, in the table t.child */
     struct arena arena;             /* of one event */
@@ -42,10 +44,11 @@ find_statement(struct looker *l, enum key_text kind, const struct key_values *va
                struct sql_prepared **prepared_out)
 {
     struct sql_session *session = l->session;
+    struct sql_context *cx = session_context(session);
     uint32_t id = l->t.key->id.v;
-    uint64_t catalog = catalog_number(session->cx.catalog);
+    uint64_t catalog = catalog_number(cx->catalog);
     struct key_statement *kept =
-        &session->key_statements[hash_word((uint64_t)id * 8 + kind) % KEY_STATEMENTS];
+        &l->keys->statements[hash_word((uint64_t)id * 8 + kind) % KEY_STATEMENTS];
     if (kept->prepared != NULL && kept->constraint == id && kept->kind == kind &&
         kept->catalog == catalog) {
         *prepared_out = kept->prepared;
@@ -58,14 +61,14 @@ find_statement(struct looker *l, enum key_text kind, const struct key_values *va
     }
     key_text__write(&l->t, kind, &text);
     buf_u8(&text, 0);
-    enum status status = prepared__read(session, (const char *)text.data, oids, values->count,
-                                        prepared_out, session->cx.diag);
+    enum status status = prepared_read(session, (const char *)text.data, oids, values->count,
+                                       prepared_out, cx->diag);
     buf_deinit(&text);
     TRY(status);
     /* The values come from rows, so their domains are not checked again. A domain's CHECK is
      * code of one role, and the statement runs as another: the referring table's owner. */
     (*prepared_out)->statements[0].params.is_closed = true;
-    prepared__unref(kept->prepared);
+    prepared_unref(kept->prepared);
     *kept = (struct key_statement){
         .constraint = id, .kind = kind, .catalog = catalog, .prepared = *prepared_out};
     return STATUS_OK;
@@ -87,15 +90,15 @@ run_statement(struct looker *l, enum key_text kind, const struct key_values *val
         .acting = {l->t.child->owner,
                    {l->t.child->id.v, l->t.parent->id.v},
                    kind == KEY_TEXT_FIND_PARENT || kind == KEY_TEXT_FIND_AGAIN}};
-    prepared__ref(prepared); /* its place may be taken meanwhile */
+    prepared_ref(prepared); /* its place may be taken meanwhile */
     enum status status = nested__run_prepared(session, prepared, &statement, NULL, count_out);
     if (kind >= KEY_TEXT_CASCADE_DELETE) {
-        txn_next_command(session->txn); /* the next look sees what it did */
+        txn_next_command(session_txn(session)); /* the next look sees what it did */
     }
     if (status != STATUS_OK) {
-        diag_while(session->cx.diag, "SQL statement \"%s\"", prepared->text);
+        diag_while(session_context(session)->diag, "SQL statement \"%s\"", prepared->text);
     }
-    prepared__unref(prepared);
+    prepared_unref(prepared);
     return status;
 }
 
@@ -130,7 +133,7 @@ describe_key(const struct sql_context *cx, const struct table_def *table,
 static enum status
 name_constraint(struct looker *l, enum status status)
 {
-    struct diag *diag = l->session->cx.diag;
+    struct diag *diag = l->cx->diag;
     catalog_name_table(diag, l->t.child);
     snprintf(diag->constraint_name, sizeof(diag->constraint_name), "%s", l->t.key->name);
     return status;
@@ -139,7 +142,7 @@ name_constraint(struct looker *l, enum status status)
 static enum status
 no_parent(struct looker *l, const struct key_values *values)
 {
-    struct diag *diag = l->session->cx.diag;
+    struct diag *diag = l->cx->diag;
     enum status status =
         diag_fail(diag, STATUS_INVALID, SQLSTATE_FOREIGN_KEY_VIOLATION,
                   "insert or update on table \"%s\" violates foreign key constraint \"%s\"",
@@ -149,8 +152,7 @@ no_parent(struct looker *l, const struct key_values *values)
         return name_constraint(l, status);
     }
     struct buf text = BUF_EMPTY;
-    describe_key(&l->session->cx, l->t.child, l->t.key->columns, values, l->t.key->column_count,
-                 &text);
+    describe_key(l->cx, l->t.child, l->t.key->columns, values, l->t.key->column_count, &text);
     diag_detail(diag, "%.*s is not present in table \"%s\".", (int)text.size,
                 (const char *)text.data, l->t.parent->name);
     buf_deinit(&text);
@@ -160,14 +162,14 @@ no_parent(struct looker *l, const struct key_values *values)
 static enum status
 still_referenced(struct looker *l, const struct key_values *old)
 {
-    struct diag *diag = l->session->cx.diag;
+    struct diag *diag = l->cx->diag;
     enum status status = diag_fail(diag, STATUS_INVALID, SQLSTATE_FOREIGN_KEY_VIOLATION,
                                    "update or delete on table \"%s\" violates foreign key "
                                    "constraint \"%s\" on table \"%s\"",
                                    l->t.parent->name, l->t.key->name, l->t.child->name);
     struct buf text = BUF_EMPTY;
-    describe_key(&l->session->cx, l->t.parent, l->t.key->referenced_columns, old,
-                 l->t.key->column_count, &text);
+    describe_key(l->cx, l->t.parent, l->t.key->referenced_columns, old, l->t.key->column_count,
+                 &text);
     diag_detail(diag, "%.*s is still referenced from table \"%s\".", (int)text.size,
                 (const char *)text.data, l->t.child->name);
     buf_deinit(&text);
@@ -193,7 +195,7 @@ key_of_row(struct looker *l, struct key_values *values, unsigned *nulls_out)
         if (columns[no].is_null) {
             (*nulls_out)++;
         } else {
-            TRY(stored_value_load(&l->session->cx, table->id, &columns[no], &l->arena));
+            TRY(stored_value_load(l->cx, table->id, &columns[no], &l->arena));
             value_from_column(values->types[i], &columns[no], &values->values[i]);
         }
     }
@@ -220,7 +222,7 @@ is_last_key(struct looker *l, const struct key_values *values)
 static enum status
 check_added(struct looker *l, const struct key_event *event)
 {
-    struct sql_context *cx = &l->session->cx;
+    struct sql_context *cx = l->cx;
     struct key_values values;
     bool found = false;
     TRY(table_fetch(cx->txn, event->table, event->row, &l->row, &found, cx->diag));
@@ -279,14 +281,14 @@ static enum status
 check_removed(struct looker *l, const struct key_event *event)
 {
     const struct constraint_def *key = l->t.key;
-    const uint8_t *keys = l->session->key_events.keys.data + event->keys_at;
+    const uint8_t *keys = l->keys->events.keys.data + event->keys_at;
     bool deleted = event->kind == KEY_DELETED;
     enum key_action action = deleted ? key->on_delete : key->on_update;
     struct key_values old = {0}, both = {0};
     uint64_t ignored;
     if (!deleted) {
         read_key(l, slice_make(keys + event->old_size, event->new_size), &both);
-        keys = l->session->key_events.keys.data + event->keys_at;
+        keys = l->keys->events.keys.data + event->keys_at;
     }
     read_key(l, slice_make(keys, event->old_size), &old);
     buf_clear(&l->last_key);
@@ -314,7 +316,7 @@ check_removed(struct looker *l, const struct key_event *event)
 static enum status
 check_repeated(struct looker *l, const struct key_event *event)
 {
-    struct sql_context *cx = &l->session->cx;
+    struct sql_context *cx = l->cx;
     bool found = false;
     TRY(table_fetch(cx->txn, event->table, event->row, &l->row, &found, cx->diag));
     return found ? key_events__check_unique(cx, l->t.child, l->unique, event->row,
@@ -327,7 +329,7 @@ check_repeated(struct looker *l, const struct key_event *event)
 static enum status
 find_tables(struct looker *l, const struct key_event *event, bool *found_out)
 {
-    struct sql_context *cx = &l->session->cx;
+    struct sql_context *cx = l->cx;
     const struct table_def *changed;
     *found_out = false;
     TRY(catalog_table_by_id(cx, event->table, &changed));
@@ -362,7 +364,7 @@ find_tables(struct looker *l, const struct key_event *event, bool *found_out)
 static bool
 is_set_deferred(const struct looker *l, struct object_id constraint, bool deferred)
 {
-    const struct buf *timing = &l->session->key_timing;
+    const struct buf *timing = &l->keys->timing;
     for (size_t at = 0; at < timing->size; at += sizeof(struct key_timing)) {
         struct key_timing said;
         memcpy(&said, timing->data + at, sizeof(said));
@@ -414,7 +416,7 @@ hold_partitions(struct sql_context *cx, const struct table_def *parent)
 static enum status
 check_key(struct looker *l, bool reads_child, bool *found_out)
 {
-    struct sql_context *cx = &l->session->cx;
+    struct sql_context *cx = l->cx;
     const struct checked_key *checked = (const void *)l->checked.data;
     for (size_t i = 0; i < l->checked.size / sizeof(*checked); i++) {
         if (checked[i].id.v == l->t.key->id.v && checked[i].reads_child == reads_child) {
@@ -438,27 +440,29 @@ static enum status
 lock_other_table(struct looker *l, const struct key_event *event, bool *found_out)
 {
     struct sql_session *session = l->session;
+    struct sql_context *cx = session_context(session);
     enum key_action action = action_of(l->t.key, event);
     bool reads = action == KEY_NO_ACTION || action == KEY_RESTRICT;
-    TRY(table_lock(session->txn, event->kind == KEY_ADDED ? l->t.parent->id : l->t.child->id,
-                   reads ? TABLE_LOCK_ROW_SHARE : TABLE_LOCK_ROW_EXCLUSIVE, LOCK_WAIT,
-                   session->cx.diag));
+    TRY(table_lock(
+        session_txn(session), event->kind == KEY_ADDED ? l->t.parent->id : l->t.child->id,
+        reads ? TABLE_LOCK_ROW_SHARE : TABLE_LOCK_ROW_EXCLUSIVE, LOCK_WAIT, cx->diag));
     *found_out = true;
-    if (!session->repeatable_read && session__definitions_moved(session)) {
-        TRY(session__snapshot(session, session->cx.diag));
+    if (!session_is_repeatable_read(session) && session_definitions_moved(session)) {
+        TRY(session_snapshot(session, cx->diag));
         return find_tables(l, event, found_out);
     }
-    return session->repeatable_read ? check_key(l, event->kind != KEY_ADDED, found_out)
-                                    : STATUS_OK;
+    return session_is_repeatable_read(session)
+               ? check_key(l, event->kind != KEY_ADDED, found_out)
+               : STATUS_OK;
 }
 
 static enum status
 look_at(struct looker *l, const struct key_event *event)
 {
     arena_reset(&l->arena);
-    l->session->cx.arena = &l->arena;
-    TRY(txn_check(l->session->txn, l->session->cx.diag));
-    TRY(table_check_current(l->session->txn, event->table, l->session->cx.diag));
+    l->cx->arena = &l->arena;
+    TRY(txn_check(session_txn(l->session), l->cx->diag));
+    TRY(table_check_current(session_txn(l->session), event->table, l->cx->diag));
     if (event->kind == KEY_REPEATED) {
         return check_repeated(l, event);
     }
@@ -473,7 +477,7 @@ look_at(struct looker *l, const struct key_event *event)
 static enum status
 look_at_pending(struct looker *l)
 {
-    struct key_events *events = &l->session->key_events;
+    struct key_events *events = &l->keys->events;
     for (size_t at = 0; at < events->pending.size; at += sizeof(struct key_event)) {
         struct key_event event;
         bool found;
@@ -492,9 +496,8 @@ look_at_pending(struct looker *l)
 static enum status
 look_at_deferred(struct looker *l, bool all)
 {
-    struct sql_session *session = l->session;
-    struct buf *deferred = &session->key_events.deferred;
-    uint64_t now = session->savepoints == NULL ? 1 : session->savepoints->number + 1;
+    struct buf *deferred = &l->keys->events.deferred;
+    uint64_t now = session_savepoint_number(l->session) + 1;
     for (size_t at = 0; at < deferred->size; at += sizeof(struct key_event)) {
         struct key_event event;
         bool found;
@@ -516,17 +519,17 @@ look_at_deferred(struct looker *l, bool all)
 }
 
 enum status
-foreign_keys__check_idle(struct sql_session *session, const struct table_def *table,
-                         const char *verb)
+foreign_keys_check_idle(struct sql_session *session, const struct table_def *table,
+                        const char *verb)
 {
-    const struct buf *deferred = &session->key_events.deferred;
+    const struct buf *deferred = &session_foreign_keys(session)->events.deferred;
     for (size_t at = 0; at < deferred->size; at += sizeof(struct key_event)) {
         struct key_event event;
         memcpy(&event, deferred->data + at, sizeof(event));
         if (event.done == 0 && event.table.v == table->id.v) {
-            return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
-                             "cannot %s \"%s\" because it has pending trigger events", verb,
-                             table->name);
+            return diag_fail(
+                session_context(session)->diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
+                "cannot %s \"%s\" because it has pending trigger events", verb, table->name);
         }
     }
     return STATUS_OK;
@@ -536,32 +539,33 @@ static enum status
 run_looker(struct sql_session *session, struct diag *diag,
            enum status (*look)(struct looker *l))
 {
-    struct key_events *events = &session->key_events;
+    struct foreign_keys *keys = session_foreign_keys(session);
+    struct key_events *events = &keys->events;
     if (events->pending.size == 0 && events->deferred.size == 0) {
         return STATUS_OK;
     }
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct arena *outer_arena = cx->arena;
     struct diag *outer_diag = cx->diag;
-    struct looker looker = {.session = session};
+    struct looker looker = {.session = session, .cx = cx, .keys = keys};
     arena_init(&looker.arena);
     cx->diag = diag;
     cx->arena = &looker.arena;
-    bool keeps = session->old_catalogs.keep, checked = session->checks_keys;
-    session->checks_keys = true;
-    session__keep_catalogs(session); /* it holds definitions while its statements run */
-    enum status status = session__refresh_latest(session, diag);
+    bool keeps = session_keeps_catalogs(session), checked = keys->is_checking;
+    keys->is_checking = true;
+    session_keep_catalogs(session); /* it holds definitions while its statements run */
+    enum status status = session_refresh_latest(session, diag);
     if (status == STATUS_OK) {
         status = look(&looker);
     }
     if (!keeps) {
-        session__drop_catalogs(session);
+        session_drop_catalogs(session);
     }
     buf_clear(&events->pending);
     if (events->deferred.size == 0) { /* the keys of the statements around a routine stay */
-        events->keys.size = session->vantage != NULL ? session->vantage->keys_size : 0;
+        events->keys.size = saved_context_keys_size(session);
     }
-    session->checks_keys = checked;
+    keys->is_checking = checked;
     cx->arena = outer_arena;
     cx->diag = outer_diag;
     buf_deinit(&looker.row);
@@ -572,10 +576,11 @@ run_looker(struct sql_session *session, struct diag *diag,
 }
 
 enum status
-foreign_keys__check(struct sql_session *session, struct diag *diag)
+foreign_keys_check(struct sql_session *session, struct diag *diag)
 {
-    return session->key_events.pending.size == 0 ? STATUS_OK
-                                                 : run_looker(session, diag, look_at_pending);
+    return session_foreign_keys(session)->events.pending.size == 0
+               ? STATUS_OK
+               : run_looker(session, diag, look_at_pending);
 }
 
 /* Actions of what was deferred add to the statement's events; those are looked at last, and may
@@ -583,7 +588,7 @@ foreign_keys__check(struct sql_session *session, struct diag *diag)
 static enum status
 look_at_all(struct looker *l)
 {
-    struct key_events *events = &l->session->key_events;
+    struct key_events *events = &l->keys->events;
     size_t before;
     do {
         before = events->deferred.size;
@@ -602,7 +607,7 @@ look_at_due(struct looker *l)
 }
 
 enum status
-foreign_keys__check_deferred(struct sql_session *session, struct diag *diag)
+foreign_keys_check_deferred(struct sql_session *session, struct diag *diag)
 {
     return run_looker(session, diag, look_at_all);
 }
@@ -614,41 +619,49 @@ foreign_keys__check_due(struct sql_session *session, struct diag *diag)
 }
 
 /* ---- the transaction ---- */
-void
-foreign_keys__rollback_to(struct sql_session *session, const struct savepoint *savepoint)
+struct foreign_keys_mark
+foreign_keys_mark(const struct foreign_keys *keys)
 {
-    struct buf *deferred = &session->key_events.deferred;
-    buf_clear(&session->key_events.pending);
-    deferred->size = MIN(deferred->size, savepoint->deferred_mark);
-    if (session->key_timing.size <= savepoint->timing_mark) {
+    return (struct foreign_keys_mark){.deferred_size = keys->events.deferred.size,
+                                      .timing_size = keys->timing.size};
+}
+
+void
+foreign_keys_rollback_to(struct foreign_keys *keys, struct foreign_keys_mark mark,
+                         uint64_t savepoint_number)
+{
+    struct buf *deferred = &keys->events.deferred;
+    buf_clear(&keys->events.pending);
+    deferred->size = MIN(deferred->size, mark.deferred_size);
+    if (keys->timing.size <= mark.timing_size) {
         return; /* no SET CONSTRAINTS has dealt with an event since */
     }
-    session->key_timing.size = savepoint->timing_mark;
+    keys->timing.size = mark.timing_size;
     for (size_t at = 0; at < deferred->size; at += sizeof(struct key_event)) {
         struct key_event event;
         memcpy(&event, deferred->data + at, sizeof(event));
-        event.done = event.done > savepoint->number ? 0 : event.done;
+        event.done = event.done > savepoint_number ? 0 : event.done;
         memcpy(deferred->data + at, &event, sizeof(event));
     }
 }
 
 void
-foreign_keys__forget(struct sql_session *session)
+foreign_keys_forget(struct foreign_keys *keys)
 {
-    buf_clear(&session->key_events.pending);
-    buf_clear(&session->key_events.deferred);
-    buf_clear(&session->key_events.keys);
-    buf_clear(&session->key_timing);
+    buf_clear(&keys->events.pending);
+    buf_clear(&keys->events.deferred);
+    buf_clear(&keys->events.keys);
+    buf_clear(&keys->timing);
 }
 
 void
-foreign_keys__close(struct sql_session *session)
+foreign_keys_deinit(struct foreign_keys *keys)
 {
     for (unsigned i = 0; i < KEY_STATEMENTS; i++) {
-        prepared__unref(session->key_statements[i].prepared);
+        prepared_unref(keys->statements[i].prepared);
     }
-    buf_deinit(&session->key_events.pending);
-    buf_deinit(&session->key_events.deferred);
-    buf_deinit(&session->key_events.keys);
-    buf_deinit(&session->key_timing);
+    buf_deinit(&keys->events.pending);
+    buf_deinit(&keys->events.deferred);
+    buf_deinit(&keys->events.keys);
+    buf_deinit(&keys->timing);
 }

@@ -6,35 +6,56 @@
  *           then, and one that goes is looked for with a snapshot taken after it was claimed.
  *           Actions (CASCADE ..) are statements of the transaction, which change rows whose
  *           keys are looked at in turn.
- * Owns:     session->key_events, key_timing, key_statements.
+ * Owns:     struct foreign_keys, which each session embeds.
  * Thread:   the session's; may wait for locks.
  * Fails:    23503 with PostgreSQL's texts, 40001, 40P01, and what the actions run into.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/session/session_internal.h"
+#include "sql/exec/key_events.h"
+#include "sql/sql.h"
 
-/* What SET CONSTRAINTS says. */
-struct key_timing {
-    uint32_t constraint; /* 0: all */
-    bool deferred;
+struct sql_prepared;
+
+#define KEY_STATEMENTS 64u
+
+/* A query that checks a key or runs its action, cached for the next row. */
+struct key_statement {
+    uint32_t constraint, kind;
+    uint64_t catalog; /* catalog_number() of the catalog whose names are in the text */
+    struct sql_prepared *prepared;
+};
+
+/* The checks that a session has still to make. All zeros is the empty state. */
+struct foreign_keys {
+    struct key_events events; /* the executor adds to them */
+    struct buf timing;        /* struct key_timing of SET CONSTRAINTS; the newest counts */
+    bool is_checking;
+    struct key_statement statements[KEY_STATEMENTS];
+};
+
+/* The state at a savepoint: the sizes of events.deferred and of timing. */
+struct foreign_keys_mark {
+    size_t deferred_size, timing_size;
 };
 
 /* After a statement has changed its rows; what is deferred waits. */
-MUST_CHECK enum status foreign_keys__check(struct sql_session *session, struct diag *diag);
+MUST_CHECK enum status foreign_keys_check(struct sql_session *session, struct diag *diag);
 /* Before the transaction commits. */
-MUST_CHECK enum status foreign_keys__check_deferred(struct sql_session *session,
-                                                    struct diag *diag);
-/* After SET CONSTRAINTS: what is not deferred any more. */
-MUST_CHECK enum status foreign_keys__check_due(struct sql_session *session, struct diag *diag);
+MUST_CHECK enum status foreign_keys_check_deferred(struct sql_session *session,
+                                                   struct diag *diag);
 /* 55006 ("cannot ALTER TABLE ..") while changed rows of the table are still to be looked at:
  * they are known by numbers that do not outlive this. */
-MUST_CHECK enum status foreign_keys__check_idle(struct sql_session *session,
-                                                const struct table_def *table,
-                                                const char *verb);
-void foreign_keys__rollback_to(struct sql_session *session, const struct savepoint *savepoint);
-void foreign_keys__forget(struct sql_session *session); /* the transaction is over */
-void foreign_keys__close(struct sql_session *session);
+MUST_CHECK enum status foreign_keys_check_idle(struct sql_session *session,
+                                               const struct table_def *table, const char *verb);
+
+struct foreign_keys_mark foreign_keys_mark(const struct foreign_keys *keys);
+/* Forgets what came after the mark of a savepoint. Checks that ran since are due again. */
+void foreign_keys_rollback_to(struct foreign_keys *keys, struct foreign_keys_mark mark,
+                              uint64_t savepoint_number);
+void foreign_keys_forget(struct foreign_keys *keys); /* at the end of the transaction */
+void foreign_keys_deinit(struct foreign_keys *keys);
+
 /* The cast that makes a referring value compare as the key's index does: "::pg_catalog.bpchar",
  * or "" if none is needed. */
-const char *foreign_keys__cast(const struct type *child, const struct type *parent);
+const char *foreign_keys_cast(const struct type *child, const struct type *parent);

@@ -2,7 +2,16 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/catalog/access/access.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/func/value_text.h"
+#include "sql/session/statements.h"
+
+/* What SET CONSTRAINTS says. */
+struct key_timing {
+    uint32_t constraint; /* 0: all */
+    bool deferred;
+};
 
 struct key_tables {
     const struct constraint_def *key;
@@ -20,3 +29,6 @@ enum key_text {
 };
 
 void key_text__write(const struct key_tables *t, enum key_text kind, struct buf *out);
+
+/* After SET CONSTRAINTS: what is not deferred any more. */
+MUST_CHECK enum status foreign_keys__check_due(struct sql_session *session, struct diag *diag);

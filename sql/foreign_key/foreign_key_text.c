@@ -27,7 +27,7 @@ cast_of(const struct type *type)
 }
 
 const char *
-foreign_keys__cast(const struct type *child, const struct type *parent)
+foreign_keys_cast(const struct type *child, const struct type *parent)
 {
     const struct type *from = type_without_domain(child), *to = type_without_domain(parent);
     if (to == TYPE_BPCHAR && from != to) {
@@ -48,7 +48,7 @@ append_where(const struct key_tables *t, enum key_text kind, unsigned first_para
         const struct column_def *parent =
             &t->parent->columns[t->key->referenced_columns[i] - 1];
         const struct column_def *child = &t->child->columns[t->key->columns[i] - 1];
-        const char *child_cast = foreign_keys__cast(child->type, parent->type);
+        const char *child_cast = foreign_keys_cast(child->type, parent->type);
         const char *param_cast =
             kind == KEY_TEXT_FIND_PARENT ? child_cast : cast_of(parent->type);
         buf_append_text(out, i == 0 ? " WHERE " : " AND ");

@@ -1,12 +1,12 @@
 /* set_constraints.c: SET CONSTRAINTS. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/search_path.h"
-#include "sql/foreign_key/foreign_key.h"
+#include "sql/foreign_key/foreign_key_internal.h"
 
 static void
 say(struct sql_session *session, uint32_t constraint, bool deferred)
 {
     struct key_timing timing = {.constraint = constraint, .deferred = deferred};
-    buf_append(&session->key_timing, &timing, sizeof(timing));
+    buf_append(&session_foreign_keys(session)->timing, &timing, sizeof(timing));
 }
 
 /* Along the search path, until a schema has some of that name. */
@@ -32,7 +32,7 @@ find_named(struct sql_context *cx, const struct ast_relation *name, struct buf *
 static enum status
 set_named(struct sql_session *session, const struct ast_relation *name, bool deferred)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct buf found = BUF_EMPTY;
     enum status status = find_named(cx, name, &found);
     size_t size = found.size;
@@ -55,14 +55,14 @@ set_named(struct sql_session *session, const struct ast_relation *name, bool def
 }
 
 enum status
-statement__set_constraints(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                           struct sql_result *result)
+statement_set_constraints(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                          struct sql_result *result)
 {
     const struct ast_set_constraints *set = &run->compiled->ast->set_constraints;
     UNUSED(result);
-    if (!session__in_block(session)) {
-        session__notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
-                        "SET CONSTRAINTS can only be used in transaction blocks");
+    if (!session_in_block(session)) {
+        session_notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
+                       "SET CONSTRAINTS can only be used in transaction blocks");
     }
     if (set->names.count == 0) {
         say(session, 0, set->deferred);
@@ -70,5 +70,6 @@ statement__set_constraints(struct sql_session *session, struct run *run, struct 
     for (unsigned i = 0; i < set->names.count; i++) {
         TRY(set_named(session, &set->names.items[i], set->deferred));
     }
-    return set->deferred ? STATUS_OK : foreign_keys__check_due(session, session->cx.diag);
+    return set->deferred ? STATUS_OK
+                         : foreign_keys__check_due(session, session_context(session)->diag);
 }

@@ -6,14 +6,14 @@
 bool
 pl__checks(const struct pl_frame *f, enum extra_check check)
 {
-    const struct settings *settings = &f->call->session->settings;
+    const struct settings *settings = session_settings(f->call->session);
     return ((settings->extra_errors | settings->extra_warnings) & check) != 0;
 }
 
 static bool
 is_error(const struct pl_frame *f, enum extra_check check)
 {
-    return (f->call->session->settings.extra_errors & check) != 0;
+    return (session_settings(f->call->session)->extra_errors & check) != 0;
 }
 
 /* For the failure in cx->diag. */

@@ -13,7 +13,7 @@ pl__check_size(struct pl_parser *p)
                          "a PL/pgSQL routine cannot have more than %u variables",
                          VARIABLES_MAX);
     }
-    return arena_is_spent(p->arena) ? sql_out_of_memory(&p->session->cx)
+    return arena_is_spent(p->arena) ? sql_out_of_memory(session_context(p->session))
                                     : waiter_progress(1000, p->diag);
 }
 
@@ -330,7 +330,7 @@ pl__statements(struct pl_parser *p, struct pl_statement **list_out)
 static void
 read_settings(struct pl_parser *p)
 {
-    const struct settings *settings = &p->session->settings;
+    const struct settings *settings = session_settings(p->session);
     const char *conflict = settings_get(settings, "plpgsql.variable_conflict");
     p->conflict = strcmp(conflict, "use_variable") == 0 ? CONFLICT_USES_VARIABLE
                   : strcmp(conflict, "use_column") == 0 ? CONFLICT_USES_COLUMN
@@ -361,9 +361,10 @@ read_program(struct pl_parser *p)
 {
     const struct user_function *function = p->routine->function;
     struct buf signature = BUF_EMPTY;
-    enum status status = function->schema_name == NULL
-                             ? STATUS_OK
-                             : user_function_show(&p->session->cx, function, true, &signature);
+    enum status status =
+        function->schema_name == NULL
+            ? STATUS_OK
+            : user_function_show(session_context(p->session), function, true, &signature);
     p->program->signature = signature.size == 0
                                 ? function->func.name
                                 : arena_strndup(p->arena, signature.data, signature.size);
@@ -383,15 +384,16 @@ read_program(struct pl_parser *p)
 enum status
 plpgsql_read(struct sql_session *session, struct routine *routine)
 {
+    struct sql_context *cx = session_context(session);
     const struct pl_enclosing function = {.label = routine->function->func.name};
     struct buf tokens = BUF_EMPTY;
     routine->program = arena_new(&routine->arena, struct pl_program);
-    enum status status = pl__tokenize(&session->cx, routine->function->body, &tokens);
+    enum status status = pl__tokenize(cx, routine->function->body, &tokens);
     struct pl_parser parser = {.session = session,
                                .routine = routine,
                                .program = routine->program,
                                .arena = &routine->arena,
-                               .diag = session->cx.diag,
+                               .diag = cx->diag,
                                .at = (const struct pl_token *)tokens.data,
                                .enclosing = &function,
                                .variables_end = &routine->program->variables};

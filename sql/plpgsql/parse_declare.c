@@ -55,7 +55,7 @@ static enum status
 find_row_type(struct pl_parser *p, const char *const *names, unsigned count,
               struct type_field *out)
 {
-    struct sql_context *cx = &p->session->cx;
+    struct sql_context *cx = session_context(p->session);
     const struct table_def *table;
     TRY(catalog_get_table(cx, count > 1 ? names[count - 2] : NULL, names[count - 1], &table));
     out->type = catalog_row_type(cx, table);
@@ -78,8 +78,8 @@ find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
     if (count == 1) {
         return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "\"%s\" is not a known variable", names[0]);
     }
-    TRY(catalog_get_table(&p->session->cx, count > 2 ? names[0] : NULL, names[count - 2],
-                          &table));
+    TRY(catalog_get_table(session_context(p->session), count > 2 ? names[0] : NULL,
+                          names[count - 2], &table));
     for (unsigned i = 0; i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
         if (!column->dropped && strcmp(column->name, names[count - 1]) == 0) {
@@ -121,7 +121,7 @@ read_type(struct pl_parser *p, struct type_field *out)
     if (cast->kind != AST_CAST) {
         return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "invalid type name \"%s\"", text);
     }
-    return bind_type_name(&p->session->cx, &cast->type, &out->type, &out->typmod);
+    return bind_type_name(session_context(p->session), &cast->type, &out->type, &out->typmod);
 }
 
 /* ---- declarations ---- */
@@ -177,9 +177,10 @@ static enum status
 check_shadowing(struct pl_parser *p, const char *name)
 {
     struct sql_session *session = p->session;
-    unsigned taken, errors = session->settings.extra_errors;
+    unsigned taken, errors = session_settings(session)->extra_errors;
     if (!p->routine->is_checked ||
-        ((errors | session->settings.extra_warnings) & EXTRA_SHADOWED_VARIABLES) == 0 ||
+        ((errors | session_settings(session)->extra_warnings) & EXTRA_SHADOWED_VARIABLES) ==
+            0 ||
         variable_find(p->names, &name, 1, &taken) == NULL) {
         return STATUS_OK;
     }
@@ -188,7 +189,7 @@ check_shadowing(struct pl_parser *p, const char *name)
     if ((errors & EXTRA_SHADOWED_VARIABLES) != 0) {
         return STATUS_INVALID;
     }
-    session__report(session, session->sink, "WARNING", p->diag);
+    session_send_notice(session, session_sink(session), "WARNING", p->diag);
     diag_clear(p->diag);
     return STATUS_OK;
 }

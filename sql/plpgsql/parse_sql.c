@@ -39,7 +39,8 @@ add_sql(struct pl_parser *p, const struct pl_token *first, const char *text,
         return pl__syntax_error(p, "syntax error");
     }
     struct ast_statement *tree = tree_of(sql);
-    return statement__query(tree) != NULL ? check_parameters(p, first, p->at) : STATUS_OK;
+    return statement_planned_query(tree) != NULL ? check_parameters(p, first, p->at)
+                                                 : STATUS_OK;
 }
 
 static enum status

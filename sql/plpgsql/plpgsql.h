@@ -4,7 +4,7 @@
  *           differences. A construct that is not built is refused with 0A000 by plpgsql_read().
  * Owns:     the program lies in the arena of its routine; variables end with the call.
  * Thread:   the session's.
- * Fails:    in session->cx.diag, with a line of CONTEXT.
+ * Fails:    in session_context(session)->diag, with a line of CONTEXT.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

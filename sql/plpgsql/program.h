@@ -3,7 +3,10 @@
 #pragma once
 
 #include "sql/bind/variables.h"
+#include "sql/func/value_text.h"
 #include "sql/plpgsql/plpgsql.h"
+#include "sql/session/notice.h"
+#include "sql/session/session.h"
 
 /* An expression or an SQL statement. An expression is parsed as "SELECT expression". */
 struct pl_sql {

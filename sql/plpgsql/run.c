@@ -39,7 +39,7 @@ pl__warn(struct pl_frame *f)
                              f->program->signature, f->running->line,
                              kinds[f->running->kind].where);
     }
-    session__report(session, session->sink, "WARNING", f->cx->diag);
+    session_send_notice(session, session_sink(session), "WARNING", f->cx->diag);
     diag_clear(f->cx->diag);
 }
 
@@ -143,7 +143,7 @@ enum status
 plpgsql_run(struct routine_call *call)
 {
     struct pl_frame frame = {
-        .call = call, .cx = &call->session->cx, .program = call->routine->program};
+        .call = call, .cx = session_context(call->session), .program = call->routine->program};
     arena_init(&frame.scratch);
     pl__open_variables(&frame);
     enum status status = pl__locate(&frame, run_program(&frame), 0, "");

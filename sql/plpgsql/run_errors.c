@@ -2,7 +2,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/long_texts.h"
 #include "sql/plpgsql/frame.h"
-#include "sql/session/monitor/audited.h"
 #include "sql/types/utf8.h"
 
 #include <stdio.h>
@@ -74,8 +73,8 @@ lend_texts(struct diag *diag, struct diag_texts texts, struct arena *arena)
 static void
 lend_error_texts(struct pl_frame *f, struct diag_texts texts)
 {
-    arena_reset(&f->call->session->raised);
-    lend_texts(f->cx->diag, texts, &f->call->session->raised);
+    arena_reset(routine_error_arena(f->call->session));
+    lend_texts(f->cx->diag, texts, routine_error_arena(f->call->session));
 }
 
 /* `parts` are by pl_item_kind. */
@@ -170,7 +169,7 @@ pl__run_raise(struct pl_frame *f, const struct pl_statement *s)
     struct sql_session *session = f->call->session;
     routine__add_context(diag, "PL/pgSQL function %s line %d at RAISE", f->program->signature,
                          s->line);
-    session__report(session, session->sink, raise->severity, diag);
+    session_send_notice(session, session_sink(session), raise->severity, diag);
     diag_clear(diag);
     return STATUS_OK;
 }
@@ -180,7 +179,8 @@ pl__run_assert(struct pl_frame *f, const struct pl_statement *s)
 {
     const char *message = NULL;
     bool holds = true;
-    TRY(f->call->session->settings.checks_asserts ? pl__test(f, s->sql, &holds) : STATUS_OK);
+    TRY(session_settings(f->call->session)->checks_asserts ? pl__test(f, s->sql, &holds)
+                                                           : STATUS_OK);
     if (holds) {
         return STATUS_OK;
     }
@@ -265,26 +265,23 @@ run_handler(struct pl_frame *f, const struct pl_block *block, const struct pl_ha
     return status;
 }
 
-/* The vantage brings back a catalog that goes with the snapshot, whatever was undone. */
+struct guarded_body {
+    struct pl_frame *frame;
+    const struct pl_statement *block;
+};
+
+static enum status
+run_body(void *arg)
+{
+    const struct guarded_body *guarded = arg;
+    return pl__run_list(guarded->frame, guarded->block->body);
+}
+
 enum status
 pl__run_guarded(struct pl_frame *f, const struct pl_statement *s)
 {
-    struct sql_session *session = f->call->session;
-    struct savepoint savepoint;
-    struct vantage vantage;
-    vantage__save(session, &vantage);
-    session__set_savepoint(session, &savepoint, "");
-    uint64_t audited_count = session->audited_count;
-    enum status status = pl__run_list(f, s->body);
-    if (status != STATUS_OK) {
-        session__rollback_to(session, &savepoint,
-                             session->definition_count != vantage.definition_count);
-    }
-    session__release_savepoint(session, &savepoint);
-    vantage__restore(session, &vantage);
-    if (status != STATUS_OK) {
-        audited_block_undone(session, audited_count);
-    }
+    enum status status =
+        routine_run_subtransaction(f->call->session, run_body, &(struct guarded_body){f, s});
     const struct pl_handler *handler =
         status == STATUS_OK ? NULL : find_handler(&s->block, f->cx->diag);
     return handler != NULL ? run_handler(f, &s->block, handler) : status;

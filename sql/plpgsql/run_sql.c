@@ -50,7 +50,7 @@ describe_variables(struct pl_frame *f, struct pl_sql *sql)
     for (unsigned i = 0; i < count; i++) {
         if (variables->used[i] && (compiled->params.types[i] != f->types[i] ||
                                    variables->shapes[i] != f->shapes[i])) {
-            plan_unit__unref(compiled->unit);
+            plan_unit_unref(compiled->unit);
             compiled->unit = NULL;
         }
         compiled->params.types[i] = f->types[i];
@@ -329,7 +329,7 @@ run_dynamic(struct pl_frame *f, struct pl_rows *rows)
     }
     TRY(read_arguments(f, rows->statement->arguments, &rows->arguments,
                        &rows->argument_values));
-    TRY(prepared__read(f->call->session, text, NULL, 0, &prepared, f->cx->diag));
+    TRY(prepared_read(f->call->session, text, NULL, 0, &prepared, f->cx->diag));
     enum status status = STATUS_OK;
     for (unsigned i = 0; status == STATUS_OK && i < prepared->count; i++) {
         struct pl_rows skipped = {.statement = rows->statement};
@@ -337,7 +337,7 @@ run_dynamic(struct pl_frame *f, struct pl_rows *rows)
         status = run_statement(f, i + 1 == prepared->count ? rows : &skipped, prepared,
                                &prepared->statements[i], rows->argument_values);
     }
-    prepared__unref(prepared);
+    prepared_unref(prepared);
     return status;
 }
 
@@ -404,7 +404,7 @@ adjust_limit(const struct pl_frame *f, const struct pl_statement *s)
     if (s->sql->limit != NULL && s->sql->limit->integer != wanted) {
         struct compiled *compiled = &s->sql->prepared->statements[0];
         s->sql->limit->integer = wanted;
-        plan_unit__unref(compiled->unit);
+        plan_unit_unref(compiled->unit);
         compiled->unit = NULL;
     }
 }
@@ -424,7 +424,7 @@ pl__run_sql(struct pl_frame *f, const struct pl_statement *s)
         return refuse_rows(f, s);
     }
     f->row_count = first.rows.row_count;
-    if (!s->is_dynamic && statement__is_query(s->sql->prepared->statements[0].ast)) {
+    if (!s->is_dynamic && statement_is_query(s->sql->prepared->statements[0].ast)) {
         pl__set_found(f, f->row_count > 0);
     }
     return STATUS_OK;

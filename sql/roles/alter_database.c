@@ -26,10 +26,10 @@ check_option(struct sql_context *cx, const struct ast_role *ast, unsigned no)
 }
 
 enum status
-statement__alter_database(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                          struct sql_result *result)
+statement_alter_database(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                         struct sql_result *result)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct ast_role *ast = &run->compiled->ast->role;
     uint32_t id;
     UNUSED(sink);

@@ -1,5 +1,6 @@
 /* attributes.c: the options of CREATE ROLE and ALTER ROLE.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/value_text.h"
 #include "sql/roles/md5_password.h"
 #include "sql/roles/roles_internal.h"
 #include "sql/roles/saslprep.h"
@@ -44,7 +45,7 @@ static enum status
 set_password(struct sql_session *session, const char *text, struct sql_sink *sink,
              struct role *role)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     role->verifier = NULL;
     if (text == NULL) {
         return STATUS_OK;
@@ -54,8 +55,8 @@ set_password(struct sql_session *session, const char *text, struct sql_sink *sin
     if (is_verifier ? verifier_matches(&given, "")
         : is_md5    ? md5_password_matches(text, "", role->name)
                     : text[0] == '\0') {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "empty string is not a valid password, clearing password");
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "empty string is not a valid password, clearing password");
         return STATUS_OK;
     }
     if (is_verifier || is_md5) {
@@ -63,7 +64,7 @@ set_password(struct sql_session *session, const char *text, struct sql_sink *sin
         return STATUS_OK;
     }
     bool makes_md5 =
-        strcmp(settings_get(&session->settings, "password_encryption"), "md5") == 0;
+        strcmp(settings_get(session_settings(session), "password_encryption"), "md5") == 0;
     const char *what = makes_md5 ? NULL : unsupported_password(text);
     if (what != NULL) {
         diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -84,7 +85,7 @@ enum status
 roles__read_attributes(struct sql_session *session, const struct ast_role *ast,
                        struct sql_sink *sink, struct role *role)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct ast_role_option *option;
     for (unsigned i = 0; i < ast->option_count; i++) {
         option = &ast->options[i];
@@ -96,8 +97,8 @@ roles__read_attributes(struct sql_session *session, const struct ast_role *ast,
         }
     }
     if (roles__option(ast, "sysid") != NULL) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "SYSID can no longer be specified");
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "SYSID can no longer be specified");
     }
     for (unsigned i = 0; i < ROLE_FLAG_COUNT; i++) {
         if ((option = roles__option(ast, flag_options[i])) != NULL) {

@@ -37,13 +37,13 @@ change_for_role(struct sql_context *cx, const struct ast_grant *ast,
 }
 
 enum status
-statement__default_privileges(struct sql_session *session, struct run *run,
-                              struct sql_sink *sink, struct sql_result *result)
+statement_default_privileges(struct sql_session *session, struct run *run,
+                             struct sql_sink *sink, struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_grant *ast = &run->compiled->ast->grant;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct acl_change change;
     for (unsigned i = 0; i < ast->privilege_count; i++) {
         if (ast->privileges[i].columns->count > 0) {

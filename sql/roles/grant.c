@@ -2,6 +2,7 @@
  * of two concurrent changes of one ACL fails.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/functions.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/define/routine/function.h"
 #include "sql/roles/roles_internal.h"
 
@@ -84,11 +85,11 @@ report_shortfall(struct sql_context *cx, const struct acl_change *change, struct
                    ? access_deny(cx, "permission denied for table %s", bare)
                    : access_refuse(cx, ref, valid);
     }
-    session__notice(cx->session, cx->session->sink, "WARNING",
-                    change->revokes ? SQLSTATE_PRIVILEGE_NOT_REVOKED
-                                    : SQLSTATE_PRIVILEGE_NOT_GRANTED,
-                    "%s privileges %s for %s", change->privileges == 0 ? "no" : "not all",
-                    change->revokes ? "could be revoked" : "were granted", name);
+    session_notice(cx->session, session_sink(cx->session), "WARNING",
+                   change->revokes ? SQLSTATE_PRIVILEGE_NOT_REVOKED
+                                   : SQLSTATE_PRIVILEGE_NOT_GRANTED,
+                   "%s privileges %s for %s", change->privileges == 0 ? "no" : "not all",
+                   change->revokes ? "could be revoked" : "were granted", name);
     return STATUS_OK;
 }
 
@@ -127,8 +128,8 @@ grant_on_columns(struct sql_context *cx, const struct granting *g,
                 return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                                  "a privilege on a system column is not supported");
             }
-            TRY(ddl__find_column(cx->session, table->id, one->columns->items[k].name, &table,
-                                 &no));
+            TRY(ddl_find_column(cx->session, table->id, one->columns->items[k].name, &table,
+                                &no));
             TRY(read_privilege(cx, one->name, &wanted[no]));
             TRY(check_valid(cx, wanted[no], valid, "column"));
             if (table->id.v < CATALOG_OBJECT_ID_END || table->kind == RELATION_SEQUENCE) {
@@ -165,8 +166,8 @@ grant_on_relation(struct sql_context *cx, const struct granting *g,
         TRY(ref.kind == ACL_SEQUENCE
                 ? STATUS_OK
                 : check_valid(cx, g->change.privileges, privileges, "table"));
-        session__notice(
-            cx->session, cx->session->sink, "WARNING", SQLSTATE_INVALID_GRANT_OPERATION,
+        session_notice(
+            cx->session, session_sink(cx->session), "WARNING", SQLSTATE_INVALID_GRANT_OPERATION,
             "sequence \"%s\" only supports USAGE, SELECT, and UPDATE privileges", table->name);
     }
     TRY(privileges == 0 ? STATUS_OK : grant_on(cx, g, ref, privileges, NULL));
@@ -180,7 +181,7 @@ find_type(struct sql_context *cx, const struct ast_relation *name, bool is_domai
     const struct type *type;
     TRY(catalog_find_type(cx, name->schema, name->name, &type));
     if (type == NULL) {
-        return ddl__find_type(cx, name, &type); /* for its error */
+        return ddl_find_type(cx, name, &type); /* for its error */
     }
     if (type_named(type) != type) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_GRANT_OPERATION,
@@ -258,13 +259,13 @@ grant_in_schema(struct sql_context *cx, struct granting *g, const char *schema)
 }
 
 enum status
-statement__grant(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                 struct sql_result *result)
+statement_grant(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_grant *ast = &run->compiled->ast->grant;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct granting g = {.ast = ast};
     struct role grantor;
     TRY(catalog_named_role(cx, ast->grantor, &grantor));

@@ -4,6 +4,7 @@
 
 #include "base/env.h"
 #include "sql/roles/roles_internal.h"
+#include "sql/session/engine.h"
 
 #include <stdio.h>
 
@@ -23,16 +24,17 @@ lookup_begin(struct login_lookup *lookup, struct sql_engine *engine, struct wait
     }
     struct txn *txn = NULL;
     struct txn_options options = {.isolation = ISOLATION_READ_COMMITTED, .waiter = waiter};
-    TRY(txn_begin(engine->options.store, &options, &txn, diag));
+    TRY(txn_begin(engine_options(engine)->store, &options, &txn, diag));
     txn_take_snapshot(txn);
     arena_init(&lookup->arena);
-    lookup->cx = (struct sql_context){.engine = engine,
-                                      .store = engine->options.store,
-                                      .catalog = catalogs_private(engine->catalogs, NULL),
-                                      .catalog_hooks = catalog_func_hooks(),
-                                      .txn = txn,
-                                      .arena = &lookup->arena,
-                                      .diag = diag};
+    lookup->cx =
+        (struct sql_context){.engine = engine,
+                             .store = engine_options(engine)->store,
+                             .catalog = catalogs_private(engine_catalogs(engine), NULL),
+                             .catalog_hooks = catalog_func_hooks(),
+                             .txn = txn,
+                             .arena = &lookup->arena,
+                             .diag = diag};
     return STATUS_OK;
 }
 
@@ -59,7 +61,7 @@ read_login(struct sql_context *cx, const char *name, const char *database,
         (access.connection_limit < 0 || shared.connection_limit < access.connection_limit)) {
         access.connection_limit = shared.connection_limit;
     }
-    int64_t now_us = clock_wall_us(cx->engine->options.env->clock) - EPOCH_2000_US;
+    int64_t now_us = clock_wall_us(engine_options(cx->engine)->env->clock) - EPOCH_2000_US;
     *login_out = (struct sql_login){
         .role_exists = role.id != 0,
         .can_login = role.flags[ROLE_LOGIN],

@@ -12,7 +12,7 @@ struct member_change {
 static enum status
 add_member(struct sql_session *session, const struct member_change *c, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     if (c->role.id == ROLE_DATABASE_OWNER_OID || c->member.id == ROLE_DATABASE_OWNER_OID) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INTERNAL_ERROR,
                          "role \"pg_database_owner\" cannot %s",
@@ -27,9 +27,9 @@ add_member(struct sql_session *session, const struct member_change *c, struct sq
                          c->member.name);
     }
     if (c->old.role != 0 && (c->old.is_admin || !c->admin_option)) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "role \"%s\" is already a member of role \"%s\"", c->member.name,
-                        c->role.name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "role \"%s\" is already a member of role \"%s\"", c->member.name,
+                       c->role.name);
         return STATUS_OK;
     }
     struct role_member added = {c->role.id, c->member.id, c->grantor.id, c->admin_option};
@@ -39,18 +39,19 @@ add_member(struct sql_session *session, const struct member_change *c, struct sq
 static enum status
 remove_member(struct sql_session *session, const struct member_change *c, struct sql_sink *sink)
 {
+    struct sql_context *cx = session_context(session);
     if (c->old.role == 0) {
-        session__notice(session, sink, "WARNING", SQLSTATE_WARNING,
-                        "role \"%s\" is not a member of role \"%s\"", c->member.name,
-                        c->role.name);
+        session_notice(session, sink, "WARNING", SQLSTATE_WARNING,
+                       "role \"%s\" is not a member of role \"%s\"", c->member.name,
+                       c->role.name);
         return STATUS_OK;
     }
     if (!c->admin_option) {
-        return catalog_drop_membership(&session->cx, c->role.id, c->member.id);
+        return catalog_drop_membership(cx, c->role.id, c->member.id);
     }
     struct role_member kept = c->old;
     kept.is_admin = false;
-    return catalog_set_membership(&session->cx, &kept);
+    return catalog_set_membership(cx, &kept);
 }
 
 static enum status
@@ -76,7 +77,7 @@ enum status
 roles__change_members(struct sql_session *session, const struct ast_grant_role *change,
                       struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct member_change c = {.admin_option = change->admin_option};
     struct role *members = arena_array(cx->arena, struct role, change->members.count);
     TRY(catalog_named_role(cx, change->grantor, &c.grantor));
@@ -98,8 +99,8 @@ roles__change_members(struct sql_session *session, const struct ast_grant_role *
 }
 
 enum status
-statement__grant_role(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                      struct sql_result *result)
+statement_grant_role(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                     struct sql_result *result)
 {
     UNUSED(result);
     TRY(roles__lock(session));

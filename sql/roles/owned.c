@@ -11,10 +11,10 @@
 enum status
 roles__lock_objects(struct sql_session *session, uint32_t role, struct securable_list *list_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     *list_out = (struct securable_list){0};
-    TRY(ddl__lock_object(session, role, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    TRY(ddl__require_newest_catalog(session));
+    TRY(ddl_lock_object(session, role, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_require_newest_catalog(session));
     return securables_of_role(cx, role, list_out);
 }
 
@@ -30,7 +30,7 @@ is_owned(const struct securable *object, uint32_t role)
 enum status
 roles__check_unused(struct sql_session *session, const struct role *role)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct securable_list list;
     const char *lines = "", *text;
     TRY(roles__lock_objects(session, role->id, &list));
@@ -88,27 +88,29 @@ find_roles(struct sql_context *cx, const struct ast_role_list *names, bool drops
 static enum status
 lock_object(struct sql_session *session, struct object_ref ref)
 {
+    struct sql_context *cx = session_context(session);
     struct large_object large;
     if (acl_kind_is_foreign(ref.kind)) {
         return foreign__lock(session);
     }
     if (ref.kind != ACL_LARGE_OBJECT) {
-        return ddl__lock_object(session, ref.id, TABLE_LOCK_ACCESS_EXCLUSIVE);
+        return ddl_lock_object(session, ref.id, TABLE_LOCK_ACCESS_EXCLUSIVE);
     }
-    enum status status = large_object_lock(&session->cx, ref.id, &large);
+    enum status status = large_object_lock(cx, ref.id, &large);
     TRY(status == STATUS_NOT_FOUND ? STATUS_OK : status); /* it may have been unlinked */
-    diag_clear(session->cx.diag);
-    return session__refresh_latest(session, session->cx.diag);
+    diag_clear(cx->diag);
+    return session_refresh_latest(session, cx->diag);
 }
 
 /* Locks a listed object and reads it again. Its owner becomes 0 if it has been dropped. */
 static enum status
 lock_listed(struct sql_session *session, struct securable *object)
 {
+    struct sql_context *cx = session_context(session);
     const char *name;
     TRY(lock_object(session, object->ref));
-    TRY(securable_load(&session->cx, object->ref, object));
-    TRY(securable_name(&session->cx, object->ref, &name));
+    TRY(securable_load(cx, object->ref, object));
+    TRY(securable_name(cx, object->ref, &name));
     object->owner = name == NULL ? 0 : object->owner;
     return STATUS_OK;
 }
@@ -137,17 +139,17 @@ reassign(struct sql_context *cx, const struct securable *object, const char *own
         TRY(catalog_type_schema(cx, type, &schema));
     }
     return object->ref.kind == ACL_DEFAULTS ? STATUS_OK
-                                            : ddl__change_owner(cx, object->ref, schema, owner);
+                                            : ddl_change_owner(cx, object->ref, schema, owner);
 }
 
 enum status
-statement__reassign_owned(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                          struct sql_result *result)
+statement_reassign_owned(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                         struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_owned_by *ast = &run->compiled->ast->owned_by;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct role_set roles;
     struct role owner;
     TRY(find_roles(cx, &ast->roles, false, &roles));
@@ -204,7 +206,7 @@ revoke_all(struct sql_context *cx, struct object_ref ref, uint32_t role)
 static enum status
 collect_owned(struct sql_session *session, uint32_t role, struct buf *owned)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct securable_list list;
     TRY(roles__lock_objects(session, role, &list));
     TRY(roles__leave_policies(cx, role));
@@ -238,22 +240,22 @@ drop_objects(struct sql_session *session, const struct securable_list *list, boo
         const struct ast_drop drop = {.names = {.count = 1, .items = &name},
                                       .cascade = cascade};
         TRY(list->items[i].ref.kind == ACL_SCHEMA
-                ? securable_name(&session->cx, list->items[i].ref, &name.name)
+                ? securable_name(session_context(session), list->items[i].ref, &name.name)
                 : STATUS_OK);
-        TRY(name.name == NULL ? STATUS_OK : ddl__drop_schemas(session, &drop, sink));
+        TRY(name.name == NULL ? STATUS_OK : ddl_drop_schemas(session, &drop, sink));
     }
     return STATUS_OK;
 }
 
 enum status
-statement__drop_owned(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                      struct sql_result *result)
+statement_drop_owned(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                     struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_owned_by *ast = &run->compiled->ast->owned_by;
     struct role_set roles;
     struct buf owned = BUF_EMPTY;
-    enum status status = find_roles(&session->cx, &ast->roles, true, &roles);
+    enum status status = find_roles(session_context(session), &ast->roles, true, &roles);
     for (unsigned i = 0; status == STATUS_OK && i < roles.count; i++) {
         status = collect_owned(session, roles.ids[i], &owned);
     }

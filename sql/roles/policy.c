@@ -8,11 +8,11 @@ lock_table(struct sql_session *session, const struct ast_policy *ast,
            const struct table_def **table_out)
 {
     for (uint32_t locked = 0;; locked = (*table_out)->id.v) {
-        TRY(ddl__find_table(session, ast->table, "ALTER TABLE", table_out));
+        TRY(ddl_find_table(session, ast->table, "ALTER TABLE", table_out));
         if ((*table_out)->id.v == locked) {
             return STATUS_OK;
         }
-        TRY(ddl__lock(session, (*table_out)->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(ddl_lock(session, (*table_out)->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     }
 }
 
@@ -22,9 +22,9 @@ read_roles(struct sql_context *cx, const struct ast_role_list *names,
 {
     TRY(roles__find_all(cx, names, true, roles_out));
     if (roles_out->count > 1 && role_set_has(roles_out, ROLE_PUBLIC)) {
-        session__notice(cx->session, cx->session->sink, "WARNING",
-                        SQLSTATE_INVALID_PARAMETER_VALUE,
-                        "ignoring specified roles other than PUBLIC");
+        session_notice(cx->session, session_sink(cx->session), "WARNING",
+                       SQLSTATE_INVALID_PARAMETER_VALUE,
+                       "ignoring specified roles other than PUBLIC");
         roles_out->count = 1;
         roles_out->ids[0] = ROLE_PUBLIC;
     }
@@ -84,18 +84,19 @@ put_policy(struct sql_context *cx, const struct ast_policy *ast, struct policy_d
 }
 
 enum status
-statement__create_policy(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                         struct sql_result *result)
+statement_create_policy(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                        struct sql_result *result)
 {
+    struct sql_context *cx = session_context(session);
     UNUSED(sink);
     UNUSED(result);
     const struct ast_policy *ast = &run->compiled->ast->policy;
     const struct table_def *table;
     TRY(lock_table(session, ast, &table));
     if (policy_by_name(table, ast->name) != NULL) {
-        return policy_refuse_name(&session->cx, ast->name, table);
+        return policy_refuse_name(cx, ast->name, table);
     }
-    return put_policy(&session->cx, ast,
+    return put_policy(cx, ast,
                       (struct policy_def){.table = table->id,
                                           .name = ast->name,
                                           .command = (enum policy_command)ast->command,
@@ -103,46 +104,47 @@ statement__create_policy(struct sql_session *session, struct run *run, struct sq
 }
 
 enum status
-statement__alter_policy(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                        struct sql_result *result)
+statement_alter_policy(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                       struct sql_result *result)
 {
+    struct sql_context *cx = session_context(session);
     UNUSED(sink);
     UNUSED(result);
     const struct ast_policy *ast = &run->compiled->ast->policy;
     const struct table_def *table;
     TRY(lock_table(session, ast, &table));
     if (ast->new_name != NULL && policy_by_name(table, ast->new_name) != NULL) {
-        return policy_refuse_name(&session->cx, ast->new_name, table);
+        return policy_refuse_name(cx, ast->new_name, table);
     }
     const struct policy_def *old = policy_by_name(table, ast->name);
     if (old == NULL) {
-        return policy_refuse_name(&session->cx, ast->name, table);
+        return policy_refuse_name(cx, ast->name, table);
     }
     struct policy_def policy = *old;
     policy.name = ast->new_name != NULL ? ast->new_name : ast->name;
-    return put_policy(&session->cx, ast, policy);
+    return put_policy(cx, ast, policy);
 }
 
 enum status
-statement__drop_policy(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                       struct sql_result *result)
+statement_drop_policy(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                      struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_policy *ast = &run->compiled->ast->policy;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     TRY(catalog_find_table(cx, ast->table->schema, ast->table->name, &table));
     if (table == NULL && ast->if_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "relation \"%s\" does not exist, skipping", ast->table->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "relation \"%s\" does not exist, skipping", ast->table->name);
         return STATUS_OK;
     }
     TRY(lock_table(session, ast, &table));
     const struct policy_def *policy = policy_by_name(table, ast->name);
     if (policy == NULL && ast->if_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "policy \"%s\" for relation \"%s\" does not exist, skipping", ast->name,
-                        table->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "policy \"%s\" for relation \"%s\" does not exist, skipping", ast->name,
+                       table->name);
         return STATUS_OK;
     }
     return policy == NULL ? policy_refuse_name(cx, ast->name, table)

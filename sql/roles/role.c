@@ -26,14 +26,14 @@ roles__find_all(struct sql_context *cx, const struct ast_role_list *list, bool t
 enum status
 roles__lock(struct sql_session *session)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct role role;
-    TRY(ddl__lock_object(session, ROLE_MEMBER_OID, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
+    TRY(ddl_lock_object(session, ROLE_MEMBER_OID, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
     /* Every change rewrites this row, so a REPEATABLE READ transaction fails here if its
      * snapshot lacks a change. */
     TRY(catalog_role_by_id(cx, BOOTSTRAP_ROLE, &role));
     enum status status = catalog_update_role(cx, &role);
-    if (status == STATUS_CONFLICT && session->repeatable_read) {
+    if (status == STATUS_CONFLICT && session_is_repeatable_read(session)) {
         diag_clear(cx->diag);
         return diag_fail(cx->diag, status, SQLSTATE_SERIALIZATION_FAILURE,
                          "could not serialize access due to concurrent update");
@@ -134,9 +134,10 @@ change_memberships(struct sql_session *session, const struct ast_role *ast, cons
 }
 
 enum status
-statement__create_role(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                       struct sql_result *result)
+statement_create_role(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                      struct sql_result *result)
 {
+    struct sql_context *cx = session_context(session);
     UNUSED(result);
     const struct ast_role *ast = &run->compiled->ast->role;
     struct role role = {.name = ast->name,
@@ -144,20 +145,20 @@ statement__create_role(struct sql_session *session, struct run *run, struct sql_
                         .connection_limit = -1,
                         .valid_until.is_null = true};
     TRY(roles__read_attributes(session, ast, sink, &role));
-    TRY(check_create(&session->cx, &role));
+    TRY(check_create(cx, &role));
     TRY(roles__lock(session));
-    TRY(check_new_name(&session->cx, ast->name));
-    TRY(catalog_add_role(&session->cx, &role));
+    TRY(check_new_name(cx, ast->name));
+    TRY(catalog_add_role(cx, &role));
     return change_memberships(session, ast, role.name, sink);
 }
 
 enum status
-statement__alter_role(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                      struct sql_result *result)
+statement_alter_role(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                     struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_role *ast = &run->compiled->ast->role;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct role role;
     TRY(roles__check_alterable(cx, ast->name));
     /* A role that can only change its own password must not hold up all other changes. */
@@ -177,12 +178,12 @@ statement__alter_role(struct sql_session *session, struct run *run, struct sql_s
 }
 
 enum status
-statement__rename_role(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                       struct sql_result *result)
+statement_rename_role(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                      struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_role *ast = &run->compiled->ast->role;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct role role;
     TRY(roles__lock(session));
     TRY(catalog_named_role(cx, ast->name, &role));
@@ -207,8 +208,8 @@ statement__rename_role(struct sql_session *session, struct run *run, struct sql_
     role.name = ast->new_name;
     if (role.verifier != NULL && md5_password_is(role.verifier)) { /* the name is its salt */
         role.verifier = NULL;
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "MD5 password cleared because of role rename");
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "MD5 password cleared because of role rename");
     }
     TRY(catalog_update_role(cx, &role));
     for (size_t i = 0; i < objects.count; i++) {
@@ -220,7 +221,7 @@ statement__rename_role(struct sql_session *session, struct run *run, struct sql_
 static enum status
 drop_role(struct sql_session *session, const char *name, bool if_exists, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct role role;
     if (name == NULL || name[0] == '\0' || strcmp(name, "public") == 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
@@ -229,8 +230,8 @@ drop_role(struct sql_session *session, const char *name, bool if_exists, struct 
     TRY(if_exists ? catalog_role_by_name(cx, name, &role)
                   : catalog_require_role(cx, name, &role));
     if (role.id == 0) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "role \"%s\" does not exist, skipping", name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "role \"%s\" does not exist, skipping", name);
         return STATUS_OK;
     }
     if (role.id == sql_role(cx) || role.id == sql_session_role(cx)) {
@@ -252,16 +253,16 @@ drop_role(struct sql_session *session, const char *name, bool if_exists, struct 
 }
 
 enum status
-statement__drop_role(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                     struct sql_result *result)
+statement_drop_role(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                    struct sql_result *result)
 {
+    struct sql_context *cx = session_context(session);
     UNUSED(result);
     const struct ast_drop_role *ast = &run->compiled->ast->drop_role;
-    TRY(access_require_attribute(&session->cx, ROLE_CREATEROLE,
-                                 "permission denied to drop role"));
+    TRY(access_require_attribute(cx, ROLE_CREATEROLE, "permission denied to drop role"));
     TRY(roles__lock(session));
     for (unsigned i = 0; i < ast->roles.count; i++) {
-        TRY(txn_check(session->txn, session->cx.diag));
+        TRY(txn_check(session_txn(session), cx->diag));
         TRY(drop_role(session, ast->roles.names[i], ast->if_exists, sink));
     }
     return STATUS_OK;

@@ -1,6 +1,7 @@
 /* role_setting.c: ALTER ROLE .. SET and ALTER DATABASE .. SET. A login applies the values
  * (sql/session/identity.c).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/roles/role_setting.h"
 #include "sql/roles/roles_internal.h"
 
 #include <ctype.h>
@@ -35,7 +36,7 @@ find_target(struct sql_context *cx, const struct ast_role_setting *ast,
 static enum status
 may_change(struct sql_context *cx, const char *name, bool *may_out)
 {
-    *may_out = !session__is_superuser_setting(name) && strchr(name, '.') == NULL;
+    *may_out = !session_is_superuser_setting(name) && strchr(name, '.') == NULL;
     return *may_out ? STATUS_OK
                     : access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, may_out);
 }
@@ -57,14 +58,14 @@ reset_all(struct sql_context *cx, const struct role_setting *target)
 static enum status
 check_value(struct sql_session *session, struct role_setting *setting)
 {
-    struct settings *settings = &session->settings;
+    struct sql_context *cx = session_context(session);
+    struct settings *settings = session_settings(session);
     size_t mark = settings_mark(settings);
     if (settings_role_id(setting->name) != SETTING_ROLE) { /* that is checked at the login */
-        TRY(settings_set(settings, setting->name, setting->value, true, true,
-                         session->cx.diag));
+        TRY(settings_set(settings, setting->name, setting->value, true, true, cx->diag));
         settings_rollback(settings, mark);
     }
-    char *name = arena_strdup(session->cx.arena, settings_name(settings, setting->name));
+    char *name = arena_strdup(cx->arena, settings_name(settings, setting->name));
     bool is_custom = strchr(name, '.') != NULL;
     for (char *at = name; is_custom && *at != '\0'; at++) {
         *at = (char)tolower((uint8_t)*at);
@@ -72,9 +73,9 @@ check_value(struct sql_session *session, struct role_setting *setting)
     setting->name = name;
     /* The trial takes the value that is shown, but any stored value means read_only. */
     if (strcmp(name, setting_table[SETTING_MAINTENANCE_MODE].name) == 0) {
-        diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_CANT_CHANGE_RUNTIME_PARAM,
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_CANT_CHANGE_RUNTIME_PARAM,
                   "parameter \"%s\" cannot be set for a role or database", name);
-        diag_hint(session->cx.diag, "Use ALTER SYSTEM.");
+        diag_hint(cx->diag, "Use ALTER SYSTEM.");
         return STATUS_INVALID;
     }
     return STATUS_OK;
@@ -83,7 +84,7 @@ check_value(struct sql_session *session, struct role_setting *setting)
 enum status
 roles_store_setting(struct sql_session *session, const struct ast_role_setting *ast)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct role_setting setting = {.name = ast->set->name};
     bool may;
     TRY(find_target(cx, ast, &setting));
@@ -91,7 +92,7 @@ roles_store_setting(struct sql_session *session, const struct ast_role_setting *
         return reset_all(cx, &setting);
     }
     if (ast->set->kind == AST_SET_VALUE) {
-        setting.value = utility__set_text(cx->arena, ast->set);
+        setting.value = set_statement_text(cx->arena, ast->set);
     } else if (ast->set->kind != AST_SET_RESET && ast->set->kind != AST_SET_DEFAULT) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "this form of SET for a role or database is not supported");
@@ -105,8 +106,8 @@ roles_store_setting(struct sql_session *session, const struct ast_role_setting *
 }
 
 enum status
-statement__role_setting(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                        struct sql_result *result)
+statement_role_setting(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                       struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);

@@ -2,8 +2,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/catalog/access/policy.h"
 #include "sql/catalog/access/roles.h"
-#include "sql/session/session_internal.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/define/define.h"
+#include "sql/session/statements.h"
 
 /* Serializes changes of roles until the transaction ends. */
 MUST_CHECK enum status roles__lock(struct sql_session *session);

@@ -375,9 +375,9 @@ advisory_run(struct sql_context *cx, const struct advisory_request *request, boo
     if (request->verb == ADVISORY_UNLOCK) {
         *done_out = release(session, request);
         if (!*done_out && session->sink != NULL) {
-            session__notice(session, session->sink, "WARNING", SQLSTATE_WARNING,
-                            "you don't own a lock of type %s",
-                            request->shared ? "ShareLock" : "ExclusiveLock");
+            session_notice(session, session->sink, "WARNING", SQLSTATE_WARNING,
+                           "you don't own a lock of type %s",
+                           request->shared ? "ShareLock" : "ExclusiveLock");
         }
         return STATUS_OK;
     }

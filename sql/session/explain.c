@@ -97,7 +97,7 @@ run_measured(struct sql_session *session, struct run *run, struct sql_result *re
 {
     struct arena *arena = session->cx.arena;
     struct batch *batch;
-    TRY(run__open(session, run, result));
+    TRY(run_open(session, run, result));
     struct plan_counts *counts =
         arena_array(arena, struct plan_counts, plan_node_count(run->unit->plan));
     *counts_out = counts;
@@ -105,8 +105,8 @@ run_measured(struct sql_session *session, struct run *run, struct sql_result *re
     do {
         TRY(execution_next(run->execution, &batch));
     } while (batch != NULL);
-    run__stop(run);
-    enum status status = foreign_keys__check(session, &result->diag);
+    run_stop(run);
+    enum status status = foreign_keys_check(session, &result->diag);
     session->cx.arena = arena;
     return status;
 }
@@ -126,7 +126,7 @@ send_document(struct sql_context *cx, const struct sql_column *column,
             out->format == EXPLAIN_TEXT ? memchr(rest.data, '\n', rest.size) : NULL;
         size_t size = end == NULL ? rest.size : (size_t)(end - rest.data);
         vector_set(&vector, 0, &(struct value){.bytes = slice_make(rest.data, size)});
-        TRY(run__sink_status(cx, sink->rows(sink, &batch, cx->diag)));
+        TRY(run_sink_status(cx, sink->rows(sink, &batch, cx->diag)));
         size += end != NULL;
         rest = slice_make(rest.data + size, rest.size - size);
     }
@@ -139,7 +139,7 @@ write_document(struct sql_session *session, struct run *run, struct options *opt
 {
     struct sql_context *cx = &session->cx;
     struct clock *clock = session->engine->options.env->clock;
-    if (run->compiled == NULL || statement__query(run->compiled->ast) == NULL) {
+    if (run->compiled == NULL || statement_planned_query(run->compiled->ast) == NULL) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "EXPLAIN of this statement is not supported");
     }
@@ -152,7 +152,7 @@ write_document(struct sql_session *session, struct run *run, struct options *opt
         return STATUS_UNSUPPORTED;
     }
     int64_t begin_ns = clock_monotonic_ns(clock);
-    TRY(prepared__compile(session, run->prepared, run->compiled, cx->diag));
+    TRY(prepared_compile(session, run->prepared, run->compiled, cx->diag));
     int64_t planned_ns = clock_monotonic_ns(clock);
     if (options->analyze) {
         TRY(run_measured(session, run, result, &options->shown.counts));
@@ -178,8 +178,8 @@ write_document(struct sql_session *session, struct run *run, struct options *opt
 }
 
 enum status
-statement__explain(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                   struct sql_result *result)
+statement_explain(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                  struct sql_result *result)
 {
     const struct ast_explain *ast = &run->compiled->ast->explain;
     struct sql_context *cx = &session->cx;
@@ -188,14 +188,14 @@ statement__explain(struct sql_session *session, struct run *run, struct sql_sink
     struct run named;
     TRY(read_options(cx, &ast->options, &options));
     if (is_execute) {
-        TRY(prepared__compile(session, run->prepared, run->compiled, cx->diag));
-        TRY(utility__init_execute(session, &ast->statement->execute, &named));
+        TRY(prepared_compile(session, run->prepared, run->compiled, cx->diag));
+        TRY(run_init_execute(session, &ast->statement->execute, &named));
     }
     struct explain_output out = {.format = options.format};
     enum status status =
         write_document(session, is_execute ? &named : run, &options, result, &out);
     if (is_execute) {
-        run__close(&named);
+        run_close(&named);
     }
     if (status == STATUS_OK) {
         status = send_document(cx, run->compiled->columns, &out, sink);

@@ -1,19 +1,20 @@
 /* identity.c: SET ROLE, SET SESSION AUTHORIZATION, and settings that need privileges.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/routine/routine.h"
+#include "sql/session/session_internal.h"
 
 #include <strings.h>
 
 enum status
-session__begin_lookup(struct sql_session *session, bool *is_first_out)
+session_begin_lookup(struct sql_session *session, bool *is_first_out)
 {
     *is_first_out = !session->snapshot_taken;
     TRY(session__await_lookup(session, session->cx.diag));
-    return session__snapshot(session, session->cx.diag);
+    return session_snapshot(session, session->cx.diag);
 }
 
 void
-session__end_lookup(struct sql_session *session, bool is_first)
+session_end_lookup(struct sql_session *session, bool is_first)
 {
     if (is_first) {
         session__forget_snapshot(session);
@@ -21,7 +22,7 @@ session__end_lookup(struct sql_session *session, bool is_first)
 }
 
 bool
-session__is_superuser_setting(const char *name)
+session_is_superuser_setting(const char *name)
 {
     static const char *const names[] = {"deadlock_timeout",     "lc_messages",
                                         "lo_compat_privileges", "log_min_duration_statement",
@@ -38,7 +39,7 @@ session__is_superuser_setting(const char *name)
 bool
 session__guards_setting(const char *name)
 {
-    return settings_role_id(name) != SETTING_COUNT || session__is_superuser_setting(name);
+    return settings_role_id(name) != SETTING_COUNT || session_is_superuser_setting(name);
 }
 
 static enum status
@@ -122,7 +123,7 @@ session__set(struct sql_context *cx, const char *name, const char *value,
     if (id != SETTING_COUNT) {
         return set_role(cx, id, value, scope);
     }
-    TRY(session__is_superuser_setting(name)
+    TRY(session_is_superuser_setting(name)
             ? access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &may)
             : STATUS_OK);
     if (!may) {

@@ -2,9 +2,11 @@
  * replaced, or its transaction ends.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
+#include "sql/copy/copy.h"
 #include "sql/cursor/cursor.h"
 #include "sql/func/func_session.h"
 #include "sql/session/monitor/crash_scope.h"
+#include "sql/session/session_internal.h"
 #include "sql/session/spooled.h"
 
 #include <stdio.h>
@@ -12,14 +14,28 @@
 #include <string.h>
 
 struct portal *
-portal__find(struct sql_session *session, const char *name)
+portal_next(struct sql_session *session, struct portal *portal)
+{
+    struct named *next = names_next(&session->portals, portal == NULL ? NULL : &portal->named);
+    return next == NULL ? NULL : CONTAINER_OF(next, struct portal, named);
+}
+
+void
+portal_hold(struct sql_session *session, struct portal *portal)
+{
+    portal->savepoint = 0;
+    portal->awaits_commit = session->holds_uncommitted = true;
+}
+
+struct portal *
+portal_find(struct sql_session *session, const char *name)
 {
     struct named *named = names_find(&session->portals, name);
     return named == NULL ? NULL : CONTAINER_OF(named, struct portal, named);
 }
 
 void
-portal__close(struct sql_session *session, struct portal *portal)
+portal_close(struct sql_session *session, struct portal *portal)
 {
     if (session->copying == &portal->run) {
         session->copying = NULL;
@@ -27,10 +43,10 @@ portal__close(struct sql_session *session, struct portal *portal)
     names_remove(&session->portals, &portal->named);
     session->named_bytes -= portal->bytes;
     portal->bytes = 0;
-    cursor__delete(portal->cursor);
+    cursor_delete(portal->cursor);
     portal->cursor = NULL;
     portal->awaits_commit = portal->is_superseded = false;
-    run__close(&portal->run);
+    run_close(&portal->run);
     if (session->spare_portal == NULL && portal->named.name[0] == 0) {
         arena_reset(&portal->arena); /* the unnamed one comes again at once */
         session->spare_portal = portal;
@@ -44,7 +60,7 @@ portal__close(struct sql_session *session, struct portal *portal)
 static bool
 is_held(const struct portal *portal)
 {
-    return portal->cursor != NULL && cursor__is_held(portal->cursor);
+    return portal->cursor != NULL && cursor_is_held(portal->cursor);
 }
 
 /* A loop over names begins again when one was removed. */
@@ -56,7 +72,7 @@ close_those(struct sql_session *session, uint64_t since, bool held)
         struct portal *portal = CONTAINER_OF(named, struct portal, named);
         next = names_next(&session->portals, named);
         if (is_held(portal) == held && portal->savepoint >= since) {
-            portal__close(session, portal);
+            portal_close(session, portal);
         }
     }
 }
@@ -77,7 +93,7 @@ portal__settle_held(struct sql_session *session, bool committed)
         struct portal *portal = CONTAINER_OF(next, struct portal, named);
         next = names_next(&session->portals, next);
         if (portal->awaits_commit && !committed) {
-            portal__close(session, portal);
+            portal_close(session, portal);
         } else {
             portal->awaits_commit = false;
         }
@@ -91,14 +107,14 @@ portal__close_held(struct sql_session *session)
 }
 
 void
-portal__close_others(struct sql_session *session, const struct run *run)
+portal_close_others(struct sql_session *session, const struct run *run)
 {
     for (struct named *named = names_next(&session->portals, NULL), *next; named != NULL;
          named = next) {
         struct portal *portal = CONTAINER_OF(named, struct portal, named);
         next = names_next(&session->portals, named);
         if (&portal->run != run) {
-            portal__close(session, portal);
+            portal_close(session, portal);
         }
     }
 }
@@ -106,7 +122,7 @@ portal__close_others(struct sql_session *session, const struct run *run)
 void
 portal__supersede_unnamed(struct sql_session *session)
 {
-    struct portal *portal = portal__find(session, "");
+    struct portal *portal = portal_find(session, "");
     if (portal != NULL) {
         portal->is_superseded = true;
     }
@@ -115,9 +131,9 @@ portal__supersede_unnamed(struct sql_session *session)
 void
 portal__close_superseded(struct sql_session *session)
 {
-    struct portal *portal = portal__find(session, "");
+    struct portal *portal = portal_find(session, "");
     if (portal != NULL && portal->is_superseded) {
-        portal__close(session, portal);
+        portal_close(session, portal);
     }
 }
 
@@ -133,9 +149,9 @@ portal__fail_since(struct sql_session *session, uint64_t savepoint)
         if (session->copying == run) {
             session->copying = NULL;
         }
-        copy__close_in(run->copy_in);
+        copy_in_close(run->copy_in);
         run->copy_in = NULL;
-        run__stop(run);
+        run_stop(run);
         run->finished = run->failed = true;
     }
 }
@@ -179,7 +195,7 @@ portal__free_spare(struct sql_session *session)
 }
 
 struct portal *
-portal__new(struct sql_session *session, const char *name)
+portal_new(struct sql_session *session, const char *name)
 {
     struct portal *portal = session->spare_portal;
     if (portal != NULL && name[0] == 0) {
@@ -215,7 +231,7 @@ read_param(struct sql_session *session, struct portal *portal, const struct type
             TRY(session__begin(session, BLOCK_IMPLICIT, diag));
         }
         TRY(session__await_read(session, portal->run.compiled->ast, diag));
-        TRY(session__snapshot(session, diag));
+        TRY(session_snapshot(session, diag));
         session->cx.arena = &portal->arena;
         session->cx.diag = diag;
         TRY(bind_renew_type(&session->cx, &type));
@@ -257,7 +273,7 @@ read_params(struct sql_session *session, struct portal *portal, const struct com
 }
 
 enum status
-portal__take_bytes(struct sql_session *session, struct portal *portal, struct diag *diag)
+portal_take_bytes(struct sql_session *session, struct portal *portal, struct diag *diag)
 {
     size_t bytes = sizeof(*portal) + strlen(portal->named.name) + 1 + portal->arena.used_bytes;
     TRY(session__take_named(session, bytes - portal->bytes, diag));
@@ -281,7 +297,7 @@ check_bind(struct sql_session *session, const char *portal_name, const char *pre
                 ? STATUS_OK
                 : session__refuse_failed_block(diag));
     }
-    if (portal_name[0] != 0 && portal__find(session, portal_name) != NULL) {
+    if (portal_name[0] != 0 && portal_find(session, portal_name) != NULL) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_DUPLICATE_CURSOR,
                          "cursor \"%s\" already exists", portal_name);
     }
@@ -304,7 +320,7 @@ is_plain_select(const struct compiled *compiled)
 }
 
 bool
-portal__runs_in_steps(const struct portal *portal)
+portal_runs_in_steps(const struct portal *portal)
 {
     const struct compiled *compiled = portal->run.compiled;
     return compiled != NULL && is_plain_select(compiled);
@@ -371,17 +387,17 @@ bind_prepared(struct sql_session *session, const char *portal_name, const char *
         session__must_ask(session, compiled->ast)) {
         return STATUS_AGAIN;
     }
-    struct portal *there = portal_name[0] == 0 ? portal__find(session, portal_name) : NULL;
+    struct portal *there = portal_name[0] == 0 ? portal_find(session, portal_name) : NULL;
     if (there != NULL) {
-        portal__close(session, there);
+        portal_close(session, there);
     }
-    struct portal *portal = portal__new(session, portal_name);
-    run__init(&portal->run, session, prepared, compiled, &portal->arena);
+    struct portal *portal = portal_new(session, portal_name);
+    run_init(&portal->run, session, prepared, compiled, &portal->arena);
     if (compiled != NULL) {
         status = read_params(session, portal, compiled, params, param_count, diag);
     }
     if (status == STATUS_OK) {
-        status = portal__take_bytes(session, portal, diag);
+        status = portal_take_bytes(session, portal, diag);
     }
     portal->run.cx.params = portal->params;
     portal->run.cx.param_types = portal->param_types;
@@ -394,7 +410,7 @@ bind_prepared(struct sql_session *session, const char *portal_name, const char *
     if (lacks_plan && session->block == BLOCK_OPEN) {
         portal->run.compiled = NULL; /* as in PostgreSQL, it stays, empty, until the rollback */
     } else if (lacks_plan) {
-        portal__close(session, portal);
+        portal_close(session, portal);
     }
     if (status != STATUS_OK) {
         session__fail(session);
@@ -439,7 +455,7 @@ static enum status
 need_portal(struct sql_session *session, const char *name, struct portal **portal_out,
             struct diag *diag)
 {
-    *portal_out = portal__find(session, name);
+    *portal_out = portal_find(session, name);
     if (*portal_out == NULL) {
         diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_CURSOR_NAME,
                   "portal \"%s\" does not exist", name);
@@ -456,9 +472,9 @@ sql_portal_set_formats(struct sql_session *session, const char *portal_name,
     struct portal *portal = NULL;
     TRY(need_portal(session, portal_name, &portal, diag));
     portal->formats = arena_copy(&portal->arena, formats);
-    enum status status = portal__take_bytes(session, portal, diag);
+    enum status status = portal_take_bytes(session, portal, diag);
     if (status != STATUS_OK) {
-        portal__close(session, portal);
+        portal_close(session, portal);
         session__fail(session);
     }
     return status;
@@ -467,7 +483,7 @@ sql_portal_set_formats(struct sql_session *session, const char *portal_name,
 struct slice
 sql_portal_formats(struct sql_session *session, const char *portal_name)
 {
-    const struct portal *portal = portal__find(session, portal_name);
+    const struct portal *portal = portal_find(session, portal_name);
     return portal == NULL ? slice_make(NULL, 0) : portal->formats;
 }
 
@@ -480,7 +496,7 @@ has_nothing_to_run(struct sql_session *session, const struct run *run)
     }
     const struct ast_statement *ast = run->compiled->ast;
     return run->is_bound ||
-           (ast->kind == AST_FETCH && portal__find(session, ast->fetch.name) == NULL) ||
+           (ast->kind == AST_FETCH && portal_find(session, ast->fetch.name) == NULL) ||
            (ast->kind == AST_EXECUTE && prepared__find(session, ast->execute.name) == NULL);
 }
 
@@ -513,7 +529,7 @@ portal__columns(struct sql_session *session, const struct portal *portal, unsign
 {
     const struct compiled *compiled = portal->run.compiled;
     if (compiled != NULL && compiled->ast->kind == AST_FETCH && !compiled->ast->fetch.is_move) {
-        const struct portal *fetched = portal__find(session, compiled->ast->fetch.name);
+        const struct portal *fetched = portal_find(session, compiled->ast->fetch.name);
         portal = fetched != NULL ? fetched : portal; /* what has the name now */
     }
     return own_columns(session, portal, count_out);
@@ -548,9 +564,9 @@ send_spooled(struct sql_session *session, struct portal *portal, uint64_t row_li
              struct sql_sink *sink, struct sql_result *result)
 {
     bool is_first = session->txn != NULL && !session->snapshot_taken;
-    TRY(is_first ? session__snapshot(session, &result->diag) : STATUS_OK);
+    TRY(is_first ? session_snapshot(session, &result->diag) : STATUS_OK);
     TRY(spooled__send(session, portal, row_limit, sink, result));
-    session__end_lookup(session, is_first);
+    session_end_lookup(session, is_first);
     return STATUS_OK;
 }
 
@@ -580,7 +596,7 @@ run_statement(struct sql_session *session, struct portal *portal, uint64_t row_l
         run__step(session, run, 0, sink, result); /* COMMIT or VACUUM ends the portal */
         return;
     }
-    bool spools = row_limit != 0 && !portal__runs_in_steps(portal);
+    bool spools = row_limit != 0 && !portal_runs_in_steps(portal);
     if (spools) {
         spooled__run(session, run, sink, result);
     } else {
@@ -606,16 +622,41 @@ begins_pipeline(const struct ast_statement *ast)
 struct sql_prepared *
 sql_portal_hold_statement(struct sql_session *session, const char *portal_name)
 {
-    struct portal *portal = portal__find(session, portal_name);
+    struct portal *portal = portal_find(session, portal_name);
     bool is_new = portal != NULL && (!portal->run.started || portal->run.is_bound) &&
                   (portal->run.compiled != NULL || portal->run.prepared->count == 0);
-    return is_new ? prepared__ref(portal->run.prepared) : NULL;
+    return is_new ? prepared_ref(portal->run.prepared) : NULL;
 }
 
 void
 sql_prepared_release(struct sql_prepared *prepared)
 {
-    prepared__unref(prepared);
+    prepared_unref(prepared);
+}
+
+/* Runs the protocol's Execute for a portal that is a cursor. */
+static void
+run_cursor(struct sql_session *session, struct portal *portal, uint64_t row_limit,
+           struct sql_sink *sink, struct sql_result *result)
+{
+    uint64_t count = 0;
+    bool is_first = !session->snapshot_taken;
+    sql_start_clock(session);
+    session->sink = sink; /* for the notices of functions */
+    bool fetched =
+        run__start_fetch(session, result) == STATUS_OK &&
+        cursor_send_next(session, portal, row_limit, sink, result, &count) == STATUS_OK;
+    session->sink = NULL;
+    sql_stop_clock(session);
+    if (!fetched) {
+        result->state = SQL_FAILED;
+        session__fail(session);
+        return;
+    }
+    session_end_lookup(session, is_first); /* the cursor has a snapshot of its own */
+    bool is_over = cursor_is_at_end(portal->cursor) || row_limit == 0;
+    result->state = is_over ? SQL_DONE : SQL_SUSPENDED;
+    snprintf(result->tag, sizeof(result->tag), "SELECT %llu", (unsigned long long)count);
 }
 
 void
@@ -644,7 +685,7 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
     portal->is_superseded = false;
     if (portal->cursor != NULL) {
         sql_activity_begin(session, NULL, ACTIVITY_RUNS);
-        cursor__run_portal(session, portal, row_limit, sink, result);
+        run_cursor(session, portal, row_limit, sink, result);
         return;
     }
     if (portal->run.finished) {
@@ -672,9 +713,9 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
 void
 sql_portal_close(struct sql_session *session, const char *portal_name)
 {
-    struct portal *portal = portal__find(session, portal_name);
+    struct portal *portal = portal_find(session, portal_name);
     if (portal != NULL) {
-        portal__close(session, portal);
+        portal_close(session, portal);
     }
 }
 

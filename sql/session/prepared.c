@@ -16,14 +16,14 @@
 #define TEXT_BYTES_LONG ((size_t)64 << 10) /* to be read without the lane */
 
 struct plan_unit *
-plan_unit__ref(struct plan_unit *unit)
+plan_unit_ref(struct plan_unit *unit)
 {
     unit->reference_count++;
     return unit;
 }
 
 void
-plan_unit__unref(struct plan_unit *unit)
+plan_unit_unref(struct plan_unit *unit)
 {
     if (unit == NULL || --unit->reference_count > 0) {
         return;
@@ -35,25 +35,25 @@ plan_unit__unref(struct plan_unit *unit)
 }
 
 struct sql_prepared *
-prepared__ref(struct sql_prepared *prepared)
+prepared_ref(struct sql_prepared *prepared)
 {
     prepared->reference_count++;
     return prepared;
 }
 
 void
-prepared__unref(struct sql_prepared *prepared)
+prepared_unref(struct sql_prepared *prepared)
 {
     if (prepared == NULL || --prepared->reference_count > 0) {
         return;
     }
     for (unsigned i = 0; i < prepared->count; i++) {
-        plan_unit__unref(prepared->statements[i].unit);
+        plan_unit_unref(prepared->statements[i].unit);
     }
     struct sql_prepared *owner = prepared->owner;
     struct arena arena = prepared->arena;
     arena_deinit(&arena);
-    prepared__unref(owner);
+    prepared_unref(owner);
 }
 
 struct slice
@@ -90,13 +90,13 @@ unit_stands(const struct sql_session *session, const struct plan_unit *unit,
 }
 
 bool
-statement__is_query(const struct ast_statement *statement)
+statement_is_query(const struct ast_statement *statement)
 {
     return (statement_kind(statement->kind)->flags & STATEMENT_QUERY) != 0;
 }
 
 const struct ast_statement *
-statement__query(const struct ast_statement *statement)
+statement_planned_query(const struct ast_statement *statement)
 {
     bool is_explained = statement->kind == AST_EXPLAIN;
     const struct ast_statement *query = is_explained ? statement->explain.statement : statement;
@@ -107,7 +107,7 @@ statement__query(const struct ast_statement *statement)
     } else if (query->kind == AST_CREATE_AS && (is_explained || query->create_as.has_params)) {
         query = query->create_as.query; /* binding it gives the parameters their types */
     }
-    return statement__is_query(query) ? query : NULL;
+    return statement_is_query(query) ? query : NULL;
 }
 
 /* NULL: none that this node knows. There may be no transaction to look it up with. */
@@ -182,7 +182,7 @@ static void
 forget_text(struct sql_session *session, struct sql_prepared *prepared)
 {
     list_remove(&prepared->link);
-    prepared__unref(prepared);
+    prepared_unref(prepared);
     session->text_count--;
 }
 
@@ -193,7 +193,7 @@ keep_text(struct sql_session *session, struct sql_prepared *prepared)
         forget_text(session, LIST_ITEM(session->texts.prev, struct sql_prepared, link));
     }
     list_push_front(&session->texts, &prepared->link);
-    prepared__ref(prepared);
+    prepared_ref(prepared);
     session->text_count++;
 }
 
@@ -203,7 +203,7 @@ prepared__drop_texts(struct sql_session *session)
     LIST_EACH(it, &session->texts)
     {
         list_remove(it);
-        prepared__unref(LIST_ITEM(it, struct sql_prepared, link));
+        prepared_unref(LIST_ITEM(it, struct sql_prepared, link));
     }
     session->text_count = 0;
 }
@@ -251,8 +251,8 @@ fill_statements(struct sql_session *session, struct sql_prepared *prepared,
 }
 
 enum status
-prepared__read(struct sql_session *session, const char *text, const uint32_t *param_types,
-               unsigned param_count, struct sql_prepared **prepared_out, struct diag *diag)
+prepared_read(struct sql_session *session, const char *text, const uint32_t *param_types,
+              unsigned param_count, struct sql_prepared **prepared_out, struct diag *diag)
 {
     *prepared_out = NULL;
     size_t size = strlen(text);
@@ -298,13 +298,13 @@ prepared__parse(struct sql_session *session, const char *text, const uint32_t *p
     struct sql_prepared *prepared =
         keep ? find_text(session, text, hash, param_types, param_count) : NULL;
     if (prepared != NULL && is_current(session, prepared)) {
-        *prepared_out = prepared__ref(prepared);
+        *prepared_out = prepared_ref(prepared);
         return STATUS_OK;
     }
     if (prepared != NULL) {
         forget_text(session, prepared);
     }
-    TRY(prepared__read(session, text, param_types, param_count, &prepared, diag));
+    TRY(prepared_read(session, text, param_types, param_count, &prepared, diag));
     prepared->text_hash = hash;
     if (keep && may_keep(prepared)) {
         keep_text(session, prepared);
@@ -318,9 +318,9 @@ prepared__give_notices(struct sql_session *session, const struct sql_prepared *p
                        struct sql_sink *sink)
 {
     for (const struct long_name *cut = prepared->long_names; cut != NULL; cut = cut->next) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_NAME_TOO_LONG,
-                        "identifier \"%s\" will be truncated to \"%.*s\"", cut->name,
-                        cut->kept_bytes, cut->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_NAME_TOO_LONG,
+                       "identifier \"%s\" will be truncated to \"%.*s\"", cut->name,
+                       cut->kept_bytes, cut->name);
     }
 }
 
@@ -333,7 +333,7 @@ sql_prepare_notices(struct sql_session *session, const char *name, struct sql_si
 void
 sql_text_deinit(struct sql_text *text)
 {
-    prepared__unref(text->parsed);
+    prepared_unref(text->parsed);
     text->parsed = NULL;
 }
 
@@ -356,7 +356,7 @@ prepared__within(struct sql_session *session, struct sql_prepared *owner,
     arena_init(&arena);
     struct sql_prepared *prepared = arena_new(&arena, struct sql_prepared);
     prepared->reference_count = 1;
-    prepared->owner = prepared__ref(owner);
+    prepared->owner = prepared_ref(owner);
     prepared->text = owner->text;
     prepared->text_no = owner->text_no;
     prepared->arena = arena;
@@ -440,7 +440,7 @@ bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
     struct sql_context first = *cx;
     first.style = cx->style != NULL ? &unit->literals.style : NULL;
     first.txn_start_us = unit->literals.now_us;
-    TRY(bind_query(&first, statement__query(compiled->ast), params, &unit->query));
+    TRY(bind_query(&first, statement_planned_query(compiled->ast), params, &unit->query));
     cx->now_was_read = first.now_was_read;
     if (compiled->ast->kind == AST_CALL) {
         bind_as_call(cx, unit->query);
@@ -484,7 +484,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
         status = plan_query(&cx, unit->query, &unit->plan);
     }
     if (status != STATUS_OK) {
-        plan_unit__unref(unit);
+        plan_unit_unref(unit);
         return status;
     }
     describe_unit(unit);
@@ -531,18 +531,18 @@ check_declared(const struct compiled *compiled, struct diag *diag)
 }
 
 enum status
-prepared__compile(struct sql_session *session, struct sql_prepared *prepared,
-                  struct compiled *compiled, struct diag *diag)
+prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
+                 struct compiled *compiled, struct diag *diag)
 {
     if (compiled->ast->kind == AST_UNSUPPORTED) {
         *diag = *compiled->ast->unsupported;
         return diag->status;
     }
-    if (!statement__is_query(compiled->ast) && !compiled->described) {
+    if (!statement_is_query(compiled->ast) && !compiled->described) {
         TRY(utility__describe(session, prepared, compiled));
         compiled->described = true;
     }
-    if (statement__query(compiled->ast) == NULL) {
+    if (statement_planned_query(compiled->ast) == NULL) {
         return check_declared(compiled, diag);
     }
     struct plan_unit *old = compiled->unit;
@@ -552,19 +552,19 @@ prepared__compile(struct sql_session *session, struct sql_prepared *prepared,
     struct plan_unit *unit = NULL;
     enum status status = make_unit(session, compiled, prepared, &unit, diag);
     for (unsigned i = 0;
-         status != STATUS_OK && i < RESTARTS_MAX && session__definitions_moved(session); i++) {
+         status != STATUS_OK && i < RESTARTS_MAX && session_definitions_moved(session); i++) {
         diag_clear(diag);
-        TRY(session__snapshot(session, diag));
+        TRY(session_snapshot(session, diag));
         status = make_unit(session, compiled, prepared, &unit, diag);
     }
     TRY(status);
-    if (old != NULL && compiled->described && statement__is_query(compiled->ast) &&
+    if (old != NULL && compiled->described && statement_is_query(compiled->ast) &&
         !same_columns(old, unit)) {
-        plan_unit__unref(unit);
+        plan_unit_unref(unit);
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "cached plan must not change result type");
     }
-    plan_unit__unref(old);
+    plan_unit_unref(old);
     compiled->unit = unit;
     return STATUS_OK;
 }
@@ -588,8 +588,8 @@ prepared__executed_utility(struct sql_session *session, const struct ast_stateme
         return NULL;
     }
     const struct compiled *compiled = &named->prepared->statements[0];
-    return statement__is_query(compiled->ast) || compiled->params.count > 0 ? NULL
-                                                                            : named->prepared;
+    return statement_is_query(compiled->ast) || compiled->params.count > 0 ? NULL
+                                                                           : named->prepared;
 }
 
 void
@@ -597,7 +597,7 @@ prepared__remove_name(struct sql_session *session, struct named_prepared *named)
 {
     names_remove(&session->names, &named->named);
     session->named_bytes -= named->bytes;
-    prepared__unref(named->prepared);
+    prepared_unref(named->prepared);
     memory_free((char *)(uintptr_t)named->named.name);
     memory_free(named);
 }
@@ -646,7 +646,7 @@ prepared__add_name(struct sql_session *session, const char *name, struct sql_pre
     size_t bytes = bytes_of(prepared) + strlen(name) + 1;
     enum status status = session__take_named(session, bytes, diag);
     if (status != STATUS_OK) {
-        prepared__unref(prepared);
+        prepared_unref(prepared);
         return status;
     }
     struct named_prepared *named = memory_zalloc_anyway(sizeof(*named));
@@ -678,11 +678,11 @@ compile_with_snapshot(struct sql_session *session, struct sql_prepared *prepared
         status = session__begin(session, BLOCK_IMPLICIT, diag);
     }
     if (status == STATUS_OK) {
-        status = session__snapshot(session, diag);
+        status = session_snapshot(session, diag);
     }
     if (status == STATUS_OK) {
         session->cx.diag = diag;
-        status = prepared__compile(session, prepared, compiled, diag);
+        status = prepared_compile(session, prepared, compiled, diag);
     }
     if (status != STATUS_OK) {
         return session__confirm_snapshot(session, compiled->ast, status, diag);
@@ -699,10 +699,10 @@ prepared__renew(struct sql_session *session, struct sql_prepared *prepared, stru
         return STATUS_OK;
     }
     bool needs_snapshot = session->block != BLOCK_NONE && session->repeatable_read &&
-                          !session->snapshot_taken && statement__is_query(compiled->ast);
+                          !session->snapshot_taken && statement_is_query(compiled->ast);
     const struct catalog *catalog = session->cx.catalog;
     if (!needs_snapshot && catalog != NULL && unit_stands(session, compiled->unit, catalog) &&
-        !session__definitions_moved(session)) {
+        !session_definitions_moved(session)) {
         return STATUS_OK;
     }
     TRY(session__await_read(session, compiled->ast, diag));
@@ -718,9 +718,9 @@ compile_in_transaction(struct sql_session *session, struct sql_prepared *prepare
         return statement__ends_transaction(compiled->ast) ? check_declared(compiled, diag)
                                                           : session__refuse_failed_block(diag);
     }
-    if (statement__query(compiled->ast) == NULL && compiled->ast->kind != AST_EXECUTE) {
+    if (statement_planned_query(compiled->ast) == NULL && compiled->ast->kind != AST_EXECUTE) {
         session->cx.diag = diag;
-        return prepared__compile(session, prepared, compiled, diag);
+        return prepared_compile(session, prepared, compiled, diag);
     }
     if (compiled->unit != NULL && session->cx.catalog != NULL &&
         unit_stands(session, compiled->unit, session->cx.catalog)) {
@@ -743,7 +743,7 @@ parse_fresh(struct sql_session *session, const char *text, const uint32_t *param
     if (!session->read_awaited || is_current(session, prepared)) {
         return STATUS_OK;
     }
-    prepared__unref(prepared);
+    prepared_unref(prepared);
     return prepared__parse(session, text, param_types, param_count, prepared_out, diag);
 }
 
@@ -773,7 +773,7 @@ prepare(struct sql_session *session, const char *name, const char *text,
                            "prepared statement \"%s\" already exists", name);
     }
     if (status != STATUS_OK) {
-        prepared__unref(prepared);
+        prepared_unref(prepared);
         goto fail;
     }
     status = prepared__add_name(session, name, prepared, diag);
@@ -836,7 +836,7 @@ sql_prepared_describe(struct sql_prepared *prepared, const struct type *const **
         *columns_out = compiled->columns;
         *column_count_out = compiled->column_count;
     } else if (compiled->unit != NULL && compiled->unit->has_result &&
-               statement__is_query(compiled->ast)) {
+               statement_is_query(compiled->ast)) {
         *columns_out = compiled->unit->columns;
         *column_count_out = compiled->unit->column_count;
     }

@@ -4,21 +4,23 @@
  * place.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
+#include "sql/copy/copy.h"
 #include "sql/exec/spool.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/monitor/crash_scope.h"
 #include "sql/session/routine/routine.h"
+#include "sql/session/session_internal.h"
 
 #include <stdio.h>
 
 void
-run__init(struct run *run, struct sql_session *session, struct sql_prepared *prepared,
-          struct compiled *compiled, struct arena *arena)
+run_init(struct run *run, struct sql_session *session, struct sql_prepared *prepared,
+         struct compiled *compiled, struct arena *arena)
 {
     list_init(&run->link);
-    run->prepared = prepared__ref(prepared);
+    run->prepared = prepared_ref(prepared);
     run->compiled = compiled;
     run->unit = NULL;
     run->cx = session->cx;
@@ -39,7 +41,7 @@ run__init(struct run *run, struct sql_session *session, struct sql_prepared *pre
 }
 
 void
-run__stop(struct run *run)
+run_stop(struct run *run)
 {
     list_remove(&run->link);
     execution_close(run->execution);
@@ -50,14 +52,14 @@ run__stop(struct run *run)
 }
 
 void
-run__close(struct run *run)
+run_close(struct run *run)
 {
-    copy__close_in(run->copy_in);
+    copy_in_close(run->copy_in);
     run->copy_in = NULL;
-    run__stop(run);
-    plan_unit__unref(run->unit);
+    run_stop(run);
+    plan_unit_unref(run->unit);
     run->unit = NULL;
-    prepared__unref(run->prepared);
+    prepared_unref(run->prepared);
     run->prepared = NULL;
 }
 
@@ -94,7 +96,7 @@ open_or_restart(struct run *run)
 }
 
 void
-run__keep_execution(struct run *run)
+run_keep_execution(struct run *run)
 {
     list_remove(&run->link);
     if (run->unit->idle == NULL && !run->is_paced &&
@@ -113,8 +115,8 @@ changes_rows(const struct query *query)
 }
 
 enum status
-session__check_changed_tables(const struct sql_session *session, struct sql_context *cx,
-                              const struct query *query)
+session_check_changed_tables(const struct sql_session *session, struct sql_context *cx,
+                             const struct query *query)
 {
     for (unsigned i = 0; session->repeatable_read && i <= query->with_count; i++) {
         const struct query *part = i < query->with_count ? query->with[i]->query : query;
@@ -134,8 +136,9 @@ static const char *
 write_name(const struct compiled *compiled)
 {
     const struct query *query = compiled->unit->query;
-    return changes_rows(query) ? statement_kind(statement__query(compiled->ast)->kind)->tag
-                               : query->effect;
+    return changes_rows(query)
+               ? statement_kind(statement_planned_query(compiled->ast)->kind)->tag
+               : query->effect;
 }
 
 /* execution_open() locks the tables and may wait for it; what others committed meanwhile may
@@ -147,7 +150,7 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
 {
     for (unsigned attempt = 0;; attempt++) {
         struct compiled *compiled = run->compiled;
-        TRY(prepared__compile(session, run->prepared, compiled, &result->diag));
+        TRY(prepared_compile(session, run->prepared, compiled, &result->diag));
         refresh_context(session, run, result); /* it may have waited */
         if (session->block != BLOCK_NONE && !compiled->unit->query->reads_only &&
             txn_read_only(session->txn)) {
@@ -159,35 +162,35 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
             TRY(routine_query__check_tables(session->routine_call, &run->cx,
                                             compiled->unit->plan));
         }
-        run->unit = plan_unit__ref(compiled->unit);
+        run->unit = plan_unit_ref(compiled->unit);
         TRY(open_or_restart(run));
         run->snapshot = txn_snapshot(session->txn);
         list_push_back(&session->open_runs, &run->link);
         if (attempt == RESTARTS_MAX || !may_renew ||
-            (!session__definitions_moved(session) && !txn_snapshot_outlived(session->txn))) {
-            return session__check_changed_tables(session, &run->cx, compiled->unit->query);
+            (!session_definitions_moved(session) && !txn_snapshot_outlived(session->txn))) {
+            return session_check_changed_tables(session, &run->cx, compiled->unit->query);
         }
-        run__stop(run);
-        plan_unit__unref(run->unit);
+        run_stop(run);
+        plan_unit_unref(run->unit);
         run->unit = NULL;
-        TRY(session__snapshot(session, &result->diag));
+        TRY(session_snapshot(session, &result->diag));
         refresh_context(session, run, result);
     }
 }
 
 enum status
-run__open(struct sql_session *session, struct run *run, struct sql_result *result)
+run_open(struct sql_session *session, struct run *run, struct sql_result *result)
 {
     TRY(open_execution(session, run, !run->keeps_snapshot, result));
     if (!run->unit->query->reads_only) {
-        TRY(session__forbid_maintenance(session, write_name(run->compiled)));
+        TRY(session_forbid_maintenance(session, write_name(run->compiled)));
     }
     run->started = true;
     return STATUS_OK;
 }
 
 enum status
-run__pace(struct run *run)
+run_pace(struct run *run)
 {
     struct plan_unit *unit = run->unit;
     if (run->sent_columns || run->is_paced) {
@@ -210,21 +213,21 @@ run__pace(struct run *run)
 }
 
 void
-run__enter(struct sql_session *session, struct run *run, struct sql_result *result)
+run_enter(struct sql_session *session, struct run *run, struct sql_result *result)
 {
-    vantage__look_back(session, run->unit->catalog);
+    saved_context__look_back(session, run->unit->catalog);
     txn_look_through(session->txn, run->snapshot);
     refresh_context(session, run, result);
 }
 
 void
-run__leave(struct sql_session *session)
+run_leave(struct sql_session *session)
 {
-    vantage__look_ahead(session);
+    saved_context__look_ahead(session);
 }
 
 struct batch *
-run__cut_batch(struct arena *arena, const struct batch *batch, unsigned first, unsigned count)
+run_cut_batch(struct arena *arena, const struct batch *batch, unsigned first, unsigned count)
 {
     struct batch *cut = arena_new(arena, struct batch);
     cut->row_count = count;
@@ -244,7 +247,7 @@ run__cut_batch(struct arena *arena, const struct batch *batch, unsigned first, u
 }
 
 enum status
-run__sink_status(const struct sql_context *cx, enum status status)
+run_sink_status(const struct sql_context *cx, enum status status)
 {
     if (cx->diag->sqlstate[0] != '\0') {
         return status; /* a value that cannot be sent */
@@ -271,7 +274,7 @@ run__send_rows(struct run *run, uint64_t limit, struct sql_sink *sink)
     const struct batch *part = run->batch;
     struct arena_mark mark = arena_mark(run->cx.arena);
     if (count != run->batch->row_count) {
-        part = run__cut_batch(run->cx.arena, run->batch, run->first_row, count);
+        part = run_cut_batch(run->cx.arena, run->batch, run->first_row, count);
     }
     enum status status = sink->rows(sink, part, run->cx.diag);
     if (part != run->batch) {
@@ -282,7 +285,7 @@ run__send_rows(struct run *run, uint64_t limit, struct sql_sink *sink)
         run->batch = NULL;
     }
     run->row_count += count;
-    return run__sink_status(&run->cx, status);
+    return run_sink_status(&run->cx, status);
 }
 
 /* By hand: printf shows up in the profile of point queries. */
@@ -319,13 +322,13 @@ make_tag(const struct run *run, struct sql_result *result)
 static enum status
 look_at_keys(struct sql_session *session, struct run *run, struct sql_result *result)
 {
-    if (run->looks_at_keys || session->key_events.pending.size == 0 ||
+    if (run->looks_at_keys || session->foreign_keys.events.pending.size == 0 ||
         execution_has_changes_left(run->execution)) {
         return STATUS_OK;
     }
     run->looks_at_keys = true;
     struct arena *arena = session->cx.arena;
-    enum status status = foreign_keys__check(session, &result->diag);
+    enum status status = foreign_keys_check(session, &result->diag);
     session->cx.arena = arena;
     refresh_context(session, run, result);
     txn_look_through(session->txn, run->snapshot);
@@ -337,7 +340,7 @@ pump(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
      struct sql_result *result)
 {
     bool has_result = run->unit->has_result;
-    TRY(row_limit != 0 ? run__pace(run) : STATUS_OK);
+    TRY(row_limit != 0 ? run_pace(run) : STATUS_OK);
     run->earlier_row_count += run->row_count;
     run->row_count = 0; /* the tag counts the rows of this call, as PostgreSQL's does */
     for (;;) {
@@ -371,17 +374,17 @@ run_query(struct sql_session *session, struct run *run, uint64_t row_limit,
           struct sql_sink *sink, struct sql_result *result)
 {
     if (run->started) {
-        run__enter(session, run, result);
+        run_enter(session, run, result);
     } else {
-        TRY(run__open(session, run, result));
+        TRY(run_open(session, run, result));
     }
     enum status status = pump(session, run, row_limit, sink, result);
-    run__leave(session);
+    run_leave(session);
     TRY(status);
     if (result->state == SQL_DONE) {
         make_tag(run, result);
         run->finished = true;
-        run__keep_execution(run);
+        run_keep_execution(run);
     }
     return STATUS_OK;
 }
@@ -392,11 +395,11 @@ static enum status
 open_nested(struct sql_session *session, struct run *run, bool newest,
             struct sql_result *result)
 {
-    TRY(session__refresh_latest(session, &result->diag));
+    TRY(session_refresh_latest(session, &result->diag));
     refresh_context(session, run, result);
     if (newest && session->repeatable_read) {
-        TRY(prepared__compile(session, run->prepared, run->compiled, &result->diag));
-        TRY(session__check_changed_tables(session, &run->cx, run->compiled->unit->query));
+        TRY(prepared_compile(session, run->prepared, run->compiled, &result->diag));
+        TRY(session_check_changed_tables(session, &run->cx, run->compiled->unit->query));
         txn_look_at_newest(session->txn);
     }
     return open_execution(session, run, !session->repeatable_read, result);
@@ -417,7 +420,7 @@ run__nested(struct sql_session *session, struct run *run, bool newest, struct sq
     }
     if (status == STATUS_OK) {
         *changed_out = execution_changed_count(run->execution);
-        run__keep_execution(run);
+        run_keep_execution(run);
     } else {
         *outer = result.diag;
     }
@@ -536,7 +539,7 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
     }
     if ((statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) != 0) {
         TRY(session__await_read(session, ast, &result->diag));
-        TRY(session__snapshot(session, &result->diag));
+        TRY(session_snapshot(session, &result->diag));
         TRY(session__read_maintenance(session, &result->diag));
     }
     return run__reads_for_client(ast) /* before any row is sent */
@@ -558,7 +561,7 @@ run__bind(struct sql_session *session, struct run *run, struct sql_result *resul
     TRY(start(session, ast, run->start_us, result));
     refresh_context(session, run, result);
     run->is_bound = true;
-    return session__confirm_snapshot(session, ast, run__open(session, run, result),
+    return session__confirm_snapshot(session, ast, run_open(session, run, result),
                                      &result->diag);
 }
 
@@ -568,8 +571,8 @@ run__unbind(struct run *run)
     if (!run->is_bound) {
         return false;
     }
-    run__stop(run);
-    plan_unit__unref(run->unit);
+    run_stop(run);
+    plan_unit_unref(run->unit);
     run->unit = NULL;
     run->started = run->is_bound = false;
     return true;
@@ -586,10 +589,10 @@ run__utility(struct sql_session *session, struct run *run, struct sql_sink *sink
     }
     refresh_context(session, run, result);
     run->started = true;
-    session__keep_catalogs(session);
+    session_keep_catalogs(session);
     utility__run(session, run, sink, result);
-    vantage__look_ahead(session);
-    session__drop_catalogs(session);
+    saved_context__look_ahead(session);
+    session_drop_catalogs(session);
     session->busy_with = outer;
     return result->state != SQL_FAILED        ? STATUS_OK
            : result->diag.status != STATUS_OK ? result->diag.status
@@ -616,7 +619,7 @@ run_first_definition(struct sql_session *session, struct run *run, struct sql_si
     enum status status = run__utility(session, run, sink, result);
     if (session->txn != NULL) {
         enum status renewed =
-            session->snapshot_taken ? session__snapshot(session, &result->diag) : STATUS_OK;
+            session->snapshot_taken ? session_snapshot(session, &result->diag) : STATUS_OK;
         status = status == STATUS_OK ? renewed : status;
         session__set_repeatable_read(session, true);
     }
@@ -642,7 +645,7 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
             session__run_transaction(session, &ast->transaction, sink, result);
             return; /* it fails by itself */
         }
-        if (statement__is_query(ast)) {
+        if (statement_is_query(ast)) {
             status = run_query(session, run, row_limit, sink, result);
         } else {
             if (!session->old_catalogs.keep) {
@@ -656,7 +659,7 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
             status = session__confirm_snapshot(session, ast, status, &result->diag);
         }
         if (ast->kind == AST_FETCH) { /* it does not fix the snapshot of the transaction */
-            session__end_lookup(session, is_first && status == STATUS_OK && !run->is_inner);
+            session_end_lookup(session, is_first && status == STATUS_OK && !run->is_inner);
         }
     }
     if (status != STATUS_OK) {
@@ -666,8 +669,8 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
             session__fail(session);
             return;
         }
-        run__stop(run);
-        copy__close_in(run->copy_in);
+        run_stop(run);
+        copy_in_close(run->copy_in);
         run->copy_in = NULL;
         run->finished = run->failed = true;
         if (!run->is_inner) { /* that closes portals, also the one that it lies in */
@@ -687,8 +690,8 @@ replace_execute(struct sql_session *session, struct run *run)
         if (named == NULL) {
             break;
         }
-        prepared__ref(named);
-        prepared__unref(run->prepared);
+        prepared_ref(named);
+        prepared_unref(run->prepared);
         run->prepared = named;
         run->compiled = &named->statements[0];
         depth++;
@@ -718,7 +721,7 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     struct accounted_step accounted;
     int64_t begin_ns = run__start_clock(session);
     accounted_step_begin(session, run, begin_ns, &accounted);
-    struct sql_prepared *prepared = prepared__ref(run->prepared); /* DEALLOCATE, VACUUM */
+    struct sql_prepared *prepared = prepared_ref(run->prepared); /* DEALLOCATE, VACUUM */
     const struct ast_statement *ast = run->compiled->ast;
     struct sql_sink *outer_sink = session->sink;
     bool is_inner = run->is_inner;
@@ -735,22 +738,22 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     if (!is_inner) { /* else the statement around it gets the line */
         report_slow(session, prepared, duration_ns, result);
     }
-    prepared__unref(prepared);
+    prepared_unref(prepared);
     if (result->state != SQL_COPY_IN) {
         sql_stop_clock(session);
     }
 }
 
 enum status
-run__plan_query(struct sql_session *session, const struct ast_statement *statement,
-                struct query **query_out, struct plan **plan_out)
+run_plan_query(struct sql_session *session, const struct ast_statement *statement,
+               struct query **query_out, struct plan **plan_out)
 {
     struct sql_context *cx = &session->cx;
     enum status status = bind_query(cx, statement, NULL, query_out);
     for (unsigned i = 0;
-         status != STATUS_OK && i < RESTARTS_MAX && session__definitions_moved(session); i++) {
+         status != STATUS_OK && i < RESTARTS_MAX && session_definitions_moved(session); i++) {
         diag_clear(cx->diag);
-        TRY(session__snapshot(session, cx->diag));
+        TRY(session_snapshot(session, cx->diag));
         status = bind_query(cx, statement, NULL, query_out);
     }
     TRY(status);
@@ -794,6 +797,6 @@ text_rows__send(struct text_rows *rows, const char *const *values)
             vector_set(&rows->batch.columns[i], 0, &value);
         }
     }
-    return run__sink_status(rows->cx,
-                            rows->sink->rows(rows->sink, &rows->batch, rows->cx->diag));
+    return run_sink_status(rows->cx,
+                           rows->sink->rows(rows->sink, &rows->batch, rows->cx->diag));
 }

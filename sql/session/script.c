@@ -32,7 +32,7 @@ sql_text_open_script(struct sql_text *text, struct sql_script **script_out, stru
         return status;
     }
     *script = (struct sql_script){.session = session,
-                                  .prepared = prepared__ref(text->parsed),
+                                  .prepared = prepared_ref(text->parsed),
                                   .start_us = session__now_us(session),
                                   .open = true};
     *script_out = script;
@@ -86,7 +86,7 @@ sql_script_run_next(struct sql_script *script, struct sql_sink *sink, struct sql
     struct compiled *compiled = &script->prepared->statements[script->next_no++];
     arena_reset(&session->statement);
     struct run *run = &session->script_run;
-    run__init(run, session, script->prepared, compiled, &session->statement);
+    run_init(run, session, script->prepared, compiled, &session->statement);
     run->start_us = script->start_us;
     session->cx.arena = &session->statement;
     session->query = script->prepared->text;
@@ -95,16 +95,16 @@ sql_script_run_next(struct sql_script *script, struct sql_sink *sink, struct sql
     session->read_gate = READ_GATE_SHUT;
     if (result->state == SQL_READING) {
         script->next_no--;
-        run__close(run);
+        run_close(run);
         return;
     }
     if (result->state == SQL_COPY_IN) {
         session->copying = run;
         return; /* sql_copy_end() goes on */
     }
-    run__close(run);
+    run_close(run);
     if (script->prepared->reference_count == 1) { /* nobody keeps the text: nor the plan */
-        plan_unit__unref(compiled->unit);
+        plan_unit_unref(compiled->unit);
         compiled->unit = NULL;
     }
     if (result->state == SQL_DONE && script->next_no == script->prepared->count) {
@@ -116,7 +116,7 @@ sql_script_run_next(struct sql_script *script, struct sql_sink *sink, struct sql
 void
 script__copy_done(struct sql_session *session, struct sql_result *result)
 {
-    run__close(&session->script_run);
+    run_close(&session->script_run);
     if (session->script.next_no == session->script.prepared->count) {
         end_implicit(session, result);
     }
@@ -133,9 +133,9 @@ sql_script_close(struct sql_script *script)
         session->copying = NULL;
     }
     if (session->script_run.prepared != NULL) {
-        run__close(&session->script_run);
+        run_close(&session->script_run);
     }
-    prepared__unref(script->prepared);
+    prepared_unref(script->prepared);
     script->prepared = NULL;
     script->open = false;
     if (session->block == BLOCK_IMPLICIT && session->commit == NULL) {

@@ -22,7 +22,7 @@ begin_startup(struct sql_session *session, struct diag *diag)
     TRY(session__begin(session, BLOCK_IMPLICIT, diag));
     session->cx.diag = diag;
     session->cx.arena = &session->statement;
-    return session__snapshot(session, diag);
+    return session_snapshot(session, diag);
 }
 
 static enum status
@@ -62,7 +62,7 @@ fill_context(struct sql_session *session)
         .catalog_hooks = catalog_func_hooks(),
         .arena = &session->statement,
         .rng = &session->rng,
-        .key_events = &session->key_events,
+        .key_events = &session->foreign_keys.events,
         .temporary = &session->temporary,
         .roles = &session->settings.roles,
         .access_cache = &session->access_cache,
@@ -165,7 +165,7 @@ sql_session_close(struct sql_session *session)
     sql_prepared_close(session, "");
     prepared__drop_texts(session);
     routine__forget_all(session);
-    foreign_keys__close(session);
+    foreign_keys_deinit(&session->foreign_keys);
     names_deinit(&session->names);
     names_deinit(&session->portals);
     catalog_unref(session->cx.catalog);
@@ -212,7 +212,7 @@ session__in_recovery(struct sql_context *cx)
 }
 
 const struct settings *
-session__settings(struct sql_session *session)
+session__current_settings(struct sql_session *session)
 {
     struct settings_now *now = &session->settings.now;
     *now = (struct settings_now){.in_hot_standby = session__in_recovery(&session->cx),
@@ -230,7 +230,7 @@ session__settings(struct sql_session *session)
 const char *
 sql_setting(struct sql_session *session, const char *name)
 {
-    return settings_get(session__settings(session), name);
+    return settings_get(session__current_settings(session), name);
 }
 
 enum status
@@ -254,7 +254,7 @@ sql_each_reported_setting(struct sql_session *session,
                           void (*each)(void *arg, const char *name, const char *value),
                           void *arg)
 {
-    settings_each_reported(session__settings(session), each, arg);
+    settings_each_reported(session__current_settings(session), each, arg);
 }
 
 uint64_t
@@ -306,7 +306,7 @@ check_sequence(struct sql_context *cx, const char *call)
     }
     struct diag *before = cx->session->cx.diag;
     cx->session->cx.diag = cx->diag;
-    enum status status = session__forbid_maintenance(cx->session, call);
+    enum status status = session_forbid_maintenance(cx->session, call);
     cx->session->cx.diag = before;
     return status;
 }
@@ -642,7 +642,7 @@ session__hooks(void)
         .sleep = hook_sleep,
         .advisory = advisory_run,
         .end = hook_end,
-        .cursor_row = cursor__row_of,
+        .cursor_row = cursor_row_of,
     };
     return &hooks;
 }

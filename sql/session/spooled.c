@@ -1,6 +1,7 @@
 /* spooled.c: see spooled.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/spooled.h"
 #include "sql/exec/spool.h"
+#include "sql/session/session_internal.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -83,7 +84,7 @@ spooled__send(struct sql_session *session, struct portal *portal, uint64_t row_l
             TRY(spool_next(run->spool, &run->batch));
         }
         if (run->batch == NULL) {
-            run__stop(run);
+            run_stop(run);
         } else {
             TRY(run__send_rows(run, row_limit == 0 ? 0 : row_limit - run->row_count, sink));
         }

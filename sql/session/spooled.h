@@ -7,7 +7,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/session/session_internal.h"
+#include "sql/session/portal.h"
 
 /* As run__step() without a limit, but the rows go to run->spool. The statement gives rows. */
 void spooled__run(struct sql_session *session, struct run *run, struct sql_sink *sink,

@@ -12,78 +12,20 @@
  * only: once others have changed a definition, its next statement gets a catalog that is ahead.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
-#include "base/long_texts.h"
 #include "sql/cursor/cursor.h"
+#include "sql/define/define.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/large_objects.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/routine/saved_context.h"
+#include "sql/session/session_internal.h"
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
 
 #define CATALOG_UNSEEN UINT64_MAX /* no catalog CSN: the next look finds another one */
 #define SNAPSHOT_ATTEMPTS 3u
-
-/* The order of client_min_messages. */
-static unsigned
-rank_of(const char *level)
-{
-    static const char *const levels[] = {"debug", "log", "info", "notice", "warning", "error"};
-    unsigned rank = 0;
-    while (rank < ARRAY_SIZE(levels) &&
-           strncasecmp(level, levels[rank], strlen(levels[rank])) != 0) {
-        rank++;
-    }
-    return rank;
-}
-
-void
-session__report(struct sql_session *session, struct sql_sink *sink, const char *severity,
-                const struct diag *diag)
-{
-    const char *least = settings_get(&session->settings, "client_min_messages");
-    if (sink != NULL && sink->notice != NULL &&
-        (rank_of(severity) >= rank_of(least) || strcmp(severity, "INFO") == 0)) {
-        sink->notice(sink, severity, diag);
-    }
-}
-
-static PRINTF_LIKE(4, 0) void give_notice(struct sql_session *session, struct sql_sink *sink,
-                                          const struct notice *notice, const char *format,
-                                          va_list args)
-{
-    struct diag diag;
-    diag_clear(&diag);
-    diag_vfail(&diag, STATUS_INVALID, notice->sqlstate, format, args);
-    if (notice->detail != NULL) {
-        diag_detail(&diag, "%s", notice->detail);
-    }
-    session__report(session, sink, notice->severity, &diag);
-}
-
-void
-session__notice(struct sql_session *session, struct sql_sink *sink, const char *severity,
-                const char *sqlstate, const char *format, ...)
-{
-    const struct notice notice = {.severity = severity, .sqlstate = sqlstate};
-    va_list args;
-    va_start(args, format);
-    give_notice(session, sink, &notice, format, args);
-    va_end(args);
-}
-
-void
-session__notice_detail(struct sql_session *session, struct sql_sink *sink,
-                       const struct notice *notice, const char *format, ...)
-{
-    va_list args;
-    va_start(args, format);
-    give_notice(session, sink, notice, format, args);
-    va_end(args);
-}
 
 int64_t
 session__now_us(const struct sql_session *session)
@@ -142,13 +84,13 @@ set_catalog(struct sql_session *session, struct catalog *catalog)
 }
 
 void
-session__keep_catalogs(struct sql_session *session)
+session_keep_catalogs(struct sql_session *session)
 {
     session->old_catalogs.keep = true;
 }
 
 void
-session__drop_catalogs(struct sql_session *session)
+session_drop_catalogs(struct sql_session *session)
 {
     struct old_catalogs *old = &session->old_catalogs;
     while (old->count > 0) {
@@ -197,7 +139,7 @@ keep_open_snapshots(struct sql_session *session)
         uint64_t csn = MAX(LIST_ITEM(it, struct run, link)->snapshot.csn.v, 1);
         oldest.v = oldest.v == 0 ? csn : MIN(oldest.v, csn);
     }
-    for (const struct vantage *one = session->vantage; one != NULL; one = one->outer) {
+    for (const struct saved_context *one = session->saved; one != NULL; one = one->outer) {
         uint64_t csn = MAX(one->snapshot.csn.v, 1);
         oldest.v = oldest.v == 0 ? csn : MIN(oldest.v, csn);
     }
@@ -205,11 +147,11 @@ keep_open_snapshots(struct sql_session *session)
 }
 
 enum status
-session__refresh_latest(struct sql_session *session, struct diag *diag)
+session_refresh_latest(struct sql_session *session, struct diag *diag)
 {
     UNUSED(diag);
     ASSERT(session->txn != NULL);
-    vantage__look_ahead(session);
+    saved_context__look_ahead(session);
     keep_open_snapshots(session);
     if (session->snapshot_taken) {
         txn_next_command(session->txn);
@@ -247,7 +189,7 @@ session__forget_snapshot(struct sql_session *session)
 }
 
 bool
-session__definitions_moved(const struct sql_session *session)
+session_definitions_moved(const struct sql_session *session)
 {
     uint64_t newest = store_catalog_csn(session->cx.store);
     if (!session->repeatable_read) {
@@ -277,11 +219,11 @@ catch_up_with_definitions(struct sql_session *session)
 }
 
 enum status
-session__snapshot(struct sql_session *session, struct diag *diag)
+session_snapshot(struct sql_session *session, struct diag *diag)
 {
     const bool keeps_rows = session->repeatable_read && session->snapshot_taken;
-    TRY(session__refresh_latest(session, diag));
-    if (keeps_rows && session__definitions_moved(session)) {
+    TRY(session_refresh_latest(session, diag));
+    if (keeps_rows && session_definitions_moved(session)) {
         catch_up_with_definitions(session);
     }
     return STATUS_OK;
@@ -298,7 +240,7 @@ count_transaction(struct sql_session *session, bool committed)
 static void
 forget_transaction(struct sql_session *session, enum block block_after)
 {
-    vantage__look_ahead(session);
+    saved_context__look_ahead(session);
     session->txn = NULL;
     session->cx.txn = NULL;
     session->block = block_after;
@@ -311,7 +253,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->primary_is_silent = false;
     buf_deinit(&session->follow_ups);
     session->temporary.others_changed = session->temporary.discarded = false;
-    foreign_keys__forget(session);
+    foreign_keys_forget(&session->foreign_keys);
     advisory_release_since(session, 0);
     arena_reset(&session->txn_arena);
     forget_catalog_ahead(session);
@@ -375,7 +317,8 @@ session__fail(struct sql_session *session)
         portal__fail_since(session, session->savepoints->number);
         txn_rollback_to(session->txn, session->savepoints->number);
         advisory_release_since(session, session->savepoints->number);
-        foreign_keys__rollback_to(session, session->savepoints);
+        foreign_keys_rollback_to(&session->foreign_keys, session->savepoints->keys_mark,
+                                 session->savepoints->number);
         session->block = BLOCK_FAILED;
         return;
     }
@@ -425,10 +368,10 @@ session__commit_telling(struct sql_session *session, const char *tag,
 {
     ASSERT(session->txn != NULL);
     ASSERT(session->commit == NULL);
-    bool held = cursors__hold(session, diag) == STATUS_OK;
+    bool held = cursors_hold(session, diag) == STATUS_OK;
     portal__close_all(session);
-    if (!held || foreign_keys__check_deferred(session, diag) != STATUS_OK ||
-        temporary__before_commit(session, diag) != STATUS_OK) {
+    if (!held || foreign_keys_check_deferred(session, diag) != STATUS_OK ||
+        ddl_run_on_commit(session, diag) != STATUS_OK) {
         STATUS_IGNORED(session__confirm_snapshot(session, NULL, diag->status, diag));
         session__abort(session, BLOCK_NONE);
         return SQL_FAILED;
@@ -575,7 +518,7 @@ sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql
 }
 
 bool
-session__in_block(const struct sql_session *session)
+session_in_block(const struct sql_session *session)
 {
     const struct sql_script *script = &session->script;
     return session->block == BLOCK_OPEN || session->routine_call != NULL ||
@@ -584,13 +527,13 @@ session__in_block(const struct sql_session *session)
 }
 
 enum status
-session__forbid_block(struct sql_session *session, const char *what, struct diag *diag)
+session_forbid_block(struct sql_session *session, const char *what, struct diag *diag)
 {
     if (session->routine_call != NULL && session->block != BLOCK_OPEN) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
                          "%s cannot be executed from a function", what);
     }
-    if (session__in_block(session)) {
+    if (session_in_block(session)) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
                          "%s cannot run inside a transaction block", what);
     }
@@ -698,8 +641,8 @@ run_begin(struct sql_session *session, const struct ast_transaction *statement,
 {
     bool opens = session->block != BLOCK_OPEN;
     if (!opens) {
-        session__notice(session, sink, "WARNING", SQLSTATE_ACTIVE_SQL_TRANSACTION,
-                        "there is already a transaction in progress");
+        session_notice(session, sink, "WARNING", SQLSTATE_ACTIVE_SQL_TRANSACTION,
+                       "there is already a transaction in progress");
     } else if (session->block == BLOCK_IMPLICIT) {
         session->block = BLOCK_OPEN;
     } else if (session__begin_at(session, BLOCK_OPEN, session->cx.statement_start_us,
@@ -744,8 +687,8 @@ run_end(struct sql_session *session, const struct ast_transaction *statement,
             session__fail(session);
             return;
         }
-        session__notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
-                        "there is no transaction in progress");
+        session_notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
+                       "there is no transaction in progress");
         if (session->block == BLOCK_NONE) {
             portal__close_all(session);
             return;
@@ -781,8 +724,7 @@ session__set_savepoint(struct sql_session *session, struct savepoint *savepoint,
                                     .settings_mark = settings_mark(&session->settings),
                                     .follow_up_mark = session->follow_ups.size,
                                     .read_only = txn_read_only(session->txn),
-                                    .deferred_mark = session->key_events.deferred.size,
-                                    .timing_mark = session->key_timing.size};
+                                    .keys_mark = foreign_keys_mark(&session->foreign_keys)};
     session->savepoints = savepoint;
 }
 
@@ -805,12 +747,12 @@ session__rollback_to(struct sql_session *session, struct savepoint *savepoint,
     txn_rollback_to(session->txn, savepoint->number);
     advisory_release_since(session, savepoint->number);
     large_objects__close_since(session, savepoint->number);
-    foreign_keys__rollback_to(session, savepoint);
+    foreign_keys_rollback_to(&session->foreign_keys, savepoint->keys_mark, savepoint->number);
     settings_rollback(&session->settings, savepoint->settings_mark);
     session->follow_ups.size = MIN(session->follow_ups.size, savepoint->follow_up_mark);
     session->savepoints = savepoint;
     if (had_definitions) {
-        vantage__look_ahead(session);
+        saved_context__look_ahead(session);
         if (session->cx.catalog != NULL && catalog_is_private(session->cx.catalog)) {
             catalog_touch(&session->cx); /* definitions made since are gone */
         }

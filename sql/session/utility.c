@@ -3,9 +3,11 @@
 #include "base/thread.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/partition/partition.h"
+#include "sql/define/define.h"
+#include "sql/define/locked_names.h"
 #include "sql/define/tablespace.h"
-#include "sql/session/locked_names.h"
 #include "sql/session/routine/routine.h"
+#include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 #include "sql/types/postgres_names.h"
 #include "storage/txn/snapshot.h"
@@ -19,9 +21,9 @@ apply_setting(struct sql_session *session, const char *name, const char *value, 
 {
     bool is_first = false;
     TRY(ddl__check_default_tablespace(session, name, value));
-    TRY(session__guards_setting(name) ? session__begin_lookup(session, &is_first) : STATUS_OK);
+    TRY(session__guards_setting(name) ? session_begin_lookup(session, &is_first) : STATUS_OK);
     TRY(session__set(&session->cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION));
-    session__end_lookup(session, is_first);
+    session_end_lookup(session, is_first);
     /* The router repeats the text of a SET. It does not see one in a routine. And 'ISO' keeps
      * the order of day and month, so that text is not the whole value. */
     bool is_unseen = session->routine_call != NULL && settings_role_id(name) == SETTING_COUNT;
@@ -35,7 +37,7 @@ apply_setting(struct sql_session *session, const char *name, const char *value, 
 /* SET x TO a, b: one text. Names of schemas are quoted: SET search_path = '' names one schema
  * with an empty name, which does not exist. */
 const char *
-utility__set_text(struct arena *arena, const struct ast_set *set)
+set_statement_text(struct arena *arena, const struct ast_set *set)
 {
     bool quotes = strcasecmp(set->name, "search_path") == 0;
     struct buf text = BUF_EMPTY;
@@ -81,9 +83,9 @@ static enum status
 set_transaction(struct sql_session *session, const struct ast_transaction_modes *modes,
                 struct sql_sink *sink)
 {
-    if (!session__in_block(session)) {
-        session__notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
-                        "SET TRANSACTION can only be used in transaction blocks");
+    if (!session_in_block(session)) {
+        session_notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
+                       "SET TRANSACTION can only be used in transaction blocks");
     }
     return session__set_modes(session, modes, session->cx.diag);
 }
@@ -163,14 +165,14 @@ check_one_value(struct sql_context *cx, const struct ast_set *set)
 }
 
 enum status
-statement__set(struct sql_session *session, struct run *run, struct sql_sink *sink,
-               struct sql_result *result)
+statement_set(struct sql_session *session, struct run *run, struct sql_sink *sink,
+              struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_set *set = &run->compiled->ast->set;
-    if (set->local && !session__in_block(session)) {
-        session__notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
-                        "SET LOCAL can only be used in transaction blocks");
+    if (set->local && !session_in_block(session)) {
+        session_notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
+                       "SET LOCAL can only be used in transaction blocks");
     }
     bool is_mode = false;
     if (set->kind == AST_SET_VALUE && set->value_count == 1) {
@@ -182,7 +184,7 @@ statement__set(struct sql_session *session, struct run *run, struct sql_sink *si
     switch (set->kind) {
     case AST_SET_VALUE:
         TRY(check_one_value(&session->cx, set));
-        return apply_setting(session, set->name, utility__set_text(session->cx.arena, set),
+        return apply_setting(session, set->name, set_statement_text(session->cx.arena, set),
                              set->local);
     case AST_SET_DEFAULT:
     case AST_SET_RESET:
@@ -209,8 +211,8 @@ show_one(void *arg, const char *name, const char *value, const char *about)
 }
 
 enum status
-statement__show(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                struct sql_result *result)
+statement_show(struct sql_session *session, struct run *run, struct sql_sink *sink,
+               struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_show *show = &run->compiled->ast->show;
@@ -219,16 +221,16 @@ statement__show(struct sql_session *session, struct run *run, struct sql_sink *s
     bool is_all = strcmp(show->name, "all") == 0, is_first = false, reads_all = false;
     if (is_all || settings_is_restricted(show->name) ||
         strcmp(show->name, setting_table[SETTING_MAINTENANCE_MODE].name) == 0) {
-        TRY(session__begin_lookup(session, &is_first));
+        TRY(session_begin_lookup(session, &is_first));
         TRY(session__read_maintenance(session, session->cx.diag));
         TRY(session__reads_all_settings(&session->cx, &reads_all));
     }
     TRY(session__read_setting(&session->cx, show->name, &value));
-    session__end_lookup(session, is_first);
+    session_end_lookup(session, is_first);
     if (is_all) {
         static const char *const names[] = {"name", "setting", "description"};
         text_rows__init(&rows, sink, &session->cx, names, 3);
-        return settings_each(session__settings(session), reads_all, show_one, &rows);
+        return settings_each(session__current_settings(session), reads_all, show_one, &rows);
     }
     if (value == NULL) {
         return postgres_refuse_setting(show->name, session->cx.diag);
@@ -257,8 +259,8 @@ hold_named_tables(struct sql_context *cx, const struct plan *plan)
 }
 
 enum status
-statement__prepare(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                   struct sql_result *result)
+statement_prepare(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                  struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
@@ -268,12 +270,12 @@ statement__prepare(struct sql_session *session, struct run *run, struct sql_sink
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_PREPARED_STATEMENT,
                          "prepared statement \"%s\" already exists", prepare->name);
     }
-    if (!statement__is_query(prepare->statement)) {
+    if (!statement_is_query(prepare->statement)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "utility statements cannot be prepared");
     }
     TRY(session__await_read(session, prepare->statement, cx->diag));
-    TRY(session__snapshot(session, cx->diag)); /* types of users are looked up with it */
+    TRY(session_snapshot(session, cx->diag)); /* types of users are looked up with it */
     uint32_t *types = arena_array(cx->arena, uint32_t, prepare->type_count + 1);
     for (unsigned i = 0; i < prepare->type_count; i++) {
         const struct type *type;
@@ -284,12 +286,12 @@ statement__prepare(struct sql_session *session, struct run *run, struct sql_sink
     struct sql_prepared *prepared = prepared__within(session, run->prepared, prepare->statement,
                                                      types, prepare->type_count);
     enum status status =
-        prepared__compile(session, prepared, &prepared->statements[0], cx->diag);
+        prepared_compile(session, prepared, &prepared->statements[0], cx->diag);
     if (status == STATUS_OK && session->block == BLOCK_OPEN) {
         status = hold_named_tables(cx, prepared->statements[0].unit->plan);
     }
     if (status != STATUS_OK) {
-        prepared__unref(prepared);
+        prepared_unref(prepared);
         return status;
     }
     prepared->statements[0].described = true;
@@ -297,8 +299,8 @@ statement__prepare(struct sql_session *session, struct run *run, struct sql_sink
 }
 
 enum status
-utility__init_execute(struct sql_session *session, const struct ast_execute *execute,
-                      struct run *run_out)
+run_init_execute(struct sql_session *session, const struct ast_execute *execute,
+                 struct run *run_out)
 {
     struct sql_context *cx = &session->cx;
     struct named_prepared *named = prepared__find(session, execute->name);
@@ -309,7 +311,7 @@ utility__init_execute(struct sql_session *session, const struct ast_execute *exe
     }
     struct sql_prepared *prepared = named->prepared;
     if (prepared->count == 0) {
-        run__init(run_out, session, prepared, NULL, cx->arena);
+        run_init(run_out, session, prepared, NULL, cx->arena);
         return STATUS_OK;
     }
     struct compiled *compiled = &prepared->statements[0];
@@ -320,7 +322,7 @@ utility__init_execute(struct sql_session *session, const struct ast_execute *exe
         diag_detail(cx->diag, "Expected %u parameters but got %u.", count, execute->args.count);
         return STATUS_INVALID;
     }
-    if (!statement__is_query(compiled->ast)) { /* only the protocol's Parse can have named it */
+    if (!statement_is_query(compiled->ast)) { /* only the protocol's Parse can have named it */
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "EXECUTE of a utility statement is not supported with parameters, "
                          "EXPLAIN or CREATE TABLE AS");
@@ -334,7 +336,7 @@ utility__init_execute(struct sql_session *session, const struct ast_execute *exe
         TRY(bind_scalar(cx, execute->args.items[i], types[i], NULL, &expr));
         TRY(expr_evaluate(cx, expr, &values[i]));
     }
-    run__init(run_out, session, prepared, compiled, cx->arena);
+    run_init(run_out, session, prepared, compiled, cx->arena);
     run_out->cx.params = values;
     run_out->cx.param_types = types;
     run_out->cx.param_count = count;
@@ -342,8 +344,8 @@ utility__init_execute(struct sql_session *session, const struct ast_execute *exe
 }
 
 enum status
-statement__execute(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                   struct sql_result *result)
+statement_execute(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                  struct sql_result *result)
 {
     struct run inner;
     if (prepared__executed_utility(session, run->compiled->ast) != NULL) {
@@ -351,20 +353,20 @@ statement__execute(struct sql_session *session, struct run *run, struct sql_sink
         return diag_fail(&result->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
                          "stack depth limit exceeded");
     }
-    TRY(utility__init_execute(session, &run->compiled->ast->execute, &inner));
+    TRY(run_init_execute(session, &run->compiled->ast->execute, &inner));
     if (inner.compiled != NULL) {
         inner.is_inner = true;
         run__step(session, &inner, 0, sink, result);
     } else {
         snprintf(result->tag, sizeof(result->tag), "EXECUTE");
     }
-    run__close(&inner);
+    run_close(&inner);
     return result->state == SQL_FAILED ? result->diag.status : STATUS_OK;
 }
 
 enum status
-statement__deallocate(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                      struct sql_result *result)
+statement_deallocate(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                     struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
@@ -384,24 +386,24 @@ statement__deallocate(struct sql_session *session, struct run *run, struct sql_s
 }
 
 enum status
-statement__discard(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                   struct sql_result *result)
+statement_discard(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                  struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     enum ast_discard_target target = run->compiled->ast->discard.target;
     switch (target) {
     case AST_DISCARD_ALL:
-        TRY(session__forbid_block(session, "DISCARD ALL", session->cx.diag));
+        TRY(session_forbid_block(session, "DISCARD ALL", session->cx.diag));
         TRY(settings_set_role(&session->settings, SETTING_SESSION_AUTHORIZATION, NULL,
                               SCOPE_SESSION, session->cx.diag));
         settings_reset_all(&session->settings, true);
         prepared__close_all(session);
-        portal__close_others(session, run);
+        portal_close_others(session, run);
         advisory_release_session(session);
         session->sequence_count = 0;
         session->last_sequence = 0;
-        return temporary__discard(session);
+        return ddl_discard_temporary(session);
     case AST_DISCARD_SEQUENCES:
         session->sequence_count = 0;
         session->last_sequence = 0;
@@ -410,7 +412,7 @@ statement__discard(struct sql_session *session, struct run *run, struct sql_sink
         prepared__drop_texts(session);
         return STATUS_OK;
     case AST_DISCARD_TEMP:
-        return temporary__discard(session);
+        return ddl_discard_temporary(session);
     }
     return STATUS_OK;
 }
@@ -418,8 +420,8 @@ statement__discard(struct sql_session *session, struct run *run, struct sql_sink
 /* ---- UNLISTEN ---- */
 /* Pools send it when a client leaves. LISTEN is refused: nobody listens to anything. */
 enum status
-statement__unlisten(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                    struct sql_result *result)
+statement_unlisten(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                   struct sql_result *result)
 {
     UNUSED(session);
     UNUSED(run);
@@ -466,19 +468,19 @@ lock_partitions(struct sql_session *session, const struct ast_lock *lock, struct
 }
 
 enum status
-statement__lock(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                struct sql_result *result)
+statement_lock(struct sql_session *session, struct run *run, struct sql_sink *sink,
+               struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_lock *lock = &run->compiled->ast->lock;
     struct sql_context *cx = &session->cx;
     bool is_first = !session->snapshot_taken;
-    if (!session__in_block(session)) {
+    if (!session_in_block(session)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
                          "LOCK TABLE can only be used in transaction blocks");
     }
-    TRY(session__snapshot(session, cx->diag));
+    TRY(session_snapshot(session, cx->diag));
     for (unsigned i = 0; i < lock->tables.count; i++) {
         const struct ast_relation *relation = &lock->tables.items[i];
         const struct table_def *table;
@@ -494,11 +496,11 @@ statement__lock(struct sql_session *session, struct run *run, struct sql_sink *s
         TRY(access_require(cx, ACL_RELATION, table->id.v, rights_for_lock(lock->mode)));
         TRY(lock_one(cx, lock, table));
         struct object_id locked = table->id;
-        TRY(session__snapshot(session, cx->diag));
+        TRY(session_snapshot(session, cx->diag));
         bool moved;
-        TRY(ddl__name_moved(cx, relation, locked, &moved));
+        TRY(ddl_name_moved(cx, relation, locked, &moved));
         if (moved) {
-            return statement__lock(session, run, sink, result);
+            return statement_lock(session, run, sink, result);
         }
         TRY(relation->only ? STATUS_OK : lock_partitions(session, lock, locked));
     }
@@ -510,7 +512,7 @@ statement__lock(struct sql_session *session, struct run *run, struct sql_sink *s
 
 /* ---- all of them ---- */
 enum status
-session__forbid_read_only(struct sql_session *session, const char *command)
+session_forbid_read_only(struct sql_session *session, const char *command)
 {
     if (!txn_read_only(session->txn)) {
         return STATUS_OK;
@@ -523,7 +525,7 @@ static statement_fn *
 run_function(enum ast_statement_kind kind)
 {
     static statement_fn *const functions[] = {
-#define STATEMENT(kind, tag, flags, run) [AST_##kind] = statement__##run,
+#define STATEMENT(kind, tag, flags, run) [AST_##kind] = statement_##run,
 #define STATEMENT_CORE(kind, tag, flags) [AST_##kind] = NULL,
 #include "sql/parse/statements.def"
 #undef STATEMENT
@@ -538,10 +540,10 @@ require_superuser(struct sql_session *session, const char *tag)
 {
     struct sql_context *cx = &session->cx;
     bool is_first;
-    TRY(session__begin_lookup(session, &is_first));
+    TRY(session_begin_lookup(session, &is_first));
     TRY(access_require_attribute(
         cx, ROLE_SUPERUSER, arena_printf(cx->arena, "must be superuser to execute %s", tag)));
-    session__end_lookup(session, is_first);
+    session_end_lookup(session, is_first);
     return STATUS_OK;
 }
 
@@ -570,7 +572,7 @@ run_until_current(struct sql_session *session, struct run *run, struct sql_sink 
             return status;
         }
         diag_clear(&result->diag);
-        TRY(session__snapshot(session, &result->diag));
+        TRY(session_snapshot(session, &result->diag));
     }
 }
 
@@ -588,7 +590,7 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     }
     bool defines = (statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0;
     if (defines) {
-        status = session__forbid_read_only(session, ast->tag);
+        status = session_forbid_read_only(session, ast->tag);
         if (status == STATUS_OK) {
             status = session__check_maintenance(session, ast);
         }
@@ -667,7 +669,7 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
         return STATUS_OK;
     }
     if (ast->kind == AST_FETCH && !ast->fetch.is_move) {
-        const struct portal *portal = portal__find(session, ast->fetch.name);
+        const struct portal *portal = portal_find(session, ast->fetch.name);
         if (portal != NULL) {
             const struct sql_column *fetched = portal__columns(session, portal, &count);
             copy_columns(arena, fetched, count, compiled);

@@ -5,6 +5,7 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/conflicts/check_mentions.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/partition/partition.h"
 
 #include <limits.h>
@@ -33,8 +34,8 @@ note_start(struct dependents *d)
 {
     struct sql_session *session = d->session;
     if (d->cascade && d->since.v == 0) {
-        d->since = catalog_seen_csn(&session->cx);
-        session->kept_csn = session->kept_csn.v == 0 ? d->since : session->kept_csn;
+        d->since = catalog_seen_csn(session_context(session));
+        session_hold_snapshot(session, d->since);
     }
 }
 
@@ -45,7 +46,7 @@ dependents__push(struct dependents *d, const struct dependent *dependent)
     if (d->count == d->capacity) {
         d->capacity = MAX(2 * d->capacity, 8U);
         struct dependent *grown =
-            arena_array(d->session->cx.arena, struct dependent, d->capacity);
+            arena_array(session_context(d->session)->arena, struct dependent, d->capacity);
         d->items = d->count == 0 ? grown : memcpy(grown, d->items, d->count * sizeof(*grown));
     }
     d->items[d->count++] = *dependent;
@@ -81,7 +82,8 @@ is_needed_by_column(struct dependents *d, const struct table_def *table, unsigne
 {
     struct object_id owner;
     unsigned attribute_no = 0;
-    TRY(catalog_sequence_owner(&d->session->cx, user->relation, &owner, &attribute_no));
+    TRY(catalog_sequence_owner(session_context(d->session), user->relation, &owner,
+                               &attribute_no));
     *needed_out = attribute_no == column_no + 1 &&
                   (user->table.v != table->id.v || user->attribute_no != attribute_no);
     return STATUS_OK;
@@ -91,7 +93,7 @@ is_needed_by_column(struct dependents *d, const struct table_def *table, unsigne
 static enum status
 add_defaults(struct dependents *d, const struct table_def *table, unsigned column_no)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     struct buf found = BUF_EMPTY;
     enum status status = catalog_default_users(cx, table->id, &found);
     size_t count = found.size / sizeof(struct default_user);
@@ -132,7 +134,7 @@ add_defaults(struct dependents *d, const struct table_def *table, unsigned colum
 static enum status
 add_reference(struct dependents *d, const struct constraint_def *key, const char *needs)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const struct table_def *child;
     TRY(catalog_table_by_id(cx, key->table, &child));
     key = table_declared_key(child, key); /* it cannot lose a single partition */
@@ -213,7 +215,7 @@ add_policy(struct dependents *d, const struct policy_def *policy, const char *ne
             return STATUS_OK;
         }
     }
-    TRY(dependents__policy_name(&d->session->cx, policy, &one.text));
+    TRY(dependents__policy_name(session_context(d->session), policy, &one.text));
     add(d, &one);
     return STATUS_OK;
 }
@@ -224,10 +226,10 @@ static enum status
 lock_view(struct dependents *d, struct object_id view, struct object_id relation,
           unsigned attribute_no, bool *still_reads_out)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     struct buf views = BUF_EMPTY;
     note_start(d);
-    TRY(ddl__lock(d->session, view, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(d->session, view, TABLE_LOCK_ACCESS_EXCLUSIVE));
     *still_reads_out = store_catalog_csn(cx->store) <= d->since.v;
     enum status status =
         *still_reads_out ? STATUS_OK : catalog_view_users(cx, relation, attribute_no, &views);
@@ -244,7 +246,7 @@ static enum status
 walk_views(struct dependents *d, struct object_id relation, unsigned attribute_no,
            const char *needs)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     struct buf views = BUF_EMPTY;
     TRY(thread_check_stack(cx->diag));
     TRY(txn_check(cx->txn, cx->diag));
@@ -293,7 +295,7 @@ static enum status add_constant_users(struct dependents *d, uint32_t id,
 static enum status
 add_sequence_users(struct dependents *d, struct object_id id, unsigned column_no)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const struct table_def *sequence;
     struct object_id owner;
     unsigned attribute_no;
@@ -302,7 +304,7 @@ add_sequence_users(struct dependents *d, struct object_id id, unsigned column_no
         return STATUS_OK;
     }
     note_start(d);
-    TRY(ddl__lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_table_by_id(cx, id, &sequence));
     return dependents__add_views(d, &sequence, 1);
 }
@@ -313,7 +315,7 @@ add_users_of_owned(struct dependents *d, const struct table_def *table, unsigned
 {
     struct buf ids = BUF_EMPTY;
     struct object_id id;
-    enum status status = catalog_owned_sequences(&d->session->cx, table->id, &ids);
+    enum status status = catalog_owned_sequences(session_context(d->session), table->id, &ids);
     for (size_t at = 0; status == STATUS_OK && at < ids.size; at += sizeof(id)) {
         memcpy(&id, ids.data + at, sizeof(id));
         status = add_sequence_users(d, id, column_no);
@@ -328,13 +330,14 @@ dependents__add_views(struct dependents *d, const struct table_def *const *relat
 {
     unsigned first = d->count;
     for (unsigned i = 0; i < count; i++) {
-        TRY(walk_views(d, relations[i]->id, 0, with_kind(&d->session->cx, relations[i])));
+        TRY(walk_views(d, relations[i]->id, 0,
+                       with_kind(session_context(d->session), relations[i])));
     }
     dependents__turn_around(d->items + first, d->count - first);
     for (unsigned i = 0; i < count; i++) {
         TRY(add_row_users(d, relations[i], ANY_COLUMN, NULL));
         TRY(add_constant_users(d, relations[i]->id.v, relations[i]->kind,
-                               with_kind(&d->session->cx, relations[i])));
+                               with_kind(session_context(d->session), relations[i])));
         TRY(add_users_of_owned(d, relations[i], ANY_COLUMN));
         for (unsigned k = 0; k < relations[i]->index_count; k++) {
             TRY(dependents__add_index(d, relations[i], &relations[i]->indexes[k]));
@@ -346,7 +349,7 @@ dependents__add_views(struct dependents *d, const struct table_def *const *relat
 static enum status
 add_holders(struct dependents *d, const struct table_def *table)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const char *needs = with_kind(cx, table);
     TRY(add_defaults(d, table, ANY_COLUMN));
     for (unsigned i = 0; i < table->reference_count; i++) {
@@ -362,8 +365,8 @@ dependents__add_relation(struct dependents *d, const struct table_def *table)
     if (table->partitioning == NULL) {
         return add_holders(d, table);
     }
-    struct going_tree *going = arena_new(d->session->cx.arena, struct going_tree);
-    TRY(catalog_partition_tree(&d->session->cx, table, &going->tree));
+    struct going_tree *going = arena_new(session_context(d->session)->arena, struct going_tree);
+    TRY(catalog_partition_tree(session_context(d->session), table, &going->tree));
     going->next = d->trees;
     d->trees = going;
     for (unsigned i = 0; i < going->tree.count; i++) {
@@ -376,8 +379,8 @@ dependents__add_relation(struct dependents *d, const struct table_def *table)
 enum status
 dependents__spare_partitions(struct dependents *d, const struct table_def *table)
 {
-    struct going_tree *going = arena_new(d->session->cx.arena, struct going_tree);
-    TRY(catalog_partition_tree(&d->session->cx, table, &going->tree));
+    struct going_tree *going = arena_new(session_context(d->session)->arena, struct going_tree);
+    TRY(catalog_partition_tree(session_context(d->session), table, &going->tree));
     going->tree.tables++;
     going->tree.count--;
     going->next = d->trees;
@@ -394,8 +397,8 @@ each_attached(struct dependents *d, const struct table_def *table,
 {
     for (unsigned i = 0; table->partitioning != NULL && i < table->partitioning->count; i++) {
         const struct table_def *partition;
-        TRY(catalog_table_by_id(&d->session->cx, table->partitioning->partitions[i].table,
-                                &partition));
+        TRY(catalog_table_by_id(session_context(d->session),
+                                table->partitioning->partitions[i].table, &partition));
         const struct index_def *attached = partition_index(partition, index->id);
         TRY(attached == NULL ? STATUS_OK : visit(d, partition, attached));
     }
@@ -407,7 +410,7 @@ static enum status
 add_attached_key(struct dependents *d, const struct table_def *partition,
                  const struct index_def *attached)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const char *schema, *parent;
     if (attached->constraint == CONSTRAINT_NONE) {
         return dependents__add_attached_keys(d, partition, attached);
@@ -443,7 +446,8 @@ enum status
 dependents__add_index(struct dependents *d, const struct table_def *table,
                       const struct index_def *index)
 {
-    const char *needs = arena_printf(d->session->cx.arena, "index %s", index->name);
+    const char *needs =
+        arena_printf(session_context(d->session)->arena, "index %s", index->name);
     TRY(ddl__check_index_idle(d->session, index));
     for (unsigned i = 0; i < table->reference_count; i++) {
         if (table->references[i].index.v == index->id.v) {
@@ -451,7 +455,8 @@ dependents__add_index(struct dependents *d, const struct table_def *table,
         }
     }
     unsigned first = d->count;
-    TRY(walk_views(d, index->id, 0, dependents__index_name(&d->session->cx, table, index)));
+    TRY(walk_views(d, index->id, 0,
+                   dependents__index_name(session_context(d->session), table, index)));
     dependents__turn_around(d->items + first, d->count - first);
     TRY(add_constant_users(d, index->id.v, RELATION_INDEX, needs));
     return each_attached(d, table, index, dependents__add_index);
@@ -460,7 +465,7 @@ dependents__add_index(struct dependents *d, const struct table_def *table,
 enum status
 dependents__add_column(struct dependents *d, const struct table_def *table, unsigned no)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const char *needs = dependents__column_name(cx, table, no);
     TRY(add_row_users(d, table, no, needs));
     TRY(add_defaults(d, table, no));
@@ -527,7 +532,7 @@ dependents__type_name(struct sql_context *cx, const struct type *type)
 static void
 add_columns_of_type(const struct type_mentions *names, const struct table_def *table)
 {
-    struct arena *arena = names->d->session->cx.arena;
+    struct arena *arena = session_context(names->d->session)->arena;
     for (unsigned n = 0; n < 2 * table->column_count; n++) { /* arrays first, as PostgreSQL */
         unsigned i = n % table->column_count;
         const struct column_def *column = &table->columns[i];
@@ -545,12 +550,13 @@ add_columns_of_type(const struct type_mentions *names, const struct table_def *t
             one.needs = is_array && type_named(column->type) == names->type
                             ? arena_printf(arena, "%s[]", names->needs)
                             : names->needs;
-            one.text = dependents__column_name(&names->d->session->cx, table, i);
+            one.text = dependents__column_name(session_context(names->d->session), table, i);
             add(names->d, &one);
         } else if (names_type(names, column->default_sql)) {
             one.attribute_no = i + 1;
-            one.text = arena_printf(arena, "default value for %s",
-                                    dependents__column_name(&names->d->session->cx, table, i));
+            one.text = arena_printf(
+                arena, "default value for %s",
+                dependents__column_name(session_context(names->d->session), table, i));
             add(names->d, &one);
         }
     }
@@ -596,7 +602,7 @@ key_needs_type(const struct type_mentions *names, const struct table_def *table,
 {
     const struct partitioning *p = table->partitioning;
     struct index_exprs key;
-    TRY(partition__bind_key(&names->d->session->cx, table, &key));
+    TRY(partition__bind_key(session_context(names->d->session), table, &key));
     *needs_out = p != NULL && names_type(names, p->expressions);
     for (unsigned i = 0; p != NULL && i < p->key_count; i++) {
         *needs_out |= type_named(p->keys[i].type) == names->type;
@@ -612,14 +618,14 @@ key_needs_type(const struct type_mentions *names, const struct table_def *table,
 static enum status
 lock_going(struct dependents *d, const struct table_def **table_io)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const struct object_id id = (*table_io)->id;
     const char *schema, *name;
     if (!d->cascade) {
         return STATUS_OK;
     }
     note_start(d);
-    TRY(ddl__lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(d->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_relation_name(cx, id.v, &schema, &name));
     *table_io = NULL;
     if (name == NULL) {
@@ -637,7 +643,7 @@ add_going_relation(const struct type_mentions *names, const struct table_def *ta
     if (table == NULL) {
         return STATUS_OK;
     }
-    const struct dependent one = {.text = with_kind(&d->session->cx, table),
+    const struct dependent one = {.text = with_kind(session_context(d->session), table),
                                   .needs = names->needs,
                                   .table = table->id,
                                   .is_relation = true};
@@ -690,7 +696,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
 static enum status
 add_going_type(struct dependents *d, const struct type *type, const char *needs)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     for (unsigned i = 0; i < d->count; i++) {
         if (d->items[i].type == type->oid) {
             return STATUS_OK;
@@ -698,7 +704,7 @@ add_going_type(struct dependents *d, const struct type *type, const char *needs)
     }
     TRY(thread_check_stack(cx->diag));
     note_start(d);
-    TRY(ddl__lock_object(d->session, type->oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock_object(d->session, type->oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
     dependents__push(d, &(struct dependent){.text = dependents__type_name(cx, type),
                                             .needs = needs,
                                             .type = type->oid});
@@ -709,7 +715,7 @@ add_going_type(struct dependents *d, const struct type *type, const char *needs)
 static enum status
 add_domain_expressions(const struct type_mentions *names, const struct type *type)
 {
-    struct sql_context *cx = &names->d->session->cx;
+    struct sql_context *cx = session_context(names->d->session);
     const struct table_def *domain;
     TRY(catalog_domain(cx, type, &domain));
     if (names_type(names, domain->columns[0].default_sql)) {
@@ -734,7 +740,8 @@ add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
 {
     const struct type_mentions *names = arg;
     UNUSED(schema);
-    TRY(txn_check(names->d->session->cx.txn, names->d->session->cx.diag));
+    TRY(txn_check(session_context(names->d->session)->txn,
+                  session_context(names->d->session)->diag));
     const struct type *inner =
         type->base == NULL && type->multirange != NULL ? type->element_type : type->base;
     if (inner != NULL && type_named(inner) == names->type) {
@@ -766,7 +773,7 @@ note_constant_of_domain(void *arg, const struct type *type, uint32_t schema)
     if (type->base == NULL) {
         return STATUS_OK;
     }
-    TRY(catalog_domain(&d->session->cx, type, &domain));
+    TRY(catalog_domain(session_context(d->session), type, &domain));
     d->has_constants |= names_type(&names, domain->columns[0].default_sql);
     for (unsigned i = 0; i < domain->constraint_count; i++) {
         d->has_constants |= names_type(&names, domain->constraints[i].condition);
@@ -778,7 +785,7 @@ note_constant_of_domain(void *arg, const struct type *type, uint32_t schema)
 static enum status
 look_for_constants(struct dependents *d)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     d->knows_constants = true;
     TRY(check_mentions_each(cx, REGCLASS_CONSTANT, note_constant, d));
     TRY(index_mentions_each(cx, REGCLASS_CONSTANT, note_constant, d));
@@ -791,7 +798,7 @@ static enum status
 add_constant_users(struct dependents *d, uint32_t id, enum relation_kind kind,
                    const char *needs)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const char *text = arena_printf(cx->arena, "'%u'::regclass", id);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
     TRY(d->cascade && !d->knows_constants ? look_for_constants(d) : STATUS_OK);
@@ -826,7 +833,7 @@ add_going_routine(struct dependents *d, const struct user_function *routine, con
             return STATUS_OK;
         }
     }
-    TRY(dependents__function_name(&d->session->cx, routine, &going.text));
+    TRY(dependents__function_name(session_context(d->session), routine, &going.text));
     dependents__push(d, &going);
     return dependents__add_callers(d, going.function, going.text);
 }
@@ -834,10 +841,10 @@ add_going_routine(struct dependents *d, const struct user_function *routine, con
 enum status
 dependents__add_callers(struct dependents *d, uint32_t function, const char *needs)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const char *call = arena_printf(cx->arena, STORED_FUNCTION_FORMAT, function);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {call, call}};
-    TRY(ddl__lock_object(d->session, function, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock_object(d->session, function, TABLE_LOCK_ACCESS_EXCLUSIVE));
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
@@ -857,7 +864,8 @@ add_functions(const struct type_mentions *names, uint32_t schema)
     struct dependents *d = names->d;
     const struct type *type = names->type;
     struct user_function *one;
-    TRY(catalog_find_functions(&d->session->cx, &(struct function_search){0}, &one));
+    TRY(catalog_find_functions(session_context(d->session), &(struct function_search){0},
+                               &one));
     for (; one != NULL; one = one->next) {
         bool goes =
             one->schema == schema || type_named(one->func.result) == type ||
@@ -890,7 +898,7 @@ add_type_of_schema(void *arg, const struct type *type, uint32_t schema)
 enum status
 dependents__add_types_of(struct dependents *d, uint32_t schema, const char *needs)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const char *text = arena_printf(cx->arena, "'%u'::regnamespace", schema);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
     TRY(add_functions(&names, schema));
@@ -902,7 +910,7 @@ dependents__add_types_of(struct dependents *d, uint32_t schema, const char *need
 enum status
 dependents__add_type(struct dependents *d, const struct type *type)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     struct type_mentions names = {
         .d = d,
         .type = type,
@@ -923,7 +931,7 @@ static enum status
 add_row_users(struct dependents *d, const struct table_def *table, unsigned column_no,
               const char *needs)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const struct type *type;
     TRY(thread_check_stack(cx->diag));
     TRY(txn_check(cx->txn, cx->diag));
@@ -944,14 +952,14 @@ dependents__add_member(struct dependents *d, const struct table_def *table)
     unsigned no = 0;
     bool is_sequence = table->kind == RELATION_SEQUENCE;
     if (is_sequence) {
-        TRY(catalog_sequence_owner(&d->session->cx, table->id, &owner, &no));
+        TRY(catalog_sequence_owner(session_context(d->session), table->id, &owner, &no));
     }
     if (owner.v != 0) {
         return STATUS_OK; /* it goes with its column */
     }
-    struct arena *arena = d->session->cx.arena;
+    struct arena *arena = session_context(d->session)->arena;
     struct dependent one = {
-        .text = with_kind(&d->session->cx, table),
+        .text = with_kind(session_context(d->session), table),
         .needs = arena_printf(arena, "schema %s", table->schema_name),
         .table = table->id,
         .is_relation = true,

@@ -10,7 +10,7 @@
 #pragma once
 
 #include "sql/catalog/objects/functions.h"
-#include "sql/session/session_internal.h"
+#include "sql/define/define.h"
 
 struct dependent {
     const char *text;       /* "constraint c_fkey on table c" */

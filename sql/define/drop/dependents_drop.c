@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/foreign.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/drop/dependents.h"
 
 #define LINES_MAX 100U /* as in PostgreSQL */
@@ -13,10 +14,10 @@ describe(const struct dependents *d, bool with_needs, struct buf *text)
     unsigned shown = 0;
     for (; shown < MIN(d->count, LINES_MAX); shown++) {
         const struct dependent *one = &d->items[shown];
-        const char *line =
-            with_needs
-                ? arena_printf(d->session->cx.arena, "%s depends on %s", one->text, one->needs)
-                : arena_printf(d->session->cx.arena, "drop cascades to %s", one->text);
+        const char *line = with_needs ? arena_printf(session_context(d->session)->arena,
+                                                     "%s depends on %s", one->text, one->needs)
+                                      : arena_printf(session_context(d->session)->arena,
+                                                     "drop cascades to %s", one->text);
         buf_printf(text, "%s%s", shown == 0 ? "" : "\n", line);
     }
     if (shown < d->count) {
@@ -28,7 +29,7 @@ describe(const struct dependents *d, bool with_needs, struct buf *text)
 static enum status
 refuse(const struct dependents *d, const char *what)
 {
-    struct diag *diag = d->session->cx.diag;
+    struct diag *diag = session_context(d->session)->diag;
     struct buf text = BUF_EMPTY;
     describe(d, true, &text);
     diag_fail(diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
@@ -46,19 +47,19 @@ static void
 tell(const struct dependents *d, struct sql_sink *sink)
 {
     if (d->count == 1) {
-        session__notice(d->session, sink, "NOTICE", SQLSTATE_SUCCESS, "drop cascades to %s",
-                        d->items[0].text);
+        session_notice(d->session, sink, "NOTICE", SQLSTATE_SUCCESS, "drop cascades to %s",
+                       d->items[0].text);
         return;
     }
     struct buf text = BUF_EMPTY;
     describe(d, false, &text);
-    struct notice notice = {.severity = "NOTICE",
-                            .sqlstate = SQLSTATE_SUCCESS,
-                            .detail =
-                                arena_strndup(d->session->cx.arena, text.data, text.size)};
+    struct notice notice = {
+        .severity = "NOTICE",
+        .sqlstate = SQLSTATE_SUCCESS,
+        .detail = arena_strndup(session_context(d->session)->arena, text.data, text.size)};
     buf_deinit(&text);
-    session__notice_detail(d->session, sink, &notice, "drop cascades to %u other objects",
-                           d->count);
+    session_notice_detail(d->session, sink, &notice, "drop cascades to %u other objects",
+                          d->count);
 }
 
 static enum status
@@ -76,7 +77,7 @@ drop_constraint(struct sql_context *cx, const struct table_def *table,
 static enum status
 drop_of_domain(const struct dependents *d, const struct dependent *one)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const struct type *type;
     const struct table_def *domain;
     TRY(catalog_type_by_oid(cx, one->table.v, &type));
@@ -90,7 +91,7 @@ drop_of_domain(const struct dependents *d, const struct dependent *one)
 static enum status
 drop(const struct dependents *d, const struct dependent *one)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const struct table_def *table;
     const char *schema, *name;
     if (one->function != 0 || one->foreign != 0) {
@@ -101,14 +102,14 @@ drop(const struct dependents *d, const struct dependent *one)
     if (name == NULL) {
         return STATUS_OK; /* it went with an earlier dependent */
     }
-    TRY(ddl__lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_table_by_id(cx, one->table, &table));
     if (one->policy.v != 0) {
         return catalog_drop_policy(cx, one->policy);
     }
     if (one->column != NULL) {
         const struct ast_alter_command command = {.name = one->column, .cascade = true};
-        return ddl__column_no(table, one->column) == table->column_count
+        return ddl_column_no(table, one->column) == table->column_count
                    ? STATUS_OK
                    : ddl__drop_column(d->session, one->table, &command, NULL);
     }
@@ -135,15 +136,15 @@ drop(const struct dependents *d, const struct dependent *one)
 static enum status
 lock_unchanged(const struct dependents *d, const struct dependent *one)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const uint32_t id = one->type != 0 ? one->type : one->table.v;
     const struct type *type = NULL;
     const char *schema, *name = NULL;
     if (one->type != 0 || one->is_of_domain) {
-        TRY(ddl__lock_object(d->session, id, TABLE_LOCK_EXCLUSIVE));
+        TRY(ddl_lock_object(d->session, id, TABLE_LOCK_EXCLUSIVE));
         TRY(catalog_type_by_oid(cx, id, &type));
     } else if (!one->is_relation && one->function == 0 && one->foreign == 0) {
-        TRY(ddl__lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(ddl_lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
         TRY(catalog_relation_name(cx, id, &schema, &name));
     }
     return type == NULL && name == NULL ? STATUS_OK : catalog_refuse_changed(cx, id, d->since);
@@ -164,7 +165,7 @@ lock_all(const struct dependents *d)
 static enum status
 drop_all(const struct dependents *d)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const struct type **types = arena_array(cx->arena, const struct type *, d->count);
     for (unsigned i = 0; i < d->count; i++) {
         TRY(catalog_type_by_oid(cx, d->items[i].type, &types[i]));
@@ -207,7 +208,7 @@ dependents__release(struct dependents *d, const char *what, struct sql_sink *sin
 static enum status
 add_foreign_children(struct dependents *d, uint32_t parent, const char *needs)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     struct foreign_object *child;
     TRY(catalog_foreign_children(cx, parent, &child));
     for (; child != NULL; child = child->next) {
@@ -229,7 +230,7 @@ add_foreign_children(struct dependents *d, uint32_t parent, const char *needs)
 static enum status
 add_dependents_of(struct dependents *d, struct dependent one)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     const struct table_def *table;
     const struct type *type;
     if (one.foreign != 0) {
@@ -251,7 +252,7 @@ enum status
 dependents__drop_together(struct dependents *d, const struct securable_list *list,
                           struct sql_sink *sink)
 {
-    struct sql_context *cx = &d->session->cx;
+    struct sql_context *cx = session_context(d->session);
     d->going = arena_array(cx->arena, struct object_id, list->count + 1);
     for (size_t i = list->count; i > 0; i--) {
         const struct securable *object = &list->items[i - 1];

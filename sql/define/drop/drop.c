@@ -3,12 +3,13 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/cache/search_path.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/drop/drop_absent.h"
+#include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/routine/function.h"
 #include "sql/foreign_key/foreign_key.h"
-#include "sql/session/locked_names.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "storage/store_room.h"
 
@@ -17,31 +18,31 @@ static enum status
 report_missing(struct sql_session *session, const struct ast_drop *statement,
                const struct ast_relation *relation, struct sql_sink *sink)
 {
+    struct sql_context *cx = session_context(session);
     const char *what = relation_words_of_object(statement->object)->name;
     uint32_t schema = SCHEMA_PUBLIC; /* any but none */
     if (relation->schema != NULL) {
-        TRY(catalog_schema_id(&session->cx, relation->schema, &schema));
+        TRY(catalog_schema_id(cx, relation->schema, &schema));
     }
     if (schema == 0 && statement->if_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "schema \"%s\" does not exist, skipping", relation->schema);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "schema \"%s\" does not exist, skipping", relation->schema);
         return STATUS_OK;
     }
     if (schema == 0) {
-        return diag_fail(session->cx.diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
                          "schema \"%s\" does not exist", relation->schema);
     }
     if (statement->if_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "%s \"%s\" does not exist, skipping", what, relation->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "%s \"%s\" does not exist, skipping", what, relation->name);
         return STATUS_OK;
     }
-    enum status status =
-        statement->object == AST_OBJECT_INDEX
-            ? diag_fail(session->cx.diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                        "index \"%s\" does not exist", relation->name)
-            : diag_fail(session->cx.diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
-                        "%s \"%s\" does not exist", what, relation->name);
+    enum status status = statement->object == AST_OBJECT_INDEX
+                             ? diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                                         "index \"%s\" does not exist", relation->name)
+                             : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
+                                         "%s \"%s\" does not exist", what, relation->name);
     return status;
 }
 
@@ -49,18 +50,18 @@ static enum status
 wrong_kind(struct sql_session *session, const char *name, enum ast_object_kind wanted,
            enum relation_kind kind)
 {
+    struct sql_context *cx = session_context(session);
     const struct relation_words *words = relation_words_of(kind);
-    enum status status = relation_check_kind(&session->cx, name, kind, wanted);
-    diag_hint(session->cx.diag, "Use DROP %s to remove %s.", words->keyword,
-              words->with_article);
+    enum status status = relation_check_kind(cx, name, kind, wanted);
+    diag_hint(cx->diag, "Use DROP %s to remove %s.", words->keyword, words->with_article);
     return status;
 }
 
 static enum status
 check_concurrently(struct sql_session *session, const struct ast_drop *statement)
 {
-    struct diag *diag = session->cx.diag;
-    TRY(session__forbid_block(session, "DROP INDEX CONCURRENTLY", diag));
+    struct diag *diag = session_context(session)->diag;
+    TRY(session_forbid_block(session, "DROP INDEX CONCURRENTLY", diag));
     if (statement->names.count == 1 && !statement->cascade) {
         return STATUS_OK;
     }
@@ -75,12 +76,13 @@ static enum status
 lock_for_drop(struct sql_session *session, const struct ast_drop *statement,
               struct object_id table)
 {
+    struct sql_context *cx = session_context(session);
     if (!statement->concurrently) {
-        return ddl__lock(session, table, TABLE_LOCK_ACCESS_EXCLUSIVE);
+        return ddl_lock(session, table, TABLE_LOCK_ACCESS_EXCLUSIVE);
     }
-    TRY(ddl__lock(session, table, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
-    TRY(table_lock_gently(session->txn, table, NULL, NULL, session->cx.diag));
-    return session__refresh_latest(session, session->cx.diag);
+    TRY(ddl_lock(session, table, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+    TRY(table_lock_gently(session_txn(session), table, NULL, NULL, cx->diag));
+    return session_refresh_latest(session, cx->diag);
 }
 
 /* *table_out is the index's table, and stays as it is if IF EXISTS finds no index. */
@@ -88,8 +90,8 @@ static enum status
 drop_index(struct sql_session *session, const struct ast_drop *statement,
            const struct ast_relation *relation, struct object_id *table_out)
 {
-    struct sql_sink *sink = session->sink;
-    struct sql_context *cx = &session->cx;
+    struct sql_sink *sink = session_sink(session);
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     const struct index_def *index;
     TRY(catalog_find_index(cx, relation->schema, relation->name, &table, &index));
@@ -107,7 +109,7 @@ drop_index(struct sql_session *session, const struct ast_drop *statement,
     }
     TRY(lock_for_drop(session, statement, table->id));
     bool moved;
-    TRY(ddl__name_moved(cx, relation, table->id, &moved));
+    TRY(ddl_name_moved(cx, relation, table->id, &moved));
     TRY(catalog_find_index(cx, relation->schema, relation->name, &table, &index));
     if (moved || index == NULL) {
         return drop_index(session, statement, relation, table_out);
@@ -143,7 +145,7 @@ drop_concurrently(struct maintenance *job, const struct ast_drop *statement)
     struct work work = {.kind = WORK_AWAIT_DROP};
     TRY(check_concurrently(session, statement));
     TRY(maintenance_begin(job, "DROP INDEX CONCURRENTLY",
-                          maintenance_name(session->cx.arena, name), 1));
+                          maintenance_name(session_context(session)->arena, name), 1));
     TRY(drop_index(session, statement, name, &work.table));
     if (work.table.v != 0) {
         maintenance_add(job, work);
@@ -159,7 +161,7 @@ static enum status
 release(struct sql_session *session, const struct ast_drop *statement,
         const struct table_def *const *relations, unsigned count, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct dependents dependents = {.session = session, .cascade = statement->cascade};
     dependents.going = arena_array(cx->arena, struct object_id, count + 1);
     dependents.going_count = count;
@@ -186,7 +188,7 @@ find_relation(struct sql_session *session, const struct ast_drop *statement,
               const struct ast_relation *relation, struct sql_sink *sink,
               const struct table_def **table_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     *table_out = NULL;
     TRY(catalog_find_table(cx, relation->schema, relation->name, &table));
@@ -212,10 +214,10 @@ find_relation(struct sql_session *session, const struct ast_drop *statement,
     struct object_id id = table->id;
     TRY(table->parent.v == 0
             ? STATUS_OK
-            : ddl__lock_object(session, table->parent.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    TRY(ddl__lock(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+            : ddl_lock_object(session, table->parent.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     bool moved;
-    TRY(ddl__name_moved(cx, relation, id, &moved));
+    TRY(ddl_name_moved(cx, relation, id, &moved));
     if (moved) {
         return find_relation(session, statement, relation, sink, table_out);
     }
@@ -254,7 +256,7 @@ enum status
 ddl__drop_relations(struct sql_session *session, const struct ast_drop *statement,
                     struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     unsigned count = 0;
     const struct table_def **found =
         arena_array(cx->arena, const struct table_def *, statement->names.count + 1);
@@ -304,17 +306,17 @@ drop_others(struct sql_session *session, const struct ast_drop *statement,
 }
 
 enum status
-statement__drop(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                struct sql_result *result)
+statement_drop(struct sql_session *session, struct run *run, struct sql_sink *sink,
+               struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_drop *statement = &run->compiled->ast->drop;
-    store_grant_reserve(session->cx.txn);
+    store_grant_reserve(session_context(session)->txn);
     if (statement->object == AST_OBJECT_OTHER) {
         return drop_others(session, statement, sink);
     }
     if (statement->object == AST_OBJECT_SCHEMA) {
-        return ddl__drop_schemas(session, statement, sink);
+        return ddl_drop_schemas(session, statement, sink);
     }
     if (statement->object != AST_OBJECT_INDEX) {
         return ddl__drop_relations(session, statement, sink);

@@ -4,6 +4,7 @@
 #include "sql/define/drop/drop_absent.h"
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/objects/operator_class.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/builtin_proc.h"
 
@@ -259,7 +260,7 @@ enum status
 ddl__drop_absent(struct sql_session *session, const struct ast_drop *statement, unsigned no,
                  struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const char *notice = NULL;
     TRY(find_object(cx, statement, no, &notice));
     if (notice == NULL) {
@@ -270,6 +271,6 @@ ddl__drop_absent(struct sql_session *session, const struct ast_drop *statement, 
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                          "type \"%s\" does not exist", statement->names.items[no].name);
     }
-    session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS, "%s, skipping", notice);
+    session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS, "%s, skipping", notice);
     return STATUS_OK;
 }

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/session/session_internal.h"
+#include "sql/define/define.h"
 
 /* Answers for object `no` of the statement: PostgreSQL's notice with IF EXISTS, 42704 without,
  * and 0A000 if the object is built in. */

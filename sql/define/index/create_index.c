@@ -1,10 +1,11 @@
 /* create_index.c: CREATE INDEX. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/bind/stored_index.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/exec/key_program.h"
-#include "sql/session/locked_names.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/settings/options.h"
 #include "sql/types/collation.h"
@@ -79,7 +80,7 @@ add_name(struct index_maker *m, const char *wanted)
     for (unsigned again = 0;; again++) {
         unsigned i = 0;
         if (again > 0) {
-            name = arena_printf(m->session->cx.arena, "%s%u", wanted, again);
+            name = arena_printf(session_context(m->session)->arena, "%s%u", wanted, again);
         }
         while (i < m->name_count && strcmp(m->names[i], name) != 0) {
             i++;
@@ -94,12 +95,12 @@ add_name(struct index_maker *m, const char *wanted)
 static enum status
 find_column(struct index_maker *m, const char *name, uint16_t *no_out)
 {
-    unsigned no = ddl__column_no(m->table, name);
+    unsigned no = ddl_column_no(m->table, name);
     *no_out = (uint16_t)no;
     return no < m->table->column_count
                ? STATUS_OK
-               : diag_fail(m->session->cx.diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
-                           "column \"%s\" does not exist", name);
+               : diag_fail(session_context(m->session)->diag, STATUS_NOT_FOUND,
+                           SQLSTATE_UNDEFINED_COLUMN, "column \"%s\" does not exist", name);
 }
 
 static enum status
@@ -108,7 +109,7 @@ add_expression(struct index_maker *m, const struct ast_expr *ast, unsigned no,
 {
     struct expr *expr = NULL;
     struct index_column *column = &m->index.columns[no];
-    TRY(bind_index_expr(&m->session->cx, ast, m->table, &expr));
+    TRY(bind_index_expr(session_context(m->session), ast, m->table, &expr));
     *type_out = expr->type;
     m->index.collations[no] =
         expr->collation == NULL ? 0 : collation_by_name(expr->collation)->oid;
@@ -129,7 +130,7 @@ add_expression(struct index_maker *m, const struct ast_expr *ast, unsigned no,
 static enum status
 add_column(struct index_maker *m, unsigned no)
 {
-    struct sql_context *cx = &m->session->cx;
+    struct sql_context *cx = session_context(m->session);
     const struct ast_index_column *ast = &m->statement->columns[no];
     struct index_column *column = &m->index.columns[no];
     const struct type *type;
@@ -166,7 +167,7 @@ add_includes(struct index_maker *m)
     const struct ast_name_list *names = &m->statement->include;
     for (unsigned i = 0; i < names->count; i++) {
         if (names->items[i].name == NULL) {
-            return diag_fail(m->session->cx.diag, STATUS_UNSUPPORTED,
+            return diag_fail(session_context(m->session)->diag, STATUS_UNSUPPORTED,
                              SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "expressions are not supported in included columns");
         }
@@ -181,7 +182,7 @@ add_includes(struct index_maker *m)
 static enum status
 make_program(struct index_maker *m)
 {
-    struct sql_context *cx = &m->session->cx;
+    struct sql_context *cx = session_context(m->session);
     struct index_exprs *exprs = &m->exprs;
     if (m->statement->where != NULL) {
         TRY(bind_index_condition(cx, m->statement->where, m->table, &exprs->condition));
@@ -221,8 +222,8 @@ choose_name(struct index_maker *m)
 {
     const char *columns = "";
     for (unsigned i = 0; i < m->name_count; i++) {
-        columns = arena_printf(m->session->cx.arena, "%s%s%s", columns, i == 0 ? "" : "_",
-                               m->names[i]);
+        columns = arena_printf(session_context(m->session)->arena, "%s%s%s", columns,
+                               i == 0 ? "" : "_", m->names[i]);
     }
     return ddl__make_name(m->session, m->table->schema, m->table->name, columns, "idx",
                           &m->index.name);
@@ -233,12 +234,12 @@ static enum status
 lock_table(struct sql_session *session, const struct ast_create_index *statement,
            bool concurrently, const struct table_def **table_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct object_id partition = {statement->partition};
     bool moved = false;
     TRY(partition.v != 0
             ? catalog_table_by_id(cx, partition, table_out)
-            : ddl__find_table(session, &statement->table, "CREATE INDEX", table_out));
+            : ddl_find_table(session, &statement->table, "CREATE INDEX", table_out));
     if (concurrently && (*table_out)->partitioning != NULL) {
         diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                   "cannot create index on partitioned table \"%s\" concurrently",
@@ -247,14 +248,14 @@ lock_table(struct sql_session *session, const struct ast_create_index *statement
         return STATUS_UNSUPPORTED;
     }
     TRY(access_require(cx, ACL_SCHEMA, (*table_out)->schema, RIGHT_CREATE));
-    TRY(ddl__lock(session, (*table_out)->id,
-                  concurrently ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE : TABLE_LOCK_SHARE));
+    TRY(ddl_lock(session, (*table_out)->id,
+                 concurrently ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE : TABLE_LOCK_SHARE));
     if (partition.v != 0) {
         return catalog_table_by_id(cx, partition, table_out);
     }
-    TRY(ddl__name_moved(cx, &statement->table, (*table_out)->id, &moved));
+    TRY(ddl_name_moved(cx, &statement->table, (*table_out)->id, &moved));
     return moved ? lock_table(session, statement, concurrently, table_out)
-                 : ddl__find_table(session, &statement->table, "CREATE INDEX", table_out);
+                 : ddl_find_table(session, &statement->table, "CREATE INDEX", table_out);
 }
 
 /* `job` is given for CONCURRENTLY, and gets the work of the other nodes. */
@@ -262,7 +263,7 @@ static enum status
 create_index(struct sql_session *session, const struct ast_create_index *statement,
              struct sql_sink *sink, struct maintenance *job)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct index_maker *m = arena_new(cx->arena, struct index_maker);
     *m = (struct index_maker){.session = session, .statement = statement};
     m->index = (struct new_index){.name = statement->name,
@@ -311,7 +312,8 @@ ddl__create_index(struct sql_session *session, const struct ast_create_index *st
                   struct sql_sink *sink)
 {
     return statement->concurrently
-               ? diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
+               ? diag_fail(session_context(session)->diag, STATUS_INVALID,
+                           SQLSTATE_ACTIVE_SQL_TRANSACTION,
                            "CREATE INDEX CONCURRENTLY cannot be part of another statement")
                : create_index(session, statement, sink, NULL);
 }
@@ -320,20 +322,21 @@ static enum status
 create_concurrently(struct maintenance *job, const struct ast_create_index *statement)
 {
     struct sql_session *session = job->session;
-    TRY(session__forbid_block(session, "CREATE INDEX CONCURRENTLY", session->cx.diag));
+    struct sql_context *cx = session_context(session);
+    TRY(session_forbid_block(session, "CREATE INDEX CONCURRENTLY", cx->diag));
     const struct table_def *table; /* a wrong name makes no job */
-    TRY(ddl__find_table(session, &statement->table, "CREATE INDEX", &table));
+    TRY(ddl_find_table(session, &statement->table, "CREATE INDEX", &table));
     TRY(maintenance_begin(job, "CREATE INDEX CONCURRENTLY",
-                          maintenance_name(session->cx.arena, &statement->table), 2));
+                          maintenance_name(cx->arena, &statement->table), 2));
     maintenance_begin_stage(job, 1);
-    TRY(create_index(session, statement, session->sink, job));
+    TRY(create_index(session, statement, session_sink(session), job));
     TRY(maintenance_commit(job));
     return maintenance_await_nodes(job);
 }
 
 enum status
-statement__create_index(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                        struct sql_result *result)
+statement_create_index(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                       struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_create_index *statement = &run->compiled->ast->create_index;
@@ -343,7 +346,7 @@ statement__create_index(struct sql_session *session, struct run *run, struct sql
     }
     const struct table_def *table;
     TRY(create_index(session, statement, sink, NULL));
-    TRY(catalog_get_table(&session->cx, statement->table.schema, statement->table.name,
-                          &table));
+    TRY(catalog_get_table(session_context(session), statement->table.schema,
+                          statement->table.name, &table));
     return partition__pass_down(session, table->id, statement->table.only);
 }

@@ -4,6 +4,7 @@
  * That is also the only way for catalogs, which sessions read without a lock, and the way for
  * a database, whose tables one transaction would all keep from their writers.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/define_internal.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/maintenance/maintenance.h"
@@ -24,7 +25,7 @@ struct reindexing {
 static enum status
 read_options(struct reindexing *r)
 {
-    struct sql_context *cx = &r->session->cx;
+    struct sql_context *cx = session_context(r->session);
     for (unsigned i = 0; i < r->ast->options.count; i++) {
         const struct ast_option *option = &r->ast->options.items[i];
         if (strcmp(option->name, "verbose") == 0) {
@@ -43,7 +44,7 @@ read_options(struct reindexing *r)
             return option_unknown(cx, option, "REINDEX");
         }
     }
-    return r->concurrently ? session__forbid_block(r->session, "REINDEX CONCURRENTLY", cx->diag)
+    return r->concurrently ? session_forbid_block(r->session, "REINDEX CONCURRENTLY", cx->diag)
                            : STATUS_OK;
 }
 
@@ -57,10 +58,10 @@ lock_indexes(struct sql_session *session, const struct table_def **table_io,
     for (unsigned i = 0; i < table->index_count; i++) {
         struct object_id id = table->indexes[i].id;
         if (only == NULL || only->id.v == id.v) {
-            TRY(ddl__lock_object(session, id.v, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+            TRY(ddl_lock_object(session, id.v, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
         }
     }
-    TRY(catalog_table_by_id(&session->cx, table->id, table_io));
+    TRY(catalog_table_by_id(session_context(session), table->id, table_io));
     bool has_more = (*table_io)->index_count > table->index_count; /* by a CREATE INDEX */
     return has_more ? lock_indexes(session, table_io, only) : STATUS_OK;
 }
@@ -70,6 +71,7 @@ static enum status
 rebuild(struct reindexing *r, const struct table_def *table, const struct index_def *only)
 {
     struct sql_session *session = r->session;
+    struct sql_context *cx = session_context(session);
     struct maintenance *m = &r->maintenance;
     TRY(ddl__check_idle(session, table, "REINDEX"));
     TRY(r->concurrently ? STATUS_OK : lock_indexes(session, &table, only));
@@ -79,9 +81,9 @@ rebuild(struct reindexing *r, const struct table_def *table, const struct index_
             continue;
         }
         if (r->tablespace != NULL && r->concurrently) {
-            diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                       "REINDEX CONCURRENTLY with TABLESPACE is not supported");
-            diag_hint(session->cx.diag, "Use ALTER INDEX ... SET TABLESPACE.");
+            diag_hint(cx->diag, "Use ALTER INDEX ... SET TABLESPACE.");
             return STATUS_UNSUPPORTED;
         }
         if (r->tablespace != NULL) {
@@ -94,10 +96,10 @@ rebuild(struct reindexing *r, const struct table_def *table, const struct index_
         maintenance_follow_commit(session, "REINDEX", r->target,
                                   (struct work){WORK_AWAIT_INDEX, table->id, index->id});
         maintenance_begin_work(m, (struct work){WORK_BUILD_INDEX, table->id, index->id});
-        TRY(catalog_rebuild_index(&session->cx, table, index));
+        TRY(catalog_rebuild_index(cx, table, index));
         if (r->verbose) {
-            session__notice(session, session->sink, "INFO", SQLSTATE_SUCCESS,
-                            "index \"%s\" was reindexed", index->name);
+            session_notice(session, session_sink(session), "INFO", SQLSTATE_SUCCESS,
+                           "index \"%s\" was reindexed", index->name);
         }
     }
     return STATUS_OK;
@@ -106,13 +108,13 @@ rebuild(struct reindexing *r, const struct table_def *table, const struct index_
 static enum status
 choose_catalogs(struct reindexing *r)
 {
-    struct diag *diag = r->session->cx.diag;
+    struct diag *diag = session_context(r->session)->diag;
     if (r->tablespace != NULL) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "cannot move system relations");
     }
     r->concurrently = true;
-    return session__forbid_block(r->session, "REINDEX of a system catalog", diag);
+    return session_forbid_block(r->session, "REINDEX of a system catalog", diag);
 }
 
 /* ---- INDEX and TABLE ---- */
@@ -121,7 +123,7 @@ static enum status
 find_target(const struct reindexing *r, const struct table_def **table_out,
             const struct index_def **index_out)
 {
-    struct sql_context *cx = &r->session->cx;
+    struct sql_context *cx = session_context(r->session);
     const struct ast_relation *name = &r->ast->relation;
     bool wants_index = r->ast->kind == AST_REINDEX_INDEX;
     *index_out = NULL;
@@ -149,7 +151,8 @@ rebuild_tree(struct reindexing *r, const struct table_def *table, const struct i
     TRY(rebuild(r, table, only));
     for (unsigned i = 0; p != NULL && i < p->count; i++) {
         const struct table_def *partition;
-        TRY(catalog_table_by_id(&r->session->cx, p->partitions[i].table, &partition));
+        TRY(catalog_table_by_id(session_context(r->session), p->partitions[i].table,
+                                &partition));
         const struct index_def *attached =
             only == NULL ? NULL : partition_index(partition, only->id);
         TRY(only != NULL && attached == NULL ? STATUS_OK
@@ -167,13 +170,13 @@ reindex_relation(struct reindexing *r)
     TRY(find_target(r, &table, &index));
     while (!r->concurrently && table->id.v != locked.v) { /* the name may have moved */
         locked = table->id;
-        TRY(ddl__lock(r->session, locked, TABLE_LOCK_SHARE));
+        TRY(ddl_lock(r->session, locked, TABLE_LOCK_SHARE));
         TRY(find_target(r, &table, &index));
         TRY(table->id.v < CATALOG_OBJECT_ID_END ? choose_catalogs(r) : STATUS_OK);
     }
     if (table->index_count == 0 && !relation_is_computed_catalog(table)) {
-        session__notice(r->session, r->session->sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "table \"%s\" has no indexes to reindex", table->name);
+        session_notice(r->session, session_sink(r->session), "NOTICE", SQLSTATE_SUCCESS,
+                       "table \"%s\" has no indexes to reindex", table->name);
     }
     maintenance_begin_stage(&r->maintenance, index != NULL ? 1 : table->index_count);
     return rebuild_tree(r, table, index);
@@ -197,8 +200,8 @@ collect_table(void *arg, struct sql_context *cx, const struct table_def *table)
 static enum status
 find_schema(struct reindexing *r)
 {
-    struct sql_context *cx = &r->session->cx;
-    TRY(session__forbid_block(r->session, "REINDEX SCHEMA", cx->diag));
+    struct sql_context *cx = session_context(r->session);
+    TRY(session_forbid_block(r->session, "REINDEX SCHEMA", cx->diag));
     TRY(catalog_schema_id(cx, r->ast->name, &r->schema));
     if (r->schema == 0) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
@@ -210,8 +213,8 @@ find_schema(struct reindexing *r)
 static enum status
 check_database(struct reindexing *r, const char *command)
 {
-    struct sql_context *cx = &r->session->cx;
-    TRY(session__forbid_block(r->session, command, cx->diag));
+    struct sql_context *cx = session_context(r->session);
+    TRY(session_forbid_block(r->session, command, cx->diag));
     if (strcmp(r->ast->name, cx->database) != 0) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "can only reindex the currently open database");
@@ -222,7 +225,7 @@ check_database(struct reindexing *r, const char *command)
 static enum status
 reindex_tables(struct reindexing *r)
 {
-    struct sql_context *cx = &r->session->cx;
+    struct sql_context *cx = session_context(r->session);
     TRY(r->concurrently ? catalog_each_builtin(cx, collect_table, r) : STATUS_OK);
     TRY(r->ast->kind == AST_REINDEX_SYSTEM ? STATUS_OK
                                            : catalog_each_table(cx, collect_table, r));
@@ -231,7 +234,7 @@ reindex_tables(struct reindexing *r)
         struct object_id id;
         const struct table_def *table;
         memcpy(&id, r->tables.data + at, sizeof(id));
-        TRY(r->concurrently ? STATUS_OK : ddl__lock_object(r->session, id.v, TABLE_LOCK_SHARE));
+        TRY(r->concurrently ? STATUS_OK : ddl_lock_object(r->session, id.v, TABLE_LOCK_SHARE));
         TRY(catalog_find_table_by_id(cx, id, &table));
         TRY(table == NULL ? STATUS_OK : rebuild(r, table, NULL)); /* NULL: dropped meanwhile */
     }
@@ -245,7 +248,7 @@ static enum status
 choose_target(struct reindexing *r)
 {
     struct sql_session *session = r->session;
-    struct arena *arena = session->cx.arena;
+    struct arena *arena = session_context(session)->arena;
     const struct table_def *table;
     const struct index_def *index;
     switch (r->ast->kind) {
@@ -262,8 +265,9 @@ choose_target(struct reindexing *r)
         TRY(check_database(r, "REINDEX DATABASE"));
         r->concurrently |= r->tablespace == NULL;
         if (!r->concurrently) {
-            session__notice(session, session->sink, "WARNING", SQLSTATE_INSUFFICIENT_PRIVILEGE,
-                            "cannot move system relations, skipping all");
+            session_notice(session, session_sink(session), "WARNING",
+                           SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                           "cannot move system relations, skipping all");
         }
         return STATUS_OK;
     default:
@@ -294,8 +298,8 @@ reindex(struct reindexing *r)
 }
 
 enum status
-statement__reindex(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                   struct sql_result *result)
+statement_reindex(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                  struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);

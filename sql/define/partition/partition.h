@@ -4,7 +4,7 @@
  *           each as an object of its own. A statement first changes the table that it names,
  *           and then gives the partitions what they lack. What is dropped leaves them, too
  *           (sql/catalog).
- * Locks:    a parent is locked before its partitions. ddl__lock() locks the whole tree.
+ * Locks:    a parent is locked before its partitions. ddl_lock() locks the whole tree.
  * Thread:   the session's.
  * See:      docs/adr/0068-partitioning.md.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -12,7 +12,7 @@
 
 #include "sql/bind/stored_index.h"
 #include "sql/catalog/partition/partition.h"
-#include "sql/session/session_internal.h"
+#include "sql/define/define.h"
 
 /* ---- partition_key.c ---- */
 /* PARTITION BY of a table that was just created. */

@@ -1,6 +1,7 @@
 /* partition_alter.c: ALTER TABLE of partitioned tables and of partitions. A command about a
  * column runs on each partition, too; constraints and indexes follow by partition_inherit.c.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/define_internal.h"
 #include "sql/define/partition/partition.h"
 
 /* ---- what is refused ---- */
@@ -31,7 +32,7 @@ static const char *
 column_fault(struct arena *arena, const struct table_def *parent,
              const struct ast_alter_command *command)
 {
-    unsigned no = ddl__column_no(parent, command->name);
+    unsigned no = ddl_column_no(parent, command->name);
     if (no == parent->column_count) {
         return NULL;
     }
@@ -281,7 +282,7 @@ take_new_column(struct sql_session *session, const struct table_def *parent,
     bool has_other_default = sets_default(statement, written.name);
     struct ast_create_table all;
     if (has_other_default && written.serial_bytes != 0) {
-        return refuse(&session->cx, SQLSTATE_FEATURE_NOT_SUPPORTED,
+        return refuse(session_context(session), SQLSTATE_FEATURE_NOT_SUPPORTED,
                       "adding a serial column to a partitioned table and changing its default "
                       "in one statement is not supported");
     }
@@ -302,9 +303,9 @@ static enum status
 make_statement(struct sql_session *session, const struct table_def *parent,
                const struct ast_alter_table *statement, struct ast_alter_table *out)
 {
-    *out = (struct ast_alter_table){
-        .commands =
-            arena_array(session->cx.arena, struct ast_alter_command, statement->command_count)};
+    *out = (struct ast_alter_table){.commands = arena_array(session_context(session)->arena,
+                                                            struct ast_alter_command,
+                                                            statement->command_count)};
     for (unsigned i = 0; !statement->table.only && i < statement->command_count; i++) {
         if (reaches_partitions(statement->commands[i].kind)) {
             struct ast_alter_command *command = &out->commands[out->command_count++];
@@ -321,7 +322,7 @@ enum status
 partition__alter_below(struct sql_session *session, struct object_id id,
                        const struct ast_alter_table *statement)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     struct ast_alter_table below;
     struct partition_tree tree;
@@ -365,7 +366,7 @@ partition__rename_below(struct sql_context *cx, const struct table_def *table,
         TRY(access_require(cx, ACL_RELATION, below->id.v, RIGHT_OWNER));
         TRY(is_column ? STATUS_OK : ddl__check_constraint_name(cx, below, rename->new_name));
         TRY(is_column
-                ? catalog_rename_column(cx, below->id, ddl__column_no(below, rename->name) + 1,
+                ? catalog_rename_column(cx, below->id, ddl_column_no(below, rename->name) + 1,
                                         rename->new_name)
                 : catalog_rename_constraint(cx, below->id, rename->name, rename->new_name));
     }

@@ -5,10 +5,11 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/exec/exec.h"
-#include "sql/session/locked_names.h"
 #include "storage/page/pages_versions.h"
 
 /* ---- what all share ---- */
@@ -49,7 +50,7 @@ static enum status
 attach(struct sql_session *session, const struct table_def *parent,
        const struct table_def *table, const struct partition_bound *bound)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct object_id others = default_of(parent);
     struct partition partition = {.table = table->id, .bound = *bound};
     TRY(partition_key_basis(cx, parent, &partition.basis));
@@ -66,12 +67,13 @@ attach(struct sql_session *session, const struct table_def *parent,
 static enum status
 lock_default(struct sql_session *session, const struct partition *partition)
 {
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
-    TRY(thread_check_stack(session->cx.diag));
+    TRY(thread_check_stack(cx->diag));
     TRY(ddl__lock_alone(session, partition->table,
                         partition->is_partitioned ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE
                                                   : TABLE_LOCK_ACCESS_EXCLUSIVE));
-    TRY(catalog_table_by_id(&session->cx, partition->table, &table));
+    TRY(catalog_table_by_id(cx, partition->table, &table));
     for (unsigned i = 0; table->partitioning != NULL && i < table->partitioning->count; i++) {
         TRY(lock_default(session, &table->partitioning->partitions[i]));
     }
@@ -84,7 +86,7 @@ enum status
 partition__lock_parent(struct sql_session *session, struct object_id id,
                        enum table_lock_mode mode, const struct table_def **parent_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     TRY(ddl__lock_alone(session, id, mode));
     TRY(references_check_seen(cx, id));
     TRY(catalog_table_by_id(cx, id, parent_out));
@@ -144,7 +146,7 @@ enum status
 partition__begin_create(struct sql_session *session, const struct ast_create_table *statement,
                         uint32_t schema, struct ast_create_table *out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct ast_relation *name = &statement->partition_of->table;
     const struct table_def *parent;
     struct ast_create_table inherited;
@@ -155,7 +157,7 @@ partition__begin_create(struct sql_session *session, const struct ast_create_tab
                              "\"%s\" is not partitioned", parent->name);
         }
         TRY(partition__lock_parent(session, parent->id, TABLE_LOCK_ACCESS_EXCLUSIVE, &parent));
-        TRY(ddl__name_moved(cx, name, parent->id, &moved));
+        TRY(ddl_name_moved(cx, name, parent->id, &moved));
     }
     TRY(schema_is_temporary(schema) ? refuse_temporary(cx, "create", parent) : STATUS_OK);
     *out = *statement;
@@ -179,7 +181,7 @@ enum status
 partition__create(struct sql_session *session, const struct ast_create_table *statement,
                   struct object_id id)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct ast_partition *of = statement->partition_of;
     const struct table_def *parent, *table;
     struct partition_bound bound;
@@ -198,12 +200,13 @@ enum status
 partition__add(struct sql_session *session, struct object_id id,
                const struct ast_partition *partitions, unsigned count)
 {
+    struct sql_context *cx = session_context(session);
     for (unsigned i = 0; i < count; i++) {
         const struct table_def *parent;
-        TRY(catalog_table_by_id(&session->cx, id, &parent));
-        const char *schema = arena_strdup(session->cx.arena, parent->schema_name);
+        TRY(catalog_table_by_id(cx, id, &parent));
+        const char *schema = arena_strdup(cx->arena, parent->schema_name);
         struct ast_partition of = {
-            {.schema = schema, .name = arena_strdup(session->cx.arena, parent->name)},
+            {.schema = schema, .name = arena_strdup(cx->arena, parent->name)},
             partitions[i].bound,
             false,
             false};
@@ -330,17 +333,17 @@ enum status
 partition__lock_named(struct sql_session *session, const struct ast_relation *name,
                       bool must_own, const struct table_def **table_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct object_id id = {0};
     for (bool moved = true; moved;) {
-        TRY(must_own ? ddl__find_table(session, name, "ALTER TABLE", table_out)
+        TRY(must_own ? ddl_find_table(session, name, "ALTER TABLE", table_out)
                      : catalog_get_table(cx, name->schema, name->name, table_out));
         id = (*table_out)->id;
         if (!must_own && (*table_out)->parent.v == 0) {
             return STATUS_OK; /* the caller refuses it */
         }
-        TRY(ddl__lock(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
-        TRY(ddl__name_moved(cx, name, id, &moved));
+        TRY(ddl_lock(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(ddl_name_moved(cx, name, id, &moved));
     }
     TRY(catalog_table_by_id(cx, id, table_out));
     return ddl__check_idle(session, *table_out, "ALTER TABLE");
@@ -350,7 +353,7 @@ static enum status
 attach_table(struct sql_session *session, const struct table_def *parent,
              const struct ast_partition *ast)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     struct partition_bound bound;
     struct object_id id = parent->id;
@@ -378,7 +381,7 @@ static enum status
 drop_partition(struct sql_session *session, const struct table_def *parent, const char *name,
                struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     for (unsigned i = 0; i < parent->partitioning->count; i++) {
         struct ast_relation found = {0};
         TRY(catalog_relation_name(cx, parent->partitioning->partitions[i].table.v,
@@ -395,8 +398,8 @@ drop_partition(struct sql_session *session, const struct table_def *parent, cons
 static enum status
 check_concurrently(struct sql_session *session, const struct table_def *parent)
 {
-    struct diag *diag = session->cx.diag;
-    TRY(session__forbid_block(session, "ALTER TABLE ... DETACH CONCURRENTLY", diag));
+    struct diag *diag = session_context(session)->diag;
+    TRY(session_forbid_block(session, "ALTER TABLE ... DETACH CONCURRENTLY", diag));
     return default_of(parent).v == 0
                ? STATUS_OK
                : diag_fail(
@@ -417,11 +420,12 @@ partition__run_command(struct sql_session *session, const struct ast_alter_table
                        const struct table_def *parent, struct object_id altered,
                        struct sql_sink *sink)
 {
+    struct sql_context *cx = session_context(session);
     const struct ast_alter_command *command = statement->commands;
     bool is_index = altered.v != parent->id.v, attaches = command->kind == AST_ALTER_ATTACH,
          moved;
     if (parent->partitioning == NULL || is_index != (statement->object == AST_OBJECT_INDEX)) {
-        return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
                          "%s \"%s\" is not partitioned", is_index ? "index" : "table",
                          statement->table.name);
     }
@@ -434,7 +438,7 @@ partition__run_command(struct sql_session *session, const struct ast_alter_table
                                attaches || concurrently ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE
                                                         : TABLE_LOCK_ACCESS_EXCLUSIVE,
                                &parent));
-    TRY(ddl__name_moved(&session->cx, &statement->table, altered, &moved));
+    TRY(ddl_name_moved(cx, &statement->table, altered, &moved));
     if (moved) {
         return ddl__alter_table(session, statement, sink);
     }

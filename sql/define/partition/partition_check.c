@@ -3,6 +3,7 @@
 #include "sql/bind/bind.h"
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/partition/partition.h"
 #include "sql/parse/parse.h"
 
@@ -89,7 +90,7 @@ static enum status
 add_check(struct sql_session *session, const struct table_def *top,
           const struct expr *condition, const struct table_def *table, const char **name_io)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const uint16_t *map = partition_column_map(top, table, cx->arena);
     struct stored_expr stored;
     TRY(stored_make(cx, expr_map_columns(cx->arena, condition, map, 0), table, &stored));
@@ -112,7 +113,7 @@ add_check(struct sql_session *session, const struct table_def *top,
 enum status
 partition__keep_bound(struct sql_session *session, const struct table_def *table)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct expr *condition = NULL;
     struct partition_tree tree;
     const char *name = NULL;

@@ -6,6 +6,7 @@
  * first commit do not read the partition (partition_is_read()). A cancel or a failover leaves
  * it detaching, and FINALIZE does the second half.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/define_internal.h"
 #include "sql/define/partition/partition.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "storage/page/pages_versions.h"
@@ -31,7 +32,7 @@ is_inherited_key(const struct constraint_def *constraint)
 static enum status
 detach(struct sql_session *session, struct object_id id)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     store_grant_reserve(cx->txn); /* a partition that keys refer to cannot be dropped before */
     TRY(catalog_table_by_id(cx, id, &table));
@@ -50,7 +51,7 @@ detach(struct sql_session *session, struct object_id id)
 static enum status
 detach_table(struct sql_session *session, struct object_id id, const struct ast_relation *name)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table, *parent;
     TRY(partition__lock_named(session, name, false, &table));
     TRY(catalog_table_by_id(cx, id, &parent));
@@ -68,8 +69,8 @@ detach_table(struct sql_session *session, struct object_id id, const struct ast_
     struct object_id detached = table->id;
     for (unsigned i = 0; i < table->constraint_count; i++) {
         if (is_inherited_key(&table->constraints[i])) {
-            TRY(ddl__lock(session, table->constraints[i].referenced,
-                          TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
+            TRY(ddl_lock(session, table->constraints[i].referenced,
+                         TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
             TRY(catalog_table_by_id(cx, detached, &table));
         }
     }
@@ -151,13 +152,13 @@ static enum status
 lock_gently(struct sql_session *session, const struct table_def *table,
             enum status (*list)(struct sql_context *, const struct table_def *, struct buf *))
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct buf locks = BUF_EMPTY;
     enum status status;
     while ((status = list(cx, table, &locks)) == STATUS_OK && locks.size > 0) {
         status = tables_lock_gently(cx->txn, (void *)locks.data,
                                     locks.size / sizeof(struct gentle_lock), cx->diag);
-        status = status == STATUS_OK ? session__refresh_latest(session, cx->diag) : status;
+        status = status == STATUS_OK ? session_refresh_latest(session, cx->diag) : status;
         if (status != STATUS_OK) {
             break;
         }
@@ -172,13 +173,13 @@ static enum status
 find_partition(struct sql_session *session, const struct table_def *parent,
                const struct ast_relation *name, const struct table_def **table_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     struct object_id locked = {0};
     TRY(catalog_get_table(cx, name->schema, name->name, &table));
     while (table->parent.v == parent->id.v && table->id.v != locked.v) { /* the name may move */
         locked = table->id;
-        TRY(ddl__lock(session, locked, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+        TRY(ddl_lock(session, locked, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
         TRY(catalog_get_table(cx, name->schema, name->name, &table));
     }
     *table_out = table;
@@ -207,21 +208,22 @@ refuse_second(struct sql_context *cx, const struct table_def *parent)
 static enum status
 begin_detach(struct sql_session *session, const struct table_def *table)
 {
+    struct sql_context *cx = session_context(session);
     struct maintenance m = {.session = session};
-    store_grant_reserve(session->cx.txn);
+    store_grant_reserve(cx->txn);
     TRY(lock_gently(session, table, list_referring));
     for (unsigned i = 0; i < table->reference_count; i++) {
         const struct constraint_def *key = &table->references[i];
         TRY(key->derived_from.v != 0 ? ddl__check_unreferenced(session, key) : STATUS_OK);
     }
-    TRY(catalog_begin_detach(&session->cx, table));
+    TRY(catalog_begin_detach(cx, table));
     return maintenance_end(&m, maintenance_commit(&m));
 }
 
 static enum status
 finish_detach(struct sql_session *session, const struct table_def *table)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     if (!table_is_detaching(table)) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                   "cannot complete detaching partition \"%s\"", table->name);
@@ -251,7 +253,7 @@ static enum status
 lock_again(struct sql_session *session, const struct table_def *before, const char *kind,
            const struct table_def **table_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     TRY(ddl__lock_alone(session, before->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
     TRY(catalog_find_table_by_id(cx, before->id, table_out));
     return *table_out != NULL
@@ -264,11 +266,11 @@ static enum status
 detach_in_two_commits(struct sql_session *session, const struct table_def *parent,
                       const struct table_def *table)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     TRY(refuse_second(cx, parent));
     TRY(begin_detach(session, table));
     TRY(await_users(cx, parent));
-    TRY(session__snapshot(session, cx->diag));
+    TRY(session_snapshot(session, cx->diag));
     TRY(lock_again(session, parent, "partitioned table", &parent));
     TRY(partition__lock_parent(session, parent->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE,
                                &parent));
@@ -281,7 +283,7 @@ enum status
 partition__detach(struct sql_session *session, const struct table_def *parent,
                   const struct ast_partition *command)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     if (!command->concurrently && !command->finalize) {
         return detach_table(session, parent->id, &command->table);

@@ -6,6 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/parse/parse.h"
@@ -22,7 +23,7 @@ struct heir {
 static enum status
 reload(struct heir *h)
 {
-    return catalog_table_by_id(&h->session->cx, h->id, &h->table);
+    return catalog_table_by_id(session_context(h->session), h->id, &h->table);
 }
 
 /* ALTER COLUMN TYPE makes a parent's keys and indexes again, and then those that a partition
@@ -86,7 +87,7 @@ static enum status
 add_constraint(struct heir *h, const char *name, const char *definition, bool is_valid,
                const char *tablespace)
 {
-    struct sql_context *cx = &h->session->cx;
+    struct sql_context *cx = session_context(h->session);
     struct ast_statement *statement;
     TRY(read_statement(cx, arena_printf(cx->arena, "ALTER TABLE x ADD %s", definition),
                        &statement));
@@ -101,7 +102,8 @@ add_constraint(struct heir *h, const char *name, const char *definition, bool is
 static enum status
 refuse_only(const struct heir *h)
 {
-    return diag_fail(h->session->cx.diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
+    return diag_fail(session_context(h->session)->diag, STATUS_INVALID,
+                     SQLSTATE_INVALID_TABLE_DEFINITION,
                      "constraint must be added to child tables too");
 }
 
@@ -109,13 +111,14 @@ refuse_only(const struct heir *h)
 static enum status
 inherit_not_null(struct heir *h)
 {
-    const uint16_t *map = partition_column_map(h->parent, h->table, h->session->cx.arena);
+    const uint16_t *map =
+        partition_column_map(h->parent, h->table, session_context(h->session)->arena);
     for (unsigned i = 0; i < h->parent->column_count; i++) {
         if (!h->parent->columns[i].not_null || h->table->columns[map[i]].not_null) {
             continue;
         }
         if (h->only) {
-            struct diag *diag = h->session->cx.diag;
+            struct diag *diag = session_context(h->session)->diag;
             (void)refuse_only(h);
             diag_detail(diag, "Column \"%s\" of relation \"%s\" is not already NOT NULL.",
                         h->parent->columns[i].name, h->table->name);
@@ -191,7 +194,7 @@ static enum status
 copy_foreign_key(struct heir *h, const struct constraint_def *wanted,
                  const struct constraint_def **copy_out)
 {
-    struct arena *arena = h->session->cx.arena;
+    struct arena *arena = session_context(h->session)->arena;
     const uint16_t *map = partition_column_map(h->parent, h->table, arena);
     struct constraint_def key = *wanted;
     key.table = h->id;
@@ -209,14 +212,14 @@ copy_foreign_key(struct heir *h, const struct constraint_def *wanted,
 static enum status
 link_constraint(struct heir *h, const struct constraint_def *wanted)
 {
-    struct sql_context *cx = &h->session->cx;
+    struct sql_context *cx = session_context(h->session);
     const struct constraint_def *own;
     const char *text;
     TRY(h->only ? refuse_only(h) : STATUS_OK);
     if (wanted->kind == CONSTRAINT_FOREIGN) {
         /* A writer there may have checked the parent's key already. It would skip the table's
          * own key once that is inherited. */
-        TRY(ddl__lock(h->session, wanted->referenced, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
+        TRY(ddl_lock(h->session, wanted->referenced, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
     }
     TRY(constraint_text(cx, h->parent, wanted, &text));
     TRY(find_constraint(cx, h->table, wanted, text, &own));
@@ -252,7 +255,7 @@ inherit_constraint(struct heir *h, const struct constraint_def *wanted)
     if (wanted->deferrable != own.deferrable || wanted->deferred != own.deferred) {
         own.deferrable = wanted->deferrable;
         own.deferred = wanted->deferred;
-        TRY(catalog_set_timing(&h->session->cx, &own));
+        TRY(catalog_set_timing(session_context(h->session), &own));
     }
     return reload(h);
 }
@@ -283,7 +286,8 @@ find_index(struct heir *h, const struct index_def *wanted, const struct index_de
     for (unsigned i = 0; !match && i < h->table->index_count; i++) {
         const struct index_def *own = &h->table->indexes[i];
         if (own->parent.v == 0 && !own->lacks_partitions && may_adopt(h, own->id, wanted->id)) {
-            TRY(indexes_match(&h->session->cx, h->parent, wanted, h->table, own, &match));
+            TRY(indexes_match(session_context(h->session), h->parent, wanted, h->table, own,
+                              &match));
             *found_out = match ? own : NULL;
         }
     }
@@ -293,7 +297,7 @@ find_index(struct heir *h, const struct index_def *wanted, const struct index_de
 static enum status
 add_index(struct heir *h, const struct index_def *wanted)
 {
-    struct sql_context *cx = &h->session->cx;
+    struct sql_context *cx = session_context(h->session);
     struct ast_statement *statement;
     const char *text, *tablespace = NULL;
     TRY(ddl__inherit_tablespace(cx, wanted->storage.tablespace, &tablespace));
@@ -317,7 +321,7 @@ add_index(struct heir *h, const struct index_def *wanted)
 static enum status
 inherit_index(struct heir *h, const struct index_def *wanted)
 {
-    struct sql_context *cx = &h->session->cx;
+    struct sql_context *cx = session_context(h->session);
     const struct index_def *own;
     if (partition_index(h->table, wanted->id) != NULL ||
         (wanted->lacks_partitions && !h->is_new)) {
@@ -341,7 +345,7 @@ inherit_index(struct heir *h, const struct index_def *wanted)
 static enum status
 inherit(struct heir *h)
 {
-    struct sql_context *cx = &h->session->cx;
+    struct sql_context *cx = session_context(h->session);
     TRY(thread_check_stack(cx->diag));
     TRY(txn_check(cx->txn, cx->diag));
     TRY(reload(h));
@@ -369,22 +373,24 @@ partition__inherit(struct sql_session *session, const struct table_def *parent,
                    struct object_id table)
 {
     struct heir h = {.session = session, .parent = parent, .id = table, .is_new = true};
-    TRY(without_position(&session->cx, inherit(&h)));
+    TRY(without_position(session_context(session), inherit(&h)));
     return partition__derive_keys(session, parent->id);
 }
 
 enum status
 partition__pass_down(struct sql_session *session, struct object_id table, bool only)
 {
+    struct sql_context *cx = session_context(session);
     struct heir h = {.session = session, .only = only};
-    TRY(catalog_table_by_id(&session->cx, table, &h.parent));
+    TRY(catalog_table_by_id(cx, table, &h.parent));
     const struct partitioning *p = h.parent->partitioning;
-    if (p != NULL && session->repeatable_read) { /* it would miss a newer partition */
-        TRY(references_check_seen(&session->cx, table));
+    if (p != NULL &&
+        session_is_repeatable_read(session)) { /* it would miss a newer partition */
+        TRY(references_check_seen(cx, table));
     }
     for (unsigned i = 0; p != NULL && i < p->count; i++) {
         h.id = p->partitions[i].table;
-        TRY(without_position(&session->cx, inherit(&h)));
+        TRY(without_position(cx, inherit(&h)));
     }
     return partition__derive_keys(session, table);
 }
@@ -394,7 +400,7 @@ partition__pass_down(struct sql_session *session, struct object_id table, bool o
 static enum status
 complete_index(struct sql_session *session, struct object_id id)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table, *partition;
     const struct index_def *index;
     TRY(catalog_index_by_id(cx, id.v, &table, &index));
@@ -434,12 +440,12 @@ enum status
 partition__attach_index(struct sql_session *session, struct object_id index,
                         const struct ast_relation *attached)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *parent, *table;
     const struct index_def *wanted, *own;
     bool match = false;
     TRY(catalog_index_by_id(cx, index.v, &parent, &wanted));
-    TRY(ddl__lock(session, parent->id, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
+    TRY(ddl_lock(session, parent->id, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
     TRY(catalog_index_by_id(cx, index.v, &parent, &wanted));
     TRY(ddl__find_relation(cx, attached, &table, &own));
     if (wanted == NULL || own == NULL) {

@@ -1,6 +1,7 @@
 /* partition_key.c: PARTITION BY. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/partition/partition.h"
 
 #include <strings.h>
@@ -38,7 +39,7 @@ bind_column(struct sql_context *cx, const struct table_def *table,
         cx->diag->position = 0; /* PostgreSQL shows no place here */
         return status;
     }
-    unsigned no = ddl__column_no(table, ast->name);
+    unsigned no = ddl_column_no(table, ast->name);
     if (no == table->column_count) {
         diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
                   "column \"%s\" named in partition key does not exist", ast->name);

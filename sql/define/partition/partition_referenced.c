@@ -8,6 +8,7 @@
  * finds the keys that concern it in the partition's own definition.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/partition/partition.h"
 #include "sql/foreign_key/foreign_key.h"
 
@@ -42,7 +43,7 @@ static enum status
 derive(struct sql_session *session, const struct table_def *child,
        const struct constraint_def *above, const struct table_def *parent, struct object_id id)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *partition;
     TRY(txn_check(cx->txn, cx->diag));
     TRY(catalog_table_by_id(cx, id, &partition));
@@ -65,7 +66,7 @@ derive(struct sql_session *session, const struct table_def *child,
 enum status
 partition__derive_keys(struct sql_session *session, struct object_id referenced)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *parent, *child;
     TRY(thread_check_stack(cx->diag));
     TRY(catalog_table_by_id(cx, referenced, &parent));
@@ -114,7 +115,7 @@ partition__lock_referring(struct sql_session *session, const struct table_def *p
 enum status
 partition__release_keys(struct sql_session *session, const struct table_def *partition)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct partition_tree tree;
     TRY(catalog_partition_tree(cx, partition, &tree));
     for (unsigned i = 0; i < partition->reference_count; i++) {
@@ -136,12 +137,13 @@ partition__release_keys(struct sql_session *session, const struct table_def *par
 enum status
 partition__check_key_idle(struct sql_session *session, const struct constraint_def *key)
 {
+    struct sql_context *cx = session_context(session);
     const struct table_def *referenced;
     struct partition_tree tree;
-    TRY(catalog_table_by_id(&session->cx, key->referenced, &referenced));
-    TRY(catalog_partition_tree(&session->cx, referenced, &tree));
+    TRY(catalog_table_by_id(cx, key->referenced, &referenced));
+    TRY(catalog_partition_tree(cx, referenced, &tree));
     for (unsigned i = 0; i < tree.count; i++) {
-        TRY(foreign_keys__check_idle(session, tree.tables[i], "ALTER TABLE"));
+        TRY(foreign_keys_check_idle(session, tree.tables[i], "ALTER TABLE"));
     }
     return STATUS_OK;
 }

@@ -1,6 +1,7 @@
 /* aggregate.c: CREATE AGGREGATE. An aggregate is owned, granted and dropped like a function.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/aggregate/user_aggregate.h"
 #include "sql/session/routine/nested.h"
@@ -55,7 +56,7 @@ check_initial_state(struct sql_session *session, const struct aggregate_steps *s
     buf_append_text(&text, "SELECT ");
     func_quote_literal(slice_from_text(steps->initial), &text);
     buf_append_text(&text, "::");
-    enum status status = type_show(&session->cx, steps->state_type, -1, &text);
+    enum status status = type_show(session_context(session), steps->state_type, -1, &text);
     buf_u8(&text, 0);
     if (status == STATUS_OK) {
         status =
@@ -67,13 +68,13 @@ check_initial_state(struct sql_session *session, const struct aggregate_steps *s
 }
 
 enum status
-statement__create_aggregate(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                            struct sql_result *result)
+statement_create_aggregate(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                           struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_create_function *ast = &run->compiled->ast->create_function;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct user_function function;
     const struct aggregate *checked;
     TRY(ddl__begin_routine(session, ast, &function));

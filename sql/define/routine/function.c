@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/routine/function.h"
 #include "sql/bind/stored.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/session/routine/routine.h"
@@ -239,7 +240,7 @@ check_namesakes(struct sql_context *cx, const struct user_function *all,
 static enum status
 find_replaced(struct sql_session *session, bool may_replace, struct user_function *function)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct user_function *all;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &all));
     struct user_function *old = all;
@@ -259,7 +260,7 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
     }
     function->func.oid = old->func.oid;
     TRY(access_require(cx, ACL_FUNCTION, old->func.oid, RIGHT_OWNER));
-    TRY(ddl__lock_object(session, old->func.oid, TABLE_LOCK_EXCLUSIVE));
+    TRY(ddl_lock_object(session, old->func.oid, TABLE_LOCK_EXCLUSIVE));
     return check_replacement(cx, old, function);
 }
 
@@ -267,7 +268,7 @@ enum status
 ddl__store_routine(struct sql_session *session, bool may_replace,
                    struct user_function *function)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct func *func = &function->func;
     for (unsigned i = 0; i < func->arg_count; i++) {
         TRY(access_require_type(cx, func->args[i], RIGHT_USAGE));
@@ -308,7 +309,7 @@ enum status
 ddl__begin_routine(struct sql_session *session, const struct ast_create_function *ast,
                    struct user_function *function_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     *function_out = (struct user_function){.kind = (enum routine_kind)ast->signature.kind,
                                            .parallel = ast->parallel};
     TRY(ddl__schema(session, &ast->signature.name, &function_out->schema));
@@ -320,13 +321,13 @@ ddl__begin_routine(struct sql_session *session, const struct ast_create_function
 }
 
 enum status
-statement__create_function(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                           struct sql_result *result)
+statement_create_function(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                          struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_create_function *ast = &run->compiled->ast->create_function;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct user_function function;
     TRY(ddl__begin_routine(session, ast, &function));
     function.body = ast->body;
@@ -336,12 +337,13 @@ statement__create_function(struct sql_session *session, struct run *run, struct 
     function.func.strict = ast->strict;
     function.security_definer = ast->security_definer;
     function.search_path =
-        ast->search_path == NULL ? NULL : utility__set_text(cx->arena, ast->search_path);
+        ast->search_path == NULL ? NULL : set_statement_text(cx->arena, ast->search_path);
     function.func.volatility = volatility_of_letter(ast->volatility);
     TRY(read_result(cx, ast, &function));
     TRY(access_require(cx, ACL_LANGUAGE, catalog_language_of(&function), RIGHT_USAGE));
     TRY(ddl__store_routine(session, ast->or_replace, &function)); /* the body may call it */
-    bool checks = strcmp(settings_get(&session->settings, "check_function_bodies"), "on") == 0;
+    bool checks =
+        strcmp(settings_get(session_settings(session), "check_function_bodies"), "on") == 0;
     return checks ? routine__check(session, &function) : STATUS_OK;
 }
 
@@ -465,7 +467,7 @@ static enum status
 lock_for_drop(struct sql_session *session, const struct ast_signature *ast, bool missing_ok,
               struct user_function **function_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     for (uint32_t locked = 0;; locked = (*function_out)->func.oid) {
         TRY(ddl__find_function(cx, ast, missing_ok, function_out));
         const struct user_function *function = *function_out;
@@ -476,7 +478,7 @@ lock_for_drop(struct sql_session *session, const struct ast_signature *ast, bool
         if (function->func.oid == locked) {
             return STATUS_OK;
         }
-        TRY(ddl__lock_object(session, function->func.oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(ddl_lock_object(session, function->func.oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
     }
 }
 
@@ -484,7 +486,7 @@ enum status
 ddl__drop_function(struct sql_session *session, const struct ast_drop *statement, unsigned no,
                    struct sql_sink *sink, bool *found_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct user_function *function;
     const char *name;
     TRY(lock_for_drop(session, &statement->signatures[no], statement->if_exists, &function));

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "sql/catalog/objects/functions.h"
-#include "sql/session/session_internal.h"
+#include "sql/define/define.h"
 
 /* 42809 if the routine is not of the kind that `ast` says. 42883 if no user has made it;
  * with `missing_ok`, *function_out is NULL. */

@@ -1,6 +1,7 @@
 /* operator.c: CREATE OPERATOR. An operator is stored, owned and dropped like a function.
  * See: ADR 0078.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/define_internal.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/proc_name.h"
 
@@ -52,13 +53,13 @@ read_estimator(struct sql_context *cx, const struct user_function *of, const cha
 }
 
 enum status
-statement__create_operator(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                           struct sql_result *result)
+statement_create_operator(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                          struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_create_function *ast = &run->compiled->ast->create_function;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct user_function made;
     TRY(ddl__begin_routine(session, ast, &made));
     made.body = "";

@@ -7,6 +7,7 @@
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
 #include "sql/catalog/objects/tablespaces.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/remarks.h"
@@ -52,7 +53,7 @@ drop_index(struct sql_session *session, const struct table_def *table,
            const struct index_def *index, const struct ast_alter_command *command,
            struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct dependents dependents = {.session = session, .cascade = command->cascade};
     TRY(dependents__add_index(&dependents, table, index));
     TRY(command->kind == AST_ALTER_COLUMN_TYPE
@@ -67,7 +68,7 @@ static enum status
 drop_indexes(struct sql_session *session, struct object_id table_id, unsigned no,
              const struct ast_alter_command *command, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     for (;;) {
         const struct table_def *table;
         TRY(catalog_table_by_id(cx, table_id, &table));
@@ -91,7 +92,7 @@ drop_constraints(struct sql_context *cx, struct object_id table_id, const char *
 {
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, table_id, &table));
-    unsigned no = ddl__column_no(table, column);
+    unsigned no = ddl_column_no(table, column);
     for (unsigned i = 0; i < table->constraint_count; i++) {
         const struct constraint_def *constraint = &table->constraints[i];
         if (constraint->kind == kind && constraint->derived_from.v == 0 &&
@@ -118,17 +119,17 @@ enum status
 ddl__drop_column(struct sql_session *session, struct object_id table_id,
                  const struct ast_alter_command *command, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     unsigned no;
     TRY(catalog_table_by_id(cx, table_id, &table));
-    if (command->if_not_exists && ddl__column_no(table, command->name) == table->column_count) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "column \"%s\" of relation \"%s\" does not exist, skipping",
-                        command->name, table->name);
+    if (command->if_not_exists && ddl_column_no(table, command->name) == table->column_count) {
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "column \"%s\" of relation \"%s\" does not exist, skipping",
+                       command->name, table->name);
         return STATUS_OK;
     }
-    TRY(ddl__find_column(session, table_id, command->name, &table, &no));
+    TRY(ddl_find_column(session, table_id, command->name, &table, &no));
     struct dependents dependents = {.session = session, .cascade = command->cascade};
     TRY(partition__check_not_key(cx, table, no, "drop"));
     TRY(ddl__check_field_unindexed(cx, table));
@@ -207,7 +208,7 @@ refers_from(const struct constraint_def *key, unsigned no)
 static enum status
 collect_keys(struct type_change *change)
 {
-    struct sql_context *cx = &change->session->cx;
+    struct sql_context *cx = session_context(change->session);
     const struct table_def *table = change->old;
     change->key_count = 0;
     change->keys = arena_array(cx->arena, const struct constraint_def *,
@@ -243,27 +244,26 @@ find_keys(struct type_change *change)
     TRY(collect_keys(change));
     for (unsigned i = 0; i < change->key_count; i++) {
         if (change->keys[i]->table.v != id.v) {
-            TRY(ddl__lock(change->session, change->keys[i]->table,
-                          TABLE_LOCK_ACCESS_EXCLUSIVE));
+            TRY(ddl_lock(change->session, change->keys[i]->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
         }
     }
     for (unsigned i = 0; i < table->constraint_count; i++) {
         const struct constraint_def *key = &table->constraints[i];
         if (refers_from(key, change->no) && key->referenced.v != id.v) {
-            TRY(ddl__lock(change->session, key->referenced, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
+            TRY(ddl_lock(change->session, key->referenced, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
         }
     }
-    TRY(catalog_table_by_id(&change->session->cx, id, &change->old));
+    TRY(catalog_table_by_id(session_context(change->session), id, &change->old));
     return collect_keys(change);
 }
 
 static enum status
 show(struct type_change *change, const char *stored_text, const char **text_out)
 {
-    struct sql_context stored = sql_context_of_reread_text(&change->session->cx);
+    struct sql_context stored = sql_context_of_reread_text(session_context(change->session));
     struct buf text = BUF_EMPTY;
     enum status status = stored_show(&stored, change->old, stored_text, false, &text);
-    *text_out = arena_strndup(change->session->cx.arena, text.data, text.size);
+    *text_out = arena_strndup(session_context(change->session)->arena, text.data, text.size);
     buf_deinit(&text);
     return status;
 }
@@ -272,7 +272,7 @@ show(struct type_change *change, const char *stored_text, const char **text_out)
 static enum status
 convert_default(struct type_change *change, const char *stored_text)
 {
-    struct sql_context *cx = &change->session->cx;
+    struct sql_context *cx = session_context(change->session);
     struct new_column *column = &change->new_default;
     struct ast_expr *ast;
     const char *text;
@@ -303,7 +303,7 @@ static enum status
 take_away(struct type_change *change)
 {
     static const struct new_column none = {0};
-    struct sql_context *cx = &change->session->cx;
+    struct sql_context *cx = session_context(change->session);
     const struct table_def *old = change->old;
     const struct column_def *column = &old->columns[change->no];
     change->checks = arena_array(cx->arena, const char *, old->constraint_count + 1);
@@ -386,7 +386,7 @@ names_collation(const struct table_def *table, const struct index_def *index)
 static enum status
 restore_computed(struct type_change *change, const struct index_def *old, struct sql_sink *sink)
 {
-    struct sql_context *cx = &change->session->cx;
+    struct sql_context *cx = session_context(change->session);
     struct buf text = BUF_EMPTY;
     struct parsed_script script = {0};
     struct sql_context exact = sql_context_of_reread_text(cx);
@@ -412,7 +412,7 @@ restore_computed(struct type_change *change, const struct index_def *old, struct
 static enum status
 complete_indexes(struct type_change *change)
 {
-    struct sql_context *cx = &change->session->cx;
+    struct sql_context *cx = session_context(change->session);
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, change->old->id, &table));
     for (unsigned i = 0; i < table->index_count; i++) {
@@ -428,7 +428,7 @@ complete_indexes(struct type_change *change)
 static enum status
 restore_indexes(struct type_change *change, struct sql_sink *sink)
 {
-    struct sql_context *cx = &change->session->cx;
+    struct sql_context *cx = session_context(change->session);
     for (unsigned i = 0; i < change->old->index_count; i++) {
         const struct index_def *old = &change->old->indexes[i];
         bool has;
@@ -482,7 +482,7 @@ restore_keys(struct type_change *change)
 static enum status
 restore_checks(struct type_change *change, bool validated, struct sql_sink *sink)
 {
-    struct sql_context *cx = &change->session->cx;
+    struct sql_context *cx = session_context(change->session);
     for (unsigned i = 0; i < change->old->constraint_count; i++) {
         const struct constraint_def *old = &change->old->constraints[i];
         if (change->checks[i] == NULL || old->validated != validated) {
@@ -504,7 +504,7 @@ restore_checks(struct type_change *change, bool validated, struct sql_sink *sink
 static enum status
 check_new_type(struct type_change *change, const struct ast_alter_command *command)
 {
-    struct sql_context *cx = &change->session->cx;
+    struct sql_context *cx = session_context(change->session);
     struct ast_column_def ast = command->column;
     struct new_column column;
     ast.name = command->name;
@@ -596,8 +596,8 @@ static enum status
 begin_change(struct type_change *change, struct object_id table_id)
 {
     struct sql_session *session = change->session;
-    struct sql_context *cx = &session->cx;
-    TRY(ddl__find_column(session, table_id, change->command->name, &change->old, &change->no));
+    struct sql_context *cx = session_context(session);
+    TRY(ddl_find_column(session, table_id, change->command->name, &change->old, &change->no));
     TRY(partition__check_not_key(cx, change->old, change->no, "alter"));
     TRY(refuse_views(cx, change->old, change->no));
     TRY(refuse_policies(cx, change->old, change->no));
@@ -616,7 +616,7 @@ static enum status
 restore_column(struct type_change *change, struct object_id table_id)
 {
     struct sql_session *session = change->session;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     if (checks_not_null_later(change)) {
         TRY(ddl__set_not_null(session, table_id, change->no));
     }
@@ -649,7 +649,7 @@ list_changes(struct sql_session *session, const struct ast_alter_table *statemen
         }
         for (unsigned k = 0; k < *count_out; k++) {
             if (strcmp(changes_out[k].command->name, command->name) == 0) {
-                return diag_fail(session->cx.diag, STATUS_INVALID,
+                return diag_fail(session_context(session)->diag, STATUS_INVALID,
                                  SQLSTATE_FEATURE_NOT_SUPPORTED,
                                  "cannot alter type of column \"%s\" twice", command->name);
             }
@@ -665,7 +665,7 @@ enum status
 ddl__alter_types(struct sql_session *session, struct object_id table_id,
                  const struct ast_alter_table *statement, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct type_change *changes =
         arena_array(cx->arena, struct type_change, statement->command_count);
     struct remark *remarks = NULL;

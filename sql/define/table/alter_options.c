@@ -1,7 +1,7 @@
 /* alter_options.c: ALTER .. SET (..), RESET (..), SET STATISTICS and SET STORAGE.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
-#include "sql/session/session_internal.h"
+#include "sql/define/define_internal.h"
 #include "sql/settings/options.h"
 
 #include <strings.h>
@@ -51,13 +51,13 @@ ddl__alter_column_options(struct sql_session *session, struct object_id relation
                           const struct ast_alter_command *command, struct sql_sink *sink)
 {
     UNUSED(sink);
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     struct ast_option_list all;
     char **old;
     unsigned no, old_count;
     const char *text;
-    TRY(ddl__find_column(session, relation, command->name, &table, &no));
+    TRY(ddl_find_column(session, relation, command->name, &table, &no));
     TRY(catalog_column_options(cx, relation, no + 1, &old, &old_count));
     TRY(merge_options(cx, old, old_count, command, &all));
     TRY(storage_options(cx, &all, OPTIONS_OF_COLUMN, &text));
@@ -97,18 +97,19 @@ enum status
 ddl__set_statistics(struct sql_session *session, struct object_id relation,
                     const struct ast_alter_command *command, struct sql_sink *sink)
 {
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     unsigned no;
     if (command->number < -1) {
-        return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "statistics target %d is too low", command->number);
     }
     if (command->number > STATISTICS_TARGET_MAX) {
-        session__notice(session, sink, "WARNING", SQLSTATE_INVALID_PARAMETER_VALUE,
-                        "lowering statistics target to %d", STATISTICS_TARGET_MAX);
+        session_notice(session, sink, "WARNING", SQLSTATE_INVALID_PARAMETER_VALUE,
+                       "lowering statistics target to %d", STATISTICS_TARGET_MAX);
     }
-    TRY(ddl__find_column(session, relation, command->name, &table, &no));
-    return catalog_set_statistics_target(&session->cx, relation, no + 1,
+    TRY(ddl_find_column(session, relation, command->name, &table, &no));
+    return catalog_set_statistics_target(cx, relation, no + 1,
                                          MIN(command->number, STATISTICS_TARGET_MAX));
 }
 
@@ -121,7 +122,7 @@ ddl__set_storage(struct sql_session *session, struct object_id relation,
         const char *name;
         char code;
     } modes[] = {{"plain", 'p'}, {"external", 'e'}, {"extended", 'x'}, {"main", 'm'}};
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     unsigned no, i = 0;
     while (i < ARRAY_SIZE(modes) && strcasecmp(modes[i].name, command->word) != 0) {
@@ -131,7 +132,7 @@ ddl__set_storage(struct sql_session *session, struct object_id relation,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "invalid storage type \"%s\"", command->word);
     }
-    TRY(ddl__find_column(session, relation, command->name, &table, &no));
+    TRY(ddl_find_column(session, relation, command->name, &table, &no));
     const struct type *type = table->columns[no].type;
     if (modes[i].code != 'p' && type->storage == 'p') {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -146,10 +147,10 @@ ddl__set_compression(struct sql_session *session, struct object_id relation,
                      const struct ast_alter_command *command, struct sql_sink *sink)
 {
     UNUSED(sink);
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     unsigned no;
-    TRY(ddl__find_column(session, relation, command->name, &table, &no));
+    TRY(ddl_find_column(session, relation, command->name, &table, &no));
     if (strcmp(command->word, "default") == 0) {
         return catalog_set_compression(cx, relation, no + 1, 0);
     }

@@ -1,6 +1,6 @@
 /* alter_properties.c: ALTER TABLE .. TRIGGER, CLUSTER ON, REPLICA IDENTITY and SET LOGGED.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/session/session_internal.h"
+#include "sql/define/define_internal.h"
 
 /* ---- triggers ---- */
 /* Users cannot create triggers, so USER names none. */
@@ -9,7 +9,7 @@ ddl__switch_user_triggers(struct sql_session *session, struct object_id relation
                           const struct ast_alter_command *command, struct sql_sink *sink)
 {
     UNUSED(sink);
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, relation, &table));
     return command->name == NULL
@@ -37,7 +37,7 @@ ddl__switch_all_triggers(struct sql_session *session, struct object_id relation,
                          const struct ast_alter_command *command, struct sql_sink *sink)
 {
     UNUSED(sink);
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, relation, &table));
     uint32_t own = last_foreign_key(table->constraints, table->constraint_count);
@@ -89,7 +89,7 @@ ddl__set_cluster(struct sql_session *session, struct object_id relation,
                  const struct ast_alter_command *command, struct sql_sink *sink)
 {
     UNUSED(sink);
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     const struct index_def *index;
     TRY(catalog_table_by_id(cx, relation, &table));
@@ -142,7 +142,7 @@ ddl__set_replica_identity(struct sql_session *session, struct object_id relation
                           const struct ast_alter_command *command, struct sql_sink *sink)
 {
     UNUSED(sink);
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     const struct index_def *index = NULL;
     TRY(catalog_table_by_id(cx, relation, &table));
@@ -196,7 +196,7 @@ ddl__set_logged(struct sql_session *session, struct object_id relation,
                 const struct ast_alter_command *command, struct sql_sink *sink)
 {
     UNUSED(sink);
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     bool unlogged = command->kind == AST_ALTER_UNLOGGED;
     TRY(catalog_table_by_id(cx, relation, &table));

@@ -10,11 +10,11 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/exec/rewrite.h"
 #include "sql/foreign_key/foreign_key.h"
-#include "sql/session/session_internal.h"
 
 /* Defaults of added columns are kept in the table's definition up to this size, all
  * together. */
@@ -25,7 +25,7 @@
 static enum status
 fill_column(struct sql_session *session, struct rewrite *rewrite, struct object_id table_id)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, table_id, &table));
     unsigned no = table->column_count - 1;
@@ -99,7 +99,7 @@ add_new_column(struct sql_session *session, const struct table_def *table,
                struct new_column *column, const struct ast_expr *generated,
                struct object_id sequence)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct object_id table_id = table->id;
     unsigned attribute_no = table->column_count + 1;
     struct rewrite *rewrite = NULL;
@@ -141,12 +141,12 @@ static enum status
 add_filled_column(struct sql_session *session, const struct table_def *table,
                   const struct ast_column_def *ast)
 {
+    struct sql_context *cx = session_context(session);
     struct object_id table_id = table->id, sequence = {0};
     unsigned column_no = table->column_count;
     struct new_column column;
     TRY(ddl__bind_columns(session, ast, &column));
-    TRY(type_sorts_as_key(column.type) ? STATUS_OK
-                                       : ddl__check_field_unindexed(&session->cx, table));
+    TRY(type_sorts_as_key(column.type) ? STATUS_OK : ddl__check_field_unindexed(cx, table));
     struct ast_column_def one = *ast;
     struct ast_create_table alone = {.column_count = 1, .columns = &one};
     alone.table = (struct ast_relation){
@@ -154,10 +154,10 @@ add_filled_column(struct sql_session *session, const struct table_def *table,
     TRY(ddl__add_serial_sequences(session, &alone, table->schema, &column, &sequence));
     bool not_null = column.not_null;
     column.not_null = false;
-    TRY(catalog_table_by_id(&session->cx, table_id, &table));
+    TRY(catalog_table_by_id(cx, table_id, &table));
     TRY(add_new_column(session, table, &column, ast->generated, sequence));
     if (not_null && column.missing.data != NULL) {
-        return catalog_set_not_null(&session->cx, table_id, column_no + 1, true);
+        return catalog_set_not_null(cx, table_id, column_no + 1, true);
     }
     return not_null ? ddl__set_not_null(session, table_id, column_no) : STATUS_OK;
 }
@@ -169,7 +169,7 @@ add_constraint_if_allowed(struct sql_session *session, const struct table_def *t
 {
     if (constraint->kind != AST_CONSTRAINT_CHECK &&
         constraint->kind != AST_CONSTRAINT_FOREIGN && constraint->using_index == NULL) {
-        TRY(access_require(&session->cx, ACL_SCHEMA, table->schema, RIGHT_CREATE));
+        TRY(access_require(session_context(session), ACL_SCHEMA, table->schema, RIGHT_CREATE));
     }
     return ddl__add_constraint(session, table->id, constraint, sink);
 }
@@ -178,7 +178,7 @@ enum status
 ddl__add_column(struct sql_session *session, struct object_id table_id,
                 const struct ast_alter_command *command, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, table_id, &table));
     for (unsigned i = 0; i < table->column_count; i++) {
@@ -187,9 +187,9 @@ ddl__add_column(struct sql_session *session, struct object_id table_id,
             continue;
         }
         if (command->if_not_exists) {
-            session__notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_COLUMN,
-                            "column \"%s\" of relation \"%s\" already exists, skipping",
-                            command->column.name, table->name);
+            session_notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_COLUMN,
+                           "column \"%s\" of relation \"%s\" already exists, skipping",
+                           command->column.name, table->name);
             return STATUS_OK;
         }
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
@@ -208,14 +208,14 @@ static enum status
 alter_add_constraint(struct sql_session *session, struct object_id table_id,
                      const struct ast_alter_command *command, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct ast_constraint *constraint = &command->constraint;
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, table_id, &table));
     for (unsigned i = 0; i < constraint->columns.count; i++) {
         const char *name = constraint->columns.items[i].name;
         if (constraint->kind == AST_CONSTRAINT_PRIMARY &&
-            ddl__column_no(table, name) == table->column_count) {
+            ddl_column_no(table, name) == table->column_count) {
             return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
                              "column \"%s\" of relation \"%s\" does not exist", name,
                              table->name);
@@ -230,12 +230,12 @@ alter_add_constraint(struct sql_session *session, struct object_id table_id,
 
 /* ---- what is said of a column ---- */
 enum status
-ddl__find_column(struct sql_session *session, struct object_id table_id, const char *name,
-                 const struct table_def **table_out, unsigned *no_out)
+ddl_find_column(struct sql_session *session, struct object_id table_id, const char *name,
+                const struct table_def **table_out, unsigned *no_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     TRY(catalog_table_by_id(cx, table_id, table_out));
-    *no_out = ddl__column_no(*table_out, name);
+    *no_out = ddl_column_no(*table_out, name);
     return *no_out < (*table_out)->column_count
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
@@ -257,21 +257,21 @@ static enum status
 drop_expression(struct sql_session *session, struct object_id table_id,
                 const struct ast_alter_command *command, struct sql_sink *sink)
 {
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     unsigned no;
-    TRY(ddl__find_column(session, table_id, command->name, &table, &no));
+    TRY(ddl_find_column(session, table_id, command->name, &table, &no));
     if (table->columns[no].generated) {
-        return catalog_drop_expression(&session->cx, table, no + 1);
+        return catalog_drop_expression(cx, table, no + 1);
     }
     if (command->if_not_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "column \"%s\" of relation \"%s\" is not a stored generated column, "
-                        "skipping",
-                        command->name, table->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "column \"%s\" of relation \"%s\" is not a stored generated column, "
+                       "skipping",
+                       command->name, table->name);
         return STATUS_OK;
     }
-    return diag_fail(session->cx.diag, STATUS_INVALID,
-                     SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                      "column \"%s\" of relation \"%s\" is not a stored generated column",
                      command->name, table->name);
 }
@@ -280,22 +280,22 @@ static enum status
 alter_default(struct sql_session *session, struct object_id table_id,
               const struct ast_alter_command *command, struct sql_sink *sink)
 {
+    struct sql_context *cx = session_context(session);
     UNUSED(sink);
     const struct table_def *table;
     unsigned no;
-    TRY(ddl__find_column(session, table_id, command->name, &table, &no));
-    enum status status = refuse_identity(&session->cx, table, no);
+    TRY(ddl_find_column(session, table_id, command->name, &table, &no));
+    enum status status = refuse_identity(cx, table, no);
     if (status != STATUS_OK && command->expr == NULL) {
-        diag_hint(session->cx.diag,
-                  "Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY instead.");
+        diag_hint(cx->diag, "Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY instead.");
     }
     TRY(status);
     if (table->columns[no].generated) {
-        status = diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+        status = diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                            "column \"%s\" of relation \"%s\" is a generated column",
                            command->name, table->name);
         if (command->expr == NULL) {
-            diag_hint(session->cx.diag,
+            diag_hint(cx->diag,
                       "Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead.");
         }
         return status;
@@ -304,11 +304,11 @@ alter_default(struct sql_session *session, struct object_id table_id,
                                 .type = table->columns[no].type,
                                 .typmod = table->columns[no].typmod};
     if (command->expr != NULL) {
-        status = ddl__store_default(&session->cx, command->expr, &column);
-        session->cx.diag->position = 0; /* PostgreSQL shows no place here */
+        status = ddl__store_default(cx, command->expr, &column);
+        cx->diag->position = 0; /* PostgreSQL shows no place here */
         TRY(status);
     }
-    return catalog_set_default(&session->cx, table, no + 1, &column);
+    return catalog_set_default(cx, table, no + 1, &column);
 }
 
 static enum status
@@ -318,7 +318,7 @@ set_not_null(struct sql_session *session, struct object_id table_id,
     UNUSED(sink);
     const struct table_def *table;
     unsigned no;
-    TRY(ddl__find_column(session, table_id, command->name, &table, &no));
+    TRY(ddl_find_column(session, table_id, command->name, &table, &no));
     return ddl__set_not_null(session, table_id, no);
 }
 
@@ -326,34 +326,34 @@ static enum status
 drop_not_null(struct sql_session *session, struct object_id table_id,
               const struct ast_alter_command *command, struct sql_sink *sink)
 {
+    struct sql_context *cx = session_context(session);
     UNUSED(sink);
     const struct table_def *table;
     unsigned no;
-    TRY(ddl__find_column(session, table_id, command->name, &table, &no));
-    TRY(refuse_identity(&session->cx, table, no));
+    TRY(ddl_find_column(session, table_id, command->name, &table, &no));
+    TRY(refuse_identity(cx, table, no));
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         for (unsigned k = 0; k < index->storage.column_count; k++) {
             bool is_primary = index->constraint == CONSTRAINT_PRIMARY;
             if ((is_primary || index->marks[MARK_REPLICA_IDENTITY]) &&
                 index->storage.columns[k].column_no == no) {
-                return diag_fail(
-                    session->cx.diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
-                    "column \"%s\" is in %s", command->name,
-                    is_primary ? "a primary key" : "index used as replica identity");
+                return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
+                                 "column \"%s\" is in %s", command->name,
+                                 is_primary ? "a primary key"
+                                            : "index used as replica identity");
             }
         }
     }
-    return table->columns[no].not_null
-               ? catalog_set_not_null(&session->cx, table_id, no + 1, false)
-               : STATUS_OK;
+    return table->columns[no].not_null ? catalog_set_not_null(cx, table_id, no + 1, false)
+                                       : STATUS_OK;
 }
 
 static enum status
 change_owner(struct sql_session *session, struct object_id id,
              const struct ast_alter_command *command, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *relation;
     const struct index_def *index;
     struct role role;
@@ -366,8 +366,8 @@ change_owner(struct sql_session *session, struct object_id id,
         return STATUS_OK;
     }
     if (index != NULL) {
-        session__notice(session, sink, "WARNING", SQLSTATE_WRONG_OBJECT_TYPE,
-                        "cannot change owner of index \"%s\"", index->name);
+        session_notice(session, sink, "WARNING", SQLSTATE_WRONG_OBJECT_TYPE,
+                       "cannot change owner of index \"%s\"", index->name);
         return STATUS_OK;
     }
     TRY(catalog_sequence_owner(cx, id, &linked, &no));
@@ -380,19 +380,20 @@ change_owner(struct sql_session *session, struct object_id id,
                     table->name);
         return STATUS_UNSUPPORTED;
     }
-    return ddl__change_owner(cx, (struct object_ref){ACL_RELATION, id.v, 0}, relation->schema,
-                             command->name);
+    return ddl_change_owner(cx, (struct object_ref){ACL_RELATION, id.v, 0}, relation->schema,
+                            command->name);
 }
 
 static enum status
 set_row_security(struct sql_session *session, struct object_id id,
                  const struct ast_alter_command *command, struct sql_sink *sink)
 {
+    struct sql_context *cx = session_context(session);
     UNUSED(sink);
     const struct table_def *table;
     enum ast_alter_kind kind = command->kind;
-    TRY(catalog_table_by_id(&session->cx, id, &table));
-    return catalog_set_row_security(&session->cx, id,
+    TRY(catalog_table_by_id(cx, id, &table));
+    return catalog_set_row_security(cx, id,
                                     table->row_security ? kind != AST_ALTER_DISABLE_POLICIES
                                                         : kind == AST_ALTER_ENABLE_POLICIES,
                                     table->forces_row_security
@@ -547,11 +548,12 @@ static enum status
 set_tablespace(struct sql_session *session, const struct altered_relation *relation,
                const char *name)
 {
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     const struct index_def *index = NULL;
     TRY(relation->kind == RELATION_INDEX
-            ? catalog_index_by_id(&session->cx, relation->id.v, &table, &index)
-            : catalog_table_by_id(&session->cx, relation->id, &table));
+            ? catalog_index_by_id(cx, relation->id.v, &table, &index)
+            : catalog_table_by_id(cx, relation->id, &table));
     return ddl__set_tablespace(session, table, index, name);
 }
 
@@ -562,7 +564,8 @@ run_command(struct sql_session *session, const struct altered_relation *relation
     switch (command->kind) {
     case AST_ALTER_SET_OPTIONS:
     case AST_ALTER_RESET_OPTIONS:
-        return ddl__alter_options(&session->cx, relation->id, relation->kind, command);
+        return ddl__alter_options(session_context(session), relation->id, relation->kind,
+                                  command);
     case AST_ALTER_WITHOUT_OIDS: /* no table has oids */
         return STATUS_OK;
     case AST_ALTER_SET_TABLESPACE:
@@ -578,10 +581,10 @@ run_add_column(struct sql_session *session, struct object_id table_id,
                const struct ast_alter_command *command, struct sql_sink *sink, bool *added_out)
 {
     const struct table_def *table;
-    TRY(catalog_table_by_id(&session->cx, table_id, &table));
+    TRY(catalog_table_by_id(session_context(session), table_id, &table));
     /* A rewrite would lose the deferred checks of rows that a function has written by now. */
     TRY(ddl__check_idle(session, table, "ALTER TABLE"));
-    *added_out = ddl__column_no(table, command->column.name) == table->column_count;
+    *added_out = ddl_column_no(table, command->column.name) == table->column_count;
     return ddl__add_column(session, table_id, command, sink);
 }
 
@@ -591,13 +594,14 @@ add_column_constraints(struct sql_session *session, struct object_id table_id,
                        const struct ast_alter_command *command, enum pass pass,
                        struct sql_sink *sink)
 {
+    struct sql_context *cx = session_context(session);
     for (unsigned i = 0; i < command->constraint_count; i++) {
         if (pass_of_constraint(&command->constraints[i]) == pass) {
             const struct table_def *table;
-            TRY(catalog_table_by_id(&session->cx, table_id, &table));
+            TRY(catalog_table_by_id(cx, table_id, &table));
             enum status status =
                 add_constraint_if_allowed(session, table, &command->constraints[i], sink);
-            session->cx.diag->position = 0; /* PostgreSQL shows no place here */
+            cx->diag->position = 0; /* PostgreSQL shows no place here */
             TRY(status);
         }
     }
@@ -640,7 +644,7 @@ run_passes(struct sql_session *session, const struct altered_relation *relation,
            const struct ast_alter_table *statement, struct sql_sink *sink)
 {
     struct object_id id = relation->id;
-    bool *added = arena_array(session->cx.arena, bool, statement->command_count);
+    bool *added = arena_array(session_context(session)->arena, bool, statement->command_count);
     for (enum pass pass = 0; pass < PASS_COUNT; pass++) {
         TRY(pass == PASS_TYPE ? ddl__alter_types(session, id, statement, sink) : STATUS_OK);
         for (unsigned i = 0; i < statement->command_count; i++) {
@@ -678,8 +682,8 @@ alter_tree(struct sql_session *session, const struct altered_relation *relation,
            struct sql_sink *sink)
 {
     struct ast_alter_table part = *statement;
-    part.commands =
-        arena_array(session->cx.arena, struct ast_alter_command, part.command_count);
+    part.commands = arena_array(session_context(session)->arena, struct ast_alter_command,
+                                part.command_count);
     part.command_count = 0;
     for (unsigned i = 0; i < statement->command_count; i++) {
         enum pass pass = pass_of(&statement->commands[i]);
@@ -739,9 +743,10 @@ enum status
 ddl__alter_table(struct sql_session *session, const struct ast_alter_table *statement,
                  struct sql_sink *sink)
 {
+    struct sql_context *cx = session_context(session);
     struct altered_relation relation;
     struct object_id locked = {0};
-    TRY(find_altered(&session->cx, statement, &relation));
+    TRY(find_altered(cx, statement, &relation));
     if (relation.table != NULL && partition__is_command(statement)) {
         return partition__run_command(session, statement, relation.table, relation.id, sink);
     }
@@ -749,33 +754,33 @@ ddl__alter_table(struct sql_session *session, const struct ast_alter_table *stat
     while (relation.table != NULL && relation.table->id.v != locked.v) {
         locked = relation.table->id;
         TRY(lock_altered(session, statement, &relation));
-        TRY(find_altered(&session->cx, statement, &relation));
+        TRY(find_altered(cx, statement, &relation));
     }
     if (relation.table == NULL) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "relation \"%s\" does not exist, skipping", statement->table.name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "relation \"%s\" does not exist, skipping", statement->table.name);
         return STATUS_OK;
     }
     TRY(ddl__check_idle(session, relation.table, "ALTER TABLE"));
     if (relation.kind != RELATION_TABLE) {
         return run_passes(session, &relation, statement, sink);
     }
-    TRY(partition__check_alter(&session->cx, relation.table, statement));
+    TRY(partition__check_alter(cx, relation.table, statement));
     if (relation.table->partitioning == NULL) {
         return run_passes(session, &relation, statement, sink);
     }
-    session->cx.refilled = relation.id; /* its partitions change one after another */
+    cx->refilled = relation.id; /* its partitions change one after another */
     enum status status = alter_tree(session, &relation, statement, 0, PASS_TYPE, sink);
     if (status == STATUS_OK) {
         status = alter_tree(session, &relation, statement, PASS_TYPE + 1, PASS_COUNT, sink);
     }
-    session->cx.refilled.v = 0;
+    cx->refilled.v = 0;
     return status;
 }
 
 enum status
-statement__alter_table(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                       struct sql_result *result)
+statement_alter_table(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                      struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_alter_table *statement = &run->compiled->ast->alter_table;

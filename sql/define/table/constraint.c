@@ -1,10 +1,10 @@
 /* constraint.c: constraints of tables. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
 #include "sql/catalog/partition/partition.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/routine/nested.h"
-#include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 #include "storage/txn/snapshot.h"
 
@@ -48,7 +48,7 @@ check_no_nulls(struct sql_context *cx, const struct table_def *table, unsigned c
 }
 
 unsigned
-ddl__column_no(const struct table_def *table, const char *name)
+ddl_column_no(const struct table_def *table, const char *name)
 {
     unsigned no = 0;
     while (no < table->column_count &&
@@ -62,7 +62,7 @@ static enum status
 find_key_column(struct sql_context *cx, const struct table_def *table, const char *name,
                 int position, unsigned *no_out)
 {
-    *no_out = ddl__column_no(table, name);
+    *no_out = ddl_column_no(table, name);
     if (*no_out < table->column_count) {
         return STATUS_OK;
     }
@@ -105,7 +105,7 @@ constraint_columns(struct sql_context *cx, const struct table_def *table,
 enum status
 ddl__set_not_null(struct sql_session *session, struct object_id table_id, unsigned column_no)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, table_id, &table));
     if (table->columns[column_no].not_null) {
@@ -141,7 +141,7 @@ static enum status
 check_rows(struct sql_session *session, const struct table_def *table, const char *condition,
            const char *name)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct sql_context exact = sql_context_of_reread_text(cx);
     struct buf text = BUF_EMPTY;
     buf_append_text(&text, "SELECT 1 FROM ONLY ");
@@ -188,7 +188,7 @@ check_name(struct sql_session *session, const struct table_def *table,
            const struct ast_constraint *constraint, const struct stored_expr *stored,
            const char **name_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     *name_out = constraint->name;
     if (constraint->name == NULL) {
         const char *column =
@@ -202,7 +202,7 @@ static enum status
 add_check(struct sql_session *session, struct object_id table_id,
           const struct ast_constraint *constraint)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, table_id, &table));
     struct expr *condition = NULL;
@@ -293,7 +293,7 @@ static enum status
 add_key_of_index(struct sql_session *session, const struct table_def *table,
                  const struct ast_constraint *constraint, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     bool primary = constraint->kind == AST_CONSTRAINT_PRIMARY, taken;
     const struct index_def *index;
     enum status status = find_key_index(cx, table, constraint->using_index, &index);
@@ -304,7 +304,7 @@ add_key_of_index(struct sql_session *session, const struct table_def *table,
     const char *name = constraint->name != NULL ? constraint->name : index->name;
     TRY(ddl__check_constraint_name(cx, table, name));
     if (strcmp(name, index->name) != 0) {
-        session__notice(
+        session_notice(
             session, sink, "NOTICE", SQLSTATE_SUCCESS,
             "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"%s\" to \"%s\"",
             index->name, name);
@@ -322,7 +322,7 @@ static enum status
 add_key(struct sql_session *session, struct object_id table_id,
         const struct ast_constraint *constraint, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, table_id, &table));
     bool primary = constraint->kind == AST_CONSTRAINT_PRIMARY;
@@ -421,16 +421,16 @@ enum status
 ddl__drop_constraint(struct sql_session *session, struct object_id table_id,
                      const struct ast_alter_command *command, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     const struct constraint_def *constraint;
     const struct index_def *key;
     TRY(catalog_table_by_id(cx, table_id, &table));
     find_constraint(table, command->name, &constraint, &key);
     if (constraint == NULL && key == NULL && command->if_not_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "constraint \"%s\" of relation \"%s\" does not exist, skipping",
-                        command->name, table->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "constraint \"%s\" of relation \"%s\" does not exist, skipping",
+                       command->name, table->name);
         return STATUS_OK;
     }
     if (constraint == NULL && key == NULL) {
@@ -458,7 +458,7 @@ ddl__validate_constraint(struct sql_session *session, struct object_id table_id,
                          const struct ast_alter_command *command, struct sql_sink *sink)
 {
     UNUSED(sink);
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     const struct constraint_def *constraint;
     const struct index_def *key;
@@ -480,7 +480,7 @@ ddl__validate_constraint(struct sql_session *session, struct object_id table_id,
     if (constraint->kind == CONSTRAINT_FOREIGN &&
         !table_lock_held(cx->txn, constraint->referenced, TABLE_LOCK_ROW_SHARE)) {
         /* The check names that table. After a wait, names and definitions are read again. */
-        TRY(ddl__lock(session, constraint->referenced, TABLE_LOCK_ROW_SHARE));
+        TRY(ddl_lock(session, constraint->referenced, TABLE_LOCK_ROW_SHARE));
         return ddl__validate_constraint(session, table_id, command, sink);
     }
     TRY(constraint->kind == CONSTRAINT_FOREIGN
@@ -512,7 +512,7 @@ ddl__alter_constraint(struct sql_session *session, struct object_id relation,
                       const struct ast_alter_command *command, struct sql_sink *sink)
 {
     UNUSED(sink);
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     const struct constraint_def *constraint;
     const struct index_def *key;

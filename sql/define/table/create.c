@@ -1,11 +1,12 @@
 /* create.c: CREATE TABLE, TRUNCATE. SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/foreign_key/foreign_key.h"
-#include "sql/session/locked_names.h"
-#include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 #include "sql/types/collation.h"
 
@@ -107,7 +108,7 @@ enum status
 ddl__bind_columns(struct sql_session *session, const struct ast_column_def *column,
                   struct new_column *out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct type *type;
     int32_t typmod;
     TRY(ddl__check_column_name(cx, column->name));
@@ -205,7 +206,7 @@ ddl__add_serial_sequences(struct sql_session *session, const struct ast_create_t
                           uint32_t schema, struct new_column *columns,
                           struct object_id *sequences)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     for (unsigned i = 0; i < statement->column_count; i++) {
         const struct ast_column_def *ast = &statement->columns[i];
         if (ast->serial_bytes == 0 && ast->identity == 0) {
@@ -313,7 +314,7 @@ static enum status
 add_table(struct sql_session *session, const struct ast_create_table *statement,
           uint32_t schema, struct object_id *table_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const char *options;
     TRY(storage_options(cx, &statement->options, OPTIONS_OF_TABLE, &options));
     struct new_column *columns =
@@ -359,7 +360,7 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
                   struct sql_sink *sink)
 {
     struct ast_create_table with_likes, with_parent;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     TRY(refuse_table_features(cx, statement));
     uint32_t schema;
     TRY(ddl__schema(session, &statement->table, &schema));
@@ -395,8 +396,8 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
 }
 
 enum status
-statement__create_table(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                        struct sql_result *result)
+statement_create_table(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                       struct sql_result *result)
 {
     UNUSED(result);
     return ddl__create_table(session, &run->compiled->ast->create_table, sink);
@@ -443,8 +444,8 @@ is_emptied(const struct emptied *emptied, struct object_id table)
 static void
 note_emptied(struct emptied *emptied, struct object_id table)
 {
-    struct object_id *grown =
-        arena_array(emptied->session->cx.arena, struct object_id, emptied->count + 1);
+    struct object_id *grown = arena_array(session_context(emptied->session)->arena,
+                                          struct object_id, emptied->count + 1);
     if (emptied->count > 0) {
         memcpy(grown, emptied->tables, emptied->count * sizeof(*grown));
     }
@@ -455,8 +456,8 @@ note_emptied(struct emptied *emptied, struct object_id table)
 static void
 tell_cascade(const struct emptied *emptied, const struct table_def *table)
 {
-    session__notice(emptied->session, emptied->sink, "NOTICE", SQLSTATE_SUCCESS,
-                    "truncate cascades to table \"%s\"", table->name);
+    session_notice(emptied->session, emptied->sink, "NOTICE", SQLSTATE_SUCCESS,
+                   "truncate cascades to table \"%s\"", table->name);
 }
 
 /* The privilege on a partitioned table counts for its partitions, except by CASCADE. */
@@ -464,7 +465,7 @@ static enum status
 add_partitions(struct emptied *emptied, const struct table_def *table, bool by_cascade)
 {
     struct partition_tree tree;
-    TRY(catalog_staying_tree(&emptied->session->cx, table, &tree));
+    TRY(catalog_staying_tree(session_context(emptied->session), table, &tree));
     for (unsigned i = 1; i < tree.count; i++) {
         TRY(ddl__check_idle(emptied->session, tree.tables[i], "TRUNCATE"));
         if (is_emptied(emptied, tree.tables[i]->id)) {
@@ -472,8 +473,8 @@ add_partitions(struct emptied *emptied, const struct table_def *table, bool by_c
         }
         note_emptied(emptied, tree.tables[i]->id);
         if (by_cascade) {
-            TRY(access_require(&emptied->session->cx, ACL_RELATION, tree.tables[i]->id.v,
-                               RIGHT_TRUNCATE));
+            TRY(access_require(session_context(emptied->session), ACL_RELATION,
+                               tree.tables[i]->id.v, RIGHT_TRUNCATE));
             tell_cascade(emptied, tree.tables[i]);
         }
     }
@@ -495,8 +496,9 @@ static enum status
 lock_emptied(struct emptied *emptied, struct object_id table)
 {
     note_emptied(emptied, table);
-    TRY(access_require(&emptied->session->cx, ACL_RELATION, table.v, RIGHT_TRUNCATE));
-    return ddl__lock(emptied->session, table, TABLE_LOCK_ACCESS_EXCLUSIVE);
+    TRY(access_require(session_context(emptied->session), ACL_RELATION, table.v,
+                       RIGHT_TRUNCATE));
+    return ddl_lock(emptied->session, table, TABLE_LOCK_ACCESS_EXCLUSIVE);
 }
 
 static enum status
@@ -518,8 +520,8 @@ find_left_out(const struct emptied *emptied, struct object_id id, struct object_
 {
     const struct table_def *table;
     *found_out = is_emptied(emptied, id) ? (struct object_id){0} : id;
-    TRY(thread_check_stack(emptied->session->cx.diag));
-    TRY(catalog_table_by_id(&emptied->session->cx, id, &table));
+    TRY(thread_check_stack(session_context(emptied->session)->diag));
+    TRY(catalog_table_by_id(session_context(emptied->session), id, &table));
     const struct partitioning *p = table->partitioning;
     for (unsigned i = 0; found_out->v == 0 && p != NULL && i < p->count; i++) {
         if (p->partitions[i].is_detaching || p->partitions[i].is_partitioned) {
@@ -534,7 +536,7 @@ find_left_out(const struct emptied *emptied, struct object_id id, struct object_
 static enum status
 add_referring(struct emptied *emptied, struct object_id table)
 {
-    struct sql_context *cx = &emptied->session->cx;
+    struct sql_context *cx = session_context(emptied->session);
     for (struct object_id locked = {0};;) {
         const struct table_def *parent, *child;
         TRY(catalog_table_by_id(cx, table, &parent));
@@ -551,7 +553,7 @@ add_referring(struct emptied *emptied, struct object_id table)
         }
         if (id.v != locked.v) {
             TRY(access_require(cx, ACL_RELATION, id.v, RIGHT_TRUNCATE));
-            TRY(ddl__lock_object(emptied->session, id.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
+            TRY(ddl_lock_object(emptied->session, id.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
             locked = id;
             continue;
         }
@@ -564,26 +566,26 @@ add_referring(struct emptied *emptied, struct object_id table)
 }
 
 enum status
-statement__truncate(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                    struct sql_result *result)
+statement_truncate(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                   struct sql_result *result)
 {
     const struct ast_truncate *statement = &run->compiled->ast->truncate;
     UNUSED(result);
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct emptied emptied = {.session = session, .sink = sink, .cascade = statement->cascade};
     for (unsigned i = 0; i < statement->tables.count; i++) {
         const struct ast_relation *relation = &statement->tables.items[i];
         const struct table_def *table;
-        TRY(ddl__find_table(session, relation, "TRUNCATE", &table));
+        TRY(ddl_find_table(session, relation, "TRUNCATE", &table));
         if (!is_emptied(&emptied, table->id)) {
             TRY(lock_emptied(&emptied, table->id));
             bool moved;
-            TRY(ddl__name_moved(cx, relation, table->id, &moved));
+            TRY(ddl_name_moved(cx, relation, table->id, &moved));
             if (moved) {
-                return statement__truncate(session, run, sink, result);
+                return statement_truncate(session, run, sink, result);
             }
         }
-        TRY(ddl__find_table(session, relation, "TRUNCATE", &table));
+        TRY(ddl_find_table(session, relation, "TRUNCATE", &table));
         TRY(ddl__check_idle(session, table, "TRUNCATE"));
         TRY(relation->only && table->partitioning != NULL
                 ? refuse_only(cx)

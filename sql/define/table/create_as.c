@@ -1,11 +1,11 @@
 /* create_as.c: CREATE TABLE .. AS, SELECT INTO: a table like a query's result, and its rows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/collate.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 #include "sql/define/tablespace.h"
 #include "sql/foreign_key/foreign_key.h"
-#include "sql/session/locked_names.h"
 #include "sql/session/routine/nested.h"
-#include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
 #include <stdio.h>
@@ -49,19 +49,20 @@ static enum status
 bind_source(struct sql_session *session, const struct ast_create_as *ast,
             const struct row_source *source, struct query **query_out)
 {
+    struct sql_context *cx = session_context(session);
     const struct sql_context *given = &source->run->cx;
     if (ast->is_materialized && ast->has_params) {
-        return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "materialized views may not be defined using bound parameters");
     }
     struct bind_params params = source->run->compiled->params; /* with names, in a routine */
     params.count = params.capacity = given->param_count;
-    params.types = arena_array(session->cx.arena, const struct type *, params.count + 1);
+    params.types = arena_array(cx->arena, const struct type *, params.count + 1);
     for (unsigned i = 0; i < params.count; i++) {
         params.types[i] = given->param_types[i];
     }
-    return ddl__bind_source(session, source->select, params.count > 0 ? &params : NULL,
-                            query_out);
+    return ddl_bind_source(session, source->select, params.count > 0 ? &params : NULL,
+                           query_out);
 }
 
 /* The rows go in by an INSERT of the same query: one way for all. */
@@ -73,7 +74,7 @@ fill(struct sql_session *session, const struct ast_create_as *ast,
                                             .param_types = rows->run->cx.param_types,
                                             .params = rows->run->cx.params,
                                             .named_as = &rows->run->compiled->params};
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, table_id, &table));
     struct ast_statement *insert = arena_new(cx->arena, struct ast_statement);
@@ -95,14 +96,14 @@ fill(struct sql_session *session, const struct ast_create_as *ast,
         nested__run_tree(session, rows->run->prepared, insert, &params, row_count_out);
     cx->off_path.v = 0;
     TRY(status);
-    return foreign_keys__check(session, cx->diag);
+    return foreign_keys_check(session, cx->diag);
 }
 
 static enum status
 create_from(struct sql_session *session, const struct ast_create_as *ast,
             const struct row_source *source, struct sql_sink *sink, struct sql_result *result)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct query *query = NULL;
     struct new_column *columns;
     unsigned count;
@@ -143,21 +144,21 @@ create_from(struct sql_session *session, const struct ast_create_as *ast,
 }
 
 enum status
-statement__create_as(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                     struct sql_result *result)
+statement_create_as(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                    struct sql_result *result)
 {
     const struct ast_create_as *ast = &run->compiled->ast->create_as;
     if (ast->query->kind != AST_EXECUTE) {
         return create_from(session, ast, &(struct row_source){ast->query, run}, sink, result);
     }
     struct run named;
-    TRY(utility__init_execute(session, &ast->query->execute, &named));
+    TRY(run_init_execute(session, &ast->query->execute, &named));
     enum status status =
         named.compiled != NULL && named.compiled->ast->kind == AST_SELECT
             ? create_from(session, ast, &(struct row_source){named.compiled->ast, &named}, sink,
                           result)
-            : diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                        "prepared statement is not a SELECT");
-    run__close(&named);
+            : diag_fail(session_context(session)->diag, STATUS_INVALID,
+                        SQLSTATE_WRONG_OBJECT_TYPE, "prepared statement is not a SELECT");
+    run_close(&named);
     return status;
 }

@@ -2,10 +2,10 @@
  * at.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
-#include "sql/session/locked_names.h"
 #include "sql/session/routine/nested.h"
-#include "sql/session/session_internal.h"
 
 #include <stdio.h>
 
@@ -27,7 +27,7 @@ take_columns(struct sql_context *cx, const struct table_def *table,
                          "cannot have more than %d keys in a foreign key", INDEX_COLUMNS_MAX);
     }
     for (unsigned i = 0; i < names->count; i++) {
-        unsigned no = ddl__column_no(table, names->items[i].name);
+        unsigned no = ddl_column_no(table, names->items[i].name);
         if (no == table->column_count) {
             return diag_fail(
                 cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
@@ -42,16 +42,17 @@ take_columns(struct sql_context *cx, const struct table_def *table,
 static enum status
 refuse_deferrable(struct key_maker *m, const char *what)
 {
-    return diag_fail(
-        m->session->cx.diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "cannot use a deferrable %s for referenced table \"%s\"", what, m->parent->name);
+    return diag_fail(session_context(m->session)->diag, STATUS_INVALID,
+                     SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+                     "cannot use a deferrable %s for referenced table \"%s\"", what,
+                     m->parent->name);
 }
 
 /* REFERENCES t: its primary key. */
 static enum status
 take_primary_key(struct key_maker *m, unsigned *count_out)
 {
-    struct sql_context *cx = &m->session->cx;
+    struct sql_context *cx = session_context(m->session);
     for (unsigned i = 0; i < m->parent->index_count; i++) {
         const struct index_def *index = &m->parent->indexes[i];
         if (index->constraint != CONSTRAINT_PRIMARY || index->lacks_partitions) {
@@ -91,7 +92,7 @@ has_columns(const struct index_def *index, const uint16_t *columns, unsigned cou
 static enum status
 find_unique(struct key_maker *m, unsigned count)
 {
-    struct sql_context *cx = &m->session->cx;
+    struct sql_context *cx = session_context(m->session);
     const uint16_t *columns = m->key.referenced_columns;
     for (unsigned i = 0; i < count; i++) {
         for (unsigned k = 0; k < i; k++) {
@@ -124,7 +125,7 @@ find_unique(struct key_maker *m, unsigned count)
 static enum status
 find_referenced(struct key_maker *m)
 {
-    struct sql_context *cx = &m->session->cx;
+    struct sql_context *cx = session_context(m->session);
     const struct ast_name_list *names = &m->ast->references.columns;
     unsigned count = names->count;
     if (count == 0) {
@@ -159,7 +160,8 @@ refuse_setting_actions(struct key_maker *m)
     bool by_delete = m->key.on_delete == KEY_SET_NULL || m->key.on_delete == KEY_SET_DEFAULT;
     return !by_update && !by_delete
                ? STATUS_OK
-               : diag_fail(m->session->cx.diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+               : diag_fail(session_context(m->session)->diag, STATUS_INVALID,
+                           SQLSTATE_SYNTAX_ERROR,
                            "invalid ON %s action for foreign key constraint containing "
                            "generated column",
                            by_update ? "UPDATE" : "DELETE");
@@ -168,7 +170,7 @@ refuse_setting_actions(struct key_maker *m)
 static enum status
 check_types(struct key_maker *m)
 {
-    struct sql_context *cx = &m->session->cx;
+    struct sql_context *cx = session_context(m->session);
     for (unsigned i = 0; i < m->key.column_count; i++) {
         const struct column_def *child = &m->child->columns[m->key.columns[i] - 1];
         const struct column_def *parent = &m->parent->columns[m->key.referenced_columns[i] - 1];
@@ -197,7 +199,7 @@ check_types(struct key_maker *m)
 static enum status
 take_set_columns(struct key_maker *m)
 {
-    struct sql_context *cx = &m->session->cx;
+    struct sql_context *cx = session_context(m->session);
     const struct ast_name_list *names = &m->ast->references.set_columns;
     TRY(take_columns(cx, m->child, names, &m->key.set_columns));
     m->key.set_count = names->count;
@@ -222,8 +224,8 @@ ddl__name_foreign_key(struct sql_session *session, const struct table_def *table
 {
     const char *columns = "";
     for (unsigned i = 0; i < key->column_count; i++) {
-        columns = arena_printf(session->cx.arena, "%s%s%s", columns, i == 0 ? "" : "_",
-                               table->columns[key->columns[i] - 1].name);
+        columns = arena_printf(session_context(session)->arena, "%s%s%s", columns,
+                               i == 0 ? "" : "_", table->columns[key->columns[i] - 1].name);
     }
     return ddl__make_constraint_name(session, table, columns, "fkey", &key->name);
 }
@@ -234,7 +236,7 @@ choose_name(struct key_maker *m)
     m->key.name = m->ast->name;
     return m->key.name == NULL
                ? ddl__name_foreign_key(m->session, m->child, &m->key)
-               : ddl__check_constraint_name(&m->session->cx, m->child, m->key.name);
+               : ddl__check_constraint_name(session_context(m->session), m->child, m->key.name);
 }
 
 /* ---- rows that are there ---- */
@@ -281,8 +283,8 @@ write_query(const struct orphan *orphan, struct buf *out)
         buf_append_text(&joins, " OPERATOR(pg_catalog.=) fk.");
         catalog_quote_identifier(child->columns[key->columns[i] - 1].name, &joins);
         buf_append_text(
-            &joins, foreign_keys__cast(child->columns[key->columns[i] - 1].type,
-                                       parent->columns[key->referenced_columns[i] - 1].type));
+            &joins, foreign_keys_cast(child->columns[key->columns[i] - 1].type,
+                                      parent->columns[key->referenced_columns[i] - 1].type));
         buf_append_text(&given, i == 0 ? "fk." : key->match == 'f' ? " OR fk." : " AND fk.");
         catalog_quote_identifier(child->columns[key->columns[i] - 1].name, &given);
         buf_append_text(&given, " IS NOT NULL");
@@ -337,7 +339,7 @@ report_orphan(struct orphan *orphan)
 static enum status
 refuse_orphans(struct sql_session *session, const struct constraint_def *key, bool of_detach)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct orphan orphan = {.cx = cx, .key = key, .of_detach = of_detach};
     TRY(catalog_table_by_id(cx, key->table, &orphan.child));
     TRY(catalog_table_by_id(cx, key->referenced, &orphan.parent));
@@ -375,7 +377,7 @@ ddl__check_unreferenced(struct sql_session *session, const struct constraint_def
 static enum status
 find_parent(struct key_maker *m, struct object_id child)
 {
-    struct sql_context *cx = &m->session->cx;
+    struct sql_context *cx = session_context(m->session);
     const struct ast_relation *name = &m->ast->references.table;
     TRY(catalog_get_table(cx, name->schema, name->name, &m->parent));
     if (m->parent->kind != RELATION_TABLE) {
@@ -388,9 +390,9 @@ find_parent(struct key_maker *m, struct object_id child)
     }
     struct object_id parent = m->parent->id;
     if (parent.v != child.v) {
-        TRY(ddl__lock(m->session, parent, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
+        TRY(ddl_lock(m->session, parent, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
         bool moved;
-        TRY(ddl__name_moved(cx, name, parent, &moved));
+        TRY(ddl_name_moved(cx, name, parent, &moved));
         if (moved) {
             return find_parent(m, child);
         }
@@ -414,7 +416,7 @@ enum status
 ddl__restore_foreign_key(struct sql_session *session, const struct constraint_def *key,
                          bool checks)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct key_maker m = {.session = session, .key = *key};
     TRY(catalog_table_by_id(cx, key->table, &m.child));
     TRY(catalog_table_by_id(cx, key->referenced, &m.parent));
@@ -431,7 +433,7 @@ ddl__restore_foreign_key(struct sql_session *session, const struct constraint_de
 enum status
 ddl__store_foreign_key(struct sql_session *session, struct constraint_def *key)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *child;
     bool has_rows = false;
     TRY(ddl__has_rows(cx, key->table, &has_rows));
@@ -444,7 +446,7 @@ enum status
 ddl__add_foreign_key(struct sql_session *session, struct object_id table,
                      const struct ast_constraint *ast)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct key_maker m = {.session = session, .ast = ast};
     TRY(find_parent(&m, table));
     m.key = (struct constraint_def){.table = table,

@@ -1,7 +1,7 @@
 /* identity.c: ALTER COLUMN .. ADD GENERATED, SET GENERATED, DROP IDENTITY.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/define_internal.h"
 #include "sql/define/drop/dependents.h"
-#include "sql/session/session_internal.h"
 
 static enum status
 refuse(struct sql_context *cx, const struct table_def *table, unsigned no, const char *what)
@@ -23,7 +23,8 @@ ddl__take_sequence_name(struct sql_session *session, uint32_t schema,
     TRY(options->sequence.schema == NULL ? STATUS_OK
                                          : ddl__schema(session, &options->sequence, &named));
     if (named != schema) {
-        return diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+        return diag_fail(session_context(session)->diag, STATUS_UNSUPPORTED,
+                         SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "SEQUENCE NAME in another schema than the table's is not supported");
     }
     *name_io = options->sequence.name;
@@ -35,10 +36,10 @@ ddl__add_identity(struct sql_session *session, struct object_id table_id,
                   const struct ast_alter_command *command, struct sql_sink *sink)
 {
     UNUSED(sink);
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table;
     unsigned no;
-    TRY(ddl__find_column(session, table_id, command->name, &table, &no));
+    TRY(ddl_find_column(session, table_id, command->name, &table, &no));
     const struct column_def *column = &table->columns[no];
     if (!type_is_integer(column->type)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
@@ -79,10 +80,10 @@ ddl__set_identity(struct sql_session *session, struct object_id table_id,
                   const struct ast_alter_command *command, struct sql_sink *sink)
 {
     UNUSED(sink);
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table, *sequence;
     unsigned no;
-    TRY(ddl__find_column(session, table_id, command->name, &table, &no));
+    TRY(ddl_find_column(session, table_id, command->name, &table, &no));
     if (table->columns[no].identity == 0) {
         return refuse(cx, table, no, "is not an identity column");
     }
@@ -99,14 +100,14 @@ enum status
 ddl__drop_identity(struct sql_session *session, struct object_id table_id,
                    const struct ast_alter_command *command, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *table, *sequence;
     unsigned no;
-    TRY(ddl__find_column(session, table_id, command->name, &table, &no));
+    TRY(ddl_find_column(session, table_id, command->name, &table, &no));
     if (table->columns[no].identity == 0 && command->if_not_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "column \"%s\" of relation \"%s\" is not an identity column, skipping",
-                        command->name, table->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "column \"%s\" of relation \"%s\" is not an identity column, skipping",
+                       command->name, table->name);
         return STATUS_OK;
     }
     if (table->columns[no].identity == 0) {

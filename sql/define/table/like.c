@@ -4,10 +4,10 @@
  * in the statement: so a copy is made, checked and named as anything else is.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 #include "sql/define/tablespace.h"
 #include "sql/parse/parse.h"
-#include "sql/session/locked_names.h"
-#include "sql/session/session_internal.h"
 #include "sql/types/collation.h"
 
 struct copier {
@@ -34,8 +34,9 @@ write_identity(struct copier *copier, unsigned no)
     const struct table_def *sequence;
     struct sequence_definition d;
     const struct type *type;
-    TRY(ddl__identity_sequence(&copier->session->cx, copier->from->id, no, &sequence));
-    TRY(catalog_read_sequence(&copier->session->cx, sequence->id, &type, &d));
+    TRY(ddl__identity_sequence(session_context(copier->session), copier->from->id, no,
+                               &sequence));
+    TRY(catalog_read_sequence(session_context(copier->session), sequence->id, &type, &d));
     buf_printf(
         &copier->text,
         " GENERATED %s AS IDENTITY (INCREMENT %lld MINVALUE %lld MAXVALUE %lld START %lld "
@@ -109,7 +110,7 @@ write_elements(struct copier *copier)
 static enum status
 read_text(struct copier *copier, const struct ast_statement **statement_out)
 {
-    struct sql_context *cx = &copier->session->cx;
+    struct sql_context *cx = session_context(copier->session);
     struct parsed_script script;
     const char *text = arena_strndup(cx->arena, copier->text.data, copier->text.size);
     TRY(parse_script(text, cx->arena, &script, cx->diag));
@@ -121,7 +122,7 @@ static enum status
 find_source(struct sql_session *session, const struct ast_like *like,
             const struct table_def **from_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     enum status status = catalog_get_table(cx, like->table.schema, like->table.name, from_out);
     if (status == STATUS_OK) {
         bool is_type = (*from_out)->kind == RELATION_COMPOSITE;
@@ -137,9 +138,9 @@ find_source(struct sql_session *session, const struct ast_like *like,
         diag_position(cx->diag, like->table.position);
         return status;
     }
-    TRY(ddl__lock(session, (*from_out)->id, TABLE_LOCK_ACCESS_SHARE));
+    TRY(ddl_lock(session, (*from_out)->id, TABLE_LOCK_ACCESS_SHARE));
     bool moved;
-    TRY(ddl__name_moved(cx, &like->table, (*from_out)->id, &moved));
+    TRY(ddl_name_moved(cx, &like->table, (*from_out)->id, &moved));
     if (moved) {
         return find_source(session, like, from_out);
     }
@@ -165,8 +166,9 @@ static enum status
 copy_elements(struct sql_session *session, const struct ast_like *like,
               const struct ast_create_table **copy_out)
 {
+    struct sql_context *cx = session_context(session);
     struct copier copier = {.session = session,
-                            .full = sql_context_of_reread_text(&session->cx),
+                            .full = sql_context_of_reread_text(cx),
                             .like = like,
                             .text = BUF_EMPTY};
     const struct ast_statement *statement = NULL;
@@ -176,14 +178,14 @@ copy_elements(struct sql_session *session, const struct ast_like *like,
     buf_deinit(&copier.text);
     TRY(status);
     *copy_out = &statement->create_table;
-    return like->indexes ? place_keys(&session->cx, copier.from, *copy_out) : STATUS_OK;
+    return like->indexes ? place_keys(cx, copier.from, *copy_out) : STATUS_OK;
 }
 
 enum status
 ddl__add_likes(struct sql_session *session, const struct ast_create_table *statement,
                struct ast_create_table *all_out)
 {
-    struct arena *arena = session->cx.arena;
+    struct arena *arena = session_context(session)->arena;
     const struct ast_create_table **copies =
         arena_array(arena, const struct ast_create_table *, statement->like_count + 1);
     *all_out = *statement;
@@ -222,9 +224,9 @@ static enum status
 copy_index(struct sql_session *session, const struct table_def *from,
            const struct index_def *index, const struct ast_relation *to, struct sql_sink *sink)
 {
-    struct copier copier = {.session = session,
-                            .full = sql_context_of_reread_text(&session->cx),
-                            .text = BUF_EMPTY};
+    struct sql_context *cx = session_context(session);
+    struct copier copier = {
+        .session = session, .full = sql_context_of_reread_text(cx), .text = BUF_EMPTY};
     const struct ast_statement *statement = NULL;
     enum status status =
         catalog_index_definition(&copier.full, from, index, false, &copier.text);
@@ -234,7 +236,7 @@ copy_index(struct sql_session *session, const struct table_def *from,
     struct ast_create_index create = statement->create_index;
     create.name = NULL;
     create.table = *to;
-    TRY(ddl__inherit_tablespace(&session->cx, index->storage.tablespace, &create.tablespace));
+    TRY(ddl__inherit_tablespace(cx, index->storage.tablespace, &create.tablespace));
     return ddl__create_index(session, &create, sink);
 }
 
@@ -252,7 +254,7 @@ copy_comments(struct sql_context *cx, const struct table_def *from, struct objec
         const char *comment = arena_strndup(cx->arena, text.data, text.size);
         buf_deinit(&text);
         TRY(status);
-        unsigned no = found ? ddl__column_no(table, from->columns[i].name) : 0;
+        unsigned no = found ? ddl_column_no(table, from->columns[i].name) : 0;
         if (found) {
             const struct comment_place copy = {to.v, COMMENT_ON_RELATION, no + 1};
             TRY(catalog_set_comment(cx, &copy, comment));
@@ -265,14 +267,15 @@ enum status
 ddl__finish_likes(struct sql_session *session, const struct ast_create_table *statement,
                   struct object_id table, struct sql_sink *sink)
 {
+    struct sql_context *cx = session_context(session);
     for (unsigned i = 0; i < statement->like_count; i++) {
         const struct ast_like *like = &statement->likes[i];
         const struct table_def *from, *made;
-        session->cx.off_path = table;
+        cx->off_path = table;
         enum status status = find_source(session, like, &from);
-        session->cx.off_path.v = 0;
+        cx->off_path.v = 0;
         TRY(status);
-        TRY(catalog_table_by_id(&session->cx, table, &made));
+        TRY(catalog_table_by_id(cx, table, &made));
         const struct ast_relation to = {.schema = made->schema_name, .name = made->name};
         for (unsigned k = 0; like->indexes && k < from->index_count; k++) {
             if (from->indexes[k].constraint == CONSTRAINT_NONE) {
@@ -280,7 +283,7 @@ ddl__finish_likes(struct sql_session *session, const struct ast_create_table *st
             }
         }
         if (like->comments) {
-            TRY(copy_comments(&session->cx, from, table));
+            TRY(copy_comments(cx, from, table));
         }
     }
     return STATUS_OK;

@@ -4,6 +4,7 @@
  * or never came because its transaction was rolled back, is passed over and forgotten.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/rows/temporary.h"
+#include "sql/define/define_internal.h"
 #include "sql/define/drop/dependents.h"
 
 struct on_commit {
@@ -27,7 +28,7 @@ temporary__note(struct sql_session *session, struct object_id table,
 {
     if (on_commit == AST_ON_COMMIT_DROP || on_commit == AST_ON_COMMIT_DELETE_ROWS) {
         struct on_commit item = {.table = table, .drops = on_commit == AST_ON_COMMIT_DROP};
-        buf_append(&session->on_commit, &item, sizeof(item));
+        buf_append(session_on_commit(session), &item, sizeof(item));
     }
 }
 
@@ -35,7 +36,7 @@ temporary__note(struct sql_session *session, struct object_id table,
 static enum status
 drop_relations(struct sql_session *session, const struct object_id *ids, unsigned count)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct dependents dependents = {.session = session, .cascade = true, .going_count = count};
     dependents.going = arena_array(cx->arena, struct object_id, count + 1);
     for (unsigned i = 0; i < count; i++) {
@@ -51,16 +52,18 @@ drop_relations(struct sql_session *session, const struct object_id *ids, unsigne
 static enum status
 check_referrers(struct sql_session *session, struct object_id id)
 {
-    const struct on_commit *items = (const struct on_commit *)(void *)session->on_commit.data;
+    struct sql_context *cx = session_context(session);
+    const struct buf *actions = session_on_commit(session);
+    const struct on_commit *items = (const struct on_commit *)(void *)actions->data;
     const struct table_def *table;
-    TRY(catalog_table_by_id(&session->cx, id, &table));
+    TRY(catalog_table_by_id(cx, id, &table));
     for (unsigned i = 0; i < table->reference_count; i++) {
         bool goes = false;
-        for (size_t k = 0; k < session->on_commit.size / sizeof(*items); k++) {
+        for (size_t k = 0; k < actions->size / sizeof(*items); k++) {
             goes |= items[k].table.v == table->references[i].table.v;
         }
         if (!goes) {
-            return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "unsupported ON COMMIT and foreign key combination");
         }
     }
@@ -70,55 +73,59 @@ check_referrers(struct sql_session *session, struct object_id id)
 static enum status
 act(struct sql_session *session, const struct on_commit *item)
 {
+    struct sql_context *cx = session_context(session);
     bool has_rows = false;
     if (item->drops) {
         return drop_relations(session, &item->table, 1);
     }
     TRY(check_referrers(session, item->table));
-    TRY(ddl__has_rows(&session->cx, item->table, &has_rows));
-    return has_rows ? table_truncate(session->txn, item->table, session->cx.diag) : STATUS_OK;
+    TRY(ddl__has_rows(cx, item->table, &has_rows));
+    return has_rows ? table_truncate(session_txn(session), item->table, cx->diag) : STATUS_OK;
 }
 
 static enum status
 act_all(struct sql_session *session)
 {
-    struct on_commit *items = (struct on_commit *)(void *)session->on_commit.data;
-    size_t count = session->on_commit.size / sizeof(*items), kept = 0;
-    TRY(session__refresh_latest(session, session->cx.diag));
+    struct sql_context *cx = session_context(session);
+    struct buf *actions = session_on_commit(session);
+    struct on_commit *items = (struct on_commit *)(void *)actions->data;
+    size_t count = actions->size / sizeof(*items), kept = 0;
+    TRY(session_refresh_latest(session, cx->diag));
     for (size_t i = 0; i < count; i++) {
         const struct table_def *table;
-        enum status status = catalog_table_by_id(&session->cx, items[i].table, &table);
+        enum status status = catalog_table_by_id(cx, items[i].table, &table);
         if (status == STATUS_NOT_FOUND) {
-            diag_clear(session->cx.diag);
+            diag_clear(cx->diag);
             continue;
         }
         TRY(status);
         TRY(act(session, &items[i]));
         items[kept++] = items[i];
     }
-    session->on_commit.size = kept * sizeof(*items);
+    actions->size = kept * sizeof(*items);
     return STATUS_OK;
 }
 
 enum status
-temporary__before_commit(struct sql_session *session, struct diag *diag)
+ddl_run_on_commit(struct sql_session *session, struct diag *diag)
 {
-    if ((session->on_commit.size == 0 && !session->temporary.may_refer) ||
-        !txn_has_writes(session->txn)) {
+    struct sql_context *cx = session_context(session);
+    if ((session_on_commit(session)->size == 0 && !cx->temporary->may_refer) ||
+        !txn_has_writes(session_txn(session))) {
         return STATUS_OK;
     }
-    struct diag *before = session->cx.diag;
-    session->cx.diag = diag;
-    struct arena *arena = session->cx.arena; /* of a portal that is closed by now */
-    session->cx.arena = &session->txn_arena;
-    session__keep_catalogs(session); /* what is dropped is read while others go */
+    struct diag *before = cx->diag;
+    cx->diag = diag;
+    struct arena *arena = cx->arena; /* of a portal that is closed by now */
+    cx->arena = session_txn_arena(session);
+    session_keep_catalogs(session); /* what is dropped is read while others go */
     enum status status = act_all(session);
     if (status == STATUS_OK) {
-        status = references_publish(&session->cx);
+        status = references_publish(cx);
     }
-    session__drop_catalogs(session);
-    session->cx.diag = before;
-    session->cx.arena = arena;
+    session_drop_catalogs(session);
+    cx->diag = before;
+    cx->arena = arena;
     return status;
 }
 
@@ -134,20 +141,21 @@ note_temporary(void *arg, struct sql_context *cx, const struct table_def *table)
 }
 
 enum status
-temporary__discard(struct sql_session *session)
+ddl_discard_temporary(struct sql_session *session)
 {
-    if (!temporary_used(&session->cx)) {
+    struct sql_context *cx = session_context(session);
+    if (!temporary_used(cx)) {
         return STATUS_OK;
     }
     struct buf ids = BUF_EMPTY;
-    TRY(session__refresh_latest(session, session->cx.diag));
-    enum status status = catalog_each_table(&session->cx, note_temporary, &ids);
+    TRY(session_refresh_latest(session, cx->diag));
+    enum status status = catalog_each_table(cx, note_temporary, &ids);
     size_t count = ids.size / sizeof(struct object_id);
     if (status == STATUS_OK && count > 0) {
         status = drop_relations(session, (const struct object_id *)(const void *)ids.data,
                                 (unsigned)count);
     }
     buf_deinit(&ids);
-    session->temporary.discarded = status == STATUS_OK && !session__in_block(session);
+    cx->temporary->discarded = status == STATUS_OK && !session_in_block(session);
     return status;
 }

@@ -3,16 +3,16 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <string.h>
 
-#include "sql/session/locked_names.h"
-#include "sql/session/session_internal.h"
+#include "sql/define/define_internal.h"
+#include "sql/define/locked_names.h"
 
 enum status
-statement__create_composite(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                            struct sql_result *result)
+statement_create_composite(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                           struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_create_composite *ast = &run->compiled->ast->create_composite;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     unsigned count = ast->fields.count;
     uint32_t schema;
     bool taken;
@@ -150,23 +150,24 @@ static enum status
 alter_attribute(struct sql_session *session, struct object_id id,
                 const struct ast_alter_command *command)
 {
+    struct sql_context *cx = session_context(session);
     struct ast_column_def ast = command->column;
     const struct table_def *relation;
     struct new_column field;
     unsigned no;
     ast.name = command->name;
-    TRY(ddl__find_column(session, id, command->name, &relation, &no));
+    TRY(ddl_find_column(session, id, command->name, &relation, &no));
     TRY(ddl__bind_columns(session, &ast, &field));
-    TRY(ddl__check_field_unused(&session->cx, relation, no));
-    return catalog_set_type(&session->cx, relation, no + 1, field.type, field.typmod, 0);
+    TRY(ddl__check_field_unused(cx, relation, no));
+    return catalog_set_type(cx, relation, no + 1, field.type, field.typmod, 0);
 }
 
 enum status
-statement__alter_composite(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                           struct sql_result *result)
+statement_alter_composite(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                          struct sql_result *result)
 {
     const struct ast_alter_table *ast = &run->compiled->ast->alter_table;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *relation;
     TRY(ddl__get_owned(cx, &ast->table, &relation));
     if (relation->kind != RELATION_COMPOSITE) {
@@ -174,11 +175,11 @@ statement__alter_composite(struct sql_session *session, struct run *run, struct 
                          "\"%s\" is not a composite type", relation->name);
     }
     struct object_id id = relation->id;
-    TRY(ddl__lock(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
     bool moved;
-    TRY(ddl__name_moved(cx, &ast->table, id, &moved));
+    TRY(ddl_name_moved(cx, &ast->table, id, &moved));
     if (moved) {
-        return statement__alter_composite(session, run, sink, result);
+        return statement_alter_composite(session, run, sink, result);
     }
     for (unsigned i = 0; i < ast->command_count; i++) {
         const struct ast_alter_command *command = &ast->commands[i];

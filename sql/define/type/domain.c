@@ -2,8 +2,8 @@
  * the value (catalog_domain()): its constraints are made as those of tables are.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "sql/define/define_internal.h"
 #include "sql/session/routine/nested.h"
-#include "sql/session/session_internal.h"
 
 /* ---- rows that are there ---- */
 
@@ -50,7 +50,7 @@ write_query(struct sql_context *cx, const struct table_def *table, unsigned no,
 static enum status
 check_column(const struct domain_use *use, const struct table_def *table, unsigned no)
 {
-    struct sql_context *cx = &use->session->cx;
+    struct sql_context *cx = session_context(use->session);
     struct buf text = BUF_EMPTY;
     enum status status = write_query(cx, table, no, use->condition, &text);
     struct nested_statement statement = {.text = arena_strndup(cx->arena, text.data, text.size),
@@ -80,7 +80,7 @@ check_column(const struct domain_use *use, const struct table_def *table, unsign
 static enum status
 lock_if_used(const struct domain_use *use, const struct table_def **table_io)
 {
-    struct sql_context *cx = &use->session->cx;
+    struct sql_context *cx = session_context(use->session);
     const struct table_def *table = *table_io;
     const char *schema, *name = NULL;
     bool is_used = false;
@@ -90,7 +90,7 @@ lock_if_used(const struct domain_use *use, const struct table_def **table_io)
     }
     *table_io = NULL;
     if (is_used) {
-        TRY(ddl__lock(use->session, table->id, TABLE_LOCK_SHARE));
+        TRY(ddl_lock(use->session, table->id, TABLE_LOCK_SHARE));
         TRY(catalog_relation_name(cx, table->id.v, &schema, &name));
     }
     return name == NULL ? STATUS_OK : catalog_table_by_id(cx, table->id, table_io);
@@ -124,10 +124,11 @@ check_table(void *arg, struct sql_context *cx, const struct table_def *table)
 static enum status
 check_rows(struct sql_session *session, const struct table_def *domain, const char *condition)
 {
-    TRY(session__refresh_latest(session, session->cx.diag)); /* tables may have gone */
-    TRY(references_check_values(&session->cx, domain->id.v, domain->name));
+    struct sql_context *cx = session_context(session);
+    TRY(session_refresh_latest(session, cx->diag)); /* tables may have gone */
+    TRY(references_check_values(cx, domain->id.v, domain->name));
     struct domain_use use = {session, domain->id.v, condition};
-    return catalog_each_table(&session->cx, check_table, &use);
+    return catalog_each_table(cx, check_table, &use);
 }
 
 /* ---- constraints and defaults ---- */
@@ -166,7 +167,7 @@ static enum status
 name_check(struct sql_session *session, const struct table_def *domain, const char *given,
            const char **name_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     *name_out = given;
     if (given != NULL && find_check(domain, given) != NULL) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
@@ -181,7 +182,7 @@ static enum status
 add_check(struct sql_session *session, const struct type *type,
           const struct ast_constraint *constraint)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct table_def *domain;
     struct expr *condition;
     struct stored_expr stored;
@@ -198,13 +199,13 @@ add_check(struct sql_session *session, const struct type *type,
 
 /* ---- statements ---- */
 enum status
-statement__create_domain(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                         struct sql_result *result)
+statement_create_domain(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                        struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_create_domain *statement = &run->compiled->ast->create_domain;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct new_column domain = {.name = statement->name.name, .not_null = statement->not_null};
     uint32_t schema, oid;
     TRY(ddl__schema(session, &statement->name, &schema));
@@ -239,7 +240,7 @@ static enum status
 change_check(struct sql_session *session, const struct ast_alter_domain *statement,
              const struct table_def *domain, struct sql_sink *sink)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct constraint_def *one = find_check(domain, statement->constraint);
     if (one != NULL) {
         if (statement->kind == AST_DOMAIN_DROP_CHECK) {
@@ -249,9 +250,9 @@ change_check(struct sql_session *session, const struct ast_alter_domain *stateme
         return catalog_set_validated(cx, one);
     }
     if (statement->if_exists) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "constraint \"%s\" of domain \"%s\" does not exist, skipping",
-                        statement->constraint, domain->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "constraint \"%s\" of domain \"%s\" does not exist, skipping",
+                       statement->constraint, domain->name);
         return STATUS_OK;
     }
     return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
@@ -263,7 +264,7 @@ static enum status
 rename_check(struct sql_session *session, const struct ast_alter_domain *statement,
              const struct table_def *domain)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct constraint_def *check = find_check(domain, statement->constraint);
     if (check == NULL) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
@@ -289,16 +290,16 @@ lock_mode_of(const struct ast_alter_domain *statement)
 }
 
 enum status
-statement__alter_domain(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                        struct sql_result *result)
+statement_alter_domain(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                       struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_alter_domain *statement = &run->compiled->ast->alter_domain;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct type *type;
     const struct table_def *domain;
     TRY(ddl__lock_type(session, &statement->name, lock_mode_of(statement), &type));
-    TRY(ddl__find_type(cx, &statement->name, &type));
+    TRY(ddl_find_type(cx, &statement->name, &type));
     if (type->base == NULL) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "%s is not a domain", type->sql_name);

@@ -1,6 +1,7 @@
 /* enum.c: CREATE TYPE .. AS ENUM, ALTER TYPE .. ADD and RENAME VALUE; DROP, RENAME and
  * SET SCHEMA of all types.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/define_internal.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/types/postgres_names.h"
 
@@ -19,8 +20,8 @@ ddl__check_free_type(struct sql_context *cx, uint32_t schema, const char *name)
 }
 
 enum status
-ddl__find_type(struct sql_context *cx, const struct ast_relation *name,
-               const struct type **type_out)
+ddl_find_type(struct sql_context *cx, const struct ast_relation *name,
+              const struct type **type_out)
 {
     TRY(catalog_find_type(cx, name->schema, name->name, type_out));
     if (*type_out == NULL && postgres_has_type(name->schema, name->name)) {
@@ -34,13 +35,13 @@ ddl__find_type(struct sql_context *cx, const struct ast_relation *name,
 }
 
 enum status
-statement__create_enum(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                       struct sql_result *result)
+statement_create_enum(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                      struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_create_enum *statement = &run->compiled->ast->create_enum;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     uint32_t schema;
     TRY(ddl__schema(session, &statement->name, &schema));
     TRY(ddl__check_free_type(cx, schema, statement->name.name));
@@ -64,7 +65,7 @@ statement__create_enum(struct sql_session *session, struct run *run, struct sql_
 static enum status
 find_enum(struct sql_context *cx, const struct ast_relation *name, const struct type **type_out)
 {
-    TRY(ddl__find_type(cx, name, type_out));
+    TRY(ddl_find_type(cx, name, type_out));
     return (*type_out)->labels != NULL && (*type_out)->base == NULL
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
@@ -90,20 +91,20 @@ no_label(struct sql_context *cx, const char *name)
 }
 
 enum status
-statement__alter_enum(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                      struct sql_result *result)
+statement_alter_enum(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                     struct sql_result *result)
 {
     UNUSED(result);
     const struct ast_alter_enum *statement = &run->compiled->ast->alter_enum;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct type *type = NULL;
     TRY(ddl__lock_type(session, &statement->name, TABLE_LOCK_EXCLUSIVE, &type));
     TRY(find_enum(cx, &statement->name, &type));
     const struct enum_labels *labels = type_labels(type);
     if (find_label(labels, statement->label) < labels->count) {
         if (statement->if_not_exists) {
-            session__notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_OBJECT,
-                            "enum label \"%s\" already exists, skipping", statement->label);
+            session_notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_OBJECT,
+                           "enum label \"%s\" already exists, skipping", statement->label);
             return STATUS_OK;
         }
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
@@ -130,20 +131,20 @@ enum status
 ddl__lock_type(struct sql_session *session, const struct ast_relation *name,
                enum table_lock_mode mode, const struct type **type_out)
 {
+    struct sql_context *cx = session_context(session);
     for (const struct type *locked = NULL;;
          locked = *type_out) { /* the name may be another type's by then */
-        TRY(catalog_find_type(&session->cx, name->schema, name->name, type_out));
+        TRY(catalog_find_type(cx, name->schema, name->name, type_out));
         if (*type_out != NULL) {
             uint32_t schema;
-            TRY(catalog_type_schema(&session->cx, *type_out, &schema));
-            TRY(access_require_drop(&session->cx, ACL_TYPE, type_securable_id(*type_out),
-                                    schema));
+            TRY(catalog_type_schema(cx, *type_out, &schema));
+            TRY(access_require_drop(cx, ACL_TYPE, type_securable_id(*type_out), schema));
         }
         if (*type_out == NULL || *type_out == locked ||
             (*type_out)->oid < CATALOG_OBJECT_ID_END) {
             return STATUS_OK;
         }
-        TRY(ddl__lock_object(session, (*type_out)->oid, mode));
+        TRY(ddl_lock_object(session, (*type_out)->oid, mode));
     }
 }
 
@@ -162,7 +163,7 @@ enum status
 ddl__drop_type(struct sql_session *session, const struct ast_drop *statement,
                const struct ast_relation *name, struct sql_sink *sink, bool *found_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const struct type *type = NULL;
     TRY(ddl__lock_type(session, name, TABLE_LOCK_ACCESS_EXCLUSIVE, &type));
     *found_out = type != NULL;
@@ -201,7 +202,7 @@ static enum status
 move_composite(struct sql_session *session, const struct table_def *relation, uint32_t schema,
                const char *name)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     bool taken;
     if (relation->kind != RELATION_COMPOSITE) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
@@ -215,18 +216,18 @@ move_composite(struct sql_session *session, const struct table_def *relation, ui
 }
 
 enum status
-statement__move_type(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                     struct sql_result *result)
+statement_move_type(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                    struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_move_type *ast = &run->compiled->ast->move_type;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     const char *name = ast->new_name != NULL ? ast->new_name : ast->type.name;
     const struct type *type;
     const struct table_def *relation;
     uint32_t schema;
-    TRY(ddl__find_type(cx, &ast->type, &type));
+    TRY(ddl_find_type(cx, &ast->type, &type));
     if (ast->is_domain && type->base == NULL) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "%s is not a domain", type->sql_name);
@@ -236,7 +237,7 @@ statement__move_type(struct sql_session *session, struct run *run, struct sql_si
                          "ALTER of a built-in type is not supported");
     }
     TRY(ddl__lock_type(session, &ast->type, TABLE_LOCK_ACCESS_EXCLUSIVE, &type));
-    TRY(ddl__find_type(cx, &ast->type, &type));
+    TRY(ddl_find_type(cx, &ast->type, &type));
     TRY(catalog_type_schema(cx, type, &schema));
     if (ast->new_schema != NULL) {
         uint32_t before = schema;

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "sql/catalog/objects/functions.h"
-#include "sql/session/session_internal.h"
+#include "sql/define/define_internal.h"
 #include "sql/types/collation.h"
 #include "sql/types/name_list.h"
 #include "sql/types/utf8.h"
@@ -103,13 +103,13 @@ multirange_name(struct arena *arena, const struct ast_create_range *ast)
 }
 
 enum status
-statement__create_range(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                        struct sql_result *result)
+statement_create_range(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                       struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_create_range *ast = &run->compiled->ast->create_range;
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     struct new_range range = {.name = ast->name.name,
                               .multirange_name = multirange_name(cx->arena, ast)};
     const struct ast_relation multirange = {

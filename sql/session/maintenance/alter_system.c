@@ -5,6 +5,7 @@
  * node.
  * See: docs/ops/alter-system.md.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/roles/role_setting.h"
 #include "sql/session/session_internal.h"
 #include "sql/types/postgres_names.h"
 #include "storage/store_room.h"
@@ -48,7 +49,7 @@ session__read_maintenance(struct sql_session *session, struct diag *diag)
 }
 
 enum status
-session__forbid_maintenance(struct sql_session *session, const char *command)
+session_forbid_maintenance(struct sql_session *session, const char *command)
 {
     if (!session->settings.in_maintenance) {
         return STATUS_OK;
@@ -71,7 +72,7 @@ session__check_maintenance(struct sql_session *session, const struct ast_stateme
     if (ast->kind != AST_TRUNCATE && ast->kind != AST_CREATE_AS && ast->kind != AST_REFRESH) {
         TRY(access_has_attribute(&session->cx, sql_role(&session->cx), ROLE_SUPERUSER, &may));
     }
-    return may ? STATUS_OK : session__forbid_maintenance(session, ast->tag);
+    return may ? STATUS_OK : session_forbid_maintenance(session, ast->tag);
 }
 
 /* The row is there while the mode is read_only. `value` NULL: RESET. */
@@ -96,8 +97,8 @@ static void
 tell_outcome(void *arg, const char *node, bool succeeded, const char *outcome)
 {
     struct sql_session *session = arg;
-    session__notice(session, session->sink, succeeded ? "NOTICE" : "WARNING",
-                    succeeded ? SQLSTATE_SUCCESS : SQLSTATE_WARNING, "%s: %s", node, outcome);
+    session_notice(session, session->sink, succeeded ? "NOTICE" : "WARNING",
+                   succeeded ? SQLSTATE_SUCCESS : SQLSTATE_WARNING, "%s: %s", node, outcome);
 }
 
 /* Unlike SET, ALTER SYSTEM takes no custom names: a slip in a key must not pass for one. */
@@ -149,18 +150,18 @@ set_session_default(struct sql_session *session, struct ast_set set)
 }
 
 enum status
-statement__alter_system(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                        struct sql_result *result)
+statement_alter_system(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                       struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     struct sql_context *cx = &session->cx;
     const struct ast_set *set = &run->compiled->ast->set;
-    TRY(session__forbid_block(session, "ALTER SYSTEM", cx->diag));
+    TRY(session_forbid_block(session, "ALTER SYSTEM", cx->diag));
     store_grant_reserve(cx->txn);
     struct node_key_change change = {
         .name = set->kind == AST_SET_RESET_ALL ? NULL : set->name,
-        .value = set->kind == AST_SET_VALUE ? utility__set_text(cx->arena, set) : NULL,
+        .value = set->kind == AST_SET_VALUE ? set_statement_text(cx->arena, set) : NULL,
         .tell = tell_outcome,
         .arg = session};
     if (change.name != NULL && strcasecmp(change.name, mode_name()) == 0) {

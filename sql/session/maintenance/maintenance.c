@@ -3,6 +3,7 @@
 #include "base/thread.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/monitor/audited.h"
+#include "sql/session/session_internal.h"
 
 #include <stdio.h>
 
@@ -86,18 +87,18 @@ tell_outcome(void *arg, const struct node_outcome *outcome)
 {
     const struct maintenance *m = arg;
     if (!outcome->succeeded) {
-        session__notice(m->session, m->session->sink, "WARNING", SQLSTATE_WARNING, "%s: %s",
-                        outcome->node, outcome->sentence);
+        session_notice(m->session, m->session->sink, "WARNING", SQLSTATE_WARNING, "%s: %s",
+                       outcome->node, outcome->sentence);
     } else if (m->verbose || !outcome->is_alone) {
-        session__notice(m->session, m->session->sink, m->verbose ? "INFO" : "NOTICE",
-                        SQLSTATE_SUCCESS, "%s: %s", outcome->node, outcome->sentence);
+        session_notice(m->session, m->session->sink, m->verbose ? "INFO" : "NOTICE",
+                       SQLSTATE_SUCCESS, "%s: %s", outcome->node, outcome->sentence);
     }
 }
 
 static void
 tell_not_awaited(struct sql_session *session)
 {
-    session__notice(session, session->sink, "WARNING", SQLSTATE_WARNING, NOT_AWAITED);
+    session_notice(session, session->sink, "WARNING", SQLSTATE_WARNING, NOT_AWAITED);
 }
 
 static enum status
@@ -111,7 +112,7 @@ prepare_work(void *arg, struct work work)
 static bool
 is_only_statement(const struct sql_session *session)
 {
-    return !session__in_block(session) && !session->in_pipeline;
+    return !session_in_block(session) && !session->in_pipeline;
 }
 
 static enum status
@@ -329,7 +330,7 @@ tell_move_goes_on(struct sql_session *session, const char *reason)
     diag_fail(&warning, STATUS_CANCELLED, SQLSTATE_WARNING, NOT_AWAITED);
     diag_detail(&warning, "The move was not taken back: %s.", reason);
     diag_hint(&warning, "To stop a move, set the old tablespace again.");
-    session__report(session, session->sink, "WARNING", &warning);
+    session_send_notice(session, session->sink, "WARNING", &warning);
 }
 
 /* The wait for a move was cancelled, as cx.diag says. STATUS_OK: the move stands. */
@@ -397,17 +398,17 @@ maintenance_await_follow_ups(struct sql_session *session, struct slice follow_up
 /* ---- CHECKPOINT ---- */
 
 enum status
-statement__checkpoint(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                      struct sql_result *result)
+statement_checkpoint(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                     struct sql_result *result)
 {
     UNUSED(run);
     UNUSED(sink);
     UNUSED(result);
     struct sql_context *cx = &session->cx;
     bool is_first, may;
-    TRY(session__begin_lookup(session, &is_first));
+    TRY(session_begin_lookup(session, &is_first));
     TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_CHECKPOINT_OID, &may));
-    session__end_lookup(session, is_first);
+    session_end_lookup(session, is_first);
     if (!may) {
         return access_deny(
             cx, "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");

@@ -2,11 +2,14 @@
  * middle of the statement, and the wait for all nodes after a commit.
  *
  * Thread: the session's.
- * Fails:  in session->cx.diag.
+ * Fails:  in the diag of session_context().
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/session/session_internal.h"
+#include "sql/catalog/catalog.h"
+#include "sql/job.h"
+#include "sql/parse/parse.h"
+#include "sql/sql.h"
 
 struct maintenance {
     struct sql_session *session;

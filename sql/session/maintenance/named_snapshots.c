@@ -4,6 +4,7 @@
 #include "sql/catalog/cache/as_of.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/session/maintenance/maintenance.h"
+#include "sql/session/session_internal.h"
 
 #include <inttypes.h>
 
@@ -16,7 +17,7 @@ lock_list(struct sql_session *session)
     if (maintenance_is_alone(session) && session->routine_call == NULL) {
         session__forget_snapshot(session);
     }
-    return session__refresh_latest(session, session->cx.diag);
+    return session_refresh_latest(session, session->cx.diag);
 }
 
 static bool
@@ -27,16 +28,16 @@ exists(struct sql_context *cx, const char *name)
 }
 
 enum status
-statement__create_snapshot(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                           struct sql_result *result)
+statement_create_snapshot(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                          struct sql_result *result)
 {
     const struct ast_snapshot *ast = &run->compiled->ast->snapshot;
     struct sql_context *cx = &session->cx;
     UNUSED(result);
     TRY(lock_list(session));
     if (ast->is_conditional && exists(cx, ast->name)) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_OBJECT,
-                        "snapshot \"%s\" already exists, skipping", ast->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_OBJECT,
+                       "snapshot \"%s\" already exists, skipping", ast->name);
         return STATUS_OK;
     }
     struct named_snapshot snapshot;
@@ -48,16 +49,16 @@ statement__create_snapshot(struct sql_session *session, struct run *run, struct 
 }
 
 enum status
-statement__drop_snapshot(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                         struct sql_result *result)
+statement_drop_snapshot(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                        struct sql_result *result)
 {
     const struct ast_snapshot *ast = &run->compiled->ast->snapshot;
     struct sql_context *cx = &session->cx;
     UNUSED(result);
     TRY(lock_list(session));
     if (ast->is_conditional && !exists(cx, ast->name)) {
-        session__notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                        "snapshot \"%s\" does not exist, skipping", ast->name);
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "snapshot \"%s\" does not exist, skipping", ast->name);
         return STATUS_OK;
     }
     catalog_touch(cx); /* plans that read the snapshot are made anew */
@@ -120,7 +121,7 @@ restore(struct sql_session *session, const struct named_snapshot *snapshot, stru
     unsigned upgraded = 0;
     TRY(txn_shut_out_writers(cx->txn, cx->diag));
     session__forget_snapshot(session);
-    TRY(session__snapshot(session, cx->diag));
+    TRY(session_snapshot(session, cx->diag));
     TRY(check_temporary_objects(cx));
     TRY(catalog_role_settings(cx, 0, 0, &settings));
     TRY(named_snapshot_restore(cx->txn, past, snapshot->hash, counts_out, cx->diag));
@@ -153,23 +154,23 @@ restore_and_await(struct maintenance *m, const struct ast_statement *ast)
     enum status status = restore(session, &snapshot, past, &counts);
     named_snapshot_end(past);
     TRY(status);
-    session__notice(session, session->sink, "NOTICE", SQLSTATE_SUCCESS,
-                    "tables written anew: %" PRIu64 ", with %" PRIu64
-                    " rows; tables dropped: %" PRIu64,
-                    counts.tables_written, counts.rows, counts.tables_dropped);
+    session_notice(session, session->sink, "NOTICE", SQLSTATE_SUCCESS,
+                   "tables written anew: %" PRIu64 ", with %" PRIu64
+                   " rows; tables dropped: %" PRIu64,
+                   counts.tables_written, counts.rows, counts.tables_dropped);
     maintenance_add(m, (struct work){.kind = WORK_AWAIT_RESTORE});
     TRY(maintenance_commit(m));
     return maintenance_await_nodes(m);
 }
 
 enum status
-statement__restore_snapshot(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                            struct sql_result *result)
+statement_restore_snapshot(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                           struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
     const struct ast_statement *ast = run->compiled->ast;
     struct maintenance m = {.session = session};
-    TRY(session__forbid_block(session, ast->tag, session->cx.diag));
+    TRY(session_forbid_block(session, ast->tag, session->cx.diag));
     return maintenance_end(&m, restore_and_await(&m, ast));
 }

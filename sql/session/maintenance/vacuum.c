@@ -1,9 +1,11 @@
 /* vacuum.c: ANALYZE and VACUUM. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/partition/partition.h"
+#include "sql/define/define.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/maintenance/sampling.h"
 #include "sql/session/maintenance/vacuum_full.h"
+#include "sql/session/session_internal.h"
 #include "sql/settings/options.h"
 
 #include <inttypes.h>
@@ -30,19 +32,19 @@ static void
 report(const struct analyzing *a, const struct table_def *table, uint64_t pages,
        const struct object_size *size, const struct sample_counts *counts)
 {
-    session__notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
-                    "\"%s\": scanned %" PRIu64 " of %" PRIu64 " pages, containing %" PRIu64
-                    " live rows and %" PRIu64 " dead rows; %" PRIu64 " rows in sample, %" PRIu64
-                    " estimated total rows",
-                    table->name, pages, pages, counts->rows, size->dead_rows, counts->sampled,
-                    counts->rows);
+    session_notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
+                   "\"%s\": scanned %" PRIu64 " of %" PRIu64 " pages, containing %" PRIu64
+                   " live rows and %" PRIu64 " dead rows; %" PRIu64 " rows in sample, %" PRIu64
+                   " estimated total rows",
+                   table->name, pages, pages, counts->rows, size->dead_rows, counts->sampled,
+                   counts->rows);
 }
 
 static void
 warn_of_skip(struct sql_session *session, const char *verb, const char *table_name)
 {
-    session__notice(session, session->sink, "WARNING", SQLSTATE_LOCK_NOT_AVAILABLE,
-                    "skipping %s of \"%s\" --- lock not available", verb, table_name);
+    session_notice(session, session->sink, "WARNING", SQLSTATE_LOCK_NOT_AVAILABLE,
+                   "skipping %s of \"%s\" --- lock not available", verb, table_name);
 }
 
 /* With `skips_locked`, a table that another transaction has locked gets a warning. */
@@ -60,7 +62,7 @@ lock_or_skip(struct sql_session *session, struct object_id id, bool skips_locked
         return status;
     }
     diag_clear(cx->diag);
-    TRY(session__refresh_latest(session, cx->diag)); /* a new transaction has no catalog yet */
+    TRY(session_refresh_latest(session, cx->diag)); /* a new transaction has no catalog yet */
     TRY(catalog_find_table_by_id(cx, id, &table));
     if (table != NULL) {
         warn_of_skip(session, verb, table->name);
@@ -97,15 +99,15 @@ analyze_table(const struct analyzing *a, const struct task *task)
     if (!is_locked) {
         return STATUS_OK;
     }
-    TRY(session__refresh_latest(a->session, cx->diag));
+    TRY(session_refresh_latest(a->session, cx->diag));
     TRY(catalog_find_table_by_id(cx, task->table, &table));
     if (table == NULL) {
         return STATUS_OK; /* dropped meanwhile */
     }
     TRY(catalog_refuse_outdated(cx, table->id.v));
     if (a->verbose) {
-        session__notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
-                        "analyzing \"%s.%s\"", table->schema_name, table->name);
+        session_notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
+                       "analyzing \"%s.%s\"", table->schema_name, table->name);
     }
     const char *target = settings_get(&a->session->settings, "default_statistics_target");
     TRY(statistics_collect(cx, table, task->columns, (unsigned)strtoul(target, NULL, 10),
@@ -132,9 +134,9 @@ may_maintain(struct sql_context *cx, const struct table_def *table, const char *
                       &on_database));
     *may_out = ((on_table | on_database) & RIGHT_OWNER) != 0;
     if (!*may_out) {
-        session__notice(cx->session, cx->session->sink, "WARNING", SQLSTATE_WARNING,
-                        "skipping \"%s\" --- only %s or database owner can %s it", table->name,
-                        table->id.v < CATALOG_OBJECT_ID_END ? "superuser" : "table", verb);
+        session_notice(cx->session, cx->session->sink, "WARNING", SQLSTATE_WARNING,
+                       "skipping \"%s\" --- only %s or database owner can %s it", table->name,
+                       table->id.v < CATALOG_OBJECT_ID_END ? "superuser" : "table", verb);
     }
     return STATUS_OK;
 }
@@ -193,9 +195,9 @@ find_table(struct sql_session *session, const struct ast_relation *relation, con
     } else if (index != NULL || (*table_out)->kind == RELATION_SEQUENCE ||
                (*table_out)->kind == RELATION_COMPOSITE ||
                (*table_out)->kind == RELATION_VIEW) {
-        session__notice(session, sink, "WARNING", SQLSTATE_WARNING,
-                        "skipping \"%s\" --- cannot %s non-tables or special system tables",
-                        relation->name, verb);
+        session_notice(session, sink, "WARNING", SQLSTATE_WARNING,
+                       "skipping \"%s\" --- cannot %s non-tables or special system tables",
+                       relation->name, verb);
         *table_out = NULL;
     }
     return STATUS_OK;
@@ -212,7 +214,7 @@ collect_columns(struct sql_context *cx, const struct table_def *table,
     }
     buf_append(tasks, &task, sizeof(task)); /* from here on its columns are freed there */
     for (unsigned k = 0; k < columns->count; k++) {
-        unsigned no = ddl__column_no(table, columns->items[k].name);
+        unsigned no = ddl_column_no(table, columns->items[k].name);
         if (no < table->column_count && task.columns[no]) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
                              "column \"%s\" of relation \"%s\" appears more than once",
@@ -451,9 +453,9 @@ announce_tables(struct sql_session *session, const struct buf *tasks)
         if (table == NULL) {
             continue;
         }
-        session__notice(session, session->sink, "INFO", SQLSTATE_SUCCESS,
-                        "vacuuming \"%s.%s.%s\"", session->database, table->schema_name,
-                        table->name);
+        session_notice(session, session->sink, "INFO", SQLSTATE_SUCCESS,
+                       "vacuuming \"%s.%s.%s\"", session->database, table->schema_name,
+                       table->name);
     }
     return STATUS_OK;
 }
@@ -490,12 +492,12 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
 }
 
 enum status
-statement__vacuum(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                  struct sql_result *result)
+statement_vacuum(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                 struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
-    TRY(session__forbid_block(session, "VACUUM", session->cx.diag));
+    TRY(session_forbid_block(session, "VACUUM", session->cx.diag));
     if (txn_has_writes(session->txn)) {
         return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
                          "VACUUM cannot run inside a transaction block");
@@ -532,8 +534,8 @@ analyze_and_await(struct maintenance *m, const struct ast_vacuum *analyze, struc
 }
 
 enum status
-statement__analyze(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                   struct sql_result *result)
+statement_analyze(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                  struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);

@@ -1,5 +1,7 @@
 /* vacuum_full.c: see vacuum_full.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/maintenance/vacuum_full.h"
+#include "sql/define/define.h"
+#include "sql/session/session_internal.h"
 #include "storage/snapshot/named_snapshot.h"
 
 /* ---- dropped columns ---- */
@@ -51,7 +53,7 @@ lock_for(struct maintenance *m, struct work work)
     if (named_snapshots_await_checkpoint(cx->store)) { /* until then they hold vacuum back */
         TRY(cx->host->checkpoint(cx->host_arg, session->waiter, cx->diag));
     }
-    TRY(ddl__lock_object(session, work.table.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(ddl_lock_object(session, work.table.v, TABLE_LOCK_ACCESS_EXCLUSIVE));
     m->holds_lock = true;
     if (work.kind == WORK_ERASE) {
         TRY(discard_dropped_columns(m, work.table));

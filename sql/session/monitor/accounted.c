@@ -77,7 +77,7 @@ statement_of(const struct accounted_step *step)
     const struct ast_statement *ast = step->compiled->ast;
     return (struct normalizing){
         .text = prepared__statement_text(step->prepared, step->compiled),
-        .is_utility = statement__query(ast) == NULL && ast->kind != AST_CREATE_AS &&
+        .is_utility = statement_planned_query(ast) == NULL && ast->kind != AST_CREATE_AS &&
                       ast->kind != AST_COPY,
         .param_count = step->compiled->params.count};
 }
@@ -266,7 +266,7 @@ count_statement(struct sql_session *session, const struct accounted_step *step,
     if (UNLIKELY(is_slow(session, total_ns))) {
         tally_add(slot, STATEMENT_SLOW_CALLS,
                   step->earlier_ns == 0 || !is_slow(session, step->earlier_ns));
-        if (is_slowest && statement__is_query(step->compiled->ast)) {
+        if (is_slowest && statement_is_query(step->compiled->ast)) {
             keep_plan(session, step, (uint64_t)total_ns);
         }
     }

@@ -8,7 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/session/session_internal.h"
+#include "sql/session/prepared.h"
 
 /* `ast` has run; it is one of the statements of `prepared`. */
 void audited_statement(struct sql_session *session, const struct sql_prepared *prepared,

@@ -3,6 +3,7 @@
 #include "sql/crash_key.h"
 #include "sql/parse/normalize.h"
 #include "sql/parse/parse_limits.h"
+#include "sql/session/session_internal.h"
 
 #include <strings.h>
 

@@ -7,7 +7,7 @@
 #pragma once
 
 #include "base/crash_context.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/run.h"
 
 /* Each is paired with crash_context_leave(), and the text must live until then. */
 void crash_scope_of_text(const struct sql_session *session, struct slice text,

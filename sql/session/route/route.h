@@ -1,7 +1,7 @@
 /* route.h: does a statement have to run on the primary? SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/session/session_internal.h"
+#include "sql/parse/parse.h"
 
 struct route_walk {
     /* Asked for each call of a function whose name alone does not decide. */

@@ -8,6 +8,7 @@
 #include "sql/func/builtin_proc.h"
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/route/route.h"
+#include "sql/session/session_internal.h"
 
 #define ROUTINES_SEEN_MAX 64u
 
@@ -59,7 +60,7 @@ begin_lookup(struct call_walk *w)
     TRY(w->has_own_transaction ? session__begin(session, BLOCK_IMPLICIT, w->cx.diag)
                                : STATUS_OK);
     w->has_snapshot = true;
-    TRY(session__snapshot(session, w->cx.diag));
+    TRY(session_snapshot(session, w->cx.diag));
     w->cx.txn = session->cx.txn;
     w->cx.catalog = session->cx.catalog;
     return STATUS_OK;
@@ -153,7 +154,7 @@ prepared__calls_writer(struct sql_session *session, struct sql_prepared *prepare
     if (w.has_snapshot && w.has_own_transaction) {
         session__end_unseen(session);
     } else if (w.has_snapshot) {
-        session__end_lookup(session, w.is_first_snapshot);
+        session_end_lookup(session, w.is_first_snapshot);
     }
     arena_deinit(&arena);
     prepared->calls.version = w.is_in_doubt ? 0 : version;

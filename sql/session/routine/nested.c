@@ -43,12 +43,12 @@ nested__run_prepared(struct sql_session *session, struct sql_prepared *prepared,
     struct acting outer = cx->acting;
     cx->acting = statement->acting;
     cx->acting.role = cx->acting.role != 0 ? cx->acting.role : outer.role;
-    run__init(&run, session, prepared, &prepared->statements[0], &arena);
+    run_init(&run, session, prepared, &prepared->statements[0], &arena);
     run.cx.params = statement->params;
     run.cx.param_types = statement->param_types;
     run.cx.param_count = statement->param_count;
     enum status status = run__nested(session, &run, statement->newest, &sink.sink, count_out);
-    run__close(&run);
+    run_close(&run);
     if (status == STATUS_OK && sink.row_count > 0) {
         *count_out = sink.row_count;
     }
@@ -67,7 +67,7 @@ nested__run(struct sql_session *session, const struct nested_statement *statemen
     TRY(prepared__parse(session, statement->text, (const uint32_t *)statement->param_types,
                         statement->param_count, &prepared, session->cx.diag));
     enum status status = nested__run_prepared(session, prepared, statement, reader, count_out);
-    prepared__unref(prepared);
+    prepared_unref(prepared);
     return status;
 }
 
@@ -89,6 +89,6 @@ nested__run_tree(struct sql_session *session, struct sql_prepared *owner,
         prepared->statements[0].params.variables = with->named_as->variables;
     }
     enum status status = nested__run_prepared(session, prepared, with, NULL, count_out);
-    prepared__unref(prepared);
+    prepared_unref(prepared);
     return status;
 }

@@ -4,10 +4,10 @@
  * Promises: a query runs whole within the session's transaction, with a snapshot of its own,
  *           and sees what the statement around it has done so far. The plan is kept by its
  *           text. Afterwards the session's snapshot is the nested statement's: a run that is
- *           open has its own, and goes on with it (run__enter()).
+ *           open has its own, and goes on with it (run_enter()).
  * Owns:     nothing that outlives the call.
  * Thread:   the session's.
- * Fails:    in session->cx.diag; the transaction is left to the statement around it.
+ * Fails:    in the diag of session_context(). The statement around it fails the transaction.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

@@ -5,6 +5,8 @@
 #include "base/thread.h"
 #include "sql/bind/collate.h"
 #include "sql/plpgsql/plpgsql.h"
+#include "sql/session/monitor/audited.h"
+#include "sql/session/session_internal.h"
 
 #include <stdio.h>
 
@@ -42,7 +44,7 @@ routine__unref(struct routine *routine)
     }
     struct sql_prepared **texts = (struct sql_prepared **)routine->texts.data;
     for (size_t i = 0; i < routine->texts.size / sizeof(struct sql_prepared *); i++) {
-        prepared__unref(texts[i]);
+        prepared_unref(texts[i]);
     }
     buf_deinit(&routine->texts);
     struct arena arena = routine->arena; /* the routine lies in it */
@@ -53,7 +55,7 @@ enum status
 routine__add_text(struct sql_session *session, struct routine *routine, const char *text,
                   struct sql_prepared **text_out)
 {
-    TRY(prepared__read(session, text, NULL, 0, text_out, session->cx.diag));
+    TRY(prepared_read(session, text, NULL, 0, text_out, session->cx.diag));
     buf_append(&routine->texts, text_out, sizeof(struct sql_prepared *));
     routine->text_bytes += (*text_out)->arena.used_bytes;
     size_t limit_bytes = routine->arena.budget_bytes;
@@ -226,9 +228,9 @@ visit(struct sql_context *caller, struct routine_call *call,
     call->outer_cx = session->cx;
     session->routine_call = call;
     enter(&session->cx, caller, call->routine);
-    vantage__save(session, &call->vantage);
+    saved_context__save(session, &call->saved);
     enum status status = body(call);
-    vantage__restore(session, &call->vantage);
+    saved_context__restore(session, &call->saved);
     leave(&session->cx, &call->outer_cx);
     session->routine_call = call->outer;
     return status;
@@ -325,8 +327,8 @@ routine__check(struct sql_session *session, const struct user_function *function
 }
 
 enum status
-statement__do(struct sql_session *session, struct run *run, struct sql_sink *sink,
-              struct sql_result *result)
+statement_do(struct sql_session *session, struct run *run, struct sql_sink *sink,
+             struct sql_result *result)
 {
     UNUSED(sink);
     UNUSED(result);
@@ -346,7 +348,7 @@ read_arguments(struct sql_session *session, struct run *run, struct sql_result *
                struct value *values_out)
 {
     struct batch *batch;
-    TRY(run__open(session, run, result));
+    TRY(run_open(session, run, result));
     do {
         TRY(execution_next(run->execution, &batch));
         ASSERT(batch != NULL);
@@ -358,13 +360,13 @@ read_arguments(struct sql_session *session, struct run *run, struct sql_result *
             value->bytes = arena_copy(run->cx.arena, value->bytes);
         }
     }
-    run__stop(run);
+    run_stop(run);
     return STATUS_OK;
 }
 
 enum status
-statement__call(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                struct sql_result *result)
+statement_call(struct sql_session *session, struct run *run, struct sql_sink *sink,
+               struct sql_result *result)
 {
     UNUSED(sink);
     struct value values[FUNC_ARGS_DECLARED_MAX + 1] = {0}, ignored;
@@ -374,4 +376,39 @@ statement__call(struct sql_session *session, struct run *run, struct sql_sink *s
         call.is_ascii |= query_column_is_ascii(run->unit->query, i);
     }
     return routine__call(&call, values[0].u32, values + 1, &ignored);
+}
+
+bool
+routine_is_running(const struct sql_session *session)
+{
+    return session->routine_call != NULL;
+}
+
+struct arena *
+routine_error_arena(struct sql_session *session)
+{
+    return &session->raised;
+}
+
+/* The saved context restores a catalog that matches the snapshot, whatever was undone. */
+enum status
+routine_run_subtransaction(struct sql_session *session, enum status (*body)(void *arg),
+                           void *arg)
+{
+    struct savepoint savepoint;
+    struct saved_context saved;
+    saved_context__save(session, &saved);
+    session__set_savepoint(session, &savepoint, "");
+    uint64_t audited_count = session->audited_count;
+    enum status status = body(arg);
+    if (status != STATUS_OK) {
+        session__rollback_to(session, &savepoint,
+                             session->definition_count != saved.definition_count);
+    }
+    session__release_savepoint(session, &savepoint);
+    saved_context__restore(session, &saved);
+    if (status != STATUS_OK) {
+        audited_block_undone(session, audited_count);
+    }
+    return status;
 }

@@ -7,19 +7,20 @@
  *           snapshot (saved_context.h).
  * Owns:     a session keeps the routines that it called last, with their plans.
  * Thread:   the session's.
- * Fails:    in session->cx.diag; the transaction is left to the outermost statement.
+ * Fails:    in the diag of session_context(). The outermost statement fails the transaction.
  * See:      ADR 0077.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "sql/func/user_function.h"
 #include "sql/session/routine/saved_context.h"
+#include "sql/session/run.h"
 #include "sql/types/array.h"
 
 struct pl_program;
 
 struct routine {
-    struct list link; /* in session->routines while it is kept */
+    struct list link; /* in the session's cache of routines */
     unsigned reference_count;
     struct arena arena;
     struct user_function *function; /* oid 0: a DO block */
@@ -46,7 +47,7 @@ struct routine_call {
     struct object_id refilled; /* the caller's sql_context.refilled */
     struct routine_call *outer;
     struct sql_context outer_cx;
-    struct vantage vantage;
+    struct saved_context saved;
 };
 
 /* ---- routine.c ---- */
@@ -68,6 +69,15 @@ MUST_CHECK enum status routine__add_text(struct sql_session *session, struct rou
 MUST_CHECK enum status routine__give(struct routine_call *call, const struct value *value);
 /* Adds a line to the CONTEXT of an error, and forgets a position in the routine's text. */
 void routine__add_context(struct diag *diag, const char *format, ...) PRINTF_LIKE(2, 3);
+/* Returns whether the running statement belongs to a routine. */
+bool routine_is_running(const struct sql_session *session);
+/* Returns the arena for the texts of a raised error, which outlives the call that raises it.
+ * The caller resets the arena first, because only the last error is kept. */
+struct arena *routine_error_arena(struct sql_session *session);
+/* Runs `body` within a savepoint and returns its status. If it fails, its work is undone and
+ * the transaction goes on. */
+MUST_CHECK enum status routine_run_subtransaction(struct sql_session *session,
+                                                  enum status (*body)(void *arg), void *arg);
 
 /* ---- routine_query.c ---- */
 /* One statement that is running. Other statements of the routine may run between its batches.

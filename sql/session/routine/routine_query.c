@@ -4,6 +4,7 @@
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/routine/routine.h"
+#include "sql/session/session_internal.h"
 
 struct kept_row {
     struct kept_row *next;
@@ -83,9 +84,9 @@ open_query(struct routine_query *query, struct sql_result *result)
     struct sql_session *session = query->call->session;
     struct run *run = &query->run;
     run->keeps_snapshot = !is_volatile(query->call);
-    TRY(prepared__compile(session, run->prepared, run->compiled, &result->diag));
+    TRY(prepared_compile(session, run->prepared, run->compiled, &result->diag));
     TRY(check_plan(query, &result->diag));
-    TRY(run__open(session, run, result));
+    TRY(run_open(session, run, result));
     query->has_result = run->unit->has_result;
     query->columns = run->unit->columns;
     query->column_count = run->unit->column_count;
@@ -97,7 +98,7 @@ next_of_query(struct routine_query *query, struct batch **batch_out)
 {
     struct sql_session *session = query->call->session;
     struct run *run = &query->run;
-    vantage__look_back(session, run->unit->catalog);
+    saved_context__look_back(session, run->unit->catalog);
     txn_look_through(session->txn, run->snapshot);
     run->cx.diag = session->cx.diag;
     do {
@@ -109,11 +110,11 @@ next_of_query(struct routine_query *query, struct batch **batch_out)
         query->row_count += (*batch_out)->row_count;
     }
     if (*batch_out == NULL) {
-        run__keep_execution(run);
+        run_keep_execution(run);
     } else if (execution_has_changes_left(run->execution)) {
         return STATUS_OK;
     }
-    return foreign_keys__check(session, session->cx.diag);
+    return foreign_keys_check(session, session->cx.diag);
 }
 
 /* ---- utility statements ---- */
@@ -205,9 +206,9 @@ check_utility(const struct routine_query *query, bool defines, struct diag *diag
         return refuse_in_stable(diag, ast->tag);
     }
     /* Only queries register the tables that they read (ddl__check_idle()). */
-    const char *outer = session->copying != NULL ? "COPY"
-                        : session->checks_keys   ? "the check of a foreign key"
-                                                 : session->busy_with;
+    const char *outer = session->copying != NULL            ? "COPY"
+                        : session->foreign_keys.is_checking ? "the check of a foreign key"
+                                                            : session->busy_with;
     if (defines && outer != NULL) {
         diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                   "%s in a function that %s calls is not supported", ast->tag, outer);
@@ -253,10 +254,10 @@ open_statement(struct routine_query *query, struct sql_result *result)
     }
     TRY(txn_check(session->txn, &result->diag));
     if (is_volatile(query->call)) {
-        TRY(session__snapshot(session, &result->diag));
+        TRY(session_snapshot(session, &result->diag));
         TRY(session__read_maintenance(session, &result->diag));
     }
-    return statement__is_query(ast) ? open_query(query, result) : run_utility(query, result);
+    return statement_is_query(ast) ? open_query(query, result) : run_utility(query, result);
 }
 
 enum status
@@ -270,7 +271,7 @@ routine_query__open(struct routine_query *query, struct routine_call *call,
     struct sql_result result;
     *query = (struct routine_query){.call = call, .kept_end = &query->kept};
     arena_init(&query->arena);
-    run__init(&query->run, session, prepared, compiled, &query->arena);
+    run_init(&query->run, session, prepared, compiled, &query->arena);
     query->run.cx.params = params;
     query->run.cx.param_types = compiled->params.types;
     query->run.cx.param_count = compiled->params.count;
@@ -316,9 +317,9 @@ routine_query__close(struct routine_query *query)
 {
     struct compiled *compiled = query->run.compiled;
     if (compiled->unit != NULL && compiled->unit->now_was_read) {
-        plan_unit__unref(compiled->unit);
+        plan_unit_unref(compiled->unit);
         compiled->unit = NULL;
     }
-    run__close(&query->run);
+    run_close(&query->run);
     arena_deinit(&query->arena);
 }

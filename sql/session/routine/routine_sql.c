@@ -2,6 +2,7 @@
  * the result.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/routine/routine.h"
+#include "sql/session/session_internal.h"
 
 static struct sql_prepared *
 body_of(const struct routine *routine)
@@ -15,7 +16,7 @@ gives_rows(const struct sql_prepared *body)
     const struct ast_statement *last =
         body->count > 0 ? body->statements[body->count - 1].ast : NULL;
     return last != NULL &&
-           (last->kind == AST_UNSUPPORTED || (statement__is_query(last) && last->returns_rows));
+           (last->kind == AST_UNSUPPORTED || (statement_is_query(last) && last->returns_rows));
 }
 
 static enum status
@@ -71,9 +72,9 @@ routine_sql__check(struct routine_call *call)
     struct sql_session *session = call->session;
     struct sql_prepared *body = body_of(call->routine);
     for (struct compiled *one = body->statements; one < body->statements + body->count; one++) {
-        if (one->ast->kind == AST_UNSUPPORTED || statement__is_query(one->ast)) {
+        if (one->ast->kind == AST_UNSUPPORTED || statement_is_query(one->ast)) {
             TRY(name_function(session, call->routine,
-                              prepared__compile(session, body, one, session->cx.diag)));
+                              prepared_compile(session, body, one, session->cx.diag)));
         }
     }
     return STATUS_OK;

@@ -1,8 +1,9 @@
 /* saved_context.c: see saved_context.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/routine/saved_context.h"
+#include "sql/session/session_internal.h"
 
 void
-vantage__look_back(struct sql_session *session, struct catalog *catalog)
+saved_context__look_back(struct sql_session *session, struct catalog *catalog)
 {
     struct catalog *before = session->cx.catalog;
     if (before == catalog) {
@@ -18,7 +19,7 @@ vantage__look_back(struct sql_session *session, struct catalog *catalog)
 }
 
 void
-vantage__look_ahead(struct sql_session *session)
+saved_context__look_ahead(struct sql_session *session)
 {
     if (session->looks_back) {
         catalog_unref(session->cx.catalog);
@@ -28,46 +29,52 @@ vantage__look_ahead(struct sql_session *session)
 }
 
 void
-vantage__save(struct sql_session *session, struct vantage *vantage_out)
+saved_context__save(struct sql_session *session, struct saved_context *saved_out)
 {
-    *vantage_out = (struct vantage){.outer = session->vantage,
-                                    .snapshot = txn_snapshot(session->txn),
-                                    .command = txn_command_id(session->txn),
-                                    .looks_at_newest = txn_looks_at_newest(session->txn),
-                                    .looks_back = session->looks_back,
-                                    .catalog = catalog_ref(session->cx.catalog),
-                                    .catalog_seen = session->catalog_seen,
-                                    .definition_count = session->definition_count,
-                                    .old_catalogs = session->old_catalogs,
-                                    .pending_keys = session->key_events.pending,
-                                    .keys_size = session->key_events.keys.size};
+    *saved_out = (struct saved_context){.outer = session->saved,
+                                        .snapshot = txn_snapshot(session->txn),
+                                        .command = txn_command_id(session->txn),
+                                        .looks_at_newest = txn_looks_at_newest(session->txn),
+                                        .looks_back = session->looks_back,
+                                        .catalog = catalog_ref(session->cx.catalog),
+                                        .catalog_seen = session->catalog_seen,
+                                        .definition_count = session->definition_count,
+                                        .old_catalogs = session->old_catalogs,
+                                        .pending_keys = session->foreign_keys.events.pending,
+                                        .keys_size = session->foreign_keys.events.keys.size};
     txn_look_again(session->txn);
-    session->vantage = vantage_out;
+    session->saved = saved_out;
     session->old_catalogs = (struct old_catalogs){0};
-    session->key_events.pending = BUF_EMPTY;
+    session->foreign_keys.events.pending = BUF_EMPTY;
 }
 
 void
-vantage__restore(struct sql_session *session, struct vantage *vantage)
+saved_context__restore(struct sql_session *session, struct saved_context *saved)
 {
-    ASSERT(session->vantage == vantage);
-    if (vantage->looks_back || vantage->definition_count != session->definition_count) {
-        vantage__look_back(session, vantage->catalog);
-        catalog_unref(vantage->catalog);
+    ASSERT(session->saved == saved);
+    if (saved->looks_back || saved->definition_count != session->definition_count) {
+        saved_context__look_back(session, saved->catalog);
+        catalog_unref(saved->catalog);
     } else { /* The caller may go on to change definitions, so its catalog is the session's. */
-        vantage__look_ahead(session);
+        saved_context__look_ahead(session);
         catalog_unref(session->cx.catalog);
-        session->cx.catalog = vantage->catalog;
-        session->catalog_seen = vantage->catalog_seen;
+        session->cx.catalog = saved->catalog;
+        session->catalog_seen = saved->catalog_seen;
     }
-    if (vantage->looks_at_newest) {
-        txn_look_at_newest_again(session->txn, vantage->snapshot);
+    if (saved->looks_at_newest) {
+        txn_look_at_newest_again(session->txn, saved->snapshot);
     } else {
-        txn_look_through(session->txn, vantage->snapshot);
+        txn_look_through(session->txn, saved->snapshot);
     }
-    txn_resume_command(session->txn, vantage->command);
-    buf_deinit(&session->key_events.pending);
-    session->key_events.pending = vantage->pending_keys;
-    session->old_catalogs = vantage->old_catalogs;
-    session->vantage = vantage->outer;
+    txn_resume_command(session->txn, saved->command);
+    buf_deinit(&session->foreign_keys.events.pending);
+    session->foreign_keys.events.pending = saved->pending_keys;
+    session->old_catalogs = saved->old_catalogs;
+    session->saved = saved->outer;
+}
+
+size_t
+saved_context_keys_size(const struct sql_session *session)
+{
+    return session->saved != NULL ? session->saved->keys_size : 0;
 }

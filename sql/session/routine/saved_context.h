@@ -5,17 +5,17 @@
  * always change together. While a statement goes on with an older pair, the session's newest
  * catalog is set aside, because it may hold the transaction's own changes.
  *
- * Promises: after vantage__restore() the statement reads as it did at vantage__save(). Vacuum
- *           keeps the rows of a saved snapshot. The statements in between check only the
- *           foreign keys of their own rows.
- * Thread:   the session's. Vantages nest.
+ * Promises: after a restore the statement reads as it did at the save. Vacuum keeps the rows of
+ *           a saved snapshot. The statements in between check only the foreign keys of their
+ *           own rows.
+ * Thread:   the session's. Saved contexts nest.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/session/session_internal.h"
+#include "sql/session/transaction.h"
 
-struct vantage {
-    struct vantage *outer;
+struct saved_context {
+    struct saved_context *outer;
     struct snapshot snapshot;
     uint32_t command;
     bool looks_at_newest, looks_back;
@@ -26,8 +26,10 @@ struct vantage {
     size_t keys_size;        /* of key_events.keys */
 };
 
-void vantage__save(struct sql_session *session, struct vantage *vantage_out);
-void vantage__restore(struct sql_session *session, struct vantage *vantage);
-/* session->cx.catalog becomes `catalog`, until the next snapshot or vantage__look_ahead(). */
-void vantage__look_back(struct sql_session *session, struct catalog *catalog);
-void vantage__look_ahead(struct sql_session *session);
+void saved_context__save(struct sql_session *session, struct saved_context *saved_out);
+void saved_context__restore(struct sql_session *session, struct saved_context *saved);
+/* The session uses `catalog` until the next snapshot or saved_context__look_ahead(). */
+void saved_context__look_back(struct sql_session *session, struct catalog *catalog);
+void saved_context__look_ahead(struct sql_session *session);
+/* Returns how many bytes of key_events.keys belong to the statements around the running one. */
+size_t saved_context_keys_size(const struct sql_session *session);

@@ -1,7 +1,8 @@
 /* upgrade_test.c: a cluster whose program is replaced by another version keeps its catalogs.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/catalog_internal.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session.h"
+#include "sql/session/transaction.h"
 #include "tests/unit/sql/cases.h"
 
 #define COLUMNS                                                                                \
@@ -53,8 +54,8 @@ forget_statistics(struct fixture *f)
     struct arena arena;
     arena_init(&arena);
     struct diag diag = {0};
-    struct sql_context cx = f->a.session->cx;
-    cx.txn = f->a.session->txn;
+    struct sql_context cx = *session_context(f->a.session);
+    cx.txn = session_txn(f->a.session);
     cx.arena = &arena;
     cx.diag = &diag;
     const uint32_t ids[] = {PG_STATISTIC_OID, STATISTIC_INDEX};
@@ -105,8 +106,8 @@ catalogs__was_a_view__keeps_privileges(void **state)
     struct arena arena;
     arena_init(&arena);
     struct diag diag = {0};
-    struct sql_context cx = f->a.session->cx;
-    cx.txn = f->a.session->txn;
+    struct sql_context cx = *session_context(f->a.session);
+    cx.txn = session_txn(f->a.session);
     cx.arena = &arena;
     cx.diag = &diag;
     struct value key = value_oid(1255);

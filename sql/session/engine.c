@@ -1,5 +1,6 @@
 /* engine.c: what sessions share, and the cluster's first transaction.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/engine.h"
 #include "base/env.h"
 #include "base/lock.h"
 #include "sql/bind/bind_partition.h"
@@ -23,7 +24,7 @@ settings_rows(struct sql_context *cx, struct view_rows *rows)
 {
     bool reads_all;
     TRY(session__reads_all_settings(cx, &reads_all));
-    settings_view(session__settings(cx->session), reads_all, rows);
+    settings_view(session__current_settings(cx->session), reads_all, rows);
     return STATUS_OK;
 }
 
@@ -44,7 +45,7 @@ sql_engine_open(const struct sql_options *options, struct sql_engine **engine_ou
         return status;
     }
     catalogs_set_settings(engine->catalogs, settings_rows);
-    catalogs_set_cursors(engine->catalogs, cursors__list);
+    catalogs_set_cursors(engine->catalogs, cursors_list);
     catalogs_set_expressions(engine->catalogs, stored_show);
     catalogs_set_index_keys(engine->catalogs, stored_show_index_key);
     catalogs_set_partitions(engine->catalogs, stored_show_partition);
@@ -77,6 +78,18 @@ sql_engine_close(struct sql_engine *engine)
     advisory_locks_deinit(&engine->advisory);
     mutex_deinit(&engine->sessions_mu);
     free(engine);
+}
+
+const struct sql_options *
+engine_options(const struct sql_engine *engine)
+{
+    return &engine->options;
+}
+
+struct catalogs *
+engine_catalogs(const struct sql_engine *engine)
+{
+    return engine->catalogs;
 }
 
 struct accounting *

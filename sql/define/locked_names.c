@@ -1,11 +1,12 @@
 /* locked_names.c: see locked_names.h. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/session/locked_names.h"
+#include "sql/define/locked_names.h"
 #include "base/thread.h"
 #include "sql/catalog/partition/partition.h"
+#include "sql/define/define_internal.h"
 
 enum status
-ddl__name_moved(struct sql_context *cx, const struct ast_relation *name,
-                struct object_id locked, bool *moved_out)
+ddl_name_moved(struct sql_context *cx, const struct ast_relation *name, struct object_id locked,
+               bool *moved_out)
 {
     const struct table_def *table;
     const struct index_def *index = NULL;
@@ -17,19 +18,19 @@ ddl__name_moved(struct sql_context *cx, const struct ast_relation *name,
 }
 
 enum status
-ddl__bind_source(struct sql_session *session, const struct ast_statement *source,
-                 struct bind_params *params, struct query **query_out)
+ddl_bind_source(struct sql_session *session, const struct ast_statement *source,
+                struct bind_params *params, struct query **query_out)
 {
-    struct sql_context *cx = &session->cx;
+    struct sql_context *cx = session_context(session);
     for (unsigned attempt = 0;; attempt++) {
         enum status status = bind_locked_query(cx, source, params, query_out);
         bool is_final =
             status != STATUS_OK && status != STATUS_INVALID && status != STATUS_NOT_FOUND;
-        if (is_final || attempt == RESTARTS_MAX || !session__definitions_moved(session)) {
+        if (is_final || attempt == RESTARTS_MAX || !session_definitions_moved(session)) {
             return status;
         }
         diag_clear(cx->diag);
-        TRY(session__snapshot(session, cx->diag));
+        TRY(session_snapshot(session, cx->diag));
     }
 }
 
@@ -47,20 +48,21 @@ lock_domains(struct sql_context *cx, struct object_id id)
 }
 
 enum status
-ddl__lock_for_rows(struct sql_session *session, struct object_id id)
+ddl_lock_for_rows(struct sql_session *session, struct object_id id)
 {
+    struct sql_context *cx = session_context(session);
     const struct table_def *table = NULL;
-    TRY(thread_check_stack(session->cx.diag));
-    TRY(lock_domains(&session->cx, id));
-    TRY(ddl__lock(session, id, TABLE_LOCK_ROW_EXCLUSIVE));
-    TRY(catalog_find_table_by_id(&session->cx, id, &table));
+    TRY(thread_check_stack(cx->diag));
+    TRY(lock_domains(cx, id));
+    TRY(ddl_lock(session, id, TABLE_LOCK_ROW_EXCLUSIVE));
+    TRY(catalog_find_table_by_id(cx, id, &table));
     if (table == NULL) {
         return STATUS_OK; /* the caller looks for the name again */
     }
     const struct partitioning *p = table->partitioning;
     for (unsigned i = 0; p != NULL && i < p->count; i++) {
         TRY(p->partitions[i].is_partitioned && !p->partitions[i].has_left
-                ? ddl__lock_for_rows(session, p->partitions[i].table)
+                ? ddl_lock_for_rows(session, p->partitions[i].table)
                 : STATUS_OK);
     }
     return STATUS_OK;

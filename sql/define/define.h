@@ -1,0 +1,52 @@
+/* define.h: finding, locking and dropping defined objects, for statements outside sql/define.
+ *
+ * Promises: a lock is held until the transaction ends. Each function that locks also refreshes
+ *           the snapshot, so the caller must look up its names again (locked_names.h).
+ * Thread:   the session's; the functions may wait for locks.
+ * Fails:    in the diag of session_context(), or of `cx`.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/access/access.h"
+#include "sql/parse/parse.h"
+#include "sql/sql.h"
+
+/* ---- finding ---- */
+/* Finds a table that the current role owns. `verb` names the statement in errors. */
+MUST_CHECK enum status ddl_find_table(struct sql_session *session,
+                                      const struct ast_relation *relation, const char *verb,
+                                      const struct table_def **table_out);
+/* Finds a type that the current role owns; 42704 if there is none. */
+MUST_CHECK enum status ddl_find_type(struct sql_context *cx, const struct ast_relation *name,
+                                     const struct type **type_out);
+/* Returns the number of a column, from 0, or column_count if there is none. */
+unsigned ddl_column_no(const struct table_def *table, const char *name);
+/* Finds the table and the number of its column; 42703 if there is no such column. */
+MUST_CHECK enum status ddl_find_column(struct sql_session *session, struct object_id table,
+                                       const char *name, const struct table_def **table_out,
+                                       unsigned *no_out);
+
+/* ---- locking ---- */
+/* Locks a table. From mode SHARE on it locks the partitions, too. */
+MUST_CHECK enum status ddl_lock(struct sql_session *session, struct object_id table,
+                                enum table_lock_mode mode);
+/* Locks any object by its id. Afterwards the snapshot shows all that depends on the object;
+ * under REPEATABLE READ the call fails with 40001 if it does not. */
+MUST_CHECK enum status ddl_lock_object(struct sql_session *session, uint32_t object,
+                                       enum table_lock_mode mode);
+/* Under REPEATABLE READ, fails with 40001 if any definition has changed since the snapshot. */
+MUST_CHECK enum status ddl_require_newest_catalog(struct sql_session *session);
+
+/* ---- changing ---- */
+/* Runs OWNER TO for an object in `schema` (0: in none). `role` is as in ast_role.h. */
+MUST_CHECK enum status ddl_change_owner(struct sql_context *cx, struct object_ref ref,
+                                        uint32_t schema, const char *role);
+MUST_CHECK enum status ddl_drop_schemas(struct sql_session *session,
+                                        const struct ast_drop *statement,
+                                        struct sql_sink *sink);
+
+/* ---- temporary objects ---- */
+/* Runs the ON COMMIT actions of temporary tables, in the transaction that is about to end. */
+MUST_CHECK enum status ddl_run_on_commit(struct sql_session *session, struct diag *diag);
+/* Drops all temporary relations of the session. */
+MUST_CHECK enum status ddl_discard_temporary(struct sql_session *session);

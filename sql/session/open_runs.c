@@ -1,0 +1,37 @@
+/* open_runs.c: the runs of a session that are between their first batch and their last.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/session_internal.h"
+
+const struct run *
+run_next_open(const struct sql_session *session, const struct run *run)
+{
+    struct list *next = run == NULL ? session->open_runs.next : run->link.next;
+    return next == &session->open_runs ? NULL : LIST_ITEM(next, struct run, link);
+}
+
+static bool
+release(struct sql_session *session, struct object_id object,
+        bool (*uses)(const struct plan *plan, struct object_id object))
+{
+    portal__close_superseded(session);
+    LIST_EACH(it, &session->open_runs)
+    {
+        struct run *run = LIST_ITEM(it, struct run, link);
+        if (uses(run->unit->plan, object) && !run__unbind(run)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool
+runs_release_table(struct sql_session *session, struct object_id table)
+{
+    return release(session, table, plan_locks);
+}
+
+bool
+runs_release_index(struct sql_session *session, struct object_id index)
+{
+    return release(session, index, plan_scans_index);
+}

@@ -1,0 +1,48 @@
+/* portal.h: named runs, which the protocol's Bind and the statement DECLARE create.
+ *
+ * Promises: a portal lives until it is closed or its transaction ends. Only portal_hold() lets
+ *           it outlive the transaction.
+ * Owns:     the session owns its portals. A portal owns its arena, its run and its cursor.
+ * Thread:   the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/names.h"
+#include "sql/session/run.h"
+
+struct cursor; /* sql/cursor/cursor.h */
+
+struct portal {
+    struct named named;    /* its name is owned */
+    uint64_t savepoint;    /* within which it was opened; 0: none */
+    bool awaits_commit;    /* WITH HOLD, of the transaction that is ending */
+    bool is_superseded;    /* unnamed, and a Query has come since its last use */
+    struct cursor *cursor; /* made by DECLARE, or by the first FETCH or MOVE; or NULL */
+    int64_t created_us;
+    size_t bytes; /* charged to the session */
+    struct arena arena;
+    struct value *params;
+    const struct type **param_types;
+    unsigned param_count;
+    struct slice formats; /* sql_portal_set_formats() */
+    char tag[32];         /* of its finished run, if the statement gives rows */
+    struct run run;
+};
+
+/* Creates a portal. The name must be unused, or "". */
+struct portal *portal_new(struct sql_session *session, const char *name);
+void portal_close(struct sql_session *session, struct portal *portal);
+/* Closes all portals except that of `run`, which runs CLOSE ALL or DISCARD ALL. */
+void portal_close_others(struct sql_session *session, const struct run *run);
+/* Charges the portal's growth to the session; 53200 if that exceeds the session's budget. */
+MUST_CHECK enum status portal_take_bytes(struct sql_session *session, struct portal *portal,
+                                         struct diag *diag);
+/* At COMMIT: the portal outlives the transaction, provided that the commit succeeds. */
+void portal_hold(struct sql_session *session, struct portal *portal);
+
+struct portal *portal_find(struct sql_session *session, const char *name); /* or NULL */
+/* Returns the portal after `portal`, the first one if that is NULL, and NULL after the last. */
+struct portal *portal_next(struct sql_session *session, struct portal *portal);
+/* Returns whether the portal may stop in the middle of its work. Only a SELECT that changes no
+ * table may. */
+bool portal_runs_in_steps(const struct portal *portal);

@@ -1,0 +1,95 @@
+/* prepared.h: parsed texts, their statements, and the plans of those statements.
+ *
+ *   text --parse--> sql_prepared --has--> compiled (one a statement) --bind, plan--> plan_unit
+ *
+ * Promises: parsed texts and plans are reference counted, so a run keeps its plan even if the
+ *           statement is planned again meanwhile.
+ * Owns:     a parsed text owns its trees, and a reference to the plan of each statement.
+ * Thread:   the session's. Sessions share neither texts nor plans.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/list.h"
+#include "sql/bind/bind.h"
+#include "sql/exec/exec.h"
+#include "sql/parse/parse.h"
+#include "sql/sql.h"
+
+/* The settings under which a statement's literals were first read. New plans use them, too. */
+struct literal_basis {
+    struct text_style style;
+    int64_t now_us;
+    uint64_t style_changes, path_changes; /* of the settings at that time */
+};
+
+/* A bound and planned query. It belongs to one session, and runs share it by reference. */
+struct plan_unit {
+    bool now_was_read; /* it has a constant such as 'today', whose value changes later */
+    unsigned reference_count;
+    struct arena arena;
+    struct catalog *catalog;  /* reference: definitions that the plan borrows */
+    uint64_t index_changes;   /* store_index_changes() when it was planned */
+    uint64_t meaning_changes; /* settings.meaning_changes when it was planned */
+    uint64_t style_changes;
+    struct literal_basis literals;
+    bool keeps_literals;  /* as they were read, when TimeZone or DateStyle changes */
+    struct acting acting; /* the role that it was planned for */
+    struct query *query;
+    struct plan *plan;
+    const struct plan *paced; /* plan_paced() of `plan`; NULL until a run asks for it */
+    struct execution *idle;   /* of an earlier run, for the next */
+    bool has_result;          /* it returns rows, possibly without columns */
+    unsigned column_count;
+    struct sql_column *columns;
+};
+
+/* One statement of a text. */
+struct compiled {
+    const struct ast_statement *ast;
+    struct bind_params params; /* types in the owner's arena, once bound */
+    uint64_t fingerprint;      /* of its normalized text; 0: not computed yet */
+    bool described;            /* columns of a utility statement are known */
+    struct plan_unit *unit;    /* of the query, or of the one that EXPLAIN shows; else NULL */
+    unsigned column_count;     /* of utility statements that return rows */
+    const struct sql_column *columns;
+};
+
+/* A parsed text: of Parse, PREPARE or the simple protocol. */
+struct sql_prepared {
+    struct list link;         /* in the statement cache, if it is cached */
+    unsigned reference_count; /* names, portals, scripts, the list */
+    struct arena arena;       /* text and tree */
+    const char *text;
+    const struct long_name *long_names; /* of the text */
+    uint64_t text_hash;
+    uint64_t text_no;     /* from 1; its session gives no other text the same */
+    unsigned given_count; /* parameter types given by the client */
+    const struct type **given;
+    unsigned count;
+    struct compiled *statements;
+    bool needs_primary; /* as far as the text alone tells */
+    struct {
+        bool may_write;
+        uint64_t version; /* sql_routing_version(); 0: not asked yet */
+    } calls;              /* what route_calls.c found out about the functions that it calls */
+    struct sql_prepared *owner; /* of PREPARE: the text whose tree it borrows; a reference */
+};
+
+/* Parses a text without the statement cache. The caller gets a reference. */
+MUST_CHECK enum status prepared_read(struct sql_session *session, const char *text,
+                                     const uint32_t *param_types, unsigned param_count,
+                                     struct sql_prepared **prepared_out, struct diag *diag);
+struct sql_prepared *prepared_ref(struct sql_prepared *prepared);
+void prepared_unref(struct sql_prepared *prepared); /* NULL is fine */
+/* Binds and plans a statement, unless its plan is current. The session must have a snapshot.
+ * It refuses an unsupported statement, and one whose parameters have no type (42P18). */
+MUST_CHECK enum status prepared_compile(struct sql_session *session,
+                                        struct sql_prepared *prepared,
+                                        struct compiled *compiled, struct diag *diag);
+
+struct plan_unit *plan_unit_ref(struct plan_unit *unit);
+void plan_unit_unref(struct plan_unit *unit);
+
+bool statement_is_query(const struct ast_statement *statement);
+/* Returns the query that is planned for a statement: itself, one inside it, or NULL. */
+const struct ast_statement *statement_planned_query(const struct ast_statement *statement);

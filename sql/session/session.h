@@ -1,0 +1,49 @@
+/* session.h: what a statement may ask of the session that runs it.
+ *
+ * The folders that implement statements (define/, copy/, cursor/, foreign_key/, roles/ and
+ * plpgsql/) see `struct sql_session` only through this header and its neighbours. Most of their
+ * work needs only the statement context: catalog, transaction, arena, role and diag.
+ *
+ * Promises: the accessors neither allocate nor lock. A pointer that one of them returns is
+ *           valid until the session closes, unless its comment says otherwise.
+ * Thread:   the session's.
+ * See:      transaction.h, notice.h, run.h, and sql/sql.h for what the node asks of a session.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/context.h"
+#include "sql/parse/parse.h"
+#include "sql/settings/settings.h"
+#include "sql/sql.h"
+
+struct activity;
+struct foreign_keys;
+struct query;
+
+/* Returns the context of the running statement. Its catalog changes with each snapshot. A
+ * caller that replaces a field, such as the arena, restores it before it returns. */
+struct sql_context *session_context(struct sql_session *session);
+struct settings *session_settings(struct sql_session *session);
+/* Returns the waiter through which the session sleeps and is cancelled. */
+struct waiter *session_waiter(const struct sql_session *session);
+/* Returns the part of the session that monitoring reads (monitor/activity.h). */
+struct activity *session_activity(struct sql_session *session);
+
+/* ---- state that the session keeps for other folders, and does not interpret ---- */
+struct foreign_keys *session_foreign_keys(struct sql_session *session);
+/* Returns the ON COMMIT actions of temporary tables (define/table/temporary.c). */
+struct buf *session_on_commit(struct sql_session *session);
+
+/* ---- what the session may do ---- */
+/* Fails with 25006 in a read-only transaction. `command` is the name in the message. */
+MUST_CHECK enum status session_forbid_read_only(struct sql_session *session,
+                                                const char *command);
+/* Fails with 25006 in maintenance mode. For a command that changes or locks rows. */
+MUST_CHECK enum status session_forbid_maintenance(struct sql_session *session,
+                                                  const char *command);
+/* Under REPEATABLE READ, fails with 40001 if the query or its WITH list changes a table whose
+ * definition is newer than the snapshot. */
+MUST_CHECK enum status session_check_changed_tables(const struct sql_session *session,
+                                                    struct sql_context *cx,
+                                                    const struct query *query);
+bool session_is_superuser_setting(const char *name);
