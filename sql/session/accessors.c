@@ -54,43 +54,44 @@ run_replaces_execute(const struct sql_session *session)
 struct txn *
 session_txn(const struct sql_session *session)
 {
-    return session->txn;
+    return session->transaction.txn;
 }
 
 struct arena *
 session_txn_arena(struct sql_session *session)
 {
-    return &session->txn_arena;
+    return &session->transaction.arena;
 }
 
 bool
 session_is_repeatable_read(const struct sql_session *session)
 {
-    return session->repeatable_read;
+    return session->transaction.repeatable_read;
 }
 
 uint64_t
 session_savepoint_number(const struct sql_session *session)
 {
-    return session->savepoints == NULL ? 0 : session->savepoints->number;
+    return session->transaction.savepoints == NULL ? 0
+                                                   : session->transaction.savepoints->number;
 }
 
 bool
 session_has_snapshot(const struct sql_session *session)
 {
-    return session->snapshot_taken;
+    return session->transaction.snapshot_taken;
 }
 
 bool
 session_keeps_catalogs(const struct sql_session *session)
 {
-    return session->old_catalogs.keep;
+    return session->transaction.old_catalogs.keep;
 }
 
 void
 session_hold_snapshot(struct sql_session *session, struct csn csn)
 {
-    if (session->kept_csn.v == 0) {
-        session->kept_csn = csn;
+    if (session->transaction.kept_csn.v == 0) {
+        session->transaction.kept_csn = csn;
     }
 }

@@ -225,12 +225,14 @@ add_hold(struct sql_session *session, struct advisory_lock *lock,
     struct advisory_hold *hold = find_hold(lock, owner, request);
     if (hold == NULL) {
         hold = memory_zalloc_anyway(sizeof(*hold));
-        *hold = (struct advisory_hold){
-            .lock = lock,
-            .owner = owner,
-            .shared = request->shared,
-            .of_transaction = request->of_transaction,
-            .savepoint = session->savepoints == NULL ? 0 : session->savepoints->number};
+        *hold =
+            (struct advisory_hold){.lock = lock,
+                                   .owner = owner,
+                                   .shared = request->shared,
+                                   .of_transaction = request->of_transaction,
+                                   .savepoint = session->transaction.savepoints == NULL
+                                                    ? 0
+                                                    : session->transaction.savepoints->number};
         list_push_back(&lock->holds, &hold->lock_link);
         list_push_back(request->of_transaction ? &owner->of_transaction : &owner->of_session,
                        &hold->owner_link);

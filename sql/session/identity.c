@@ -8,7 +8,7 @@
 enum status
 session_begin_lookup(struct sql_session *session, bool *is_first_out)
 {
-    *is_first_out = !session->snapshot_taken;
+    *is_first_out = !session->transaction.snapshot_taken;
     TRY(session__await_lookup(session, session->cx.diag));
     return session_snapshot(session, session->cx.diag);
 }
@@ -50,7 +50,8 @@ find_assumed(struct sql_context *cx, enum setting_id id, const char *name,
     bool may;
     struct sql_context entitled = *cx;
     entitled.acting.role = id == SETTING_ROLE ? sql_session_role(cx) : login;
-    TRY(cx->session->repeatable_read ? session__check_role_stands(&entitled) : STATUS_OK);
+    TRY(cx->session->transaction.repeatable_read ? session__check_role_stands(&entitled)
+                                                 : STATUS_OK);
     TRY(catalog_role_by_name(cx, name, role_out));
     if (role_out->id == 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
@@ -84,7 +85,7 @@ set_role(struct sql_context *cx, enum setting_id id, const char *name, enum sett
 static bool
 is_set_by_routine(const struct sql_context *cx, const char *name)
 {
-    return cx->session->routine_call != NULL && cx->search_path != NULL &&
+    return cx->session->routines.call != NULL && cx->search_path != NULL &&
            cx->search_path != &cx->session->settings.search_path &&
            strcasecmp(name, setting_table[SETTING_SEARCH_PATH].name) == 0;
 }

@@ -73,7 +73,7 @@ lock_allowed(struct sql_context *cx, const struct large_descriptor *place, uint3
     if (!place->may_write) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "large object descriptor %d was not opened for writing",
-                         (int)(place - cx->session->large_descriptors->items));
+                         (int)(place - cx->session->transaction.large_descriptors->items));
     }
     TRY(find_allowed(cx, place, needed, object_out));
     TRY(large_object_lock(cx, place->object, object_out));
@@ -102,19 +102,19 @@ only_read(struct sql_context *cx, struct large_descriptor *place)
 static enum status
 grow(struct sql_context *cx)
 {
-    struct large_descriptors *old = cx->session->large_descriptors, *grown;
+    struct large_descriptors *old = cx->session->transaction.large_descriptors, *grown;
     unsigned count = old == NULL ? 0 : old->capacity, capacity = MAX(2 * count, 16U);
     size_t size = sizeof(*grown) + capacity * sizeof(*grown->items);
     if (count > INT32_MAX / 2 ||
         (cx->memory_limit_bytes != 0 && size > cx->memory_limit_bytes)) {
         return sql_out_of_memory(cx);
     }
-    grown = arena_zalloc(&cx->session->txn_arena, size);
+    grown = arena_zalloc(&cx->session->transaction.arena, size);
     if (old != NULL) {
         memcpy(grown, old, sizeof(*old) + count * sizeof(*old->items));
     }
     grown->capacity = capacity;
-    cx->session->large_descriptors = grown;
+    cx->session->transaction.large_descriptors = grown;
     return STATUS_OK;
 }
 
@@ -129,15 +129,17 @@ open_descriptor(struct sql_context *cx, struct large_descriptor opened, int32_t 
     }
     TRY((mode & MODE_WRITE) == 0 ? only_read(cx, &opened) : STATUS_OK);
     TRY(find_to_read(cx, &opened, opened.may_write ? TO_WRITE : TO_READ, &object));
-    struct large_descriptors *all = cx->session->large_descriptors;
+    struct large_descriptors *all = cx->session->transaction.large_descriptors;
     unsigned no = all == NULL ? 0 : all->first_free;
     while (all != NULL && no < all->capacity && all->items[no].object != 0) {
         no++;
     }
     TRY(all == NULL || no == all->capacity ? grow(cx) : STATUS_OK);
-    all = cx->session->large_descriptors;
+    all = cx->session->transaction.large_descriptors;
     opened.checked = object.row;
-    opened.savepoint = cx->session->savepoints != NULL ? cx->session->savepoints->number : 0;
+    opened.savepoint = cx->session->transaction.savepoints != NULL
+                           ? cx->session->transaction.savepoints->number
+                           : 0;
     if (!opened.may_write) {
         uint64_t csn = MAX(opened.snapshot.csn.v, 1);
         all->oldest.v = all->reader_count++ == 0 ? csn : MIN(all->oldest.v, csn);
@@ -159,7 +161,7 @@ close_descriptor(struct large_descriptors *all, unsigned no)
 void
 large_objects__close_since(struct sql_session *session, uint64_t savepoint)
 {
-    struct large_descriptors *all = session->large_descriptors;
+    struct large_descriptors *all = session->transaction.large_descriptors;
     for (unsigned i = 0; all != NULL && i < all->capacity; i++) {
         if (all->items[i].object != 0 && all->items[i].savepoint >= savepoint) {
             close_descriptor(all, i);
@@ -170,7 +172,7 @@ large_objects__close_since(struct sql_session *session, uint64_t savepoint)
 struct csn
 large_objects__oldest_csn(const struct sql_session *session)
 {
-    const struct large_descriptors *all = session->large_descriptors;
+    const struct large_descriptors *all = session->transaction.large_descriptors;
     return all != NULL && all->reader_count > 0 ? all->oldest : (struct csn){0};
 }
 
@@ -272,7 +274,7 @@ resize(struct sql_context *cx, const struct large_descriptor *place, int64_t siz
 static enum status
 unlink_object(struct sql_context *cx, const struct large_descriptor *place)
 {
-    struct large_descriptors *all = cx->session->large_descriptors;
+    struct large_descriptors *all = cx->session->transaction.large_descriptors;
     struct large_object object;
     TRY(lock_allowed(cx, place, RIGHT_OWNER, &object));
     for (unsigned i = 0; all != NULL && i < all->capacity; i++) {
@@ -289,7 +291,7 @@ static enum status
 call_by_descriptor(struct sql_context *cx, const struct func_call *call,
                    const struct large_request *request, struct value *out)
 {
-    struct large_descriptors *all = cx->session->large_descriptors;
+    struct large_descriptors *all = cx->session->transaction.large_descriptors;
     unsigned no = (unsigned)request->descriptor;
     if (all == NULL || no >= all->capacity || all->items[no].object == 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,

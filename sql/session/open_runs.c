@@ -5,8 +5,8 @@
 const struct run *
 run_next_open(const struct sql_session *session, const struct run *run)
 {
-    struct list *next = run == NULL ? session->open_runs.next : run->link.next;
-    return next == &session->open_runs ? NULL : LIST_ITEM(next, struct run, link);
+    struct list *next = run == NULL ? session->transaction.open_runs.next : run->link.next;
+    return next == &session->transaction.open_runs ? NULL : LIST_ITEM(next, struct run, link);
 }
 
 static bool
@@ -14,7 +14,7 @@ release(struct sql_session *session, struct object_id object,
         bool (*uses)(const struct plan *plan, struct object_id object))
 {
     portal__close_superseded(session);
-    LIST_EACH(it, &session->open_runs)
+    LIST_EACH(it, &session->transaction.open_runs)
     {
         struct run *run = LIST_ITEM(it, struct run, link);
         if (uses(run->unit->plan, object) && !run__unbind(run)) {

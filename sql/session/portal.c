@@ -205,7 +205,8 @@ portal_new(struct sql_session *session, const char *name)
         portal->named.name = memory_strdup_anyway(name);
         arena_init(&portal->arena);
     }
-    portal->savepoint = session->savepoints == NULL ? 0 : session->savepoints->number;
+    portal->savepoint =
+        session->transaction.savepoints == NULL ? 0 : session->transaction.savepoints->number;
     portal->created_us = session__now_us(session); /* for pg_cursors */
     portal->params = NULL;
     portal->param_count = 0;
@@ -220,14 +221,14 @@ static enum status
 read_param(struct sql_session *session, struct portal *portal, const struct type *type,
            const struct sql_param *param, struct value *value_out, struct diag *diag)
 {
-    if (session->block == BLOCK_NONE &&
+    if (session->transaction.block == BLOCK_NONE &&
         strchr("ADR", type->category) != NULL) { /* 'now', before its transaction */
         session->cx.txn_start_us = session->cx.session_hooks->now_us(&session->cx);
     }
     bool needs_catalog =
         (!param->binary && type_is_named(type_named(type))) || type_is_row(type_named(type));
-    if (needs_catalog && session->block != BLOCK_FAILED) {
-        if (session->block == BLOCK_NONE) {
+    if (needs_catalog && session->transaction.block != BLOCK_FAILED) {
+        if (session->transaction.block == BLOCK_NONE) {
             TRY(session__begin(session, BLOCK_IMPLICIT, diag));
         }
         TRY(session__await_read(session, portal->run.compiled->ast, diag));
@@ -292,7 +293,7 @@ check_bind(struct sql_session *session, const char *portal_name, const char *pre
                          "requires %u",
                          param_count, prepared_name, wanted);
     }
-    if (session->block == BLOCK_FAILED && prepared->count == 1) {
+    if (session->transaction.block == BLOCK_FAILED && prepared->count == 1) {
         TRY(statement__ends_transaction(prepared->statements[0].ast)
                 ? STATUS_OK
                 : session__refuse_failed_block(diag));
@@ -338,7 +339,8 @@ starts_at_bind(const struct sql_session *session, const struct compiled *compile
     if (query->reads_only || strncmp(query->effect, "SELECT", strlen("SELECT")) == 0) {
         return true;
     }
-    return session->txn != NULL ? !txn_read_only(session->txn) : !session->settings.read_only;
+    return session->transaction.txn != NULL ? !txn_read_only(session->transaction.txn)
+                                            : !session->settings.read_only;
 }
 
 static enum status
@@ -407,7 +409,7 @@ bind_prepared(struct sql_session *session, const char *portal_name, const char *
         status = start_portal(session, portal, diag);
         lacks_plan = status != STATUS_OK && is_planning_error(diag);
     }
-    if (lacks_plan && session->block == BLOCK_OPEN) {
+    if (lacks_plan && session->transaction.block == BLOCK_OPEN) {
         portal->run.compiled = NULL; /* as in PostgreSQL, it stays, empty, until the rollback */
     } else if (lacks_plan) {
         portal_close(session, portal);
@@ -545,7 +547,7 @@ sql_portal_describe(struct sql_session *session, const char *portal_name,
     struct portal *portal = NULL;
     TRY(need_portal(session, portal_name, &portal, diag));
     *columns_out = portal__columns(session, portal, column_count_out);
-    bool is_aborted = session->block == BLOCK_FAILED && portal->run.failed;
+    bool is_aborted = session->transaction.block == BLOCK_FAILED && portal->run.failed;
     return is_aborted && *columns_out != NULL ? session__refuse_failed_block(diag) : STATUS_OK;
 }
 
@@ -563,7 +565,7 @@ static enum status
 send_spooled(struct sql_session *session, struct portal *portal, uint64_t row_limit,
              struct sql_sink *sink, struct sql_result *result)
 {
-    bool is_first = session->txn != NULL && !session->snapshot_taken;
+    bool is_first = session->transaction.txn != NULL && !session->transaction.snapshot_taken;
     TRY(is_first ? session_snapshot(session, &result->diag) : STATUS_OK);
     TRY(spooled__send(session, portal, row_limit, sink, result));
     session_end_lookup(session, is_first);
@@ -640,7 +642,7 @@ run_cursor(struct sql_session *session, struct portal *portal, uint64_t row_limi
            struct sql_sink *sink, struct sql_result *result)
 {
     uint64_t count = 0;
-    bool is_first = !session->snapshot_taken;
+    bool is_first = !session->transaction.snapshot_taken;
     sql_start_clock(session);
     session->sink = sink; /* for the notices of functions */
     bool fetched =
@@ -676,7 +678,7 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
         result->empty_query = true;
         return;
     }
-    if (session->block == BLOCK_FAILED &&
+    if (session->transaction.block == BLOCK_FAILED &&
         (portal->run.failed || !statement__ends_transaction(portal->run.compiled->ast))) {
         result->state = SQL_FAILED;
         session__refuse_failed_block(&result->diag);
@@ -704,7 +706,7 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
     run_statement(session, portal, row_limit, sink, result);
     session->query = NULL;
     session->read_gate = READ_GATE_SHUT;
-    session->in_pipeline = begins && result->state != SQL_READING;
+    session->transaction.in_pipeline = begins && result->state != SQL_READING;
     if (result->state == SQL_COPY_IN) {
         session->copying = &portal->run;
     }
@@ -728,8 +730,8 @@ sql_sync(struct sql_session *session, bool failed, struct sql_sink *sink,
     result->empty_query = false;
     result->tag[0] = 0;
     result->state = SQL_DONE;
-    session->in_pipeline = false;
-    if (session->block == BLOCK_IMPLICIT) {
+    session->transaction.in_pipeline = false;
+    if (session->transaction.block == BLOCK_IMPLICIT) {
         if (failed) {
             session__abort(session, BLOCK_NONE);
         } else {
@@ -738,7 +740,7 @@ sql_sync(struct sql_session *session, bool failed, struct sql_sink *sink,
     } else if (failed) {
         session__fail(session);
     }
-    if (session->block == BLOCK_NONE) {
+    if (session->transaction.block == BLOCK_NONE) {
         portal__close_all(session); /* those that were bound and never run, too */
     }
 }

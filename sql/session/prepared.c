@@ -121,7 +121,7 @@ static struct sql_prepared *
 find_text(struct sql_session *session, const char *text, uint64_t hash,
           const uint32_t *param_types, unsigned param_count)
 {
-    LIST_EACH(it, &session->texts)
+    LIST_EACH(it, &session->cache.texts)
     {
         struct sql_prepared *prepared = LIST_ITEM(it, struct sql_prepared, link);
         if (prepared->text_hash != hash || prepared->given_count != param_count ||
@@ -134,7 +134,7 @@ find_text(struct sql_session *session, const char *text, uint64_t hash,
         }
         if (same) {
             list_remove(it);
-            list_push_front(&session->texts, it);
+            list_push_front(&session->cache.texts, it);
             return prepared;
         }
     }
@@ -183,29 +183,29 @@ forget_text(struct sql_session *session, struct sql_prepared *prepared)
 {
     list_remove(&prepared->link);
     prepared_unref(prepared);
-    session->text_count--;
+    session->cache.text_count--;
 }
 
 static void
 keep_text(struct sql_session *session, struct sql_prepared *prepared)
 {
-    if (session->text_count == TEXT_CACHE_MAX) {
-        forget_text(session, LIST_ITEM(session->texts.prev, struct sql_prepared, link));
+    if (session->cache.text_count == TEXT_CACHE_MAX) {
+        forget_text(session, LIST_ITEM(session->cache.texts.prev, struct sql_prepared, link));
     }
-    list_push_front(&session->texts, &prepared->link);
+    list_push_front(&session->cache.texts, &prepared->link);
     prepared_ref(prepared);
-    session->text_count++;
+    session->cache.text_count++;
 }
 
 void
 prepared__drop_texts(struct sql_session *session)
 {
-    LIST_EACH(it, &session->texts)
+    LIST_EACH(it, &session->cache.texts)
     {
         list_remove(it);
         prepared_unref(LIST_ITEM(it, struct sql_prepared, link));
     }
-    session->text_count = 0;
+    session->cache.text_count = 0;
 }
 
 /* 42704 for a type that is not here; 0 (unspecified) is inferred. */
@@ -267,7 +267,7 @@ prepared_read(struct sql_session *session, const char *text, const uint32_t *par
     struct sql_prepared *prepared = arena_new(&arena, struct sql_prepared);
     prepared->reference_count = 1;
     prepared->text = arena_strndup(&arena, text, size);
-    prepared->text_no = ++session->last_text_no;
+    prepared->text_no = ++session->cache.last_text_no;
     struct parsed_script script = {0};
     struct crash_context scope;
     crash_scope_of_text(session, slice_make(text, size), &scope);
@@ -573,7 +573,7 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
 struct named_prepared *
 prepared__find(struct sql_session *session, const char *name)
 {
-    struct named *named = names_find(&session->names, name);
+    struct named *named = names_find(&session->cache.names, name);
     return named == NULL ? NULL : CONTAINER_OF(named, struct named_prepared, named);
 }
 
@@ -595,7 +595,7 @@ prepared__executed_utility(struct sql_session *session, const struct ast_stateme
 void
 prepared__remove_name(struct sql_session *session, struct named_prepared *named)
 {
-    names_remove(&session->names, &named->named);
+    names_remove(&session->cache.names, &named->named);
     session->named_bytes -= named->bytes;
     prepared_unref(named->prepared);
     memory_free((char *)(uintptr_t)named->named.name);
@@ -605,9 +605,9 @@ prepared__remove_name(struct sql_session *session, struct named_prepared *named)
 void
 prepared__close_all(struct sql_session *session)
 {
-    struct named *next = names_next(&session->names, NULL);
+    struct named *next = names_next(&session->cache.names, NULL);
     for (struct named *named; (named = next) != NULL;) {
-        next = names_next(&session->names, named);
+        next = names_next(&session->cache.names, named);
         if (named->name[0] != 0) { /* DEALLOCATE ALL spares the unnamed statement */
             prepared__remove_name(session, CONTAINER_OF(named, struct named_prepared, named));
         }
@@ -653,7 +653,7 @@ prepared__add_name(struct sql_session *session, const char *name, struct sql_pre
     named->named.name = memory_strdup_anyway(name);
     named->prepared = prepared;
     named->bytes = bytes;
-    names_add(&session->names, &named->named);
+    names_add(&session->cache.names, &named->named);
     return STATUS_OK;
 }
 
@@ -674,7 +674,7 @@ compile_with_snapshot(struct sql_session *session, struct sql_prepared *prepared
 {
     struct compiled *compiled = &prepared->statements[0];
     enum status status = STATUS_OK;
-    if (session->block == BLOCK_NONE) {
+    if (session->transaction.block == BLOCK_NONE) {
         status = session__begin(session, BLOCK_IMPLICIT, diag);
     }
     if (status == STATUS_OK) {
@@ -698,8 +698,9 @@ prepared__renew(struct sql_session *session, struct sql_prepared *prepared, stru
     if (compiled->unit == NULL) {
         return STATUS_OK;
     }
-    bool needs_snapshot = session->block != BLOCK_NONE && session->repeatable_read &&
-                          !session->snapshot_taken && statement_is_query(compiled->ast);
+    bool needs_snapshot =
+        session->transaction.block != BLOCK_NONE && session->transaction.repeatable_read &&
+        !session->transaction.snapshot_taken && statement_is_query(compiled->ast);
     const struct catalog *catalog = session->cx.catalog;
     if (!needs_snapshot && catalog != NULL && unit_stands(session, compiled->unit, catalog) &&
         !session_definitions_moved(session)) {
@@ -714,7 +715,7 @@ compile_in_transaction(struct sql_session *session, struct sql_prepared *prepare
                        struct diag *diag)
 {
     struct compiled *compiled = &prepared->statements[0];
-    if (session->block == BLOCK_FAILED) {
+    if (session->transaction.block == BLOCK_FAILED) {
         return statement__ends_transaction(compiled->ast) ? check_declared(compiled, diag)
                                                           : session__refuse_failed_block(diag);
     }

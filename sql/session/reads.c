@@ -22,7 +22,7 @@ session__read_level(struct sql_session *session)
 static bool
 keeps_snapshot(const struct sql_session *session)
 {
-    return session->repeatable_read && session->snapshot_taken;
+    return session->transaction.repeatable_read && session->transaction.snapshot_taken;
 }
 
 static bool
@@ -56,7 +56,8 @@ enum status
 session__await_read(struct sql_session *session, const struct ast_statement *ast,
                     struct diag *diag)
 {
-    if (session->read_awaited || session->block == BLOCK_FAILED || ast->kind == AST_FETCH ||
+    if (session->read_awaited || session->transaction.block == BLOCK_FAILED ||
+        ast->kind == AST_FETCH ||
         (statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) == 0) {
         return STATUS_OK;
     }
@@ -65,7 +66,8 @@ session__await_read(struct sql_session *session, const struct ast_statement *ast
         if (level == SETTINGS_READS_STRONG) {
             return STATUS_OK;
         }
-    } else if (is_write(ast) && !(session->txn != NULL && txn_read_only(session->txn))) {
+    } else if (is_write(ast) &&
+               !(session->transaction.txn != NULL && txn_read_only(session->transaction.txn))) {
         return STATUS_OK; /* a former primary refuses the write at once */
     }
     TRY(await(session,
@@ -92,7 +94,7 @@ static bool
 is_checked_by_commit(const struct sql_session *session)
 {
     const struct sql_options *options = &session->engine->options;
-    return session->txn != NULL && txn_has_redo(session->txn) &&
+    return session->transaction.txn != NULL && txn_has_redo(session->transaction.txn) &&
            (options->host->is_lately_confirmed == NULL ||
             options->host->is_lately_confirmed(options->host_arg));
 }
@@ -104,7 +106,7 @@ session__must_ask(struct sql_session *session, const struct ast_statement *ast)
     return run__reads_for_client(ast) && session->read_gate == READ_GATE_SHUT &&
            session__read_level(session) == SETTINGS_READS_STRONG &&
            !session__in_recovery(&session->cx) && options->host->reads_at_once != NULL &&
-           session->block != BLOCK_FAILED && !keeps_snapshot(session) &&
+           session->transaction.block != BLOCK_FAILED && !keeps_snapshot(session) &&
            !is_checked_by_commit(session) && !options->host->reads_at_once(options->host_arg);
 }
 
@@ -127,12 +129,12 @@ session__confirm_snapshot(struct sql_session *session, const struct ast_statemen
                           enum status status, struct diag *diag)
 {
     const struct sql_options *options = &session->engine->options;
-    if (session->txn == NULL || !session->snapshot_unconfirmed ||
+    if (session->transaction.txn == NULL || !session->transaction.snapshot_unconfirmed ||
         options->host->confirm_term == NULL) {
         return status;
     }
     bool tells_of_data = status == STATUS_OK
-                             ? !txn_has_redo(session->txn)
+                             ? !txn_has_redo(session->transaction.txn)
                              : status == STATUS_INVALID || status == STATUS_CONFLICT ||
                                    status == STATUS_NOT_FOUND;
     enum settings_reads level = session__read_level(session);
@@ -142,11 +144,12 @@ session__confirm_snapshot(struct sql_session *session, const struct ast_statemen
     }
     struct diag refusal;
     diag_clear(&refusal);
-    if (options->host->confirm_term(options->host_arg, session->waiter, session->snapshot_term,
+    if (options->host->confirm_term(options->host_arg, session->waiter,
+                                    session->transaction.snapshot_term,
                                     &refusal) != STATUS_OK) {
         *diag = refusal;
         return refusal.status;
     }
-    session->snapshot_unconfirmed = false;
+    session->transaction.snapshot_unconfirmed = false;
     return status;
 }

@@ -118,7 +118,7 @@ enum status
 session_check_changed_tables(const struct sql_session *session, struct sql_context *cx,
                              const struct query *query)
 {
-    for (unsigned i = 0; session->repeatable_read && i <= query->with_count; i++) {
+    for (unsigned i = 0; session->transaction.repeatable_read && i <= query->with_count; i++) {
         const struct query *part = i < query->with_count ? query->with[i]->query : query;
         if (changes_rows(part)) {
             TRY(catalog_check_unchanged(cx, part->table));
@@ -152,22 +152,23 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
         struct compiled *compiled = run->compiled;
         TRY(prepared_compile(session, run->prepared, compiled, &result->diag));
         refresh_context(session, run, result); /* it may have waited */
-        if (session->block != BLOCK_NONE && !compiled->unit->query->reads_only &&
-            txn_read_only(session->txn)) {
+        if (session->transaction.block != BLOCK_NONE && !compiled->unit->query->reads_only &&
+            txn_read_only(session->transaction.txn)) {
             return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
                              "cannot execute %s in a read-only transaction",
                              write_name(compiled));
         }
-        if (session->routine_call != NULL) {
-            TRY(routine_query__check_tables(session->routine_call, &run->cx,
+        if (session->routines.call != NULL) {
+            TRY(routine_query__check_tables(session->routines.call, &run->cx,
                                             compiled->unit->plan));
         }
         run->unit = plan_unit_ref(compiled->unit);
         TRY(open_or_restart(run));
-        run->snapshot = txn_snapshot(session->txn);
-        list_push_back(&session->open_runs, &run->link);
+        run->snapshot = txn_snapshot(session->transaction.txn);
+        list_push_back(&session->transaction.open_runs, &run->link);
         if (attempt == RESTARTS_MAX || !may_renew ||
-            (!session_definitions_moved(session) && !txn_snapshot_outlived(session->txn))) {
+            (!session_definitions_moved(session) &&
+             !txn_snapshot_outlived(session->transaction.txn))) {
             return session_check_changed_tables(session, &run->cx, compiled->unit->query);
         }
         run_stop(run);
@@ -216,7 +217,7 @@ void
 run_enter(struct sql_session *session, struct run *run, struct sql_result *result)
 {
     saved_context__look_back(session, run->unit->catalog);
-    txn_look_through(session->txn, run->snapshot);
+    txn_look_through(session->transaction.txn, run->snapshot);
     refresh_context(session, run, result);
 }
 
@@ -331,7 +332,7 @@ look_at_keys(struct sql_session *session, struct run *run, struct sql_result *re
     enum status status = foreign_keys_check(session, &result->diag);
     session->cx.arena = arena;
     refresh_context(session, run, result);
-    txn_look_through(session->txn, run->snapshot);
+    txn_look_through(session->transaction.txn, run->snapshot);
     return status;
 }
 
@@ -397,12 +398,12 @@ open_nested(struct sql_session *session, struct run *run, bool newest,
 {
     TRY(session_refresh_latest(session, &result->diag));
     refresh_context(session, run, result);
-    if (newest && session->repeatable_read) {
+    if (newest && session->transaction.repeatable_read) {
         TRY(prepared_compile(session, run->prepared, run->compiled, &result->diag));
         TRY(session_check_changed_tables(session, &run->cx, run->compiled->unit->query));
-        txn_look_at_newest(session->txn);
+        txn_look_at_newest(session->transaction.txn);
     }
-    return open_execution(session, run, !session->repeatable_read, result);
+    return open_execution(session, run, !session->transaction.repeatable_read, result);
 }
 
 enum status
@@ -424,7 +425,7 @@ run__nested(struct sql_session *session, struct run *run, bool newest, struct sq
     } else {
         *outer = result.diag;
     }
-    txn_look_again(session->txn);
+    txn_look_again(session->transaction.txn);
     session->cx.diag = outer;
     return status;
 }
@@ -434,7 +435,7 @@ static enum status
 prepare_transaction(struct sql_session *session, const struct ast_statement *ast,
                     struct sql_result *result)
 {
-    if (session->block == BLOCK_FAILED) {
+    if (session->transaction.block == BLOCK_FAILED) {
         return statement__ends_transaction(ast) ? STATUS_OK
                                                 : session__refuse_failed_block(&result->diag);
     }
@@ -442,7 +443,7 @@ prepare_transaction(struct sql_session *session, const struct ast_statement *ast
         result->diag = *ast->unsupported;
         return result->diag.status == STATUS_OK ? STATUS_UNSUPPORTED : result->diag.status;
     }
-    if (ast->kind != AST_TRANSACTION && session->block == BLOCK_NONE) {
+    if (ast->kind != AST_TRANSACTION && session->transaction.block == BLOCK_NONE) {
         TRY(session__begin_at(session, BLOCK_IMPLICIT, session->cx.statement_start_us,
                               &result->diag));
     }
@@ -523,16 +524,16 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
       struct sql_result *result)
 {
     session->cx.statement_start_us = start_us != 0 ? start_us : session__now_us(session);
-    if (session->block != BLOCK_NONE) {
+    if (session->transaction.block != BLOCK_NONE) {
         maintenance_close_way_back(session);
     }
     TRY(prepare_transaction(session, ast, result));
-    if (session->block == BLOCK_FAILED || ast->kind == AST_TRANSACTION) {
+    if (session->transaction.block == BLOCK_FAILED || ast->kind == AST_TRANSACTION) {
         return STATUS_OK;
     }
     TRY(crash_scope_admit(session, &result->diag));
-    TRY(txn_check(session->txn, &result->diag));
-    txn_set_lock_timeout(session->txn, session->settings.lock_timeout_ns);
+    TRY(txn_check(session->transaction.txn, &result->diag));
+    txn_set_lock_timeout(session->transaction.txn, session->settings.lock_timeout_ns);
     if (session->read_gate == READ_GATE_REFUSED) {
         return diag_fail(&result->diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
                          "this node is not the primary any more");
@@ -583,9 +584,9 @@ run__utility(struct sql_session *session, struct run *run, struct sql_sink *sink
              struct sql_result *result)
 {
     const struct ast_statement *ast = run->compiled->ast;
-    const char *outer = session->busy_with;
+    const char *outer = session->routines.busy_with;
     if (ast->kind != AST_CALL && ast->kind != AST_DO && ast->kind != AST_EXECUTE) {
-        session->busy_with = ast->tag;
+        session->routines.busy_with = ast->tag;
     }
     refresh_context(session, run, result);
     run->started = true;
@@ -593,7 +594,7 @@ run__utility(struct sql_session *session, struct run *run, struct sql_sink *sink
     utility__run(session, run, sink, result);
     saved_context__look_ahead(session);
     session_drop_catalogs(session);
-    session->busy_with = outer;
+    session->routines.busy_with = outer;
     return result->state != SQL_FAILED        ? STATUS_OK
            : result->diag.status != STATUS_OK ? result->diag.status
                                               : STATUS_INVALID;
@@ -617,9 +618,10 @@ run_first_definition(struct sql_session *session, struct run *run, struct sql_si
 {
     session__set_repeatable_read(session, false);
     enum status status = run__utility(session, run, sink, result);
-    if (session->txn != NULL) {
-        enum status renewed =
-            session->snapshot_taken ? session_snapshot(session, &result->diag) : STATUS_OK;
+    if (session->transaction.txn != NULL) {
+        enum status renewed = session->transaction.snapshot_taken
+                                  ? session_snapshot(session, &result->diag)
+                                  : STATUS_OK;
         status = status == STATUS_OK ? renewed : status;
         session__set_repeatable_read(session, true);
     }
@@ -632,7 +634,8 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
 {
     const struct ast_statement *ast = run->compiled->ast;
     const bool commits_itself = statement__commits_itself(ast);
-    const bool resumes = run->started && !run->is_bound, is_first = !session->snapshot_taken;
+    const bool resumes = run->started && !run->is_bound,
+               is_first = !session->transaction.snapshot_taken;
     enum status status = run->started ? STATUS_OK : start(session, ast, run->start_us, result);
     if (run->is_bound) {
         run->is_bound = false;
@@ -648,10 +651,10 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
         if (statement_is_query(ast)) {
             status = run_query(session, run, row_limit, sink, result);
         } else {
-            if (!session->old_catalogs.keep) {
+            if (!session->transaction.old_catalogs.keep) {
                 catalog_release_previous(session->cx.catalog);
             }
-            status = is_first && session->repeatable_read && only_defines(ast)
+            status = is_first && session->transaction.repeatable_read && only_defines(ast)
                          ? run_first_definition(session, run, sink, result)
                          : run__utility(session, run, sink, result);
         }
@@ -685,7 +688,8 @@ static bool
 replace_execute(struct sql_session *session, struct run *run)
 {
     unsigned depth = 0;
-    while (!run->started && session->block != BLOCK_FAILED && depth < SQL_EXECUTE_DEPTH_MAX) {
+    while (!run->started && session->transaction.block != BLOCK_FAILED &&
+           depth < SQL_EXECUTE_DEPTH_MAX) {
         struct sql_prepared *named = prepared__executed_utility(session, run->compiled->ast);
         if (named == NULL) {
             break;
@@ -703,7 +707,7 @@ void
 run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
           struct sql_sink *sink, struct sql_result *result)
 {
-    ASSERT(session->commit == NULL);
+    ASSERT(session->transaction.commit == NULL);
     diag_clear(&result->diag);
     result->empty_query = false;
     result->tag[0] = 0;

@@ -55,10 +55,10 @@ sql_script_begun_count(const struct sql_script *script)
 static void
 end_implicit(struct sql_session *session, struct sql_result *result)
 {
-    if (session->block == BLOCK_NONE) {
+    if (session->transaction.block == BLOCK_NONE) {
         portal__close_all(session); /* those that were bound and have not begun to run */
     }
-    if (session->block != BLOCK_IMPLICIT) {
+    if (session->transaction.block != BLOCK_IMPLICIT) {
         return;
     }
     char tag[sizeof(result->tag)];
@@ -138,7 +138,7 @@ sql_script_close(struct sql_script *script)
     prepared_unref(script->prepared);
     script->prepared = NULL;
     script->open = false;
-    if (session->block == BLOCK_IMPLICIT && session->commit == NULL) {
+    if (session->transaction.block == BLOCK_IMPLICIT && session->transaction.commit == NULL) {
         session__abort(session, BLOCK_NONE); /* left before its end */
     }
     sql_activity_end(session, sql_txn_status(session));

@@ -105,13 +105,13 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     session->activity.router_id = options->router_id;
     session->activity.tls = options->tls;
     arena_init(&session->statement);
-    arena_init(&session->txn_arena);
-    arena_init(&session->raised);
-    list_init(&session->open_runs);
-    list_init(&session->texts);
-    list_init(&session->routines);
+    arena_init(&session->transaction.arena);
+    arena_init(&session->routines.raised);
+    list_init(&session->transaction.open_runs);
+    list_init(&session->cache.texts);
+    list_init(&session->routines.cached);
     advisory_owner_init(&session->advisory, session->waiter, session->session_no);
-    names_init(&session->names);
+    names_init(&session->cache.names);
     names_init(&session->portals);
     rng_seed(&session->rng, engine->options.env->seed ^ hash_word(options->session_no + 1) ^
                                 (uint64_t)clock_wall_us(engine->options.env->clock));
@@ -151,7 +151,7 @@ sql_session_close(struct sql_session *session)
     if (session == NULL) {
         return;
     }
-    ASSERT(session->commit == NULL);
+    ASSERT(session->transaction.commit == NULL);
     mutex_lock(&session->engine->sessions_mu);
     list_remove(&session->link);
     activity_retire(session);
@@ -166,20 +166,20 @@ sql_session_close(struct sql_session *session)
     prepared__drop_texts(session);
     routine__forget_all(session);
     foreign_keys_deinit(&session->foreign_keys);
-    names_deinit(&session->names);
+    names_deinit(&session->cache.names);
     names_deinit(&session->portals);
     catalog_unref(session->cx.catalog);
     references_withdraw(session->engine->catalogs, &session->temporary);
     temporary_close(&session->temporary, session->cx.store);
     accounted_session_close(session);
     buf_deinit(&session->on_commit);
-    buf_deinit(&session->configured);
-    arena_deinit(&session->raised);
+    buf_deinit(&session->transaction.configured);
+    arena_deinit(&session->routines.raised);
     zones_close(session->settings.facts.zones);
     settings_deinit(&session->settings);
     arena_deinit(&session->statement);
-    arena_deinit(&session->txn_arena);
-    commit_delete(session->spare_commit);
+    arena_deinit(&session->transaction.arena);
+    commit_delete(session->transaction.spare_commit);
     free(session->sequences);
     free(session->user);
     free(session->database);
@@ -195,7 +195,7 @@ sql_session_cancel(struct sql_session *session)
 enum sql_txn_status
 sql_txn_status(const struct sql_session *session)
 {
-    switch (session->block) {
+    switch (session->transaction.block) {
     case BLOCK_OPEN:
         return SQL_TXN_BLOCK;
     case BLOCK_FAILED:
@@ -218,11 +218,11 @@ session__current_settings(struct sql_session *session)
     *now = (struct settings_now){.in_hot_standby = session__in_recovery(&session->cx),
                                  .reads_strong =
                                      session__read_level(session) == SETTINGS_READS_STRONG};
-    if (session->txn != NULL) {
-        now->isolation = session->repeatable_read    ? "repeatable read"
-                         : session->says_uncommitted ? "read uncommitted"
-                                                     : "read committed";
-        now->read_only = txn_read_only(session->txn) ? "on" : "off";
+    if (session->transaction.txn != NULL) {
+        now->isolation = session->transaction.repeatable_read    ? "repeatable read"
+                         : session->transaction.says_uncommitted ? "read uncommitted"
+                                                                 : "read committed";
+        now->read_only = txn_read_only(session->transaction.txn) ? "on" : "off";
     }
     return &session->settings;
 }
@@ -391,9 +391,9 @@ value_on_primary(struct sql_session *session, uint32_t sequence, int64_t *value_
     if (asked == NULL) {
         const char *query = sequence == 0
                                 ? "SELECT pg_catalog.lastval()"
-                                : arena_printf(&session->txn_arena,
+                                : arena_printf(&session->transaction.arena,
                                                "SELECT pg_catalog.currval('%u')", sequence);
-        asked = arena_new(&session->txn_arena, struct asked_sequence);
+        asked = arena_new(&session->transaction.arena, struct asked_sequence);
         *asked =
             (struct asked_sequence){.next = session->asked_sequences, .sequence = sequence};
         asked->has_value = session->ask_primary(session->node_arg, query, false, &asked->value);

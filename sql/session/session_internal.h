@@ -103,6 +103,61 @@ enum read_gate {
     READ_GATE_REFUSED,
 };
 
+/* The session's current transaction. The struct is reused for the next one. */
+struct session_transaction {
+    struct txn *txn; /* NULL between transactions */
+    enum block block;
+    bool repeatable_read;
+    bool says_uncommitted; /* READ COMMITTED was asked for as READ UNCOMMITTED */
+    bool in_pipeline;      /* it is implicit, an Execute has run in it, and no Sync has come */
+    struct arena arena;    /* reset when the transaction ends */
+    struct list open_runs;
+    struct savepoint *savepoints;                /* innermost first */
+    struct large_descriptors *large_descriptors; /* in `arena`; NULL: none was opened */
+    struct buf configured;  /* names that set_config() has set, each with a zero byte */
+    bool is_audited;        /* the audit log waits for the end of this transaction */
+    uint64_t audited_count; /* statements that succeeded, less those that an exception undid */
+
+    /* snapshot and catalog */
+    bool snapshot_taken;
+    bool snapshot_unconfirmed; /* the snapshot was taken without asking the voters */
+    uint64_t snapshot_term;    /* the term that admitted writers at that time; 0: none did */
+    struct csn kept_csn;       /* of session_hold_snapshot(); 0: none */
+    uint64_t catalog_seen;     /* the catalog CSN when the catalog was chosen */
+    struct catalog *catalog_ahead;    /* the last result of catalogs_ahead(), or NULL */
+    struct old_catalogs old_catalogs; /* that the running statement has used before */
+
+    /* commit */
+    struct pending_commit *commit, *spare_commit;
+    char commit_tag[96];
+    struct buf follow_ups; /* the work that the commit waits for: maintenance_follow_commit() */
+    struct gtid doubt;     /* of a commit whose outcome is unknown; number 0: none */
+    bool chain; /* COMMIT AND CHAIN; the next three are the new transaction's modes */
+    enum isolation chain_isolation;
+    bool chain_read_only, chain_says_uncommitted;
+};
+
+/* The session's cache of functions and procedures, and their running calls (routine/). */
+struct session_routines {
+    struct list cached; /* struct routine, the newest first */
+    unsigned cached_count;
+    struct routine_call *call;   /* the innermost; NULL: no routine runs */
+    struct saved_context *saved; /* the innermost; or NULL */
+    bool looks_back;             /* the session uses the catalog of an earlier snapshot */
+    struct catalog *set_aside;   /* the newest catalog, while `looks_back` */
+    const char *busy_with;       /* the running utility statement, except CALL and its like */
+    uint64_t definition_count;   /* statements of routines that may have changed the catalog */
+    struct arena raised;         /* diag.whole of the last long error that a routine raised */
+};
+
+/* The parsed texts that the session can find again (prepared.c). */
+struct statement_cache {
+    struct list texts; /* struct sql_prepared by its text, the newest first */
+    unsigned text_count;
+    uint64_t last_text_no;
+    struct names names; /* struct named_prepared, including the unnamed statement */
+};
+
 struct sql_session {
     struct sql_engine *engine;
     struct list link;       /* in engine->sessions */
@@ -126,47 +181,15 @@ struct sql_session {
 
     uint64_t maintenance_seen; /* catalog CSN of settings.in_maintenance; 0: not read */
 
-    /* transaction */
-    struct txn *txn;
-    struct list open_runs;
-    const char *query;  /* the client's text, while one of its statements runs; else NULL */
-    bool runs_executed; /* the statement has taken the place of an EXECUTE */
-    enum block block;
-    bool snapshot_taken, repeatable_read;
-    bool says_uncommitted;  /* READ COMMITTED was asked for as READ UNCOMMITTED */
-    struct csn kept_csn;    /* of an earlier snapshot that DROP looks through again; 0: none */
-    struct buf configured;  /* names that set_config() has set, each with a zero byte */
-    bool is_audited;        /* the audit log waits for the end of this transaction */
-    uint64_t audited_count; /* statements that succeeded, less those that an exception undid */
-    bool in_pipeline; /* an Execute has run in the implicit transaction, and no Sync came */
-    bool snapshot_unconfirmed; /* it was taken without asking the voters, */
-    uint64_t snapshot_term;    /* while this term admitted writers; 0: none did */
-    enum read_gate read_gate;  /* until the statement that asked has run */
-    bool read_awaited; /* this statement or message has waited for a state fresh enough */
-    struct arena txn_arena;
-    struct large_descriptors *large_descriptors; /* in txn_arena; NULL: none was opened */
-    struct savepoint *savepoints;                /* innermost first */
-    uint64_t catalog_seen;                       /* catalog CSN when the catalog was chosen */
-    struct catalog *catalog_ahead;               /* the last of catalogs_ahead(), or NULL */
-    struct old_catalogs old_catalogs;            /* what the statement under way had before */
-    struct pending_commit *commit, *spare_commit;
-    char commit_tag[96];
-    struct buf follow_ups; /* what the commit waits for: maintenance_follow_commit() */
-    struct gtid doubt;     /* of a commit given up; number 0: none */
-    bool chain;            /* COMMIT AND CHAIN */
-    enum isolation chain_isolation;
-    bool chain_read_only, chain_says_uncommitted;
+    struct session_transaction transaction;
+    struct session_routines routines;
+    struct statement_cache cache;
 
-    /* routines (routine.h, saved_context.h) */
-    struct arena raised;  /* diag.whole of the last long error that one has raised */
-    struct list routines; /* those that are kept, the newest first */
-    unsigned routine_count;
-    struct routine_call *routine_call; /* the innermost; NULL: none runs */
-    struct saved_context *saved;
-    struct catalog *set_aside; /* the newest catalog, while `looks_back` */
-    bool looks_back;
-    const char *busy_with;     /* the utility statement that runs, but for CALL and its like */
-    uint64_t definition_count; /* of statements of routines that may have changed the catalog */
+    /* the running statement */
+    const char *query;        /* the client's text; NULL between statements */
+    bool runs_executed;       /* the statement has taken the place of an EXECUTE */
+    enum read_gate read_gate; /* until the statement that asked has run */
+    bool read_awaited;        /* it or its message has waited for a fresh enough state */
 
     struct settings settings;
     struct temp_use temp_use;
@@ -179,13 +202,9 @@ struct sql_session {
     struct access_cache access_cache;
     struct session_accounts accounts;
 
-    struct list texts; /* sql_prepared by text, newest first */
-    unsigned text_count;
-    uint64_t last_text_no;
-    struct names names; /* named_prepared; the unnamed one, too */
     struct names portals;
     bool holds_uncommitted;      /* some portal awaits_commit */
-    size_t named_bytes;          /* that both take */
+    size_t named_bytes;          /* that portals and named statements take */
     struct portal *spare_portal; /* the unnamed one, between two uses */
     struct sql_script script;
     struct run script_run;
@@ -195,7 +214,7 @@ struct sql_session {
     unsigned sequence_count, sequence_capacity;
     uint32_t last_sequence;
     bool primary_is_silent; /* it has not told a last_value in this transaction */
-    struct asked_sequence *asked_sequences; /* in txn_arena: what the primary has answered */
+    struct asked_sequence *asked_sequences; /* the primary's answers, in transaction.arena */
 };
 
 /* ---- session.c ---- */
@@ -263,8 +282,8 @@ MUST_CHECK enum status session__begin(struct sql_session *session, enum block bl
 void session__set_repeatable_read(struct sql_session *session, bool repeatable_read);
 /* The next statement is the transaction's first again. */
 void session__forget_snapshot(struct sql_session *session);
-/* Ends the transaction: SQL_DONE, SQL_COMMITTING (session->commit_tag is the tag), SQL_FAILED.
- */
+/* Ends the transaction. Returns SQL_DONE, SQL_FAILED, or SQL_COMMITTING with the tag in
+ * transaction.commit_tag. */
 enum sql_state session__commit(struct sql_session *session, const char *tag, struct diag *diag);
 /* The same, but `committed` is called in the place of the session's. */
 enum sql_state session__commit_telling(struct sql_session *session, const char *tag,

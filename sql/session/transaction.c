@@ -43,23 +43,23 @@ enum status
 session__begin_at(struct sql_session *session, enum block block, int64_t start_us,
                   struct diag *diag)
 {
-    ASSERT(session->txn == NULL);
-    ASSERT(session->block == BLOCK_NONE);
-    session->repeatable_read = session->settings.repeatable_read;
-    session->says_uncommitted = session->settings.says_uncommitted;
+    ASSERT(session->transaction.txn == NULL);
+    ASSERT(session->transaction.block == BLOCK_NONE);
+    session->transaction.repeatable_read = session->settings.repeatable_read;
+    session->transaction.says_uncommitted = session->settings.says_uncommitted;
     struct txn_options options = {
-        .isolation =
-            session->repeatable_read ? ISOLATION_REPEATABLE_READ : ISOLATION_READ_COMMITTED,
+        .isolation = session->transaction.repeatable_read ? ISOLATION_REPEATABLE_READ
+                                                          : ISOLATION_READ_COMMITTED,
         .read_only = session->settings.read_only,
         .waiter = session->waiter,
         .owner = session->session_no,
         .usage = &session->accounts.usage,
     };
-    TRY(txn_begin(session->cx.store, &options, &session->txn, diag));
-    txn_set_lock_timeout(session->txn, session->settings.lock_timeout_ns);
-    session->block = block;
-    session->snapshot_taken = false;
-    session->cx.txn = session->txn;
+    TRY(txn_begin(session->cx.store, &options, &session->transaction.txn, diag));
+    txn_set_lock_timeout(session->transaction.txn, session->settings.lock_timeout_ns);
+    session->transaction.block = block;
+    session->transaction.snapshot_taken = false;
+    session->cx.txn = session->transaction.txn;
     session->cx.txn_start_us = session->cx.statement_start_us = start_us;
     accounted_transaction_begin(session, start_us + EPOCH_2000_US);
     activity_note_transaction(&session->activity, start_us + EPOCH_2000_US);
@@ -69,7 +69,7 @@ session__begin_at(struct sql_session *session, enum block block, int64_t start_u
 static void
 set_catalog(struct sql_session *session, struct catalog *catalog)
 {
-    struct old_catalogs *old = &session->old_catalogs;
+    struct old_catalogs *old = &session->transaction.old_catalogs;
     if (!old->keep) {
         catalog_unref(session->cx.catalog);
     } else if (session->cx.catalog != NULL) {
@@ -86,13 +86,13 @@ set_catalog(struct sql_session *session, struct catalog *catalog)
 void
 session_keep_catalogs(struct sql_session *session)
 {
-    session->old_catalogs.keep = true;
+    session->transaction.old_catalogs.keep = true;
 }
 
 void
 session_drop_catalogs(struct sql_session *session)
 {
-    struct old_catalogs *old = &session->old_catalogs;
+    struct old_catalogs *old = &session->transaction.old_catalogs;
     while (old->count > 0) {
         catalog_unref(old->items[--old->count]);
     }
@@ -107,11 +107,12 @@ static void
 choose_catalog(struct sql_session *session)
 {
     uint64_t newest = store_catalog_csn(session->cx.store);
-    bool old = txn_snapshot_csn(session->txn).v < newest;
-    uint64_t seen_before = session->catalog_seen;
+    bool old = txn_snapshot_csn(session->transaction.txn).v < newest;
+    uint64_t seen_before = session->transaction.catalog_seen;
     struct catalog *catalog = session->cx.catalog;
-    session->catalog_seen = old ? CATALOG_UNSEEN : newest;
-    if (catalog != NULL && catalog_is_private(catalog) && txn_has_writes(session->txn)) {
+    session->transaction.catalog_seen = old ? CATALOG_UNSEEN : newest;
+    if (catalog != NULL && catalog_is_private(catalog) &&
+        txn_has_writes(session->transaction.txn)) {
         if (seen_before != newest) { /* others changed definitions meanwhile */
             catalog_touch(&session->cx);
         }
@@ -130,45 +131,48 @@ choose_catalog(struct sql_session *session)
 static void
 keep_open_snapshots(struct sql_session *session)
 {
-    struct csn oldest = session->kept_csn, of_large = large_objects__oldest_csn(session);
+    struct csn oldest = session->transaction.kept_csn,
+               of_large = large_objects__oldest_csn(session);
     if (of_large.v != 0) {
         oldest.v = oldest.v == 0 ? of_large.v : MIN(oldest.v, of_large.v);
     }
-    LIST_EACH(it, &session->open_runs)
+    LIST_EACH(it, &session->transaction.open_runs)
     {
         uint64_t csn = MAX(LIST_ITEM(it, struct run, link)->snapshot.csn.v, 1);
         oldest.v = oldest.v == 0 ? csn : MIN(oldest.v, csn);
     }
-    for (const struct saved_context *one = session->saved; one != NULL; one = one->outer) {
+    for (const struct saved_context *one = session->routines.saved; one != NULL;
+         one = one->outer) {
         uint64_t csn = MAX(one->snapshot.csn.v, 1);
         oldest.v = oldest.v == 0 ? csn : MIN(oldest.v, csn);
     }
-    txn_keep_from(session->txn, oldest);
+    txn_keep_from(session->transaction.txn, oldest);
 }
 
 enum status
 session_refresh_latest(struct sql_session *session, struct diag *diag)
 {
     UNUSED(diag);
-    ASSERT(session->txn != NULL);
+    ASSERT(session->transaction.txn != NULL);
     saved_context__look_ahead(session);
     keep_open_snapshots(session);
-    if (session->snapshot_taken) {
-        txn_next_command(session->txn);
-        if (session->repeatable_read) {
-            txn_take_snapshot(session->txn);
+    if (session->transaction.snapshot_taken) {
+        txn_next_command(session->transaction.txn);
+        if (session->transaction.repeatable_read) {
+            txn_take_snapshot(session->transaction.txn);
             return STATUS_OK;
         }
     }
-    session->snapshot_unconfirmed =
+    session->transaction.snapshot_unconfirmed =
         session->read_gate != READ_GATE_OPEN && !session->read_awaited;
-    session->snapshot_term = store_writer_term(session->cx.store);
+    session->transaction.snapshot_term = store_writer_term(session->cx.store);
     unsigned attempts_left = SNAPSHOT_ATTEMPTS; /* the visible CSN follows at once */
     do {
-        txn_take_snapshot(session->txn);
-    } while (txn_snapshot_csn(session->txn).v < store_catalog_csn(session->cx.store) &&
+        txn_take_snapshot(session->transaction.txn);
+    } while (txn_snapshot_csn(session->transaction.txn).v <
+                 store_catalog_csn(session->cx.store) &&
              --attempts_left > 0);
-    session->snapshot_taken = true;
+    session->transaction.snapshot_taken = true;
     choose_catalog(session);
     return STATUS_OK;
 }
@@ -176,26 +180,26 @@ session_refresh_latest(struct sql_session *session, struct diag *diag)
 static void
 forget_catalog_ahead(struct sql_session *session)
 {
-    catalog_unref(session->catalog_ahead);
-    session->catalog_ahead = NULL;
+    catalog_unref(session->transaction.catalog_ahead);
+    session->transaction.catalog_ahead = NULL;
 }
 
 void
 session__forget_snapshot(struct sql_session *session)
 {
-    txn_forget_snapshot(session->txn);
+    txn_forget_snapshot(session->transaction.txn);
     forget_catalog_ahead(session);
-    session->snapshot_taken = false;
+    session->transaction.snapshot_taken = false;
 }
 
 bool
 session_definitions_moved(const struct sql_session *session)
 {
     uint64_t newest = store_catalog_csn(session->cx.store);
-    if (!session->repeatable_read) {
-        return newest != session->catalog_seen;
+    if (!session->transaction.repeatable_read) {
+        return newest != session->transaction.catalog_seen;
     }
-    return session->txn != NULL && session->snapshot_taken &&
+    return session->transaction.txn != NULL && session->transaction.snapshot_taken &&
            newest > catalog_seen_csn(&session->cx).v;
 }
 
@@ -205,23 +209,25 @@ static void
 catch_up_with_definitions(struct sql_session *session)
 {
     struct catalogs *catalogs = session->engine->catalogs;
-    const struct csn now = txn_newest_snapshot(session->txn).csn;
+    const struct csn now = txn_newest_snapshot(session->transaction.txn).csn;
     if (catalog_has_changes(session->cx.catalog)) {
         session->cx.catalog = catalogs_ahead(catalogs, session->cx.catalog, now);
         return;
     }
-    if (session->catalog_ahead == NULL ||
-        catalog_ahead_csn(session->catalog_ahead).v < store_catalog_csn(session->cx.store)) {
-        catalog_unref(session->catalog_ahead);
-        session->catalog_ahead = catalogs_ahead(catalogs, NULL, now);
+    if (session->transaction.catalog_ahead == NULL ||
+        catalog_ahead_csn(session->transaction.catalog_ahead).v <
+            store_catalog_csn(session->cx.store)) {
+        catalog_unref(session->transaction.catalog_ahead);
+        session->transaction.catalog_ahead = catalogs_ahead(catalogs, NULL, now);
     }
-    set_catalog(session, catalog_ref(session->catalog_ahead));
+    set_catalog(session, catalog_ref(session->transaction.catalog_ahead));
 }
 
 enum status
 session_snapshot(struct sql_session *session, struct diag *diag)
 {
-    const bool keeps_rows = session->repeatable_read && session->snapshot_taken;
+    const bool keeps_rows =
+        session->transaction.repeatable_read && session->transaction.snapshot_taken;
     TRY(session_refresh_latest(session, diag));
     if (keeps_rows && session_definitions_moved(session)) {
         catch_up_with_definitions(session);
@@ -241,21 +247,21 @@ static void
 forget_transaction(struct sql_session *session, enum block block_after)
 {
     saved_context__look_ahead(session);
-    session->txn = NULL;
+    session->transaction.txn = NULL;
     session->cx.txn = NULL;
-    session->block = block_after;
-    session->snapshot_taken = false;
-    session->kept_csn.v = 0;
-    session->in_pipeline = false;
-    session->savepoints = NULL;
-    session->large_descriptors = NULL;
+    session->transaction.block = block_after;
+    session->transaction.snapshot_taken = false;
+    session->transaction.kept_csn.v = 0;
+    session->transaction.in_pipeline = false;
+    session->transaction.savepoints = NULL;
+    session->transaction.large_descriptors = NULL;
     session->asked_sequences = NULL;
     session->primary_is_silent = false;
-    buf_deinit(&session->follow_ups);
+    buf_deinit(&session->transaction.follow_ups);
     session->temporary.others_changed = session->temporary.discarded = false;
     foreign_keys_forget(&session->foreign_keys);
     advisory_release_since(session, 0);
-    arena_reset(&session->txn_arena);
+    arena_reset(&session->transaction.arena);
     forget_catalog_ahead(session);
     if (session->cx.catalog != NULL && catalog_is_private(session->cx.catalog)) {
         set_catalog(session, NULL);
@@ -271,8 +277,8 @@ session__abort(struct sql_session *session, enum block block_after)
         portal__close_all(session);
     }
     portal__settle_held(session, false);
-    if (session->txn != NULL) {
-        txn_abort(session->txn);
+    if (session->transaction.txn != NULL) {
+        txn_abort(session->transaction.txn);
         count_transaction(session, false);
     }
     settings_rollback(&session->settings, 0);
@@ -283,7 +289,7 @@ session__abort(struct sql_session *session, enum block block_after)
 void
 session__end_unseen(struct sql_session *session)
 {
-    txn_end_read_only(session->txn);
+    txn_end_read_only(session->transaction.txn);
     activity_note_transaction(&session->activity, 0);
     forget_transaction(session, BLOCK_NONE);
 }
@@ -299,7 +305,7 @@ session__refuse_failed_block(struct diag *diag)
 void
 session__fail(struct sql_session *session)
 {
-    switch (session->block) {
+    switch (session->transaction.block) {
     case BLOCK_NONE:
         portal__close_all(session); /* those that were bound and have not begun to run */
         return;
@@ -309,17 +315,18 @@ session__fail(struct sql_session *session)
         session__abort(session, BLOCK_NONE);
         return;
     case BLOCK_OPEN:
-        if (session->savepoints == NULL) {
+        if (session->transaction.savepoints == NULL) {
             session__abort(session, BLOCK_FAILED);
             return;
         }
         /* An outer savepoint may still be gone back to: the inner part alone is undone. */
-        portal__fail_since(session, session->savepoints->number);
-        txn_rollback_to(session->txn, session->savepoints->number);
-        advisory_release_since(session, session->savepoints->number);
-        foreign_keys_rollback_to(&session->foreign_keys, session->savepoints->keys_mark,
-                                 session->savepoints->number);
-        session->block = BLOCK_FAILED;
+        portal__fail_since(session, session->transaction.savepoints->number);
+        txn_rollback_to(session->transaction.txn, session->transaction.savepoints->number);
+        advisory_release_since(session, session->transaction.savepoints->number);
+        foreign_keys_rollback_to(&session->foreign_keys,
+                                 session->transaction.savepoints->keys_mark,
+                                 session->transaction.savepoints->number);
+        session->transaction.block = BLOCK_FAILED;
         return;
     }
 }
@@ -333,26 +340,27 @@ sql_fail(struct sql_session *session)
 void
 sql_enter_failed_block(struct sql_session *session)
 {
-    ASSERT(session->block == BLOCK_NONE);
-    ASSERT(session->txn == NULL);
-    session->block = BLOCK_FAILED;
+    ASSERT(session->transaction.block == BLOCK_NONE);
+    ASSERT(session->transaction.txn == NULL);
+    session->transaction.block = BLOCK_FAILED;
 }
 
 static enum sql_state
 start_next_of_chain(struct sql_session *session, struct diag *diag)
 {
-    if (!session->chain) {
+    if (!session->transaction.chain) {
         return SQL_DONE;
     }
-    session->chain = false;
+    session->transaction.chain = false;
     if (session__begin_at(session, BLOCK_OPEN, session->cx.statement_start_us, diag) !=
         STATUS_OK) {
         return SQL_FAILED;
     }
-    txn_set_isolation(session->txn, session->chain_isolation);
-    session->repeatable_read = session->chain_isolation == ISOLATION_REPEATABLE_READ;
-    session->says_uncommitted = session->chain_says_uncommitted;
-    txn_set_read_only(session->txn, session->chain_read_only);
+    txn_set_isolation(session->transaction.txn, session->transaction.chain_isolation);
+    session->transaction.repeatable_read =
+        session->transaction.chain_isolation == ISOLATION_REPEATABLE_READ;
+    session->transaction.says_uncommitted = session->transaction.chain_says_uncommitted;
+    txn_set_read_only(session->transaction.txn, session->transaction.chain_read_only);
     return SQL_DONE;
 }
 
@@ -366,8 +374,8 @@ enum sql_state
 session__commit_telling(struct sql_session *session, const char *tag,
                         void (*committed)(void *arg), void *arg, struct diag *diag)
 {
-    ASSERT(session->txn != NULL);
-    ASSERT(session->commit == NULL);
+    ASSERT(session->transaction.txn != NULL);
+    ASSERT(session->transaction.commit == NULL);
     bool held = cursors_hold(session, diag) == STATUS_OK;
     portal__close_all(session);
     if (!held || foreign_keys_check_deferred(session, diag) != STATUS_OK ||
@@ -376,7 +384,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
         session__abort(session, BLOCK_NONE);
         return SQL_FAILED;
     }
-    struct txn *txn = session->txn;
+    struct txn *txn = session->transaction.txn;
     if (!txn_has_redo(txn)) {
         if (!txn_has_writes(txn)) {
             txn_end_read_only(txn);
@@ -394,20 +402,21 @@ session__commit_telling(struct sql_session *session, const char *tag,
         forget_transaction(session, BLOCK_NONE);
         return start_next_of_chain(session, diag);
     }
-    if (session->spare_commit == NULL) {
-        session->spare_commit = commit_new();
+    if (session->transaction.spare_commit == NULL) {
+        session->transaction.spare_commit = commit_new();
     }
-    snprintf(session->commit_tag, sizeof(session->commit_tag), "%s", tag);
-    session->commit = session->spare_commit;
-    session->spare_commit = NULL;
-    session->commit->txn = txn;
+    snprintf(session->transaction.commit_tag, sizeof(session->transaction.commit_tag), "%s",
+             tag);
+    session->transaction.commit = session->transaction.spare_commit;
+    session->transaction.spare_commit = NULL;
+    session->transaction.commit->txn = txn;
     if (session->submitting != NULL) {
         session->submitting(session->node_arg);
     }
-    if (commit_start(session->commit, session->engine, txn, committed, arg, diag) !=
+    if (commit_start(session->transaction.commit, session->engine, txn, committed, arg, diag) !=
         STATUS_OK) {
-        session->spare_commit = session->commit;
-        session->commit = NULL;
+        session->transaction.spare_commit = session->transaction.commit;
+        session->transaction.commit = NULL;
         session__abort(session, BLOCK_NONE);
         return SQL_FAILED;
     }
@@ -418,31 +427,32 @@ session__commit_telling(struct sql_session *session, const char *tag,
 void
 sql_gtid(struct sql_session *session, char text_out[GTID_TEXT_MAX])
 {
-    ASSERT(session->commit != NULL);
-    gtid_format(txn_gtid(session->commit->txn), text_out);
+    ASSERT(session->transaction.commit != NULL);
+    gtid_format(txn_gtid(session->transaction.commit->txn), text_out);
 }
 
 bool
 sql_block_gtid(struct sql_session *session, char text_out[GTID_TEXT_MAX])
 {
-    if (session->block != BLOCK_OPEN || session->txn == NULL || !txn_has_redo(session->txn)) {
+    if (session->transaction.block != BLOCK_OPEN || session->transaction.txn == NULL ||
+        !txn_has_redo(session->transaction.txn)) {
         return false;
     }
-    gtid_format(txn_gtid(session->txn), text_out);
+    gtid_format(txn_gtid(session->transaction.txn), text_out);
     return true;
 }
 
 bool
 sql_commit_give_up(struct sql_session *session)
 {
-    struct pending_commit *commit = session->commit;
+    struct pending_commit *commit = session->transaction.commit;
     ASSERT(commit != NULL);
     struct gtid gtid = commit->gtid;
     if (!commit_leave(commit, session->engine)) {
         return false;
     }
-    session->commit = NULL;
-    session->doubt = gtid;
+    session->transaction.commit = NULL;
+    session->transaction.doubt = gtid;
     audited_transaction_end(session, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN);
     return true;
 }
@@ -452,8 +462,8 @@ static void
 report_doubt(struct sql_session *session, struct sql_result *result)
 {
     char text[GTID_TEXT_MAX];
-    gtid_format(session->doubt, text);
-    session->doubt = (struct gtid){0};
+    gtid_format(session->transaction.doubt, text);
+    session->transaction.doubt = (struct gtid){0};
     result->state = SQL_FAILED;
     diag_fail(&result->diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
               "the outcome of the transaction is not known yet");
@@ -473,23 +483,23 @@ finish_known(struct sql_session *session, struct pending_commit *commit,
                   "could not commit: the primary changed before the transaction was agreed");
     }
     if (commit_finish(commit, session->engine)) {
-        session->spare_commit = commit;
+        session->transaction.spare_commit = commit;
     }
 }
 
 void
 sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql_result *result)
 {
-    struct pending_commit *commit = session->commit;
-    struct buf follow_ups = session->follow_ups;
-    session->follow_ups = BUF_EMPTY;
-    session->commit = NULL;
+    struct pending_commit *commit = session->transaction.commit;
+    struct buf follow_ups = session->transaction.follow_ups;
+    session->transaction.follow_ups = BUF_EMPTY;
+    session->transaction.commit = NULL;
     diag_clear(&result->diag);
     result->empty_query = false;
     result->state = SQL_DONE;
-    snprintf(result->tag, sizeof(result->tag), "%s", session->commit_tag);
+    snprintf(result->tag, sizeof(result->tag), "%s", session->transaction.commit_tag);
     if (commit == NULL) {
-        ASSERT(session->doubt.number != 0);
+        ASSERT(session->transaction.doubt.number != 0);
         report_doubt(session, result);
     } else {
         finish_known(session, commit, result);
@@ -514,22 +524,23 @@ sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql
     if (result->state == SQL_DONE) {
         result->state = start_next_of_chain(session, &result->diag);
     }
-    session->chain = false;
+    session->transaction.chain = false;
 }
 
 bool
 session_in_block(const struct sql_session *session)
 {
     const struct sql_script *script = &session->script;
-    return session->block == BLOCK_OPEN || session->routine_call != NULL ||
+    return session->transaction.block == BLOCK_OPEN || session->routines.call != NULL ||
            session->runs_executed ||
-           (session->block == BLOCK_IMPLICIT && script->open && script->prepared->count > 1);
+           (session->transaction.block == BLOCK_IMPLICIT && script->open &&
+            script->prepared->count > 1);
 }
 
 enum status
 session_forbid_block(struct sql_session *session, const char *what, struct diag *diag)
 {
-    if (session->routine_call != NULL && session->block != BLOCK_OPEN) {
+    if (session->routines.call != NULL && session->transaction.block != BLOCK_OPEN) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
                          "%s cannot be executed from a function", what);
     }
@@ -537,7 +548,8 @@ session_forbid_block(struct sql_session *session, const char *what, struct diag 
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
                          "%s cannot run inside a transaction block", what);
     }
-    if (session->in_pipeline) { /* it could not be undone with what came before it */
+    if (session->transaction
+            .in_pipeline) { /* it could not be undone with what came before it */
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
                          "%s cannot be executed within a pipeline", what);
     }
@@ -553,9 +565,9 @@ refuse_mode(struct diag *diag, const char *message)
 void
 session__set_repeatable_read(struct sql_session *session, bool repeatable_read)
 {
-    txn_set_isolation(session->txn,
+    txn_set_isolation(session->transaction.txn,
                       repeatable_read ? ISOLATION_REPEATABLE_READ : ISOLATION_READ_COMMITTED);
-    session->repeatable_read = repeatable_read;
+    session->transaction.repeatable_read = repeatable_read;
 }
 
 static enum status
@@ -569,15 +581,15 @@ set_isolation(struct sql_session *session, enum ast_isolation isolation, struct 
     if (isolation == AST_ISOLATION_DEFAULT) {
         return STATUS_OK;
     }
-    session->says_uncommitted = isolation == AST_ISOLATION_READ_UNCOMMITTED;
-    if (repeatable_read == session->repeatable_read) {
+    session->transaction.says_uncommitted = isolation == AST_ISOLATION_READ_UNCOMMITTED;
+    if (repeatable_read == session->transaction.repeatable_read) {
         return STATUS_OK;
     }
-    if (session->snapshot_taken) {
+    if (session->transaction.snapshot_taken) {
         return refuse_mode(diag,
                            "SET TRANSACTION ISOLATION LEVEL must be called before any query");
     }
-    if (session->savepoints != NULL) {
+    if (session->transaction.savepoints != NULL) {
         return refuse_mode(
             diag, "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
     }
@@ -589,14 +601,14 @@ set_isolation(struct sql_session *session, enum ast_isolation isolation, struct 
 static enum status
 check_read_write(struct sql_session *session, struct diag *diag)
 {
-    if (!txn_read_only(session->txn)) {
+    if (!txn_read_only(session->transaction.txn)) {
         return STATUS_OK;
     }
-    if (session->savepoints != NULL) {
+    if (session->transaction.savepoints != NULL) {
         return refuse_mode(
             diag, "cannot set transaction read-write mode inside a read-only transaction");
     }
-    if (session->snapshot_taken) {
+    if (session->transaction.snapshot_taken) {
         return refuse_mode(diag, "transaction read-write mode must be set before any query");
     }
     if (!session__in_recovery(&session->cx)) {
@@ -617,13 +629,13 @@ session__set_modes(struct sql_session *session, const struct ast_transaction_mod
         TRY(check_read_write(session, diag));
     }
     if (modes->read_only != AST_CHOICE_DEFAULT) {
-        txn_set_read_only(session->txn, modes->read_only == AST_CHOICE_YES);
+        txn_set_read_only(session->transaction.txn, modes->read_only == AST_CHOICE_YES);
     }
-    if (modes->deferrable != AST_CHOICE_DEFAULT && session->savepoints != NULL) {
+    if (modes->deferrable != AST_CHOICE_DEFAULT && session->transaction.savepoints != NULL) {
         return refuse_mode(diag, "SET TRANSACTION [NOT] DEFERRABLE cannot be called within a "
                                  "subtransaction");
     }
-    if (modes->deferrable != AST_CHOICE_DEFAULT && session->snapshot_taken) {
+    if (modes->deferrable != AST_CHOICE_DEFAULT && session->transaction.snapshot_taken) {
         return refuse_mode(diag,
                            "SET TRANSACTION [NOT] DEFERRABLE must be called before any query");
     }
@@ -639,12 +651,12 @@ static void
 run_begin(struct sql_session *session, const struct ast_transaction *statement,
           struct sql_sink *sink, struct sql_result *result)
 {
-    bool opens = session->block != BLOCK_OPEN;
+    bool opens = session->transaction.block != BLOCK_OPEN;
     if (!opens) {
         session_notice(session, sink, "WARNING", SQLSTATE_ACTIVE_SQL_TRANSACTION,
                        "there is already a transaction in progress");
-    } else if (session->block == BLOCK_IMPLICIT) {
-        session->block = BLOCK_OPEN;
+    } else if (session->transaction.block == BLOCK_IMPLICIT) {
+        session->transaction.block = BLOCK_OPEN;
     } else if (session__begin_at(session, BLOCK_OPEN, session->cx.statement_start_us,
                                  &result->diag) != STATUS_OK) {
         result->state = SQL_FAILED;
@@ -663,12 +675,14 @@ run_begin(struct sql_session *session, const struct ast_transaction *statement,
 static void
 note_chain(struct sql_session *session, bool chain)
 {
-    session->chain = chain;
+    session->transaction.chain = chain;
     if (chain) {
-        session->chain_isolation =
-            session->repeatable_read ? ISOLATION_REPEATABLE_READ : ISOLATION_READ_COMMITTED;
-        session->chain_says_uncommitted = session->says_uncommitted;
-        session->chain_read_only = session->txn != NULL && txn_read_only(session->txn);
+        session->transaction.chain_isolation = session->transaction.repeatable_read
+                                                   ? ISOLATION_REPEATABLE_READ
+                                                   : ISOLATION_READ_COMMITTED;
+        session->transaction.chain_says_uncommitted = session->transaction.says_uncommitted;
+        session->transaction.chain_read_only =
+            session->transaction.txn != NULL && txn_read_only(session->transaction.txn);
     }
 }
 
@@ -677,9 +691,11 @@ run_end(struct sql_session *session, const struct ast_transaction *statement,
         struct sql_sink *sink, struct sql_result *result)
 {
     bool commits = statement->kind == AST_TXN_COMMIT;
-    const char *tag = commits && session->block != BLOCK_FAILED ? "COMMIT" : "ROLLBACK";
+    const char *tag =
+        commits && session->transaction.block != BLOCK_FAILED ? "COMMIT" : "ROLLBACK";
     snprintf(result->tag, sizeof(result->tag), "%s", tag);
-    if (session->block == BLOCK_NONE || session->block == BLOCK_IMPLICIT) {
+    if (session->transaction.block == BLOCK_NONE ||
+        session->transaction.block == BLOCK_IMPLICIT) {
         if (statement->chain) {
             result->state = SQL_FAILED;
             diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
@@ -689,15 +705,15 @@ run_end(struct sql_session *session, const struct ast_transaction *statement,
         }
         session_notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
                        "there is no transaction in progress");
-        if (session->block == BLOCK_NONE) {
+        if (session->transaction.block == BLOCK_NONE) {
             portal__close_all(session);
             return;
         }
     }
     note_chain(session, statement->chain);
-    if (commits && session->block != BLOCK_FAILED) {
+    if (commits && session->transaction.block != BLOCK_FAILED) {
         result->state = session__commit(session, tag, &result->diag);
-        session->chain = session->chain && result->state != SQL_FAILED;
+        session->transaction.chain = session->transaction.chain && result->state != SQL_FAILED;
         return;
     }
     session__abort(session, BLOCK_NONE);
@@ -707,7 +723,7 @@ run_end(struct sql_session *session, const struct ast_transaction *statement,
 static struct savepoint *
 find_savepoint(struct sql_session *session, const char *name)
 {
-    struct savepoint *savepoint = session->savepoints;
+    struct savepoint *savepoint = session->transaction.savepoints;
     while (savepoint != NULL && strcmp(savepoint->name, name) != 0) {
         savepoint = savepoint->outer;
     }
@@ -718,39 +734,40 @@ void
 session__set_savepoint(struct sql_session *session, struct savepoint *savepoint,
                        const char *name)
 {
-    *savepoint = (struct savepoint){.outer = session->savepoints,
+    *savepoint = (struct savepoint){.outer = session->transaction.savepoints,
                                     .name = name,
-                                    .number = txn_savepoint(session->txn),
+                                    .number = txn_savepoint(session->transaction.txn),
                                     .settings_mark = settings_mark(&session->settings),
-                                    .follow_up_mark = session->follow_ups.size,
-                                    .read_only = txn_read_only(session->txn),
+                                    .follow_up_mark = session->transaction.follow_ups.size,
+                                    .read_only = txn_read_only(session->transaction.txn),
                                     .keys_mark = foreign_keys_mark(&session->foreign_keys)};
-    session->savepoints = savepoint;
+    session->transaction.savepoints = savepoint;
 }
 
 void
 session__release_savepoint(struct sql_session *session, const struct savepoint *savepoint)
 {
-    txn_set_read_only(session->txn, savepoint->read_only);
-    txn_release(session->txn, savepoint->number);
+    txn_set_read_only(session->transaction.txn, savepoint->read_only);
+    txn_release(session->transaction.txn, savepoint->number);
     portal__move_out(session, savepoint->number,
                      savepoint->outer == NULL ? 0 : savepoint->outer->number);
-    session->savepoints = savepoint->outer;
+    session->transaction.savepoints = savepoint->outer;
 }
 
 void
 session__rollback_to(struct sql_session *session, struct savepoint *savepoint,
                      bool had_definitions)
 {
-    txn_set_read_only(session->txn, savepoint->read_only);
+    txn_set_read_only(session->transaction.txn, savepoint->read_only);
     portal__close_since(session, savepoint->number);
-    txn_rollback_to(session->txn, savepoint->number);
+    txn_rollback_to(session->transaction.txn, savepoint->number);
     advisory_release_since(session, savepoint->number);
     large_objects__close_since(session, savepoint->number);
     foreign_keys_rollback_to(&session->foreign_keys, savepoint->keys_mark, savepoint->number);
     settings_rollback(&session->settings, savepoint->settings_mark);
-    session->follow_ups.size = MIN(session->follow_ups.size, savepoint->follow_up_mark);
-    session->savepoints = savepoint;
+    session->transaction.follow_ups.size =
+        MIN(session->transaction.follow_ups.size, savepoint->follow_up_mark);
+    session->transaction.savepoints = savepoint;
     if (had_definitions) {
         saved_context__look_ahead(session);
         if (session->cx.catalog != NULL && catalog_is_private(session->cx.catalog)) {
@@ -764,11 +781,12 @@ run_savepoint(struct sql_session *session, const struct ast_transaction *stateme
               struct sql_result *result)
 {
     if (statement->kind == AST_TXN_SAVEPOINT) {
-        if (session->snapshot_taken) {
-            txn_next_command(session->txn);
+        if (session->transaction.snapshot_taken) {
+            txn_next_command(session->transaction.txn);
         }
-        session__set_savepoint(session, arena_new(&session->txn_arena, struct savepoint),
-                               arena_strdup(&session->txn_arena, statement->savepoint));
+        session__set_savepoint(session,
+                               arena_new(&session->transaction.arena, struct savepoint),
+                               arena_strdup(&session->transaction.arena, statement->savepoint));
         return;
     }
     struct savepoint *savepoint = find_savepoint(session, statement->savepoint);
@@ -783,7 +801,7 @@ run_savepoint(struct sql_session *session, const struct ast_transaction *stateme
         session__release_savepoint(session, savepoint);
     } else {
         session__rollback_to(session, savepoint, true);
-        session->block = BLOCK_OPEN;
+        session->transaction.block = BLOCK_OPEN;
     }
 }
 
@@ -813,7 +831,8 @@ session__run_transaction(struct sql_session *session, const struct ast_transacti
     case AST_TXN_SAVEPOINT:
     case AST_TXN_RELEASE:
     case AST_TXN_ROLLBACK_TO:
-        if (session->block == BLOCK_NONE || session->block == BLOCK_IMPLICIT) {
+        if (session->transaction.block == BLOCK_NONE ||
+            session->transaction.block == BLOCK_IMPLICIT) {
             result->state = SQL_FAILED;
             diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
                       "%s can only be used in transaction blocks", names[statement->kind]);

@@ -26,11 +26,11 @@ apply_setting(struct sql_session *session, const char *name, const char *value, 
     session_end_lookup(session, is_first);
     /* The router repeats the text of a SET. It does not see one in a routine. And 'ISO' keeps
      * the order of day and month, so that text is not the whole value. */
-    bool is_unseen = session->routine_call != NULL && settings_role_id(name) == SETTING_COUNT;
+    bool is_unseen = session->routines.call != NULL && settings_role_id(name) == SETTING_COUNT;
     if (!is_local && (is_unseen || (value != NULL && strcasecmp(name, "datestyle") == 0))) {
         session__note_configured(session, name);
     }
-    txn_set_lock_timeout(session->txn, session->settings.lock_timeout_ns);
+    txn_set_lock_timeout(session->transaction.txn, session->settings.lock_timeout_ns);
     return STATUS_OK;
 }
 
@@ -287,7 +287,7 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
                                                      types, prepare->type_count);
     enum status status =
         prepared_compile(session, prepared, &prepared->statements[0], cx->diag);
-    if (status == STATUS_OK && session->block == BLOCK_OPEN) {
+    if (status == STATUS_OK && session->transaction.block == BLOCK_OPEN) {
         status = hold_named_tables(cx, prepared->statements[0].unit->plan);
     }
     if (status != STATUS_OK) {
@@ -475,7 +475,7 @@ statement_lock(struct sql_session *session, struct run *run, struct sql_sink *si
     UNUSED(result);
     const struct ast_lock *lock = &run->compiled->ast->lock;
     struct sql_context *cx = &session->cx;
-    bool is_first = !session->snapshot_taken;
+    bool is_first = !session->transaction.snapshot_taken;
     if (!session_in_block(session)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
                          "LOCK TABLE can only be used in transaction blocks");
@@ -514,7 +514,7 @@ statement_lock(struct sql_session *session, struct run *run, struct sql_sink *si
 enum status
 session_forbid_read_only(struct sql_session *session, const char *command)
 {
-    if (!txn_read_only(session->txn)) {
+    if (!txn_read_only(session->transaction.txn)) {
         return STATUS_OK;
     }
     return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
@@ -553,7 +553,7 @@ static bool
 is_exempt_from_read_only(struct sql_session *session, const struct ast_statement *ast)
 {
     return (ast->kind == AST_VACUUM || ast->kind == AST_ANALYZE || ast->kind == AST_REINDEX) &&
-           txn_read_only(session->txn) && !session__in_recovery(&session->cx);
+           txn_read_only(session->transaction.txn) && !session__in_recovery(&session->cx);
 }
 
 /* In READ COMMITTED, a definition that has met an outdated one before its first write begins
@@ -562,12 +562,13 @@ static enum status
 run_until_current(struct sql_session *session, struct run *run, struct sql_sink *sink,
                   struct sql_result *result)
 {
-    const uint64_t write_count = txn_write_count(session->txn);
+    const uint64_t write_count = txn_write_count(session->transaction.txn);
     for (;;) {
-        const struct csn since = txn_snapshot_csn(session->txn);
+        const struct csn since = txn_snapshot_csn(session->transaction.txn);
         enum status status = run_function(run->compiled->ast->kind)(session, run, sink, result);
-        if (status == STATUS_OK || !result->diag.is_stale || session->repeatable_read ||
-            txn_write_count(session->txn) != write_count ||
+        if (status == STATUS_OK || !result->diag.is_stale ||
+            session->transaction.repeatable_read ||
+            txn_write_count(session->transaction.txn) != write_count ||
             store_catalog_csn(session->cx.store) <= since.v) {
             return status;
         }
@@ -586,7 +587,7 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     enum status status = STATUS_OK;
     bool is_exempt = is_exempt_from_read_only(session, ast);
     if (is_exempt) {
-        txn_set_read_only(session->txn, false);
+        txn_set_read_only(session->transaction.txn, false);
     }
     bool defines = (statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0;
     if (defines) {
@@ -594,7 +595,7 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
         if (status == STATUS_OK) {
             status = session__check_maintenance(session, ast);
         }
-        if (status == STATUS_OK && session->repeatable_read) {
+        if (status == STATUS_OK && session->transaction.repeatable_read) {
             status = session__check_role_stands(&session->cx);
         }
     }
@@ -606,8 +607,8 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
         status = defines && !may_end_run ? run_until_current(session, run, sink, result)
                                          : run_function(ast->kind)(session, run, sink, result);
     }
-    if (is_exempt && session->txn != NULL) {
-        txn_set_read_only(session->txn, true);
+    if (is_exempt && session->transaction.txn != NULL) {
+        txn_set_read_only(session->transaction.txn, true);
     }
     if (status != STATUS_OK) {
         result->state = SQL_FAILED;

@@ -112,7 +112,7 @@ prepare_work(void *arg, struct work work)
 static bool
 is_only_statement(const struct sql_session *session)
 {
-    return !session_in_block(session) && !session->in_pipeline;
+    return !session_in_block(session) && !session->transaction.in_pipeline;
 }
 
 static enum status
@@ -147,15 +147,15 @@ static void
 add_follow_up(struct sql_session *session, const char *operation, const char *target,
               struct follow_up follow_up)
 {
-    const struct follow_up *earlier = (const void *)session->follow_ups.data;
+    const struct follow_up *earlier = (const void *)session->transaction.follow_ups.data;
     bool is_needless = object_is_temporary(follow_up.work.table);
-    for (size_t i = 0; i < session->follow_ups.size / sizeof(*earlier); i++) {
+    for (size_t i = 0; i < session->transaction.follow_ups.size / sizeof(*earlier); i++) {
         is_needless |= memcmp(&earlier[i].work, &follow_up.work, sizeof(struct work)) == 0;
     }
     if (!is_needless) {
         snprintf(follow_up.operation, sizeof(follow_up.operation), "%s", operation);
         snprintf(follow_up.target, sizeof(follow_up.target), "%s", target);
-        buf_append(&session->follow_ups, &follow_up, sizeof(follow_up));
+        buf_append(&session->transaction.follow_ups, &follow_up, sizeof(follow_up));
     }
 }
 
@@ -178,8 +178,8 @@ maintenance_follow_move(struct sql_session *session, const char *target,
 static void
 set_way_back(struct sql_session *session, bool is_open)
 {
-    if (session->follow_ups.size > 0) {
-        struct follow_up *first = (void *)session->follow_ups.data;
+    if (session->transaction.follow_ups.size > 0) {
+        struct follow_up *first = (void *)session->transaction.follow_ups.data;
         first->has_way_back = is_open;
     }
 }
@@ -242,7 +242,7 @@ static void
 await_fate(struct sql_session *session, struct commit_wait *wait)
 {
     struct csn csn;
-    while (commit_fate(session->commit, &csn) == COMMIT_PENDING) {
+    while (commit_fate(session->transaction.commit, &csn) == COMMIT_PENDING) {
         if (waiter_wait(wait->waiter, WAIT_FOREVER) != STATUS_OK &&
             sql_commit_give_up(session)) {
             return;
@@ -276,12 +276,13 @@ enum status
 maintenance_commit(struct maintenance *m)
 {
     struct sql_session *session = m->session;
-    bool is_read_only = txn_read_only(session->txn), repeatable_read = session->repeatable_read;
-    add_follow_ups(m, buf_slice(&session->follow_ups));
-    buf_clear(&session->follow_ups);
+    bool is_read_only = txn_read_only(session->transaction.txn),
+         repeatable_read = session->transaction.repeatable_read;
+    add_follow_ups(m, buf_slice(&session->transaction.follow_ups));
+    buf_clear(&session->transaction.follow_ups);
     TRY(commit_and_wait(session));
     TRY(session__begin(session, BLOCK_IMPLICIT, session->cx.diag));
-    txn_set_read_only(session->txn, is_read_only);
+    txn_set_read_only(session->transaction.txn, is_read_only);
     session__set_repeatable_read(session, repeatable_read);
     return STATUS_OK;
 }
@@ -295,7 +296,8 @@ maintenance_await_nodes(struct maintenance *m)
         UNUSED(maintenance_end(m, status));
         diag_clear(diag);
         tell_not_awaited(m->session);
-        m->session->snapshot_unconfirmed = false; /* a cancel must not fail the statement now */
+        m->session->transaction.snapshot_unconfirmed =
+            false; /* a cancel must not fail the statement now */
     }
     return STATUS_OK;
 }
@@ -310,7 +312,7 @@ commit_way_back(struct sql_session *session, struct relation_move move)
     void (*submitting)(void *arg) = session->submitting;
     TRY(session__begin(session, BLOCK_IMPLICIT, session->cx.diag));
     int64_t own_ns = session->settings.lock_timeout_ns;
-    txn_set_lock_timeout(session->txn,
+    txn_set_lock_timeout(session->transaction.txn,
                          own_ns > 0 ? MIN(own_ns, WAY_BACK_LOCK_NS) : WAY_BACK_LOCK_NS);
     enum status status = ddl__move_back(session, &move);
     if (status != STATUS_OK) {

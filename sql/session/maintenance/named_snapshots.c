@@ -13,8 +13,8 @@
 static enum status
 lock_list(struct sql_session *session)
 {
-    TRY(named_snapshots_lock(session->txn, session->cx.diag));
-    if (maintenance_is_alone(session) && session->routine_call == NULL) {
+    TRY(named_snapshots_lock(session->transaction.txn, session->cx.diag));
+    if (maintenance_is_alone(session) && session->routines.call == NULL) {
         session__forget_snapshot(session);
     }
     return session_refresh_latest(session, session->cx.diag);
@@ -133,8 +133,8 @@ restore(struct sql_session *session, const struct named_snapshot *snapshot, stru
         return STATUS_OK;
     }
     /* Nothing differed, so no commit will tell whether this node is still the primary. */
-    return cx->host->confirm_term(cx->host_arg, session->waiter, session->snapshot_term,
-                                  cx->diag);
+    return cx->host->confirm_term(cx->host_arg, session->waiter,
+                                  session->transaction.snapshot_term, cx->diag);
 }
 
 static enum status

@@ -498,7 +498,7 @@ statement_vacuum(struct sql_session *session, struct run *run, struct sql_sink *
     UNUSED(sink);
     UNUSED(result);
     TRY(session_forbid_block(session, "VACUUM", session->cx.diag));
-    if (txn_has_writes(session->txn)) {
+    if (txn_has_writes(session->transaction.txn)) {
         return diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
                          "VACUUM cannot run inside a transaction block");
     }

@@ -39,7 +39,7 @@ static bool
 is_audited(const struct sql_session *session, const struct ast_statement *ast)
 {
     if (ast->kind == AST_TRANSACTION) {
-        return session->is_audited;
+        return session->transaction.is_audited;
     }
     if (ast->kind == AST_SET) {
         return ast->set.name != NULL && settings_role_id(ast->set.name) != SETTING_COUNT;
@@ -77,20 +77,20 @@ audited_statement(struct sql_session *session, const struct sql_prepared *prepar
                         .status = failed ? result->diag.sqlstate : "ok",
                         .text = (const char *)text.data});
     buf_deinit(&text);
-    session->is_audited |= !failed;
-    session->audited_count += !failed;
+    session->transaction.is_audited |= !failed;
+    session->transaction.audited_count += !failed;
 }
 
 void
 audited_block_undone(struct sql_session *session, uint64_t count_before)
 {
     char text[64];
-    if (session->audited_count > count_before) {
+    if (session->transaction.audited_count > count_before) {
         snprintf(text, sizeof(text), "%" PRIu64 " undone by an exception",
-                 session->audited_count - count_before);
+                 session->transaction.audited_count - count_before);
         report(session,
                (struct audited_statement){.tag = "transaction", .status = "ok", .text = text});
-        session->audited_count = count_before;
+        session->transaction.audited_count = count_before;
     }
 }
 
@@ -109,8 +109,8 @@ audited_call(struct sql_context *cx, const char *function, enum status status,
 void
 audited_transaction_end(struct sql_session *session, const char *status)
 {
-    if (session->is_audited) {
+    if (session->transaction.is_audited) {
         report(session, (struct audited_statement){.tag = "transaction", .status = status});
-        session->is_audited = false;
+        session->transaction.is_audited = false;
     }
 }

@@ -55,8 +55,8 @@ begin_lookup(struct call_walk *w)
     if (w->has_snapshot) {
         return STATUS_OK;
     }
-    w->has_own_transaction = session->block == BLOCK_NONE;
-    w->is_first_snapshot = !session->snapshot_taken;
+    w->has_own_transaction = session->transaction.block == BLOCK_NONE;
+    w->is_first_snapshot = !session->transaction.snapshot_taken;
     TRY(w->has_own_transaction ? session__begin(session, BLOCK_IMPLICIT, w->cx.diag)
                                : STATUS_OK);
     w->has_snapshot = true;
@@ -136,8 +136,8 @@ bool
 prepared__calls_writer(struct sql_session *session, struct sql_prepared *prepared)
 {
     uint64_t version = sql_routing_version(session);
-    if (prepared->calls.version == version || session->block == BLOCK_FAILED ||
-        session->commit != NULL) {
+    if (prepared->calls.version == version || session->transaction.block == BLOCK_FAILED ||
+        session->transaction.commit != NULL) {
         return prepared->calls.may_write;
     }
     struct arena arena;

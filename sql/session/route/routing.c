@@ -287,13 +287,15 @@ sql_script_rest_offset(const struct sql_script *script)
 const char *
 sql_block_begin_statement(const struct sql_session *session)
 {
-    if (session->block != BLOCK_OPEN || session->snapshot_taken ||
-        session->savepoints != NULL || txn_read_only(session->txn)) {
+    if (session->transaction.block != BLOCK_OPEN || session->transaction.snapshot_taken ||
+        session->transaction.savepoints != NULL || txn_read_only(session->transaction.txn)) {
         return NULL;
     }
-    return session->repeatable_read    ? "BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE"
-           : session->says_uncommitted ? "BEGIN ISOLATION LEVEL READ UNCOMMITTED, READ WRITE"
-                                       : "BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE";
+    return session->transaction.repeatable_read
+               ? "BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE"
+           : session->transaction.says_uncommitted
+               ? "BEGIN ISOLATION LEVEL READ UNCOMMITTED, READ WRITE"
+               : "BEGIN ISOLATION LEVEL READ COMMITTED, READ WRITE";
 }
 
 struct part_counts {
@@ -322,13 +324,14 @@ sql_text_is_of_session(struct sql_text *text)
 void
 session__note_configured(struct sql_session *session, const char *name)
 {
-    const char *names = (const char *)session->configured.data;
-    for (size_t at = 0; at < session->configured.size; at += strlen(names + at) + 1) {
+    const char *names = (const char *)session->transaction.configured.data;
+    for (size_t at = 0; at < session->transaction.configured.size;
+         at += strlen(names + at) + 1) {
         if (strcasecmp(names + at, name) == 0) {
             return;
         }
     }
-    buf_append(&session->configured, name, strlen(name) + 1);
+    buf_append(&session->transaction.configured, name, strlen(name) + 1);
 }
 
 bool
@@ -348,8 +351,8 @@ void
 sql_each_configured(struct sql_session *session, void (*each)(void *arg, const char *text),
                     void *arg)
 {
-    const char *names = (const char *)session->configured.data;
-    for (size_t at = 0; each != NULL && at < session->configured.size;
+    const char *names = (const char *)session->transaction.configured.data;
+    for (size_t at = 0; each != NULL && at < session->transaction.configured.size;
          at += strlen(names + at) + 1) {
         const char *value = sql_setting(session, names + at);
         struct buf text = BUF_EMPTY;
@@ -364,5 +367,5 @@ sql_each_configured(struct sql_session *session, void (*each)(void *arg, const c
         each(arg, (const char *)text.data);
         buf_deinit(&text);
     }
-    buf_clear(&session->configured);
+    buf_clear(&session->transaction.configured);
 }

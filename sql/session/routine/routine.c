@@ -112,15 +112,15 @@ static void
 forget(struct sql_session *session, struct routine *routine)
 {
     list_remove(&routine->link);
-    session->routine_count--;
+    session->routines.cached_count--;
     routine__unref(routine);
 }
 
 void
 routine__forget_all(struct sql_session *session)
 {
-    while (!list_empty(&session->routines)) {
-        forget(session, LIST_FIRST(&session->routines, struct routine, link));
+    while (!list_empty(&session->routines.cached)) {
+        forget(session, LIST_FIRST(&session->routines.cached, struct routine, link));
     }
 }
 
@@ -134,7 +134,7 @@ static struct routine *
 find_kept(struct sql_context *cx, uint32_t oid, bool is_ascii)
 {
     struct sql_session *session = cx->session;
-    LIST_EACH(it, &session->routines)
+    LIST_EACH(it, &session->routines.cached)
     {
         struct routine *one = LIST_ITEM(it, struct routine, link);
         if (one->function->func.oid != oid || one->caller != sql_role(cx) ||
@@ -144,7 +144,7 @@ find_kept(struct sql_context *cx, uint32_t oid, bool is_ascii)
         if (one->catalog == catalog_number(cx->catalog) &&
             one->meaning_changes == session->settings.meaning_changes) {
             list_remove(it);
-            list_push_front(&session->routines, it);
+            list_push_front(&session->routines.cached, it);
             return one;
         }
         forget(session, one);
@@ -180,11 +180,11 @@ routine__get(struct sql_context *cx, uint32_t oid, bool is_ascii, struct routine
             routine__unref(routine);
             return status;
         }
-        if (session->routine_count == ROUTINES_KEPT_MAX) {
-            forget(session, LIST_ITEM(session->routines.prev, struct routine, link));
+        if (session->routines.cached_count == ROUTINES_KEPT_MAX) {
+            forget(session, LIST_ITEM(session->routines.cached.prev, struct routine, link));
         }
-        list_push_front(&session->routines, &routine->link);
-        session->routine_count++;
+        list_push_front(&session->routines.cached, &routine->link);
+        session->routines.cached_count++;
     }
     routine->reference_count++;
     *routine_out = routine;
@@ -224,15 +224,15 @@ visit(struct sql_context *caller, struct routine_call *call,
     call->session = session;
     call->result = (struct value){.is_null = true};
     call->refilled = caller->refilled;
-    call->outer = session->routine_call;
+    call->outer = session->routines.call;
     call->outer_cx = session->cx;
-    session->routine_call = call;
+    session->routines.call = call;
     enter(&session->cx, caller, call->routine);
     saved_context__save(session, &call->saved);
     enum status status = body(call);
     saved_context__restore(session, &call->saved);
     leave(&session->cx, &call->outer_cx);
-    session->routine_call = call->outer;
+    session->routines.call = call->outer;
     return status;
 }
 
@@ -381,13 +381,13 @@ statement_call(struct sql_session *session, struct run *run, struct sql_sink *si
 bool
 routine_is_running(const struct sql_session *session)
 {
-    return session->routine_call != NULL;
+    return session->routines.call != NULL;
 }
 
 struct arena *
 routine_error_arena(struct sql_session *session)
 {
-    return &session->raised;
+    return &session->routines.raised;
 }
 
 /* The saved context restores a catalog that matches the snapshot, whatever was undone. */
@@ -399,11 +399,11 @@ routine_run_subtransaction(struct sql_session *session, enum status (*body)(void
     struct saved_context saved;
     saved_context__save(session, &saved);
     session__set_savepoint(session, &savepoint, "");
-    uint64_t audited_count = session->audited_count;
+    uint64_t audited_count = session->transaction.audited_count;
     enum status status = body(arg);
     if (status != STATUS_OK) {
         session__rollback_to(session, &savepoint,
-                             session->definition_count != saved.definition_count);
+                             session->routines.definition_count != saved.definition_count);
     }
     session__release_savepoint(session, &savepoint);
     saved_context__restore(session, &saved);

@@ -99,7 +99,7 @@ next_of_query(struct routine_query *query, struct batch **batch_out)
     struct sql_session *session = query->call->session;
     struct run *run = &query->run;
     saved_context__look_back(session, run->unit->catalog);
-    txn_look_through(session->txn, run->snapshot);
+    txn_look_through(session->transaction.txn, run->snapshot);
     run->cx.diag = session->cx.diag;
     do {
         TRY(execution_next(run->execution, batch_out));
@@ -208,7 +208,7 @@ check_utility(const struct routine_query *query, bool defines, struct diag *diag
     /* Only queries register the tables that they read (ddl__check_idle()). */
     const char *outer = session->copying != NULL            ? "COPY"
                         : session->foreign_keys.is_checking ? "the check of a foreign key"
-                                                            : session->busy_with;
+                                                            : session->routines.busy_with;
     if (defines && outer != NULL) {
         diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                   "%s in a function that %s calls is not supported", ast->tag, outer);
@@ -229,7 +229,7 @@ run_utility(struct routine_query *query, struct sql_result *result)
     TRY(check_utility(query, defines, &result->diag));
     query->sink =
         (struct sql_sink){.columns = keep_columns, .rows = keep_rows, .notice = pass_notice};
-    session->definition_count += defines;
+    session->routines.definition_count += defines;
     if (defines) {
         catalog_release_previous(session->cx.catalog);
     }
@@ -252,7 +252,7 @@ open_statement(struct routine_query *query, struct sql_result *result)
         result->diag = *ast->unsupported;
         return STATUS_UNSUPPORTED;
     }
-    TRY(txn_check(session->txn, &result->diag));
+    TRY(txn_check(session->transaction.txn, &result->diag));
     if (is_volatile(query->call)) {
         TRY(session_snapshot(session, &result->diag));
         TRY(session__read_maintenance(session, &result->diag));

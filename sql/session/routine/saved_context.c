@@ -10,71 +10,72 @@ saved_context__look_back(struct sql_session *session, struct catalog *catalog)
         return;
     }
     session->cx.catalog = catalog_ref(catalog);
-    if (session->looks_back) {
+    if (session->routines.looks_back) {
         catalog_unref(before);
     } else {
-        session->looks_back = true;
-        session->set_aside = before;
+        session->routines.looks_back = true;
+        session->routines.set_aside = before;
     }
 }
 
 void
 saved_context__look_ahead(struct sql_session *session)
 {
-    if (session->looks_back) {
+    if (session->routines.looks_back) {
         catalog_unref(session->cx.catalog);
-        session->cx.catalog = session->set_aside;
-        session->looks_back = false;
+        session->cx.catalog = session->routines.set_aside;
+        session->routines.looks_back = false;
     }
 }
 
 void
 saved_context__save(struct sql_session *session, struct saved_context *saved_out)
 {
-    *saved_out = (struct saved_context){.outer = session->saved,
-                                        .snapshot = txn_snapshot(session->txn),
-                                        .command = txn_command_id(session->txn),
-                                        .looks_at_newest = txn_looks_at_newest(session->txn),
-                                        .looks_back = session->looks_back,
-                                        .catalog = catalog_ref(session->cx.catalog),
-                                        .catalog_seen = session->catalog_seen,
-                                        .definition_count = session->definition_count,
-                                        .old_catalogs = session->old_catalogs,
-                                        .pending_keys = session->foreign_keys.events.pending,
-                                        .keys_size = session->foreign_keys.events.keys.size};
-    txn_look_again(session->txn);
-    session->saved = saved_out;
-    session->old_catalogs = (struct old_catalogs){0};
+    *saved_out =
+        (struct saved_context){.outer = session->routines.saved,
+                               .snapshot = txn_snapshot(session->transaction.txn),
+                               .command = txn_command_id(session->transaction.txn),
+                               .looks_at_newest = txn_looks_at_newest(session->transaction.txn),
+                               .looks_back = session->routines.looks_back,
+                               .catalog = catalog_ref(session->cx.catalog),
+                               .catalog_seen = session->transaction.catalog_seen,
+                               .definition_count = session->routines.definition_count,
+                               .old_catalogs = session->transaction.old_catalogs,
+                               .pending_keys = session->foreign_keys.events.pending,
+                               .keys_size = session->foreign_keys.events.keys.size};
+    txn_look_again(session->transaction.txn);
+    session->routines.saved = saved_out;
+    session->transaction.old_catalogs = (struct old_catalogs){0};
     session->foreign_keys.events.pending = BUF_EMPTY;
 }
 
 void
 saved_context__restore(struct sql_session *session, struct saved_context *saved)
 {
-    ASSERT(session->saved == saved);
-    if (saved->looks_back || saved->definition_count != session->definition_count) {
+    ASSERT(session->routines.saved == saved);
+    if (saved->looks_back || saved->definition_count != session->routines.definition_count) {
         saved_context__look_back(session, saved->catalog);
         catalog_unref(saved->catalog);
     } else { /* The caller may go on to change definitions, so its catalog is the session's. */
         saved_context__look_ahead(session);
         catalog_unref(session->cx.catalog);
         session->cx.catalog = saved->catalog;
-        session->catalog_seen = saved->catalog_seen;
+        session->transaction.catalog_seen = saved->catalog_seen;
     }
     if (saved->looks_at_newest) {
-        txn_look_at_newest_again(session->txn, saved->snapshot);
+        txn_look_at_newest_again(session->transaction.txn, saved->snapshot);
     } else {
-        txn_look_through(session->txn, saved->snapshot);
+        txn_look_through(session->transaction.txn, saved->snapshot);
     }
-    txn_resume_command(session->txn, saved->command);
+    txn_resume_command(session->transaction.txn, saved->command);
     buf_deinit(&session->foreign_keys.events.pending);
     session->foreign_keys.events.pending = saved->pending_keys;
-    session->old_catalogs = saved->old_catalogs;
-    session->saved = saved->outer;
+    session->transaction.old_catalogs = saved->old_catalogs;
+    session->routines.saved = saved->outer;
 }
 
 size_t
 saved_context_keys_size(const struct sql_session *session)
 {
-    return session->saved != NULL ? session->saved->keys_size : 0;
+    return session->routines.saved != NULL ? session->routines.saved->keys_size : 0;
 }
