@@ -6,8 +6,9 @@ struct log_lineage
 cluster_lineage(struct cluster *cluster)
 {
     mutex_lock(&cluster->mu);
-    struct log_lineage lineage = {.cluster_id = cluster->membership.cluster_id,
-                                  .timeline = cluster->membership.members.timeline.count};
+    struct log_lineage lineage = {
+        .cluster_id = roster_membership(cluster->roster)->cluster_id,
+        .timeline = roster_membership(cluster->roster)->members.timeline.count};
     mutex_unlock(&cluster->mu);
     return lineage;
 }
@@ -37,8 +38,5 @@ cluster_term_of(struct cluster *cluster, uint64_t index)
 uint64_t
 cluster_timeline_term(struct cluster *cluster)
 {
-    mutex_lock(&cluster->mu);
-    uint64_t term = cluster->membership.members.timeline.term;
-    mutex_unlock(&cluster->mu);
-    return term;
+    return roster_timeline_term(cluster->roster);
 }

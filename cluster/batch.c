@@ -153,7 +153,7 @@ cluster__submit_units(void *arg)
     struct unit *group[SUBMIT_ENTRIES_MAX];
     unsigned count = 0;
     take_units(cluster, &units);
-    uint64_t term = cluster->led_term;
+    uint64_t term = cluster->role.led_term;
     while (!list_empty(&units)) {
         struct unit *unit = LIST_FIRST(&units, struct unit, link);
         list_remove(&unit->link);
@@ -190,10 +190,10 @@ cluster__submit_term_start(struct cluster *cluster)
     struct unit unit = {.term = core_term(cluster->core), .kind = ENTRY_TERM_START};
     struct wal_item *item = item_of(cluster, &unit);
     uint64_t index = 0;
-    cluster->led_term = unit.term;
+    cluster->role.led_term = unit.term;
     /* Known before it can be agreed: a sole voter's disk may be faster than this thread. */
     uint64_t expected = wal_last_index(cluster->wal) + 1;
-    cluster->term_start_index = expected;
+    cluster->role.term_start_index = expected;
     if (!cluster__note_bar(cluster)) {
         apply_won(cluster->apply, unit.term, expected);
     }
@@ -201,6 +201,6 @@ cluster__submit_term_start(struct cluster *cluster)
         ASSERT(index == expected);
         return;
     }
-    cluster->led_term = 0;
+    cluster->role.led_term = 0;
     apply_lost(cluster->apply);
 }

@@ -106,23 +106,32 @@ refuse_damaged(struct cluster *cluster, struct diag *diag)
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
-/* The members as last agreed; for a new directory the founders. */
+static void
+make_roster(struct cluster *cluster)
+{
+    const struct cluster_options *options = &cluster->options;
+    struct roster_options roster_options = {.env = cluster->env,
+                                            .raft_dir = cluster->raft_dir,
+                                            .cluster_name = options->cluster_name,
+                                            .node_name = options->node_name,
+                                            .id = cluster->identity.id,
+                                            .election_timeout_ms = options->election_timeout_ms,
+                                            .mu = &cluster->mu,
+                                            .role = &cluster->role,
+                                            .member_ops = options->members,
+                                            .member_ops_arg = options->members_arg,
+                                            .ops = &cluster__roster_ops,
+                                            .arg = cluster};
+    cluster->roster = roster_new(&roster_options);
+}
+
+/* A restored directory writes its first list before the roster reads it. */
 static enum status
 know_members(struct cluster *cluster, const struct cluster_options *options, struct diag *diag)
 {
-    TRY(members_from_founders(options->founders, options->founder_count, &cluster->founders,
-                              diag));
-    if (members_find_name(&cluster->founders, options->node_name) == NULL) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-                         "node \"%s\" is not among the founding members", options->node_name);
-    }
+    TRY(roster_set_founders(cluster->roster, options->founders, options->founder_count, diag));
     TRY(cluster__prepare_restored(cluster, diag));
-    enum status status =
-        membership_read(cluster->env->vfs, cluster->raft_dir, &cluster->membership, diag);
-    if (status == STATUS_OK || status == STATUS_NOT_FOUND) {
-        cluster__set_newest(cluster, &cluster->membership);
-    }
-    return status == STATUS_NOT_FOUND ? STATUS_OK : status;
+    return roster_load(cluster->roster, diag);
 }
 
 /* A vote vouches for a log, and so does a term that a sole founder has begun. Another term may
@@ -135,7 +144,8 @@ check_log_is_new(struct cluster *cluster, struct diag *diag)
     if (status != STATUS_OK) {
         return status == STATUS_NOT_FOUND ? STATUS_OK : status;
     }
-    bool has_taken_part = state.vote != 0 || (state.term > 1 && cluster->founders.count == 1);
+    bool has_taken_part =
+        state.vote != 0 || (state.term > 1 && roster_founders(cluster->roster)->count == 1);
     return !has_taken_part
                ? STATUS_OK
                : diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
@@ -168,8 +178,9 @@ open_log(struct cluster *cluster, const struct cluster_options *options, struct 
     TRY(wal_open(&wal_options, &cluster->wal, diag));
     if (wal_last_index(cluster->wal) == 0 && options->applied_index == 0) {
         TRY(check_log_is_new(cluster, diag));
-        TRY(cluster->membership.index == 1 ? cluster__complete_founding(cluster, diag)
-                                           : STATUS_OK);
+        TRY(roster_membership(cluster->roster)->index == 1
+                ? cluster__complete_founding(cluster, diag)
+                : STATUS_OK);
     }
     TRY(cluster__begin_restored_log(cluster, diag));
     TRY(check_position(cluster, diag));
@@ -195,8 +206,9 @@ static enum status
 check_certificate(const struct cluster *cluster, struct diag *diag)
 {
     const struct tls *tls = cluster->env->tls;
-    uint32_t id = membership_public_id(&cluster->membership);
-    if (tls == NULL || cluster->membership.cluster_id == 0 || tls_cluster_id(tls) == id) {
+    uint32_t id = membership_public_id(roster_membership(cluster->roster));
+    if (tls == NULL || roster_membership(cluster->roster)->cluster_id == 0 ||
+        tls_cluster_id(tls) == id) {
         return STATUS_OK;
     }
     enum status status =
@@ -225,6 +237,7 @@ cluster_open(const struct cluster_options *options, struct cluster **cluster_out
         ASSERT(status != STATUS_NOT_FOUND); /* cluster_identity() comes first */
     }
     if (status == STATUS_OK) {
+        make_roster(cluster);
         cluster__recall_last_copies(cluster);
         status = know_members(cluster, options, diag);
     }
@@ -260,7 +273,7 @@ hello_of(const struct cluster *cluster)
                                .version = options->version,
                                .node_id = member_key(options->cluster_name, options->node_name),
                                .raft_id = cluster->identity.id,
-                               .cluster_id = cluster->membership.cluster_id,
+                               .cluster_id = roster_membership(cluster->roster)->cluster_id,
                                .peer_port = options->peer_port,
                                .sql_port = options->sql_port,
                                .api_port = options->api_port,
@@ -280,7 +293,7 @@ make_parts(struct cluster *cluster, struct diag *diag)
                                         .heartbeat_ms = options->heartbeat_ms,
                                         .applied_index = options->applied_index,
                                         .applied_term = options->applied_term,
-                                        .membership = &cluster->membership,
+                                        .membership = roster_membership(cluster->roster),
                                         .ops = &cluster__core_ops,
                                         .arg = cluster};
     TRY(core_new(&core_options, &cluster->core, diag));
@@ -293,7 +306,10 @@ make_parts(struct cluster *cluster, struct diag *diag)
                                                   .ops = &cluster__transport_ops,
                                                   .arg = cluster};
     TRY(transport_new(&transport_options, &cluster->transport, diag));
-    transport_set_membership(cluster->transport, buf_slice(&cluster->newest_bytes));
+    roster_attach(cluster->roster, &(struct roster_parts){.loop = cluster->loop,
+                                                          .wal = cluster->wal,
+                                                          .core = cluster->core,
+                                                          .transport = cluster->transport});
     cluster->tick = loop_timer_new(cluster->loop, cluster__tick, cluster);
     return STATUS_OK;
 }
@@ -335,7 +351,7 @@ cluster_start(struct cluster *cluster, struct diag *diag)
     make_resync(cluster);
     TRY(apply_start(cluster->apply, diag));
     cluster->started = true; /* from here cluster_stop() has something to stop */
-    cluster__call_members(cluster);
+    roster_connect(cluster->roster);
     TRY(cluster__begin_or_form(cluster, diag));
     loop_timer_start(cluster->tick, cluster->options.heartbeat_ms * NS_PER_MS);
     return loops_start(cluster->loops, cluster->loop, THREAD_CLUSTER, "cluster",
@@ -366,7 +382,9 @@ cluster_stop(struct cluster *cluster)
     }
     cluster__refuse_units(cluster, STATUS_CANCELLED);
     cluster__cancel_tasks(cluster);
-    cluster__abandon_change(cluster);
+    if (cluster->roster != NULL) {
+        roster_abandon_change(cluster->roster);
+    }
     reads_fail(&cluster->reads, STATUS_CANCELLED);
     cluster__fail_question(cluster, STATUS_CANCELLED);
     asks_fail(&cluster->asks, STATUS_CANCELLED);
@@ -398,7 +416,7 @@ cluster_close(struct cluster *cluster)
     taker_delete(cluster->taker);
     givers_delete(cluster->givers);
     wal_close(cluster->wal);
-    buf_deinit(&cluster->newest_bytes);
+    roster_delete(cluster->roster);
     buf_deinit(&cluster->last_copies);
     reads_deinit(&cluster->reads);
     read_list_deinit(&cluster->question.waiting);
@@ -457,7 +475,7 @@ uint64_t
 cluster_leader_id(struct cluster *cluster)
 {
     mutex_lock(&cluster->mu);
-    uint64_t leader_id = cluster->shown.leader_id;
+    uint64_t leader_id = cluster->role.leader_id;
     mutex_unlock(&cluster->mu);
     return leader_id;
 }
@@ -512,17 +530,12 @@ cluster_state(struct cluster *cluster, struct cluster_state *state_out)
     state_out->applied_index = apply_index(cluster->apply);
     uint64_t leading_term = apply_leading_term(cluster->apply);
     mutex_lock(&cluster->mu);
-    state_out->term = cluster->shown.term;
-    state_out->cluster_id = cluster->shown.cluster_id;
-    state_out->leader_id = cluster->shown.leader_id;
-    state_out->commit_index = cluster->shown.commit_index;
+    state_out->term = cluster->role.term;
+    state_out->leader_id = cluster->role.leader_id;
+    state_out->commit_index = cluster->role.commit_index;
     state_out->damaged = cluster->shown.damaged;
-    state_out->members_index = cluster->shown.members_index;
-    state_out->timeline = cluster->shown.timeline;
     state_out->last_primary = cluster->shown.last_primary;
-    state_out->member_count = cluster->member_count;
-    memcpy(state_out->members, cluster->members,
-           cluster->member_count * sizeof(struct member_state));
+    roster_copy_state(cluster->roster, state_out);
     mutex_unlock(&cluster->mu);
     state_out->leader = leading_term != 0 && leading_term == state_out->term &&
                         state_out->leader_id == state_out->id && !state_out->damaged;

@@ -18,9 +18,9 @@
 #include "cluster/reads/reads.h"
 #include "cluster/resync/giver.h"
 #include "cluster/resync/taker.h"
+#include "cluster/roster/roster.h"
+#include "cluster/time_units.h"
 #include "cluster/transport/transport.h"
-
-#define NS_PER_MS 1000000
 
 /* Something for the cluster loop to do; made by any thread. */
 struct task {
@@ -57,34 +57,13 @@ struct unit {
     void *arg;
 };
 
-/* A hand-over of leadership that somebody waits for. */
+/* The hand-over that cluster_transfer() has begun; valid while role.is_transferring. */
 struct transfer {
-    bool active;
     uint64_t target, term;
     int64_t deadline_ns;
     bool tried;
     transfer_fn done;
     void *arg;
-};
-
-/* The node behind a row of `members`, whatever directory it has. */
-struct contact {
-    struct member address; /* its id is the key of the node's name */
-    uint64_t told_id;      /* Raft id of its directory, as it last said hello; 0: never */
-    uint64_t cluster_id;   /* that the directory belongs to, as it said then; 0: none yet */
-    bool linked;           /* its connection to us stands */
-    /* What that directory had of the log, durable and agreed: it has it for ever. */
-    uint64_t known_id, known_index;
-    /* Catching up, as the primary sees it: what directory `goal_id` has to apply. */
-    uint64_t goal_id, goal_index;
-    int64_t goal_since_ns;
-    int64_t linked_ns; /* since when it stands, or not */
-    int64_t waits_ns;  /* last heard that the directory is new and does not take the log yet */
-    uint64_t needs_index; /* of the log, from here on, as told at needs_ns */
-    int64_t needs_ns;
-    unsigned sending; /* checkpoints, as told */
-    bool compared;    /* its agreed log with ours, since it said hello: recovery/diverged.c */
-    bool parted;      /* they are not the same */
 };
 
 /* A checkpoint that this member wants: fetch.c. */
@@ -149,30 +128,23 @@ struct cluster {
     struct core *core;
     struct apply *apply;
     struct transport *transport;
+    struct roster *roster;
     struct loop_timer *tick;
     bool started;
-    struct members founders; /* as configured */
+    struct member_role role;
 
     /* cluster loop */
-    bool begun;                   /* this directory belongs to a cluster, consensus runs */
-    struct formation formation;   /* until then */
-    bool is_restored;             /* it was opened with the mark of a restore */
-    struct membership membership; /* as last agreed; index 0: none yet. Written under mu, too */
-    struct membership
-        newest; /* agreed, by the log or by another member's word: roster/lists.c */
-    struct buf newest_bytes;
+    bool begun;                 /* this directory belongs to a cluster, consensus runs */
+    struct formation formation; /* until then */
+    bool is_restored;           /* it was opened with the mark of a restore */
     struct buf last_copies;     /* the content of data/raft/last-copies */
-    struct change_job *job;     /* an operator's change that is not agreed yet; or NULL */
     uint64_t told_agreed_index; /* the most that another member has called agreed */
-    struct contact contacts[CLUSTER_MEMBERS_MAX]; /* in the places of `members` */
     struct reads reads;
     struct read_question question;
     struct asks asks;
     struct transfer transfer;
     struct list tail_readings; /* threads of recovery/lost_commits.c, the oldest first */
     atomic_uint listing_count; /* of those that list; no append is taken meanwhile */
-    uint64_t led_term;         /* 0: not leading */
-    uint64_t term_start_index; /* of led_term */
     unsigned tick_count;
     struct pace pace;
     struct stall stall;
@@ -188,8 +160,7 @@ struct cluster {
     struct givers *givers; /* these two NULL: without checkpoints */
     struct taker *taker;
     struct fetch fetch;
-    bool arrived;  /* a checkpoint: this member waits to be opened anew */
-    bool has_left; /* it was removed or must be rewound, and talks to nobody */
+    bool arrived; /* a checkpoint: this member waits to be opened anew */
     struct loop_call durable_call, submit_call, task_call, damage_call, fetched_call;
 
     struct mutex batch_mu; /* LOCK_RANK_BATCH */
@@ -200,14 +171,9 @@ struct cluster {
     struct mutex mu; /* LOCK_RANK_CLUSTER */
     /* guarded by mu; written by the cluster loop */
     struct {
-        uint64_t term, leader_id, commit_index;
         bool damaged;
-        uint32_t cluster_id;
-        uint64_t members_index, timeline;
         struct last_primary last_primary;
     } shown;
-    struct member_state members[CLUSTER_MEMBERS_MAX];
-    unsigned member_count;
     struct freshness freshness;
 
     /* For cluster_read_index_now(): the index is stored before anybody can be told of what it
@@ -223,60 +189,18 @@ struct cluster {
     void *request_arg;
 };
 
-/* Can a member whose log ends at `last` go on with a log that begins at `first`? Its last entry
- * must be there, too: the two are compared by it. */
-static inline bool
-log_leads_on(uint64_t first, uint64_t last)
-{
-    return first == 1 || first <= last;
-}
-
-/* ---- roster/members.c ---- */
-/* Makes the rows those of this list. */
-void cluster__list_members(struct cluster *cluster, const struct members *members);
-void cluster__call_members(struct cluster *cluster);
+/* ---- founding.c ---- */
+/* Writes the first term and the first log entry of a cluster whose list is durable. */
 MUST_CHECK enum status cluster__complete_founding(struct cluster *cluster, struct diag *diag);
-/* Consensus begins, or, in a new directory, the search for others. */
-uint64_t cluster__new_cluster_id(const struct cluster *cluster, const struct members *founders);
+/* Begins consensus or, in a new directory, the search for the other members. */
 MUST_CHECK enum status cluster__begin_or_form(struct cluster *cluster, struct diag *diag);
-void cluster__form(struct cluster *cluster);    /* each tick until begun */
-void cluster__hang_up(struct cluster *cluster); /* on all members */
-/* To the directory with this Raft id, if it still is there. */
-void cluster__send(struct cluster *cluster, uint64_t to_id, const struct peer_message *message);
-bool cluster__can_send(const struct cluster *cluster, uint64_t to_id); /* a connection stands */
-bool cluster__is_crowded(void *cluster, uint64_t to_id);               /* much waits for it */
-uint64_t cluster__directory_of(struct cluster *cluster, uint64_t key); /* 0: unknown */
-bool cluster__linked(const struct cluster *cluster, uint64_t key);     /* it reaches us */
-const struct member *cluster__address(void *cluster, uint64_t key);    /* NULL: nobody's */
-void cluster__heard(void *cluster, uint64_t key, const struct peer_hello *hello);
-/* A directory has told its state. */
-void cluster__check_memory(struct cluster *cluster, uint64_t key,
-                           const struct peer_message *message);
-void cluster__handle_forgot(struct cluster *cluster, uint64_t index);
+void cluster__form(struct cluster *cluster); /* at each tick until consensus has begun */
 void cluster__handle_promise(struct cluster *cluster, uint64_t key,
                              const struct peer_message *message);
 void cluster__handle_founding(struct cluster *cluster, uint64_t from_id,
                               const struct peer_message *message);
-
-/* A new directory: consensus begins without a log. */
+/* Begins consensus in a new directory, which then gets the log from the primary. */
 void cluster__join(struct cluster *cluster);
-
-/* ---- roster/lists.c ---- */
-/* The newest that is known here; the founders before any is. */
-const struct members *cluster__agreed_list(const struct cluster *cluster);
-void cluster__set_newest(struct cluster *cluster, const struct membership *newest);
-const char *cluster__introduced(void *cluster, const struct peer_hello *hello);
-void cluster__leave(struct cluster *cluster);
-void cluster__members_in_force(void *cluster);
-MUST_CHECK enum status cluster__members_agreed(void *cluster, uint64_t index,
-                                               struct diag *diag);
-
-/* ---- roster/changes.c ---- */
-void cluster__admit(struct cluster *cluster); /* each tick */
-/* The list in force is agreed; `before` is the one before it. */
-void cluster__change_agreed(struct cluster *cluster, const struct members *before,
-                            uint64_t index);
-void cluster__abandon_change(struct cluster *cluster);
 
 /* ---- recovery/dropped.c ---- */
 /* Log writer. */
@@ -319,8 +243,6 @@ MUST_CHECK enum status cluster__rewind_log(struct cluster *cluster, struct diag 
 void cluster__fetch(struct cluster *cluster); /* each tick */
 /* Is the log of its cluster, as a member describes it, too much for a new directory? */
 bool cluster__prefers_checkpoint(struct cluster *cluster, const struct peer_message *answer);
-void cluster__note_needs(struct cluster *cluster, unsigned i,
-                         const struct peer_message *message);
 uint64_t cluster__needed_index(struct cluster *cluster); /* of the log; UINT64_MAX: none */
 void cluster__on_fetched(void *cluster);                 /* taker's thread */
 void cluster__fetched(void *cluster);                    /* loop call */
@@ -349,10 +271,8 @@ void cluster__refuse_units(struct cluster *cluster, enum status status);
 void cluster__submit_term_start(struct cluster *cluster);
 
 /* ---- tasks.c ---- */
-typedef void (*task_fn)(struct cluster *cluster, struct task *task);
-void cluster__give(struct cluster *cluster, task_fn run, task_fn cancel,
-                   void *arg);          /* any thread */
-void cluster__run_tasks(void *cluster); /* loop call */
+void cluster__post_change(void *cluster, struct change_job *job); /* any thread */
+void cluster__run_tasks(void *cluster);                           /* loop call */
 void cluster__cancel_tasks(struct cluster *cluster);
 void cluster__watch_transfer(struct cluster *cluster);
 void cluster__pump_reads(struct cluster *cluster);
@@ -369,9 +289,6 @@ void cluster__fail_question(struct cluster *cluster, enum status status);
 void cluster__keep_fresh(struct cluster *cluster); /* at each tick */
 
 /* ---- health/lead.c ---- */
-/* mu held: the member has applied so much. */
-void cluster__note_applied(struct cluster *cluster, struct member_state *state,
-                           uint64_t applied);
 unsigned cluster__trouble(const struct cluster *cluster); /* of this member */
 uint64_t cluster__successor(struct cluster *cluster);     /* id; 0: none */
 /* The same, but 0 if each other voter has trouble. */
@@ -392,6 +309,7 @@ void cluster__watch_stall(struct cluster *cluster); /* at each tick */
 /* ---- events.c ---- */
 extern const struct core_ops cluster__core_ops;
 extern const struct transport_ops cluster__transport_ops;
+extern const struct roster_ops cluster__roster_ops;
 void cluster__on_durable(void *cluster);                         /* log writer */
 void cluster__durable(void *cluster);                            /* loop call */
 void cluster__on_damage(void *cluster, const struct diag *diag); /* log writer, apply */
@@ -402,8 +320,6 @@ struct peer_message cluster__my_state(struct cluster *cluster, enum peer_kind ki
                                       uint64_t number);
 void cluster__note_state(struct cluster *cluster, uint64_t from_id,
                          const struct peer_message *message);
-struct member_state *cluster__member(struct cluster *cluster, uint64_t id);    /* mu held */
-void cluster__note_heard(struct cluster *cluster, struct member_state *state); /* mu held */
 
 /* ---- recovery/restore.c; only the third is for restored directories alone ---- */
 /* Writes term and members of the cluster to be founded. */

@@ -1,6 +1,7 @@
 /* events.c: what happens to a member: roles, messages, durable entries, damage, ticks.
  * Thread: the cluster loop unless said.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
 #include "base/release.h"
 #include "cluster/cluster_internal.h"
 
@@ -12,24 +13,6 @@
 #define TERM_JUMP_MAX ((uint64_t)1 << 32) /* ages of elections: terms must not run out */
 #define SEGMENTS_KEPT 2U                  /* though nobody is known to need them */
 
-struct member_state *
-cluster__member(struct cluster *cluster, uint64_t id)
-{
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        if (id != 0 && cluster->members[i].member.id == id) {
-            return &cluster->members[i];
-        }
-    }
-    return NULL;
-}
-
-void
-cluster__note_heard(struct cluster *cluster, struct member_state *state)
-{
-    state->last_heard_us = clock_wall_us(cluster->env->clock);
-    state->heard_ns = clock_monotonic_ns(cluster->env->clock);
-}
-
 /* ---- from the consensus core ---- */
 
 static void
@@ -37,7 +20,7 @@ core_send(void *arg, uint64_t to_id, const struct peer_message *message)
 {
     struct cluster *cluster = arg;
     if (cluster__shares_log(cluster, to_id)) {
-        cluster__send(cluster, to_id, message);
+        roster_send(cluster->roster, to_id, message);
     }
 }
 
@@ -45,17 +28,24 @@ static bool
 core_reaches(void *arg, uint64_t id)
 {
     const struct cluster *cluster = arg;
-    return cluster__shares_log(cluster, id) && cluster__can_send(cluster, id);
+    return cluster__shares_log(cluster, id) && roster_can_send(cluster->roster, id);
+}
+
+static bool
+core_is_crowded(void *arg, uint64_t id)
+{
+    const struct cluster *cluster = arg;
+    return roster_is_crowded(cluster->roster, id);
 }
 
 static void
 show(struct cluster *cluster)
 {
     mutex_lock(&cluster->mu);
-    cluster->shown.term = core_term(cluster->core);
-    cluster->shown.cluster_id = membership_public_id(&cluster->membership);
-    cluster->shown.leader_id = core_leader_id(cluster->core);
-    cluster->shown.commit_index = core_commit_index(cluster->core);
+    cluster->role.term = core_term(cluster->core);
+    roster_publish_cluster_id(cluster->roster);
+    cluster->role.leader_id = core_leader_id(cluster->core);
+    cluster->role.commit_index = core_commit_index(cluster->core);
     mutex_unlock(&cluster->mu);
 }
 
@@ -74,11 +64,11 @@ static void
 lose_leadership(struct cluster *cluster)
 {
     log_info(cluster->env->log, "cluster", "no longer primary term=%" PRIu64,
-             cluster->led_term);
-    cluster->led_term = 0;
+             cluster->role.led_term);
+    cluster->role.led_term = 0;
     atomic_store(&cluster->sole_leader, false);
     note_primary(cluster, cluster->options.node_name, false);
-    cluster__abandon_change(cluster);
+    roster_abandon_change(cluster->roster);
     apply_lost(cluster->apply);
     reads_fail(&cluster->reads, STATUS_NOT_LEADER);
 }
@@ -90,14 +80,14 @@ core_changed(void *arg)
     bool leader = core_role(cluster->core) == CORE_LEADER;
     uint64_t term = core_term(cluster->core);
     bool has_leader = core_leader_id(cluster->core) != 0;
-    if (has_leader || cluster->shown.leader_id != 0) { /* else the last run's term stands */
+    if (has_leader || cluster->role.leader_id != 0) { /* else the last run's term stands */
         wal_note_served_term(cluster->wal, has_leader ? term : 0);
     }
     show(cluster);
-    if (cluster->led_term != 0 && (!leader || term != cluster->led_term)) {
+    if (cluster->role.led_term != 0 && (!leader || term != cluster->role.led_term)) {
         lose_leadership(cluster);
     }
-    if (leader && cluster->led_term == 0) {
+    if (leader && cluster->role.led_term == 0) {
         log_info(cluster->env->log, "cluster", "won the election term=%" PRIu64, term);
         cluster__submit_term_start(cluster);
     }
@@ -109,11 +99,11 @@ core_committed(void *arg, uint64_t index)
 {
     struct cluster *cluster = arg;
     mutex_lock(&cluster->mu);
-    cluster->shown.commit_index = index;
+    cluster->role.commit_index = index;
     mutex_unlock(&cluster->mu);
     atomic_store(&cluster->agreed_index, index);
     atomic_store(&cluster->sole_leader,
-                 cluster->led_term != 0 && index >= cluster->term_start_index &&
+                 cluster->role.led_term != 0 && index >= cluster->role.term_start_index &&
                      members_voter_count(core_members(cluster->core)) == 1);
     apply_committed(cluster->apply, index);
     cluster__pump_reads(cluster);
@@ -123,18 +113,23 @@ static void
 core_left_behind(void *arg, uint64_t id)
 {
     struct cluster *cluster = arg;
-    mutex_lock(&cluster->mu);
-    struct member_state *state = cluster__member(cluster, id);
-    bool fresh = state != NULL && !state->expelled;
-    if (fresh) {
-        state->expelled = true;
+    roster_note_left_behind(cluster->roster, id);
+}
+
+static void
+core_members_in_force(void *arg)
+{
+    struct cluster *cluster = arg;
+    if (members_voter_count(core_members(cluster->core)) != 1) {
+        atomic_store(&cluster->sole_leader, false);
     }
-    mutex_unlock(&cluster->mu);
-    if (fresh) {
-        log_warning(cluster->env->log, "cluster",
-                    "member=%s is left behind: it needs log that is gone, and so a checkpoint",
-                    state->member.name);
-    }
+}
+
+static enum status
+core_members_agreed(void *arg, uint64_t index, struct diag *diag)
+{
+    struct cluster *cluster = arg;
+    return roster_members_agreed(cluster->roster, index, diag);
 }
 
 static void
@@ -146,10 +141,10 @@ core_failed(void *arg, const struct diag *diag)
 
 const struct core_ops cluster__core_ops = {.send = core_send,
                                            .reaches = core_reaches,
-                                           .is_crowded = cluster__is_crowded,
+                                           .is_crowded = core_is_crowded,
                                            .changed = core_changed,
-                                           .members = cluster__members_in_force,
-                                           .members_agreed = cluster__members_agreed,
+                                           .members = core_members_in_force,
+                                           .members_agreed = core_members_agreed,
                                            .committed = core_committed,
                                            .left_behind = core_left_behind,
                                            .has_last_copy = cluster__tell_last_copy,
@@ -218,7 +213,7 @@ cluster__damaged(void *arg)
 {
     struct cluster *cluster = arg;
     core_halt(cluster->core);
-    if (cluster->led_term != 0) {
+    if (cluster->role.led_term != 0) {
         lose_leadership(cluster);
     }
     reads_fail(&cluster->reads, STATUS_NOT_LEADER);
@@ -256,11 +251,7 @@ static void
 ping_all(struct cluster *cluster)
 {
     struct peer_message message = cluster__my_state(cluster, PEER_PING, cluster->reads.round);
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        if (!cluster->members[i].self) {
-            transport_send(cluster->transport, cluster->contacts[i].address.id, &message);
-        }
-    }
+    roster_broadcast(cluster->roster, &message);
 }
 
 void
@@ -273,7 +264,7 @@ cluster__ping_for_reads(struct cluster *cluster)
     }
     struct peer_message message = cluster__my_state(cluster, PEER_PING, reads->round);
     for (unsigned i = 0; i < reads->quick_count; i++) {
-        cluster__send(cluster, reads->quick[i], &message);
+        roster_send(cluster->roster, reads->quick[i], &message);
     }
 }
 
@@ -287,24 +278,7 @@ cluster__note_state(struct cluster *cluster, uint64_t from_id,
         cluster__on_damage(cluster, &diag);
     }
     cluster->told_agreed_index = MAX(cluster->told_agreed_index, message->commit_index);
-    mutex_lock(&cluster->mu);
-    struct member_state *state = cluster__member(cluster, from_id);
-    if (state != NULL) {
-        cluster__note_needs(cluster, (unsigned)(state - cluster->members), message);
-        state->first_index = message->first_index;
-        state->log_index = message->log_index;
-        cluster__note_applied(cluster, state, message->applied_index);
-        state->has_answered = state->has_answered || message->kind == PEER_PONG;
-        state->trouble = message->trouble;
-        state->dropped_commits = message->dropped_commits;
-        state->cluster_version = message->cluster_version;
-        state->page_format = message->page_format;
-        state->applied_commit_time_us = message->commit_time_us;
-        cluster__note_heard(cluster, state);
-        state->expelled = state->expelled &&
-                          !log_leads_on(wal_first_index(cluster->wal), message->applied_index);
-    }
-    mutex_unlock(&cluster->mu);
+    roster_note_state(cluster->roster, from_id, message);
 }
 
 /* Our log may reach into the leader's and still have no entry in common with it: a former
@@ -342,6 +316,27 @@ watch_leader(struct cluster *cluster, uint64_t from_id, const struct peer_messag
     cluster->left_behind = behind;
 }
 
+/* Another member remembers that this directory had the log up to `index`. */
+static void
+handle_forgot(struct cluster *cluster, uint64_t index)
+{
+    struct diag diag = {0};
+    uint64_t last = wal_last_index(cluster->wal);
+    struct wal_end lost;
+    /* A member that knows what its log has lost votes accordingly, and can catch up. */
+    bool is_known = wal_is_short(cluster->wal, &lost) && index <= lost.index;
+    if (!cluster->begun || index <= last || is_known) {
+        return;
+    }
+    diag_fail(
+        &diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+        "this data directory is older than what it has told the other members: it had the "
+        "log up to entry %" PRIu64 ", and has it up to %" PRIu64,
+        index, last);
+    log_error(cluster->env->log, "cluster", "%s", diag.message);
+    cluster__on_damage(cluster, &diag);
+}
+
 /* Messages that count only from a member whose log is this member's. */
 static void
 received_from_fellow(struct cluster *cluster, uint64_t from_id,
@@ -353,11 +348,19 @@ received_from_fellow(struct cluster *cluster, uint64_t from_id,
         return; /* it would overwrite the commits that are being listed */
     } else if (message->kind == PEER_READ_INDEX) {
         cluster__handle_read_index(cluster, from_id, message);
-    } else if (message->term <=
-               MAX(core_term(cluster->core), cluster->newest.members.timeline.term) +
-                   TERM_JUMP_MAX) {
+    } else if (message->term <= MAX(core_term(cluster->core),
+                                    roster_newest(cluster->roster)->members.timeline.term) +
+                                    TERM_JUMP_MAX) {
         core_receive(cluster->core, from_id, message);
     }
+}
+
+/* Returns the Raft id in the last hello of the member with this key, or 0. */
+static uint64_t
+directory_of(const struct cluster *cluster, uint64_t key)
+{
+    const struct contact *contact = roster_contact_of_key(cluster->roster, key);
+    return contact != NULL ? contact->told_id : 0;
 }
 
 static void
@@ -365,12 +368,12 @@ received(void *arg, uint64_t key, const struct peer_message *message)
 {
     struct cluster *cluster = arg;
     struct peer_message answer;
-    uint64_t from_id = cluster__directory_of(cluster, key);
+    uint64_t from_id = directory_of(cluster, key);
     if (message->to_id != 0 && message->to_id != cluster->identity.id) {
         return; /* for the directory that this node had before */
     }
     if (message->kind == PEER_PING || message->kind == PEER_PONG) {
-        cluster__check_memory(cluster, key, message);
+        roster_check_memory(cluster->roster, key, message);
         if (!cluster__compare_logs(cluster, key, message)) {
             return;
         }
@@ -378,7 +381,7 @@ received(void *arg, uint64_t key, const struct peer_message *message)
     }
     if (from_id == core_leader_id(cluster->core) &&
         (message->kind == PEER_PING || message->kind == PEER_TIMEOUT_NOW)) {
-        note_primary(cluster, cluster__address(cluster, key)->name,
+        note_primary(cluster, roster_contact_of_key(cluster->roster, key)->address.name,
                      message->kind == PEER_TIMEOUT_NOW);
     }
     switch (message->kind) {
@@ -386,7 +389,7 @@ received(void *arg, uint64_t key, const struct peer_message *message)
         cluster__handle_parted(cluster, key, message);
         return;
     case PEER_FORGOT:
-        cluster__handle_forgot(cluster, message->number);
+        handle_forgot(cluster, message->number);
         return;
     case PEER_PROMISE:
         cluster__handle_promise(cluster, key, message);
@@ -399,7 +402,7 @@ received(void *arg, uint64_t key, const struct peer_message *message)
         watch_leader(cluster, from_id, message);
         if (!wal_damaged(cluster->wal)) {
             answer = cluster__my_state(cluster, PEER_PONG, message->number);
-            cluster__send(cluster, from_id, &answer);
+            roster_send(cluster->roster, from_id, &answer);
         }
         return;
     case PEER_PONG:
@@ -428,8 +431,9 @@ static void
 gone(void *arg, uint64_t key)
 {
     struct cluster *cluster = arg;
-    uint64_t id = cluster__directory_of(cluster, key);
-    if (id != 0 && id == core_leader_id(cluster->core) && !cluster__linked(cluster, key)) {
+    uint64_t id = directory_of(cluster, key);
+    if (id != 0 && id == core_leader_id(cluster->core) &&
+        !roster_contact_of_key(cluster->roster, key)->linked) {
         log_info(cluster->env->log, "cluster", "the primary's process has ended");
         mutex_lock(&cluster->mu);
         cluster->shown.last_primary.has_ended = true;
@@ -438,23 +442,97 @@ gone(void *arg, uint64_t key)
     }
 }
 
+static const struct member *
+address_of(void *arg, uint64_t key)
+{
+    struct cluster *cluster = arg;
+    const struct contact *contact = roster_contact_of_key(cluster->roster, key);
+    return contact != NULL ? &contact->address : NULL;
+}
+
+static const char *
+introduced(void *arg, const struct peer_hello *hello)
+{
+    struct cluster *cluster = arg;
+    return roster_introduce(cluster->roster, hello);
+}
+
+static void
+heard(void *arg, uint64_t key, const struct peer_hello *hello)
+{
+    struct cluster *cluster = arg;
+    const struct contact *contact = roster_note_hello(cluster->roster, key, hello);
+    if (contact == NULL || hello == NULL) {
+        return;
+    }
+    if (cluster->begun) { /* consensus hears the member once its pong has been compared */
+        struct peer_message ping = cluster__my_state(cluster, PEER_PING, 0);
+        roster_send(cluster->roster, contact->told_id, &ping);
+    } else {
+        formation_met(&cluster->formation, contact->address.name, hello->raft_id);
+    }
+}
+
 const struct transport_ops cluster__transport_ops = {.received = received,
-                                                     .member = cluster__address,
-                                                     .introduced = cluster__introduced,
+                                                     .member = address_of,
+                                                     .introduced = introduced,
                                                      .gone = gone,
-                                                     .heard = cluster__heard,
+                                                     .heard = heard,
                                                      .fetcher = cluster__fetcher};
+
+/* ---- from the roster ---- */
+
+static bool
+has_last_copy(void *arg, uint64_t id)
+{
+    const struct cluster *cluster = arg;
+    return cluster__has_last_copy(cluster, id);
+}
+
+static bool
+enter_timeline(void *arg, const struct membership *membership)
+{
+    struct cluster *cluster = arg;
+    return cluster__enter_timeline(cluster, membership);
+}
+
+static void
+forked(void *arg)
+{
+    struct cluster *cluster = arg;
+    cluster->told_agreed_index = 0;
+    cluster->left_behind = false;
+}
+
+static void
+left(void *arg)
+{
+    cluster__end_transfer(arg, STATUS_CANCELLED, "this node has left the cluster");
+}
+
+static void
+observe(void *arg, struct cluster_state *state_out)
+{
+    cluster_state(arg, state_out);
+}
+
+const struct roster_ops cluster__roster_ops = {.has_last_copy = has_last_copy,
+                                               .enter_timeline = enter_timeline,
+                                               .forked = forked,
+                                               .left = left,
+                                               .observe = observe,
+                                               .post_change = cluster__post_change};
 
 /* ---- the tick ---- */
 
 static void
 note_own_state(struct cluster *cluster)
 {
+    uint64_t id = cluster->identity.id;
     mutex_lock(&cluster->mu);
-    struct member_state *own = cluster__member(cluster, cluster->identity.id);
-    if (own != NULL) {
-        cluster__note_applied(cluster, own, apply_index(cluster->apply));
-        own->trouble = cluster__trouble(cluster);
+    if (roster_member_of_id(cluster->roster, id) != NULL) {
+        roster_note_applied(cluster->roster, id, apply_index(cluster->apply));
+        roster_note_trouble(cluster->roster, id, cluster__trouble(cluster));
     }
     mutex_unlock(&cluster->mu);
 }
@@ -484,7 +562,7 @@ cluster__tick(void *arg)
     cluster->tick_count++;
     asks_expire(&cluster->asks, loop_now_ns(cluster->loop));
     cluster__keep_fresh(cluster);
-    if (cluster->has_left) {
+    if (roster_has_left(cluster->roster)) {
         cluster->pace.tick_ns = 0; /* nobody waits for this loop any more */
         return;
     }
@@ -495,7 +573,7 @@ cluster__tick(void *arg)
         return;
     }
     ping_all(cluster);
-    cluster__admit(cluster);
+    roster_admit(cluster->roster);
     note_own_state(cluster);
     cluster__watch_stall(cluster);
     cluster__watch_transfer(cluster);

@@ -41,8 +41,8 @@ cluster__look(void *arg, struct membership *membership_out, uint64_t *term_out)
 {
     struct cluster *cluster = arg;
     mutex_lock(&cluster->mu);
-    *membership_out = cluster->membership;
-    *term_out = cluster->shown.term;
+    *membership_out = *roster_membership(cluster->roster);
+    *term_out = cluster->role.term;
     mutex_unlock(&cluster->mu);
 }
 
@@ -59,24 +59,14 @@ cluster__fetcher(void *arg, struct stream *stream)
 
 /* ---- what others need ---- */
 
-void
-cluster__note_needs(struct cluster *cluster, unsigned i, const struct peer_message *message)
-{
-    struct contact *contact = &cluster->contacts[i];
-    contact->needs_index =
-        message->needs_index != 0 ? message->needs_index : message->log_index + 1;
-    contact->needs_ns = loop_now_ns(cluster->loop);
-    contact->sending = message->sending;
-}
-
 uint64_t
 cluster__needed_index(struct cluster *cluster)
 {
     uint64_t first = wal_first_index(cluster->wal);
     uint64_t need = cluster->givers == NULL ? UINT64_MAX : givers_need(cluster->givers);
     int64_t now_ns = loop_now_ns(cluster->loop);
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        const struct contact *contact = &cluster->contacts[i];
+    for (unsigned i = 0; i < roster_count(cluster->roster); i++) {
+        const struct contact *contact = roster_contact(cluster->roster, i);
         bool heard = contact->needs_index != 0 && now_ns - contact->needs_ns < REACH_NS;
         if (heard && log_leads_on(first, contact->needs_index - 1)) {
             need = MIN(need, contact->needs_index);
@@ -103,8 +93,8 @@ format_penalty(const struct cluster *cluster, const struct member_state *source)
 static unsigned
 busyness(const struct cluster *cluster, unsigned i)
 {
-    const struct member_state *state = &cluster->members[i];
-    const struct contact *contact = &cluster->contacts[i];
+    const struct member_state *state = roster_member(cluster->roster, i);
+    const struct contact *contact = roster_contact(cluster->roster, i);
     bool leads = state->member.id == cluster->fetch.leader_id;
     return contact->sending + (leads ? 4U : 0U) + (state->trouble != 0 ? 8U : 0U) +
            (contact->told_id != taker_origin(cluster->taker) ? 16U : 0U) +
@@ -119,13 +109,14 @@ choose_source(struct cluster *cluster, uint64_t *least_io, struct member *from_o
 {
     unsigned best = CLUSTER_MEMBERS_MAX;
     mutex_lock(&cluster->mu);
-    const struct member_state *leader = cluster__member(cluster, cluster->fetch.leader_id);
+    const struct member_state *leader =
+        roster_member_of_id(cluster->roster, cluster->fetch.leader_id);
     *least_io = MAX(*least_io, leader == NULL ? 0 : leader->first_index);
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        const struct member_state *state = &cluster->members[i];
+    for (unsigned i = 0; i < roster_count(cluster->roster); i++) {
+        const struct member_state *state = roster_member(cluster->roster, i);
         if (state->self || !state->connected || state->expelled ||
-            troubles_have(state->trouble, IS_UNSOUND) || cluster->contacts[i].parted ||
-            state->applied_index < *least_io) {
+            troubles_have(state->trouble, IS_UNSOUND) ||
+            roster_contact(cluster->roster, i)->diverged || state->applied_index < *least_io) {
             continue;
         }
         if (best == CLUSTER_MEMBERS_MAX || busyness(cluster, i) < busyness(cluster, best)) {
@@ -133,8 +124,8 @@ choose_source(struct cluster *cluster, uint64_t *least_io, struct member *from_o
         }
     }
     if (best < CLUSTER_MEMBERS_MAX) {
-        *from_out = cluster->contacts[best].address;
-        from_out->id = cluster->contacts[best].told_id;
+        *from_out = roster_contact(cluster->roster, best)->address;
+        from_out->id = roster_contact(cluster->roster, best)->told_id;
     }
     mutex_unlock(&cluster->mu);
     return best < CLUSTER_MEMBERS_MAX;
@@ -232,8 +223,9 @@ may_install(struct cluster *cluster, const struct arrival *arrival)
     if (fault_fires(cluster->env->faults, FAULT_CANARY_OLD_CHECKPOINT)) {
         return true;
     }
-    return !cluster->has_left &&
-           arrival->membership.members.timeline.term == cluster->newest.members.timeline.term &&
+    return !roster_has_left(cluster->roster) &&
+           arrival->membership.members.timeline.term ==
+               roster_newest(cluster->roster)->members.timeline.term &&
            arrival->index > apply_index(cluster->apply) &&
            wal_term_of(cluster->wal, arrival->index) != arrival->term;
 }
@@ -259,6 +251,7 @@ cluster__fetched(void *arg)
         return;
     }
     cluster->arrived = true;
+    roster_freeze(cluster->roster);
     core_halt(cluster->core);
     atomic_store(&cluster->doubt.kept_index,
                  taker_end_of_term(cluster->taker, wal_last_served(cluster->wal).term));

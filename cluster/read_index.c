@@ -36,14 +36,14 @@ send_answer(void *arg, enum status status, uint64_t index)
     if (status == STATUS_OK && asker.id == asker.cluster->identity.id) {
         cluster__handle_read_index(asker.cluster, asker.id, &answer);
     } else if (status == STATUS_OK) {
-        cluster__send(asker.cluster, asker.id, &answer);
+        roster_send(asker.cluster->roster, asker.id, &answer);
     }
 }
 
 void
 cluster__handle_read(struct cluster *cluster, uint64_t from_id, uint64_t number)
 {
-    if (cluster->led_term == 0) {
+    if (cluster->role.led_term == 0) {
         return;
     }
     struct asker *asker = malloc(sizeof(*asker));
@@ -72,8 +72,8 @@ ask(struct cluster *cluster)
     if (leader_id == cluster->identity.id) {
         cluster__handle_read(cluster, leader_id, question->number);
     } else {
-        cluster__send(cluster, leader_id,
-                      &(struct peer_message){.kind = PEER_READ, .number = question->number});
+        roster_send(cluster->roster, leader_id,
+                    &(struct peer_message){.kind = PEER_READ, .number = question->number});
     }
 }
 
@@ -122,7 +122,7 @@ cluster__keep_fresh(struct cluster *cluster)
     bool is_lost = question->leader_id != 0 && (question->leader_id != leader_id ||
                                                 question->term != core_term(cluster->core) ||
                                                 age_ms > cluster->options.election_timeout_ms);
-    if (is_lost || leader_id == 0 || cluster->has_left) {
+    if (is_lost || leader_id == 0 || roster_has_left(cluster->roster)) {
         cluster__fail_question(cluster, STATUS_NOT_LEADER);
     } else if (cluster->tick_count % ASK_TICKS == 0 || question->waiting.count > 0) {
         ask(cluster);

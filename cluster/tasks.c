@@ -1,4 +1,4 @@
-/* tasks.c: what other threads ask of the cluster loop: reads, transfers, requests.
+/* tasks.c: what other threads ask of the cluster loop: reads, transfers, changes, requests.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "cluster/cluster_internal.h"
@@ -45,12 +45,6 @@ give(struct cluster *cluster, struct task *task)
     loop_post(cluster->loop, &cluster->task_call);
 }
 
-void
-cluster__give(struct cluster *cluster, task_fn run, task_fn cancel, void *arg)
-{
-    give(cluster, task_new(run, cancel, arg));
-}
-
 static struct task *
 take_task(struct cluster *cluster)
 {
@@ -89,7 +83,7 @@ cluster__cancel_tasks(struct cluster *cluster)
 static void
 run_read(struct cluster *cluster, struct task *task)
 {
-    if (cluster->led_term == 0) {
+    if (cluster->role.led_term == 0) {
         task->done.read(task->arg, STATUS_NOT_LEADER, 0);
         return;
     }
@@ -141,10 +135,10 @@ cluster__pump_reads(struct cluster *cluster)
     /* Until an entry of this term is agreed, the commit index may lag behind what an earlier
      * leader acknowledged. */
     uint64_t commit_index = core_commit_index(cluster->core);
-    if (cluster->led_term == 0 || commit_index < cluster->term_start_index) {
+    if (cluster->role.led_term == 0 || commit_index < cluster->role.term_start_index) {
         return;
     }
-    if (reads_begin(&cluster->reads, cluster->led_term, commit_index,
+    if (reads_begin(&cluster->reads, cluster->role.led_term, commit_index,
                     core_members(cluster->core), cluster->identity.id)) {
         cluster__ping_for_reads(cluster);
     }
@@ -157,10 +151,10 @@ cluster__end_transfer(struct cluster *cluster, enum status status, const char *w
 {
     struct transfer transfer = cluster->transfer;
     struct diag diag = {0};
-    if (!transfer.active) {
+    if (!cluster->role.is_transferring) {
         return;
     }
-    cluster->transfer.active = false;
+    cluster->role.is_transferring = false;
     if (status != STATUS_OK) {
         (void)diag_fail(&diag, status, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE, "%s", why);
     }
@@ -191,14 +185,14 @@ run_transfer(struct cluster *cluster, struct task *task)
         target = member == NULL ? 0 : member->id;
     }
     enum status status = STATUS_OK;
-    if (cluster->led_term == 0) {
+    if (cluster->role.led_term == 0) {
         status = diag_fail(&diag, STATUS_NOT_LEADER, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                            "this node is not the primary");
     } else if (target == 0) {
         status = diag_fail(&diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                            "there is no connected voting member \"%s\"",
                            task->any ? "(any)" : task->name);
-    } else if (cluster->transfer.active) {
+    } else if (cluster->role.is_transferring) {
         status = diag_fail(&diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
                            "a switchover is under way already");
     }
@@ -206,9 +200,9 @@ run_transfer(struct cluster *cluster, struct task *task)
         task->done.transfer(task->arg, status, &diag);
         return;
     }
-    cluster->transfer = (struct transfer){.active = true,
-                                          .target = target,
-                                          .term = cluster->led_term,
+    cluster->role.is_transferring = true;
+    cluster->transfer = (struct transfer){.target = target,
+                                          .term = cluster->role.led_term,
                                           .deadline_ns = loop_now_ns(cluster->loop) +
                                                          task->timeout_ms * NS_PER_MS,
                                           .done = task->done.transfer,
@@ -241,7 +235,7 @@ void
 cluster__watch_transfer(struct cluster *cluster)
 {
     const struct transfer *transfer = &cluster->transfer;
-    if (!transfer->active) {
+    if (!cluster->role.is_transferring) {
         return;
     }
     uint64_t leader_id = core_leader_id(cluster->core);
@@ -255,6 +249,33 @@ cluster__watch_transfer(struct cluster *cluster)
     } else if (core_role(cluster->core) == CORE_LEADER && core_transferee(cluster->core) == 0) {
         try_transfer(cluster); /* libraft gave up after one election timeout */
     }
+}
+
+/* ---- changes of members ---- */
+
+static void
+run_change(struct cluster *cluster, struct task *task)
+{
+    roster_run_change(cluster->roster, task->arg);
+}
+
+static void
+cancel_change(struct cluster *cluster, struct task *task)
+{
+    roster_refuse_change(cluster->roster, task->arg);
+}
+
+void
+cluster__post_change(void *arg, struct change_job *job)
+{
+    give(arg, task_new(run_change, cancel_change, job));
+}
+
+enum status
+cluster_change_members(struct cluster *cluster, const struct member_change *change,
+                       struct change_outcome *result_out, struct diag *diag)
+{
+    return roster_change_members(cluster->roster, change, result_out, diag);
 }
 
 /* ---- requests between nodes ---- */
@@ -285,7 +306,7 @@ run_reply(struct cluster *cluster, struct task *task)
     }
     struct peer_message message = {
         .kind = PEER_REPLY, .number = task->number, .payload = buf_slice(&task->bytes)};
-    cluster__send(cluster, task->id, &message);
+    roster_send(cluster->roster, task->id, &message);
 }
 
 static void
@@ -318,7 +339,7 @@ run_ask(struct cluster *cluster, struct task *task)
     }
     struct peer_message message = {
         .kind = PEER_REQUEST, .number = number, .payload = buf_slice(&task->bytes)};
-    cluster__send(cluster, task->id, &message);
+    roster_send(cluster->roster, task->id, &message);
 }
 
 static void

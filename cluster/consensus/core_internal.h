@@ -5,10 +5,10 @@
 #include "base/rng.h"
 #include "cluster/consensus/core.h"
 #include "cluster/consensus/sender.h"
+#include "cluster/time_units.h"
 
 #include <raft.h>
 
-#define NS_PER_MS 1000000
 #define MESSAGE_ENTRIES_MAX 256U
 
 /* How far the leader has sent its log to a member since that member's last refusal. */

@@ -6,9 +6,6 @@
  * A member whose rows cannot be trusted (IS_UNSOUND) may win, too: it may have the only
  * log that can. It never serves, and hands over as soon as another voter has that log.
  *
- * How late a member is, is a time: its `due` position was agreed at `due_ns`; as long as the
- * member has not applied that, it is late since then. When it has, the position agreed by now
- * becomes due.
  * Thread: the cluster loop unless said.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/cluster_internal.h"
@@ -17,39 +14,6 @@
 
 #define PATIENCE_TIMEOUTS                                                                      \
     1 /* of election: a leader that does not serve is let be for so long */
-
-#define UNHEARD_NS ((int64_t)2000 * NS_PER_MS)
-
-/* ---- how late members are ---- */
-
-void
-cluster__note_applied(struct cluster *cluster, struct member_state *state, uint64_t applied)
-{
-    ASSERT(mutex_held(&cluster->mu));
-    state->applied_index = applied;
-    /* Since its start it must have caught up once: what it shows before may be old. */
-    bool has_it = state->due_ns != 0
-                      ? applied >= state->due_index
-                      : cluster->shown.leader_id != 0 && applied >= cluster->shown.commit_index;
-    if (has_it) {
-        state->due_index = cluster->shown.commit_index;
-        state->due_ns = clock_monotonic_ns(cluster->env->clock);
-    }
-}
-
-/* Any thread; of a copy of the states. */
-int64_t
-member_behind_ns(const struct cluster_state *cluster, const struct member_state *member,
-                 int64_t now_ns)
-{
-    return member->applied_index >= cluster->commit_index ? 0 : MAX(now_ns - member->due_ns, 0);
-}
-
-bool
-member_is_reached(const struct member_state *member, int64_t now_ns)
-{
-    return member->self || (member->connected && now_ns - member->heard_ns < UNHEARD_NS);
-}
 
 /* ---- trouble ---- */
 
@@ -79,8 +43,8 @@ static const struct member_state *
 most_applied(struct cluster *cluster, bool with_trouble)
 {
     const struct member_state *best = NULL;
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        const struct member_state *state = &cluster->members[i];
+    for (unsigned i = 0; i < roster_count(cluster->roster); i++) {
+        const struct member_state *state = roster_member(cluster->roster, i);
         if (state->self || !state->member.voter || !state->connected || state->expelled ||
             (with_trouble ? troubles_have(state->trouble, IS_UNSOUND) : state->trouble != 0)) {
             continue;
@@ -123,7 +87,7 @@ nearer_member(struct cluster *cluster)
 {
     uint64_t id = 0, applied = apply_index(cluster->apply);
     mutex_lock(&cluster->mu);
-    uint64_t agreed = cluster->shown.commit_index;
+    uint64_t agreed = cluster->role.commit_index;
     const struct member_state *best = most_applied(cluster, false);
     if (best != NULL && applied < agreed && best->applied_index > applied &&
         agreed - MIN(best->applied_index, agreed) <= (agreed - applied) / 2) {
@@ -136,12 +100,12 @@ nearer_member(struct cluster *cluster)
 bool
 cluster__note_bar(struct cluster *cluster)
 {
-    if (cluster->barred_term != cluster->led_term &&
+    if (cluster->barred_term != cluster->role.led_term &&
         troubles_have(atomic_load(&cluster->trouble), IS_UNSOUND)) {
-        cluster->barred_term = cluster->led_term;
+        cluster->barred_term = cluster->role.led_term;
         apply_lost(cluster->apply);
     }
-    return cluster->barred_term == cluster->led_term;
+    return cluster->barred_term == cluster->role.led_term;
 }
 
 void
@@ -158,7 +122,7 @@ cluster__ask_to_take_over(struct cluster *cluster, uint64_t id, const char *reas
 void
 cluster__watch_lead(struct cluster *cluster)
 {
-    if (cluster->led_term != 0 && cluster__note_bar(cluster)) {
+    if (cluster->role.led_term != 0 && cluster__note_bar(cluster)) {
         if (core_transferee(cluster->core) == 0) {
             cluster__ask_to_take_over(cluster, cluster__successor(cluster),
                                       "this one must not lead");
@@ -166,10 +130,10 @@ cluster__watch_lead(struct cluster *cluster)
         return;
     }
     int64_t now_ns = loop_now_ns(cluster->loop);
-    bool serves = apply_leading_term(cluster->apply) == cluster->led_term;
-    if (cluster->led_term == 0 || serves || cluster->transfer.active ||
-        cluster->watched_term != cluster->led_term) {
-        cluster->watched_term = cluster->led_term;
+    bool serves = apply_leading_term(cluster->apply) == cluster->role.led_term;
+    if (cluster->role.led_term == 0 || serves || cluster->role.is_transferring ||
+        cluster->watched_term != cluster->role.led_term) {
+        cluster->watched_term = cluster->role.led_term;
         cluster->watched_ns = now_ns;
         return;
     }

@@ -93,8 +93,8 @@ lacks_writing_majority(struct cluster *cluster)
     unsigned voters = 0, writing = 0;
     int64_t now_ns = clock_monotonic_ns(cluster->env->clock);
     mutex_lock(&cluster->mu);
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        const struct member_state *state = &cluster->members[i];
+    for (unsigned i = 0; i < roster_count(cluster->roster); i++) {
+        const struct member_state *state = roster_member(cluster->roster, i);
         voters += state->member.voter;
         writing += state->member.voter && member_is_reached(state, now_ns) &&
                    !troubles_have(state->trouble, ACKNOWLEDGES_NOTHING);
@@ -109,7 +109,7 @@ cluster__watch_stall(struct cluster *cluster)
     int64_t waited_ns = watch_writer(cluster);
     bool pages_hang = watch_pages(cluster);
     atomic_store(&cluster->is_stalled, lacks_writing_majority(cluster));
-    if (cluster->led_term == 0 || cluster_is_stalled(cluster)) {
+    if (cluster->role.led_term == 0 || cluster_is_stalled(cluster)) {
         return;
     }
     uint64_t successor = waited_ns > timeouts_ns(cluster, HAND_OVER_TIMEOUTS)

@@ -51,6 +51,14 @@ wal_end_precedes(struct wal_end a, struct wal_end b)
     return a.term < b.term || (a.term == b.term && a.index < b.index);
 }
 
+/* Can a member whose log ends at `last` go on with a log that begins at `first`? That log must
+ * also have the member's last entry, because the two logs are compared by it. */
+static inline bool
+log_leads_on(uint64_t first, uint64_t last)
+{
+    return first == 1 || first <= last;
+}
+
 /* An entry, immutable once appended; shared by count. */
 struct wal_item {
     _Atomic(uint32_t) refs;

@@ -28,26 +28,15 @@ cluster__agreed_index(struct cluster *cluster)
     return MAX(core_commit_index(cluster->core), wal_agreed_index(cluster->wal));
 }
 
-static struct contact *
-contact_of(struct cluster *cluster, uint64_t key)
-{
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        if (cluster->contacts[i].address.id == key) {
-            return &cluster->contacts[i];
-        }
-    }
-    return NULL;
-}
-
 void
 cluster__tell_agreed(struct cluster *cluster, struct peer_message *state)
 {
     state->commit_index = cluster__agreed_index(cluster);
     state->last_term = wal_past_term_of(cluster->wal, state->commit_index);
-    state->granted = cluster->led_term != 0;
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        if (cluster->members[i].has_last_copy) {
-            state->last_copy_id = cluster->members[i].member.id;
+    state->granted = cluster->role.led_term != 0;
+    for (unsigned i = 0; i < roster_count(cluster->roster); i++) {
+        if (roster_member(cluster->roster, i)->has_last_copy) {
+            state->last_copy_id = roster_member(cluster->roster, i)->member.id;
         }
     }
 }
@@ -57,20 +46,19 @@ cluster__tell_agreed(struct cluster *cluster, struct peer_message *state)
 /* That member stops and then tells nobody any more, so the others keep it in a file,
  * and tell each other. */
 static void
-note_last_copy(struct cluster *cluster, struct member_state *holder)
+note_last_copy(struct cluster *cluster, unsigned row)
 {
+    const struct member_state *holder = roster_member(cluster->roster, row);
     struct diag diag = {0};
     if (holder->has_last_copy) {
         return;
     }
-    mutex_lock(&cluster->mu);
-    holder->has_last_copy = true;
-    mutex_unlock(&cluster->mu);
+    roster_note_last_copy(cluster->roster, row);
     buf_clear(&cluster->last_copies);
     buf_u64(&cluster->last_copies, cluster->identity.id);
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        if (cluster->members[i].has_last_copy) {
-            buf_u64(&cluster->last_copies, cluster->members[i].member.id);
+    for (unsigned i = 0; i < roster_count(cluster->roster); i++) {
+        if (roster_member(cluster->roster, i)->has_last_copy) {
+            buf_u64(&cluster->last_copies, roster_member(cluster->roster, i)->member.id);
         }
     }
     if (durable_file_write(cluster->env->vfs, cluster->raft_dir, LAST_COPIES_NAME,
@@ -109,23 +97,24 @@ cluster__has_last_copy(const struct cluster *cluster, uint64_t id)
 /* ---- comparing ---- */
 
 static void
-part(struct cluster *cluster, struct contact *contact, uint64_t index, bool other_leads)
+note_diverged(struct cluster *cluster, unsigned row, uint64_t index, bool other_leads)
 {
-    if (!contact->parted) {
+    const struct contact *contact = roster_contact(cluster->roster, row);
+    if (!contact->diverged) {
         log_warning(cluster->env->log, "cluster",
                     "member=%s knows another entry %" PRIu64
                     " as agreed: one of us has lost log, and we do not listen to each other",
                     contact->address.name, index);
     }
-    contact->parted = true;
-    if (other_leads && cluster->led_term == 0) {
+    roster_note_diverged(cluster->roster, row);
+    if (other_leads && cluster->role.led_term == 0) {
         /* The primary must learn why this member stops. Its next ping leads here again. */
-        if (cluster__can_send(cluster, contact->told_id)) {
+        if (roster_can_send(cluster->roster, contact->told_id)) {
             core_keep_last_copy(cluster->core, index);
         }
     } else if (!other_leads && core_leader_id(cluster->core) != 0 &&
                core_leader_id(cluster->core) != contact->told_id) {
-        note_last_copy(cluster, &cluster->members[contact - cluster->contacts]);
+        note_last_copy(cluster, row);
     }
 }
 
@@ -134,9 +123,9 @@ cluster__tell_last_copy(void *arg, uint64_t index)
 {
     struct cluster *cluster = arg;
     struct peer_message message = {.kind = PEER_PARTED, .number = index};
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        if (!cluster->members[i].self) {
-            cluster__send(cluster, cluster->contacts[i].told_id, &message);
+    for (unsigned i = 0; i < roster_count(cluster->roster); i++) {
+        if (!roster_member(cluster->roster, i)->self) {
+            roster_send(cluster->roster, roster_contact(cluster->roster, i)->told_id, &message);
         }
     }
 }
@@ -144,38 +133,40 @@ cluster__tell_last_copy(void *arg, uint64_t index)
 bool
 cluster__compare_logs(struct cluster *cluster, uint64_t key, const struct peer_message *message)
 {
-    struct contact *contact = contact_of(cluster, key);
-    if (contact == NULL || !cluster->begun) {
-        return contact != NULL;
+    unsigned row = roster_row_of_key(cluster->roster, key);
+    bool is_member = row < roster_count(cluster->roster);
+    if (!is_member || !cluster->begun) {
+        return is_member;
     }
-    contact->compared = true;
+    const struct contact *contact = roster_contact(cluster->roster, row);
+    roster_note_compared(cluster->roster, row);
     uint64_t term = message->commit_index <= cluster__agreed_index(cluster)
                         ? wal_past_term_of(cluster->wal, message->commit_index)
                         : 0;
     if (term != 0 && message->last_term != 0 && term != message->last_term) {
         struct peer_message answer = {.kind = PEER_PARTED,
                                       .number = message->commit_index,
-                                      .granted = cluster->led_term != 0};
-        cluster__send(cluster, contact->told_id, &answer);
-        part(cluster, contact, message->commit_index, message->granted);
+                                      .granted = cluster->role.led_term != 0};
+        roster_send(cluster->roster, contact->told_id, &answer);
+        note_diverged(cluster, row, message->commit_index, message->granted);
     }
-    for (unsigned i = 0; i < cluster->member_count && !contact->parted; i++) {
-        struct member_state *state = &cluster->members[i];
+    for (unsigned i = 0; i < roster_count(cluster->roster) && !contact->diverged; i++) {
+        const struct member_state *state = roster_member(cluster->roster, i);
         if (message->last_copy_id != 0 && state->member.id == message->last_copy_id &&
             !state->self) {
-            note_last_copy(cluster, state);
+            note_last_copy(cluster, i);
         }
     }
-    return !contact->parted;
+    return !contact->diverged;
 }
 
 void
 cluster__handle_parted(struct cluster *cluster, uint64_t key,
                        const struct peer_message *message)
 {
-    struct contact *contact = contact_of(cluster, key);
-    if (contact != NULL && cluster->begun) {
-        part(cluster, contact, message->number, message->granted);
+    unsigned row = roster_row_of_key(cluster->roster, key);
+    if (row < roster_count(cluster->roster) && cluster->begun) {
+        note_diverged(cluster, row, message->number, message->granted);
     }
 }
 
@@ -186,10 +177,10 @@ cluster__shares_log(const struct cluster *cluster, uint64_t id)
     if (cluster__is_forcing(cluster)) {
         return false;
     }
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        const struct contact *contact = &cluster->contacts[i];
+    for (unsigned i = 0; i < roster_count(cluster->roster); i++) {
+        const struct contact *contact = roster_contact(cluster->roster, i);
         if (contact->told_id == id) {
-            return contact->compared && !contact->parted;
+            return contact->compared && !contact->diverged;
         }
     }
     return false;

@@ -23,9 +23,7 @@ list_doubtful(struct cluster *cluster, struct wal_item *const *items, size_t cou
               struct buf *lines)
 {
     struct wal_end served = wal_last_served(cluster->wal);
-    mutex_lock(&cluster->mu);
-    bool is_given_up = cluster->membership.members.timeline.term > served.term;
-    mutex_unlock(&cluster->mu);
+    bool is_given_up = roster_timeline_term(cluster->roster) > served.term;
     if (is_given_up || atomic_load(&cluster->doubt.is_refuted)) {
         return 0;
     }

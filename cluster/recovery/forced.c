@@ -43,15 +43,17 @@ static const struct members *
 latest_list(const struct cluster *cluster)
 {
     const struct members *logged = core_members(cluster->core);
-    return membership_precedes(&cluster->newest, logged, core_members_index(cluster->core))
+    return membership_precedes(roster_newest(cluster->roster), logged,
+                               core_members_index(cluster->core))
                ? logged
-               : &cluster->newest.members;
+               : &roster_newest(cluster->roster)->members;
 }
 
 bool
 cluster__is_forcing(const struct cluster *cluster)
 {
-    return core_members(cluster->core)->timeline.count > cluster->newest.members.timeline.count;
+    return core_members(cluster->core)->timeline.count >
+           roster_newest(cluster->roster)->members.timeline.count;
 }
 
 enum status
@@ -60,7 +62,7 @@ cluster_recover(struct cluster *cluster, const char *site, uint64_t last_index,
 {
     struct members members = *latest_list(cluster);
     struct member *self = members_edit(&members, cluster->options.node_name);
-    if (self == NULL || cluster->has_left || cluster->arrived ||
+    if (self == NULL || !roster_is_active(cluster->roster) ||
         core_leader_id(cluster->core) != 0 || last_index == 0 ||
         last_index != wal_last_index(cluster->wal)) {
         return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
@@ -75,7 +77,7 @@ cluster_recover(struct cluster *cluster, const char *site, uint64_t last_index,
     }
     self->id = cluster->identity.id;
     self->stays_learner = false;
-    const struct timeline *parent = &cluster->newest.members.timeline;
+    const struct timeline *parent = &roster_newest(cluster->roster)->members.timeline;
     members.timeline = (struct timeline){.count = parent->count + 1,
                                          .term = core_distant_term(cluster->core, parent->term),
                                          .parent_term = parent->term,
@@ -96,7 +98,7 @@ cluster_recover(struct cluster *cluster, const char *site, uint64_t last_index,
 static uint64_t
 shared_index(struct cluster *cluster, const struct timeline *line, uint64_t agreed)
 {
-    if (line->parent_term != cluster->newest.members.timeline.term) {
+    if (line->parent_term != roster_newest(cluster->roster)->members.timeline.term) {
         return 0; /* a recovery between the two is unknown here */
     }
     uint64_t index = MIN(wal_last_index(cluster->wal), line->fork_index);
@@ -112,8 +114,9 @@ shared_index(struct cluster *cluster, const struct timeline *line, uint64_t agre
 static void
 list_overwritten_commits(struct cluster *cluster, const struct timeline *line)
 {
-    bool is_of_parent = line->parent_term == cluster->newest.members.timeline.term &&
-                        wal_term_of(cluster->wal, wal_last_index(cluster->wal)) < line->term;
+    bool is_of_parent =
+        line->parent_term == roster_newest(cluster->roster)->members.timeline.term &&
+        wal_term_of(cluster->wal, wal_last_index(cluster->wal)) < line->term;
     if (is_of_parent && wal_last_index(cluster->wal) > line->fork_index) {
         cluster__start_listing(cluster, line->count, line->fork_index);
     }
@@ -144,13 +147,10 @@ cluster__enter_timeline(struct cluster *cluster, const struct membership *member
     enum status status = rewinds ? rewind_mark_write(vfs, cluster->raft_dir, &mark, &diag)
                                  : membership_write(vfs, cluster->raft_dir, membership, &diag);
     if (status == STATUS_OK && !rewinds) {
-        mutex_lock(&cluster->mu);
-        cluster->membership = *membership;
-        mutex_unlock(&cluster->mu);
-        transport_set_cluster(cluster->transport, membership->cluster_id);
+        roster_adopt(cluster->roster, membership);
         return true;
     }
-    cluster__leave(cluster);
+    roster_leave(cluster->roster);
     if (status != STATUS_OK) {
         cluster__on_damage(cluster, &diag);
         return false;
@@ -177,7 +177,6 @@ cluster__rewind_log(struct cluster *cluster, struct diag *diag)
                                    mark.range.last, diag));
     TRY(wal_rewind(cluster->wal, MIN(mark.range.last, wal_last_index(cluster->wal)), diag));
     TRY(membership_write(vfs, cluster->raft_dir, &mark.membership, diag));
-    cluster->membership = mark.membership;
-    cluster__set_newest(cluster, &mark.membership);
+    roster_reload(cluster->roster, &mark.membership);
     return rewind_mark_remove(vfs, cluster->raft_dir, diag);
 }

@@ -22,14 +22,14 @@ cluster__prepare_restored(struct cluster *cluster, struct diag *diag)
         return STATUS_OK;
     }
     struct membership membership = {.index = options->applied_index,
-                                    .members = cluster->founders};
+                                    .members = *roster_founders(cluster->roster)};
     for (unsigned i = 0; i < membership.members.count; i++) {
         member_vacate(&membership.members.list[i]);
     }
     struct member *self = members_edit(&membership.members, options->node_name);
     self->id = cluster->identity.id;
     self->voter = true;
-    membership.cluster_id = cluster__new_cluster_id(cluster, &membership.members);
+    membership.cluster_id = roster_new_cluster_id(cluster->roster, &membership.members);
     TRY(membership_write(cluster->env->vfs, cluster->raft_dir, &membership, diag));
     struct hard_state state = {.term = options->applied_term + TERM_DISTANCE};
     return hard_state_write(cluster->env->vfs, cluster->raft_dir, &state, diag);

@@ -35,8 +35,9 @@ cluster__awaits_witnesses(struct cluster *cluster)
 {
     uint64_t term = wal_last_served(cluster->wal).term;
     bool is_one_unheard = false;
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        is_one_unheard |= !cluster->members[i].self && !cluster->contacts[i].compared;
+    for (unsigned i = 0; i < roster_count(cluster->roster); i++) {
+        is_one_unheard |= !roster_member(cluster->roster, i)->self &&
+                          !roster_contact(cluster->roster, i)->compared;
     }
     return is_one_unheard && cluster->witness.lacking_count > 0 && term != 0 &&
            term < core_term(cluster->core) &&
@@ -48,7 +49,7 @@ cluster__testify(struct cluster *cluster, struct peer_message *state)
 {
     struct witness *witness = &cluster->witness;
     if (witness->since_term == 0) {
-        witness->since_term = cluster->led_term;
+        witness->since_term = cluster->role.led_term;
     }
     state->last_index = wal_last_index(cluster->wal);
     if (witness->since_term != 0) {

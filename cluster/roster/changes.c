@@ -11,8 +11,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/fault.h"
-#include "cluster/cluster_internal.h"
 #include "cluster/membership/change.h"
+#include "cluster/roster/roster_internal.h"
 
 #define CAUGHT_UP_NS ((int64_t)1000 * NS_PER_MS)
 /* A directory that has not said for so long that it waits takes the log. */
@@ -22,23 +22,24 @@
 
 /* An entry of this term must be agreed before the list may change (Ongaro 2015). */
 static bool
-may_change(const struct cluster *cluster)
+may_change(const struct roster *roster)
 {
-    return !cluster->transfer.active && core_transferee(cluster->core) == 0 &&
-           core_commit_index(cluster->core) >=
-               MAX(cluster->term_start_index, core_members_index(cluster->core));
+    return !roster->options.role->is_transferring && core_transferee(roster->parts.core) == 0 &&
+           core_commit_index(roster->parts.core) >= MAX(roster->options.role->term_start_index,
+                                                        core_members_index(roster->parts.core));
 }
 
 /* ---- by itself ---- */
 
-/* It has applied, within a second, all that was agreed when that second began, and has it on
- * disk: a voter whose log lost the entry that admitted it would never vote. */
+/* Has the member applied, within a second, all that was agreed when that second began? It must
+ * also have those entries on disk: a voter whose log lost the entry that admitted it would
+ * never vote. */
 static bool
-has_caught_up(struct cluster *cluster, unsigned i)
+has_caught_up(struct roster *roster, unsigned i)
 {
-    struct contact *contact = &cluster->contacts[i];
-    const struct member_state *state = &cluster->members[i];
-    int64_t now_ns = loop_now_ns(cluster->loop);
+    struct contact *contact = &roster->contacts[i];
+    const struct member_state *state = &roster->members[i];
+    int64_t now_ns = loop_now_ns(roster->parts.loop);
     bool reached = contact->goal_id == contact->told_id &&
                    MIN(state->applied_index, state->log_index) >= contact->goal_index;
     if (reached && now_ns - contact->goal_since_ns <= CAUGHT_UP_NS) {
@@ -46,7 +47,7 @@ has_caught_up(struct cluster *cluster, unsigned i)
     }
     if (reached || contact->goal_id != contact->told_id) {
         contact->goal_id = contact->told_id;
-        contact->goal_index = core_commit_index(cluster->core);
+        contact->goal_index = core_commit_index(roster->parts.core);
         contact->goal_since_ns = now_ns;
     }
     return false;
@@ -54,11 +55,11 @@ has_caught_up(struct cluster *cluster, unsigned i)
 
 /* Takes the member of row `i` one step further. False: no step is due. */
 static bool
-next_step(struct cluster *cluster, unsigned i, struct members *members)
+next_step(struct roster *roster, unsigned i, struct members *members)
 {
-    const struct contact *contact = &cluster->contacts[i];
+    const struct contact *contact = &roster->contacts[i];
     struct member *member = members_edit(members, contact->address.name);
-    if (member == NULL || cluster->members[i].self || !contact->linked ||
+    if (member == NULL || roster->members[i].self || !contact->linked ||
         contact->told_id == 0 || contact->told_id >= MEMBER_VACANT) {
         return false;
     }
@@ -66,7 +67,7 @@ next_step(struct cluster *cluster, unsigned i, struct members *members)
         bool is_unused = members_find(members, contact->told_id) == NULL;
         member->id = contact->told_id;
         return is_unused &&
-               loop_now_ns(cluster->loop) - MAX(contact->linked_ns, contact->waits_ns) >=
+               loop_now_ns(roster->parts.loop) - MAX(contact->linked_ns, contact->waits_ns) >=
                    READY_NS;
     }
     if (member->id != contact->told_id) {
@@ -77,38 +78,39 @@ next_step(struct cluster *cluster, unsigned i, struct members *members)
         return false;
     }
     member->voter = true;
-    return has_caught_up(cluster, i);
+    return has_caught_up(roster, i);
 }
 
 /* The canary of rule 13: all silent voters lose their votes in one step. */
 static void
-drop_silent_voters(struct cluster *cluster)
+drop_silent_voters(struct roster *roster)
 {
-    struct members members = *core_members(cluster->core);
+    struct members members = *core_members(roster->parts.core);
     int64_t since_ns =
-        loop_now_ns(cluster->loop) - cluster->options.election_timeout_ms * NS_PER_MS / 2;
+        loop_now_ns(roster->parts.loop) - roster->options.election_timeout_ms * NS_PER_MS / 2;
     for (unsigned i = 0; i < members.count; i++) {
-        const struct member_state *state = cluster__member(cluster, members.list[i].id);
+        const struct member_state *state = roster_member_of_id(roster, members.list[i].id);
         members.list[i].voter &= state != NULL && (state->self || state->heard_ns > since_ns);
     }
-    if (members_voter_count(&members) + 1 < members_voter_count(core_members(cluster->core))) {
-        STATUS_IGNORED(core_change(cluster->core, &members)); /* tried at each tick */
+    if (members_voter_count(&members) + 1 <
+        members_voter_count(core_members(roster->parts.core))) {
+        STATUS_IGNORED(core_change(roster->parts.core, &members)); /* tried at each tick */
     }
 }
 
 void
-cluster__admit(struct cluster *cluster)
+roster_admit(struct roster *roster)
 {
-    if (cluster->led_term == 0 || !may_change(cluster)) {
+    if (roster->options.role->led_term == 0 || !may_change(roster)) {
         return;
     }
-    if (fault_fires(cluster->env->faults, FAULT_CANARY_WRONG_MAJORITY)) {
-        drop_silent_voters(cluster);
+    if (fault_fires(roster->options.env->faults, FAULT_CANARY_WRONG_MAJORITY)) {
+        drop_silent_voters(roster);
     }
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        struct members members = *core_members(cluster->core);
-        if (next_step(cluster, i, &members)) {
-            STATUS_IGNORED(core_change(cluster->core, &members)); /* tried at each tick */
+    for (unsigned i = 0; i < roster->member_count; i++) {
+        struct members members = *core_members(roster->parts.core);
+        if (next_step(roster, i, &members)) {
+            STATUS_IGNORED(core_change(roster->parts.core, &members)); /* tried at each tick */
             return;
         }
     }
@@ -116,7 +118,7 @@ cluster__admit(struct cluster *cluster)
 
 /* ---- for an operator ---- */
 
-/* It lies on the stack of the thread that waits for `ended`. */
+/* A job lies on the stack of the thread that waits for `ended`. */
 struct change_job {
     const struct member_change *change;
     struct change_outcome *result;
@@ -133,13 +135,13 @@ end_job(struct change_job *job, enum status status)
 }
 
 static struct change_scene
-look_around(struct cluster *cluster)
+look_around(struct roster *roster)
 {
     struct cluster_state state;
-    struct change_scene scene = {.primary_id = cluster->identity.id,
-                                 .now_s = clock_wall_us(cluster->env->clock) / 1000000};
-    cluster_state(cluster, &state);
-    int64_t now_ns = clock_monotonic_ns(cluster->env->clock);
+    struct change_scene scene = {.primary_id = roster->options.id,
+                                 .now_s = clock_wall_us(roster->options.env->clock) / 1000000};
+    roster->options.ops->observe(roster->options.arg, &state);
+    int64_t now_ns = clock_monotonic_ns(roster->options.env->clock);
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *row = &state.members[i];
         bool reached = member_is_reached(row, now_ns);
@@ -155,60 +157,58 @@ look_around(struct cluster *cluster)
 
 /* The node that is to vote has caught up, but has not yet told that it has the list on disk. */
 static bool
-lacks_list(struct cluster *cluster, const struct member_change *change,
+lacks_list(struct roster *roster, const struct member_change *change,
            const struct change_scene *scene)
 {
     const struct member *member =
-        members_find_name(core_members(cluster->core), change->member.name);
+        members_find_name(core_members(roster->parts.core), change->member.name);
     if (change->kind != CHANGE_PROMOTE || member == NULL || member->voter ||
         !scene->caught_up[member->seat]) {
         return false;
     }
-    const struct member_state *state = cluster__member(cluster, member->id);
+    const struct member_state *state = roster_member_of_id(roster, member->id);
     return state != NULL &&
-           MIN(state->applied_index, state->log_index) < core_members_index(cluster->core);
+           MIN(state->applied_index, state->log_index) < core_members_index(roster->parts.core);
 }
 
-static void
-refuse_job(struct cluster *cluster, struct task *task)
+void
+roster_refuse_change(const struct roster *roster, struct change_job *job)
 {
-    struct change_job *job = task->arg;
     diag_fail(job->diag, STATUS_NOT_LEADER, SQLSTATE_CANNOT_CONNECT_NOW,
-              "node \"%s\" is not the primary", cluster->options.node_name);
+              "node \"%s\" is not the primary", roster->options.node_name);
     diag_hint(job->diag, "Try again when `rusty-db-cluster status` shows a primary.");
     end_job(job, STATUS_NOT_LEADER);
 }
 
-static void
-run_job(struct cluster *cluster, struct task *task)
+void
+roster_run_change(struct roster *roster, struct change_job *job)
 {
-    struct change_job *job = task->arg;
-    if (core_role(cluster->core) != CORE_LEADER || cluster->led_term == 0) {
-        refuse_job(cluster, task);
+    if (core_role(roster->parts.core) != CORE_LEADER || roster->options.role->led_term == 0) {
+        roster_refuse_change(roster, job);
         return;
     }
-    struct members members = *core_members(cluster->core);
-    struct change_scene scene = look_around(cluster);
+    struct members members = *core_members(roster->parts.core);
+    struct change_scene scene = look_around(roster);
     enum status status =
-        may_change(cluster) && !lacks_list(cluster, job->change, &scene)
+        may_change(roster) && !lacks_list(roster, job->change, &scene)
             ? change_plan(job->change, &scene, &members, job->result, job->diag)
             : STATUS_AGAIN;
     if (status != STATUS_OK || job->change->dry_run || job->result->needs_hand_over) {
         end_job(job, status);
         return;
     }
-    cluster->job = job; /* before the change: a member alone agrees within the call */
-    if (core_change(cluster->core, &members) != STATUS_OK) {
-        cluster__abandon_change(cluster);
+    roster->job = job; /* before the change: a member alone agrees within the call */
+    if (core_change(roster->parts.core, &members) != STATUS_OK) {
+        roster_abandon_change(roster);
     }
 }
 
 void
-cluster__abandon_change(struct cluster *cluster)
+roster_abandon_change(struct roster *roster)
 {
-    struct change_job *job = cluster->job;
+    struct change_job *job = roster->job;
     if (job != NULL) {
-        cluster->job = NULL;
+        roster->job = NULL;
         diag_fail(job->diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
                   "the primary lost its role before the change was agreed");
         diag_hint(
@@ -219,35 +219,35 @@ cluster__abandon_change(struct cluster *cluster)
 }
 
 void
-cluster__change_agreed(struct cluster *cluster, const struct members *before, uint64_t index)
+roster__change_agreed(struct roster *roster, const struct members *before, uint64_t index)
 {
-    struct members_news news = {.term = wal_term_of(cluster->wal, index), .index = index};
-    if (cluster->led_term == 0 || news.term > cluster->led_term) {
+    struct members_news news = {.term = wal_term_of(roster->parts.wal, index), .index = index};
+    if (roster->options.role->led_term == 0 || news.term > roster->options.role->led_term) {
         return;
     }
-    struct change_job *job = news.term == cluster->led_term ? cluster->job : NULL;
-    news.reason = job != NULL                      ? job->change->reason
-                  : news.term == cluster->led_term ? "automatic"
-                                                   : "begun by a former primary";
-    change_describe(before, core_members(cluster->core), &news);
+    struct change_job *job = news.term == roster->options.role->led_term ? roster->job : NULL;
+    news.reason = job != NULL                                   ? job->change->reason
+                  : news.term == roster->options.role->led_term ? "automatic"
+                                                                : "begun by a former primary";
+    change_describe(before, core_members(roster->parts.core), &news);
     if (news.what != NULL) {
-        log_info(cluster->env->log, "cluster", "member=%s %s", news.name, news.what);
+        log_info(roster->options.env->log, "cluster", "member=%s %s", news.name, news.what);
     }
-    if (news.what != NULL && cluster->options.members != NULL) {
-        cluster->options.members->changed(cluster->options.members_arg, &news);
+    if (news.what != NULL && roster->options.member_ops != NULL) {
+        roster->options.member_ops->changed(roster->options.member_ops_arg, &news);
     }
     if (job != NULL) {
-        cluster->job = NULL;
+        roster->job = NULL;
         end_job(job, STATUS_OK);
     }
 }
 
 static bool
-voters_have_applied(struct cluster *cluster, uint64_t index)
+voters_have_applied(struct roster *roster, uint64_t index)
 {
     struct cluster_state state;
-    int64_t now_ns = clock_monotonic_ns(cluster->env->clock);
-    cluster_state(cluster, &state);
+    int64_t now_ns = clock_monotonic_ns(roster->options.env->clock);
+    roster->options.ops->observe(roster->options.arg, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *row = &state.members[i];
         if (row->member.voter && member_is_reached(row, now_ns) && row->applied_index < index) {
@@ -260,30 +260,30 @@ voters_have_applied(struct cluster *cluster, uint64_t index)
 /* Members call a new address only when they know the move as agreed. The operator restarts the
  * node there next, so the voters must know it by then, even if this primary fails. */
 static void
-wait_until_move_is_known(struct cluster *cluster)
+wait_until_move_is_known(struct roster *roster)
 {
     struct cluster_state state;
-    cluster_state(cluster, &state);
+    roster->options.ops->observe(roster->options.arg, &state);
     for (unsigned i = 0;
-         i < BUSY_POLLS_MAX && !voters_have_applied(cluster, state.members_index); i++) {
+         i < BUSY_POLLS_MAX && !voters_have_applied(roster, state.members_index); i++) {
         thread_sleep_us(POLL_US);
     }
 }
 
-/* Any other thread. A step that takes milliseconds is waited for. */
+/* Another change or a hand-over usually ends within milliseconds, so the call retries. */
 enum status
-cluster_change_members(struct cluster *cluster, const struct member_change *change,
-                       struct change_outcome *result_out, struct diag *diag)
+roster_change_members(struct roster *roster, const struct member_change *change,
+                      struct change_outcome *result_out, struct diag *diag)
 {
     *result_out = (struct change_outcome){0};
     for (unsigned i = 0; i < BUSY_POLLS_MAX; i++) {
         struct change_job job = {.change = change, .result = result_out, .diag = diag};
-        cluster__give(cluster, run_job, refuse_job, &job);
+        roster->options.ops->post_change(roster->options.arg, &job);
         do {
             thread_sleep_us(POLL_US);
         } while (!atomic_load(&job.ended));
         if (job.status == STATUS_OK && change->kind == CHANGE_MOVE && !change->dry_run) {
-            wait_until_move_is_known(cluster);
+            wait_until_move_is_known(roster);
         }
         if (job.status != STATUS_AGAIN) {
             return job.status;

@@ -5,111 +5,252 @@
  * each hello carries the newest agreed list that its sender knows, and connections go by the
  * latest of all. They never go by a list that is only logged: a member that had logged the
  * removal of the next primary would turn away the one node that can overwrite that entry.
- * Thread: the cluster loop, and whoever opens and starts before it turns.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "cluster/cluster_internal.h"
+#include "base/errors.h"
+#include "base/tls.h"
+#include "cluster/roster/roster_internal.h"
 
-const struct members *
-cluster__agreed_list(const struct cluster *cluster)
-{
-    return cluster->newest.index != 0 ? &cluster->newest.members : &cluster->founders;
-}
+#include <stdlib.h>
 
-static void
-follow_agreed_list(struct cluster *cluster)
+/* ---- life cycle ---- */
+
+struct roster *
+roster_new(const struct roster_options *options)
 {
-    if (cluster->has_left) {
-        return;
-    }
-    const struct members *members = cluster__agreed_list(cluster);
-    const struct member *self = members_find_name(members, cluster->options.node_name);
-    cluster__list_members(cluster, members);
-    if (cluster->transport != NULL) {
-        cluster__call_members(cluster);
-    }
-    if (self != NULL && cluster->options.members != NULL) {
-        cluster->options.members->seated(cluster->options.members_arg, self->seat);
-    }
+    struct roster *roster = calloc(1, sizeof(*roster));
+    ASSERT(roster != NULL);
+    roster->options = *options;
+    return roster;
 }
 
 void
-cluster__set_newest(struct cluster *cluster, const struct membership *newest)
+roster_attach(struct roster *roster, const struct roster_parts *parts)
 {
-    if (newest->members.timeline.term != cluster->newest.members.timeline.term) {
-        cluster__hang_up(cluster); /* only members of one timeline talk to each other */
-        cluster->told_agreed_index = 0;
-        cluster->left_behind = false;
-        if (cluster->options.members != NULL) {
-            cluster->options.members->forked(cluster->options.members_arg);
+    roster->parts = *parts;
+    transport_set_membership(parts->transport, buf_slice(&roster->newest_bytes));
+}
+
+void
+roster_delete(struct roster *roster)
+{
+    if (roster != NULL) {
+        buf_deinit(&roster->newest_bytes);
+        free(roster);
+    }
+}
+
+/* ---- the lists ---- */
+
+const struct members *
+roster_founders(const struct roster *roster)
+{
+    return &roster->founders;
+}
+
+const struct membership *
+roster_membership(const struct roster *roster)
+{
+    return &roster->membership;
+}
+
+const struct membership *
+roster_newest(const struct roster *roster)
+{
+    return &roster->newest;
+}
+
+uint64_t
+roster_timeline_term(const struct roster *roster)
+{
+    mutex_lock(roster->options.mu);
+    uint64_t term = roster->membership.members.timeline.term;
+    mutex_unlock(roster->options.mu);
+    return term;
+}
+
+void
+roster_publish_cluster_id(struct roster *roster)
+{
+    roster->shown.cluster_id = membership_public_id(&roster->membership);
+}
+
+const struct members *
+roster__agreed_list(const struct roster *roster)
+{
+    return roster->newest.index != 0 ? &roster->newest.members : &roster->founders;
+}
+
+static void
+follow_agreed_list(struct roster *roster)
+{
+    if (roster->has_left) {
+        return;
+    }
+    const struct members *members = roster__agreed_list(roster);
+    const struct member *self = members_find_name(members, roster->options.node_name);
+    roster__list_members(roster, members);
+    if (roster->parts.transport != NULL) {
+        roster_connect(roster);
+    }
+    if (self != NULL && roster->options.member_ops != NULL) {
+        roster->options.member_ops->seated(roster->options.member_ops_arg, self->seat);
+    }
+}
+
+static void
+set_newest(struct roster *roster, const struct membership *newest)
+{
+    if (newest->members.timeline.term != roster->newest.members.timeline.term) {
+        roster__hang_up(roster); /* only members of one timeline talk to each other */
+        roster->options.ops->forked(roster->options.arg);
+        if (roster->options.member_ops != NULL) {
+            roster->options.member_ops->forked(roster->options.member_ops_arg);
         }
     }
-    cluster->newest = *newest;
-    buf_clear(&cluster->newest_bytes);
-    membership_encode(newest, &cluster->newest_bytes);
-    if (cluster->transport != NULL) {
-        transport_set_membership(cluster->transport, buf_slice(&cluster->newest_bytes));
+    roster->newest = *newest;
+    buf_clear(&roster->newest_bytes);
+    membership_encode(newest, &roster->newest_bytes);
+    if (roster->parts.transport != NULL) {
+        transport_set_membership(roster->parts.transport, buf_slice(&roster->newest_bytes));
     }
-    follow_agreed_list(cluster);
-    mutex_lock(&cluster->mu);
-    cluster->shown.members_index = newest->index;
-    cluster->shown.timeline = newest->members.timeline.count;
-    mutex_unlock(&cluster->mu);
+    follow_agreed_list(roster);
+    mutex_lock(roster->options.mu);
+    roster->shown.members_index = newest->index;
+    roster->shown.timeline = newest->members.timeline.count;
+    mutex_unlock(roster->options.mu);
+}
+
+/* ---- from the configuration and the disk ---- */
+
+enum status
+roster_set_founders(struct roster *roster, const struct member *founders, unsigned count,
+                    struct diag *diag)
+{
+    const char *name = roster->options.node_name;
+    TRY(members_from_founders(founders, count, &roster->founders, diag));
+    if (members_find_name(&roster->founders, name) == NULL) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                         "node \"%s\" is not among the founding members", name);
+    }
+    return STATUS_OK;
+}
+
+enum status
+roster_load(struct roster *roster, struct diag *diag)
+{
+    enum status status = membership_read(roster->options.env->vfs, roster->options.raft_dir,
+                                         &roster->membership, diag);
+    if (status == STATUS_OK || status == STATUS_NOT_FOUND) {
+        set_newest(roster, &roster->membership);
+    }
+    return status == STATUS_NOT_FOUND ? STATUS_OK : status;
+}
+
+void
+roster_reload(struct roster *roster, const struct membership *membership)
+{
+    roster->membership = *membership;
+    set_newest(roster, membership);
+}
+
+/* ---- from founding ---- */
+
+uint64_t
+roster_new_cluster_id(const struct roster *roster, const struct members *founders)
+{
+    uint64_t id = membership_cluster_id(founders);
+    if (roster->options.env->tls != NULL) { /* see membership_public_id() */
+        id = (uint64_t)tls_cluster_id(roster->options.env->tls) << 32 | (uint32_t)id | 1;
+    }
+    return id;
+}
+
+enum status
+roster_found(struct roster *roster, const struct members *members, struct diag *diag)
+{
+    uint64_t id = roster_new_cluster_id(roster, members);
+    roster->membership = (struct membership){.cluster_id = id, .index = 1, .members = *members};
+    TRY(membership_write(roster->options.env->vfs, roster->options.raft_dir,
+                         &roster->membership, diag));
+    transport_set_cluster(roster->parts.transport, id);
+    set_newest(roster, &roster->membership);
+    return STATUS_OK;
 }
 
 /* ---- from the log ---- */
 
-void
-cluster__members_in_force(void *arg)
+enum status
+roster_members_agreed(struct roster *roster, uint64_t index, struct diag *diag)
 {
-    struct cluster *cluster = arg;
-    if (members_voter_count(core_members(cluster->core)) != 1) {
-        atomic_store(&cluster->sole_leader, false);
+    const struct membership before = roster->membership;
+    struct membership agreed = {before.cluster_id, index, *core_members(roster->parts.core)};
+    if (!membership_precedes(&before, &agreed.members, index)) {
+        return STATUS_OK; /* an earlier run has noted it */
     }
+    for (unsigned i = 0; i < roster->member_count && agreed.cluster_id == 0; i++) {
+        agreed.cluster_id = roster->contacts[i].cluster_id; /* this directory has joined */
+    }
+    TRY(membership_write(roster->options.env->vfs, roster->options.raft_dir, &agreed, diag));
+    transport_set_cluster(roster->parts.transport, agreed.cluster_id);
+    mutex_lock(roster->options.mu);
+    roster->membership = agreed;
+    roster->shown.cluster_id = membership_public_id(&agreed);
+    mutex_unlock(roster->options.mu);
+    if (membership_precedes(&roster->newest, &agreed.members, index)) {
+        set_newest(roster, &agreed);
+    }
+    roster__change_agreed(roster, &before.members, index);
+    return STATUS_OK;
 }
 
-enum status
-cluster__members_agreed(void *arg, uint64_t index, struct diag *diag)
+/* ---- leaving ---- */
+
+/* The rows stay, because the node decides by them which old roots to keep until it is closed.
+ */
+void
+roster_leave(struct roster *roster)
 {
-    struct cluster *cluster = arg;
-    const struct membership before = cluster->membership;
-    struct membership agreed = {before.cluster_id, index, *core_members(cluster->core)};
-    if (!membership_precedes(&before, &agreed.members, index)) {
-        return STATUS_OK; /* known from an earlier life */
+    core_step_down(roster->parts.core);
+    core_halt(roster->parts.core);
+    for (unsigned i = 0; i < roster->member_count; i++) {
+        transport_drop(roster->parts.transport, roster->contacts[i].address.id);
+        roster_note_hello(roster, roster->contacts[i].address.id, NULL);
     }
-    for (unsigned i = 0; i < cluster->member_count && agreed.cluster_id == 0; i++) {
-        agreed.cluster_id = cluster->contacts[i].cluster_id; /* this directory has joined */
-    }
-    TRY(membership_write(cluster->env->vfs, cluster->raft_dir, &agreed, diag));
-    transport_set_cluster(cluster->transport, agreed.cluster_id);
-    mutex_lock(&cluster->mu);
-    cluster->membership = agreed;
-    cluster->shown.cluster_id = membership_public_id(&agreed);
-    mutex_unlock(&cluster->mu);
-    if (membership_precedes(&cluster->newest, &agreed.members, index)) {
-        cluster__set_newest(cluster, &agreed);
-    }
-    cluster__change_agreed(cluster, &before.members, index);
-    return STATUS_OK;
+    roster->has_left = true;
+    roster->options.ops->left(roster->options.arg);
+}
+
+bool
+roster_has_left(const struct roster *roster)
+{
+    return roster->has_left;
+}
+
+void
+roster_freeze(struct roster *roster)
+{
+    roster->is_frozen = true;
+}
+
+bool
+roster_is_active(const struct roster *roster)
+{
+    return !roster->has_left && !roster->is_frozen;
 }
 
 /* ---- from a hello ---- */
 
-/* The rows stay: until the node is closed, they tell it which old roots to keep. */
 void
-cluster__leave(struct cluster *cluster)
+roster_adopt(struct roster *roster, const struct membership *membership)
 {
-    core_step_down(cluster->core);
-    core_halt(cluster->core);
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        transport_drop(cluster->transport, cluster->contacts[i].address.id);
-        cluster__heard(cluster, cluster->contacts[i].address.id, NULL);
-    }
-    cluster->has_left = true;
-    cluster__end_transfer(cluster, STATUS_CANCELLED, "this node has left the cluster");
+    mutex_lock(roster->options.mu);
+    roster->membership = *membership;
+    mutex_unlock(roster->options.mu);
+    transport_set_cluster(roster->parts.transport, membership->cluster_id);
 }
 
-/* The member that directory `id` was in an older list, if the newer one has removed or replaced
- * its node; else NULL. */
+/* Returns the member that had directory `id` in the older list, if the newer list has removed
+ * or replaced its node. Returns NULL otherwise. */
 static const struct member *
 dismissed(const struct membership *older, const struct membership *newer, uint64_t id)
 {
@@ -122,30 +263,30 @@ dismissed(const struct membership *older, const struct membership *newer, uint64
 }
 
 static void
-learn(struct cluster *cluster, const struct membership *told)
+learn(struct roster *roster, const struct membership *told)
 {
-    if (dismissed(&cluster->newest, told, cluster->identity.id) != NULL) {
-        cluster__leave(cluster);
-        if (cluster->options.members != NULL) {
-            cluster->options.members->removed(cluster->options.members_arg);
+    if (dismissed(&roster->newest, told, roster->options.id) != NULL) {
+        roster_leave(roster);
+        if (roster->options.member_ops != NULL) {
+            roster->options.member_ops->removed(roster->options.member_ops_arg);
         }
-    } else if (told->members.timeline.term == cluster->newest.members.timeline.term ||
-               cluster__enter_timeline(cluster, told)) {
-        cluster__set_newest(cluster, told);
+    } else if (told->members.timeline.term == roster->newest.members.timeline.term ||
+               roster->options.ops->enter_timeline(roster->options.arg, told)) {
+        set_newest(roster, told);
     }
 }
 
-/* The founding list is for formation.h to accept. A stranger is believed only by a member that
- * has no primary, for else the log would tell. */
+/* The founding list is left to formation.h. A member believes a node outside its list only
+ * while it has no primary, because a primary would send the list in the log. */
 static bool
-is_news(struct cluster *cluster, const struct peer_hello *hello, const struct membership *told)
+is_news(struct roster *roster, const struct peer_hello *hello, const struct membership *told)
 {
-    const struct membership *newest = &cluster->newest;
-    return !cluster->has_left && !cluster->arrived && told->index > 1 &&
+    const struct membership *newest = &roster->newest;
+    return roster_is_active(roster) && told->index > 1 &&
            (newest->cluster_id == 0 || newest->cluster_id == told->cluster_id) &&
            membership_precedes(newest, &told->members, told->index) &&
-           (cluster__address(cluster, hello->node_id) != NULL ||
-            core_leader_id(cluster->core) == 0);
+           (roster_contact_of_key(roster, hello->node_id) != NULL ||
+            core_leader_id(roster->parts.core) == 0);
 }
 
 /* A node that was added or replaced learns its invitation from the first member that calls it
@@ -160,27 +301,26 @@ knows_invitation(const struct membership *told, const struct member *member)
 }
 
 const char *
-cluster__introduced(void *arg, const struct peer_hello *hello)
+roster_introduce(struct roster *roster, const struct peer_hello *hello)
 {
-    struct cluster *cluster = arg;
     struct membership told = {0};
     if (hello->membership.size > 0 &&
         membership_decode(hello->membership, &told, NULL) != STATUS_OK) {
         return "its list of members cannot be read";
     }
-    if (is_news(cluster, hello, &told)) {
-        learn(cluster, &told);
+    if (is_news(roster, hello, &told)) {
+        learn(roster, &told);
     }
-    if (cluster->has_left) {
+    if (roster->has_left) {
         return "this node takes no part any more";
     }
-    const struct member *former = dismissed(&told, &cluster->newest, hello->raft_id);
+    const struct member *former = dismissed(&told, &roster->newest, hello->raft_id);
     if (former != NULL) {
-        transport_notify(cluster->transport, former);
+        transport_notify(roster->parts.transport, former);
         return "it was removed or replaced";
     }
     const struct member *member =
-        members_find_name(cluster__agreed_list(cluster), hello->node_name);
+        members_find_name(roster__agreed_list(roster), hello->node_name);
     if (member != NULL && member_is_invited(member)) {
         return "it has not redeemed its join token";
     }
@@ -188,8 +328,7 @@ cluster__introduced(void *arg, const struct peer_hello *hello)
         return "no member has reached it at its address yet, so it may be the machine that was "
                "replaced";
     }
-    if (!hello->fetches &&
-        told.members.timeline.term != cluster->newest.members.timeline.term) {
+    if (!hello->fetches && told.members.timeline.term != roster->newest.members.timeline.term) {
         return "it is on another timeline: a forced recovery lies between us";
     }
     return NULL;

@@ -7,10 +7,10 @@
 #include "base/list.h"
 #include "base/net.h"
 #include "base/rng.h"
+#include "cluster/time_units.h"
 #include "cluster/transport/proof.h"
 #include "cluster/transport/transport.h"
 
-#define NS_PER_MS 1000000
 #define PEERS_MAX (CLUSTER_MEMBERS_MAX + 1)
 #define PEER_UNUSED 0            /* as member.id */
 #define PEER_NOTIFIED UINT64_MAX /* the same: see transport_notify() */

@@ -228,7 +228,7 @@ sim_member_is_primary(const struct sim_member *member)
 const struct membership *
 sim_member_list(const struct sim_member *member)
 {
-    return &member->node->services->cluster->newest;
+    return roster_newest(member->node->services->cluster->roster);
 }
 
 uint64_t
@@ -241,7 +241,7 @@ bool
 sim_member_has_open_change(const struct sim_member *member)
 {
     const struct cluster *cluster = member->node->services->cluster;
-    return membership_precedes(&cluster->newest, core_members(cluster->core),
+    return membership_precedes(roster_newest(cluster->roster), core_members(cluster->core),
                                core_members_index(cluster->core));
 }
 
@@ -255,7 +255,8 @@ sim_member_is_dismissed(const struct sim_member *member)
 bool
 sim_member_must_rewind(const struct sim_member *member)
 {
-    return sim_member_is_renewed(member) && member->node->services->cluster->has_left;
+    return sim_member_is_renewed(member) &&
+           roster_has_left(member->node->services->cluster->roster);
 }
 
 bool
