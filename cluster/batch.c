@@ -194,7 +194,7 @@ cluster__submit_term_start(struct cluster *cluster)
     /* Known before it can be agreed: a sole voter's disk may be faster than this thread. */
     uint64_t expected = wal_last_index(cluster->wal) + 1;
     cluster->role.term_start_index = expected;
-    if (!cluster__note_bar(cluster)) {
+    if (!watchdog_bar_if_unsound(cluster->watchdog)) {
         apply_won(cluster->apply, unit.term, expected);
     }
     if (core_submit(cluster->core, &item, 1, &index) == STATUS_OK) {

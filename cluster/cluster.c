@@ -202,6 +202,25 @@ make_apply(struct cluster *cluster)
     cluster->apply = apply_new(&apply_options);
 }
 
+static void
+make_watchdog(struct cluster *cluster)
+{
+    const struct cluster_options *options = &cluster->options;
+    struct watchdog_options watchdog_options = {.env = cluster->env,
+                                                .loop = cluster->loop,
+                                                .wal = cluster->wal,
+                                                .apply = cluster->apply,
+                                                .roster = cluster->roster,
+                                                .mu = &cluster->mu,
+                                                .role = &cluster->role,
+                                                .heartbeat_ms = options->heartbeat_ms,
+                                                .election_timeout_ms =
+                                                    options->election_timeout_ms,
+                                                .page_call_ns = options->page_call_ns,
+                                                .arg = options->arg};
+    cluster->watchdog = watchdog_new(&watchdog_options);
+}
+
 static enum status
 check_certificate(const struct cluster *cluster, struct diag *diag)
 {
@@ -256,6 +275,7 @@ cluster_open(const struct cluster_options *options, struct cluster **cluster_out
         return status;
     }
     make_apply(cluster);
+    make_watchdog(cluster);
     *cluster_out = cluster;
     return STATUS_OK;
 }
@@ -310,6 +330,7 @@ make_parts(struct cluster *cluster, struct diag *diag)
                                                           .wal = cluster->wal,
                                                           .core = cluster->core,
                                                           .transport = cluster->transport});
+    watchdog_attach(cluster->watchdog, cluster->core);
     cluster->tick = loop_timer_new(cluster->loop, cluster__tick, cluster);
     return STATUS_OK;
 }
@@ -416,6 +437,7 @@ cluster_close(struct cluster *cluster)
     taker_delete(cluster->taker);
     givers_delete(cluster->givers);
     wal_close(cluster->wal);
+    watchdog_delete(cluster->watchdog);
     roster_delete(cluster->roster);
     buf_deinit(&cluster->last_copies);
     reads_deinit(&cluster->reads);
@@ -467,6 +489,32 @@ enum status
 cluster_log_durable(struct cluster *cluster, uint64_t index, struct diag *diag)
 {
     return wal_wait_durable(cluster->wal, index, diag);
+}
+
+/* ---- health ---- */
+
+void
+cluster_note_trouble(struct cluster *cluster, enum member_trouble trouble, bool is_there)
+{
+    watchdog_note_trouble(cluster->watchdog, trouble, is_there);
+}
+
+bool
+cluster_is_stalled(struct cluster *cluster)
+{
+    return watchdog_is_stalled(cluster->watchdog);
+}
+
+bool
+cluster_pages_hang(struct cluster *cluster)
+{
+    return watchdog_pages_hang(cluster->watchdog);
+}
+
+bool
+cluster_has_dropped_out(struct cluster *cluster)
+{
+    return !atomic_load(&cluster->sole_leader) && watchdog_loop_hangs(cluster->watchdog);
 }
 
 /* ---- observers ---- */
@@ -550,8 +598,8 @@ cluster_state(struct cluster *cluster, struct cluster_state *state_out)
             member->cluster_version = atomic_load(&cluster->cluster_version);
             member->page_format = atomic_load(&cluster->page_format);
             member->first_index = state_out->first_index;
-            member->trouble =
-                cluster__trouble(cluster) | (cluster__loop_hangs(cluster) ? TROUBLE_LOG : 0U);
+            member->trouble = watchdog_trouble(cluster->watchdog) |
+                              (watchdog_loop_hangs(cluster->watchdog) ? TROUBLE_LOG : 0U);
             member->dropped_commits = atomic_load(&cluster->doubt.has_alarm);
             member->log_index = state_out->last_index;
             member->applied_index = state_out->applied_index;

@@ -10,6 +10,7 @@
 #include "cluster/changes.h"
 #include "cluster/consensus/core.h"
 #include "cluster/control/asks.h"
+#include "cluster/health/watchdog.h"
 #include "cluster/log/wal.h"
 #include "cluster/membership/formation.h"
 #include "cluster/membership/identity.h"
@@ -86,18 +87,6 @@ struct read_question {
     int64_t asked_ns;
 };
 
-/* The last tick: health/pace.c. */
-struct pace {
-    _Atomic(int64_t) tick_ns; /* any thread reads it; 0: there was no tick yet */
-    struct thread_usage usage;
-};
-
-/* The log's writer as the ticks have seen it: health/watchdog.c. */
-struct stall {
-    uint64_t durable_index;
-    int64_t waited_ns; /* since it last had nothing to write, or finished a write */
-};
-
 /* This member as a witness, and its own witnesses: recovery/witness.c. */
 struct witness {
     uint64_t since_term; /* the first that it has led or caught up with in this run; 0: none */
@@ -129,6 +118,7 @@ struct cluster {
     struct apply *apply;
     struct transport *transport;
     struct roster *roster;
+    struct watchdog *watchdog;
     struct loop_timer *tick;
     bool started;
     struct member_role role;
@@ -146,14 +136,7 @@ struct cluster {
     struct list tail_readings; /* threads of recovery/lost_commits.c, the oldest first */
     atomic_uint listing_count; /* of those that list; no append is taken meanwhile */
     unsigned tick_count;
-    struct pace pace;
-    struct stall stall;
     struct witness witness;
-    int64_t page_waited_ns; /* for the oldest call on a page; health/watchdog.c */
-    atomic_bool is_stalled; /* cluster_is_stalled() */
-    uint64_t watched_term;  /* led, but not served yet, since watched_ns; health/lead.c */
-    int64_t watched_ns;
-    uint64_t barred_term; /* led, but never to be served */
     int64_t
         unmatched_ns; /* since when no entry of the leader's log is agreed here; 0: one is */
     bool left_behind; /* warned of: the leader has not the log that this member needs */
@@ -183,7 +166,6 @@ struct cluster {
 
     _Atomic(int64_t) commit_time_us;
     _Atomic(uint32_t) cluster_version, page_format;
-    _Atomic(unsigned) trouble; /* what the node told; cluster__trouble() has all of it */
     struct doubt doubt;
     peer_request_fn on_request;
     void *request_arg;
@@ -287,24 +269,6 @@ void cluster__handle_read_index(struct cluster *cluster, uint64_t from_id,
 void cluster__ask_for_waiting(struct cluster *cluster);
 void cluster__fail_question(struct cluster *cluster, enum status status);
 void cluster__keep_fresh(struct cluster *cluster); /* at each tick */
-
-/* ---- health/lead.c ---- */
-unsigned cluster__trouble(const struct cluster *cluster); /* of this member */
-uint64_t cluster__successor(struct cluster *cluster);     /* id; 0: none */
-/* The same, but 0 if each other voter has trouble. */
-uint64_t cluster__untroubled_successor(struct cluster *cluster);
-bool cluster__loop_hangs(struct cluster *cluster); /* any thread */
-/* Of a leader: it must not serve in this term. Ends its service when that becomes so. */
-bool cluster__note_bar(struct cluster *cluster);
-/* Nothing happens if `id` is 0 or a transfer is under way. `reason` is for the log. */
-void cluster__ask_to_take_over(struct cluster *cluster, uint64_t id, const char *reason);
-void cluster__watch_lead(struct cluster *cluster); /* at each tick */
-
-/* ---- health/pace.c ---- */
-void cluster__watch_pace(struct cluster *cluster); /* at each tick */
-
-/* ---- health/watchdog.c ---- */
-void cluster__watch_stall(struct cluster *cluster); /* at each tick */
 
 /* ---- events.c ---- */
 extern const struct core_ops cluster__core_ops;

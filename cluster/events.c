@@ -235,7 +235,7 @@ cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
         .log_index = wal_durable_index(cluster->wal),
         .applied_index = apply_index(cluster->apply),
         .commit_time_us = atomic_load(&cluster->commit_time_us),
-        .trouble = cluster__trouble(cluster),
+        .trouble = watchdog_trouble(cluster->watchdog),
         .dropped_commits = atomic_load(&cluster->doubt.has_alarm),
         .cluster_version = atomic_load(&cluster->cluster_version),
         .page_format = atomic_load(&cluster->page_format),
@@ -532,7 +532,7 @@ note_own_state(struct cluster *cluster)
     mutex_lock(&cluster->mu);
     if (roster_member_of_id(cluster->roster, id) != NULL) {
         roster_note_applied(cluster->roster, id, apply_index(cluster->apply));
-        roster_note_trouble(cluster->roster, id, cluster__trouble(cluster));
+        roster_note_trouble(cluster->roster, id, watchdog_trouble(cluster->watchdog));
     }
     mutex_unlock(&cluster->mu);
 }
@@ -563,10 +563,10 @@ cluster__tick(void *arg)
     asks_expire(&cluster->asks, loop_now_ns(cluster->loop));
     cluster__keep_fresh(cluster);
     if (roster_has_left(cluster->roster)) {
-        cluster->pace.tick_ns = 0; /* nobody waits for this loop any more */
+        watchdog_disarm(cluster->watchdog);
         return;
     }
-    cluster__watch_pace(cluster);
+    watchdog_probe_loop(cluster->watchdog);
     cluster__fetch(cluster);
     if (!cluster->begun) {
         cluster__form(cluster);
@@ -575,9 +575,9 @@ cluster__tick(void *arg)
     ping_all(cluster);
     roster_admit(cluster->roster);
     note_own_state(cluster);
-    cluster__watch_stall(cluster);
+    watchdog_probe_disks(cluster->watchdog);
     cluster__watch_transfer(cluster);
-    cluster__watch_lead(cluster);
+    watchdog_check_leader(cluster->watchdog);
     if (apply_index(cluster->apply) < core_commit_index(cluster->core)) {
         apply_kick(cluster->apply); /* it may wait for room on the disk */
     }

@@ -178,7 +178,7 @@ run_transfer(struct cluster *cluster, struct task *task)
     struct diag diag = {0};
     uint64_t target = 0;
     if (task->any) {
-        target = cluster__successor(cluster);
+        target = watchdog_successor(cluster->watchdog);
     } else {
         const struct member *member =
             members_find_name(core_members(cluster->core), task->name);
