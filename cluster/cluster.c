@@ -47,7 +47,6 @@ cluster_new(const struct cluster_options *options)
     mutex_init(&cluster->batch_mu, LOCK_RANK_BATCH);
     list_init(&cluster->units);
     list_init(&cluster->tasks);
-    list_init(&cluster->tail_readings);
     reads_init(&cluster->reads);
     asks_init(&cluster->asks);
     loop_call_init(&cluster->durable_call, cluster__durable, cluster);
@@ -125,12 +124,34 @@ make_roster(struct cluster *cluster)
     cluster->roster = roster_new(&roster_options);
 }
 
+static void
+make_recovery(struct cluster *cluster)
+{
+    const struct cluster_options *options = &cluster->options;
+    struct log_recovery_options recovery_options = {.env = cluster->env,
+                                                    .data_dir = options->data_dir,
+                                                    .raft_dir = cluster->raft_dir,
+                                                    .node_name = options->node_name,
+                                                    .id = cluster->identity.id,
+                                                    .applied_index = options->applied_index,
+                                                    .applied_term = options->applied_term,
+                                                    .keep_bytes = options->keep_bytes,
+                                                    .heartbeat_ms = options->heartbeat_ms,
+                                                    .roster = cluster->roster,
+                                                    .role = &cluster->role,
+                                                    .member_ops = options->members,
+                                                    .member_ops_arg = options->members_arg,
+                                                    .failed = cluster__on_damage,
+                                                    .arg = cluster};
+    cluster->recovery = log_recovery_new(&recovery_options);
+}
+
 /* A restored directory writes its first list before the roster reads it. */
 static enum status
 know_members(struct cluster *cluster, const struct cluster_options *options, struct diag *diag)
 {
     TRY(roster_set_founders(cluster->roster, options->founders, options->founder_count, diag));
-    TRY(cluster__prepare_restored(cluster, diag));
+    TRY(log_recovery_prepare_restored(cluster->recovery, diag));
     return roster_load(cluster->roster, diag);
 }
 
@@ -158,12 +179,12 @@ open_log(struct cluster *cluster, const struct cluster_options *options, struct 
 {
     char dir[CLUSTER_PATH_MAX];
     snprintf(dir, sizeof(dir), "%s/wal", cluster->options.data_dir);
+    bool is_restored = log_recovery_is_restored(cluster->recovery);
     struct wal_options wal_options = {.env = cluster->env,
                                       .dir = dir,
                                       .mark_dir = cluster->raft_dir,
                                       .segment_bytes = options->segment_bytes,
-                                      .first_index =
-                                          cluster->is_restored ? options->applied_index : 1,
+                                      .first_index = is_restored ? options->applied_index : 1,
                                       .marked_type = CORE_CHANGE,
                                       .owner_id = cluster->identity.id,
                                       .mark_sync_interval_ms = options->mark_sync_interval_ms,
@@ -174,17 +195,18 @@ open_log(struct cluster *cluster, const struct cluster_options *options, struct 
     /* The folder's name first: the log's mark must not outlive it. */
     TRY(vfs_make_dir(cluster->env->vfs, dir, diag));
     TRY(vfs_sync_dir(cluster->env->vfs, cluster->options.data_dir, diag));
-    cluster__recall_dropped(cluster);
+    log_recovery_load_alarm(cluster->recovery);
     TRY(wal_open(&wal_options, &cluster->wal, diag));
+    log_recovery_attach_log(cluster->recovery, cluster->wal);
     if (wal_last_index(cluster->wal) == 0 && options->applied_index == 0) {
         TRY(check_log_is_new(cluster, diag));
         TRY(roster_membership(cluster->roster)->index == 1
                 ? cluster__complete_founding(cluster, diag)
                 : STATUS_OK);
     }
-    TRY(cluster__begin_restored_log(cluster, diag));
+    TRY(log_recovery_begin_restored_log(cluster->recovery, diag));
     TRY(check_position(cluster, diag));
-    return cluster__rewind_log(cluster, diag);
+    return log_recovery_rewind(cluster->recovery, diag);
 }
 
 /* Made when the log is opened: clients ask for the state before the cluster starts. */
@@ -257,7 +279,8 @@ cluster_open(const struct cluster_options *options, struct cluster **cluster_out
     }
     if (status == STATUS_OK) {
         make_roster(cluster);
-        cluster__recall_last_copies(cluster);
+        make_recovery(cluster);
+        log_recovery_load_last_copies(cluster->recovery);
         status = know_members(cluster, options, diag);
     }
     if (status == STATUS_OK) {
@@ -330,6 +353,7 @@ make_parts(struct cluster *cluster, struct diag *diag)
                                                           .wal = cluster->wal,
                                                           .core = cluster->core,
                                                           .transport = cluster->transport});
+    log_recovery_attach_core(cluster->recovery, cluster->core);
     watchdog_attach(cluster->watchdog, cluster->core);
     cluster->tick = loop_timer_new(cluster->loop, cluster__tick, cluster);
     return STATUS_OK;
@@ -387,7 +411,9 @@ cluster_stop(struct cluster *cluster)
     mutex_unlock(&cluster->batch_mu);
     loops_stop(cluster->driver);
     cluster->driver = NULL;
-    cluster__end_readings(cluster, true);
+    if (cluster->recovery != NULL) {
+        log_recovery_stop(cluster->recovery);
+    }
     if (cluster->taker != NULL) {
         taker_stop(cluster->taker);
         givers_stop(cluster->givers);
@@ -438,8 +464,8 @@ cluster_close(struct cluster *cluster)
     givers_delete(cluster->givers);
     wal_close(cluster->wal);
     watchdog_delete(cluster->watchdog);
+    log_recovery_delete(cluster->recovery);
     roster_delete(cluster->roster);
-    buf_deinit(&cluster->last_copies);
     reads_deinit(&cluster->reads);
     read_list_deinit(&cluster->question.waiting);
     read_list_deinit(&cluster->question.asked);
@@ -489,6 +515,22 @@ enum status
 cluster_log_durable(struct cluster *cluster, uint64_t index, struct diag *diag)
 {
     return wal_wait_durable(cluster->wal, index, diag);
+}
+
+/* ---- forced recovery ---- */
+
+void
+cluster_survey(struct cluster *cluster, log_survey_fn done, void *arg)
+{
+    log_recovery_survey(cluster->recovery, (uint64_t)cluster->shown.last_primary.heard_us, done,
+                        arg);
+}
+
+enum status
+cluster_recover(struct cluster *cluster, const char *site, uint64_t last_index,
+                struct diag *diag)
+{
+    return log_recovery_force(cluster->recovery, site, last_index, diag);
 }
 
 /* ---- health ---- */
@@ -600,7 +642,7 @@ cluster_state(struct cluster *cluster, struct cluster_state *state_out)
             member->first_index = state_out->first_index;
             member->trouble = watchdog_trouble(cluster->watchdog) |
                               (watchdog_loop_hangs(cluster->watchdog) ? TROUBLE_LOG : 0U);
-            member->dropped_commits = atomic_load(&cluster->doubt.has_alarm);
+            member->dropped_commits = log_recovery_has_alarm(cluster->recovery);
             member->log_index = state_out->last_index;
             member->applied_index = state_out->applied_index;
             member->last_heard_us = clock_wall_us(cluster->env->clock);

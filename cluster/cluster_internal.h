@@ -1,4 +1,4 @@
-/* cluster_internal.h: the insides of struct cluster, for cluster/ *.c only.
+/* cluster_internal.h: the insides of struct cluster. No sub-folder includes it.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -17,6 +17,7 @@
 #include "cluster/membership/members.h"
 #include "cluster/reads/freshness.h"
 #include "cluster/reads/reads.h"
+#include "cluster/recovery/log_recovery.h"
 #include "cluster/resync/giver.h"
 #include "cluster/resync/taker.h"
 #include "cluster/roster/roster.h"
@@ -87,24 +88,6 @@ struct read_question {
     int64_t asked_ns;
 };
 
-/* This member as a witness, and its own witnesses: recovery/witness.c. */
-struct witness {
-    uint64_t since_term; /* the first that it has led or caught up with in this run; 0: none */
-    struct wal_end goal; /* of catching up */
-    uint64_t unheard_ids[CLUSTER_MEMBERS_MAX]; /* of the voters at the start; 0: no such one */
-    unsigned lacking_count;                    /* for a majority */
-};
-
-/* Dropped commits that may have been acknowledged: recovery/dropped.c. */
-struct doubt {
-    _Atomic(uint64_t) number; /* of the newest list of this run; 0: none */
-    uint64_t seen_number;     /* at the last review; the cluster loop's */
-    atomic_bool is_unlisted;  /* a list could not be written */
-    atomic_bool is_refuted;   /* by witnesses */
-    atomic_bool has_alarm;
-    _Atomic(uint64_t) kept_index; /* a checkpoint has come with the entries up to here; or 0 */
-};
-
 struct cluster {
     struct cluster_options options; /* strings are ours */
     struct env *env;
@@ -118,6 +101,7 @@ struct cluster {
     struct apply *apply;
     struct transport *transport;
     struct roster *roster;
+    struct log_recovery *recovery;
     struct watchdog *watchdog;
     struct loop_timer *tick;
     bool started;
@@ -126,17 +110,11 @@ struct cluster {
     /* cluster loop */
     bool begun;                 /* this directory belongs to a cluster, consensus runs */
     struct formation formation; /* until then */
-    bool is_restored;           /* it was opened with the mark of a restore */
-    struct buf last_copies;     /* the content of data/raft/last-copies */
-    uint64_t told_agreed_index; /* the most that another member has called agreed */
     struct reads reads;
     struct read_question question;
     struct asks asks;
     struct transfer transfer;
-    struct list tail_readings; /* threads of recovery/lost_commits.c, the oldest first */
-    atomic_uint listing_count; /* of those that list; no append is taken meanwhile */
     unsigned tick_count;
-    struct witness witness;
     int64_t
         unmatched_ns; /* since when no entry of the leader's log is agreed here; 0: one is */
     bool left_behind; /* warned of: the leader has not the log that this member needs */
@@ -166,7 +144,6 @@ struct cluster {
 
     _Atomic(int64_t) commit_time_us;
     _Atomic(uint32_t) cluster_version, page_format;
-    struct doubt doubt;
     peer_request_fn on_request;
     void *request_arg;
 };
@@ -184,43 +161,6 @@ void cluster__handle_founding(struct cluster *cluster, uint64_t from_id,
 /* Begins consensus in a new directory, which then gets the log from the primary. */
 void cluster__join(struct cluster *cluster);
 
-/* ---- recovery/dropped.c ---- */
-/* Log writer. */
-void cluster__on_dropped(void *cluster, struct wal_item *const *items, size_t count);
-void cluster__recall_dropped(struct cluster *cluster); /* at open: is there an alarm? */
-void cluster__review_dropped(struct cluster *cluster); /* now and then: raises or ends it */
-
-/* ---- recovery/witness.c ---- */
-void cluster__call_witnesses(struct cluster *cluster); /* once consensus has begun */
-/* A checkpoint should wait, for the run that follows it cannot hear them any more. */
-bool cluster__awaits_witnesses(struct cluster *cluster);
-/* For each ping and pong that is sent, and that comes. */
-void cluster__testify(struct cluster *cluster, struct peer_message *state);
-void cluster__hear_witness(struct cluster *cluster, uint64_t from_id,
-                           const struct peer_message *state);
-
-/* ---- recovery/lost_commits.c ---- */
-/* Counts the commits of an entry, and gives each a line unless `lines` is NULL. */
-uint64_t cluster__commits_of(const struct wal_item *item, struct buf *lines);
-/* Writes lost-commits.TIMELINE: the commits behind entry `shared`, as far as the log still has
- * them. 0 stands for a fork that is unknown, and lists none. Not on the cluster loop. */
-MUST_CHECK enum status cluster__list_lost_commits(struct cluster *cluster, uint64_t timeline,
-                                                  uint64_t shared, struct diag *diag);
-void cluster__start_listing(struct cluster *cluster, uint64_t timeline, uint64_t shared);
-/* Completes a copy of `survey` by its uncertain_count. */
-void cluster__count_uncertain(struct cluster *cluster, const struct log_survey *survey,
-                              log_survey_fn done, void *arg);
-/* Frees the readings that have ended. If it `waits`, those are all. */
-void cluster__end_readings(struct cluster *cluster, bool waits);
-
-/* ---- recovery/forced.c ---- */
-/* This member has logged a forced list, which is not agreed yet. */
-bool cluster__is_forcing(const struct cluster *cluster);
-/* False: this member has left, to be rewound or because a write failed. */
-bool cluster__enter_timeline(struct cluster *cluster, const struct membership *membership);
-/* The log is open, and the store is at an older root: completes a rewind if one is due. */
-MUST_CHECK enum status cluster__rewind_log(struct cluster *cluster, struct diag *diag);
-
 /* ---- fetch.c ---- */
 void cluster__fetch(struct cluster *cluster); /* each tick */
 /* Is the log of its cluster, as a member describes it, too much for a new directory? */
@@ -231,21 +171,6 @@ void cluster__fetched(void *cluster);                    /* loop call */
 void cluster__fetcher(void *cluster, struct stream *stream);
 void cluster__look(void *cluster, struct membership *membership_out,
                    uint64_t *term_out); /* givers' threads */
-
-/* ---- recovery/diverged.c ---- */
-uint64_t cluster__agreed_index(struct cluster *cluster);
-void cluster__tell_agreed(struct cluster *cluster, struct peer_message *state);
-/* Of a ping or pong: does its sender count as a member? */
-bool cluster__compare_logs(struct cluster *cluster, uint64_t key,
-                           const struct peer_message *message);
-void cluster__handle_parted(struct cluster *cluster, uint64_t key,
-                            const struct peer_message *message);
-/* The primary lacks entry `index`, which this member knows as agreed: tells all members. */
-void cluster__tell_last_copy(void *cluster, uint64_t index);
-void cluster__recall_last_copies(struct cluster *cluster); /* at open */
-bool cluster__has_last_copy(const struct cluster *cluster, uint64_t id);
-/* May consensus hear that directory, and be heard by it? */
-bool cluster__shares_log(const struct cluster *cluster, uint64_t id);
 
 /* ---- batch.c ---- */
 void cluster__submit_units(void *cluster); /* loop call */
@@ -274,6 +199,8 @@ void cluster__keep_fresh(struct cluster *cluster); /* at each tick */
 extern const struct core_ops cluster__core_ops;
 extern const struct transport_ops cluster__transport_ops;
 extern const struct roster_ops cluster__roster_ops;
+/* Log writer. */
+void cluster__on_dropped(void *cluster, struct wal_item *const *items, size_t count);
 void cluster__on_durable(void *cluster);                         /* log writer */
 void cluster__durable(void *cluster);                            /* loop call */
 void cluster__on_damage(void *cluster, const struct diag *diag); /* log writer, apply */
@@ -284,11 +211,3 @@ struct peer_message cluster__my_state(struct cluster *cluster, enum peer_kind ki
                                       uint64_t number);
 void cluster__note_state(struct cluster *cluster, uint64_t from_id,
                          const struct peer_message *message);
-
-/* ---- recovery/restore.c; only the third is for restored directories alone ---- */
-/* Writes term and members of the cluster to be founded. */
-MUST_CHECK enum status cluster__prepare_restored(struct cluster *cluster, struct diag *diag);
-MUST_CHECK enum status cluster__begin_restored_log(struct cluster *cluster, struct diag *diag);
-/* Are the directories of all other founders new? Logs now and then which one is not. */
-bool cluster__restored_may_begin(struct cluster *cluster);
-MUST_CHECK enum status cluster__found_restored(struct cluster *cluster, struct diag *diag);

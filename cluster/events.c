@@ -19,7 +19,7 @@ static void
 core_send(void *arg, uint64_t to_id, const struct peer_message *message)
 {
     struct cluster *cluster = arg;
-    if (cluster__shares_log(cluster, to_id)) {
+    if (log_recovery_shares_log(cluster->recovery, to_id)) {
         roster_send(cluster->roster, to_id, message);
     }
 }
@@ -28,7 +28,8 @@ static bool
 core_reaches(void *arg, uint64_t id)
 {
     const struct cluster *cluster = arg;
-    return cluster__shares_log(cluster, id) && roster_can_send(cluster->roster, id);
+    return log_recovery_shares_log(cluster->recovery, id) &&
+           roster_can_send(cluster->roster, id);
 }
 
 static bool
@@ -133,6 +134,13 @@ core_members_agreed(void *arg, uint64_t index, struct diag *diag)
 }
 
 static void
+core_has_last_copy(void *arg, uint64_t index)
+{
+    struct cluster *cluster = arg;
+    log_recovery_tell_last_copy(cluster->recovery, index);
+}
+
+static void
 core_failed(void *arg, const struct diag *diag)
 {
     struct cluster *cluster = arg;
@@ -147,10 +155,17 @@ const struct core_ops cluster__core_ops = {.send = core_send,
                                            .members_agreed = core_members_agreed,
                                            .committed = core_committed,
                                            .left_behind = core_left_behind,
-                                           .has_last_copy = cluster__tell_last_copy,
+                                           .has_last_copy = core_has_last_copy,
                                            .failed = core_failed};
 
 /* ---- from the log ---- */
+
+void
+cluster__on_dropped(void *arg, struct wal_item *const *items, size_t count)
+{
+    struct cluster *cluster = arg;
+    log_recovery_keep_dropped(cluster->recovery, items, count);
+}
 
 void
 cluster__on_durable(void *arg)
@@ -236,13 +251,12 @@ cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
         .applied_index = apply_index(cluster->apply),
         .commit_time_us = atomic_load(&cluster->commit_time_us),
         .trouble = watchdog_trouble(cluster->watchdog),
-        .dropped_commits = atomic_load(&cluster->doubt.has_alarm),
+        .dropped_commits = log_recovery_has_alarm(cluster->recovery),
         .cluster_version = atomic_load(&cluster->cluster_version),
         .page_format = atomic_load(&cluster->page_format),
         .needs_index = cluster->taker == NULL ? 0 : taker_index(cluster->taker),
         .sending = cluster->givers == NULL ? 0 : givers_busy(cluster->givers)};
-    cluster__tell_agreed(cluster, &state);
-    cluster__testify(cluster, &state);
+    log_recovery_describe(cluster->recovery, &state);
     return state;
 }
 
@@ -277,7 +291,7 @@ cluster__note_state(struct cluster *cluster, uint64_t from_id,
         STATUS_IGNORED(release_check_cluster(message->cluster_version, &diag)); /* fills diag */
         cluster__on_damage(cluster, &diag);
     }
-    cluster->told_agreed_index = MAX(cluster->told_agreed_index, message->commit_index);
+    log_recovery_note_told(cluster->recovery, message->commit_index);
     roster_note_state(cluster->roster, from_id, message);
 }
 
@@ -344,7 +358,7 @@ received_from_fellow(struct cluster *cluster, uint64_t from_id,
 {
     if (message->kind == PEER_READ) {
         cluster__handle_read(cluster, from_id, message->number);
-    } else if (message->kind == PEER_APPEND && atomic_load(&cluster->listing_count) > 0) {
+    } else if (message->kind == PEER_APPEND && log_recovery_is_listing(cluster->recovery)) {
         return; /* it would overwrite the commits that are being listed */
     } else if (message->kind == PEER_READ_INDEX) {
         cluster__handle_read_index(cluster, from_id, message);
@@ -363,6 +377,15 @@ directory_of(const struct cluster *cluster, uint64_t key)
     return contact != NULL ? contact->told_id : 0;
 }
 
+/* Returns false if a ping or pong is to be ignored. Before consensus has begun, this member has
+ * no log to compare. */
+static bool
+admit_sender(struct cluster *cluster, uint64_t key, const struct peer_message *message)
+{
+    return cluster->begun ? log_recovery_compare(cluster->recovery, key, message)
+                          : roster_contact_of_key(cluster->roster, key) != NULL;
+}
+
 static void
 received(void *arg, uint64_t key, const struct peer_message *message)
 {
@@ -374,10 +397,10 @@ received(void *arg, uint64_t key, const struct peer_message *message)
     }
     if (message->kind == PEER_PING || message->kind == PEER_PONG) {
         roster_check_memory(cluster->roster, key, message);
-        if (!cluster__compare_logs(cluster, key, message)) {
+        if (!admit_sender(cluster, key, message)) {
             return;
         }
-        cluster__hear_witness(cluster, from_id, message);
+        log_recovery_hear_witness(cluster->recovery, from_id, message);
     }
     if (from_id == core_leader_id(cluster->core) &&
         (message->kind == PEER_PING || message->kind == PEER_TIMEOUT_NOW)) {
@@ -386,7 +409,9 @@ received(void *arg, uint64_t key, const struct peer_message *message)
     }
     switch (message->kind) {
     case PEER_PARTED:
-        cluster__handle_parted(cluster, key, message);
+        if (cluster->begun) {
+            log_recovery_handle_diverged(cluster->recovery, key, message);
+        }
         return;
     case PEER_FORGOT:
         handle_forgot(cluster, message->number);
@@ -419,7 +444,7 @@ received(void *arg, uint64_t key, const struct peer_message *message)
         asks_replied(&cluster->asks, from_id, message->number, message->payload);
         return;
     default:
-        if (cluster__shares_log(cluster, from_id)) {
+        if (log_recovery_shares_log(cluster->recovery, from_id)) {
             received_from_fellow(cluster, from_id, message);
         }
     }
@@ -486,21 +511,21 @@ static bool
 has_last_copy(void *arg, uint64_t id)
 {
     const struct cluster *cluster = arg;
-    return cluster__has_last_copy(cluster, id);
+    return log_recovery_has_last_copy(cluster->recovery, id);
 }
 
 static bool
 enter_timeline(void *arg, const struct membership *membership)
 {
     struct cluster *cluster = arg;
-    return cluster__enter_timeline(cluster, membership);
+    return log_recovery_enter_timeline(cluster->recovery, membership);
 }
 
 static void
 forked(void *arg)
 {
     struct cluster *cluster = arg;
-    cluster->told_agreed_index = 0;
+    log_recovery_forget_told(cluster->recovery);
     cluster->left_behind = false;
 }
 
@@ -584,6 +609,6 @@ cluster__tick(void *arg)
     if (cluster->tick_count % RETAIN_TICKS == 0) {
         wal_note_agreed(cluster->wal, core_commit_index(cluster->core));
         retain(cluster);
-        cluster__review_dropped(cluster);
+        log_recovery_review_dropped(cluster->recovery);
     }
 }

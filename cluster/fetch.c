@@ -168,7 +168,8 @@ cluster__fetch(struct cluster *cluster)
     int64_t now_ns = loop_now_ns(cluster->loop);
     bool canary = fault_fires(cluster->env->faults, FAULT_CANARY_OLD_CHECKPOINT);
     if (cluster->taker == NULL || taker_runs(cluster->taker) || cluster->arrived ||
-        now_ns < cluster->fetch.next_ns || cluster__awaits_witnesses(cluster)) {
+        now_ns < cluster->fetch.next_ns ||
+        log_recovery_awaits_witnesses(cluster->recovery, cluster->tick_count)) {
         return;
     }
     if (cluster->fetch.joins || cluster->left_behind || canary) {
@@ -253,9 +254,10 @@ cluster__fetched(void *arg)
     cluster->arrived = true;
     roster_freeze(cluster->roster);
     core_halt(cluster->core);
-    atomic_store(&cluster->doubt.kept_index,
-                 taker_end_of_term(cluster->taker, wal_last_served(cluster->wal).term));
-    wal_set_aside(cluster->wal, cluster__agreed_index(cluster) + 1);
+    log_recovery_note_kept(
+        cluster->recovery,
+        taker_end_of_term(cluster->taker, wal_last_served(cluster->wal).term));
+    wal_set_aside(cluster->wal, log_recovery_agreed_index(cluster->recovery) + 1);
     status = arrival_note(cluster->env, cluster->options.data_dir, &arrival, &diag);
     if (status != STATUS_OK) { /* then the node comes back as it was */
         log_warning(cluster->env->log, "cluster", "the checkpoint cannot be noted: %s",

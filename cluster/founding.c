@@ -44,11 +44,11 @@ found(struct cluster *cluster, const struct members *members, struct diag *diag)
 static enum status
 begin(struct cluster *cluster, struct diag *diag)
 {
-    TRY(cluster__found_restored(cluster, diag));
+    TRY(log_recovery_found_restored(cluster->recovery, diag));
     cluster->begun = true;
     TRY(wal_start(cluster->wal, diag));
     TRY(core_start(cluster->core, diag));
-    cluster__call_witnesses(cluster);
+    log_recovery_call_witnesses(cluster->recovery);
     return STATUS_OK;
 }
 
@@ -58,7 +58,9 @@ cluster__begin_or_form(struct cluster *cluster, struct diag *diag)
     struct members members;
     formation_init(&cluster->formation, roster_founders(cluster->roster),
                    cluster->options.node_name, cluster->identity.id);
-    if (cluster->is_restored && !cluster__restored_may_begin(cluster)) {
+    if (log_recovery_is_restored(cluster->recovery) &&
+        !log_recovery_restored_may_begin(cluster->recovery, &cluster->formation,
+                                         cluster->tick_count)) {
         return STATUS_OK;
     }
     if (wal_last_index(cluster->wal) > 0 || cluster->options.applied_index > 0) {
@@ -114,8 +116,9 @@ explain_waiting(const struct cluster *cluster)
 void
 cluster__form(struct cluster *cluster)
 {
-    if (cluster->is_restored) {
-        if (cluster__restored_may_begin(cluster)) {
+    if (log_recovery_is_restored(cluster->recovery)) {
+        if (log_recovery_restored_may_begin(cluster->recovery, &cluster->formation,
+                                            cluster->tick_count)) {
             begin_now(cluster, NULL);
         }
         return;

@@ -3,7 +3,9 @@
  * That part of the log may be long and on disk only, so the cluster loop does not read it. Each
  * reading has a thread of its own.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "cluster/cluster_internal.h"
+#include "base/clock.h"
+#include "base/vfs.h"
+#include "cluster/recovery/recovery_internal.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -13,7 +15,7 @@
 #define READ_BYTES ((size_t)4 << 20)
 
 uint64_t
-cluster__commits_of(const struct wal_item *item, struct buf *lines)
+recovery__commits_of(const struct wal_item *item, struct buf *lines)
 {
     struct entry_view entry;
     struct txn_record record;
@@ -44,7 +46,7 @@ commits_behind(struct wal *wal, uint64_t index, struct buf *lines)
          wal_read(wal, index + 1, READ_ITEMS, READ_BYTES, items, &got, NULL) == STATUS_OK;
          index += got) {
         for (unsigned i = 0; i < got; i++) {
-            count += cluster__commits_of(items[i], lines);
+            count += recovery__commits_of(items[i], lines);
             wal_item_unref(items[i]);
         }
     }
@@ -52,21 +54,21 @@ commits_behind(struct wal *wal, uint64_t index, struct buf *lines)
 }
 
 enum status
-cluster__list_lost_commits(struct cluster *cluster, uint64_t timeline, uint64_t shared,
-                           struct diag *diag)
+recovery__list_lost_commits(struct log_recovery *recovery, uint64_t timeline, uint64_t shared,
+                            struct diag *diag)
 {
     char name[48];
     struct buf lines = BUF_EMPTY;
-    uint64_t last_kept = MAX(shared, wal_first_index(cluster->wal) - 1);
-    uint64_t count = shared == 0 ? 0 : commits_behind(cluster->wal, last_kept, &lines);
+    uint64_t last_kept = MAX(shared, wal_first_index(recovery->wal) - 1);
+    uint64_t count = shared == 0 ? 0 : commits_behind(recovery->wal, last_kept, &lines);
     enum status status = STATUS_OK;
     snprintf(name, sizeof(name), "lost-commits.%" PRIu64, timeline);
     if (count > 0) {
-        status = vfs_write_file(cluster->env->vfs, cluster->options.data_dir, name, lines.data,
-                                lines.size, diag);
-        log_warning(cluster->env->log, "cluster",
+        status = vfs_write_file(recovery->options.env->vfs, recovery->options.data_dir, name,
+                                lines.data, lines.size, diag);
+        log_warning(recovery->options.env->log, "cluster",
                     "%" PRIu64 " commits are given up; %s/%s lists them", count,
-                    cluster->options.data_dir, name);
+                    recovery->options.data_dir, name);
     }
     buf_deinit(&lines);
     return status;
@@ -75,8 +77,8 @@ cluster__list_lost_commits(struct cluster *cluster, uint64_t timeline, uint64_t 
 /* ---- threads ---- */
 
 struct tail_reading {
-    struct list link; /* in cluster->tail_readings */
-    struct cluster *cluster;
+    struct list link; /* in recovery->tail_readings */
+    struct log_recovery *recovery;
     struct thread thread;
     atomic_bool has_ended;
     uint64_t timeline, shared; /* of a listing */
@@ -89,24 +91,24 @@ static void
 read_tail(void *arg)
 {
     struct tail_reading *reading = arg;
-    struct cluster *cluster = reading->cluster;
+    struct log_recovery *recovery = reading->recovery;
     if (reading->done != NULL) {
         reading->survey.uncertain_count =
-            commits_behind(cluster->wal, reading->survey.agreed_index, NULL);
+            commits_behind(recovery->wal, reading->survey.agreed_index, NULL);
         reading->done(reading->arg, &reading->survey);
     } else {
         STATUS_IGNORED(
-            cluster__list_lost_commits(cluster, reading->timeline, reading->shared, NULL));
-        atomic_fetch_sub(&cluster->listing_count, 1);
+            recovery__list_lost_commits(recovery, reading->timeline, reading->shared, NULL));
+        atomic_fetch_sub(&recovery->listing_count, 1);
     }
     atomic_store(&reading->has_ended, true);
 }
 
 void
-cluster__end_readings(struct cluster *cluster, bool waits)
+recovery__end_readings(struct log_recovery *recovery, bool waits)
 {
     for (struct tail_reading *oldest;
-         (oldest = LIST_FIRST(&cluster->tail_readings, struct tail_reading, link)) != NULL &&
+         (oldest = LIST_FIRST(&recovery->tail_readings, struct tail_reading, link)) != NULL &&
          (waits || atomic_load(&oldest->has_ended));) {
         thread_join(&oldest->thread);
         list_remove(&oldest->link);
@@ -121,10 +123,10 @@ start_reading(struct tail_reading wanted)
     struct tail_reading *reading = malloc(sizeof(*reading));
     ASSERT(reading != NULL);
     *reading = wanted;
-    cluster__end_readings(reading->cluster, false);
+    recovery__end_readings(reading->recovery, false);
     if (thread_start(&reading->thread, THREAD_BACKGROUND, "log tail", read_tail, reading,
                      NULL) == STATUS_OK) {
-        list_push_back(&reading->cluster->tail_readings, &reading->link);
+        list_push_back(&reading->recovery->tail_readings, &reading->link);
     } else {
         read_tail(reading);
         free(reading);
@@ -132,17 +134,23 @@ start_reading(struct tail_reading wanted)
 }
 
 void
-cluster__count_uncertain(struct cluster *cluster, const struct log_survey *survey,
-                         log_survey_fn done, void *arg)
+recovery__count_uncertain(struct log_recovery *recovery, const struct log_survey *survey,
+                          log_survey_fn done, void *arg)
 {
-    start_reading(
-        (struct tail_reading){.cluster = cluster, .survey = *survey, .done = done, .arg = arg});
+    start_reading((struct tail_reading){
+        .recovery = recovery, .survey = *survey, .done = done, .arg = arg});
 }
 
 void
-cluster__start_listing(struct cluster *cluster, uint64_t timeline, uint64_t shared)
+recovery__start_listing(struct log_recovery *recovery, uint64_t timeline, uint64_t shared)
 {
-    atomic_fetch_add(&cluster->listing_count, 1);
+    atomic_fetch_add(&recovery->listing_count, 1);
     start_reading(
-        (struct tail_reading){.cluster = cluster, .timeline = timeline, .shared = shared});
+        (struct tail_reading){.recovery = recovery, .timeline = timeline, .shared = shared});
+}
+
+bool
+log_recovery_is_listing(const struct log_recovery *recovery)
+{
+    return atomic_load(&recovery->listing_count) > 0;
 }

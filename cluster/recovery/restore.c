@@ -4,8 +4,9 @@
  * vacant. Its log is one barrier at the position of its pages. So the others join as any new
  * directory does, by a checkpoint, and get their votes when they have caught up.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "cluster/cluster_internal.h"
+#include "base/durable_file.h"
 #include "cluster/membership/restore_mark.h"
+#include "cluster/recovery/recovery_internal.h"
 
 #define EXPLAIN_TICKS 64U
 /* Beyond the terms that the former cluster reached after the backup, so that its transactions
@@ -13,38 +14,47 @@
 #define TERM_DISTANCE ((uint64_t)1 << 28)
 
 enum status
-cluster__prepare_restored(struct cluster *cluster, struct diag *diag)
+log_recovery_prepare_restored(struct log_recovery *recovery, struct diag *diag)
 {
-    const struct cluster_options *options = &cluster->options;
-    cluster->is_restored =
-        restore_mark_read(cluster->env, options->data_dir) == RESTORE_COMPLETE;
-    if (!cluster->is_restored) {
+    const struct log_recovery_options *options = &recovery->options;
+    recovery->is_restored =
+        restore_mark_read(recovery->options.env, options->data_dir) == RESTORE_COMPLETE;
+    if (!recovery->is_restored) {
         return STATUS_OK;
     }
     struct membership membership = {.index = options->applied_index,
-                                    .members = *roster_founders(cluster->roster)};
+                                    .members = *roster_founders(recovery->options.roster)};
     for (unsigned i = 0; i < membership.members.count; i++) {
         member_vacate(&membership.members.list[i]);
     }
     struct member *self = members_edit(&membership.members, options->node_name);
-    self->id = cluster->identity.id;
+    self->id = recovery->options.id;
     self->voter = true;
-    membership.cluster_id = roster_new_cluster_id(cluster->roster, &membership.members);
-    TRY(membership_write(cluster->env->vfs, cluster->raft_dir, &membership, diag));
+    membership.cluster_id =
+        roster_new_cluster_id(recovery->options.roster, &membership.members);
+    TRY(membership_write(recovery->options.env->vfs, recovery->options.raft_dir, &membership,
+                         diag));
     struct hard_state state = {.term = options->applied_term + TERM_DISTANCE};
-    return hard_state_write(cluster->env->vfs, cluster->raft_dir, &state, diag);
+    return hard_state_write(recovery->options.env->vfs, recovery->options.raft_dir, &state,
+                            diag);
 }
 
 enum status
-cluster__begin_restored_log(struct cluster *cluster, struct diag *diag)
+log_recovery_begin_restored_log(struct log_recovery *recovery, struct diag *diag)
 {
-    const struct cluster_options *options = &cluster->options;
-    if (!cluster->is_restored || wal_last_index(cluster->wal) >= options->applied_index) {
+    const struct log_recovery_options *options = &recovery->options;
+    if (!recovery->is_restored || wal_last_index(recovery->wal) >= options->applied_index) {
         return STATUS_OK;
     }
-    wal_append(cluster->wal,
+    wal_append(recovery->wal,
                wal_item_copy(CORE_BARRIER, options->applied_term, slice_from_text("restored")));
-    return wal_write_now(cluster->wal, diag);
+    return wal_write_now(recovery->wal, diag);
+}
+
+bool
+log_recovery_is_restored(const struct log_recovery *recovery)
+{
+    return recovery->is_restored;
 }
 
 /* Only a new directory sends promises. */
@@ -60,11 +70,12 @@ founder_that_is_not_new(const struct formation *formation)
 }
 
 bool
-cluster__restored_may_begin(struct cluster *cluster)
+log_recovery_restored_may_begin(const struct log_recovery *recovery,
+                                const struct formation *formation, unsigned tick_count)
 {
-    const struct member *awaited = founder_that_is_not_new(&cluster->formation);
-    if (awaited != NULL && cluster->tick_count % EXPLAIN_TICKS == EXPLAIN_TICKS - 1) {
-        log_warning(cluster->env->log, "cluster",
+    const struct member *awaited = founder_that_is_not_new(formation);
+    if (awaited != NULL && tick_count % EXPLAIN_TICKS == EXPLAIN_TICKS - 1) {
+        log_warning(recovery->options.env->log, "cluster",
                     "the data directory was restored, and founds a new cluster when all other "
                     "members run with empty data directories; waiting for member=%s",
                     awaited->name);
@@ -73,11 +84,12 @@ cluster__restored_may_begin(struct cluster *cluster)
 }
 
 enum status
-cluster__found_restored(struct cluster *cluster, struct diag *diag)
+log_recovery_found_restored(struct log_recovery *recovery, struct diag *diag)
 {
-    if (!cluster->is_restored) {
+    if (!recovery->is_restored) {
         return STATUS_OK;
     }
-    log_info(cluster->env->log, "cluster", "a new cluster is founded on the restored data");
-    return restore_mark_remove(cluster->env, cluster->raft_dir, diag);
+    log_info(recovery->options.env->log, "cluster",
+             "a new cluster is founded on the restored data");
+    return restore_mark_remove(recovery->options.env, recovery->options.raft_dir, diag);
 }

@@ -15,15 +15,15 @@
  * a change of members does no harm.
  * Thread: the cluster loop.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "cluster/cluster_internal.h"
+#include "cluster/recovery/recovery_internal.h"
 
-#define PATIENCE_MS 3000 /* from the start on, for the other members to connect */
+#define CONNECT_TIMEOUT_MS 3000 /* from the start on, for the other members to connect */
 
 void
-cluster__call_witnesses(struct cluster *cluster)
+log_recovery_call_witnesses(struct log_recovery *recovery)
 {
-    struct witness *witness = &cluster->witness;
-    const struct members *members = core_members(cluster->core);
+    struct witness *witness = &recovery->witness;
+    const struct members *members = core_members(recovery->core);
     for (unsigned i = 0; i < members->count; i++) {
         witness->unheard_ids[i] = members->list[i].voter ? members->list[i].id : 0;
     }
@@ -31,57 +31,57 @@ cluster__call_witnesses(struct cluster *cluster)
 }
 
 bool
-cluster__awaits_witnesses(struct cluster *cluster)
+log_recovery_awaits_witnesses(const struct log_recovery *recovery, unsigned tick_count)
 {
-    uint64_t term = wal_last_served(cluster->wal).term;
+    uint64_t term = wal_last_served(recovery->wal).term;
     bool is_one_unheard = false;
-    for (unsigned i = 0; i < roster_count(cluster->roster); i++) {
-        is_one_unheard |= !roster_member(cluster->roster, i)->self &&
-                          !roster_contact(cluster->roster, i)->compared;
+    for (unsigned i = 0; i < roster_count(recovery->options.roster); i++) {
+        is_one_unheard |= !roster_member(recovery->options.roster, i)->self &&
+                          !roster_contact(recovery->options.roster, i)->compared;
     }
-    return is_one_unheard && cluster->witness.lacking_count > 0 && term != 0 &&
-           term < core_term(cluster->core) &&
-           cluster->tick_count < PATIENCE_MS / cluster->options.heartbeat_ms;
+    return is_one_unheard && recovery->witness.lacking_count > 0 && term != 0 &&
+           term < core_term(recovery->core) &&
+           tick_count < CONNECT_TIMEOUT_MS / recovery->options.heartbeat_ms;
 }
 
 void
-cluster__testify(struct cluster *cluster, struct peer_message *state)
+recovery__testify(struct log_recovery *recovery, struct peer_message *state)
 {
-    struct witness *witness = &cluster->witness;
+    struct witness *witness = &recovery->witness;
     if (witness->since_term == 0) {
-        witness->since_term = cluster->role.led_term;
+        witness->since_term = recovery->options.role->led_term;
     }
-    state->last_index = wal_last_index(cluster->wal);
+    state->last_index = wal_last_index(recovery->wal);
     if (witness->since_term != 0) {
-        state->witness_term = MAX(witness->since_term, wal_dropped_term(cluster->wal) + 1);
+        state->witness_term = MAX(witness->since_term, wal_dropped_term(recovery->wal) + 1);
     }
 }
 
 /* The goal stays where the leader first put it, for under load the leader is always ahead. */
 static void
-follow_leader(struct cluster *cluster, const struct peer_message *state)
+follow_leader(struct log_recovery *recovery, const struct peer_message *state)
 {
-    struct witness *witness = &cluster->witness;
-    uint64_t last_index = wal_last_index(cluster->wal);
+    struct witness *witness = &recovery->witness;
+    uint64_t last_index = wal_last_index(recovery->wal);
     if (witness->goal.term != state->term) {
         witness->goal = (struct wal_end){.term = state->term, .index = state->last_index};
     }
     if (last_index >= witness->goal.index &&
-        wal_term_of(cluster->wal, last_index) == witness->goal.term) {
+        wal_term_of(recovery->wal, last_index) == witness->goal.term) {
         witness->since_term = witness->goal.term;
     }
 }
 
 void
-cluster__hear_witness(struct cluster *cluster, uint64_t from_id,
-                      const struct peer_message *state)
+log_recovery_hear_witness(struct log_recovery *recovery, uint64_t from_id,
+                          const struct peer_message *state)
 {
-    struct witness *witness = &cluster->witness;
-    uint64_t term = wal_last_served(cluster->wal).term;
+    struct witness *witness = &recovery->witness;
+    uint64_t term = wal_last_served(recovery->wal).term;
     /* A leader of release 0.6.0 does not tell where its log ends. */
     if (witness->since_term == 0 && state->granted && state->last_index != 0 &&
-        state->term == core_term(cluster->core)) {
-        follow_leader(cluster, state);
+        state->term == core_term(recovery->core)) {
+        follow_leader(recovery, state);
     }
     if (from_id == 0 || state->witness_term == 0 || state->witness_term > term ||
         state->last_term <= term) {
@@ -91,7 +91,7 @@ cluster__hear_witness(struct cluster *cluster, uint64_t from_id,
         if (witness->unheard_ids[i] == from_id) {
             witness->unheard_ids[i] = 0;
             witness->lacking_count--;
-            atomic_store(&cluster->doubt.is_refuted, witness->lacking_count == 0);
+            atomic_store(&recovery->doubt.is_refuted, witness->lacking_count == 0);
         }
     }
 }
