@@ -9,6 +9,7 @@
 #include "base/vfs.h"
 #include "cluster/cluster_internal.h"
 #include "cluster/log/wal_counts.h"
+#include "cluster/resync/arrival.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -18,6 +19,12 @@
 #define KEEP_BYTES_DEFAULT ((uint64_t)256 << 20)
 
 /* ---- opening ---- */
+
+enum status
+cluster_install(struct env *env, const char *data_dir, struct diag *diag)
+{
+    return arrival_install(env, data_dir, diag);
+}
 
 static char *
 copy_text(const char *text)
@@ -53,7 +60,6 @@ cluster_new(const struct cluster_options *options)
     loop_call_init(&cluster->submit_call, cluster__submit_units, cluster);
     loop_call_init(&cluster->task_call, cluster__run_tasks, cluster);
     loop_call_init(&cluster->damage_call, cluster__damaged, cluster);
-    loop_call_init(&cluster->fetched_call, cluster__fetched, cluster);
     return cluster;
 }
 
@@ -360,32 +366,38 @@ make_parts(struct cluster *cluster, struct diag *diag)
 }
 
 static void
+join(void *arg)
+{
+    cluster__join(arg);
+}
+
+static void
 make_resync(struct cluster *cluster)
 {
     const struct cluster_options *options = &cluster->options;
-    if (options->checkpoint == NULL || options->checkpoint->source_open == NULL) {
-        return;
-    }
-    struct givers_options givers_options = {.env = cluster->env,
+    struct resync_options resync_options = {.env = cluster->env,
                                             .loops = cluster->loops,
+                                            .loop = cluster->loop,
                                             .wal = cluster->wal,
-                                            .ops = options->checkpoint,
-                                            .ops_arg = options->checkpoint_arg,
-                                            .look = cluster__look,
+                                            .core = cluster->core,
+                                            .apply = cluster->apply,
+                                            .roster = cluster->roster,
+                                            .recovery = cluster->recovery,
+                                            .mu = &cluster->mu,
+                                            .role = &cluster->role,
+                                            .page_format = &cluster->page_format,
+                                            .data_dir = options->data_dir,
+                                            .segment_bytes = options->segment_bytes,
+                                            .keep_bytes = options->keep_bytes,
+                                            .heartbeat_ms = options->heartbeat_ms,
+                                            .election_timeout_ms = options->election_timeout_ms,
+                                            .self = hello_of(cluster),
+                                            .secret = options->secret,
+                                            .checkpoint = options->checkpoint,
+                                            .checkpoint_arg = options->checkpoint_arg,
+                                            .join = join,
                                             .arg = cluster};
-    cluster->givers = givers_new(&givers_options);
-    struct taker_options taker_options = {.env = cluster->env,
-                                          .loops = cluster->loops,
-                                          .data_dir = options->data_dir,
-                                          .segment_bytes = options->segment_bytes,
-                                          .ops = options->checkpoint,
-                                          .ops_arg = options->checkpoint_arg,
-                                          .self = hello_of(cluster),
-                                          .secret = options->secret,
-                                          .ended = cluster__on_fetched,
-                                          .arg = cluster};
-    taker_options.self.fetches = true;
-    cluster->taker = taker_new(&taker_options);
+    cluster->resync = resync_new(&resync_options);
 }
 
 enum status
@@ -414,9 +426,8 @@ cluster_stop(struct cluster *cluster)
     if (cluster->recovery != NULL) {
         log_recovery_stop(cluster->recovery);
     }
-    if (cluster->taker != NULL) {
-        taker_stop(cluster->taker);
-        givers_stop(cluster->givers);
+    if (cluster->resync != NULL) {
+        resync_stop(cluster->resync);
     }
     if (cluster->wal != NULL) {
         wal_stop(cluster->wal);
@@ -460,8 +471,7 @@ cluster_close(struct cluster *cluster)
     apply_delete(cluster->apply);
     loop_delete(cluster->loop);
     transport_delete(cluster->transport);
-    taker_delete(cluster->taker);
-    givers_delete(cluster->givers);
+    resync_delete(cluster->resync);
     wal_close(cluster->wal);
     watchdog_delete(cluster->watchdog);
     log_recovery_delete(cluster->recovery);

@@ -18,8 +18,7 @@
 #include "cluster/reads/freshness.h"
 #include "cluster/reads/reads.h"
 #include "cluster/recovery/log_recovery.h"
-#include "cluster/resync/giver.h"
-#include "cluster/resync/taker.h"
+#include "cluster/resync/resync.h"
 #include "cluster/roster/roster.h"
 #include "cluster/time_units.h"
 #include "cluster/transport/transport.h"
@@ -68,18 +67,6 @@ struct transfer {
     void *arg;
 };
 
-/* A checkpoint that this member wants: fetch.c. */
-struct fetch {
-    bool joins;        /* this directory is new and joins with a checkpoint */
-    bool log_is_whole; /* or could do without */
-    bool gives_up;     /* and will */
-    uint64_t leader_id, from_id, failed_id;
-    unsigned failure_count;
-    unsigned fruitless_count; /* failures in a row that were no mere interruption */
-    int64_t next_ns;
-    bool cleared; /* nothing of an earlier try is left */
-};
-
 /* This member's request for a read index: read_index.c. */
 struct read_question {
     struct read_list waiting, asked; /* for the next question; for the one under way */
@@ -103,6 +90,7 @@ struct cluster {
     struct roster *roster;
     struct log_recovery *recovery;
     struct watchdog *watchdog;
+    struct resync *resync;
     struct loop_timer *tick;
     bool started;
     struct member_role role;
@@ -115,14 +103,7 @@ struct cluster {
     struct asks asks;
     struct transfer transfer;
     unsigned tick_count;
-    int64_t
-        unmatched_ns; /* since when no entry of the leader's log is agreed here; 0: one is */
-    bool left_behind; /* warned of: the leader has not the log that this member needs */
-    struct givers *givers; /* these two NULL: without checkpoints */
-    struct taker *taker;
-    struct fetch fetch;
-    bool arrived; /* a checkpoint: this member waits to be opened anew */
-    struct loop_call durable_call, submit_call, task_call, damage_call, fetched_call;
+    struct loop_call durable_call, submit_call, task_call, damage_call;
 
     struct mutex batch_mu; /* LOCK_RANK_BATCH */
     struct list units;     /* guarded by batch_mu */
@@ -160,17 +141,6 @@ void cluster__handle_founding(struct cluster *cluster, uint64_t from_id,
                               const struct peer_message *message);
 /* Begins consensus in a new directory, which then gets the log from the primary. */
 void cluster__join(struct cluster *cluster);
-
-/* ---- fetch.c ---- */
-void cluster__fetch(struct cluster *cluster); /* each tick */
-/* Is the log of its cluster, as a member describes it, too much for a new directory? */
-bool cluster__prefers_checkpoint(struct cluster *cluster, const struct peer_message *answer);
-uint64_t cluster__needed_index(struct cluster *cluster); /* of the log; UINT64_MAX: none */
-void cluster__on_fetched(void *cluster);                 /* taker's thread */
-void cluster__fetched(void *cluster);                    /* loop call */
-void cluster__fetcher(void *cluster, struct stream *stream);
-void cluster__look(void *cluster, struct membership *membership_out,
-                   uint64_t *term_out); /* givers' threads */
 
 /* ---- batch.c ---- */
 void cluster__submit_units(void *cluster); /* loop call */

@@ -2,6 +2,7 @@
  * Thread: the cluster loop unless said.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/net.h"
 #include "base/release.h"
 #include "cluster/cluster_internal.h"
 
@@ -9,7 +10,6 @@
 #include <stdio.h>
 
 #define RETAIN_TICKS 16U
-#define MATCH_TIMEOUTS INT64_C(3) /* of elections: the leader finds a common entry by then */
 #define TERM_JUMP_MAX ((uint64_t)1 << 32) /* ages of elections: terms must not run out */
 #define SEGMENTS_KEPT 2U                  /* though nobody is known to need them */
 
@@ -241,21 +241,20 @@ cluster__damaged(void *arg)
 struct peer_message
 cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
 {
-    struct peer_message state = {
-        .kind = kind,
-        .term = core_term(cluster->core),
-        .number = number,
-        .first_index = wal_first_index(cluster->wal),
-        .log_bytes = wal_bytes(cluster->wal),
-        .log_index = wal_durable_index(cluster->wal),
-        .applied_index = apply_index(cluster->apply),
-        .commit_time_us = atomic_load(&cluster->commit_time_us),
-        .trouble = watchdog_trouble(cluster->watchdog),
-        .dropped_commits = log_recovery_has_alarm(cluster->recovery),
-        .cluster_version = atomic_load(&cluster->cluster_version),
-        .page_format = atomic_load(&cluster->page_format),
-        .needs_index = cluster->taker == NULL ? 0 : taker_index(cluster->taker),
-        .sending = cluster->givers == NULL ? 0 : givers_busy(cluster->givers)};
+    struct peer_message state = {.kind = kind,
+                                 .term = core_term(cluster->core),
+                                 .number = number,
+                                 .first_index = wal_first_index(cluster->wal),
+                                 .log_bytes = wal_bytes(cluster->wal),
+                                 .log_index = wal_durable_index(cluster->wal),
+                                 .applied_index = apply_index(cluster->apply),
+                                 .commit_time_us = atomic_load(&cluster->commit_time_us),
+                                 .trouble = watchdog_trouble(cluster->watchdog),
+                                 .dropped_commits = log_recovery_has_alarm(cluster->recovery),
+                                 .cluster_version = atomic_load(&cluster->cluster_version),
+                                 .page_format = atomic_load(&cluster->page_format),
+                                 .needs_index = resync_incoming_index(cluster->resync),
+                                 .sending = resync_sending_count(cluster->resync)};
     log_recovery_describe(cluster->recovery, &state);
     return state;
 }
@@ -293,41 +292,6 @@ cluster__note_state(struct cluster *cluster, uint64_t from_id,
     }
     log_recovery_note_told(cluster->recovery, message->commit_index);
     roster_note_state(cluster->roster, from_id, message);
-}
-
-/* Our log may reach into the leader's and still have no entry in common with it: a former
- * primary has entries of its own there. With a common entry we would soon know it as agreed. */
-static bool
-finds_no_common_entry(struct cluster *cluster, uint64_t first_index)
-{
-    int64_t now_ns = loop_now_ns(cluster->loop);
-    uint64_t agreed = MAX(atomic_load(&cluster->agreed_index), apply_index(cluster->apply));
-    if (log_leads_on(first_index, agreed)) {
-        cluster->unmatched_ns = 0;
-        return false;
-    }
-    cluster->unmatched_ns = cluster->unmatched_ns == 0 ? now_ns : cluster->unmatched_ns;
-    return (now_ns - cluster->unmatched_ns) / NS_PER_MS >
-           MATCH_TIMEOUTS * cluster->options.election_timeout_ms;
-}
-
-/* Can the leader's log bring this member up to date? */
-static void
-watch_leader(struct cluster *cluster, uint64_t from_id, const struct peer_message *message)
-{
-    if (from_id != core_leader_id(cluster->core)) {
-        return;
-    }
-    bool behind = finds_no_common_entry(cluster, message->first_index) ||
-                  !log_leads_on(message->first_index, wal_last_index(cluster->wal));
-    if (behind && !cluster->left_behind) {
-        log_warning(cluster->env->log, "cluster",
-                    "this member is left behind: it has the log up to %llu, the primary keeps "
-                    "it from %llu on; it needs a checkpoint",
-                    (unsigned long long)wal_last_index(cluster->wal),
-                    (unsigned long long)message->first_index);
-    }
-    cluster->left_behind = behind;
 }
 
 /* Another member remembers that this directory had the log up to `index`. */
@@ -424,7 +388,9 @@ received(void *arg, uint64_t key, const struct peer_message *message)
         return;
     case PEER_PING:
         cluster__note_state(cluster, from_id, message);
-        watch_leader(cluster, from_id, message);
+        if (from_id == core_leader_id(cluster->core)) {
+            resync_watch_leader(cluster->resync, message, atomic_load(&cluster->agreed_index));
+        }
         if (!wal_damaged(cluster->wal)) {
             answer = cluster__my_state(cluster, PEER_PONG, message->number);
             roster_send(cluster->roster, from_id, &answer);
@@ -498,12 +464,23 @@ heard(void *arg, uint64_t key, const struct peer_hello *hello)
     }
 }
 
+static void
+fetcher(void *arg, struct stream *stream)
+{
+    struct cluster *cluster = arg;
+    if (cluster->begun) {
+        resync_accept(cluster->resync, stream);
+    } else {
+        stream_close(stream);
+    }
+}
+
 const struct transport_ops cluster__transport_ops = {.received = received,
                                                      .member = address_of,
                                                      .introduced = introduced,
                                                      .gone = gone,
                                                      .heard = heard,
-                                                     .fetcher = cluster__fetcher};
+                                                     .fetcher = fetcher};
 
 /* ---- from the roster ---- */
 
@@ -526,7 +503,9 @@ forked(void *arg)
 {
     struct cluster *cluster = arg;
     log_recovery_forget_told(cluster->recovery);
-    cluster->left_behind = false;
+    if (cluster->resync != NULL) { /* it is made when the cluster starts */
+        resync_forget_leader(cluster->resync);
+    }
 }
 
 static void
@@ -574,7 +553,7 @@ retain(struct cluster *cluster)
     }
     uint64_t durable = checkpoint->durable_index(options->checkpoint_arg);
     uint64_t bytes = MAX(SEGMENTS_KEPT * options->segment_bytes, options->keep_bytes);
-    wal_retain(cluster->wal, MIN(durable, cluster__needed_index(cluster) - 1),
+    wal_retain(cluster->wal, MIN(durable, resync_needed_index(cluster->resync) - 1),
                bytes - options->segment_bytes);
     core_compacted(cluster->core, durable);
 }
@@ -592,7 +571,7 @@ cluster__tick(void *arg)
         return;
     }
     watchdog_probe_loop(cluster->watchdog);
-    cluster__fetch(cluster);
+    resync_tick(cluster->resync, cluster->tick_count, cluster->begun);
     if (!cluster->begun) {
         cluster__form(cluster);
         return;

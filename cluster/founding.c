@@ -1,7 +1,7 @@
 /* founding.c: how a new data directory founds a cluster, or joins the one that exists.
  *
  *   new directory --founding--> voter                               (membership/formation.h)
- *                 --joining--> a checkpoint comes, if there is much log  (fetch.c)
+ *                 --joining--> a checkpoint comes, if there is much log  (resync/resync.h)
  *                          --> the primary admits it                     (roster/changes.c)
  *
  * Thread: the cluster loop, or the thread that opens and starts the cluster.
@@ -10,7 +10,6 @@
 
 #include <stdio.h>
 
-#define ANSWERS_NS ((int64_t)250 * NS_PER_MS) /* all members have answered by then */
 #define EXPLAIN_TICKS 256U /* a new directory logs so often what it waits for */
 
 /* The list is durable before this call. After a crash in between, the next start repeats the
@@ -124,17 +123,17 @@ cluster__form(struct cluster *cluster)
         return;
     }
     struct members members;
-    struct peer_message promise = {
-        .kind = PEER_PROMISE,
-        .number = formation_promise(&cluster->formation),
-        .needs_index = cluster->taker == NULL ? 0 : taker_index(cluster->taker)};
+    struct peer_message promise = {.kind = PEER_PROMISE,
+                                   .number = formation_promise(&cluster->formation),
+                                   .needs_index = resync_incoming_index(cluster->resync)};
     if (roster_newest(cluster->roster)->index == 0 &&
         formation_decide(&cluster->formation, &members)) {
         begin_now(cluster, &members);
         return;
     }
     roster_broadcast(cluster->roster, &promise);
-    if (cluster->tick_count % EXPLAIN_TICKS == EXPLAIN_TICKS - 1 && !cluster->fetch.joins) {
+    if (cluster->tick_count % EXPLAIN_TICKS == EXPLAIN_TICKS - 1 &&
+        !resync_is_joining(cluster->resync)) {
         explain_waiting(cluster);
     }
 }
@@ -166,7 +165,6 @@ cluster__join(struct cluster *cluster)
 {
     log_info(cluster->env->log, "cluster",
              "the data directory is new: this node joins its cluster as a learner");
-    cluster->fetch.joins = false;
     begin_now(cluster, NULL);
 }
 
@@ -179,21 +177,15 @@ cluster__handle_founding(struct cluster *cluster, uint64_t from_id,
         return;
     }
     cluster__note_state(cluster, from_id, message);
-    if (message->granted) {
-        cluster->fetch.leader_id = message->number;
-        cluster->fetch.log_is_whole = message->first_index == 1;
-    }
-    if (cluster->fetch.joins) {
+    resync_note_answer(cluster->resync, message);
+    if (resync_is_joining(cluster->resync)) {
         return;
     }
     formation_answered(&cluster->formation, &founding, message->granted);
     if (cluster->formation.state == FORMATION_FOUNDED) {
         begin_now(cluster, &founding);
-    } else if (cluster->formation.state == FORMATION_JOINING) {
-        cluster->fetch.joins = cluster__prefers_checkpoint(cluster, message);
-        cluster->fetch.next_ns = loop_now_ns(cluster->loop) + ANSWERS_NS;
-        if (!cluster->fetch.joins) {
-            cluster__join(cluster);
-        }
+    } else if (cluster->formation.state == FORMATION_JOINING &&
+               !resync_plan_join(cluster->resync, message)) {
+        cluster__join(cluster);
     }
 }

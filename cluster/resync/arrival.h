@@ -3,7 +3,7 @@
  * Promises: from arrival_note() on the directory is that of the checkpoint, however often the
  *           power goes before arrival_install() has ended; before it, it is what it was. The
  *           node does nothing for the cluster between the two.
- * Does not: decide whether the checkpoint may come (rule 11: fetch.c does).
+ * Does not: decide whether the checkpoint may come (rule 11: resync.c does).
  * Thread:   one at a time.
  * See:      docs/format/log.md ("arrival"), docs/rules.md (rule 11).
  *
