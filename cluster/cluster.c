@@ -54,7 +54,6 @@ cluster_new(const struct cluster_options *options)
     mutex_init(&cluster->batch_mu, LOCK_RANK_BATCH);
     list_init(&cluster->units);
     list_init(&cluster->tasks);
-    reads_init(&cluster->reads);
     asks_init(&cluster->asks);
     loop_call_init(&cluster->durable_call, cluster__durable, cluster);
     loop_call_init(&cluster->submit_call, cluster__submit_units, cluster);
@@ -249,6 +248,37 @@ make_watchdog(struct cluster *cluster)
     cluster->watchdog = watchdog_new(&watchdog_options);
 }
 
+static struct peer_message
+make_ping(void *arg, uint64_t round)
+{
+    return cluster__my_state(arg, PEER_PING, round);
+}
+
+static void
+post_tasks(void *arg)
+{
+    struct cluster *cluster = arg;
+    loop_post(cluster->loop, &cluster->task_call);
+}
+
+static void
+make_read_index(struct cluster *cluster)
+{
+    struct read_index_options options = {.env = cluster->env,
+                                         .loop = cluster->loop,
+                                         .apply = cluster->apply,
+                                         .roster = cluster->roster,
+                                         .mu = &cluster->mu,
+                                         .role = &cluster->role,
+                                         .identity = cluster->identity,
+                                         .election_timeout_ms =
+                                             cluster->options.election_timeout_ms,
+                                         .make_ping = make_ping,
+                                         .post = post_tasks,
+                                         .arg = cluster};
+    cluster->read_index = read_index_new(&options);
+}
+
 static enum status
 check_certificate(const struct cluster *cluster, struct diag *diag)
 {
@@ -305,6 +335,7 @@ cluster_open(const struct cluster_options *options, struct cluster **cluster_out
     }
     make_apply(cluster);
     make_watchdog(cluster);
+    make_read_index(cluster);
     *cluster_out = cluster;
     return STATUS_OK;
 }
@@ -361,6 +392,7 @@ make_parts(struct cluster *cluster, struct diag *diag)
                                                           .transport = cluster->transport});
     log_recovery_attach_core(cluster->recovery, cluster->core);
     watchdog_attach(cluster->watchdog, cluster->core);
+    read_index_attach(cluster->read_index, cluster->core);
     cluster->tick = loop_timer_new(cluster->loop, cluster__tick, cluster);
     return STATUS_OK;
 }
@@ -443,8 +475,10 @@ cluster_stop(struct cluster *cluster)
     if (cluster->roster != NULL) {
         roster_abandon_change(cluster->roster);
     }
-    reads_fail(&cluster->reads, STATUS_CANCELLED);
-    cluster__fail_question(cluster, STATUS_CANCELLED);
+    if (cluster->read_index != NULL) {
+        read_index_fail_rounds(cluster->read_index, STATUS_CANCELLED);
+        read_index_fail_question(cluster->read_index, STATUS_CANCELLED);
+    }
     asks_fail(&cluster->asks, STATUS_CANCELLED);
     cluster__end_transfer(cluster, STATUS_CANCELLED, "this node is stopping");
 }
@@ -476,9 +510,7 @@ cluster_close(struct cluster *cluster)
     watchdog_delete(cluster->watchdog);
     log_recovery_delete(cluster->recovery);
     roster_delete(cluster->roster);
-    reads_deinit(&cluster->reads);
-    read_list_deinit(&cluster->question.waiting);
-    read_list_deinit(&cluster->question.asked);
+    read_index_delete(cluster->read_index);
     mutex_deinit(&cluster->mu);
     mutex_deinit(&cluster->batch_mu);
     free_text(cluster->options.data_dir);

@@ -15,8 +15,7 @@
 #include "cluster/membership/formation.h"
 #include "cluster/membership/identity.h"
 #include "cluster/membership/members.h"
-#include "cluster/reads/freshness.h"
-#include "cluster/reads/reads.h"
+#include "cluster/reads/read_index.h"
 #include "cluster/recovery/log_recovery.h"
 #include "cluster/resync/resync.h"
 #include "cluster/roster/roster.h"
@@ -67,14 +66,6 @@ struct transfer {
     void *arg;
 };
 
-/* This member's request for a read index: read_index.c. */
-struct read_question {
-    struct read_list waiting, asked; /* for the next question; for the one under way */
-    uint64_t leader_id;              /* who was asked; 0: no question is under way */
-    uint64_t term, number;
-    int64_t asked_ns;
-};
-
 struct cluster {
     struct cluster_options options; /* strings are ours */
     struct env *env;
@@ -91,6 +82,7 @@ struct cluster {
     struct log_recovery *recovery;
     struct watchdog *watchdog;
     struct resync *resync;
+    struct read_index *read_index;
     struct loop_timer *tick;
     bool started;
     struct member_role role;
@@ -98,8 +90,6 @@ struct cluster {
     /* cluster loop */
     bool begun;                 /* this directory belongs to a cluster, consensus runs */
     struct formation formation; /* until then */
-    struct reads reads;
-    struct read_question question;
     struct asks asks;
     struct transfer transfer;
     unsigned tick_count;
@@ -116,7 +106,6 @@ struct cluster {
         bool damaged;
         struct last_primary last_primary;
     } shown;
-    struct freshness freshness;
 
     /* For cluster_read_index_now(): the index is stored before anybody can be told of what it
      * covers. */
@@ -152,18 +141,9 @@ void cluster__post_change(void *cluster, struct change_job *job); /* any thread 
 void cluster__run_tasks(void *cluster);                           /* loop call */
 void cluster__cancel_tasks(struct cluster *cluster);
 void cluster__watch_transfer(struct cluster *cluster);
-void cluster__pump_reads(struct cluster *cluster);
 void cluster__end_transfer(struct cluster *cluster, enum status status, const char *why);
 void cluster__handle_request(struct cluster *cluster, uint64_t from_id, uint64_t number,
                              struct slice bytes);
-
-/* ---- read_index.c ---- */
-void cluster__handle_read(struct cluster *cluster, uint64_t from_id, uint64_t number);
-void cluster__handle_read_index(struct cluster *cluster, uint64_t from_id,
-                                const struct peer_message *answer);
-void cluster__ask_for_waiting(struct cluster *cluster);
-void cluster__fail_question(struct cluster *cluster, enum status status);
-void cluster__keep_fresh(struct cluster *cluster); /* at each tick */
 
 /* ---- events.c ---- */
 extern const struct core_ops cluster__core_ops;
@@ -176,7 +156,6 @@ void cluster__durable(void *cluster);                            /* loop call */
 void cluster__on_damage(void *cluster, const struct diag *diag); /* log writer, apply */
 void cluster__damaged(void *cluster);                            /* loop call */
 void cluster__tick(void *cluster);
-void cluster__ping_for_reads(struct cluster *cluster);
 struct peer_message cluster__my_state(struct cluster *cluster, enum peer_kind kind,
                                       uint64_t number);
 void cluster__note_state(struct cluster *cluster, uint64_t from_id,

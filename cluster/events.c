@@ -71,7 +71,7 @@ lose_leadership(struct cluster *cluster)
     note_primary(cluster, cluster->options.node_name, false);
     roster_abandon_change(cluster->roster);
     apply_lost(cluster->apply);
-    reads_fail(&cluster->reads, STATUS_NOT_LEADER);
+    read_index_fail_rounds(cluster->read_index, STATUS_NOT_LEADER);
 }
 
 static void
@@ -107,7 +107,7 @@ core_committed(void *arg, uint64_t index)
                  cluster->role.led_term != 0 && index >= cluster->role.term_start_index &&
                      members_voter_count(core_members(cluster->core)) == 1);
     apply_committed(cluster->apply, index);
-    cluster__pump_reads(cluster);
+    read_index_pump(cluster->read_index);
 }
 
 static void
@@ -231,7 +231,7 @@ cluster__damaged(void *arg)
     if (cluster->role.led_term != 0) {
         lose_leadership(cluster);
     }
-    reads_fail(&cluster->reads, STATUS_NOT_LEADER);
+    read_index_fail_rounds(cluster->read_index, STATUS_NOT_LEADER);
     show(cluster);
     cluster__end_transfer(cluster, STATUS_IO, "this node cannot go on; its log says why");
 }
@@ -257,28 +257,6 @@ cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
                                  .sending = resync_sending_count(cluster->resync)};
     log_recovery_describe(cluster->recovery, &state);
     return state;
-}
-
-/* With the number of the round of reads that is under way. */
-static void
-ping_all(struct cluster *cluster)
-{
-    struct peer_message message = cluster__my_state(cluster, PEER_PING, cluster->reads.round);
-    roster_broadcast(cluster->roster, &message);
-}
-
-void
-cluster__ping_for_reads(struct cluster *cluster)
-{
-    const struct reads *reads = &cluster->reads;
-    if (reads->quick_count == 0) {
-        ping_all(cluster);
-        return;
-    }
-    struct peer_message message = cluster__my_state(cluster, PEER_PING, reads->round);
-    for (unsigned i = 0; i < reads->quick_count; i++) {
-        roster_send(cluster->roster, reads->quick[i], &message);
-    }
 }
 
 void
@@ -321,11 +299,11 @@ received_from_fellow(struct cluster *cluster, uint64_t from_id,
                      const struct peer_message *message)
 {
     if (message->kind == PEER_READ) {
-        cluster__handle_read(cluster, from_id, message->number);
+        read_index_handle_question(cluster->read_index, from_id, message->number);
     } else if (message->kind == PEER_APPEND && log_recovery_is_listing(cluster->recovery)) {
         return; /* it would overwrite the commits that are being listed */
     } else if (message->kind == PEER_READ_INDEX) {
-        cluster__handle_read_index(cluster, from_id, message);
+        read_index_handle_answer(cluster->read_index, from_id, message);
     } else if (message->term <= MAX(core_term(cluster->core),
                                     roster_newest(cluster->roster)->members.timeline.term) +
                                     TERM_JUMP_MAX) {
@@ -398,10 +376,7 @@ received(void *arg, uint64_t key, const struct peer_message *message)
         return;
     case PEER_PONG:
         cluster__note_state(cluster, from_id, message);
-        if (reads_answered(&cluster->reads, from_id, message->term, message->number,
-                           core_members(cluster->core))) {
-            cluster__pump_reads(cluster);
-        }
+        read_index_handle_pong(cluster->read_index, from_id, message);
         return;
     case PEER_REQUEST:
         cluster__handle_request(cluster, from_id, message->number, message->payload);
@@ -565,7 +540,7 @@ cluster__tick(void *arg)
     loop_timer_start(cluster->tick, cluster->options.heartbeat_ms * NS_PER_MS);
     cluster->tick_count++;
     asks_expire(&cluster->asks, loop_now_ns(cluster->loop));
-    cluster__keep_fresh(cluster);
+    read_index_tick(cluster->read_index, cluster->tick_count);
     if (roster_has_left(cluster->roster)) {
         watchdog_disarm(cluster->watchdog);
         return;
@@ -576,7 +551,7 @@ cluster__tick(void *arg)
         cluster__form(cluster);
         return;
     }
-    ping_all(cluster);
+    read_index_ping_all(cluster->read_index);
     roster_admit(cluster->roster);
     note_own_state(cluster);
     watchdog_probe_disks(cluster->watchdog);

@@ -65,8 +65,8 @@ cluster__run_tasks(void *arg)
         task->run(cluster, task);
         task_free(task);
     }
-    cluster__ask_for_waiting(cluster);
-    cluster__pump_reads(cluster);
+    read_index_ask_for_waiting(cluster->read_index);
+    read_index_pump(cluster->read_index);
 }
 
 void
@@ -83,11 +83,7 @@ cluster__cancel_tasks(struct cluster *cluster)
 static void
 run_read(struct cluster *cluster, struct task *task)
 {
-    if (cluster->role.led_term == 0) {
-        task->done.read(task->arg, STATUS_NOT_LEADER, 0);
-        return;
-    }
-    reads_add(&cluster->reads, task->done.read, task->arg);
+    read_index_join_round(cluster->read_index, task->done.read, task->arg);
 }
 
 static void
@@ -108,7 +104,7 @@ cluster_read_index(struct cluster *cluster, read_index_fn done, void *arg)
 static void
 run_ask_leader(struct cluster *cluster, struct task *task)
 {
-    read_list_add(&cluster->question.waiting, task->done.read, task->arg);
+    read_index_join_question(cluster->read_index, task->done.read, task->arg);
 }
 
 void
@@ -129,19 +125,16 @@ cluster_read_index_now(struct cluster *cluster, uint64_t *index_out)
     return true;
 }
 
-void
-cluster__pump_reads(struct cluster *cluster)
+bool
+cluster_index_since(struct cluster *cluster, int64_t since_ns, uint64_t *index_out)
 {
-    /* Until an entry of this term is agreed, the commit index may lag behind what an earlier
-     * leader acknowledged. */
-    uint64_t commit_index = core_commit_index(cluster->core);
-    if (cluster->role.led_term == 0 || commit_index < cluster->role.term_start_index) {
-        return;
-    }
-    if (reads_begin(&cluster->reads, cluster->role.led_term, commit_index,
-                    core_members(cluster->core), cluster->identity.id)) {
-        cluster__ping_for_reads(cluster);
-    }
+    return read_index_since(cluster->read_index, since_ns, index_out);
+}
+
+bool
+cluster_staleness_ns(struct cluster *cluster, int64_t *staleness_ns_out)
+{
+    return read_index_staleness_ns(cluster->read_index, staleness_ns_out);
 }
 
 /* ---- handing leadership over ---- */
