@@ -59,6 +59,7 @@ void sim_vfs_fail_read(struct sim_vfs *sim, uint64_t count);
 void sim_vfs_break_at_sync(struct sim_vfs *sim, uint64_t count);
 bool sim_vfs_is_broken(struct sim_vfs *sim);
 /* Content beyond `bytes` in all files together is refused with 53100 (UINT64_MAX: no limit).
+ * vfs_space() knows the free space only under a limit.
  * Holes do not count. */
 void sim_vfs_limit(struct sim_vfs *sim, uint64_t bytes);
 /* Damages bytes of a file as a bad sector would: flips every bit of the range, durably. */

@@ -525,6 +525,23 @@ sim_sync_dir(struct vfs *vfs, const char *path, struct diag *diag)
     return status;
 }
 
+/* A disk without a limit does not know its space. */
+static enum status
+sim_space(struct vfs *vfs, const char *path, struct vfs_space *space_out)
+{
+    UNUSED(path);
+    struct sim_vfs *sim = sim_of(vfs);
+    mutex_lock(&sim->mu);
+    uint64_t limit = sim->limit_bytes;
+    uint64_t used = limit == UINT64_MAX ? 0 : disk__used_bytes(sim);
+    mutex_unlock(&sim->mu);
+    if (limit == UINT64_MAX) {
+        return STATUS_NOT_FOUND;
+    }
+    *space_out = (struct vfs_space){.used_bytes = used, .free_bytes = limit - MIN(limit, used)};
+    return STATUS_OK;
+}
+
 const struct vfs_ops disk__ops = {
     .open = sim_open,
     .close = sim_close,
@@ -541,4 +558,5 @@ const struct vfs_ops disk__ops = {
     .rename = sim_rename,
     .remove = sim_remove,
     .sync_dir = sim_sync_dir,
+    .space = sim_space,
 };

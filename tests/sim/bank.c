@@ -16,20 +16,6 @@ struct teller {
     unsigned node; /* where it is connected */
 };
 
-/* What the weather explains: lost primaries, conflicts, shutdowns, full houses. */
-static bool
-excusable(const struct simulation *simulation, const char *sqlstate)
-{
-    static const char *const good[] = {"40001", "40P01", "08007", "08006", "57P01", "57P03",
-                                       "57P02", "25006", "53300", "57014", "55P03"};
-    for (size_t i = 0; i < ARRAY_SIZE(good); i++) {
-        if (strcmp(sqlstate, good[i]) == 0) {
-            return true;
-        }
-    }
-    return simulation->result->full_disk_count > 0 && strcmp(sqlstate, "53100") == 0;
-}
-
 /* Runs a statement; an error that nothing explains is a violation. */
 static enum sim_answer
 run(struct simulation *simulation, struct sim_client *client, const char *sql)
@@ -37,7 +23,7 @@ run(struct simulation *simulation, struct sim_client *client, const char *sql)
     enum sim_answer answer = chance(simulation, 3) && strchr(sql, ';') == NULL
                                  ? sim_client_execute(client, sql, NULL)
                                  : sim_client_query(client, sql);
-    if (answer == SIM_ERROR && !excusable(simulation, client->sqlstate)) {
+    if (answer == SIM_ERROR && !weather_explains(simulation, client->sqlstate)) {
         violate(simulation, "\"%.100s\" failed with %s: %s", sql, client->sqlstate,
                 client->message);
     }
@@ -359,7 +345,8 @@ replace_index(struct simulation *simulation, struct sim_client *client)
     static const char create[] = "CREATE INDEX IF NOT EXISTS history_id ON history (id)";
     if (run(simulation, client, "DROP INDEX IF EXISTS history_id") == SIM_DONE &&
         sim_client_query(client, create) == SIM_ERROR &&
-        !excusable(simulation, client->sqlstate) && strcmp(client->sqlstate, "23505") != 0) {
+        !weather_explains(simulation, client->sqlstate) &&
+        strcmp(client->sqlstate, "23505") != 0) {
         violate(simulation, "\"%s\" failed with %s: %s", create, client->sqlstate,
                 client->message);
     }

@@ -58,10 +58,15 @@ make_room(void *arg)
     sim_vfs_limit(disk_of(arg), UINT64_MAX);
 }
 
+/* With an administrator, half of the disks keep some space: any power of two up to more than
+ * the highest threshold of a node. */
 void
 disks_fill(struct simulation *simulation, struct sim_member *member)
 {
-    sim_vfs_limit(disk_of(member), sim_vfs_used_bytes(disk_of(member)));
+    uint64_t left = simulation->options.has_administrator && chance(simulation, 2)
+                        ? (uint64_t)1 << (20 + rng_below(simulation->rng, 11))
+                        : 0;
+    sim_vfs_limit(disk_of(member), sim_vfs_used_bytes(disk_of(member)) + left);
     simulation->result->full_disk_count++;
     sim_world_at(simulation->world, draw_ns(simulation, FULL_NS_MOST), make_room, member);
 }

@@ -103,6 +103,13 @@ shape_for(const struct arguments *arguments, uint64_t seed)
     return shape;
 }
 
+/* Every second ten seeds, so that each shape comes with and without one. */
+static bool
+has_administrator(const struct arguments *arguments, uint64_t seed)
+{
+    return arguments->canary == CANARY_NONE && seed / ARRAY_SIZE(shapes) % 2 == 1;
+}
+
 /* In the child: one processor, for only one thread runs at a time. */
 static void
 stay_on_one_processor(uint64_t seed)
@@ -142,6 +149,8 @@ run_start(struct run *run, const struct arguments *arguments, uint64_t seed)
         struct simulation_options options = {.seed = seed,
                                              .member_count = shape.member_count,
                                              .plan = shape.plan,
+                                             .has_administrator =
+                                                 has_administrator(arguments, seed),
                                              .seconds = arguments->seconds,
                                              .canary = arguments->canary,
                                              .verbose = arguments->verbose};
@@ -186,6 +195,8 @@ print_counts(uint64_t seed, struct shape shape, const struct simulation_result *
            result->disk_loss_count, result->renewal_count, result->partition_count);
     printf(" failed_syncs=%" PRIu64 " full_disks=%" PRIu64 " lost_writes=%" PRIu64,
            result->failed_sync_count, result->full_disk_count, result->lost_write_count);
+    printf(" snapshot_reads=%" PRIu64 " moves=%" PRIu64, result->snapshot_read_count,
+           result->move_count);
     if (shape.plan != PLAN_FIXED) {
         printf(" changes=%" PRIu64 " dismissals=%" PRIu64 " site_switches=%" PRIu64
                " recoveries=%" PRIu64 " rewinds=%" PRIu64 " resyncs=%" PRIu64

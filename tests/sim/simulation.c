@@ -185,6 +185,9 @@ start_machines(struct simulation *simulation)
         struct sim_member *member = &simulation->members[i];
         sim_member_init(member, simulation->world, i, &member_options);
         set_canary(simulation, member);
+        if (simulation->options.has_administrator) {
+            administrator_prepare(simulation, member);
+        }
         member->faults.chance[FAULT_INDEX_LEFT] = 0.5;
         member->faults.chance[FAULT_LOG_LONG] = 0.5;
         member->faults.chance[FAULT_LOG_SEGMENT_ENDS] = 0.03;
@@ -245,6 +248,9 @@ simulation_run(const struct simulation_options *options, struct simulation_resul
         options->member_count + (options->plan == PLAN_FIXED ? 0 : SPARE_MACHINES);
     start_machines(simulation);
     prepare(simulation);
+    if (options->has_administrator) {
+        administrator_start(simulation);
+    }
     weather_start(simulation);
     run_until(simulation, NULL,
               sim_world_now_ns(simulation->world) + options->seconds * NS_PER_S);

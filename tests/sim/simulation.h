@@ -4,6 +4,7 @@
  *   - equal state: all members, in all lives, have one hash at one position of a timeline;
  *   - the bank: in every snapshot on every node the accounts hold the same sum;
  *   - a session reads its own acknowledged transfer, on whatever node it is;
+ *   - a named snapshot shows the same on every node that has it, and at the end, too;
  *   - statements fail only for reasons that the weather explains;
  *   - no member takes itself for damaged, and none stops unless it was removed or replaced;
  *   - no member refuses to start, unless it has no root from before a forced recovery
@@ -60,6 +61,7 @@ struct simulation_options {
     uint64_t seed;
     unsigned member_count; /* founders; an operator has two more machines */
     enum plan plan;
+    bool has_administrator; /* who keeps snapshots and moves tables between tablespaces */
     int64_t seconds;
     enum canary canary;
     bool verbose;
@@ -73,6 +75,7 @@ struct simulation_result {
     uint64_t crash_count, disk_loss_count, renewal_count, partition_count, leader_count,
         switchover_count;
     uint64_t failed_sync_count, full_disk_count, lost_write_count;
+    uint64_t snapshot_read_count, move_count;
     uint64_t change_count, dismissal_count, site_switch_count, recovery_count;
     uint64_t upgrade_count, rollback_count, too_old_count; /* of single nodes */
     uint32_t cluster_version;                              /* the highest that a member had */

@@ -2,6 +2,7 @@
  *
  *   simulation.c   the run: set up, let it happen, heal, end
  *   bank.c         clients and what they know of their transfers
+ *   administrator.c  a client that keeps snapshots and moves tables
  *   weather.c      faults
  *   disks.c        faults of disks
  *   operator.c     changes of members and sites
@@ -25,6 +26,8 @@
 #define FIRST_CLIENT_HOST 8 /* machines of the clients, behind those of members */
 #define VERDICT_HOST 20
 #define OPERATOR_HOST 21
+#define ADMINISTRATOR_HOST 22
+#define SNAPSHOTS_KEPT 2
 #define ACCOUNT_COUNT 24
 #define START_BALANCE 1000
 #define GTID_SIZE 64
@@ -77,6 +80,12 @@ struct machine {
     bool survives;     /* the split that is under way */
 };
 
+/* A named snapshot, and the first answer that any node gave about it. */
+struct snapshot_note {
+    unsigned number; /* 0: none was created yet */
+    char answer[128];
+};
+
 struct simulation {
     struct simulation_options options;
     struct simulation_result *result;
@@ -90,8 +99,10 @@ struct simulation {
     uint32_t finalized_version; /* the highest that a finalize had the right to set */
     struct transfer *transfers;
     uint64_t transfer_count, transfer_capacity;
-    bool loaded;   /* the bank is open */
-    bool is_built; /* the operator has prepared what the plan needs */
+    struct snapshot_note snapshots[SNAPSHOTS_KEPT];
+    unsigned snapshot_count; /* that were ever asked for */
+    bool loaded;             /* the bank is open */
+    bool is_built;           /* the operator has prepared what the plan needs */
     bool operator_is_busy;
     bool force_is_open;       /* a forced recovery was asked for, and may yet take effect */
     bool is_split;            /* no link joins survivors and other machines */
@@ -119,7 +130,16 @@ enum sim_answer bank_ask_status(struct simulation *simulation, struct sim_client
 /* One transfer by that client; true when acknowledged. On a thread. */
 bool bank_transfer(struct simulation *simulation, struct sim_client *client);
 
+/* ---- administrator.c ---- */
+/* Makes the location of the tablespace, before the machine's first start. */
+void administrator_prepare(struct simulation *simulation, struct sim_member *member);
+void administrator_start(struct simulation *simulation);
+/* Reads the snapshots that are left at the client's node. On a thread. */
+void administrator_audit(struct simulation *simulation, struct sim_client *client);
+
 /* ---- weather.c ---- */
+/* May a statement get this error because of the faults so far? */
+bool weather_explains(const struct simulation *simulation, const char *sqlstate);
 /* Machines in service that stopped by themselves start again, as systemd would have it. */
 void weather_keep_machines_running(void *simulation);
 void weather_start(struct simulation *simulation);

@@ -261,6 +261,7 @@ audit(struct simulation *simulation, struct sim_client *client, unsigned node)
                 client->message);
     } else {
         compare(&books);
+        administrator_audit(simulation, client);
     }
     free(books.seen);
 }

@@ -1,6 +1,8 @@
 /* weather.c: what goes wrong, and when. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/sim/simulation_internal.h"
 
+#include <string.h>
+
 #include "node/node_internal.h"
 #include "node/operate/switchover.h"
 
@@ -423,4 +425,18 @@ weather_clear(struct simulation *simulation)
             come_back(member);
         }
     }
+}
+
+/* The list has lost primaries, conflicts, shutdowns and too many connections. */
+bool
+weather_explains(const struct simulation *simulation, const char *sqlstate)
+{
+    static const char *const good[] = {"40001", "40P01", "08007", "08006", "57P01", "57P03",
+                                       "57P02", "25006", "53300", "57014", "55P03"};
+    for (size_t i = 0; i < ARRAY_SIZE(good); i++) {
+        if (strcmp(sqlstate, good[i]) == 0) {
+            return true;
+        }
+    }
+    return simulation->result->full_disk_count > 0 && strcmp(sqlstate, "53100") == 0;
 }
