@@ -17,7 +17,8 @@
 #include "base/log.h"
 #include "base/thread.h"
 #include "storage/page/pages_versions.h"
-#include "storage/snapshot/snapshot_internal.h"
+#include "storage/snapshot/snapshots.h"
+#include "storage/txn/objects/sequences.h"
 
 #include <inttypes.h>
 
@@ -75,16 +76,7 @@ store_damage(struct store *store, enum status status, struct diag *diag)
 static struct txn *
 find_mine(struct store *store, struct gtid gtid)
 {
-    if (!store__is_own(store, gtid)) {
-        return NULL;
-    }
-    mutex_lock(&store->txns.mu);
-    struct txn *txn = txn__by_number(store, gtid.number);
-    if (txn != NULL && atomic_load(&txn->state) != TXN_SUBMITTED) {
-        txn = NULL;
-    }
-    mutex_unlock(&store->txns.mu);
-    return txn;
+    return store__is_own(store, gtid) ? txn_find_submitted(store, gtid.number) : NULL;
 }
 
 static enum status
@@ -183,56 +175,10 @@ abort_older_terms(struct store *store, uint64_t term)
         atomic_store(&store->writer_term, 0);
     }
     mutex_unlock(&store->state_mu);
-    struct txn *submitted;
-    gate_close(store->pages);
-    txn__abort_older_terms(store, term, &submitted);
-    gate_open(store->pages);
-    txn__wake_everyone(store); /* locks of the dead count for nothing: look again */
-    while (submitted != NULL) {
-        struct txn *txn = submitted;
-        submitted = txn->free_next;
-        txn_done_fn done = txn->done;
-        void *arg = txn->done_arg;
-        txn__drop_deltas(txn, 0);
-        ddl_undo(store, &txn->ddl, 0);
-        txn__release(txn);
-        done(arg, TXN_ABORTED, (struct csn){0}); /* the session may free txn from here on */
-    }
+    txn_end_older_terms(store, term);
 }
 
 /* ---- second half: rule 6 ---- */
-
-static void
-commit_delta(struct store *store, const struct txn_delta *delta)
-{
-    ASSERT(mutex_held(&store->state_mu));
-    delta->body->hash = hash128_add(delta->body->hash, delta->hash);
-    store->hash = hash128_add(store->hash, delta->hash);
-    atomic_fetch_add_explicit(&delta->body->writer_count, 1, memory_order_relaxed);
-    if (delta->rows != 0) {
-        body_settle_pending(delta->body, delta->rows, true);
-    }
-}
-
-void
-store__commit_own(struct store *store, struct txn *txn, struct csn csn)
-{
-    for (size_t i = 0; i < txn->xid_count; i++) {
-        xids_set(&store->xids, txn->xids[i].xid, XID_VALUE_COMMITTED(csn.v));
-    }
-    for (size_t i = 0; i < txn->delta_count; i++) {
-        struct body *body = txn->deltas[i].body;
-        commit_delta(store, &txn->deltas[i]);
-        if (body->is_temporary && txn->xid_count > 0) {
-            uint64_t end = txn->xids[txn->xid_count - 1].xid.v + 1;
-            atomic_store(&body->committed_xid_end,
-                         MAX(end, atomic_load(&body->committed_xid_end)));
-        }
-    }
-    if (txn->ddl.count > 0) {
-        store->hash = hash128_subtract(store->hash, ddl_commit(store, &txn->ddl, csn));
-    }
-}
 
 static void
 commit_foreign(struct store *store, struct foreign *foreign, struct csn csn)
@@ -241,7 +187,7 @@ commit_foreign(struct store *store, struct foreign *foreign, struct csn csn)
         xids_set(&store->xids, foreign->xid, XID_VALUE_COMMITTED(csn.v));
     }
     for (size_t i = 0; i < foreign->delta_count; i++) {
-        commit_delta(store, &foreign->deltas[i]);
+        txn_commit_delta(store, &foreign->deltas[i]);
     }
     if (foreign->ddl.count > 0) {
         store->hash = hash128_subtract(store->hash, ddl_commit(store, &foreign->ddl, csn));
@@ -348,8 +294,8 @@ scope_of(const struct apply_scratch *a)
         }
     }
     for (size_t i = 0; i < a->mine_count; i++) {
-        const struct txn *txn = a->mine[i];
-        widen(&scope, &txn->ddl, txn->deltas, txn->delta_count);
+        struct txn_changes changes = txn_changes(a->mine[i]);
+        widen(&scope, changes.ddl, changes.deltas, changes.delta_count);
     }
     return scope;
 }
@@ -368,12 +314,12 @@ one_step(struct store *store, uint64_t index, uint64_t term) NO_THREAD_SAFETY_AN
     }
     mutex_lock(&store->state_mu);
     for (size_t i = 0; i < a->mine_count; i++) {
-        store__commit_own(store, a->mine[i], (struct csn){index});
+        txn_commit_changes(a->mine[i], (struct csn){index});
     }
     commit_others(store, (struct csn){index});
     move_tables(store, index, term);
     if (scope.snapshots) {
-        snapshots__commit(store, (struct csn){index});
+        snapshots_commit(store, (struct csn){index});
     }
     mutex_unlock(&store->state_mu);
     if (scope.ddl) {
@@ -396,16 +342,9 @@ static void
 note_part(struct store *store, uint64_t index)
 {
     struct gtid gtid = store->apply->part_of;
-    if (!store__is_own(store, gtid)) {
-        return;
+    if (store__is_own(store, gtid)) {
+        txn_note_part(store, gtid.number, index);
     }
-    mutex_lock(&store->txns.mu);
-    struct txn *txn = txn__by_number(store, gtid.number);
-    if (txn != NULL && txn__alive(txn)) {
-        GROW(txn->part_indexes, txn->part_count, txn->part_capacity);
-        txn->part_indexes[txn->part_count++] = index;
-    }
-    mutex_unlock(&store->txns.mu);
 }
 
 static void
@@ -413,12 +352,7 @@ tell_sessions(struct store *store, uint64_t index)
 {
     struct apply_scratch *a = store->apply;
     for (size_t i = 0; i < a->mine_count; i++) {
-        struct txn *txn = a->mine[i];
-        txn_done_fn done = txn->done;
-        void *arg = txn->done_arg;
-        atomic_store(&txn->state, TXN_COMMITTED); /* its locks count no more */
-        txn__release(txn);
-        done(arg, TXN_COMMITTED, (struct csn){index});
+        txn_tell_committed(a->mine[i], (struct csn){index});
     }
 }
 

@@ -5,7 +5,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/txn/txn_internal.h"
+#include "storage/store_internal.h"
+#include "storage/txn/commit.h"
 
 #include <stdlib.h>
 

@@ -5,9 +5,10 @@
 #include "base/errors.h"
 #include "base/fault.h"
 #include "storage/heap/discard.h"
-#include "storage/snapshot/snapshot_internal.h"
+#include "storage/snapshot/snapshots.h"
 #include "storage/store_apply.h"
 #include "storage/store_room.h"
+#include "storage/txn/objects/sequences.h"
 
 #include <inttypes.h>
 
@@ -160,7 +161,7 @@ apply_generation(struct store *store, const struct effect *effect, struct diag *
     case GENERATION_ALTER:
         return objects_alter(store, NULL, a->into->xid, effect->object, effect->bytes, diag);
     case GENERATION_SNAPSHOT:
-        return snapshots__add(store, NULL, a->into->xid, effect, diag);
+        return snapshots_add(store, NULL, a->into->xid, effect, diag);
     }
     return STATUS_CORRUPT; /* the decoder lets no other through */
 }
@@ -373,7 +374,7 @@ foreign_undo(struct store *store, struct foreign *foreign)
     /* Bodies are looked up: a table may have been dropped and freed since its early work. */
     if (foreign->delta_count > 0) {
         mutex_lock(&store->objects.mu);
-        objects__foreach(store, count_undone_rows, foreign);
+        objects_foreach(store, count_undone_rows, foreign);
         mutex_unlock(&store->objects.mu);
     }
     foreign->xid.v = 0;

@@ -5,10 +5,11 @@
 #include "base/vfs.h"
 #include "storage/page/pins.h"
 #include "storage/page/spaces.h"
-#include "storage/snapshot/snapshot_internal.h"
+#include "storage/snapshot/snapshots.h"
 #include "storage/store_apply.h"
+#include "storage/store_internal.h"
 #include "storage/store_parts.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/txn/objects/sequences.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -137,7 +138,7 @@ store_space_use(struct store *store, struct space_id space)
 {
     struct owner_search search = {.space = space};
     mutex_lock(&store->objects.mu);
-    objects__foreach(store, match_owner, &search);
+    objects_foreach(store, match_owner, &search);
     enum space_use use = SPACE_UNUSED;
     if (search.owner != NULL) {
         bool is_heap = search.owner->kind == OBJECT_TABLE && search.body->heap.v == space.v;
@@ -156,7 +157,7 @@ describe_space(void *arg, struct space_id space, char *text, size_t size)
     struct store *store = arg;
     struct owner_search search = {.space = space};
     mutex_lock(&store->objects.mu);
-    objects__foreach(store, match_owner, &search);
+    objects_foreach(store, match_owner, &search);
     const struct generation *owner = search.owner;
     if (owner == NULL) {
         snprintf(text, size, "%s",
@@ -187,7 +188,7 @@ store_new(const struct store_options *options)
     objects_init(store);
     txns_init(store);
     locks_init(store);
-    snapshots__init(store);
+    snapshots_init(store);
     gtids_init(&store->gtids);
     store->vacuum_percent = VACUUM_PERCENT_AT_FIRST;
     store->xids_kept_max = XIDS_KEPT_MAX;
@@ -204,7 +205,7 @@ store_close(struct store *store)
     if (store == NULL) {
         return;
     }
-    snapshots__deinit(store);
+    snapshots_deinit(store);
     txns_deinit(store);
     objects_deinit(store);
     locks_deinit(store);
@@ -279,7 +280,7 @@ store_open(const struct store_options *options, struct store **store_out, struct
     } else {
         sequences_create_builtin(store);
     }
-    snapshots__open(store);
+    snapshots_open(store);
     atomic_store(&store->catalog_csn, store->applied_index);
     atomic_store(&store->visible_csn, store->applied_index);
     atomic_store(&store->checkpoint_index, store->applied_index);
@@ -371,7 +372,7 @@ write_checkpoint(struct store *store, bool copies_parts, struct checkpoint_resul
     part_copies_note_root(store);
     atomic_store(&store->checkpoint_needs, store->cut_needs);
     atomic_store(&store->checkpoint_index, store->cut_index);
-    return snapshots__pin(store, store->cut_index, diag);
+    return snapshots_pin(store, store->cut_index, diag);
 }
 
 enum status

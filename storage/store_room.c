@@ -5,7 +5,6 @@
 #include "base/thread.h"
 #include "storage/page/pages_need.h"
 #include "storage/store_internal.h"
-#include "storage/txn/txn_internal.h"
 
 #define ROOM_BYTES_MIN ((uint64_t)2 << 20) /* counts as none, but lets a small DELETE pass */
 /* A free slot that counts as allocated may be a hole, after a restart or a failed write. */
@@ -86,15 +85,15 @@ store_pause_for_room(struct store *store, int64_t *patience_ns_io)
 void
 store_grant_reserve(struct txn *txn)
 {
-    txn->may_use_reserve = true;
+    txn_grant_reserve(txn);
 }
 
 enum status
 store_check_growth_of(struct txn *txn, struct object_id table, struct diag *diag)
 {
     if (table.v < CATALOG_OBJECT_ID_END) { /* the thread of the checkpoints writes them, too */
-        return txn->may_use_reserve ? STATUS_OK : store__check_growth(txn->store, diag);
+        return txn_may_use_reserve(txn) ? STATUS_OK : store__check_growth(txn_store(txn), diag);
     }
-    TRY(store__check_growth(txn->store, diag));
-    return store_await_room(txn->store, txn->waiter, diag);
+    TRY(store__check_growth(txn_store(txn), diag));
+    return store_await_room(txn_store(txn), txn_waiter(txn), diag);
 }

@@ -1,5 +1,6 @@
 /* store_sizes.c: store_sizes() of store.h. SPDX-License-Identifier: Apache-2.0 */
-#include "storage/txn/txn_internal.h"
+#include "storage/store_internal.h"
+#include "storage/txn/objects/directory.h"
 
 struct measuring {
     struct pages *pages;
@@ -29,7 +30,7 @@ store_sizes(struct store *store)
 {
     struct measuring measuring = {.pages = store->pages};
     mutex_lock(&store->objects.mu);
-    objects__foreach(store, measure, &measuring);
+    objects_foreach(store, measure, &measuring);
     mutex_unlock(&store->objects.mu);
     return measuring.sizes;
 }

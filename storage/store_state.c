@@ -52,7 +52,7 @@ void
 store_refuse_writers(struct store *store)
 {
     atomic_store(&store->writer_term, 0);
-    txn__wake_everyone(store);
+    txn_wake_everyone(store);
 }
 
 uint64_t
@@ -98,16 +98,6 @@ store__check_growth(struct store *store, struct diag *diag)
 
 /* ---- in doubt: walks C and D ---- */
 
-static bool
-runs_here(struct store *store, struct gtid gtid)
-{
-    mutex_lock(&store->txns.mu);
-    struct txn *txn = txn__by_number(store, gtid.number);
-    bool runs = txn != NULL && gtid_equal(txn->gtid, gtid) && txn__alive(txn);
-    mutex_unlock(&store->txns.mu);
-    return runs;
-}
-
 /* Looked at in this order: what runs here first, then the table, for a commit moves from the
  * one to the other between the looks, never back. */
 enum txn_outcome
@@ -115,7 +105,7 @@ store_txn_outcome(struct store *store, struct gtid gtid)
 {
     bool ours = store__is_own(store, gtid);
     uint64_t writer_term = atomic_load(&store->writer_term);
-    bool running = ours && runs_here(store, gtid);
+    bool running = ours && txn_runs_here(store, gtid);
     mutex_lock(&store->state_mu);
     bool committed = gtids_committed(&store->gtids, gtid);
     bool forgotten = gtids_forgot(&store->gtids, gtid);
@@ -201,7 +191,7 @@ hashes_add_up(struct store *store, struct diag *diag)
     struct hash_sum all = {0};
     mutex_lock(&store->objects.mu);
     mutex_lock(&store->state_mu);
-    objects__foreach(store, add_hash, &all);
+    objects_foreach(store, add_hash, &all);
     bool ok = hash128_equal(all.sum, store->hash);
     mutex_unlock(&store->state_mu);
     mutex_unlock(&store->objects.mu);

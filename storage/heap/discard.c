@@ -5,7 +5,8 @@
 #include "storage/heap/discard.h"
 #include "base/errors.h"
 #include "base/progress.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/heap/table_internal.h"
+#include "storage/store_internal.h"
 
 #include <stdlib.h>
 
@@ -175,7 +176,7 @@ alter_and_log(struct txn *txn, const struct heap *heap, const struct effect *eff
     }
     if (status == STATUS_OK) {
         txn_log_effect(txn, effect);
-        txn__delta(txn, heap->body, get_hash(effect->bytes.data), 0);
+        txn_add_delta(txn, heap->body, get_hash(effect->bytes.data), 0);
     }
     gate_leave(heap->pages);
     return status;

@@ -9,7 +9,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/heap/table_internal.h"
+#include "storage/heap/heap.h"
 
 #define PIECE_STUB_BYTES 32 /* the piece's term of the hash, and a checksum of that */
 

@@ -13,7 +13,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/heap/table_internal.h"
+#include "storage/heap/heap.h"
 
 /* What is known of the map's pages without looking at them: no byte there is above. */
 struct free_space {

@@ -5,6 +5,7 @@
 #include "base/thread.h"
 #include "storage/heap/free_space.h"
 #include "storage/heap/index/key_claims.h"
+#include "storage/heap/table_internal.h"
 #include <stdlib.h>
 
 #define TARGETS 16

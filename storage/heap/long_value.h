@@ -15,7 +15,7 @@
 
 #include "base/arena.h"
 #include "storage/heap/pack.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/walk.h"
 
 /* The same for all page sizes, for the log carries rows and pieces as they are. */
 #define ROW_BYTES_GOAL ((size_t)1300)     /* three rows a page of 4 KiB */

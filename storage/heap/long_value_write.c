@@ -4,8 +4,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/walk.h"
+#include "storage/store_internal.h"
 #include "storage/store_room.h"
-#include "storage/txn/txn_internal.h"
 
 #include <stdlib.h>
 
@@ -231,7 +233,7 @@ end_value(struct txn *txn, const struct heap *heap, struct long_value value, str
     for (uint64_t i = 0; i < count; i++) {
         TRY(check_now_and_then(txn, i + 1, diag));
         if (heap->table.v >= CATALOG_OBJECT_ID_END) { /* as table_delete() */
-            TRY(store_await_room(txn->store, txn->waiter, diag));
+            TRY(store_await_room(txn_store(txn), txn_waiter(txn), diag));
         }
         TRY(end_piece(txn, heap, (struct row_id){value.first.v + i}, &hash, diag));
     }

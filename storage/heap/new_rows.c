@@ -8,6 +8,8 @@
 #include "storage/btree/key_list.h"
 #include "storage/heap/index/index_build.h"
 #include "storage/heap/index/key_claims.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
 
 #include <stdlib.h>
 

@@ -10,7 +10,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/heap/table_internal.h"
+#include "storage/heap/heap.h"
 
 struct new_rows {
     const struct heap *heap;

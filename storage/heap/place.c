@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/heap/free_space.h"
+#include "storage/heap/table_internal.h"
 
 #define PAGES_TRIED_MAX 8 /* pages said to have room, before the heap grows */
 

@@ -2,7 +2,10 @@
 #include "storage/heap/row_access.h"
 
 #include "base/errors.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/walk.h"
+#include "storage/store_internal.h"
+#include "storage/txn/snapshot.h"
 
 void
 row_access_begin(struct row_access *access, const struct heap *heap)
@@ -19,7 +22,7 @@ row_access_begin(struct row_access *access, const struct heap *heap)
 static bool
 is_read_committed(const struct row_access *access)
 {
-    return access->txn->isolation == ISOLATION_READ_COMMITTED;
+    return txn_isolation(access->txn) == ISOLATION_READ_COMMITTED;
 }
 
 static bool
@@ -61,7 +64,7 @@ row_access_has_read(const struct row_access *access, const struct version *versi
     struct csn csn;
     return wrote(access, version) ||
            (xmin_state(access, version, &csn) == XID_COMMITTED &&
-            csn.v <= MAX(access->read.csn.v, access->txn->snapshot.csn.v));
+            csn.v <= MAX(access->read.csn.v, txn_snapshot_csn(access->txn).v));
 }
 
 static void
@@ -118,8 +121,9 @@ row_access_prepare(struct row_access *access, const struct version *newest, stru
 static enum verdict
 judge_own(const struct row_access *access, uint32_t command)
 {
-    return command > access->txn->command && access->kind != ACCESS_LOCK ? VERDICT_OVERTAKEN
-                                                                         : VERDICT_DONE_BEFORE;
+    return command > txn_command_id(access->txn) && access->kind != ACCESS_LOCK
+               ? VERDICT_OVERTAKEN
+               : VERDICT_DONE_BEFORE;
 }
 
 static bool
@@ -161,9 +165,9 @@ static uint64_t
 read_up_to(const struct row_access *access)
 {
     const struct txn *txn = access->txn;
-    return access->kind != ACCESS_LOCK && txn->own_csn != 0
-               ? txn->own_csn
-               : MAX(access->read.csn.v, txn->snapshot.csn.v);
+    return access->kind != ACCESS_LOCK && txn_own_csn(txn).v != 0
+               ? txn_own_csn(txn).v
+               : MAX(access->read.csn.v, txn_snapshot_csn(txn).v);
 }
 
 static enum verdict

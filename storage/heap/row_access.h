@@ -17,7 +17,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/heap/table_internal.h"
+#include "storage/heap/walk.h"
 #include "storage/txn/locks/row_locks.h"
 
 enum access_kind { ACCESS_UPDATE, ACCESS_DELETE, ACCESS_LOCK };

@@ -5,6 +5,8 @@
 #include "base/arena.h"
 #include "base/errors.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/walk.h"
 
 #define LONG_ENOUGH ((size_t)128) /* to be worth a look, while the row would fit */
 /* The reference to a short value: two sizes of a byte each, and a piece number, which a row map

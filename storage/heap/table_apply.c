@@ -9,6 +9,9 @@
 #include "base/fault.h"
 #include "storage/heap/index/index_build.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
 
 struct applying {
     struct store *store;

@@ -5,7 +5,8 @@
 #include "base/errors.h"
 #include "storage/heap/discard.h"
 #include "storage/heap/new_rows.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/heap/table_internal.h"
+#include "storage/store_internal.h"
 
 #include <stdlib.h>
 

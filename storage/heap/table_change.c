@@ -7,9 +7,11 @@
 #include "base/errors.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/row_access.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/walk.h"
+#include "storage/store_internal.h"
 #include "storage/store_room.h"
 #include "storage/txn/snapshot.h"
-#include "storage/txn/txn_internal.h"
 
 struct change {
     enum access_kind kind;
@@ -381,7 +383,7 @@ try_once(struct change *change, struct buf *newest_out, struct change_result *re
     }
     gate_enter(change->heap.pages);
     enum status status = change->access.only_locks
-                             ? txn__claim_term(change->txn, diag)
+                             ? txn_claim_term(change->txn, diag)
                              : txn_write_xid(change->txn, &change->xid, diag);
     if (status == STATUS_OK) {
         status = try_claim(change, diag);
@@ -412,7 +414,7 @@ txn_sees_replaced_rows(struct txn *txn, struct object_id table)
 enum status
 table_check_current(struct txn *txn, struct object_id table, struct diag *diag)
 {
-    return txn->isolation != ISOLATION_READ_COMMITTED && txn_sees_replaced_rows(txn, table)
+    return txn_isolation(txn) != ISOLATION_READ_COMMITTED && txn_sees_replaced_rows(txn, table)
                ? row_access_conflict(diag, "update")
                : STATUS_OK;
 }
@@ -570,7 +572,7 @@ table_delete(struct txn *txn, struct object_id table, struct row_version read,
              struct buf *newest_out, struct change_result *result_out, struct diag *diag)
 {
     if (table.v >= CATALOG_OBJECT_ID_END) { /* DROP and TRUNCATE must go on */
-        TRY(store_await_room(txn->store, txn->waiter, diag));
+        TRY(store_await_room(txn_store(txn), txn_waiter(txn), diag));
     }
     TRY(txn_ship_if_large(txn, diag));
     struct change change = {
@@ -598,7 +600,7 @@ lock(struct change *change, struct object_id table, struct buf *newest_out,
     struct txn *txn = change->access.txn;
     /* Also in READ COMMITTED: table_insert_or_find() gives ids of the newest rows, and a
      * statement may have locked the table after it took its snapshot. */
-    if (store_catalog_csn(txn->store) > txn->snapshot.csn.v &&
+    if (store_catalog_csn(txn_store(txn)) > txn_snapshot_csn(txn).v &&
         txn_sees_replaced_rows(txn, table)) {
         return row_access_conflict(diag, "update");
     }

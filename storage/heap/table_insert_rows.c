@@ -2,6 +2,8 @@
 #include "base/errors.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/new_rows.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/walk.h"
 
 bool
 table_row_joins(struct slice tuple)

@@ -4,10 +4,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/heap/index/index_build.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
 #include "storage/page/pages_versions.h"
 #include "storage/page/tablespaces.h"
+#include "storage/store_internal.h"
 #include "storage/store_room.h"
-#include "storage/txn/txn_internal.h"
 
 /* Inside the gate; leaves it when the writer is refused. */
 static enum status
@@ -256,15 +258,8 @@ bool
 table_is_new_in(struct txn *txn, struct object_id table)
 {
     const struct table_view *view = objects_table_write(txn, table);
-    if (view == NULL || view->table->created_by.v == 0) {
-        return false;
-    }
-    for (size_t i = txn->xid_count; i-- > 0;) {
-        if (txn->xids[i].xid.v == view->table->created_by.v) {
-            return txn->xids[i].depth == txn->depth;
-        }
-    }
-    return false;
+    return view != NULL && view->table->created_by.v != 0 &&
+           txn_is_innermost(txn, view->table->created_by);
 }
 
 static void

@@ -3,6 +3,8 @@
  * failure again.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/long_value.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/walk.h"
 
 static void
 prefetch_version(const struct heap *heap, struct row_id row, struct diag *diag)

@@ -6,6 +6,8 @@
 #include "base/wait.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/scan_value.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/walk.h"
 #include <stdlib.h>
 
 #define PAGE_STEPS 1000 /* what reading a page is to waiter_work() */

@@ -4,6 +4,7 @@
  * for every row id that it has no row for. Those of deleted rows bring nothing.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/heap/walk.h"
 #include "storage/repair/repair_internal.h"
 #include "storage/store_apply.h"
 

@@ -9,10 +9,14 @@
 #include "base/log.h"
 #include "storage/heap/discard.h"
 #include "storage/heap/index/index_build.h"
+#include "storage/heap/place.h"
+#include "storage/heap/row_map.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
 #include "storage/page/survey.h"
 #include "storage/page/tablespaces.h"
 #include "storage/repair/repair_internal.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/store_internal.h"
 
 #include <stdlib.h>
 

@@ -1,6 +1,7 @@
 /* row_source.c: rows for the repair of another member. See repair.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/heap/walk.h"
 #include "storage/repair/repair_internal.h"
 
 #define ANSWER_BYTES_ENOUGH ((size_t)256 << 10)

@@ -24,7 +24,7 @@ add_if_seen(void *arg, struct generation *g)
     struct listing *listing = arg;
     struct txn *txn = listing->txn;
     if (g->kind != OBJECT_SNAPSHOT ||
-        objects__find(txn->store, txn, (struct xid){0}, listing->mode, g->id) != g) {
+        objects_find(txn_store(txn), txn, (struct xid){0}, listing->mode, g->id) != g) {
         return;
     }
     struct reader in = reader_make(g->definition);
@@ -42,9 +42,9 @@ static struct named_snapshot *
 list_seen(struct txn *txn, enum view_mode mode, unsigned *count_out)
 {
     struct listing listing = {.txn = txn, .mode = mode};
-    mutex_lock(&txn->store->objects.mu);
-    objects__foreach(txn->store, add_if_seen, &listing);
-    mutex_unlock(&txn->store->objects.mu);
+    mutex_lock(&txn_store(txn)->objects.mu);
+    objects_foreach(txn_store(txn), add_if_seen, &listing);
+    mutex_unlock(&txn_store(txn)->objects.mu);
     *count_out = (unsigned)(listing.found.size / sizeof(struct named_snapshot));
     struct named_snapshot *list = calloc(*count_out + 1, sizeof(*list));
     ASSERT(list != NULL);
@@ -97,7 +97,7 @@ bool
 named_snapshot_exists(struct store *store, struct object_id id)
 {
     mutex_lock(&store->objects.mu);
-    const struct generation *g = objects__find(store, NULL, (struct xid){0}, VIEW_WRITE, id);
+    const struct generation *g = objects_find(store, NULL, (struct xid){0}, VIEW_WRITE, id);
     bool exists = g != NULL && g->kind == OBJECT_SNAPSHOT;
     mutex_unlock(&store->objects.mu);
     return exists;
@@ -113,8 +113,8 @@ named_snapshots_lock(struct txn *txn, struct diag *diag)
 }
 
 enum status
-snapshots__add(struct store *store, struct txn *txn, struct xid xid,
-               const struct effect *effect, struct diag *diag)
+snapshots_add(struct store *store, struct txn *txn, struct xid xid, const struct effect *effect,
+              struct diag *diag)
 {
     if (effect->bytes.size <= sizeof(uint64_t)) {
         return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
@@ -146,7 +146,7 @@ check_new_name(struct txn *txn, const char *name, struct diag *diag)
 enum status
 named_snapshot_create(struct txn *txn, const char *name, struct diag *diag)
 {
-    struct store *store = txn->store;
+    struct store *store = txn_store(txn);
     struct effect effect = {.kind = EFFECT_NEW_GENERATION, .reason = GENERATION_SNAPSHOT};
     TRY(check_new_name(txn, name, diag));
     TRY(object_id_next(txn, &effect.object, diag));
@@ -158,7 +158,7 @@ named_snapshot_create(struct txn *txn, const char *name, struct diag *diag)
     gate_enter(store->pages);
     enum status status = txn_write_xid(txn, &xid, diag);
     if (status == STATUS_OK) {
-        status = snapshots__add(store, txn, xid, &effect, diag);
+        status = snapshots_add(store, txn, xid, &effect, diag);
     }
     if (status == STATUS_OK) {
         txn_log_effect(txn, &effect);

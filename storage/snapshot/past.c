@@ -5,6 +5,7 @@
  * one snapshot share that store, and it is closed when it has been idle for a while.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/memory.h"
 #include "storage/snapshot/snapshot_internal.h"
 
 #include <stdlib.h>
@@ -23,7 +24,7 @@ struct past {
 };
 
 void
-snapshots__init(struct store *store)
+snapshots_init(struct store *store)
 {
     mutex_init(&store->snapshots.mu, LOCK_RANK_SNAPSHOTS);
     list_init(&store->snapshots.pasts);
@@ -43,7 +44,7 @@ close_all(struct list *pasts)
 }
 
 void
-snapshots__deinit(struct store *store)
+snapshots_deinit(struct store *store)
 {
     close_all(&store->snapshots.pasts);
     mutex_deinit(&store->snapshots.mu);
@@ -211,7 +212,7 @@ named_snapshot_begin(struct txn *present, const struct named_snapshot *snapshot,
                      struct txn **past_out, struct diag *diag)
 {
     struct store *opened = NULL;
-    struct past *past = acquire(present->store, snapshot->id, &opened);
+    struct past *past = acquire(txn_store(present), snapshot->id, &opened);
     *past_out = NULL;
     if (past == NULL) {
         diag_fail(diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY,
@@ -220,7 +221,8 @@ named_snapshot_begin(struct txn *present, const struct named_snapshot *snapshot,
                   "Name fewer snapshots in the statement, or close cursors that read them.");
         return STATUS_LIMIT;
     }
-    enum status status = begin_reader(past, opened, snapshot, present->waiter, past_out, diag);
+    enum status status =
+        begin_reader(past, opened, snapshot, txn_waiter(present), past_out, diag);
     if (status != STATUS_OK) {
         release(past);
     }
@@ -231,7 +233,7 @@ void
 named_snapshot_end(struct txn *past)
 {
     if (past != NULL) {
-        struct past *shared = past->store->snapshots.self;
+        struct past *shared = txn_store(past)->snapshots.self;
         txn_end_read_only(past);
         release(shared);
     }

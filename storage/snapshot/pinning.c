@@ -1,7 +1,7 @@
 /* pinning.c: how a node keeps the pages of a named snapshot.
  *
- *   commit at P --snapshots__commit()--> awaits a pin --checkpoint at K >= P--> pinned
- *                                        vacuum stops at P   snapshots__pin()     | DROP
+ *   commit at P --snapshots_commit()--> awaits a pin --checkpoint at K >= P--> pinned
+ *                                        vacuum stops at P   snapshots_pin()     | DROP
  *                                                               released <--------+
  *                                                                     named_snapshots_tidy()
  *
@@ -84,7 +84,7 @@ static struct generation *
 renew_hold(struct store *store)
 {
     struct generation *oldest = NULL;
-    objects__foreach(store, find_oldest_unpinned, &oldest);
+    objects_foreach(store, find_oldest_unpinned, &oldest);
     atomic_store(&store->snapshots.hold_csn, oldest == NULL ? 0 : oldest->created_csn.v);
     return oldest;
 }
@@ -107,9 +107,9 @@ take_if_new(void *arg, struct generation *g)
 }
 
 void
-snapshots__commit(struct store *store, struct csn csn)
+snapshots_commit(struct store *store, struct csn csn)
 {
-    objects__foreach(store, take_if_new, &(struct committed){store, csn});
+    objects_foreach(store, take_if_new, &(struct committed){store, csn});
     (void)renew_hold(store);
 }
 
@@ -121,11 +121,11 @@ give_up(void *arg, struct generation *g)
 }
 
 void
-snapshots__open(struct store *store)
+snapshots_open(struct store *store)
 {
     mutex_lock(&store->objects.mu);
     if (store_is_under_repair(store)) { /* a repair keeps only the newest versions */
-        objects__foreach(store, give_up, NULL);
+        objects_foreach(store, give_up, NULL);
     }
     (void)renew_hold(store);
     mutex_unlock(&store->objects.mu);
@@ -158,7 +158,7 @@ next_to_pin(struct store *store, uint64_t index, struct generation *done)
 }
 
 enum status
-snapshots__pin(struct store *store, uint64_t index, struct diag *diag)
+snapshots_pin(struct store *store, uint64_t index, struct diag *diag)
 {
     struct generation *g = NULL;
     while (named_snapshots_await_checkpoint(store) &&
@@ -195,7 +195,7 @@ void
 named_snapshots_held(struct store *store, struct buf *held_out)
 {
     mutex_lock(&store->objects.mu);
-    objects__foreach(store, add_if_unpinned, held_out);
+    objects_foreach(store, add_if_unpinned, held_out);
     mutex_unlock(&store->objects.mu);
     unsigned count = 0;
     struct snapshot_pin *pins = list_pins(store->pages, &count);

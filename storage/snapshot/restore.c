@@ -7,6 +7,7 @@
 #include "base/errors.h"
 #include "base/progress.h"
 #include "storage/snapshot/snapshot_internal.h"
+#include "storage/txn/objects/sequences.h"
 
 #include <stdlib.h>
 
@@ -41,7 +42,7 @@ add_if_seen(void *arg, struct generation *g)
     struct restore *r = collecting->restore;
     struct txn *txn = collecting->txn;
     if (g->kind == OBJECT_SNAPSHOT || g->id.v >= TEMPORARY_OBJECT_ID ||
-        objects__find(txn->store, txn, (struct xid){0}, VIEW_READ, g->id) != g) {
+        objects_find(txn_store(txn), txn, (struct xid){0}, VIEW_READ, g->id) != g) {
         return;
     }
     if (r->count == r->capacity) {
@@ -59,9 +60,9 @@ add_if_seen(void *arg, struct generation *g)
 static void
 collect(struct restore *r, struct txn *txn)
 {
-    mutex_lock(&txn->store->objects.mu);
-    objects__foreach(txn->store, add_if_seen, &(struct collecting){r, txn});
-    mutex_unlock(&txn->store->objects.mu);
+    mutex_lock(&txn_store(txn)->objects.mu);
+    objects_foreach(txn_store(txn), add_if_seen, &(struct collecting){r, txn});
+    mutex_unlock(&txn_store(txn)->objects.mu);
 }
 
 static int
@@ -147,7 +148,7 @@ has_rows_of_then(struct store *store, const struct pair *table)
 static void
 mark_differences(struct restore *r)
 {
-    struct store *store = r->txn->store;
+    struct store *store = txn_store(r->txn);
     bool table_differs = false;
     for (struct pair *pair = r->pairs; pair < r->pairs + r->count; pair++) {
         if (pair->then == NULL || pair->now == NULL) {

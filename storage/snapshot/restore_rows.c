@@ -6,6 +6,10 @@
 #include "base/progress.h"
 #include "storage/heap/discard.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/place.h"
+#include "storage/heap/row_map.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
 #include "storage/snapshot/snapshot_internal.h"
 
 #include <stdlib.h>
@@ -58,7 +62,7 @@ static enum status
 each_of_table(struct txn *past, struct generation *table, row_fn visit, void *arg,
               struct diag *diag)
 {
-    struct heap rows = heap_of(past->store, table), pieces;
+    struct heap rows = heap_of(txn_store(past), table), pieces;
     if (heap_of_pieces(&rows, &pieces)) {
         TRY(each_of_heap(past, &pieces, visit, arg, diag));
     }
@@ -68,7 +72,7 @@ each_of_table(struct txn *past, struct generation *table, row_fn visit, void *ar
 uint64_t
 restore__count_pages(struct txn *past, struct generation *table)
 {
-    struct heap rows = heap_of(past->store, table), pieces;
+    struct heap rows = heap_of(txn_store(past), table), pieces;
     uint64_t count = space_page_count(rows.pages, rows.space);
     return heap_of_pieces(&rows, &pieces) ? count + space_page_count(rows.pages, pieces.space)
                                           : count;
@@ -153,14 +157,14 @@ copy_row(void *arg, const struct heap *from, struct row_view row, struct diag *d
 {
     struct copying *copying = arg;
     struct txn *txn = copying->txn;
-    TRY(store__check_growth(txn->store, diag));
+    TRY(store__check_growth(txn_store(txn), diag));
     TRY(txn_ship_if_large(txn, diag));
     if (!holds_pieces(from)) {
         copying->row_count++;
         return put_row(txn, &copying->rows, row, diag);
     }
     if (copying->pieces.body == NULL) {
-        (void)body_make_pieces(txn->store, copying->rows.body);
+        (void)body_make_pieces(txn_store(txn), copying->rows.body);
         (void)heap_of_pieces(&copying->rows, &copying->pieces);
     }
     return put_row(txn, &copying->pieces, row, diag);
@@ -172,7 +176,7 @@ restore__copy_rows(struct txn *txn, struct txn *past, struct generation *table,
 {
     const struct table_view *view = objects_table_write(txn, table->id);
     ASSERT(view != NULL && view->index_count == 0);
-    struct copying copying = {.txn = txn, .rows = heap_of(txn->store, view->table)};
+    struct copying copying = {.txn = txn, .rows = heap_of(txn_store(txn), view->table)};
     enum status status = each_of_table(past, table, copy_row, &copying, diag);
     *row_count_out = copying.row_count;
     return status;

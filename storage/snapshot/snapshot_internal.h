@@ -1,29 +1,18 @@
-/* snapshot_internal.h: what the store and the files of this folder ask of each other.
+/* snapshot_internal.h: what the files of this folder ask of each other.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "storage/page/pins.h"
 #include "storage/snapshot/named_snapshot.h"
-#include "storage/txn/txn_internal.h"
-
-/* ---- list.c ---- */
-/* GENERATION_SNAPSHOT; `txn` NULL: at apply. Inside the gate. */
-MUST_CHECK enum status snapshots__add(struct store *store, struct txn *txn, struct xid xid,
-                                      const struct effect *effect, struct diag *diag);
+#include "storage/snapshot/snapshots.h"
+#include "storage/store_internal.h"
+#include "storage/txn/objects/directory.h"
 
 /* ---- pinning.c ---- */
-/* In the last step of an entry that creates snapshots; objects.mu and state_mu held. */
-void snapshots__commit(struct store *store, struct csn csn);
-/* The objects are loaded: vacuum is held back for those that the root has not pinned yet. */
-void snapshots__open(struct store *store);
-/* The root of `index` has just become the newest. */
-MUST_CHECK enum status snapshots__pin(struct store *store, uint64_t index, struct diag *diag);
 /* 0: this node has no pin of the snapshot. */
 uint64_t snapshots__pin_id(struct store *store, struct object_id id);
 
 /* ---- past.c ---- */
-void snapshots__init(struct store *store);
-void snapshots__deinit(struct store *store);
 /* Closes the stores of dropped and of idle snapshots. */
 void snapshots__close_unused(struct store *store);
 bool snapshots__is_open(struct store *store, struct object_id id);

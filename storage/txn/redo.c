@@ -14,7 +14,7 @@
 #define EFFECT_HEAD_MAX 32u                /* kind, object, row, size */
 
 void
-txn__delta(struct txn *txn, struct body *body, struct hash128 hash, int64_t rows)
+txn_add_delta(struct txn *txn, struct body *body, struct hash128 hash, int64_t rows)
 {
     body_add_pending(body, rows);
     for (size_t i = txn->delta_count; i-- > 0 && txn->deltas[i].depth == txn->depth;) {
@@ -100,7 +100,7 @@ written(struct txn *txn, struct object_id table)
 static void
 count_rows(struct txn *txn, struct body *body, int64_t rows)
 {
-    txn__delta(txn, body, (struct hash128){0}, rows);
+    txn_add_delta(txn, body, (struct hash128){0}, rows);
 }
 
 void
@@ -112,7 +112,7 @@ txn_log_insert(struct txn *txn, struct object_id table, struct row_id row, struc
         return;
     }
     log_row(txn, EFFECT_INSERT, table, row, tuple);
-    txn__delta(txn, g->body, row_hash(g->table_def, table, row, tuple), 1);
+    txn_add_delta(txn, g->body, row_hash(g->table_def, table, row, tuple), 1);
 }
 
 void
@@ -132,7 +132,7 @@ txn_log_insert_rows(struct txn *txn, struct object_id table, struct row_id first
         size += tuples[i].size + 5;
     }
     effect_encode_rows(redo_for(txn, size), table, first, tuples, count);
-    txn__delta(txn, g->body, change, count);
+    txn_add_delta(txn, g->body, change, count);
 }
 
 void
@@ -147,7 +147,7 @@ txn_log_update(struct txn *txn, struct object_id table, struct row_id row, struc
     log_row(txn, EFFECT_UPDATE, table, row, tuple);
     struct hash128 change = hash128_subtract(row_hash(g->table_def, table, row, tuple),
                                              row_hash(g->table_def, table, row, old));
-    txn__delta(txn, g->body, change, 0);
+    txn_add_delta(txn, g->body, change, 0);
 }
 
 void
@@ -161,7 +161,7 @@ txn_log_delete(struct txn *txn, struct object_id table, struct row_id row, struc
     log_row(txn, EFFECT_DELETE, table, row, slice_make(NULL, 0));
     struct hash128 change =
         hash128_subtract((struct hash128){0}, row_hash(g->table_def, table, row, old));
-    txn__delta(txn, g->body, change, -1);
+    txn_add_delta(txn, g->body, change, -1);
 }
 
 void
@@ -173,7 +173,7 @@ txn_log_piece(struct txn *txn, struct object_id table, struct body *pieces, stru
         return;
     }
     log_row(txn, EFFECT_PIECE, table, piece, bytes);
-    txn__delta(txn, pieces, piece_hash(table, piece, bytes), 1);
+    txn_add_delta(txn, pieces, piece_hash(table, piece, bytes), 1);
 }
 
 void
@@ -187,7 +187,7 @@ txn_log_pieces_end(struct txn *txn, struct object_id table, struct body *pieces,
     struct effect effect = {
         .kind = EFFECT_PIECES_END, .object = table, .row = first, .number = count};
     effect_encode(redo_for(txn, EFFECT_HEAD_MAX), &effect);
-    txn__delta(txn, pieces, hash128_subtract((struct hash128){0}, hash), -(int64_t)count);
+    txn_add_delta(txn, pieces, hash128_subtract((struct hash128){0}, hash), -(int64_t)count);
 }
 
 void

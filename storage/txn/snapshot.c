@@ -85,6 +85,12 @@ txn_look_at_newest(struct txn *txn)
     }
 }
 
+struct csn
+txn_own_csn(const struct txn *txn)
+{
+    return (struct csn){txn->own_csn};
+}
+
 bool
 txn_looks_at_newest(const struct txn *txn)
 {
@@ -216,7 +222,7 @@ txn_sees(const struct txn *txn, struct xid xid, uint32_t command_id)
 /* ---- waiting ---- */
 
 enum status
-txn__woken(struct txn *txn, enum status status, struct diag *diag)
+txn_woken(struct txn *txn, enum status status, struct diag *diag)
 {
     uint64_t term = atomic_load(&txn->term);
     if (atomic_load(&txn->state) == TXN_STATE_KILLED ||
@@ -253,7 +259,7 @@ txn__sleep_until_end(struct txn *txn, struct txn *owner, int64_t deadline_ns,
 
     enum status status = deadlock_check(txn, diag);
     if (status == STATUS_OK) {
-        status = txn__woken(txn, waiter_wait(txn->waiter, deadline_ns), diag);
+        status = txn_woken(txn, waiter_wait(txn->waiter, deadline_ns), diag);
     }
     mutex_lock(&txns->mu);
     list_remove(&wait.link);
@@ -283,7 +289,7 @@ enum status
 txn_wait_xid(struct txn *txn, struct xid xid, struct diag *diag) NO_THREAD_SAFETY_ANALYSIS
 {
     struct store *store = txn->store;
-    int64_t deadline_ns = txn__deadline(txn);
+    int64_t deadline_ns = txn_deadline(txn);
     struct csn csn;
     ASSERT(!gate_held(store->pages));
     while (xid_state_for_writer(store, xid, &csn) == XID_RUNNING) {
@@ -305,7 +311,7 @@ txn_wait_xid(struct txn *txn, struct xid xid, struct diag *diag) NO_THREAD_SAFET
         int64_t poll = clock_monotonic_ns(store->env->clock) + APPLY_POLL_NS;
         enum status status = waiter_wait(txn->waiter, MIN(poll, deadline_ns));
         if (status != STATUS_TIMEOUT || poll > deadline_ns) {
-            TRY(txn__woken(txn, status, diag));
+            TRY(txn_woken(txn, status, diag));
         }
     }
     return STATUS_OK;

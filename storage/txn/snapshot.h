@@ -42,6 +42,7 @@ void txn_look_at_newest(struct txn *txn);
 void txn_look_at_newest_again(struct txn *txn, struct snapshot snapshot);
 /* Between these two calls, txn_look_through() is not allowed. */
 bool txn_looks_at_newest(const struct txn *txn);
+struct csn txn_own_csn(const struct txn *txn); /* of its own snapshot meanwhile; else 0 */
 void txn_look_again(struct txn *txn); /* through its own snapshot; fine when it never left it */
 
 /* Does a transaction that has ended still keep vacuum below `before`? Its locks go at once, but

@@ -196,9 +196,32 @@ txn_waiter(struct txn *txn)
 }
 
 struct store *
-txn_store(struct txn *txn)
+txn_store(const struct txn *txn)
 {
     return txn->store;
+}
+
+bool
+txn_is_innermost(const struct txn *txn, struct xid xid)
+{
+    for (size_t i = txn->xid_count; i-- > 0;) {
+        if (txn->xids[i].xid.v == xid.v) {
+            return txn->xids[i].depth == txn->depth;
+        }
+    }
+    return false;
+}
+
+void
+txn_grant_reserve(struct txn *txn)
+{
+    txn->may_use_reserve = true;
+}
+
+bool
+txn_may_use_reserve(const struct txn *txn)
+{
+    return txn->may_use_reserve;
 }
 
 uint32_t
@@ -221,7 +244,7 @@ txn_set_lock_timeout(struct txn *txn, int64_t timeout_ns)
 }
 
 int64_t
-txn__deadline(const struct txn *txn)
+txn_deadline(const struct txn *txn)
 {
     return txn->lock_timeout_ns == 0
                ? WAIT_FOREVER
@@ -301,7 +324,7 @@ txn_gtid(struct txn *txn)
 /* Rules 1 and 3: inside the gate. A transaction keeps the term in which it first wrote or
  * locked; rule 4 shuts writers out before it closes the gate, so that none slips in after. */
 enum status
-txn__claim_term(struct txn *txn, struct diag *diag)
+txn_claim_term(struct txn *txn, struct diag *diag)
 {
     ASSERT(gate_held(txn->store->pages));
     uint64_t now = atomic_load(&txn->store->writer_term);
@@ -363,7 +386,7 @@ txn_write_xid(struct txn *txn, struct xid *xid_out, struct diag *diag)
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
                          "cannot write in a read-only transaction");
     }
-    TRY(txn__claim_term(txn, diag));
+    TRY(txn_claim_term(txn, diag));
     struct txn_level *level = &txn->levels[txn->depth];
     if (UNLIKELY(level->xid.v == 0)) {
         TRY(add_xid(txn, level, diag));
@@ -479,7 +502,7 @@ txn_release(struct txn *txn, uint64_t savepoint)
     txn->depth = depth - 1;
     for (size_t i = first; i < end; i++) {
         struct txn_delta delta = txn->deltas[i];
-        txn__delta(txn, delta.body, delta.hash, delta.rows); /* writes at or before i */
+        txn_add_delta(txn, delta.body, delta.hash, delta.rows); /* writes at or before i */
     }
     for (size_t i = txn->ddl.count; i > 0 && txn->ddl.items[i - 1].depth >= depth; i--) {
         txn->ddl.items[i - 1].depth = depth - 1;
@@ -563,7 +586,7 @@ commit_here(struct txn *txn, struct csn csn) NO_THREAD_SAFETY_ANALYSIS
             mutex_lock(&store->objects.mu);
         }
         mutex_lock(&store->state_mu);
-        store__commit_own(store, txn, csn);
+        txn_commit_changes(txn, csn);
         mutex_unlock(&store->state_mu);
         if (has_ddl) {
             mutex_unlock(&store->objects.mu);
@@ -728,7 +751,7 @@ txn__abort_older_terms(struct store *store, uint64_t term, struct txn **submitte
 }
 
 void
-txn__wake_everyone(struct store *store)
+txn_wake_everyone(struct store *store)
 {
     mutex_lock(&store->txns.mu);
     for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {

@@ -116,13 +116,26 @@ MUST_CHECK enum status txn_write_xid(struct txn *txn, struct xid *xid_out, struc
 bool txn_is_mine(const struct txn *txn, struct xid xid); /* its own or a live savepoint's */
 uint32_t txn_command_id(const struct txn *txn);
 struct csn txn_snapshot_csn(const struct txn *txn);
-struct store *txn_store(struct txn *txn);
+struct store *txn_store(const struct txn *txn);
+/* Is `xid` that of the innermost savepoint, or of the transaction if it has no savepoint? */
+bool txn_is_innermost(const struct txn *txn, struct xid xid);
+/* 40001 when a newer term or a demotion has ended it; assigns the term when it has none. */
+MUST_CHECK enum status txn_claim_term(struct txn *txn, struct diag *diag);
+/* For statements that make room: the transaction may change catalogs while growth is
+ * refused. */
+void txn_grant_reserve(struct txn *txn);
+bool txn_may_use_reserve(const struct txn *txn);
 
 /* Does the snapshot see a version made by (xmin, command)? And is it gone for it by xmax? */
 bool txn_sees(const struct txn *txn, struct xid xid, uint32_t command_id);
 
 /* Outside the gate, no latch: sleeps until xid ended. 40P01, 57014, 55P03 by lock_timeout. */
 MUST_CHECK enum status txn_wait_xid(struct txn *txn, struct xid xid, struct diag *diag);
+/* For other waits: when a wait that begins now must end, by lock_timeout. */
+int64_t txn_deadline(const struct txn *txn);
+/* Names the reason why a sleep has ended: 57014 or 55P03, or STATUS_OK if it was woken. */
+MUST_CHECK enum status txn_woken(struct txn *txn, enum status status, struct diag *diag);
+void txn_wake_everyone(struct store *store); /* each sleeper looks again */
 
 /* Redo, inside the gate, at the change it describes. They also move the transaction's share of
  * the state hash. `old` is the tuple superseded. */
@@ -142,3 +155,5 @@ void txn_log_piece(struct txn *txn, struct object_id table, struct body *pieces,
                    struct row_id piece, struct slice bytes);
 void txn_log_pieces_end(struct txn *txn, struct object_id table, struct body *pieces,
                         struct row_id first, uint64_t count, struct hash128 hash);
+/* Adds to what the transaction changes in the body's hash and count of rows at its commit. */
+void txn_add_delta(struct txn *txn, struct body *body, struct hash128 hash, int64_t rows);

@@ -41,7 +41,7 @@ oldest_needed(struct store *store)
 {
     uint64_t oldest = xids_first_running(&store->xids).v;
     mutex_lock(&store->objects.mu);
-    objects__foreach(store, find_oldest, &oldest);
+    objects_foreach(store, find_oldest, &oldest);
     mutex_unlock(&store->objects.mu);
     return oldest;
 }

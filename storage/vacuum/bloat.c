@@ -1,7 +1,8 @@
 /* bloat.c: see bloat.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/vacuum/bloat.h"
 #include "storage/btree/btree_sample.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/heap.h"
+#include "storage/store_internal.h"
 
 #include <math.h>
 

@@ -5,6 +5,10 @@
  * its version before it inserts entries (rule 8). So the chain is read again under each leaf's
  * latch, and a version with values that were not subtracted starts another round.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/heap/index/row_keys.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
+#include "storage/store.h"
 #include "storage/vacuum/vacuum_internal.h"
 
 struct removal {

@@ -7,6 +7,11 @@
  * gone themselves, and the second question costs a look at the row map.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/btree/key.h"
+#include "storage/heap/index/row_keys.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
+#include "storage/store.h"
 #include "storage/vacuum/vacuum_internal.h"
 
 /* Does a living version of the row have the key? living.answered means yes. */

@@ -9,7 +9,11 @@
 #include "base/progress.h"
 #include "base/thread.h"
 #include "storage/heap/discard.h"
+#include "storage/heap/heap_memory.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
+#include "storage/store_internal.h"
 #include "storage/vacuum/vacuum_internal.h"
 
 #define POLL_US 1000

@@ -6,6 +6,9 @@
  * head. The mark is recognized by the address of its tuple, which a pin keeps unique. If it has
  * left the chain, a walk goes on to the end.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/heap/index/row_keys.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
 #include "storage/vacuum/vacuum_internal.h"
 
 /* A version and a pin on its page. */

@@ -1,6 +1,7 @@
 /* needs.c: which tables ask for a vacuum. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/vacuum/needs.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/heap.h"
+#include "storage/store_internal.h"
 
 #include <stdlib.h>
 

@@ -2,6 +2,9 @@
  * found by their row ids, in one pass over the index
  * (docs/adr/0045-undone-versions-and-key-claims.md).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/btree/key.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
 #include "storage/vacuum/vacuum_internal.h"
 
 static bool

@@ -6,6 +6,9 @@
  * Each change therefore verifies under the latch that its line still holds what was found. The
  * address of the tuple tells, because our pin keeps it from being moved or used again.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/heap/row_map.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
 #include "storage/vacuum/vacuum_internal.h"
 
 /* What `stop` answers true for, first from the head, and what comes before it. Pages stay

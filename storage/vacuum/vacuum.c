@@ -13,7 +13,14 @@
 #include "base/thread.h"
 #include "storage/buffer/changed_pages.h"
 #include "storage/heap/free_space.h"
+#include "storage/heap/heap_memory.h"
+#include "storage/heap/place.h"
+#include "storage/heap/row_map.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
+#include "storage/store_internal.h"
 #include "storage/store_room.h"
+#include "storage/txn/xids.h"
 #include "storage/vacuum/vacuum_internal.h"
 
 #include <stdlib.h>

@@ -11,7 +11,7 @@
 
 #include "storage/btree/key_list.h"
 #include "storage/heap/long_value.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
 
 #define INDEXES_MAX 256
 #define COLLECTED_BYTES_MAX ((size_t)16 << 20) /* collected before they are removed */

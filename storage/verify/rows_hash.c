@@ -2,6 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/discard.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
 #include "storage/verify/verify.h"
 
 #include <stdlib.h>

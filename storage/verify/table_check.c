@@ -1,8 +1,13 @@
 /* table_check.c: heap pages, chains, rows against indexes, long values against their pieces.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/btree/key.h"
+#include "storage/btree/term_set.h"
 #include "storage/buffer/changed_pages.h"
+#include "storage/heap/index/row_keys.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
 #include "storage/verify/verify.h"
 
 #include <stdlib.h>

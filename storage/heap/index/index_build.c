@@ -8,6 +8,9 @@
 #include "base/progress.h"
 #include "storage/btree/key_sorter.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
+#include "storage/heap/walk.h"
 #include "storage/store_room.h"
 
 #include <inttypes.h>

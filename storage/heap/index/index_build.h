@@ -7,7 +7,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/heap/table_internal.h"
+#include "storage/heap/heap.h"
+#include "storage/heap/version.h"
 
 struct index_build {
     const struct heap *heap;

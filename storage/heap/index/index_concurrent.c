@@ -13,6 +13,8 @@
 #include "base/progress.h"
 #include "storage/btree/key_list.h"
 #include "storage/heap/index/index_build.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
 
 #define FEW_PAGES 32U /* to be read while writers wait */
 

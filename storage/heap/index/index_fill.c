@@ -20,7 +20,10 @@
 #include "base/progress.h"
 #include "base/thread.h"
 #include "storage/heap/index/index_build.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
+#include "storage/store_internal.h"
+#include "storage/txn/objects/directory.h"
 
 #include <inttypes.h>
 
@@ -31,15 +34,15 @@
 enum status
 index_wait_filled(struct txn *txn, const struct generation *index, struct diag *diag)
 {
-    int64_t deadline_ns = txn__deadline(txn);
-    ASSERT(!gate_held(txn->store->pages));
+    int64_t deadline_ns = txn_deadline(txn);
+    ASSERT(!gate_held(txn_store(txn)->pages));
     for (;;) {
-        waiter_arm(txn->waiter); /* before the look: the end of the build wakes everyone */
+        waiter_arm(txn_waiter(txn)); /* before the look: the end of the build wakes everyone */
         if (generation_index_state(index) != INDEX_BUILDING) {
             return STATUS_OK;
         }
         TRY(txn_check(txn, diag));
-        TRY(txn__woken(txn, waiter_wait(txn->waiter, deadline_ns), diag));
+        TRY(txn_woken(txn, waiter_wait(txn_waiter(txn), deadline_ns), diag));
     }
 }
 
@@ -78,10 +81,10 @@ next_task(struct store *store, struct task *task)
 {
     *task = (struct task){0};
     mutex_lock(&store->objects.mu);
-    objects__foreach(store, match, task);
+    objects_foreach(store, match, task);
     if (task->index != NULL) {
         task->table =
-            objects__find(store, NULL, (struct xid){0}, VIEW_WRITE, task->index->table);
+            objects_find(store, NULL, (struct xid){0}, VIEW_WRITE, task->index->table);
     }
     bool found = task->table != NULL;
     if (found) {
@@ -145,7 +148,7 @@ store_fill_indexes(struct store *store, struct waiter *waiter, struct diag *diag
         status = fill(store, &task, waiter, diag);
         generation_unpin(task.index);
         generation_unpin(task.table);
-        txn__wake_everyone(store); /* index_wait_filled() */
+        txn_wake_everyone(store); /* index_wait_filled() */
     }
     if (status != STATUS_OK) {
         atomic_store(&store->builds_wanted, true);

@@ -16,7 +16,10 @@
 #include "base/progress.h"
 #include "base/thread.h"
 #include "storage/heap/index/index_build.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
+#include "storage/store_internal.h"
+#include "storage/txn/objects/directory.h"
 
 #define POLL_US 1000
 
@@ -149,7 +152,7 @@ build_and_swap(struct rebuild *r, struct diag *diag)
     while (!try_swap(r)) {
         TRY(catch_up(r, diag));
     }
-    txn__wake_everyone(r->store); /* index_wait_filled() */
+    txn_wake_everyone(r->store); /* index_wait_filled() */
     return objects_is_dropped(r->store, r->index) ? STATUS_NOT_FOUND : STATUS_OK;
 }
 
@@ -173,9 +176,9 @@ pin_with_table(struct rebuild *r, struct object_id index)
 {
     struct store *store = r->store;
     mutex_lock(&store->objects.mu);
-    r->index = objects__find(store, NULL, (struct xid){0}, VIEW_WRITE, index);
+    r->index = objects_find(store, NULL, (struct xid){0}, VIEW_WRITE, index);
     if (r->index != NULL && r->index->kind == OBJECT_INDEX) {
-        r->table = objects__find(store, NULL, (struct xid){0}, VIEW_WRITE, r->index->table);
+        r->table = objects_find(store, NULL, (struct xid){0}, VIEW_WRITE, r->index->table);
     }
     if (r->table != NULL) {
         generation_pin(r->index);
@@ -227,7 +230,7 @@ void
 store_stale_indexes(struct store *store, struct buf *out)
 {
     mutex_lock(&store->objects.mu);
-    objects__foreach(store, note_if_stale, out);
+    objects_foreach(store, note_if_stale, out);
     mutex_unlock(&store->objects.mu);
 }
 

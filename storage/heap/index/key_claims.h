@@ -16,7 +16,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/heap/table_internal.h"
+#include "storage/heap/heap.h"
 
 struct key_claims {
     struct mutex mu; /* LEAF; guards both lists and their items */

@@ -7,6 +7,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/walk.h"
 
 /* Of a longer text so much is read: its key is refused, or found to be none, all the same. */
 #define KEY_BYTES_READ ((size_t)8192)

@@ -6,6 +6,8 @@
 #include "base/errors.h"
 #include "storage/heap/index/key_claims.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/table_internal.h"
+#include "storage/heap/walk.h"
 
 void
 scratch_init(struct scratch *scratch, size_t bound)

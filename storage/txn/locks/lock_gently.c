@@ -33,7 +33,7 @@ await_writer(struct txn *txn, struct txn *other, struct gentle_lock lock, int64_
 static enum status
 await_writers(struct txn *txn, struct gentle_lock lock, struct diag *diag)
 {
-    int64_t deadline_ns = txn__deadline(txn);
+    int64_t deadline_ns = txn_deadline(txn);
     progress_begin(txn->waiter, PHASE_WAITING, 0);
     for (struct txn *it = atomic_load(&txn->store->txns.all); it != NULL; it = it->all_next) {
         TRY(it == txn ? STATUS_OK : await_writer(txn, it, lock, deadline_ns, diag));
@@ -92,7 +92,7 @@ table_await_users(struct txn *txn, struct object_id table, bool only_repeatable,
     mutex_unlock(&store->txns.mu);
     mutex_unlock(&store->table_locks.mu);
     const struct table_user *users = (const void *)found.data;
-    int64_t deadline_ns = txn__deadline(txn);
+    int64_t deadline_ns = txn_deadline(txn);
     enum status status = STATUS_OK;
     for (size_t i = 0; status == STATUS_OK && i < found.size / sizeof(*users); i++) {
         status = await_user(txn, users[i], table, deadline_ns, diag);

@@ -368,7 +368,7 @@ queue_and_sleep(struct store *store, struct lock_request *request, struct list *
     enum status status = deadlock_check(txn, diag);
     for (;;) {
         if (status == STATUS_OK) {
-            status = txn__woken(txn, waiter_wait(txn->waiter, deadline_ns), diag);
+            status = txn_woken(txn, waiter_wait(txn->waiter, deadline_ns), diag);
         }
         mutex_lock(&locks->mu);
         if (!request->granted && status == STATUS_OK && !holders_conflict(request)) {
@@ -592,7 +592,7 @@ static enum status
 claim(struct txn *txn, struct diag *diag)
 {
     gate_enter(txn->store->pages);
-    enum status status = txn__claim_term(txn, diag);
+    enum status status = txn_claim_term(txn, diag);
     gate_leave(txn->store->pages);
     return status;
 }
@@ -611,7 +611,7 @@ table_lock(struct txn *txn, struct object_id table, enum table_lock_mode mode,
     if (weak(mode) && lock_fast(txn, table.v, mode)) {
         return STATUS_OK;
     }
-    int64_t deadline_ns = txn__deadline(txn);
+    int64_t deadline_ns = txn_deadline(txn);
     bool busy, no_wait = wait != LOCK_WAIT;
     struct lock_request request = {.locks = &txn->store->table_locks,
                                    .txn = txn,
@@ -640,7 +640,7 @@ table_lock_pass(struct txn *txn, struct object_id table, struct diag *diag)
                                    .mode = TABLE_LOCK_ACCESS_SHARE,
                                    .held = fast_modes(txn, table.v)};
     bool busy;
-    TRY(locks__queue(&request, table.v, 0, false, txn__deadline(txn), &busy, diag));
+    TRY(locks__queue(&request, table.v, 0, false, txn_deadline(txn), &busy, diag));
     locks__give_back(txn, request.locks, table.v, 0, request.mode);
     return STATUS_OK;
 }

@@ -49,7 +49,7 @@ enum status
 txn_shut_out_writers(struct txn *txn, struct diag *diag) NO_THREAD_SAFETY_ANALYSIS
 {
     struct txns *txns = &txn->store->txns;
-    int64_t deadline_ns = txn__deadline(txn);
+    int64_t deadline_ns = txn_deadline(txn);
     mutex_lock(&txns->mu);
     enum status status = txn__admit_writer(txn, diag);
     if (status == STATUS_OK) {

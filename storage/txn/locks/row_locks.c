@@ -139,8 +139,8 @@ row_lock_await_turn(struct row_request *request, struct diag *diag)
                                   .only_locks = request->only_locks,
                                   .held = goes_first ? ALL_MODES : 0};
     bool busy;
-    TRY(locks__queue(&queued, request->table.v, request->row.v, false, txn__deadline(txn),
-                     &busy, diag));
+    TRY(locks__queue(&queued, request->table.v, request->row.v, false, txn_deadline(txn), &busy,
+                     diag));
     request->has_turn = true;
     return STATUS_OK;
 }

@@ -166,8 +166,8 @@ find_in(struct store *store, struct txn *txn, struct xid xid, enum view_mode mod
 }
 
 struct generation *
-objects__find(struct store *store, struct txn *txn, struct xid xid, enum view_mode mode,
-              struct object_id id)
+objects_find(struct store *store, struct txn *txn, struct xid xid, enum view_mode mode,
+             struct object_id id)
 {
     const struct object *object = object_find(store, id);
     return object == NULL ? NULL : find_in(store, txn, xid, mode, object);
@@ -295,7 +295,7 @@ struct generation *
 objects_pin(struct store *store, struct object_id object)
 {
     mutex_lock(&store->objects.mu);
-    struct generation *g = objects__find(store, NULL, (struct xid){0}, VIEW_WRITE, object);
+    struct generation *g = objects_find(store, NULL, (struct xid){0}, VIEW_WRITE, object);
     if (g != NULL) {
         generation_pin(g);
     }
@@ -359,7 +359,7 @@ objects_tables(struct store *store, struct object_id *out, unsigned capacity)
 }
 
 void
-objects__foreach(struct store *store, void (*each)(void *arg, struct generation *), void *arg)
+objects_foreach(struct store *store, void (*each)(void *arg, struct generation *), void *arg)
 {
     ASSERT(mutex_held(&store->objects.mu));
     for (unsigned i = 0; i < OBJECT_BUCKETS; i++) {
@@ -612,7 +612,7 @@ objects_alter(struct store *store, struct txn *txn, struct xid xid, struct objec
 {
     mutex_lock(&store->objects.mu);
     const struct generation *now =
-        objects__find(store, txn, xid, txn == NULL ? VIEW_APPLY : VIEW_WRITE, id);
+        objects_find(store, txn, xid, txn == NULL ? VIEW_APPLY : VIEW_WRITE, id);
     mutex_unlock(&store->objects.mu);
     if (now == NULL || !object_kind_has_pages(now->kind)) {
         return unknown_object(id, diag);

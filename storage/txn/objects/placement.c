@@ -39,7 +39,7 @@ store_place_objects(struct store *store)
     mutex_lock(&store->objects.mu);
     if (store->objects.has_misplaced) {
         store->objects.has_misplaced = false;
-        objects__foreach(store, place_if_current, store);
+        objects_foreach(store, place_if_current, store);
     }
     mutex_unlock(&store->objects.mu);
 }

@@ -114,7 +114,7 @@ static struct generation *
 find(struct store *store, struct txn *txn, struct object_id id)
 {
     mutex_lock(&store->objects.mu);
-    struct generation *g = objects__find(store, txn, (struct xid){0}, VIEW_WRITE, id);
+    struct generation *g = objects_find(store, txn, (struct xid){0}, VIEW_WRITE, id);
     if (g != NULL && g->kind == OBJECT_SEQUENCE) {
         generation_pin(g);
     } else {
@@ -228,7 +228,7 @@ sleep_for_proposal(struct txn *txn, struct sequence_state *state,
     waiter_arm(txn->waiter);
     list_push_back(&state->sleepers, &sleeper.link);
     mutex_unlock(mu);
-    enum status status = txn__woken(txn, waiter_wait(txn->waiter, WAIT_FOREVER), diag);
+    enum status status = txn_woken(txn, waiter_wait(txn->waiter, WAIT_FOREVER), diag);
     mutex_lock(mu);
     list_remove(&sleeper.link);
     return status;
@@ -630,7 +630,7 @@ sequence_apply_set(struct store *store, struct xid xid, const struct effect *eff
                    struct diag *diag)
 {
     mutex_lock(&store->objects.mu);
-    struct generation *g = objects__find(store, NULL, xid, VIEW_APPLY, effect->object);
+    struct generation *g = objects_find(store, NULL, xid, VIEW_APPLY, effect->object);
     struct sequence_state *state =
         g != NULL && g->created_by.v == xid.v ? g->body->sequence : NULL;
     mutex_unlock(&store->objects.mu);

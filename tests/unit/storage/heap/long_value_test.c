@@ -7,6 +7,7 @@
 #include "tests/lib/unit.h"
 
 #include "base/rng.h"
+#include "storage/heap/walk.h"
 
 #include <stdlib.h>
 

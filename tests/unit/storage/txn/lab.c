@@ -348,7 +348,7 @@ lab_lock_row(struct txn *txn, struct row_id row, enum row_lock_mode mode, enum l
     bool is_busy;
     do {
         gate_enter(txn->store->pages);
-        status = txn__claim_term(txn, diag);
+        status = txn_claim_term(txn, diag);
         is_busy = status == STATUS_OK && row_lock_try(&request, true, diag) == STATUS_CONFLICT;
         gate_leave(txn->store->pages);
         if (is_busy) {

@@ -1,6 +1,8 @@
 /* chain_test.c: chains of versions that change under vacuum, or are longer than the pool.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "storage/heap/place.h"
+#include "storage/store_internal.h"
 #include "storage/vacuum/vacuum_internal.h"
 #include "tests/lib/table_fixture.h"
 #include "tests/lib/unit.h"

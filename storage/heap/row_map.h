@@ -1,0 +1,25 @@
+/* row_map.h: the pages that map a row id to the newest version of that row.
+ *
+ * Thread:   any. A row map page is latched before a heap page.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "storage/heap/heap.h"
+
+/* `warm` NULL: outside the gate; else inside it. */
+MUST_CHECK enum status row_map_read(const struct heap *heap, struct row_id row,
+                                    struct warm *warm, struct version_at *at_out,
+                                    struct diag *diag);
+void row_map_read_ahead(const struct heap *heap, struct row_id row); /* as page_read_ahead() */
+/* Pins the page of the row's entry, making it if need be. Outside the gate. */
+MUST_CHECK enum status row_map_pin(const struct heap *heap, struct row_id row,
+                                   struct warm *warm, struct page **page_out,
+                                   struct diag *diag);
+struct version_at row_map_get(const struct heap *heap, struct page *page, struct row_id row);
+/* Under the exclusive latch, dirty. */
+void row_map_put(const struct heap *heap, struct page *page, struct row_id row,
+                 struct version_at at);
+/* Inside the gate; latches. */
+void row_map_set(const struct heap *heap, struct page *page, struct row_id row,
+                 struct version_at at);
+uint64_t row_map_rows_per_page(const struct heap *heap);
