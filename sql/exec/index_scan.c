@@ -295,7 +295,7 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
                         node->ex->cx->diag));
     *any_out = scan->view_count > 0;
     if (*any_out) {
-        scan->ended = bounds->is_single; /* there is no second row */
+        scan->ended = bounds->is_single && !txn_may_see_key_twice(node->ex->cx->txn);
         return STATUS_OK;
     }
     if (bounds->list_no >= 0) {

@@ -110,7 +110,8 @@ struct index_bounds {
     int list_no; /* this one of them is a whole IN or = ANY condition; -1: none */
     struct index_side low, high;
     bool backward;
-    bool is_single; /* all columns of a unique index: at most one row */
+    bool
+        is_single; /* all columns of a unique index: one row, but see txn_may_see_key_twice() */
 };
 
 /* What a GIN index is asked. Further conditions are left to a filter. */

@@ -202,6 +202,12 @@ txn_store(const struct txn *txn)
 }
 
 bool
+txn_may_see_key_twice(const struct txn *txn)
+{
+    return txn->isolation != ISOLATION_READ_COMMITTED && txn_has_writes(txn);
+}
+
+bool
 txn_is_innermost(const struct txn *txn, struct xid xid)
 {
     for (size_t i = txn->xid_count; i-- > 0;) {

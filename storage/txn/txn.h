@@ -62,6 +62,10 @@ bool txn_has_writes(const struct txn *txn); /* of any kind: it cannot end as if 
 /* ... and some of it is for the log. If not, its writes are this node's affair: temporary
  * tables. */
 bool txn_has_redo(const struct txn *txn);
+/* In REPEATABLE READ, a snapshot still shows a row that another transaction has deleted since.
+ * Once the transaction writes, it may show its own row with the same unique key beside that
+ * one. */
+bool txn_may_see_key_twice(const struct txn *txn);
 uint64_t txn_term(const struct txn *txn); /* 0 before the first write or lock */
 struct gtid txn_gtid(struct txn *txn);    /* assigns one if need be */
 void txn_set_isolation(struct txn *txn, enum isolation isolation); /* keeps the snapshot */
