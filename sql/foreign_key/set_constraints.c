@@ -54,6 +54,19 @@ set_named(struct sql_session *session, const struct ast_relation *name, bool def
     return STATUS_OK;
 }
 
+static enum status
+set_timing(struct sql_session *session, const struct ast_set_constraints *set)
+{
+    if (set->names.count == 0) {
+        say(session, 0, set->deferred);
+    }
+    for (unsigned i = 0; i < set->names.count; i++) {
+        TRY(set_named(session, &set->names.items[i], set->deferred));
+    }
+    return set->deferred ? STATUS_OK
+                         : foreign_keys__check_due(session, session_context(session)->diag);
+}
+
 enum status
 statement_set_constraints(struct sql_session *session, struct run *run, struct sql_sink *sink,
                           struct sql_result *result)
@@ -64,12 +77,9 @@ statement_set_constraints(struct sql_session *session, struct run *run, struct s
         session_notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
                        "SET CONSTRAINTS can only be used in transaction blocks");
     }
-    if (set->names.count == 0) {
-        say(session, 0, set->deferred);
-    }
-    for (unsigned i = 0; i < set->names.count; i++) {
-        TRY(set_named(session, &set->names.items[i], set->deferred));
-    }
-    return set->deferred ? STATUS_OK
-                         : foreign_keys__check_due(session, session_context(session)->diag);
+    bool is_first;
+    TRY(session_begin_lookup(session, &is_first));
+    enum status status = set_timing(session, set);
+    session_end_lookup(session, is_first);
+    return status;
 }
