@@ -103,6 +103,10 @@ enum read_gate {
     READ_GATE_REFUSED,
 };
 
+struct transaction_modes {
+    bool repeatable_read, says_uncommitted, read_only;
+};
+
 /* The session's current transaction. The struct is reused for the next one. */
 struct session_transaction {
     struct txn *txn; /* NULL between transactions */
@@ -132,9 +136,9 @@ struct session_transaction {
     char commit_tag[96];
     struct buf follow_ups; /* the work that the commit waits for: maintenance_follow_commit() */
     struct gtid doubt;     /* of a commit whose outcome is unknown; number 0: none */
-    bool chain; /* COMMIT AND CHAIN; the next three are the new transaction's modes */
-    enum isolation chain_isolation;
-    bool chain_read_only, chain_says_uncommitted;
+    struct transaction_modes first_modes; /* before BEGIN or SET TRANSACTION changed any */
+    bool chain;                           /* COMMIT AND CHAIN */
+    struct transaction_modes chain_modes; /* of the transaction that follows */
 };
 
 /* The session's cache of functions and procedures, and their running calls (routine/). */

@@ -47,6 +47,10 @@ session__begin_at(struct sql_session *session, enum block block, int64_t start_u
     ASSERT(session->transaction.block == BLOCK_NONE);
     session->transaction.repeatable_read = session->settings.repeatable_read;
     session->transaction.says_uncommitted = session->settings.says_uncommitted;
+    session->transaction.first_modes =
+        (struct transaction_modes){.repeatable_read = session->settings.repeatable_read,
+                                   .says_uncommitted = session->settings.says_uncommitted,
+                                   .read_only = session->settings.read_only};
     struct txn_options options = {
         .isolation = session->transaction.repeatable_read ? ISOLATION_REPEATABLE_READ
                                                           : ISOLATION_READ_COMMITTED,
@@ -356,11 +360,11 @@ start_next_of_chain(struct sql_session *session, struct diag *diag)
         STATUS_OK) {
         return SQL_FAILED;
     }
-    txn_set_isolation(session->transaction.txn, session->transaction.chain_isolation);
-    session->transaction.repeatable_read =
-        session->transaction.chain_isolation == ISOLATION_REPEATABLE_READ;
-    session->transaction.says_uncommitted = session->transaction.chain_says_uncommitted;
-    txn_set_read_only(session->transaction.txn, session->transaction.chain_read_only);
+    const struct transaction_modes modes = session->transaction.chain_modes;
+    session->transaction.first_modes = modes;
+    session__set_repeatable_read(session, modes.repeatable_read);
+    session->transaction.says_uncommitted = modes.says_uncommitted;
+    txn_set_read_only(session->transaction.txn, modes.read_only);
     return SQL_DONE;
 }
 
@@ -672,17 +676,19 @@ run_begin(struct sql_session *session, const struct ast_transaction *statement,
     }
 }
 
+/* As in PostgreSQL, an error outside savepoints undoes what BEGIN and SET TRANSACTION have set,
+ * but not what the transaction has inherited from a chain. */
 static void
-note_chain(struct sql_session *session, bool chain)
+note_chain(struct session_transaction *transaction, bool chain)
 {
-    session->transaction.chain = chain;
+    transaction->chain = chain;
     if (chain) {
-        session->transaction.chain_isolation = session->transaction.repeatable_read
-                                                   ? ISOLATION_REPEATABLE_READ
-                                                   : ISOLATION_READ_COMMITTED;
-        session->transaction.chain_says_uncommitted = session->transaction.says_uncommitted;
-        session->transaction.chain_read_only =
-            session->transaction.txn != NULL && txn_read_only(session->transaction.txn);
+        transaction->chain_modes =
+            transaction->txn == NULL
+                ? transaction->first_modes
+                : (struct transaction_modes){.repeatable_read = transaction->repeatable_read,
+                                             .says_uncommitted = transaction->says_uncommitted,
+                                             .read_only = txn_read_only(transaction->txn)};
     }
 }
 
@@ -710,7 +716,7 @@ run_end(struct sql_session *session, const struct ast_transaction *statement,
             return;
         }
     }
-    note_chain(session, statement->chain);
+    note_chain(&session->transaction, statement->chain);
     if (commits && session->transaction.block != BLOCK_FAILED) {
         result->state = session__commit(session, tag, &result->diag);
         session->transaction.chain = session->transaction.chain && result->state != SQL_FAILED;

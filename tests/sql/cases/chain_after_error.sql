@@ -1,0 +1,23 @@
+-- After an error, a chain keeps the modes that the transaction began with, and not those that it has set.
+BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY;
+COMMIT AND CHAIN;
+SELECT 1 / 0;
+COMMIT AND CHAIN;
+SELECT current_setting('transaction_isolation'), current_setting('transaction_read_only');
+SAVEPOINT s;
+SELECT 1 / 0;
+ROLLBACK AND CHAIN;
+SELECT current_setting('transaction_isolation'), current_setting('transaction_read_only');
+ROLLBACK;
+BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY;
+SELECT 1 / 0;
+ROLLBACK AND CHAIN;
+SELECT current_setting('transaction_isolation'), current_setting('transaction_read_only');
+ROLLBACK;
+SET default_transaction_read_only = on;
+BEGIN READ WRITE;
+SELECT 1 / 0;
+COMMIT AND CHAIN;
+SELECT current_setting('transaction_isolation'), current_setting('transaction_read_only');
+ROLLBACK;
+RESET default_transaction_read_only;
