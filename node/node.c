@@ -223,6 +223,8 @@ open_store(struct node *node, struct diag *diag)
                                     .dir = settings->paths_data_dir,
                                     .page_size = (uint32_t)settings->storage_page_size,
                                     .pool_pages = pool_pages(node),
+                                    .log_segment_bytes = (uint64_t)settings->wal_max_segment_mb
+                                                         << 20,
                                     .origin = node->services->identity.id,
                                     .incarnation = node->services->identity.incarnation,
                                     .read_entry = read_entry,

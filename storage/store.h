@@ -23,8 +23,9 @@ struct store_options {
     struct env *env;
     const char *dir; /* the data directory */
     uint32_t page_size, pool_pages;
-    uint64_t origin;      /* Raft id of this node */
-    uint64_t incarnation; /* durable, new at each start */
+    uint64_t log_segment_bytes; /* for the reserve of the volume; 0: it has none */
+    uint64_t origin;            /* Raft id of this node */
+    uint64_t incarnation;       /* durable, new at each start */
     /* Reads the entry at `index` for parts of large transactions. Borrowed context. */
     enum status (*read_entry)(void *arg, uint64_t index, struct buf *bytes_out, struct diag *);
     enum status (*log_durable)(void *arg, uint64_t index,
@@ -68,11 +69,6 @@ uint64_t store_writer_term(struct store *store); /* 0: refused */
 /* Are so many rows locked that a commit may take more than milliseconds, to release its own
  * locks or to wait until another transaction has? Any thread. */
 bool store_has_many_locks(struct store *store);
-
-/* ---- room ---- */
-/* The disk is nearly full: new row versions are refused with 53100 until it is not. Deletes,
- * DROP, TRUNCATE, checkpoints and what the log brings go on: they have the rest. Any thread. */
-void store_refuse_growth(struct store *store, bool refuse);
 
 /* ---- in doubt ---- */
 enum txn_outcome { OUTCOME_UNKNOWN, OUTCOME_IN_PROGRESS, OUTCOME_COMMITTED, OUTCOME_ABORTED };

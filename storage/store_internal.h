@@ -131,7 +131,6 @@ struct store {
     store_propose_fn propose;
     void *propose_arg;
     struct apply_scratch *apply;     /* store_apply.c: buffers kept between entries */
-    _Atomic(bool) growth_refused;    /* the disk is nearly full */
     _Atomic(uint64_t) room_bytes;    /* see store_room.h; 0: no limit was set */
     _Atomic(bool) checkpoint_failed; /* the last one that was not cancelled */
 };

@@ -9,6 +9,7 @@
 #include "storage/store_apply.h"
 #include "storage/store_internal.h"
 #include "storage/store_parts.h"
+#include "storage/store_room.h"
 #include "storage/txn/objects/sequences.h"
 
 #include <inttypes.h>
@@ -255,12 +256,12 @@ store_open(const struct store_options *options, struct store **store_out, struct
                                           .dir = dir,
                                           .page_size = options->page_size,
                                           .pool_pages = options->pool_pages,
+                                          .log_segment_bytes = options->log_segment_bytes,
                                           .on_damage = on_damage,
                                           .describe = describe_space,
                                           .arg = store};
     struct root_info root;
-    enum status status = temp_files_init(&store->temp_files, options->env, options->dir,
-                                         &store->growth_refused, diag);
+    enum status status = temp_files_init(&store->temp_files, options->env, options->dir, diag);
     if (status == STATUS_OK) {
         status = pages_open(&pages_options, &store->pages, &root, diag);
     }
@@ -268,6 +269,7 @@ store_open(const struct store_options *options, struct store **store_out, struct
         store->pages = NULL;
         goto fail;
     }
+    store->temp_files.volume = store_volume(store);
     if (root.found) {
         status = load_meta(store, root.meta, diag);
         store->applied_index = root.applied_index;

@@ -12,6 +12,25 @@
 #define WAIT_NEED 2
 #define POLL_NS ((int64_t)5 * 1000 * 1000)
 
+struct volume *
+store_volume(struct store *store)
+{
+    return pages_data_volume(store->pages);
+}
+
+enum status
+store__check_growth(struct store *store, struct diag *diag)
+{
+    if (LIKELY(!volume_refuses_growth(store_volume(store)))) {
+        return STATUS_OK;
+    }
+    enum status status =
+        diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL, "the disk is nearly full");
+    diag_hint(diag, "Free disk space, or DELETE, TRUNCATE or DROP what is not needed; reads go "
+                    "on.");
+    return status;
+}
+
 void
 store_set_room(struct store *store, uint64_t free_bytes)
 {
@@ -80,12 +99,6 @@ store_pause_for_room(struct store *store, int64_t *patience_ns_io)
         thread_sleep_us(POLL_NS / 1000);
         *patience_ns_io -= POLL_NS;
     }
-}
-
-void
-store_grant_reserve(struct txn *txn)
-{
-    txn_grant_reserve(txn);
 }
 
 enum status

@@ -10,7 +10,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/volume.h"
 #include "storage/store.h"
+
+/* The volume of the data directory. While it refuses growth, new row versions get 53100.
+ * DELETE, DROP, TRUNCATE, checkpoints and apply go on. */
+struct volume *store_volume(struct store *store);
 
 /* The pages may take so many more bytes of their disk. The caller must take checkpoints by
  * store_room_need(). Until the first call, and with UINT64_MAX, the room has no limit. */
@@ -28,9 +33,6 @@ MUST_CHECK enum status store_await_room(struct store *store, struct waiter *wait
  * because the thread of the checkpoints may be waiting for apply. */
 void store_pause_for_room(struct store *store, int64_t *patience_ns_io);
 
-/* For statements that make room, as DROP and SET TABLESPACE do. Until it ends, the transaction
- * may change catalogs while growth is refused. */
-void store_grant_reserve(struct txn *txn);
 /* 53100 if the transaction may not add or change rows of the table now. It may wait, because
  * the pool can hold more changed pages than the reserve of the disk takes. */
 MUST_CHECK enum status store_check_growth_of(struct txn *txn, struct object_id table,

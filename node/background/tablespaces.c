@@ -195,7 +195,6 @@ move_in_turn(struct mover *mover, struct diag *diag)
 {
     struct pages *pages = store_pages(mover->tablespaces->services->store);
     struct page_move *move = &mover->move;
-    move->reserve_bytes = disk_reserve_for_move(mover->tablespaces->services->disk);
     enum status status = pages_move_strays(pages, move, diag);
     if (status != STATUS_CONFLICT || !turn_try(&mover->turn)) {
         return status;

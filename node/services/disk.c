@@ -1,6 +1,4 @@
-/* disk.c: see disk.h. The reserve is a few log segments, because the log takes a whole segment
- * at a time.
- * SPDX-License-Identifier: Apache-2.0 */
+/* disk.c: see disk.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/services/disk.h"
 #include "node/services/services.h"
 #include "storage/page/tablespaces.h"
@@ -9,7 +7,6 @@
 #include <limits.h>
 #include <stdio.h>
 
-#define RESERVE_SEGMENTS 4U
 #define STEPS_IN_RESERVE 8U
 #define NEAR_FACTOR 16U /* within so many reserves it is looked at more often */
 #define LOOK_NS ((int64_t)1000 * 1000 * 1000)
@@ -17,7 +14,6 @@
 
 struct disk {
     struct services *services;
-    atomic_bool is_low; /* written by the watch task */
 };
 
 struct disk *
@@ -28,10 +24,16 @@ disk_new(struct services *services)
     return disk;
 }
 
+static struct volume *
+data_volume(const struct disk *disk)
+{
+    return store_volume(disk->services->store);
+}
+
 bool
 disk_is_low(const struct disk *disk)
 {
-    return atomic_load(&disk->is_low);
+    return volume_refuses_growth(data_volume(disk));
 }
 
 /* The log and the pages may each have a volume of their own. */
@@ -60,23 +62,11 @@ least_free_bytes(const struct disk *disk)
     return disk_space(disk, &space) ? space.free_bytes : UINT64_MAX;
 }
 
-static uint64_t
-reserve_bytes(const struct disk *disk)
-{
-    return RESERVE_SEGMENTS * ((uint64_t)disk->services->settings.wal_max_segment_mb << 20);
-}
-
-uint64_t
-disk_reserve_for_move(const struct disk *disk)
-{
-    return 2 * reserve_bytes(disk);
-}
-
 bool
 disk_takes_checkpoint(const struct disk *disk)
 {
     return vfs_free_bytes(disk->services->env.vfs, disk->services->settings.paths_data_dir) >=
-           reserve_bytes(disk) / 2;
+           volume_floor(data_volume(disk), USE_FETCH);
 }
 
 uint64_t
@@ -84,7 +74,7 @@ disk_lacks_for_restart(const struct disk *disk)
 {
     struct pages_stats stats;
     pages_stats(store_pages(disk->services->store), &stats);
-    uint64_t wanted = reserve_bytes(disk) +
+    uint64_t wanted = volume_floor(data_volume(disk), USE_RESTART) +
                       stats.dirty_pages * (uint64_t)disk->services->settings.storage_page_size;
     uint64_t left = least_free_bytes(disk);
     return wanted - MIN(wanted, left);
@@ -93,7 +83,7 @@ disk_lacks_for_restart(const struct disk *disk)
 uint64_t
 disk_step_pages(const struct disk *disk)
 {
-    return reserve_bytes(disk) / STEPS_IN_RESERVE /
+    return data_volume(disk)->reserve_bytes / STEPS_IN_RESERVE /
            (uint64_t)disk->services->settings.storage_page_size;
 }
 
@@ -105,18 +95,17 @@ disk_wants_checkpoint(const struct disk *disk)
     uint64_t dirty_bytes =
         stats.dirty_pages * (uint64_t)disk->services->settings.storage_page_size;
     return stats.dirty_pages + stats.placed_count >= disk_step_pages(disk) / 2 &&
-           least_free_bytes(disk) < disk_reserve_for_move(disk) + dirty_bytes;
+           least_free_bytes(disk) < volume_floor(data_volume(disk), USE_REWRITE) + dirty_bytes;
 }
 
-/* The log may share the volume, so a segment and a half stay free. A node under repair has no
- * thread for checkpoints. */
+/* A node under repair has no thread for checkpoints. */
 static void
 set_room_for_pages(struct disk *disk)
 {
     char path[PATH_MAX];
     snprintf(path, sizeof(path), "%s/pages", disk->services->settings.paths_data_dir);
     uint64_t left = vfs_free_bytes(disk->services->env.vfs, path);
-    uint64_t kept = reserve_bytes(disk) / RESERVE_SEGMENTS * 3 / 2;
+    uint64_t kept = volume_floor(data_volume(disk), USE_CHECKPOINT);
     if (!store_is_under_repair(disk->services->store)) {
         store_set_room(disk->services->store, left - MIN(left, kept));
     }
@@ -126,15 +115,10 @@ set_room_for_pages(struct disk *disk)
 static int64_t
 look(struct disk *disk)
 {
-    uint64_t reserve = reserve_bytes(disk);
+    uint64_t reserve = data_volume(disk)->reserve_bytes;
     uint64_t left = least_free_bytes(disk);
-    /* It ends a little later than it begins, so that it does not flutter. */
-    uint64_t enough = disk->is_low ? reserve + reserve / 4 : reserve;
-    bool low = left < enough;
-    if (low != disk->is_low) {
-        disk->is_low = low;
-        store_refuse_growth(disk->services->store, low);
-        if (low) {
+    if (volume_note(data_volume(disk), left)) {
+        if (disk_is_low(disk)) {
             log_warning(&disk->services->log, "node",
                         "the disk is nearly full: %llu MiB are left, growth is refused (53100)",
                         (unsigned long long)(left >> 20));

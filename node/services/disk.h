@@ -1,7 +1,8 @@
-/* disk.h: the free space of this node's volumes, and what may use it.
+/* disk.h: measures the free space of this node's volumes, and admits work by it.
  *
- * Promises: growth is refused (53100) while less than a reserve is free. The reserve is for
- *           what must go on: checkpoints, the log of DELETE and DROP, and a new term.
+ * base/volume.h has the levels and what may go on at each. storage/store_room.h paces the work
+ * that changes pages.
+ *
  * Thread:   any that may block; disk_is_low() on any.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -19,10 +20,8 @@ void disk_watch_run(struct disk *disk);
 bool disk_is_low(const struct disk *disk);
 /* Of the node's file system that has the least free space. False: it cannot be known. */
 bool disk_space(const struct disk *disk, struct vfs_space *space_out);
-/* May more of a fetched checkpoint be written? Half the reserve stays, for log and votes. */
+/* May more of a fetched checkpoint be written? */
 bool disk_takes_checkpoint(const struct disk *disk);
-/* What a move of pages into the data directory leaves free, so that it stops no writer. */
-uint64_t disk_reserve_for_move(const struct disk *disk);
 /* Work that rewrites pages asks disk_wants_checkpoint() after each step of so many pages. */
 uint64_t disk_step_pages(const struct disk *disk);
 /* Are the second copies of changed pages about to stop writers? */

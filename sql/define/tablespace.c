@@ -4,10 +4,10 @@
  * pages by itself, and the session waits for that after its commit, holding no lock.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/tablespace.h"
+#include "base/volume.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/define/define_internal.h"
 #include "storage/page/tablespaces.h"
-#include "storage/store_room.h"
 
 #include <inttypes.h>
 #include <strings.h>
@@ -84,15 +84,17 @@ static enum status
 check_fits(struct sql_context *cx, uint32_t tablespace, const char *name, uint64_t bytes)
 {
     struct tablespace_info info;
+    struct volume volume;
+    volume_init_for_tablespace(&volume); /* the data directory, too, needs no more to begin */
+    uint64_t wanted = bytes + volume_floor(&volume, USE_MOVE);
     if (!pages_tablespace(store_pages(cx->store), tablespace, &info) ||
-        info.free_bytes >= bytes + 2 * TABLESPACE_RESERVE_BYTES) {
+        info.free_bytes >= wanted) {
         return STATUS_OK;
     }
     diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
               "tablespace \"%s\" has no room for the relation", name);
     diag_detail(cx->diag, "It takes %" PRIu64 " MiB, and \"%s\" has %" PRIu64 " MiB left.",
-                (bytes + 2 * TABLESPACE_RESERVE_BYTES) >> 20, info.folder.text,
-                info.free_bytes >> 20);
+                wanted >> 20, info.folder.text, info.free_bytes >> 20);
     diag_hint(cx->diag, "Free space on that volume, or choose another tablespace.");
     return STATUS_LIMIT;
 }
@@ -242,7 +244,7 @@ statement_create_tablespace(struct sql_session *session, struct run *run, struct
                                      cx->diag));
     }
     struct work work = {.kind = WORK_AWAIT_NEW_FOLDER};
-    store_grant_reserve(cx->txn);
+    txn_grant_reserve(cx->txn);
     TRY(catalog_add_tablespace(cx, ast->name, location, owner.id, &work.table.v));
     maintenance_follow_commit(session, "CREATE TABLESPACE", ast->name, work);
     return STATUS_OK;

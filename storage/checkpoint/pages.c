@@ -72,6 +72,7 @@ new_pages(const struct pages_options *options)
     pages->page_size = options->page_size;
     pages->aside_max = MAX(options->pool_pages / 4, 1u);
     slots_init(&pages->slots, options->env, pages->dir, options->page_size);
+    volume_init_for_data(pages_data_volume(pages), options->log_segment_bytes);
     pages->read_slots = &pages->slots;
     spaces_init(&pages->spaces, &pages->slots);
     owners_init(&pages->owners, &pages->slots);
@@ -347,10 +348,10 @@ pages_idle_bytes(struct pages *pages)
     return slots_idle_count(&pages->slots) * pages->page_size;
 }
 
-void
-pages_note_low_disk(struct pages *pages, bool is_low)
+struct volume *
+pages_data_volume(struct pages *pages)
 {
-    atomic_store(&pages->slots.disk_is_low, is_low);
+    return &pages->slots.areas[0].volume;
 }
 
 bool

@@ -114,8 +114,6 @@ pages_tablespace_is_retired(struct pages *pages, uint32_t tablespace)
     return slots_home(&pages->slots, tablespace) != slots_find_area(&pages->slots, tablespace);
 }
 
-/* A tablespace stays full until it has twice the reserve, so that its state does not
- * flutter. */
 uint64_t
 pages_watch_tablespaces(struct pages *pages)
 {
@@ -131,16 +129,17 @@ pages_watch_tablespaces(struct pages *pages)
             uint64_t percent = 100 * space.used_bytes / MAX(space.used_bytes + left, 1u);
             most_percent = MAX(most_percent, (unsigned)percent);
         }
-        bool was_low = (atomic_load(&slots->low_areas) >> i & 1) != 0;
-        bool is_low = left < TABLESPACE_RESERVE_BYTES * (was_low ? 2 : 1);
         least = MIN(least, left);
-        if (is_low && !was_low) {
+        if (!volume_note(&slots->areas[i].volume, left)) {
+            continue;
+        }
+        if (volume_refuses_growth(&slots->areas[i].volume)) {
             atomic_fetch_or(&slots->low_areas, 1ull << i);
             log_warning(
                 pages->env->log, "storage",
                 "tablespace %u in \"%s\" is full: growth of its tables is refused (53100)", id,
                 slots_area_folder(slots, i).text);
-        } else if (was_low && !is_low) {
+        } else {
             atomic_fetch_and(&slots->low_areas, ~(1ull << i));
             log_info(pages->env->log, "storage", "tablespace %u has room again", id);
         }
@@ -191,7 +190,7 @@ struct move {
 static enum status
 check_room_for_move(struct move *move, unsigned area_no, struct diag *diag)
 {
-    uint64_t wanted = area_no == 0 ? move->order->reserve_bytes : 2 * TABLESPACE_RESERVE_BYTES;
+    uint64_t wanted = volume_floor(&move->pages->slots.areas[area_no].volume, USE_MOVE);
     return slots_area_is_full(&move->pages->slots, area_no) ||
                    free_bytes(move->pages, area_no) < wanted
                ? refuse_full(move->pages, area_no, diag)

@@ -34,6 +34,7 @@ struct pages_options {
     const char *dir;    /* data/pages; made when missing */
     uint32_t page_size; /* 4096..32768, a power of 2; fixed at creation */
     uint32_t pool_pages;
+    uint64_t log_segment_bytes; /* for the reserve of the volume; 0: it has none */
     /* Both may be NULL. Damage was found: once, by any thread, perhaps under latches. */
     void (*on_damage)(void *arg, const struct diag *diag);
     /* What the space is, for messages: "heap of table 20000". No latch is taken after it. */

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/volume.h"
 #include "storage/page/pages.h"
 
 /* From 1 on, pages_want_checkpoint() is true. At 2, twice as much was written since the newest
@@ -17,6 +18,7 @@ struct pages_backlog {
 struct pages_backlog pages_backlog(struct pages *pages);
 /* So much can be written in the data directory before its files take more of the disk. */
 uint64_t pages_idle_bytes(struct pages *pages);
-/* While the disk is nearly full, pages go to scattered free slots rather than lengthen the
- * files, and checkpoints give back the space of almost all free slots. */
-void pages_note_low_disk(struct pages *pages, bool is_low);
+/* The volume of the data directory. While it refuses growth, pages go to scattered free slots
+ * rather than lengthen the files, and checkpoints give back the space of almost all free
+ * slots. */
+struct volume *pages_data_volume(struct pages *pages);

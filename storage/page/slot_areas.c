@@ -276,6 +276,7 @@ forget_area(struct slots *slots, unsigned area_no)
     atomic_store(&area->tablespace, 0);
     mutex_unlock(&slots->mu);
     atomic_store(&area->names_dirty, false);
+    volume_note(&area->volume, UINT64_MAX);
     atomic_fetch_and(&slots->low_areas, ~(1ull << area_no));
     atomic_fetch_and(&slots->failed_areas, ~(1ull << area_no));
 }

@@ -27,6 +27,9 @@ slots_init(struct slots *slots, const struct env *env, const char *dir, uint32_t
     slots->segments = calloc(SLOT_SEGMENTS_MAX, sizeof(*slots->segments));
     slots->areas = calloc(SLOT_AREAS_MAX, sizeof(*slots->areas));
     ASSERT(slots->segments != NULL && slots->areas != NULL);
+    for (unsigned i = 1; i < SLOT_AREAS_MAX; i++) {
+        volume_init_for_tablespace(&slots->areas[i].volume);
+    }
     atomic_init(&slots->area_end, 1);
     mutex_init(&slots->open_mu, LOCK_RANK_SLOTS);
     mutex_init(&slots->mu, LOCK_RANK_SLOTS);
@@ -248,7 +251,7 @@ static uint64_t
 spare_pieces(const struct slots *slots, const struct slot_area *area)
 {
     uint64_t count = area->touched_count - area->used_count;
-    return atomic_load(&slots->disk_is_low) ? count - MIN(count, PIECES_KEPT) : 0;
+    return volume_refuses_growth(&slots->areas[0].volume) ? count - MIN(count, PIECES_KEPT) : 0;
 }
 
 uint64_t
@@ -380,18 +383,15 @@ slots_take(struct slots *slots, uint32_t *hint, uint32_t *slot_out, struct diag 
 /* The reserves go by the data that is left, not by the size that the files once had. On a
  * volume that is nearly full, they could keep writers refused for ever. */
 static uint64_t
-reserve_base(const struct slots *slots, const struct slot_area *area)
+reserve_base(const struct slot_area *area)
 {
-    bool is_low = area == slots->areas
-                      ? atomic_load(&slots->disk_is_low)
-                      : (atomic_load(&slots->low_areas) >> (area - slots->areas) & 1) != 0;
-    return is_low ? 0 : area->used_count;
+    return volume_refuses_growth(&area->volume) ? 0 : area->used_count;
 }
 
 static bool
-has_surplus_extents(const struct slots *slots, const struct slot_area *area)
+has_surplus_extents(const struct slot_area *area)
 {
-    uint64_t share = reserve_base(slots, area) / SLOT_EXTENT / FREE_SHARE_MAX;
+    uint64_t share = reserve_base(area) / SLOT_EXTENT / FREE_SHARE_MAX;
     return area->idle_count > MAX(PUNCH_RESERVE_EXTENTS, share);
 }
 
@@ -402,9 +402,9 @@ area_with_surplus(const struct slots *slots)
 {
     for (unsigned i = 0; i < atomic_load(&slots->area_end); i++) {
         struct slot_area *area = &slots->areas[i];
-        if (has_surplus_extents(slots, area) ||
+        if (has_surplus_extents(area) ||
             area->touched_count - area->used_count >
-                (uint64_t)PUNCH_RESERVE_EXTENTS * SLOT_EXTENT + reserve_base(slots, area) / 2) {
+                (uint64_t)PUNCH_RESERVE_EXTENTS * SLOT_EXTENT + reserve_base(area) / 2) {
             return area;
         }
     }
@@ -439,7 +439,7 @@ extent_below(const struct slots *slots, const struct slot_area *area, uint32_t e
 static uint64_t
 hold_surplus(struct slots *slots, struct slot_area *area, uint32_t *extent_out)
 {
-    bool whole = has_surplus_extents(slots, area);
+    bool whole = has_surplus_extents(area);
     for (uint32_t i = 0;; i++) {
         ASSERT(i < area->extent_count);
         uint32_t extent = extent_below(slots, area, area->punch_from);

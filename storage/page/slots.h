@@ -17,6 +17,7 @@
 #include "base/slice.h"
 #include "base/vfs.h"
 #include "base/vfs_watched.h"
+#include "base/volume.h"
 #include "storage/page/tablespaces.h"
 #include <stdatomic.h>
 
@@ -53,6 +54,7 @@ struct slot_area {
     struct vfs_file *lock;        /* of the folder */
     atomic_bool names_dirty;      /* a file was made since the last sync of the folder */
     atomic_bool is_retired;
+    struct volume volume;
     /* guarded by mu */
     uint32_t extent_count, free_extent_count;
     uint64_t used_count, touched_count;
@@ -73,12 +75,11 @@ struct slots {
     struct slot_segment *segments; /* SLOT_SEGMENTS_MAX */
     struct slot_area *areas;       /* SLOT_AREAS_MAX */
     atomic_uint area_end;          /* no area from here on was ever in use */
-    /* bit = area that is full: its volume is low; a write failed since the last sync */
+    /* bit = area that is full: its volume refuses growth; a write failed since the last sync */
     _Atomic(uint64_t) low_areas, failed_areas;
     atomic_uint fullest_area_percent; /* without the first area */
     struct mutex open_mu;             /* opening a segment */
     atomic_bool write_failed;         /* the newest write did */
-    atomic_bool disk_is_low;          /* that of the data directory */
     struct mutex mu;                  /* guards all below */
     uint64_t *used;                   /* bit = slot */
     uint64_t *touched; /* bit = slot: may hold blocks of the file system; all used ones do */

@@ -21,8 +21,6 @@ struct waiter;
 
 #define TABLESPACE_DEFAULT 0u /* the data directory */
 #define TABLESPACES_MAX 63u   /* besides that one */
-/* A tablespace whose volume has less free space is full. */
-#define TABLESPACE_RESERVE_BYTES ((uint64_t)4 << 20)
 
 /* Where the space's pages belong from now on. It is not stored: the owner of the space says it
  * again after pages_open(). */
@@ -43,8 +41,7 @@ void pages_set_tablespaces(struct pages *pages, struct tablespace_wish *list, un
 MUST_CHECK enum status pages_remove_retired(struct pages *pages, struct diag *diag);
 
 struct page_move {
-    uint32_t look_count;    /* pages that one call looks at */
-    uint64_t reserve_bytes; /* stay free in the data directory */
+    uint32_t look_count; /* pages that one call looks at */
     bool may_write;
     struct waiter *waiter; /* is told `looked_count` as its progress; may be NULL */
     uint64_t looked_count, moved_count; /* each call adds to them */

@@ -49,11 +49,10 @@ remove_leftover(void *arg, const char *name)
 
 enum status
 temp_files_init(struct temp_files *files, const struct env *env, const char *data_dir,
-                const _Atomic(bool) *disk_is_low, struct diag *diag)
+                struct diag *diag)
 {
     files->vfs = env->vfs;
     files->encrypted = env->cipher != NULL;
-    files->disk_is_low = disk_is_low;
     int length = snprintf(files->dir, sizeof(files->dir), "%s/" FOLDER, data_dir);
     if (length < 0 || (size_t)length >= sizeof(files->dir)) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
@@ -161,9 +160,9 @@ temp_file_unref(struct temp_file *file)
 static enum status
 check_room(const struct temp_file *file, size_t size, struct diag *diag)
 {
-    const _Atomic(bool) *disk_is_low = file->files->disk_is_low;
+    const struct volume *volume = file->files->volume;
     const struct temp_use *use = file->use;
-    if (disk_is_low != NULL && atomic_load_explicit(disk_is_low, memory_order_relaxed)) {
+    if (volume != NULL && volume_refuses_growth(volume)) {
         return diag_fail(diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
                          "could not write a temporary file: the disk is nearly full");
     }

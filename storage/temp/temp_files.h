@@ -13,6 +13,7 @@
 #include "base/env.h"
 #include "base/slice.h"
 #include "base/vfs.h"
+#include "base/volume.h"
 
 #include <stdatomic.h>
 #include <stdbool.h>
@@ -23,7 +24,8 @@
 struct temp_files {
     struct vfs *vfs;
     bool encrypted;
-    const _Atomic(bool) *disk_is_low; /* borrowed: files do not grow while it is set */
+    const struct volume
+        *volume; /* borrowed, or NULL; files do not grow while it refuses growth */
     char dir[TEMP_DIR_BYTES];
     _Atomic(uint64_t) made_count, written_bytes; /* since the start; the count names files */
 };
@@ -37,8 +39,7 @@ struct temp_file;
 
 /* Makes the directory if need be, and empties it. */
 MUST_CHECK enum status temp_files_init(struct temp_files *files, const struct env *env,
-                                       const char *data_dir, const _Atomic(bool) *disk_is_low,
-                                       struct diag *diag);
+                                       const char *data_dir, struct diag *diag);
 
 struct temp_listed {
     uint64_t no, bytes; /* the number is the file's name */

@@ -68,7 +68,7 @@ struct txn {
     bool in_use;
     _Atomic(enum isolation) isolation; /* locks__holds_up() reads that of others */
     bool read_only, has_snapshot, has_ddl;
-    bool may_use_reserve;  /* see store_room.h */
+    bool may_use_reserve;  /* txn_grant_reserve() */
     struct waiter *waiter; /* written under txns.mu; NULL: SUBMITTED, or not in use */
     int64_t lock_timeout_ns;
     struct usage *usage;      /* txn_options' */

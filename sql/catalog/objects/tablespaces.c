@@ -3,7 +3,6 @@
 #include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/views/views.h"
 #include "storage/page/tablespaces.h"
-#include "storage/store_room.h"
 
 /* ---- reading ---- */
 
@@ -205,7 +204,7 @@ catalog__note_tablespace(struct sql_context *cx, struct object_id relation, uint
 enum status
 catalog_set_tablespace(struct sql_context *cx, struct object_id relation, uint32_t tablespace)
 {
-    store_grant_reserve(cx->txn);
+    txn_grant_reserve(cx->txn);
     TRY(object_set_tablespace(cx->txn, relation, tablespace, cx->diag));
     return catalog__note_tablespace(cx, relation, tablespace);
 }

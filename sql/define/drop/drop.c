@@ -11,7 +11,6 @@
 #include "sql/define/routine/function.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/maintenance/maintenance.h"
-#include "storage/store_room.h"
 
 /* "table "t" does not exist", or a notice with IF EXISTS. */
 static enum status
@@ -311,7 +310,7 @@ statement_drop(struct sql_session *session, struct run *run, struct sql_sink *si
 {
     UNUSED(result);
     const struct ast_drop *statement = &run->compiled->ast->drop;
-    store_grant_reserve(session_context(session)->txn);
+    txn_grant_reserve(session_context(session)->txn);
     if (statement->object == AST_OBJECT_OTHER) {
         return drop_others(session, statement, sink);
     }

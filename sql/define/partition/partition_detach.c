@@ -10,7 +10,6 @@
 #include "sql/define/partition/partition.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "storage/page/pages_versions.h"
-#include "storage/store_room.h"
 
 enum status
 partition__hint_finalize(struct sql_context *cx)
@@ -34,7 +33,7 @@ detach(struct sql_session *session, struct object_id id)
 {
     struct sql_context *cx = session_context(session);
     const struct table_def *table;
-    store_grant_reserve(cx->txn); /* a partition that keys refer to cannot be dropped before */
+    txn_grant_reserve(cx->txn); /* a partition that keys refer to cannot be dropped before */
     TRY(catalog_table_by_id(cx, id, &table));
     TRY(partition__release_keys(session, table));
     TRY(catalog_detach_partition(cx, table));
@@ -210,7 +209,7 @@ begin_detach(struct sql_session *session, const struct table_def *table)
 {
     struct sql_context *cx = session_context(session);
     struct maintenance m = {.session = session};
-    store_grant_reserve(cx->txn);
+    txn_grant_reserve(cx->txn);
     TRY(lock_gently(session, table, list_referring));
     for (unsigned i = 0; i < table->reference_count; i++) {
         const struct constraint_def *key = &table->references[i];
@@ -231,7 +230,7 @@ finish_detach(struct sql_session *session, const struct table_def *table)
         return STATUS_INVALID;
     }
     TRY(lock_gently(session, table, list_users));
-    store_grant_reserve(cx->txn);
+    txn_grant_reserve(cx->txn);
     TRY(catalog_table_by_id(cx, table->id, &table));
     TRY(partition__keep_bound(session, table));
     return detach(session, table->id);

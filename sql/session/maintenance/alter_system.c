@@ -8,7 +8,6 @@
 #include "sql/roles/role_setting.h"
 #include "sql/session/session_internal.h"
 #include "sql/types/postgres_names.h"
-#include "storage/store_room.h"
 
 #include <strings.h>
 
@@ -158,7 +157,7 @@ statement_alter_system(struct sql_session *session, struct run *run, struct sql_
     struct sql_context *cx = &session->cx;
     const struct ast_set *set = &run->compiled->ast->set;
     TRY(session_forbid_block(session, "ALTER SYSTEM", cx->diag));
-    store_grant_reserve(cx->txn);
+    txn_grant_reserve(cx->txn);
     struct node_key_change change = {
         .name = set->kind == AST_SET_RESET_ALL ? NULL : set->name,
         .value = set->kind == AST_SET_VALUE ? set_statement_text(cx->arena, set) : NULL,

@@ -19,6 +19,7 @@
 #include "storage/heap/table_internal.h"
 #include "storage/heap/version.h"
 #include "storage/store_internal.h"
+#include "storage/store_room.h"
 #include "storage/txn/objects/directory.h"
 
 #define POLL_US 1000
@@ -251,7 +252,7 @@ store_await_index(struct store *store, struct object_id index, struct waiter *wa
                        : diag_fail(diag, STATUS_CONFLICT, SQLSTATE_INDEX_CORRUPTED,
                                    "index %u could not be built on this node", index.v);
         }
-        if (atomic_load(&store->growth_refused)) { /* the fill may be put off for good */
+        if (volume_refuses_growth(store_volume(store))) { /* the fill may be put off for good */
             return diag_fail(
                 diag, STATUS_LIMIT, SQLSTATE_DISK_FULL,
                 "has a disk that is nearly full, and builds the index as soon as it can");

@@ -66,8 +66,7 @@ key_sorter__any_keys__come_back_in_order(void **state)
     rng_seed(&rng, 3);
     struct temp_files files = {0};
     assert_int_equal(
-        temp_files_init(&files, &(struct env){.vfs = sim_vfs_base(sim)}, ".", NULL, NULL),
-        STATUS_OK);
+        temp_files_init(&files, &(struct env){.vfs = sim_vfs_base(sim)}, ".", NULL), STATUS_OK);
     for (size_t c = 0; c < ARRAY_SIZE(cases); c++) {
         struct key_sorter sorter;
         struct vfs_file *file;

@@ -8,6 +8,7 @@
 #include "base/progress.h"
 #include "base/thread.h"
 #include "storage/store_internal.h"
+#include "storage/store_room.h"
 #include "storage/verify/verify.h"
 #include "tests/lib/table_world.h"
 
@@ -658,7 +659,8 @@ static void
 fill_disk_up(struct progress *progress)
 {
     if (atomic_load(&progress->phase) == PHASE_LOADING) {
-        store_refuse_growth(store_to_fill_up, true);
+        volume_init_for_data(store_volume(store_to_fill_up), 1 << 20);
+        volume_note(store_volume(store_to_fill_up), 0);
     }
 }
 
@@ -679,14 +681,14 @@ index_fill__disk_fills_meanwhile__every_build_stops(void **state)
 
     store_to_fill_up = f->follower.store;
     assert_int_equal(store_fill_indexes(f->follower.store, waiter, diag), STATUS_LIMIT);
-    store_refuse_growth(f->follower.store, false);
+    volume_note(store_volume(f->follower.store), UINT64_MAX);
     fill(&f->follower);
     assert_int_equal(count_by_index(&f->follower), ROWS);
 
     store_to_fill_up = f->leader.store;
     assert_int_equal(store_rebuild_index(f->leader.store, NEW_INDEX, waiter, diag),
                      STATUS_LIMIT);
-    store_refuse_growth(f->leader.store, false);
+    volume_note(store_volume(f->leader.store), UINT64_MAX);
     session_begin(&f->session, ISOLATION_READ_COMMITTED);
     struct index_definition other = world_index((struct object_id){NEW_INDEX.v + 1}, false, 1);
     assert_int_equal(index_create(f->session.txn, &other, &result, diag), STATUS_LIMIT);

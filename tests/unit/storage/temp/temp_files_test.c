@@ -33,8 +33,7 @@ temp_file__last_user_gone__file_gone(void **state)
     uint64_t at;
     char read[5];
     assert_int_equal(
-        temp_files_init(&files, &(struct env){.vfs = sim_vfs_base(sim)}, ".", NULL, NULL),
-        STATUS_OK);
+        temp_files_init(&files, &(struct env){.vfs = sim_vfs_base(sim)}, ".", NULL), STATUS_OK);
     assert_int_equal(temp_file_open(&files, NULL, &shared, NULL), STATUS_OK);
     assert_int_equal(temp_file_open(&files, NULL, &left, NULL), STATUS_OK);
     assert_ptr_equal(temp_file_ref(shared), shared);
@@ -48,8 +47,7 @@ temp_file__last_user_gone__file_gone(void **state)
     assert_int_equal(vfs_write_file(sim_vfs_base(sim), "./temp", "1.txt", "", 1, NULL),
                      STATUS_OK);
     assert_int_equal(
-        temp_files_init(&after, &(struct env){.vfs = sim_vfs_base(sim)}, ".", NULL, NULL),
-        STATUS_OK);
+        temp_files_init(&after, &(struct env){.vfs = sim_vfs_base(sim)}, ".", NULL), STATUS_OK);
     assert_int_equal(files_there(sim), 1); /* which is not ours */
     temp_file_unref(left);
     sim_vfs_delete(sim);
@@ -62,14 +60,14 @@ temp_file__no_room__refused_by_name(void **state)
 {
     UNUSED(state);
     struct sim_vfs *sim = sim_vfs_new(1);
-    _Atomic(bool) is_low = false;
+    struct volume volume;
+    volume_init_for_tablespace(&volume);
     struct temp_files files = {0};
     struct temp_use use = {.limit_bytes = 6};
     struct temp_file *first, *second;
     struct diag diag = {0};
     assert_int_equal(
-        temp_files_init(&files, &(struct env){.vfs = sim_vfs_base(sim)}, ".", &is_low, NULL),
-        STATUS_OK);
+        temp_files_init(&files, &(struct env){.vfs = sim_vfs_base(sim)}, ".", NULL), STATUS_OK);
     assert_int_equal(temp_file_open(&files, &use, &first, NULL), STATUS_OK);
     assert_int_equal(temp_file_open(&files, &use, &second, NULL), STATUS_OK);
     assert_int_equal(temp_file_append(first, slice_from_text("five5"), NULL, NULL), STATUS_OK);
@@ -78,12 +76,13 @@ temp_file__no_room__refused_by_name(void **state)
     assert_string_equal(diag.sqlstate, SQLSTATE_CONFIGURATION_LIMIT_EXCEEDED);
     temp_file_unref(first);
     assert_int_equal(use.bytes, 0);
-    is_low = true;
+    files.volume = &volume;
+    volume_note(&volume, 0);
     diag_clear(&diag);
     assert_int_equal(temp_file_append(second, slice_from_text("two"), NULL, &diag),
                      STATUS_LIMIT);
     assert_string_equal(diag.sqlstate, SQLSTATE_DISK_FULL);
-    is_low = false;
+    volume_note(&volume, UINT64_MAX);
     assert_int_equal(temp_file_append(second, slice_from_text("two"), NULL, NULL), STATUS_OK);
     temp_file_unref(second);
     sim_vfs_delete(sim);
