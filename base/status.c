@@ -63,7 +63,7 @@ diag_clear(struct diag *diag)
         diag->status = STATUS_OK;
         memset(diag->sqlstate, 0, sizeof(diag->sqlstate));
         diag->is_stale = false;
-        diag->position = 0;
+        diag->error_no = diag->position = 0;
         diag->message[0] = diag->detail[0] = diag->hint[0] = diag->while_chain[0] = 0;
         diag->schema_name[0] = diag->table_name[0] = diag->column_name[0] = 0;
         diag->constraint_name[0] = diag->data_type_name[0] = 0;
@@ -254,6 +254,9 @@ diag_errno(struct diag *diag, int error_no, const char *format, ...)
     va_start(args, format);
     vsnprintf(what, sizeof(what), format, args);
     va_end(args);
+    if (diag != NULL && diag->status == STATUS_OK) {
+        diag->error_no = error_no;
+    }
     const char *shortage = sqlstate_of_shortage(error_no);
     if (shortage != NULL) {
         return diag_fail(diag, STATUS_LIMIT, shortage, "could not %s: %s", what,
@@ -261,6 +264,12 @@ diag_errno(struct diag *diag, int error_no, const char *format, ...)
     }
     return diag_fail(diag, error_no == ENOENT ? STATUS_NOT_FOUND : STATUS_IO, SQLSTATE_IO_ERROR,
                      "could not %s: %s", what, strerror(error_no));
+}
+
+const char *
+diag_reason(const struct diag *diag)
+{
+    return diag->error_no != 0 ? strerror(diag->error_no) : diag->message;
 }
 
 void

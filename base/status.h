@@ -41,6 +41,7 @@ struct diag {
     enum status status; /* STATUS_OK: nothing reported */
     char sqlstate[6];
     bool is_stale; /* the operation went by something that has changed, and may begin anew */
+    int error_no;  /* of the system call that has failed; 0: it was no system call */
     int position;  /* 1-based character position in the statement's text; 0: none */
     char message[DIAG_TEXT_MAX];
     char detail[DIAG_TEXT_MAX];
@@ -97,3 +98,5 @@ const char *status_name(enum status status);
  * can mend (a full disk, too many open files, a permission); STATUS_NOT_FOUND; or STATUS_IO. */
 enum status diag_errno(struct diag *diag, int error_no, const char *format, ...)
     PRINTF_LIKE(3, 4);
+/* Returns the system's words for a failed system call, and else the whole message. */
+const char *diag_reason(const struct diag *diag);

@@ -35,12 +35,10 @@ check_here(struct services *services, const char *location, struct diag *diag)
         diag_hint(diag, "Create it on every node, mount the volume there, and give it to the "
                         "server's user.");
     } else if (cause.status != STATUS_OK) {
-        const char *reason = strrchr(cause.message, ':');
         bool is_full = strcmp(cause.sqlstate, SQLSTATE_DISK_FULL) == 0;
         diag_fail(diag, STATUS_INVALID,
                   is_full ? SQLSTATE_DISK_FULL : SQLSTATE_INSUFFICIENT_PRIVILEGE,
-                  "could not write to directory \"%s\"%s", location,
-                  reason != NULL ? reason : "");
+                  "could not write to directory \"%s\": %s", location, diag_reason(&cause));
         diag_hint(diag, is_full ? "Free space on that volume."
                                 : "It must be a directory of the server's user. Under systemd, "
                                   "ReadWritePaths of the unit must include it.");

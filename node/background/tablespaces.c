@@ -86,9 +86,7 @@ add_problem(struct tablespaces *tablespaces, const struct tablespace_def *tables
         problem.text, sizeof(problem.text),
         "keeps the pages of tablespace \"%.63s\" in its data directory until it can write to "
         "\"%.255s\" (%.100s)",
-        tablespace->name, tablespace->location,
-        strrchr(failure->message, ':') == NULL ? failure->message
-                                               : strrchr(failure->message, ':') + 2);
+        tablespace->name, tablespace->location, diag_reason(failure));
     if (!tablespaces_problem(tablespaces, tablespace->id, before) ||
         strcmp(before, problem.text) != 0) {
         log_warning(&tablespaces->services->log, "storage", "this node %s", problem.text);

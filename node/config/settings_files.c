@@ -8,25 +8,30 @@
 #define CONFIG_BYTES_MAX ((uint64_t)1 << 20)
 #define OVERRIDE_FILES_MAX 100
 
+/* Each message names the file. */
 static enum status
 read_text(struct vfs *vfs, const char *path, struct arena *arena, struct slice *text_out,
           struct diag *diag)
 {
     struct vfs_file *file = NULL;
+    struct diag why = {0};
     uint64_t size = 0;
     TRY(vfs_open(vfs, path, VFS_READ, &file, diag));
-    enum status status = vfs_size(file, &size, diag);
+    enum status status = vfs_size(file, &size, &why);
     if (status == STATUS_OK && size > CONFIG_BYTES_MAX) {
-        status = diag_fail(diag, STATUS_LIMIT, SQLSTATE_CONFIG_FILE_ERROR,
-                           "\"%s\" is larger than 1 MiB", path);
+        vfs_close(file);
+        return diag_fail(diag, STATUS_LIMIT, SQLSTATE_CONFIG_FILE_ERROR,
+                         "\"%s\" is larger than 1 MiB", path);
     }
     uint8_t *text = status == STATUS_OK ? arena_alloc(arena, (size_t)size + 1) : NULL;
     if (status == STATUS_OK) {
-        status = vfs_read(file, 0, text, (size_t)size, diag);
+        status = vfs_read(file, 0, text, (size_t)size, &why);
     }
     vfs_close(file);
     *text_out = slice_make(text, (size_t)size);
-    return status;
+    return status == STATUS_OK
+               ? STATUS_OK
+               : diag_fail(diag, status, why.sqlstate, "%s: %s", path, why.message);
 }
 
 static enum status
@@ -36,9 +41,7 @@ read_file(struct vfs *vfs, struct settings_text *text, const char *hint, struct 
     struct diag why = {0};
     enum status status = read_text(vfs, text->name, arena, &text->bytes, &why);
     if (status != STATUS_OK) {
-        bool is_named = strstr(why.message, text->name) != NULL;
-        diag_fail(diag, status, SQLSTATE_CONFIG_FILE_ERROR, "%s%s%s",
-                  is_named ? "" : text->name, is_named ? "" : ": ", why.message);
+        diag_fail(diag, status, SQLSTATE_CONFIG_FILE_ERROR, "%s", why.message);
         diag_hint(diag, "%s", hint);
     }
     return status;
