@@ -78,6 +78,7 @@ statement_set_constraints(struct sql_session *session, struct run *run, struct s
                        "SET CONSTRAINTS can only be used in transaction blocks");
     }
     bool is_first;
+    TRY(set->names.count > 0 ? session_await_names(session) : STATUS_OK);
     TRY(session_begin_lookup(session, &is_first));
     enum status status = set_timing(session, set);
     session_end_lookup(session, is_first);

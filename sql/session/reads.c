@@ -46,6 +46,23 @@ await(struct sql_session *session, int64_t max_staleness_ns, struct diag *diag)
                                      diag);
 }
 
+static int64_t
+staleness_of(const struct sql_session *session, enum settings_reads level)
+{
+    return level == SETTINGS_READS_STRONG    ? 0
+           : level == SETTINGS_READS_BOUNDED ? session->settings.max_staleness_ns
+                                             : STALENESS_UNBOUNDED;
+}
+
+enum status
+session_await_names(struct sql_session *session)
+{
+    return session__in_recovery(&session->cx)
+               ? await(session, staleness_of(session, session__read_level(session)),
+                       session->cx.diag)
+               : STATUS_OK;
+}
+
 enum status
 session__await_lookup(struct sql_session *session, struct diag *diag)
 {
@@ -70,11 +87,7 @@ session__await_read(struct sql_session *session, const struct ast_statement *ast
                !(session->transaction.txn != NULL && txn_read_only(session->transaction.txn))) {
         return STATUS_OK; /* a former primary refuses the write at once */
     }
-    TRY(await(session,
-              level == SETTINGS_READS_STRONG    ? 0
-              : level == SETTINGS_READS_BOUNDED ? session->settings.max_staleness_ns
-                                                : STALENESS_UNBOUNDED,
-              diag));
+    TRY(await(session, staleness_of(session, level), diag));
     session->read_awaited = true;
     return STATUS_OK;
 }

@@ -41,6 +41,10 @@ bool session_definitions_moved(const struct sql_session *session);
 /* Keeps vacuum from removing the rows that are visible at `csn`, until the transaction ends.
  * Only the first call of a transaction counts, because its snapshot is the oldest. */
 void session_hold_snapshot(struct sql_session *session, struct csn csn);
+/* Before a look-up of a name that the client has given: a replica waits as it does for a read.
+ * A look-up alone waits only for the session's own commits, so that it works without a
+ * primary. */
+MUST_CHECK enum status session_await_names(struct sql_session *session);
 /* Lets a statement that takes no snapshot read the catalogs. The caller passes the flag on to
  * session_end_lookup(). */
 MUST_CHECK enum status session_begin_lookup(struct sql_session *session, bool *is_first_out);

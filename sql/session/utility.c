@@ -20,6 +20,8 @@ static enum status
 apply_setting(struct sql_session *session, const char *name, const char *value, bool is_local)
 {
     bool is_first = false;
+    bool names_role = value != NULL && settings_role_id(name) != SETTING_COUNT;
+    TRY(names_role ? session_await_names(session) : STATUS_OK);
     TRY(ddl__check_default_tablespace(session, name, value));
     TRY(session__guards_setting(name) ? session_begin_lookup(session, &is_first) : STATUS_OK);
     TRY(session__set(&session->cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION));

@@ -113,6 +113,10 @@ def connected(primary, voter, other, learner):
         sees_each_write(writer, readers(node, "strong") + readers(node, "bounded"))
         sees_each_write(Client(node.port), readers(node, "session"))
     strong = connect(voter, "strong")
+    for number in range(20):
+        must(writer, f"CREATE ROLE new{number}")
+        must(strong, f"SET ROLE new{number}")
+    must(strong, "RESET ROLE")
     equal("a strong read runs on its replica", "t SELECT 1 I", strong.query("SELECT pg_is_in_recovery()"))
     must(strong, "BEGIN READ ONLY")
     equal("a write in a READ ONLY block", "ERROR 25006 E", strong.query("DELETE FROM one"))
@@ -237,7 +241,6 @@ def newest_rights(writer, replica):
         must(writer, f"CREATE TABLE {table} AS SELECT 1 a")
     must(writer, "GRANT SELECT ON parts, gone, revoked, guarded TO reader")
     block = connect(replica, "strong")
-    must(block, "SELECT 1")  # a read waits until the replica has the role, and SET does not
     must(block, "SET ROLE reader")
     must(block, "BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; SELECT 1; SAVEPOINT s")
     must(writer, "DROP TABLE part, gone; REVOKE ALL ON revoked FROM reader; ALTER TABLE revoked ALTER a TYPE text")
