@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Reads every #include against tools/layers.txt: arrows point down only."""
+import functools
 import pathlib
 import re
 import sys
@@ -37,6 +38,15 @@ def is_foreign_internal(place, name):
     return name.endswith("_internal.h") and not place.startswith((name.rsplit("/", 1)[0] + "/", "tests/"))
 
 
+@functools.cache
+def internals_behind(name):
+    """The _internal.h files that the header includes, also through other headers."""
+    path = ROOT / name
+    lines = path.read_text().splitlines() if name.endswith(".h") and path.is_file() else []
+    included = {match.group(2) for match in map(INCLUDE.match, lines) if match and match.group(1) == '"'}
+    return {header for header in included if header.endswith("_internal.h")}.union(*map(internals_behind, included))
+
+
 def main():
     may, only = read_layers()
     broken = 0
@@ -51,7 +61,7 @@ def main():
                 target = name.split("/")[0]
                 wrong = match.group(1) == '"' and target in FOLDERS and target not in may[folder]
                 wrong |= target == folder and not sub_folder_may(may, place, name)
-                wrong |= is_foreign_internal(place, name) and name not in only
+                wrong |= any(is_foreign_internal(place, header) for header in {name, *internals_behind(name)})
                 for header, places in only.items():
                     hit = name.startswith(header) if header.endswith("/") else name == header or name.endswith("/" + header)
                     wrong |= hit and not any(place == p or place.startswith(p + "/") for p in places)

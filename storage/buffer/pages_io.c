@@ -8,7 +8,7 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "base/wait.h"
-#include "storage/buffer/pages_internal.h"
+#include "storage/pages_internal.h"
 
 #include <stdlib.h>
 #include <string.h>
