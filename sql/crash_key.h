@@ -7,8 +7,9 @@
 
 #include "base/slice.h"
 
-/* The same for texts that differ only in literals, comments and white space. 0: the statement
- * only controls a transaction, and must never be refused. */
+/* The same for texts that differ only in literals, comments, white space, the lengths of lists
+ * and the name that DECLARE or PREPARE gives. 0: the statement only controls a transaction, and
+ * must never be refused. */
 uint64_t sql_crash_fingerprint(struct slice statement);
 /* Appends the text without literals and a zero byte, at most `size_max` bytes. `out` must have
  * room for twice as many, and a few more. */

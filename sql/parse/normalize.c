@@ -8,8 +8,12 @@
 #include "base/hash.h"
 #include "sql/parse/parse_limits.h"
 
+#include <strings.h>
+
 #define FNV_PRIME UINT64_C(0x100000001b3)
 #define CUT_MARK "..."
+#define LIST_DEPTH_MAX 4U   /* deeper lists count with all their elements */
+#define LIST_SHAPES_MAX 32U /* of one list; further shapes count each time */
 
 enum token_kind { TOKEN_END, TOKEN_WORD, TOKEN_SIGN, TOKEN_NUMBER, TOKEN_STRING, TOKEN_PARAM };
 
@@ -157,6 +161,22 @@ is_constant(const struct normalizing *statement, const struct lexer *lexer,
     return kind != TOKEN_NUMBER || !(*in_list_io || statement->is_utility);
 }
 
+/* The hash after one more token. */
+static inline uint64_t
+mix(uint64_t hash, uint64_t part)
+{
+    return ((hash << 23 | hash >> 41) ^ part) * FNV_PRIME;
+}
+
+static inline uint64_t
+token_hash(const struct normalizing *statement, const struct lexer *lexer, enum token_kind kind,
+           bool *in_list_io)
+{
+    return is_constant(statement, lexer, kind, in_list_io) ? '?'
+           : kind == TOKEN_NUMBER                          ? hash64(token_of(lexer), 0)
+                                                           : lexer->hash;
+}
+
 uint64_t
 normalize_fingerprint(const struct normalizing *statement)
 {
@@ -164,13 +184,123 @@ normalize_fingerprint(const struct normalizing *statement)
     uint64_t hash = 0;
     bool in_list = false;
     for (enum token_kind kind; (kind = next_token(&lexer)) != TOKEN_END;) {
-        uint64_t part = is_constant(statement, &lexer, kind, &in_list) ? '?'
-                        : kind == TOKEN_NUMBER ? hash64(token_of(&lexer), 0)
-                                               : lexer.hash;
-        hash = ((hash << 23 | hash >> 41) ^ part) * FNV_PRIME;
+        hash = mix(hash, token_hash(statement, &lexer, kind, &in_list));
     }
     return hash_word(hash);
 }
+
+/* ---- shapes ---- */
+
+/* A lexer whose newest token is not hashed yet. */
+struct shaper {
+    struct lexer lexer;
+    enum token_kind kind;
+    bool in_order_list; /* for is_constant() */
+};
+
+enum shape_end { ENDS_WITH_TEXT, ENDS_BEFORE_COMMA, ENDS_AFTER_ROW };
+
+static bool
+at_sign(const struct shaper *s, uint8_t sign)
+{
+    return s->kind == TOKEN_SIGN && *s->lexer.token == sign;
+}
+
+static bool
+at_word(const struct shaper *s, const char *word)
+{
+    struct slice token = token_of(&s->lexer);
+    return s->kind == TOKEN_WORD && token.size == strlen(word) &&
+           strncasecmp((const char *)token.data, word, token.size) == 0;
+}
+
+/* Returns the hash of the token, and goes on to the next one. */
+static uint64_t
+take_token(struct shaper *s, bool is_in_list)
+{
+    bool is_value = is_in_list && (at_word(s, "null") || at_word(s, "true") ||
+                                   at_word(s, "false") || at_word(s, "default"));
+    uint64_t hash = token_hash(&(struct normalizing){0}, &s->lexer, s->kind, &s->in_order_list);
+    s->kind = next_token(&s->lexer);
+    return is_value ? '?' : hash;
+}
+
+/* Takes the comma before another element. One behind VALUES may belong to something else. */
+static bool
+take_comma(struct shaper *s, enum shape_end end)
+{
+    if (!at_sign(s, ',')) {
+        return false;
+    }
+    struct shaper next = *s;
+    UNUSED(take_token(&next, true));
+    if (end == ENDS_AFTER_ROW && !at_sign(&next, '(')) {
+        return false;
+    }
+    *s = next;
+    return true;
+}
+
+static uint64_t hash_shape(struct shaper *s, unsigned depth, enum shape_end end);
+
+/* Returns the sum of the different shapes that the elements have. */
+static uint64_t
+hash_list(struct shaper *s, unsigned depth, enum shape_end end)
+{
+    uint64_t shapes[LIST_SHAPES_MAX], sum = 0;
+    unsigned count = 0;
+    do {
+        uint64_t shape = hash_shape(s, depth + 1, end);
+        unsigned no = 0;
+        while (no < count && shapes[no] != shape) {
+            no++;
+        }
+        sum += no == count ? shape : 0;
+        if (no == count && count < LIST_SHAPES_MAX) {
+            shapes[count++] = shape;
+        }
+    } while (take_comma(s, end));
+    return sum;
+}
+
+/* `depth`: how many lists lie around the tokens. */
+static uint64_t
+hash_shape(struct shaper *s, unsigned depth, enum shape_end end)
+{
+    uint64_t hash = 0;
+    size_t open_count = 0;
+    bool after_list_word = false;
+    while (s->kind != TOKEN_END) {
+        bool opens = at_sign(s, '(') || at_sign(s, '[');
+        bool closes = at_sign(s, ')') || at_sign(s, ']');
+        if (end == ENDS_BEFORE_COMMA && open_count == 0 && (closes || at_sign(s, ','))) {
+            break;
+        }
+        bool opens_list = opens && after_list_word, is_values = at_word(s, "values");
+        after_list_word = at_word(s, "in") || at_word(s, "array");
+        open_count += opens;
+        open_count -= closes && open_count > 0;
+        hash = mix(hash, take_token(s, depth > 0));
+        if (depth < LIST_DEPTH_MAX && (opens_list || (is_values && at_sign(s, '(')))) {
+            hash =
+                mix(hash, hash_list(s, depth, is_values ? ENDS_AFTER_ROW : ENDS_BEFORE_COMMA));
+        }
+        if (end == ENDS_AFTER_ROW && open_count == 0) {
+            break;
+        }
+    }
+    return hash_word(hash);
+}
+
+uint64_t
+normalize_shape(struct slice text)
+{
+    struct shaper s = {.lexer = lexer_of(text)};
+    s.kind = next_token(&s.lexer);
+    return hash_shape(&s, 0, ENDS_WITH_TEXT);
+}
+
+/* ---- texts ---- */
 
 /* A text that is too long is cut between two characters. */
 static void

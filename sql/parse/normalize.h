@@ -17,6 +17,10 @@ struct normalizing {
 
 /* It is stored, so it never changes between versions. */
 uint64_t normalize_fingerprint(const struct normalizing *statement);
+/* A coarser fingerprint. In an IN list, an ARRAY[..] and the rows of VALUES, neither the order
+ * nor the repetition of elements counts, and NULL, TRUE, FALSE and DEFAULT are constants. It
+ * allocates nothing, and may change between versions. */
+uint64_t normalize_shape(struct slice text);
 /* Appends the text and a zero byte, at most `size_max` bytes in all. */
 void normalize_text(const struct normalizing *statement, size_t size_max, struct buf *out);
 /* The same for EXPLAIN's text: it keeps its lines, and the constants of conditions become ?. */

@@ -96,21 +96,32 @@ crash_scope_of_cursor(const struct sql_session *session, const struct run *run,
     }
 }
 
-/* Drivers make up a new name for each cursor. */
+/* Drivers make up a new name for each cursor and each prepared statement. Of a PREPARE, only
+ * the statement behind AS remains. */
 static struct slice
-without_cursor_name(struct slice statement)
+without_name(struct slice statement)
 {
-    struct slice rest = statement;
-    bool declares =
-        is_word(parse_next_token(&rest), "declare") && parse_next_token(&rest).size > 0;
-    return declares ? rest : statement;
+    struct slice rest = statement, first = parse_next_token(&rest);
+    if (parse_next_token(&rest).size == 0) {
+        return statement;
+    }
+    if (is_word(first, "declare")) {
+        return rest;
+    }
+    for (struct slice token;
+         is_word(first, "prepare") && (token = parse_next_token(&rest)).size > 0;) {
+        if (is_word(token, "as")) {
+            return rest;
+        }
+    }
+    return statement;
 }
 
 uint64_t
 sql_crash_fingerprint(struct slice statement)
 {
-    const struct normalizing key = {.text = without_cursor_name(statement)};
-    return only_controls_transactions(statement) ? 0 : normalize_fingerprint(&key) | 1;
+    return only_controls_transactions(statement) ? 0
+                                                 : normalize_shape(without_name(statement)) | 1;
 }
 
 void
