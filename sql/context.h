@@ -81,7 +81,7 @@ struct sql_context {
     struct tally_writer *advice;   /* sql/exec/advice.h; NULL: scans are not counted */
     struct key_events *key_events; /* sql/exec/key_events.h; NULL: foreign keys do not count */
     const struct disabled_methods *disabled; /* as they are now; NULL: none */
-    uint32_t key_release; /* of the key program that runs (sql/func/key_basis.h); 0: none */
+    uint32_t key_release; /* of the key that is being computed (func/key_basis.h); 0: none */
 };
 
 /* The role whose privileges count: current_user. */

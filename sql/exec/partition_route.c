@@ -5,6 +5,7 @@
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/stored_value.h"
+#include "storage/page/pages_versions.h"
 #include "storage/txn/snapshot.h"
 
 #define VALIDATED_ROWS_AT_ONCE 64
@@ -18,6 +19,7 @@ struct route {
     struct execution *ex; /* of `exprs` */
     struct px **exprs;    /* its key over the router's row, or its checks over its own row */
     uint64_t run_no;      /* in which it was last locked */
+    uint32_t key_release; /* whose results its key has in that run */
     struct route *parent, **partitions;
     const uint16_t *columns; /* its own, by those of the router's table */
     struct object_id *arbiters;
@@ -59,6 +61,15 @@ partition_router__delete(struct partition_router *router)
 }
 
 /* ---- routes ---- */
+/* Until finalize, a binary of the cluster version may prune the partitions, so rows are placed
+ * by the results of that release. Ask after reading the table's definition: a partition that
+ * has a newer basis (partition.h) must not get such rows. */
+static uint32_t
+release_of_keys(const struct sql_context *cx)
+{
+    return pages_versions(store_pages(cx->store)).cluster;
+}
+
 /* All expressions share one plan, for the states of their functions. */
 static enum status
 plan_exprs(struct sql_context *cx, struct route *route, const struct table_def *over,
@@ -128,6 +139,7 @@ open_route(struct partition_router *router, struct object_id id, struct route **
     router->newest = route;
     TRY(catalog_table_by_id(router->ex->cx, id, &route->table));
     if (route->table->partitioning != NULL) {
+        lasting.key_release = release_of_keys(&lasting); /* for constants that are folded */
         TRY(plan_key(&lasting, route));
     } else if (id.v != router->writer->table->id.v) {
         TRY(plan_writer(&lasting, route));
@@ -181,6 +193,7 @@ renew_route(struct partition_router *router, struct object_id id, struct route *
     if (route->ex != NULL) {
         execution__renew(route->ex, router->ex->cx);
     }
+    route->key_release = release_of_keys(router->ex->cx);
     route->run_no = router->ex->run_no;
     return STATUS_OK;
 }
@@ -218,6 +231,19 @@ enter_partition(struct route **route_io, int no)
 
 /* ---- keys ---- */
 static enum status
+eval_key(const struct route *route, const struct px *px, const struct batch *row,
+         struct vector *result_out)
+{
+    struct sql_context *cx = route->ex->cx;
+    const uint32_t outer_release = cx->key_release;
+    cx->key_release = route->key_release;
+    enum status status =
+        px__eval(route->ex, px, row, &route->router->scratch.arena, result_out);
+    cx->key_release = outer_release;
+    return status;
+}
+
+static enum status
 compute_key(const struct route *route, struct value *key)
 {
     struct partition_router *router = route->router;
@@ -239,7 +265,7 @@ compute_key(const struct route *route, struct value *key)
             TRY(row_writer__value(router->writer, router->ex->cx, no, arena, value));
             row.columns[no] = vector__borrow(router->writer->table->columns[no].type, value);
         }
-        TRY(px__eval(route->ex, px, &row, arena, &result));
+        TRY(eval_key(route, px, &row, &result));
         vector_get(&result, 0, &key[i]);
     }
     return STATUS_OK;

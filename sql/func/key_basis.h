@@ -6,7 +6,7 @@
  * RustyDB's own tables (sql/types/unicode.h), and key programs use no time zone data.
  *
  * Promises: a corrected function still gives its earlier results to a key program of an earlier
- *           release: it asks func_follows_release().
+ *           release, and to partition keys until finalize: it asks func_follows_release().
  * Thread:   pure functions.
  * See:      key_basis.def, docs/adr/0017-computed-index-keys.md.
  * SPDX-License-Identifier: Apache-2.0 */

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # partition_upgrade_test.sh: partitions that release 0.6.0 has filled. Pruning finds a row that an earlier result of a corrected
-# function has placed, and DETACH CONCURRENTLY is one transaction until finalize.
+# function has placed, and such results place rows until finalize. Until then, DETACH CONCURRENTLY is one transaction.
 "$(dirname "$0")/../releases/build_first.sh" || exit
 source "$(dirname "$0")/upgrade_lib.sh"
 ln -s "$(realpath "$BUILD/releases/0.6.0")" "$OPT/0.6.0"
@@ -28,10 +28,23 @@ expect_smiths "before finalize"
 must "$P" "CREATE TABLE browns PARTITION OF people FOR VALUES IN ('Brown')"
 must "$P" "ALTER TABLE t DETACH PARTITION low CONCURRENTLY"
 equal "CHECKs after one transaction" 0 "$(checks_of low)"
+must "$P" "CREATE TABLE words (s text COLLATE \"C\") PARTITION BY LIST (initcap(s));
+           CREATE TABLE known PARTITION OF words FOR VALUES IN ('Éa');
+           CREATE TABLE others PARTITION OF words DEFAULT"
+must "$P" "INSERT INTO words VALUES ('éa'); INSERT INTO people VALUES ('Mrs Smith'); UPDATE strays SET name = name"
+
+say "after a rollback"
+cluster upgrade --rollback >/dev/null || fail "rollback"
+wait_for 30 all_healthy
+equal "rows by the earlier regular expression" 2 "$(must "$P" "SELECT count(*) FROM people WHERE $SURNAME = 's Smith'")"
+equal "rows by the earlier initcap" 1 "$(must "$P" "SELECT count(*) FROM words WHERE initcap(s) = 'Éa'")"
+must "$P" "DELETE FROM strays; INSERT INTO people VALUES ('Mrs Smith')"
+cluster upgrade --to 0.6.1 >/dev/null || fail "the second upgrade"
 
 say "after finalize"
 cluster finalize >/dev/null || fail "finalize"
 expect_smiths "after finalize"
+equal "rows by the corrected initcap" 1 "$(must "$P" "SELECT count(*) FROM words WHERE initcap(s) = 'éA'")"
 must "$P" "ALTER TABLE t DETACH PARTITION high CONCURRENTLY"
 equal "CHECKs after two transactions" 1 "$(checks_of high)"
 must "$P" "CREATE TABLE taylors PARTITION OF people FOR VALUES IN ('Taylor')"
