@@ -7,11 +7,13 @@
 #include "base/codec.h"
 #include "base/errors.h"
 #include "base/memory.h"
+#include "base/release.h"
 #include "base/toml.h"
 #include "node/config/interval.h"
 #include "node/services/services.h"
 #include "sql/settings/settings_value.h"
 #include "sql/types/postgres_names.h"
+#include "storage/page/pages_versions.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -425,12 +427,34 @@ alter_everywhere(struct overrides *overrides, struct override_request *request,
     return STATUS_OK;
 }
 
+/* An earlier binary does not start with a key that it does not know. */
+static enum status
+check_finalized(struct overrides *overrides, const struct key *key, struct diag *diag)
+{
+    static const struct {
+        const char *full_name;
+        uint32_t release;
+    } added[] = {{"wal.mark_sync_interval_ms", RELEASE_NUMBER(0, 6, 1)}};
+    uint32_t cluster = pages_versions(store_pages(overrides->services->store)).cluster;
+    for (size_t i = 0; i < ARRAY_SIZE(added); i++) {
+        if (added[i].release > cluster && strcmp(added[i].full_name, key->full_name) == 0) {
+            UNUSED(diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "parameter \"%s\" needs cluster version %s", key->full_name,
+                             release_text(added[i].release).text));
+            diag_hint(diag, "Run `rusty-db-cluster finalize`.");
+            return STATUS_UNSUPPORTED;
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 overrides_alter(struct overrides *overrides, struct waiter *waiter,
                 const struct node_key_change *change, struct diag *diag)
 {
     struct override_request request;
     TRY(make_request(change, &request, diag));
+    TRY(request.resets ? STATUS_OK : check_finalized(overrides, &keys[request.key_no], diag));
     if (atomic_exchange(&overrides->is_asking, true)) {
         UNUSED(diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
                          "another ALTER SYSTEM is under way"));

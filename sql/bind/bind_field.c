@@ -23,9 +23,10 @@ target_of(const struct query *query, unsigned column_no)
 }
 
 /* The call that made the row which `expr` is: a column may bring it out of a sub-query. NULL:
- * it is not known which fields there are. */
+ * it is not known which fields there are. Sets *via_scalar_io if it passes a scalar
+ * sub-query. */
 static const struct expr *
-maker_of(const struct scope *scope, const struct expr *expr)
+maker_of(const struct scope *scope, const struct expr *expr, bool *via_scalar_io)
 {
     const struct query *query = scope != NULL ? scope->query : NULL;
     for (unsigned i = 0; expr->kind == EXPR_COLUMN && i < expr->column.level; i++) {
@@ -35,6 +36,7 @@ maker_of(const struct scope *scope, const struct expr *expr)
     while (expr != NULL && (expr->kind == EXPR_COLUMN || expr->kind == EXPR_SUBQUERY)) {
         const struct range *range =
             expr->kind == EXPR_COLUMN ? &query->ranges[expr->column.range_no] : NULL;
+        *via_scalar_io |= range == NULL;
         query = range == NULL                   ? expr->op.subquery
                 : range->kind == RANGE_SUBQUERY ? range->subquery
                 : range->kind == RANGE_WITH     ? range->with->query
@@ -55,6 +57,7 @@ struct described_row {
     struct expr *row;
     unsigned count;
     const struct type_field *fields;
+    bool via_scalar; /* the fields were found in a scalar sub-query */
 };
 
 static enum status
@@ -114,23 +117,26 @@ describe(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 {
     struct expr *row;
     TRY(bind__expr(b, scope, ast->args.items[0], &row));
-    *out = (struct described_row){row, row->type->field_count, row->type->fields};
+    *out = (struct described_row){row, row->type->field_count, row->type->fields, false};
     if (type_is_composite(row->type)) {
         return STATUS_OK;
     }
     const struct row_shape *shape = bind__shape_of_variable(b, row);
     if (shape != NULL) {
-        *out = (struct described_row){row, shape->count, shape->fields};
+        *out = (struct described_row){row, shape->count, shape->fields, false};
         return STATUS_OK;
     }
-    const struct expr *maker = row->type == TYPE_RECORD ? maker_of(scope, row) : NULL;
+    const struct expr *maker =
+        row->type == TYPE_RECORD ? maker_of(scope, row, &out->via_scalar) : NULL;
     return maker != NULL ? describe_made(b, maker, out) : no_such_field(b, ast, row);
 }
 
 /* A row that is made on the spot is not needed: its argument is the field. */
 static struct expr *
-select_field(struct binder *b, struct expr *row, const struct type_field *fields, unsigned no)
+select_field(struct binder *b, const struct described_row *of, unsigned no)
 {
+    struct expr *row = of->row;
+    const struct type_field *fields = of->fields;
     if (expr_makes_row(row)) {
         return row_field_as_typed(b->arena, row, no);
     }
@@ -139,13 +145,15 @@ select_field(struct binder *b, struct expr *row, const struct type_field *fields
     struct expr *field = bind__syntax_call(b, "record_field", fields[no].type, 3, args);
     field->typmod = fields[no].typmod;
     field->op.field_collation = fields[no].collation;
+    field->op.via_scalar = of->via_scalar;
     return field;
 }
 
 struct expr *
 bind__composite_field(struct binder *b, struct expr *row, unsigned no)
 {
-    return select_field(b, row, row->type->fields, no);
+    return select_field(b, &(struct described_row){.row = row, .fields = row->type->fields},
+                        no);
 }
 
 /* Each field gets a tree of its own, because the planner changes trees in place. */
@@ -163,7 +171,7 @@ bind__fields(struct binder *b, struct scope *scope, const struct ast_expr *ast,
             TRY(bind__expr(b, scope, ast->args.items[0], &of.row));
         }
         fields_out->names[i] = of.fields[i].name;
-        fields_out->exprs[i] = select_field(b, of.row, of.fields, i);
+        fields_out->exprs[i] = select_field(b, &of, i);
     }
     return STATUS_OK;
 }
@@ -186,7 +194,7 @@ bind__field(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     for (unsigned i = 0; i < of.count; i++) {
         if (by_number ? of.fields[i].attribute_no == strtoul(name + 1, NULL, 10)
                       : strcmp(of.fields[i].name, name) == 0) {
-            *expr_out = select_field(b, of.row, of.fields, i);
+            *expr_out = select_field(b, &of, i);
             return STATUS_OK;
         }
     }

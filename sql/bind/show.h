@@ -35,6 +35,9 @@ MUST_CHECK enum status constant_show_bare(struct sql_context *cx, const struct e
 MUST_CHECK enum status query_show(struct sql_context *cx, const struct query *query,
                                   enum expr_text form, const char *const *names,
                                   struct buf *needs, struct buf *out, bool *shown_out);
+/* EXPR_TEXT_STORED after finalize, when a view needs only the columns that it reads. */
+MUST_CHECK enum status query_show_finalized(struct sql_context *cx, const struct query *query,
+                                            struct buf *needs, struct buf *out);
 /* Only the WHERE of a query over one table. */
 MUST_CHECK enum status query_show_condition(struct sql_context *cx, const struct query *query,
                                             enum expr_text form, struct buf *out);

@@ -24,6 +24,7 @@ struct shower {
     struct buf *needs;               /* struct column_need; NULL: nobody asks */
     unsigned indent;
     bool takes_params;
+    bool assumes_finalize; /* it writes the stored text of a finalized cluster */
     bool shown;
 };
 

@@ -805,6 +805,18 @@ query_show(struct sql_context *cx, const struct query *query, enum expr_text for
 }
 
 enum status
+query_show_finalized(struct sql_context *cx, const struct query *query, struct buf *needs,
+                     struct buf *out)
+{
+    struct shower shower = {.cx = cx,
+                            .out = out,
+                            .form = EXPR_TEXT_STORED,
+                            .needs = needs,
+                            .assumes_finalize = true};
+    return show_query(&shower, query, &(struct place){.names_matter = true});
+}
+
+enum status
 query_show_condition(struct sql_context *cx, const struct query *query, enum expr_text form,
                      struct buf *out)
 {

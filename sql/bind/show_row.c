@@ -19,8 +19,9 @@
 static bool
 may_leave_loose(const struct shower *s)
 {
-    return s->cx->store != NULL &&
-           pages_versions(store_pages(s->cx->store)).cluster >= RELEASE_NUMBER(0, 6, 1);
+    return s->assumes_finalize ||
+           (s->cx->store != NULL &&
+            pages_versions(store_pages(s->cx->store)).cluster >= RELEASE_NUMBER(0, 6, 1));
 }
 
 /* The first column only says which range it is, so the view does not need it. */

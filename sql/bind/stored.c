@@ -1,93 +1,12 @@
 /* stored.c: see stored.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
-#include "base/release.h"
+#include "sql/bind/added.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/show.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/types/collation.h"
-#include "storage/page/pages_versions.h"
-
-/* ---- functions and system relations that not every binary of the cluster has ---- */
-
-static const struct added_name {
-    const char *name;
-    uint32_t release;
-    bool is_relation;
-} added_names[] = {
-#define ADDED(name, major, minor, patch) {name, RELEASE_NUMBER(major, minor, patch), false},
-#define ADDED_RELATION(name, major, minor, patch)                                              \
-    {name, RELEASE_NUMBER(major, minor, patch), true},
-#include "sql/func/added.def"
-#undef ADDED
-#undef ADDED_RELATION
-};
-
-/* Keeps the newest addition that is used. */
-static void
-note_name(struct added_name *newest, const char *name, bool is_relation)
-{
-    for (size_t i = 0; i < ARRAY_SIZE(added_names); i++) {
-        const struct added_name *added = &added_names[i];
-        if (added->release > newest->release && added->is_relation == is_relation &&
-            strcmp(added->name, name) == 0) {
-            *newest = *added;
-        }
-    }
-}
-
-/* expr_visit_fn */
-static void
-note_added(void *newest_io, struct expr *expr, unsigned depth)
-{
-    UNUSED(depth);
-    if (expr->kind == EXPR_CAST && expr->op.cast.func != NULL) {
-        note_name(newest_io, expr->op.cast.func->name, false);
-    } else if (expr->kind == EXPR_FUNC && expr->op.user_call == NULL) {
-        note_name(newest_io, expr->op.func->name, false);
-    } else if (expr->kind == EXPR_SET_CALL && expr->op.user_call == NULL) {
-        note_name(newest_io, expr->op.set_func->func.name, false);
-    }
-}
-
-/* query_visit_fn */
-static void
-note_added_relations(void *newest_io, struct query *query)
-{
-    for (unsigned i = 0; i < query->range_count; i++) {
-        const struct table_def *table = query->ranges[i].table;
-        if (table != NULL && table->id.v < CATALOG_OBJECT_ID_END) {
-            note_name(newest_io, table->name, true);
-        }
-    }
-    query_each_child(query, note_added_relations, newest_io);
-}
-
-static enum status
-check_finalized(struct sql_context *cx, struct added_name newest)
-{
-    if (newest.name == NULL || cx->store == NULL ||
-        newest.release <= pages_versions(store_pages(cx->store)).cluster) {
-        return STATUS_OK;
-    }
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "%s%s in a definition needs cluster version %s", newest.name,
-              newest.is_relation ? "" : "()", release_text(newest.release).text);
-    diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
-    return STATUS_UNSUPPORTED;
-}
-
-enum status
-stored_check_function(struct sql_context *cx, const struct func *func)
-{
-    struct added_name newest = {0};
-    if (func->oid < CATALOG_OBJECT_ID_END) {
-        note_name(&newest, func->name, false);
-    }
-    return check_finalized(cx, newest);
-}
-
-/* ---- making and binding ---- */
 
 static void
 note_column(void *arg, struct expr *expr, unsigned depth)
@@ -113,18 +32,24 @@ without_whole_row(void *table, const struct expr *expr, unsigned depth)
     return expr_is_row_of(expr, table) ? expr->args[0] : NULL;
 }
 
+void
+stored_find_columns(struct arena *arena, const struct expr *expr, const struct table_def *table,
+                    struct stored_expr *out)
+{
+    *out = (struct stored_expr){.attributes =
+                                    arena_array(arena, uint16_t, MAX(table->column_count, 1U))};
+    const struct tree_copy copy = {arena, without_whole_row, (void *)table};
+    expr_walk(expr_copy(&copy, expr, 0), 0, note_column, out);
+}
+
 enum status
 stored_make(struct sql_context *cx, struct expr *expr, const struct table_def *table,
             struct stored_expr *out)
 {
-    struct added_name newest = {0};
     *out = (struct stored_expr){0};
-    expr_walk(expr, 0, note_added, &newest);
-    TRY(check_finalized(cx, newest));
+    TRY(added_check_expr(cx, expr));
     if (table != NULL) {
-        out->attributes = arena_array(cx->arena, uint16_t, MAX(table->column_count, 1U));
-        const struct tree_copy copy = {cx->arena, without_whole_row, (void *)table};
-        expr_walk(expr_copy(&copy, expr, 0), 0, note_column, out);
+        stored_find_columns(cx->arena, expr, table, out);
     }
     out->relations = bind_named_relations(expr, cx->arena, &out->relation_count);
     struct sql_context stored = sql_context_of_stored_text(cx);
@@ -272,10 +197,7 @@ enum status
 stored_make_query(struct sql_context *cx, const struct query *query, const char **text_out,
                   struct buf *needs)
 {
-    struct added_name newest = {0};
-    query_walk(query, 0, note_added, &newest);
-    note_added_relations(&newest, (struct query *)query);
-    TRY(check_finalized(cx, newest));
+    TRY(added_check_query(cx, query));
     struct sql_context stored = sql_context_of_stored_text(cx);
     struct buf text = BUF_EMPTY;
     bool shown = false;
@@ -294,6 +216,32 @@ stored_bind_view(struct sql_context *cx, const struct table_def *view, struct qu
 {
     struct binder b = {.cx = cx, .arena = cx->arena};
     return bind__view(&b, NULL, view, query_out);
+}
+
+bool
+stored_view_could_spare(struct sql_context *cx, const struct table_def *view,
+                        const struct table_def *table, unsigned column_no)
+{
+    struct sql_context quiet = *cx;
+    struct diag ignored;
+    struct query *query;
+    struct buf text = BUF_EMPTY, needs = BUF_EMPTY;
+    diag_clear(&ignored);
+    quiet.diag = &ignored;
+    struct sql_context stored = sql_context_of_stored_text(&quiet);
+    bool could = stored_bind_view(&quiet, view, &query) == STATUS_OK &&
+                 query_show_finalized(&stored, query, &needs, &text) == STATUS_OK &&
+                 strstr(arena_strndup(cx->arena, text.data, text.size),
+                        arena_printf(cx->arena, STORED_FIELD_FORMAT, table->id.v,
+                                     column_no + 1)) == NULL;
+    for (size_t at = 0; at < needs.size; at += sizeof(struct column_need)) {
+        struct column_need need;
+        memcpy(&need, needs.data + at, sizeof(need));
+        could &= need.relation.v != table->id.v || need.attribute_no != column_no + 1;
+    }
+    buf_deinit(&text);
+    buf_deinit(&needs);
+    return could;
 }
 
 /* Only the view's columns keep a COLLATE of its select list. */

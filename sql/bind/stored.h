@@ -25,8 +25,9 @@ struct stored_expr {
 /* `table` NULL: the expression has no columns. */
 MUST_CHECK enum status stored_make(struct sql_context *cx, struct expr *expr,
                                    const struct table_def *table, struct stored_expr *out);
-/* For a definition that keeps the function's number: 0A000 if the cluster version lacks it. */
-MUST_CHECK enum status stored_check_function(struct sql_context *cx, const struct func *func);
+/* Fills only `column_count` and `attributes`. */
+void stored_find_columns(struct arena *arena, const struct expr *expr,
+                         const struct table_def *table, struct stored_expr *out);
 /* Columns are those of range 0. */
 MUST_CHECK enum status stored_bind(struct sql_context *cx, const char *text,
                                    const struct table_def *table, struct expr **expr_out);
@@ -47,6 +48,10 @@ MUST_CHECK enum status stored_make_query(struct sql_context *cx, const struct qu
                                          const char **text_out, struct buf *needs);
 MUST_CHECK enum status stored_bind_view(struct sql_context *cx, const struct table_def *view,
                                         struct query **query_out);
+/* Would the view not depend on the column (from 0) if it were made after finalize? Until then,
+ * a whole row depends on its first column, and a function in FROM on all of its fields. */
+bool stored_view_could_spare(struct sql_context *cx, const struct table_def *view,
+                             const struct table_def *table, unsigned column_no);
 MUST_CHECK enum status stored_bind_policy(struct sql_context *cx, const char *text,
                                           struct query **query_out);
 MUST_CHECK enum status stored_show_view(struct sql_context *cx, const struct table_def *view,

@@ -83,7 +83,8 @@ struct expr {
             bool is_whole_row;     /* FUNC: a row of all columns of one range, t.* */
             unsigned added_count;  /* FUNC: last fields of a stored row that its text lacks */
             uint32_t field_collation; /* FUNC: that of the field that record_field selects */
-            bool has_operand;         /* CASE x WHEN: each condition is x = args[1] */
+            bool via_scalar;  /* FUNC: a scalar sub-query has made the row of record_field */
+            bool has_operand; /* CASE x WHEN: each condition is x = args[1] */
             bool is_tableoid; /* CASE: its condition is `column IS NULL` (bind_scope.c) */
             bool
                 orders_rows; /* CASE with operand: its conditions are =, < and > (bind_row.c) */

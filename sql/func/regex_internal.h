@@ -4,6 +4,7 @@
 #pragma once
 
 #include "sql/func/func_internal.h"
+#include "sql/func/text/regex_added.h"
 #include "sql/regex/pattern.h"
 
 struct regex;

@@ -28,7 +28,7 @@ for definition in 'TABLE t (a oidvector DEFAULT ARRAY[1]::oidvector)' 'VIEW v AS
     refused 'needs cluster version 0.6.1' psql -Xp "$P" -c "CREATE $definition"
 done
 must "$P" 'CREATE TYPE pair AS (a int, b int); CREATE VIEW half AS SELECT b FROM unnest(NULL::pair[])' >/dev/null
-refused 'view half depends on column a' psql -Xp "$P" -c 'ALTER TYPE pair DROP ATTRIBUTE a'
+refused 'view half depends on column a.*finalize' psql -Xp "$P" -c 'ALTER TYPE pair DROP ATTRIBUTE a'
 
 run_runbook rollback
 wait_for 30 versions_are "0.6.0 0.6.0 1"

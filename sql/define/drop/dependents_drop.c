@@ -38,7 +38,9 @@ refuse(const struct dependents *d, const char *what)
                   : "cannot drop desired object(s) because other objects depend on them",
               what);
     diag_detail(diag, "%.*s", (int)text.size, (const char *)text.data);
-    diag_hint(diag, "Use DROP ... CASCADE to drop the dependent objects too.");
+    diag_hint(diag, "%s",
+              d->hint != NULL ? d->hint
+                              : "Use DROP ... CASCADE to drop the dependent objects too.");
     buf_deinit(&text);
     return STATUS_INVALID;
 }

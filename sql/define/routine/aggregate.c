@@ -1,6 +1,6 @@
 /* aggregate.c: CREATE AGGREGATE. An aggregate is owned, granted and dropped like a function.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/bind/stored.h"
+#include "sql/bind/added.h"
 #include "sql/define/define_internal.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/aggregate/user_aggregate.h"
@@ -13,7 +13,7 @@ find_step(struct sql_context *cx, const struct user_function *function,
     struct func wanted = user_aggregate_step_signature(function, is_final);
     wanted.name = name->name;
     TRY(user_aggregate_find_step(cx, name->schema, &wanted, step_out));
-    TRY(stored_check_function(cx, step_out));
+    TRY(added_check_function(cx, step_out));
     TRY(access_require(cx, ACL_FUNCTION, step_out->oid, RIGHT_EXECUTE));
     return ddl__refuse_pseudo_type(cx, step_out->result);
 }

@@ -115,6 +115,31 @@ drop_foreign_keys(struct sql_context *cx, const struct table_def *table, const c
     return STATUS_OK;
 }
 
+static const char finalize_hint[] =
+    "A view from before finalize also depends on columns that it does not read. Run "
+    "`rusty-db-cluster finalize`, and then CREATE OR REPLACE VIEW with the same query.";
+
+/* Is the drop of the column refused only for views that were made before finalize? */
+static bool
+waits_for_finalize(const struct dependents *d, const struct table_def *table, unsigned no)
+{
+    struct sql_context *cx = session_context(d->session);
+    const char *column = dependents__column_name(cx, table, no);
+    bool waits = false;
+    for (const struct dependent *one = d->items; one < d->items + d->count; one++) {
+        const struct table_def *view = NULL;
+        if (one->needs == NULL || strcmp(one->needs, column) != 0) {
+            continue;
+        }
+        waits = one->is_relation && catalog_table_by_id(cx, one->table, &view) == STATUS_OK &&
+                view->view_query != NULL && stored_view_could_spare(cx, view, table, no);
+        if (!waits) {
+            break;
+        }
+    }
+    return waits;
+}
+
 enum status
 ddl__drop_column(struct sql_session *session, struct object_id table_id,
                  const struct ast_alter_command *command, struct sql_sink *sink)
@@ -141,6 +166,9 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
         bool goes;
         TRY(index_has(cx, table, &table->indexes[i], no, &goes));
         TRY(goes ? dependents__add_index(&dependents, table, &table->indexes[i]) : STATUS_OK);
+    }
+    if (!command->cascade && waits_for_finalize(&dependents, table, no)) {
+        dependents.hint = finalize_hint;
     }
     TRY(dependents__release(&dependents, dependents__column_name(cx, table, no), sink));
     TRY(drop_constraints(cx, table_id, command->name, CONSTRAINT_CHECK));
@@ -566,6 +594,9 @@ refuse_views(struct sql_context *cx, const struct table_def *table, unsigned no)
               "cannot alter type of a column used by a view or rule");
     diag_detail(cx->diag, "rule _RETURN on view %s depends on column \"%s\"",
                 dependents__name(cx, view), table->columns[no].name);
+    if (stored_view_could_spare(cx, view, table, no)) {
+        diag_hint(cx->diag, "%s", finalize_hint);
+    }
     return STATUS_INVALID;
 }
 

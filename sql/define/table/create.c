@@ -60,7 +60,7 @@ ddl__find_generated(struct sql_context *cx, const struct table_def *table, unsig
         struct expr *expr = NULL;
         struct stored_expr stored;
         TRY(stored_bind(cx, column->default_sql, table, &expr));
-        TRY(stored_make(cx, expr, table, &stored));
+        stored_find_columns(cx->arena, expr, table, &stored);
         for (unsigned k = 0; k < stored.column_count; k++) {
             if (stored.attributes[k] == no + 1) {
                 *reader_out = i;

@@ -6,8 +6,6 @@
 #include "sql/func/text/ascii_calls.h"
 #include "sql/func/text/regex_pcre2.h"
 
-#define OWN_MATCHER_SINCE RELEASE_NUMBER(0, 6, 1)
-
 struct regex {
     struct slice source;
     struct regex_options options;

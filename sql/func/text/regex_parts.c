@@ -1,5 +1,6 @@
 /* regex_parts.c: regexp_match, regexp_split and others that go from match to match.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/key_basis.h"
 #include "sql/func/regex_internal.h"
 #include "sql/func/set_internal.h"
 #include "sql/types/array.h"
@@ -225,7 +226,8 @@ find_nth(struct func_call *call, struct search *search, int32_t nth, int32_t gro
     }
     search->with_groups = group > 0;
     TRY(begin(call, search, &walk));
-    if (group == 1 && regex__group_count(walk.regex) == 0) {
+    if (group == 1 && regex__group_count(walk.regex) == 0 &&
+        func_follows_release(call, OWN_MATCHER_SINCE)) {
         group = 0; /* without parentheses, the whole match counts as the first group */
     }
     *found = true;

@@ -18,6 +18,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #define PCRE2_CODE_UNIT_WIDTH 8
 #include "sql/func/text/regex_pcre2.h"
+#include "sql/func/text/regex_added.h"
 #include "sql/func/text/regex_translate.h"
 #include <pcre2.h>
 #include <stdlib.h>
@@ -70,6 +71,16 @@ bad_regex(struct func_call *call, const char *message)
 {
     return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_INVALID_REGULAR_EXPRESSION,
                      "invalid regular expression: %s", message);
+}
+
+static enum status
+wait_for_finalize(struct func_call *call, const char *what)
+{
+    diag_fail(call->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "%s in an index or partition key needs cluster version %s", what,
+              release_text(OWN_MATCHER_SINCE).text);
+    diag_hint(call->diag, "Run `rusty-db-cluster finalize`, after which indexes are rebuilt.");
+    return STATUS_UNSUPPORTED;
 }
 
 /* What PostgreSQL calls those mistakes that are left to PCRE2. */
@@ -139,7 +150,8 @@ compile_source(struct func_call *call, struct arena *arena, const struct regex_s
                struct pcre2_regex *out)
 {
     if (source->unsupported != NULL) {
-        return func__unsupported(call, source->unsupported);
+        return source->is_unbuilt ? func__unsupported(call, source->unsupported)
+                                  : wait_for_finalize(call, source->unsupported);
     }
     if (source->fault != NULL) {
         return bad_regex(call, source->fault);
@@ -151,7 +163,7 @@ compile_source(struct func_call *call, struct arena *arena, const struct regex_s
                      source->text.size > 0 ? (const char *)source->text.data : "", CALLOUT_END);
     out->code = compile_text(arena, text, pcre2_options_of(&source->options), &error);
     if (out->code == NULL && error == PCRE2_ERROR_LOOKBEHIND_NOT_FIXED_LENGTH) {
-        return func__unsupported(call, "a lookbehind of no fixed length");
+        return wait_for_finalize(call, "a lookbehind of no fixed length");
     }
     if (out->code == NULL) {
         char message[128] = "";
@@ -179,7 +191,7 @@ regex_pcre2__compile(struct func_call *call, struct arena *arena, struct slice p
     struct pcre2_regex *out = *regex_out = arena_new(arena, struct pcre2_regex);
     out->arena = arena;
     if (options->syntax != REGEX_ADVANCED) {
-        return func__unsupported(call, "a basic or extended regular expression (b, e)");
+        return wait_for_finalize(call, "a basic or extended regular expression (b, e)");
     }
     struct regex_source source;
     regex_translate(pattern, *options, &source);

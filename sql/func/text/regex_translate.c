@@ -332,6 +332,7 @@ take_bracket_name(struct translation *t)
         put_literal(t);
     } else {
         t->source->unsupported = "a regular expression with a named collating element";
+        t->source->is_unbuilt = true;
     }
     t->at = end + 2;
 }

@@ -18,6 +18,7 @@ struct regex_source {
     bool has_backreference;
     const char *fault;       /* NULL: none; else PostgreSQL's word for the mistake (2201B) */
     const char *unsupported; /* NULL: nothing; else what is not built (0A000) */
+    bool is_unbuilt;         /* sql/regex lacks that, too */
     unsigned count_max;      /* the largest number in a quantifier; 0: none has one */
 };
 

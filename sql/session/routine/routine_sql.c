@@ -1,6 +1,7 @@
 /* routine_sql.c: bodies in LANGUAGE sql. The statements run in order, and the last one gives
  * the result.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/added.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_internal.h"
 
@@ -75,6 +76,8 @@ routine_sql__check(struct routine_call *call)
         if (one->ast->kind == AST_UNSUPPORTED || statement_is_query(one->ast)) {
             TRY(name_function(session, call->routine,
                               prepared_compile(session, body, one, session->cx.diag)));
+            TRY(name_function(session, call->routine,
+                              added_check_query(&session->cx, one->unit->query)));
         }
     }
     return STATUS_OK;

@@ -1,0 +1,210 @@
+/* added.c: see added.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/added.h"
+#include "base/release.h"
+#include "sql/bind/bind_internal.h"
+#include "sql/func/text/regex_added.h"
+#include "sql/types/array.h"
+#include "storage/page/pages_versions.h"
+
+#define VOID_CASTS_SINCE RELEASE_NUMBER(0, 6, 1)
+#define SUBQUERY_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1)
+
+static const struct {
+    const char *name, *shown;
+    uint32_t release;
+    bool is_relation;
+} added_names[] = {
+#define ADDED(name, major, minor, patch)                                                       \
+    {name, name "()", RELEASE_NUMBER(major, minor, patch), false},
+#define ADDED_RELATION(name, major, minor, patch)                                              \
+    {name, name, RELEASE_NUMBER(major, minor, patch), true},
+#include "sql/func/added.def"
+#undef ADDED
+#undef ADDED_RELATION
+};
+
+/* The newest addition that a definition uses. */
+struct addition {
+    const char *what; /* NULL: none is newer than the cluster version */
+    uint32_t release; /* the cluster version, while there is none */
+};
+
+static struct addition
+no_addition(const struct sql_context *cx)
+{
+    return (struct addition){.release = cx->store == NULL
+                                            ? UINT32_MAX
+                                            : pages_versions(store_pages(cx->store)).cluster};
+}
+
+static void
+note(struct addition *newest, const char *what, uint32_t release)
+{
+    if (release > newest->release) {
+        *newest = (struct addition){what, release};
+    }
+}
+
+static void
+note_name(struct addition *newest, const char *name, bool is_relation)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(added_names); i++) {
+        if (added_names[i].is_relation == is_relation &&
+            strcmp(added_names[i].name, name) == 0) {
+            note(newest, added_names[i].shown, added_names[i].release);
+        }
+    }
+}
+
+/* ---- regular expressions ---- */
+
+/* The bytes of a constant that is not NULL, also behind casts; NULL: it is none. */
+static const struct slice *
+constant_bytes(const struct expr *expr)
+{
+    const struct value *value = expr_constant(expr);
+    return value != NULL && !value->is_null ? &value->bytes : NULL;
+}
+
+/* The array is the right side of ~ ANY or ~ ALL. */
+static bool
+has_added_pattern(const struct expr *array)
+{
+    const struct slice no_flags = {0};
+    while (array->kind == EXPR_CAST && type_is_array(array->args[0]->type)) {
+        array = array->args[0];
+    }
+    const struct slice *bytes = constant_bytes(array);
+    bool has = false;
+    if (bytes != NULL && !type_is_array(array->type)) {
+        has = type_is_text(array->type) && regex_is_added(*bytes, no_flags);
+    } else if (bytes != NULL && type_is_text(array->type->element_type)) {
+        struct array patterns = array_open(array->type, *bytes);
+        for (struct value one; !has && array_next(&patterns, &one);) {
+            has = !one.is_null && regex_is_added(one.bytes, no_flags);
+        }
+    }
+    for (unsigned i = 0; !has && array->kind == EXPR_ARRAY && i < array->arg_count; i++) {
+        has = has_added_pattern(array->args[i]);
+    }
+    return has;
+}
+
+/* Flags that are not constant may make any pattern a literal one. */
+static bool
+passes_added_pattern(const struct expr *call, const struct func *func)
+{
+    static const struct slice empty = {(const uint8_t *)"", 0};
+    if (call->kind == EXPR_ANY_ARRAY) {
+        return has_added_pattern(call->args[1]);
+    }
+    unsigned flags_no = regex_flags_no(func);
+    const struct slice *pattern = constant_bytes(call->args[1]);
+    const struct slice *flags =
+        flags_no < call->arg_count ? constant_bytes(call->args[flags_no]) : &empty;
+    return flags != NULL && regex_is_added(pattern != NULL ? *pattern : empty, *flags);
+}
+
+/* ---- expressions and queries ---- */
+
+/* NULL: the expression calls no built-in function. */
+static const struct func *
+builtin_of(const struct expr *expr)
+{
+    switch (expr->kind) {
+    case EXPR_CAST:
+        return expr->op.cast.func;
+    case EXPR_FUNC:
+    case EXPR_ANY_ARRAY:
+        return expr->op.user_call == NULL ? expr->op.func : NULL;
+    case EXPR_SET_CALL:
+        return expr->op.user_call == NULL ? &expr->op.set_func->func : NULL;
+    default:
+        return NULL;
+    }
+}
+
+static bool
+has_added_regex(const struct expr *expr, const struct func *func)
+{
+    if (expr->kind == EXPR_CONST) {
+        return expr->type == TYPE_JSONPATH && !expr->constant.is_null &&
+               regex_is_added_in_path(expr->constant.bytes);
+    }
+    return func != NULL && regex_is_taken_by(func) && passes_added_pattern(expr, func);
+}
+
+/* expr_visit_fn */
+static void
+note_expr(void *newest_io, struct expr *expr, unsigned depth)
+{
+    struct addition *newest = newest_io;
+    const struct func *func = builtin_of(expr);
+    UNUSED(depth);
+    if (func != NULL) {
+        note_name(newest, func->name, false);
+    }
+    if (expr->kind == EXPR_CAST && expr->args[0]->type == TYPE_VOID &&
+        expr->type != TYPE_VOID) {
+        note(newest, "a cast of void", VOID_CASTS_SINCE);
+    }
+    if (expr->kind == EXPR_FUNC && expr->op.via_scalar) {
+        note(newest, "a field of a sub-query's record", SUBQUERY_FIELDS_SINCE);
+    }
+    if (newest->release < OWN_MATCHER_SINCE && has_added_regex(expr, func)) {
+        note(newest, "this regular expression", OWN_MATCHER_SINCE);
+    }
+}
+
+/* query_visit_fn */
+static void
+note_relations(void *newest_io, struct query *query)
+{
+    for (unsigned i = 0; i < query->range_count; i++) {
+        const struct table_def *table = query->ranges[i].table;
+        if (table != NULL && table->id.v < CATALOG_OBJECT_ID_END) {
+            note_name(newest_io, table->name, true);
+        }
+    }
+    query_each_child(query, note_relations, newest_io);
+}
+
+static enum status
+refuse_addition(struct sql_context *cx, struct addition newest)
+{
+    if (newest.what == NULL) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "%s in a definition needs cluster version %s", newest.what,
+              release_text(newest.release).text);
+    diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
+    return STATUS_UNSUPPORTED;
+}
+
+enum status
+added_check_expr(struct sql_context *cx, const struct expr *expr)
+{
+    struct addition newest = no_addition(cx);
+    expr_walk(expr, 0, note_expr, &newest);
+    return refuse_addition(cx, newest);
+}
+
+enum status
+added_check_query(struct sql_context *cx, const struct query *query)
+{
+    struct addition newest = no_addition(cx);
+    query_walk(query, 0, note_expr, &newest);
+    note_relations(&newest, (struct query *)query);
+    return refuse_addition(cx, newest);
+}
+
+enum status
+added_check_function(struct sql_context *cx, const struct func *func)
+{
+    struct addition newest = no_addition(cx);
+    if (func->oid < CATALOG_OBJECT_ID_END) {
+        note_name(&newest, func->name, false);
+    }
+    return refuse_addition(cx, newest);
+}

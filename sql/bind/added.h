@@ -1,0 +1,19 @@
+/* added.h: keeps out of definitions what a release after the cluster version has added.
+ *
+ * Until finalize the cluster can go back to an earlier binary, which must be able to use all
+ * definitions. The additions are the functions and system relations of sql/func/added.def,
+ * casts of void, fields of a record that a scalar sub-query gives, and the constant regular
+ * expressions of sql/func/text/regex_added.h.
+ *
+ * Thread: the session's.
+ * Fails:  0A000, with a hint that names finalize.
+ * See:    docs/adr/0057-versions.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/bind/tree.h"
+
+MUST_CHECK enum status added_check_expr(struct sql_context *cx, const struct expr *expr);
+MUST_CHECK enum status added_check_query(struct sql_context *cx, const struct query *query);
+/* For a definition that keeps the function's number. */
+MUST_CHECK enum status added_check_function(struct sql_context *cx, const struct func *func);
