@@ -291,6 +291,20 @@ is_redundant(const struct ast_create_table *statement, unsigned no)
     return false;
 }
 
+/* A key without a name takes that of the first redundant key that it serves and that has
+ * one. */
+static struct ast_constraint
+with_inherited_name(const struct ast_create_table *statement, unsigned no)
+{
+    struct ast_constraint key = statement->constraints[no];
+    for (unsigned i = 0; key.name == NULL && i < statement->constraint_count; i++) {
+        if (same_key(&key, &statement->constraints[i]) && is_redundant(statement, i)) {
+            key.name = statement->constraints[i].name;
+        }
+    }
+    return key;
+}
+
 /* In PostgreSQL's order: CHECK, the primary key, others with an index, foreign keys. */
 static enum status
 add_constraints(struct sql_session *session, const struct ast_create_table *statement,
@@ -302,7 +316,8 @@ add_constraints(struct sql_session *session, const struct ast_create_table *stat
     for (unsigned pass = 0; pass < ARRAY_SIZE(order); pass++) {
         for (unsigned i = 0; i < statement->constraint_count; i++) {
             if (statement->constraints[i].kind == order[pass] && !is_redundant(statement, i)) {
-                TRY(ddl__add_constraint(session, table, &statement->constraints[i], sink));
+                const struct ast_constraint constraint = with_inherited_name(statement, i);
+                TRY(ddl__add_constraint(session, table, &constraint, sink));
             }
         }
     }
