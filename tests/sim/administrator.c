@@ -102,7 +102,7 @@ static void
 move_out(struct simulation *simulation, struct sim_client *client)
 {
     UNUSED(succeeds(simulation, client, "CREATE TABLESPACE side LOCATION '" LOCATION "'",
-                    "42710 58P01 58030 55006"));
+                    "42710 58P01 58030 42501 55006"));
     if (client->stream != NULL) {
         UNUSED(move(simulation, client,
                     relations[rng_below(simulation->rng, ARRAY_SIZE(relations))], "side"));
