@@ -48,7 +48,7 @@ spawn(struct child child, int output, pid_t *pid_out)
 static const char *
 wait_for_end(struct child child, pid_t pid)
 {
-    int exit_status = -1, left_ms = child.patience_ms != 0 ? child.patience_ms : COMMAND_MS_MAX;
+    int exit_status = -1, left_ms = child.timeout_ms != 0 ? child.timeout_ms : COMMAND_MS_MAX;
     while (waitpid(pid, &exit_status, WNOHANG) == 0) {
         if (left_ms <= 0) {
             kill(-pid, SIGKILL);

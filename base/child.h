@@ -14,7 +14,7 @@ struct child {
     const char *dir;          /* to run in; NULL: the server's */
     bool with_errors;         /* its standard error goes to the output, too */
     int error_fd;             /* else it goes here; 0: to that of the server */
-    int patience_ms;          /* 0: 20 s */
+    int timeout_ms;           /* 0: 20 s */
     const atomic_bool *hurry; /* once this is true, at most `hurry_ms` are left; may be NULL */
     int hurry_ms;
 };

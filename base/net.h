@@ -65,7 +65,7 @@ void stream_ping(struct stream *stream);
  * Reading goes on. */
 void stream_finish(struct stream *stream);
 /* Takes stream; NULL is fine. TCP throws away what was written and not received yet, if bytes
- * lie here that nobody has read: see node/client/farewell.h. */
+ * lie here that nobody has read: see node/client/lingering_close.h. */
 void stream_close(struct stream *stream);
 const char *stream_peer_name(struct stream *stream);
 

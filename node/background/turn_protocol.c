@@ -7,19 +7,19 @@
 #define JUST_NOW_NS ((int64_t)1000 * 1000 * 1000)
 
 int64_t
-stance_timeout_ns(enum stance stance, int64_t timeout_ns)
+intent_timeout_ns(enum intent intent, int64_t timeout_ns)
 {
-    bool is_doubtful = stance == STANCE_SILENT || stance == STANCE_UNSURE;
+    bool is_doubtful = intent == INTENT_SILENT || intent == INTENT_UNSURE;
     return is_doubtful ? MIN(DOUBT_NS, timeout_ns) : timeout_ns;
 }
 
 static void
 note_answer(struct peer_state *peer, const struct turn_answer *answer, int64_t now_ns)
 {
-    bool is_silent = answer->stance == STANCE_SILENT;
-    if (peer->id != answer->id || (!is_silent && peer->stance != answer->stance)) {
+    bool is_silent = answer->intent == INTENT_SILENT;
+    if (peer->id != answer->id || (!is_silent && peer->intent != answer->intent)) {
         *peer =
-            (struct peer_state){.id = answer->id, .stance = answer->stance, .since_ns = now_ns};
+            (struct peer_state){.id = answer->id, .intent = answer->intent, .since_ns = now_ns};
     }
     if (!peer->is_silent) {
         peer->silent_since_ns = now_ns;
@@ -27,26 +27,26 @@ note_answer(struct peer_state *peer, const struct turn_answer *answer, int64_t n
     peer->is_silent = is_silent;
 }
 
-/* True: the node has kept its stance for too long to be waited for. */
+/* True: the node has kept its intent for too long to be waited for. */
 static bool
 is_overdue(const struct peer_state *peer, const struct turn_round *round)
 {
     int64_t since_ns = peer->is_silent ? peer->silent_since_ns : peer->since_ns;
-    enum stance stance = peer->is_silent ? STANCE_SILENT : peer->stance;
-    return round->now_ns - since_ns > stance_timeout_ns(stance, round->timeout_ns);
+    enum intent intent = peer->is_silent ? INTENT_SILENT : peer->intent;
+    return round->now_ns - since_ns > intent_timeout_ns(intent, round->timeout_ns);
 }
 
 static bool
-is_in_the_way(const struct turn_answer *answer, enum stance own)
+is_in_the_way(const struct turn_answer *answer, enum intent own)
 {
-    enum stance other = answer->stance;
-    if (other == STANCE_IDLE || other >= STANCE_WORKS || own == STANCE_WORKS) {
-        return other >= STANCE_WORKS;
+    enum intent other = answer->intent;
+    if (other == INTENT_IDLE || other >= INTENT_WORKS || own == INTENT_WORKS) {
+        return other >= INTENT_WORKS;
     }
-    return other > own || (answer->comes_first && (other == own || other == STANCE_UNSURE));
+    return other > own || (answer->comes_first && (other == own || other == INTENT_UNSURE));
 }
 
-/* The stances are remembered from one turn to the next, so that a statement does not wait the
+/* The intents are remembered from one turn to the next, so that a statement does not wait the
  * whole timeout again for each of its tables. They are forgotten after a time without
  * rounds. */
 int
@@ -64,19 +64,19 @@ turn_protocol_judge(struct turn_protocol *protocol, const struct turn_round *rou
         }
         note_answer(&protocol->peers[i], answer, round->now_ns);
         if (!is_overdue(&protocol->peers[i], round) && is_in_the_way(answer, round->own) &&
-            (awaited < 0 || answer->stance == STANCE_WORKS)) {
+            (awaited < 0 || answer->intent == INTENT_WORKS)) {
             awaited = (int)i;
         }
     }
     return awaited;
 }
 
-enum stance
+enum intent
 turn_protocol_wish(const struct turn_protocol *protocol, int64_t now_ns)
 {
     return protocol->ended_ns != 0 && now_ns - protocol->ended_ns < JUST_NOW_NS
-               ? STANCE_WANTS_AGAIN
-               : STANCE_WANTS;
+               ? INTENT_WANTS_AGAIN
+               : INTENT_WANTS;
 }
 
 bool

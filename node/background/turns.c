@@ -13,7 +13,7 @@
  * never WANTS, because its thread does pressing work meanwhile and could not use its place.
  * For the same reason it stops where other work pauses, and asks for a turn again.
  *
- * Request: u8 kind | u64 position.  Reply: u8 stance.
+ * Request: u8 kind | u64 position.  Reply: u8 intent.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/background/checkpointer.h"
 #include "node/background/jobs_internal.h"
@@ -35,8 +35,8 @@ static const struct {
 /* ---- answering ---- */
 
 /* Under jobs.mu. */
-static enum stance
-stance_of_wish(const struct jobs *jobs)
+static enum intent
+intent_of_wish(const struct jobs *jobs)
 {
     return turn_protocol_wish(&jobs->protocol, clock_monotonic_ns(jobs->services->env.clock));
 }
@@ -95,34 +95,34 @@ turns_answer(struct jobs *jobs, struct peer_caller caller, struct slice body)
     mutex_lock(&jobs->mu);
     enum job_claim claim = claim_of_node(jobs, is_primary);
     bool is_unsure = has_task && jobs->turns[kind].looked_position < position;
-    uint8_t stance = cluster_pages_hang(jobs->services->cluster) ? STANCE_IDLE
-                     : claim == CLAIM_HOLDS                      ? STANCE_WORKS
-                     : claim == CLAIM_WANTS                      ? (uint8_t)stance_of_wish(jobs)
-                     : is_unsure                                 ? STANCE_UNSURE
-                                                                 : STANCE_IDLE;
-    if (stance == STANCE_UNSURE && jobs->turns[kind].has_looked && !jobs->stopping) {
+    uint8_t intent = cluster_pages_hang(jobs->services->cluster) ? INTENT_IDLE
+                     : claim == CLAIM_HOLDS                      ? INTENT_WORKS
+                     : claim == CLAIM_WANTS                      ? (uint8_t)intent_of_wish(jobs)
+                     : is_unsure                                 ? INTENT_UNSURE
+                                                                 : INTENT_IDLE;
+    if (intent == INTENT_UNSURE && jobs->turns[kind].has_looked && !jobs->stopping) {
         scheduler_wake(jobs->services->scheduler, kinds[kind].task);
     }
     mutex_unlock(&jobs->mu);
-    peer_reply(jobs->services, caller, slice_make(&stance, 1));
+    peer_reply(jobs->services, caller, slice_make(&intent, 1));
 }
 
 /* ---- asking ---- */
 
 /* Work on a disk that hangs does not end, so that node counts as silent. */
-static enum stance
-read_stance(const struct member_state *member, const struct peer_answer *answer)
+static enum intent
+read_intent(const struct member_state *member, const struct peer_answer *answer)
 {
     if (member->self || !member->connected) {
-        return STANCE_IDLE;
+        return INTENT_IDLE;
     }
-    if (answer->bytes.size != 1 || answer->bytes.data[0] >= STANCE_SILENT) {
-        return STANCE_SILENT;
+    if (answer->bytes.size != 1 || answer->bytes.data[0] >= INTENT_SILENT) {
+        return INTENT_SILENT;
     }
-    enum stance stance = (enum stance)answer->bytes.data[0];
-    return stance == STANCE_WORKS && troubles_have(member->trouble, ACKNOWLEDGES_NOTHING)
-               ? STANCE_SILENT
-               : stance;
+    enum intent intent = (enum intent)answer->bytes.data[0];
+    return intent == INTENT_WORKS && troubles_have(member->trouble, ACKNOWLEDGES_NOTHING)
+               ? INTENT_SILENT
+               : intent;
 }
 
 int64_t
@@ -178,7 +178,7 @@ struct question {
     enum turn_kind kind;
     uint64_t position;
     struct waiter *waiter;
-    enum stance own;
+    enum intent own;
     enum asked asked;
 };
 
@@ -209,7 +209,7 @@ is_way_free(struct jobs *jobs, struct question question, char awaited_out[NODE_N
         is_before_self = is_before_self && !member->self;
         round.answers[i] = (struct turn_answer){
             .id = member->member.id,
-            .stance = read_stance(member, &replies.of[i]),
+            .intent = read_intent(member, &replies.of[i]),
             .is_asked = is_asked(&state, i, question.asked),
             .comes_first = is_before_self || member->member.id == state.leader_id};
     }
@@ -224,17 +224,17 @@ is_way_free(struct jobs *jobs, struct question question, char awaited_out[NODE_N
 }
 
 /* Nobody is unsure about position 0. The timeout alone would wait for a lagging node for good,
- * because each routine of either node changes the stance that it has noted. */
+ * because each routine of either node changes the intent that it has noted. */
 static uint64_t
 awaited_position(const struct turn *turn)
 {
     int64_t waited_ns = clock_monotonic_ns(turn->jobs->services->env.clock) - turn->wanted_ns;
-    int64_t timeout_ns = stance_timeout_ns(STANCE_UNSURE, turn_timeout_ns(turn->jobs));
+    int64_t timeout_ns = intent_timeout_ns(INTENT_UNSURE, turn_timeout_ns(turn->jobs));
     return waited_ns > timeout_ns ? 0 : turn->position;
 }
 
 static bool
-has_right_of_way(struct turn *turn, enum stance own, enum asked asked)
+has_right_of_way(struct turn *turn, enum intent own, enum asked asked)
 {
     char awaited[NODE_NAME_MAX];
     const struct question question = {turn->kind, awaited_position(turn), waiter_of(turn), own,
@@ -246,16 +246,16 @@ has_right_of_way(struct turn *turn, enum stance own, enum asked asked)
 
 /* ---- taking and giving back ---- */
 
-/* Returns the stance that the claim stands for. */
-static enum stance
+/* Returns the intent that the claim stands for. */
+static enum intent
 make_claim(struct turn *turn, enum job_claim claim)
 {
     struct jobs *jobs = turn->jobs;
     mutex_lock(&jobs->mu);
     turn->job->claim = claim;
-    enum stance stance = claim == CLAIM_HOLDS ? STANCE_WORKS : stance_of_wish(jobs);
+    enum intent intent = claim == CLAIM_HOLDS ? INTENT_WORKS : intent_of_wish(jobs);
     mutex_unlock(&jobs->mu);
-    return stance;
+    return intent;
 }
 
 /* True: the node had the turn already, and the job shares it now. */
@@ -355,7 +355,7 @@ must_give_way(void *arg)
         return false;
     }
     if (!role_is_primary(jobs->services->role) &&
-        !has_right_of_way(turn, STANCE_WORKS, ASK_PRIMARY)) {
+        !has_right_of_way(turn, INTENT_WORKS, ASK_PRIMARY)) {
         return true;
     }
     say_who_is_awaited(turn, "");
@@ -486,11 +486,11 @@ turn_take_if_free(struct jobs *jobs, enum routine routine, struct waiter *waiter
 {
     char awaited[NODE_NAME_MAX];
     struct question question = {
-        .kind = TURN_STATEMENT, .waiter = waiter, .own = STANCE_IDLE, .asked = ASK_ALL};
+        .kind = TURN_STATEMENT, .waiter = waiter, .own = INTENT_IDLE, .asked = ASK_ALL};
     bool wins = knows_who_is_up(jobs) && is_way_free(jobs, question, awaited);
     if (wins) {
         make_routine_claim(jobs, routine, CLAIM_HOLDS);
-        question.own = STANCE_WORKS;
+        question.own = INTENT_WORKS;
         wins = is_way_free(jobs, question, awaited);
     }
     make_routine_claim(jobs, routine, wins ? CLAIM_HOLDS : CLAIM_WANTS);

@@ -9,11 +9,11 @@
 #include "storage/vacuum/compact.h"
 #include "storage/vacuum/erase.h"
 
-#define READERS_PATIENCE_NS (2 * JOB_SECOND_NS)
+#define READERS_TIMEOUT_NS (2 * JOB_SECOND_NS)
 #define READERS_POLL_US 5000
-#define ENDED_PATIENCE_NS (JOB_SECOND_NS / 2)
+#define ENDED_TIMEOUT_NS (JOB_SECOND_NS / 2)
 #define ENDED_POLL_US 200
-#define SCANS_PATIENCE_NS (60 * JOB_SECOND_NS)
+#define SCANS_TIMEOUT_NS (60 * JOB_SECOND_NS)
 #define LIGHT_BYTES ((uint64_t)2 << 20)
 
 static enum status
@@ -33,7 +33,7 @@ await_ended_snapshots(const struct job *job)
 {
     struct jobs *jobs = job->jobs;
     const struct csn now = {store_applied_index(jobs->services->store)};
-    int64_t deadline_ns = clock_monotonic_ns(jobs->services->env.clock) + ENDED_PATIENCE_NS;
+    int64_t deadline_ns = clock_monotonic_ns(jobs->services->env.clock) + ENDED_TIMEOUT_NS;
     while (store_has_ended_snapshot(jobs->services->store, now) &&
            clock_monotonic_ns(jobs->services->env.clock) < deadline_ns) {
         thread_sleep_us(ENDED_POLL_US);
@@ -45,7 +45,7 @@ compact(struct job *job, struct object_id table, struct work_result *result, str
 {
     await_ended_snapshots(job);
     TRY(vacuum(job, table, result, diag));
-    return store_compact(job->jobs->services->store, table, job->waiter, SCANS_PATIENCE_NS,
+    return store_compact(job->jobs->services->store, table, job->waiter, SCANS_TIMEOUT_NS,
                          &result->moved, diag);
 }
 
@@ -103,7 +103,7 @@ static enum status
 release_space(struct job *job, struct work_result *result, struct diag *diag)
 {
     struct jobs *jobs = job->jobs;
-    int64_t deadline_ns = clock_monotonic_ns(jobs->services->env.clock) + READERS_PATIENCE_NS;
+    int64_t deadline_ns = clock_monotonic_ns(jobs->services->env.clock) + READERS_TIMEOUT_NS;
     for (;;) {
         store_free_dropped(jobs->services->store);
         result->keeps_space = store_keeps_dropped(jobs->services->store);
@@ -132,7 +132,7 @@ dispatch(struct job *job, struct work work, struct work_result *result, struct d
     case WORK_VACUUM:
         return vacuum(job, work.table, result, diag);
     case WORK_ERASE:
-        return store_erase_discarded(store, work.table, job->waiter, READERS_PATIENCE_NS,
+        return store_erase_discarded(store, work.table, job->waiter, READERS_TIMEOUT_NS,
                                      &result->keeps_space, diag);
     case WORK_COMPACT:
         return compact(job, work.table, result, diag);

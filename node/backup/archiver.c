@@ -194,7 +194,7 @@ run_command(struct archiver *archiver, struct diag *diag)
     struct child shell = {.argv = argv,
                           .dir = archiver->services->settings.paths_data_dir,
                           .error_fd = memfd_create("archive_command", MFD_CLOEXEC),
-                          .patience_ms = COMMAND_MS,
+                          .timeout_ms = COMMAND_MS,
                           .hurry = &archiver->is_stopping,
                           .hurry_ms = STOP_MS};
     const char *why = child_run(shell, NULL);

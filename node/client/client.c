@@ -10,8 +10,8 @@
 #include "base/errors.h"
 #include "base/long_texts.h"
 #include "node/client/client_login.h"
-#include "node/client/farewell.h"
 #include "node/client/frontend_internal.h"
+#include "node/client/lingering_close.h"
 #include "node/router/relay.h"
 
 #include <stdio.h>
@@ -464,7 +464,7 @@ turn_away(struct frontend *frontend, struct stream *stream, const char *sqlstate
     STATUS_IGNORED(
         stream_write(stream, out.data, out.size, &wrote, NULL)); /* or it hears nothing */
     buf_deinit(&out);
-    farewell(&frontend->lanes[0], stream);
+    lingering_close(&frontend->lanes[0], stream);
 }
 
 void
@@ -600,7 +600,7 @@ client_delete(struct client *client)
     list_remove(&client->ready_link);
     list_remove(&client->link);
     if (client->state == CLIENT_DISMISSED) {
-        farewell(client->lane, client->stream);
+        lingering_close(client->lane, client->stream);
     } else {
         stream_close(client->stream);
     }

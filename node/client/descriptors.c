@@ -1,8 +1,8 @@
 /* descriptors.c: how many connections the limit of open files allows. A node that cannot open
  * its next log segment because clients hold all descriptors would have to end.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "node/client/farewell.h"
 #include "node/client/frontend_internal.h"
+#include "node/client/lingering_close.h"
 
 #include <limits.h>
 #include <sys/resource.h>
@@ -19,6 +19,6 @@ descriptors_for_clients(const struct settings *settings)
     }
     /* Twice: while old segments wait to go, a checkpoint may need as many again. */
     uint64_t segments = (uint64_t)(settings->wal_keep_mb / settings->wal_max_segment_mb) * 2;
-    uint64_t own = MIN(OTHER_FILES + FAREWELLS_MAX + segments, (uint64_t)limit.rlim_cur / 2);
+    uint64_t own = MIN(OTHER_FILES + LINGERING_MAX + segments, (uint64_t)limit.rlim_cur / 2);
     return (unsigned)((limit.rlim_cur - own) / FILES_OF_CLIENT);
 }

@@ -28,7 +28,7 @@ MUST_CHECK enum status lanes_start(struct frontend *frontend, unsigned lane_coun
                                    struct diag *diag);
 /* Tells all clients 57P01 and returns when none is in work; who still comes is told 57P03.
  * False: a statement has not ended for so long. */
-MUST_CHECK bool lanes_shut_clients(struct frontend *frontend, int64_t patience_ns);
+MUST_CHECK bool lanes_shut_clients(struct frontend *frontend, int64_t timeout_ns);
 
 /* The node's place among the members, which makes its pids differ from theirs. */
 void frontend_set_rank(struct frontend *frontend, unsigned rank);

@@ -3,8 +3,8 @@
 #include "base/errors.h"
 #include "base/process.h"
 #include "node/client/client.h"
-#include "node/client/farewell.h"
 #include "node/client/frontend_internal.h"
+#include "node/client/lingering_close.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -317,7 +317,7 @@ lane_open(struct frontend *frontend, unsigned number, struct diag *diag)
     lane->number = number;
     list_init(&lane->clients);
     list_init(&lane->ready);
-    list_init(&lane->farewells);
+    list_init(&lane->lingering);
     loop_call_init(&lane->shut_call, lane_shut, lane);
     loop_call_init(&lane->stop_call, lane_stop, lane);
     hold_lane_init(lane);
@@ -380,16 +380,16 @@ lane_close(struct lane *lane)
     {
         client_delete(LIST_ITEM(link, struct client, link));
     }
-    farewells_close(lane);
+    lingering_close_all(lane);
     client_limits_close(lane);
     loop_run_once(lane->loop, false);
     loop_delete(lane->loop);
 }
 
 bool
-lanes_shut_clients(struct frontend *frontend, int64_t patience_ns)
+lanes_shut_clients(struct frontend *frontend, int64_t timeout_ns)
 {
-    int64_t end_ns = clock_monotonic_ns(frontend->services->env.clock) + patience_ns;
+    int64_t end_ns = clock_monotonic_ns(frontend->services->env.clock) + timeout_ns;
     for (unsigned i = 0; i < frontend->lane_count; i++) {
         loop_post(frontend->lanes[i].loop, &frontend->lanes[i].shut_call);
     }

@@ -46,8 +46,8 @@ struct lane {
     _Atomic(bool) stopping;     /* clients are told to go, new ones refused */
     bool ending;                /* lane thread: the driving ends when no client is in work */
     _Atomic(bool) quiet;        /* stopping, and no client is in work */
-    struct list farewells;      /* lane thread: farewell.h */
-    unsigned farewell_count;
+    struct list lingering;      /* lane thread: lingering_close.h */
+    unsigned lingering_count;
     struct loop_timer *look_timer; /* client_limits.c */
     bool looks;                    /* it runs */
     unsigned dropped_out_looks;    /* in a row, that found cluster_has_dropped_out() */

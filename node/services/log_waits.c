@@ -144,7 +144,7 @@ log_waits_has_caught_up(struct log_waits *waits)
     return caught_up;
 }
 
-/* A question to the cluster loop that may outlive the session's patience: counted by both. */
+/* A question to the cluster loop that may outlive the session's wait: counted by both. */
 struct index_question {
     atomic_int refs;
     struct mutex mu;

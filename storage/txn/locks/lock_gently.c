@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#define FIRST_PATIENCE_NS ((int64_t)25 * 1000 * 1000)
+#define FIRST_TIMEOUT_NS ((int64_t)25 * 1000 * 1000)
 #define DEADLOCKS_MAX 100U /* then the cause is a lock that the transaction had before */
 #define YIELDING_TRIES 4U  /* enough to find an order that all others follow */
 
@@ -101,13 +101,13 @@ table_await_users(struct txn *txn, struct object_id table, bool only_repeatable,
     return status;
 }
 
-/* STATUS_AGAIN: the patience has ended, but not the transaction's own lock timeout. */
+/* STATUS_AGAIN: this attempt has timed out, but the transaction's own lock timeout has not. */
 static enum status
-try_lock(struct txn *txn, struct gentle_lock lock, int64_t patience_ns, struct diag *diag)
+try_lock(struct txn *txn, struct gentle_lock lock, int64_t timeout_ns, struct diag *diag)
 {
     int64_t own_ns = txn->lock_timeout_ns;
-    bool is_last = own_ns != 0 && own_ns <= patience_ns;
-    txn->lock_timeout_ns = is_last ? own_ns : patience_ns;
+    bool is_last = own_ns != 0 && own_ns <= timeout_ns;
+    txn->lock_timeout_ns = is_last ? own_ns : timeout_ns;
     enum status status = table_lock(txn, lock.table, lock.mode, LOCK_WAIT, diag);
     txn->lock_timeout_ns = own_ns;
     if (status == STATUS_CONFLICT && !is_last &&
@@ -125,10 +125,10 @@ table_lock_gently(struct txn *txn, struct object_id table,
 {
     const struct gentle_lock lock = {table, TABLE_LOCK_SHARE};
     enum status status = STATUS_AGAIN;
-    for (int64_t patience_ns = FIRST_PATIENCE_NS; status == STATUS_AGAIN; patience_ns *= 2) {
+    for (int64_t timeout_ns = FIRST_TIMEOUT_NS; status == STATUS_AGAIN; timeout_ns *= 2) {
         TRY(await_writers(txn, lock, diag));
         TRY(prepare == NULL ? STATUS_OK : prepare(arg, diag));
-        status = try_lock(txn, lock, patience_ns, diag);
+        status = try_lock(txn, lock, timeout_ns, diag);
     }
     return status;
 }
@@ -136,7 +136,7 @@ table_lock_gently(struct txn *txn, struct object_id table,
 /* The table that could not be locked comes first in the next try, which so finds the order in
  * which the writers take their locks. */
 static enum status
-try_lock_all(struct txn *txn, struct gentle_lock *locks, size_t count, int64_t patience_ns,
+try_lock_all(struct txn *txn, struct gentle_lock *locks, size_t count, int64_t timeout_ns,
              struct diag *diag)
 {
     uint64_t savepoint = txn_savepoint(txn);
@@ -144,7 +144,7 @@ try_lock_all(struct txn *txn, struct gentle_lock *locks, size_t count, int64_t p
     txn->gives_way = true;
     for (size_t i = 0; i < count && status == STATUS_OK; i++) {
         struct gentle_lock lock = locks[i];
-        status = try_lock(txn, lock, patience_ns, diag);
+        status = try_lock(txn, lock, timeout_ns, diag);
         if (status != STATUS_OK) {
             txn_rollback_to(txn, savepoint);
             memmove(locks + 1, locks, i * sizeof(*locks));
@@ -180,7 +180,7 @@ has_repeatable_reader(struct txn *txn, struct object_id table)
 enum status
 tables_lock_gently(struct txn *txn, struct gentle_lock *locks, size_t count, struct diag *diag)
 {
-    int64_t patience_ns = FIRST_PATIENCE_NS;
+    int64_t timeout_ns = FIRST_TIMEOUT_NS;
     for (unsigned deadlock_count = 0;;) {
         for (size_t i = 0; i < count; i++) {
             TRY(await_writers(txn, locks[i], diag));
@@ -192,9 +192,9 @@ tables_lock_gently(struct txn *txn, struct gentle_lock *locks, size_t count, str
                 locks[i].mode = TABLE_LOCK_ACCESS_EXCLUSIVE;
             }
         }
-        enum status status = try_lock_all(txn, locks, count, patience_ns, diag);
+        enum status status = try_lock_all(txn, locks, count, timeout_ns, diag);
         if (status == STATUS_AGAIN) {
-            patience_ns *= 2;
+            timeout_ns *= 2;
         } else if (is_deadlock(status, diag) && ++deadlock_count < DEADLOCKS_MAX) {
             diag_clear(diag);
         } else {

@@ -10,8 +10,8 @@ run__program_hangs__is_killed_at_the_first_limit(void **state)
     const char *argv[] = {"/bin/sleep", "60", NULL};
     const atomic_bool no = false, yes = true;
     const struct child cases[] = {
-        {.argv = argv, .patience_ms = 20, .hurry = &no, .hurry_ms = 600000},
-        {.argv = argv, .patience_ms = 600000, .hurry = &yes, .hurry_ms = 20}};
+        {.argv = argv, .timeout_ms = 20, .hurry = &no, .hurry_ms = 600000},
+        {.argv = argv, .timeout_ms = 600000, .hurry = &yes, .hurry_ms = 20}};
     UNUSED(state);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         const char *why = child_run(cases[i], NULL);

@@ -8,7 +8,7 @@
 
 /* A round with one other node, and a timeout of 60 s. */
 static bool
-is_way_free(struct turn_protocol *protocol, enum stance own, struct turn_answer answer,
+is_way_free(struct turn_protocol *protocol, enum intent own, struct turn_answer answer,
             int64_t at_s)
 {
     answer.is_asked = true;
@@ -27,43 +27,43 @@ turn_protocol__answers_and_silence__overdue_by_their_own_clocks(void **state)
     static const struct {
         int64_t until_s;
         uint64_t id;
-        enum stance stance;
+        enum intent intent;
         bool is_free;
-    } story[] = {{49, 1, STANCE_WORKS, false},   {50, 1, STANCE_SILENT, false},
-                 {60, 1, STANCE_WORKS, false},   {61, 1, STANCE_WORKS, true},
-                 {62, 1, STANCE_IDLE, true},     {69, 1, STANCE_WORKS, false},
-                 {80, 1, STANCE_SILENT, false},  {81, 1, STANCE_SILENT, true},
-                 {82, 1, STANCE_WORKS, false},   {83, 1, STANCE_SILENT, false},
-                 {124, 1, STANCE_WORKS, true},   {125, 2, STANCE_WORKS, false},
-                 {136, 3, STANCE_SILENT, false}, {137, 3, STANCE_SILENT, true},
-                 {148, 3, STANCE_UNSURE, false}, {149, 3, STANCE_UNSURE, true}};
+    } story[] = {{49, 1, INTENT_WORKS, false},   {50, 1, INTENT_SILENT, false},
+                 {60, 1, INTENT_WORKS, false},   {61, 1, INTENT_WORKS, true},
+                 {62, 1, INTENT_IDLE, true},     {69, 1, INTENT_WORKS, false},
+                 {80, 1, INTENT_SILENT, false},  {81, 1, INTENT_SILENT, true},
+                 {82, 1, INTENT_WORKS, false},   {83, 1, INTENT_SILENT, false},
+                 {124, 1, INTENT_WORKS, true},   {125, 2, INTENT_WORKS, false},
+                 {136, 3, INTENT_SILENT, false}, {137, 3, INTENT_SILENT, true},
+                 {148, 3, INTENT_UNSURE, false}, {149, 3, INTENT_UNSURE, true}};
     struct turn_protocol protocol = {0};
     int64_t at_s = 0;
     UNUSED(state);
     for (size_t i = 0; i < ARRAY_SIZE(story); i++) {
         const struct turn_answer answer = {
-            .id = story[i].id, .stance = story[i].stance, .comes_first = true};
+            .id = story[i].id, .intent = story[i].intent, .comes_first = true};
         bool is_free = false;
         while (at_s <= story[i].until_s) {
-            is_free = is_way_free(&protocol, STANCE_WANTS, answer, at_s++);
+            is_free = is_way_free(&protocol, INTENT_WANTS, answer, at_s++);
         }
         assert_int_equal(is_free, story[i].is_free);
     }
 }
 
-/* Method: two nodes judge each other with all pairs of stances that a waiting node can have. */
+/* Method: two nodes judge each other with all pairs of intents that a waiting node can have. */
 static void
 turn_protocol__two_nodes_wait__exactly_one_goes_on(void **state)
 {
-    static const enum stance wishes[] = {STANCE_WANTS_AGAIN, STANCE_WANTS};
+    static const enum intent wishes[] = {INTENT_WANTS_AGAIN, INTENT_WANTS};
     UNUSED(state);
     for (unsigned pair = 0; pair < 4; pair++) {
-        enum stance first = wishes[pair / 2], second = wishes[pair % 2];
+        enum intent first = wishes[pair / 2], second = wishes[pair % 2];
         bool first_goes = is_way_free(&(struct turn_protocol){0}, first,
-                                      (struct turn_answer){.id = 2, .stance = second}, 1);
+                                      (struct turn_answer){.id = 2, .intent = second}, 1);
         bool second_goes =
             is_way_free(&(struct turn_protocol){0}, second,
-                        (struct turn_answer){.id = 1, .stance = first, .comes_first = true}, 1);
+                        (struct turn_answer){.id = 1, .intent = first, .comes_first = true}, 1);
         assert_int_equal(first_goes, first >= second);
         assert_int_equal(second_goes, !first_goes);
     }
@@ -80,8 +80,8 @@ turn_protocol__turn_has_just_ended__others_go_first(void **state)
     turn_protocol_release(&protocol, 4 * SECOND_NS);
     turn_protocol_release(&protocol, 5 * SECOND_NS);
     assert_false(turn_protocol_join(&protocol));
-    assert_int_equal(turn_protocol_wish(&protocol, 5 * SECOND_NS), STANCE_WANTS_AGAIN);
-    assert_int_equal(turn_protocol_wish(&protocol, 6 * SECOND_NS), STANCE_WANTS);
+    assert_int_equal(turn_protocol_wish(&protocol, 5 * SECOND_NS), INTENT_WANTS_AGAIN);
+    assert_int_equal(turn_protocol_wish(&protocol, 6 * SECOND_NS), INTENT_WANTS);
 }
 
 int
