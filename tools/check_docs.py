@@ -12,7 +12,6 @@ FOLDERS = ("base", "proto", "storage", "cluster", "sql", "node", "cli", "backup"
 PLACE = re.compile(r"`((?:" + "|".join(FOLDERS) + r")/[\w./*-]+)`")
 LINK = re.compile(r"\]\(([^)#\s]*)(?:#([^)\s]*))?\)")
 CELL_MAX = 200
-LONG_CELLS_ALLOWED = ("docs/sql/partitioning.md",)
 KEY = re.compile(r'^(TEXT|INTEGER|LIST|BOOLEAN)\((\w+), (\w+)(?:, "([^"]*)"|, (\d+), (\d+), (\d+)|, (true|false))?\)$', re.M)
 
 
@@ -46,8 +45,6 @@ def broken_links(root, pages):
 def long_cells():
     for document in documents():
         name = str(document.relative_to(ROOT))
-        if name in LONG_CELLS_ALLOWED:
-            continue
         for row in re.findall(r"^ *\|.*", prose(document), re.M):
             for cell in map(str.strip, re.split(r"(?<!\\)\|", row)):
                 if len(cell) > CELL_MAX:

@@ -51,7 +51,7 @@ def main():
     may, only = read_layers()
     broken = 0
     for folder in FOLDERS:
-        for path in sorted((ROOT / folder).rglob("*.[ch]")):
+        for path in sorted([*(ROOT / folder).rglob("*.[ch]"), *(ROOT / folder).rglob("*.def")]):
             place = path.relative_to(ROOT).as_posix()
             for number, line in enumerate(path.read_text().splitlines(), 1):
                 match = INCLUDE.match(line)
@@ -59,7 +59,7 @@ def main():
                     continue
                 name = match.group(2)
                 target = name.split("/")[0]
-                wrong = match.group(1) == '"' and target in FOLDERS and target not in may[folder]
+                wrong = ".." in name.split("/") or (target in FOLDERS and target not in may[folder])
                 wrong |= target == folder and not sub_folder_may(may, place, name)
                 wrong |= any(is_foreign_internal(place, header) for header in {name, *internals_behind(name)})
                 for header, places in only.items():

@@ -77,5 +77,5 @@ MUST_CHECK bool lane_hold(struct driver *driver);
 /* The calling thread is about to sleep, with its lane lent or gone: a spare thread gets the
  * lane. STATUS_LIMIT: there is none. */
 MUST_CHECK enum status lane_give_away(struct driver *driver);
-/* Lane: client_work() will be called for the client from the lane's loop. */
+/* Lane: client_run() will be called for the client from the lane's loop. */
 void lane_make_ready(struct lane *lane, struct client *client);

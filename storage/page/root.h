@@ -1,6 +1,6 @@
 /* root.h: the record that vouches for a checkpoint, on disk in two copies.
  *
- * Promises: root_write() returns OK only when the root is durable in both copies. root_read()
+ * Promises: root_write() returns OK only when the root is durable in both copies. root_open()
  *           gives the newest durable root or refuses: never an older one whose slots may have
  *           been used again.
  * Owns:     data/pages/root.  Borrows: vfs, dir.

@@ -12,7 +12,7 @@
  *
  * Owns:     its redo, savepoints, locks.  Borrows: store, and while RUNNING the session's
  *           waiter: a SUBMITTED one sleeps no more and may outlive its session.
- * Thread:   one session's at a time; txn_kill() from any.
+ * Thread:   one session's at a time.
  * Fails:    40001 after a term change (STATUS_NOT_LEADER), 40P01 deadlock and 55P03 not
  *           available (STATUS_CONFLICT), 57014 cancel (STATUS_CANCELLED), 25006 write in a
  *           read-only one.

@@ -1,4 +1,4 @@
-/* function.h: what other statements need of define/function.c.
+/* function.h: what other statements need of function.c.
  * Thread: the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
