@@ -83,6 +83,26 @@ note_basis(void *basis_io, struct expr *expr, unsigned depth)
     }
 }
 
+static void
+note_corrected_constant(void *found, struct expr *expr, unsigned depth)
+{
+    struct key_basis basis = key_basis_first;
+    bool has_column = false;
+    note_basis(&basis, expr, depth);
+    if (basis.release != key_basis_first.release) {
+        expr_walk(expr, 0, note_column, &has_column);
+        *(bool *)found |= !has_column;
+    }
+}
+
+bool
+expr_has_corrected_constant(const struct expr *expr)
+{
+    bool found = false;
+    expr_walk(expr, 0, note_corrected_constant, &found);
+    return found;
+}
+
 enum status
 partition_key_basis(struct sql_context *cx, const struct table_def *table,
                     struct key_basis *basis_out)

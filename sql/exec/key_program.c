@@ -114,11 +114,14 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
     for (unsigned i = 0; i < source->read_count; i++) {
         parts.read_types[i] = source->table->columns[source->reads[i]].type;
     }
+    struct sql_context folding = *cx; /* a binary of the cluster version must find the keys */
+    folding.key_release =
+        cx->store == NULL ? 0 : pages_versions(store_pages(cx->store)).cluster;
     for (unsigned i = 0; i < source->expr_count; i++) {
-        TRY(plan_over_columns(cx, &over, source->exprs[i], &parts.exprs[i]));
+        TRY(plan_over_columns(&folding, &over, source->exprs[i], &parts.exprs[i]));
     }
     if (source->condition != NULL) {
-        TRY(plan_over_columns(cx, &over, source->condition, &parts.condition));
+        TRY(plan_over_columns(&folding, &over, source->condition, &parts.condition));
     }
     TRY(refuse_zone_rules(cx, parts.exprs, parts.expr_count));
     TRY(refuse_zone_rules(cx, &parts.condition, 1));

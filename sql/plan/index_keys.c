@@ -16,7 +16,19 @@ struct key_source {
     unsigned range_no;
 };
 
-/* False: its text cannot be bound, and nobody uses it. */
+/* The program of an index holds only the result of a constant call, and does not say which
+ * release has computed it. */
+static bool
+may_hold_earlier_result(const struct index_exprs *exprs)
+{
+    bool may = exprs->condition != NULL && expr_has_corrected_constant(exprs->condition);
+    for (unsigned i = 0; i < exprs->count && !may; i++) {
+        may = expr_has_corrected_constant(exprs->exprs[i]);
+    }
+    return may;
+}
+
+/* False: its text cannot be bound or may mean other keys, and no query uses it. */
 static bool
 load_computed(struct planner *pl, const struct key_source *source, struct index_keys *keys)
 {
@@ -27,7 +39,8 @@ load_computed(struct planner *pl, const struct key_source *source, struct index_
     struct sql_context quiet = *pl->cx;
     diag_clear(&ignored);
     quiet.diag = &ignored;
-    if (stored_bind_index(&quiet, source->table, index, &exprs) != STATUS_OK) {
+    if (stored_bind_index(&quiet, source->table, index, &exprs) != STATUS_OK ||
+        may_hold_earlier_result(&exprs)) {
         return false;
     }
     unsigned next = 0;

@@ -22,10 +22,13 @@ must "$P" "CREATE TABLE people (id int, name text); CREATE TABLE members (name t
 must "$P" "CREATE TABLE documents (j json); CREATE UNIQUE INDEX ON documents ((j ->> 'id'));
            INSERT INTO documents VALUES ('{\"id\": 1, \"cut\": \"\\ud83d\"}')"
 must "$P" "CREATE TABLE plain (w text COLLATE \"C\"); CREATE UNIQUE INDEX all_letters ON plain (initcap(w)); INSERT INTO plain VALUES ('éa')"
+FOLDED="w || ${SURNAME/name/"'Mrs Smith'"}" # the index keeps the result of the call
+must "$P" "CREATE TABLE folded (w text); CREATE INDEX ON folded (($FOLDED)); INSERT INTO folded VALUES ('x')"
 equal "0.6.0" 1 "$(by_index "$P" "$(named Smith)")"
 
 cluster upgrade --to 0.6.1 >/dev/null || fail "upgrade"
 must "$P" "INSERT INTO people VALUES (3, 'Mrs Smith'); CREATE INDEX words ON people (id) WHERE name ~ '^\\w+ \\w+\$'"
+must "$P" "CREATE TABLE folded_later AS TABLE folded; CREATE INDEX ON folded_later (($FOLDED))"
 ASCII="SELECT count(*) FROM plain WHERE initcap(w) = 'éA'" # 0.6.0 gives "Éa", whatever the collation
 must "$P" "CREATE INDEX ascii_letters ON plain (initcap(w)); CREATE VIEW titles AS SELECT initcap(w) FROM plain"
 must "$P" "INSERT INTO plain VALUES ('Éa') ON CONFLICT (initcap(w)) DO NOTHING"
@@ -41,6 +44,7 @@ cluster upgrade --rollback >/dev/null || fail "rollback"
 for port in $(all_ports); do
     uses "$port" by_surname "$(named Smith)" || fail "0.6.0 does not use its index"
     equal "a collated view after the rollback" Éa "$(must "$port" "TABLE titles")"
+    equal "a constant call after the rollback" x "$(by_index "$port" "SELECT w FROM folded_later WHERE $FOLDED = 'xs Smith'")"
     equal "after the rollback" "2 3" "$(by_index "$port" "$(named 's Smith')")"
 done
 must "$P" "INSERT INTO people VALUES (4, 'Mrs Smith')"
@@ -52,6 +56,7 @@ for port in $(all_ports); do
     wait_for 60 uses "$port" words "SELECT id FROM people WHERE id = 1 AND name ~ '^\\w+ \\w+\$'"
     wait_for 60 uses "$port" ascii_letters "$ASCII"
     equal "a collation after finalize" 1 "$(by_index "$port" "$ASCII")"
+    equal "a constant call after finalize" x "$(by_index "$port" "SELECT w FROM folded WHERE $FOLDED = 'xSmith'")"
     equal "after finalize" "1 2 3 4" "$(by_index "$port" "$(named Smith)")"
 done
 equal "the key of a json with a bad escape" 23505 "$(sqlstate_of "$P" "INSERT INTO documents VALUES ('{\"id\": 1}')")"
