@@ -57,10 +57,12 @@ staleness_of(const struct sql_session *session, enum settings_reads level)
 enum status
 session_await_names(struct sql_session *session)
 {
-    return session__in_recovery(&session->cx)
-               ? await(session, staleness_of(session, session__read_level(session)),
-                       session->cx.diag)
-               : STATUS_OK;
+    if (!session->read_awaited && session__in_recovery(&session->cx)) {
+        TRY(await(session, staleness_of(session, session__read_level(session)),
+                  session->cx.diag));
+        session->read_awaited = true;
+    }
+    return STATUS_OK;
 }
 
 enum status
