@@ -676,20 +676,22 @@ run_begin(struct sql_session *session, const struct ast_transaction *statement,
     }
 }
 
-/* As in PostgreSQL, an error outside savepoints undoes what BEGIN and SET TRANSACTION have set,
- * but not what the transaction has inherited from a chain. */
-static void
-note_chain(struct session_transaction *transaction, bool chain)
+/* As in PostgreSQL, a rollback first undoes what was set within savepoints. An error outside
+ * savepoints has undone all but the modes that the transaction began with. */
+static struct transaction_modes
+modes_for_chain(const struct session_transaction *transaction, bool rolls_back)
 {
-    transaction->chain = chain;
-    if (chain) {
-        transaction->chain_modes =
-            transaction->txn == NULL
-                ? transaction->first_modes
-                : (struct transaction_modes){.repeatable_read = transaction->repeatable_read,
-                                             .says_uncommitted = transaction->says_uncommitted,
-                                             .read_only = txn_read_only(transaction->txn)};
+    if (transaction->txn == NULL) {
+        return transaction->first_modes;
     }
+    struct transaction_modes modes = {.repeatable_read = transaction->repeatable_read,
+                                      .says_uncommitted = transaction->says_uncommitted,
+                                      .read_only = txn_read_only(transaction->txn)};
+    for (const struct savepoint *one = transaction->savepoints; rolls_back && one != NULL;
+         one = one->outer) {
+        modes.read_only = one->read_only;
+    }
+    return modes;
 }
 
 static void
@@ -716,7 +718,11 @@ run_end(struct sql_session *session, const struct ast_transaction *statement,
             return;
         }
     }
-    note_chain(&session->transaction, statement->chain);
+    session->transaction.chain = statement->chain;
+    if (statement->chain) {
+        session->transaction.chain_modes = modes_for_chain(
+            &session->transaction, !commits || session->transaction.block == BLOCK_FAILED);
+    }
     if (commits && session->transaction.block != BLOCK_FAILED) {
         result->state = session__commit(session, tag, &result->diag);
         session->transaction.chain = session->transaction.chain && result->state != SQL_FAILED;
