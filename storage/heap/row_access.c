@@ -303,10 +303,10 @@ row_access_conclude(struct row_access *access, struct change_result *result, boo
     }
     row_lock_undo(&access->lock); /* a lock on trial */
     if (verdict == VERDICT_WAIT || verdict == VERDICT_LOCKED) {
-        /* In PostgreSQL, NOWAIT and SKIP LOCKED do not apply to the versions behind an update
-         * that KEY SHARE has passed. */
-        *done_out =
-            access->wait != LOCK_WAIT && !(access->is_behind_update && passes_updates(access));
+        /* In PostgreSQL, neither NOWAIT, SKIP LOCKED nor the queue applies to the versions
+         * behind an update that KEY SHARE has passed. */
+        access->lock.skips_queue = access->is_behind_update && passes_updates(access);
+        *done_out = access->wait != LOCK_WAIT && !access->lock.skips_queue;
         result->outcome = *done_out ? ROW_BUSY : ROW_DONE;
         return *done_out ? STATUS_OK : wait_for_row(access, diag);
     }

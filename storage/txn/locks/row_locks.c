@@ -132,7 +132,7 @@ row_lock_await_turn(struct row_request *request, struct diag *diag)
 {
     struct txn *txn = request->txn;
     /* Every waiter waits for the row's writer, so the writer must not queue behind any. */
-    bool goes_first = request->is_writer || request->has_turn;
+    bool goes_first = request->is_writer || request->has_turn || request->skips_queue;
     struct lock_request queued = {.locks = &txn->store->row_locks,
                                   .txn = txn,
                                   .mode = request->mode,

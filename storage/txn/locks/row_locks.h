@@ -33,6 +33,7 @@ struct row_request {
     bool has_waited;  /* for the row's writer, elsewhere and without a turn */
     bool is_writer;   /* the transaction itself has written the newest version */
     bool has_writer;  /* another running one has, in a mode that `mode` gets along with */
+    bool skips_queue; /* it waits for the row's holders, but behind no other waiter */
     bool has_changed; /* the row got a new version while this request waited for its turn */
 
     /* Set by the functions below. */
