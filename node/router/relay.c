@@ -5,6 +5,7 @@
  * `out`.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/release.h"
 #include "base/tls.h"
 #include "cluster/transport/proof.h"
 #include "node/router/relay_internal.h"
@@ -474,11 +475,19 @@ relay_receive(struct relay *relay, enum relay_wait wait, struct buf *message_out
 
 /* ---- making a link ---- */
 
+struct startup_packet {
+    const struct relay *relay;
+    struct buf *bytes;
+};
+
 static void
 startup_setting(void *arg, const char *name, const char *value)
 {
-    wire_cstring(arg, name);
-    wire_cstring(arg, value);
+    const struct startup_packet *packet = arg;
+    if (relay__shares_setting(packet->relay, name)) {
+        wire_cstring(packet->bytes, name);
+        wire_cstring(packet->bytes, value);
+    }
 }
 
 static void
@@ -499,7 +508,8 @@ send_startup(struct relay *relay)
     wire_cstring(&packet, id);
     wire_cstring(&packet, "_pq_.rustydb.tls"); /* an older node ignores names with _pq_. */
     wire_cstring(&packet, client->tls);
-    sql_each_startup_setting(client->session, startup_setting, &packet);
+    sql_each_startup_setting(client->session, startup_setting,
+                             &(struct startup_packet){relay, &packet});
     buf_u8(&packet, 0);
     put_be32(packet.data, (uint32_t)packet.size);
     relay_send(relay, buf_slice(&packet));
@@ -678,6 +688,7 @@ try_link(struct relay *relay, struct diag *diag)
         return role_is_primary(relay->client->services->role) ? STATUS_AGAIN : STATUS_NOT_FOUND;
     }
     relay->primary_id = state.leader_id;
+    relay->primary_release = release_parse(primary->version);
     send_startup(relay);
     TRY(connect_to(relay, &primary->member, diag));
     TRY(skip_to_ready(relay, diag));

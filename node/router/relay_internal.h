@@ -57,6 +57,7 @@ struct relay {
     unsigned copy_says;        /* of the unit that the COPY is of: enum sql_says */
     unsigned lost_count;       /* links that were lost under the unit under way */
     uint64_t primary_id;       /* whom the link goes to */
+    uint32_t primary_release;  /* of its binary; 0: unknown */
     int64_t attempt_end_ns;    /* of making a link */
     int64_t deposed_ns;        /* since when the primary of a unit under way leads no more; 0 */
     int64_t patience_end_ns;   /* when the client of the unit under way must hear of a loss */
@@ -249,3 +250,5 @@ void relay__untell(struct relay *relay);
 void relay__forget_session(struct relay *relay);
 /* Takes the body of a ParameterStatus about a setting of the session on the primary. */
 void relay__note_parameter(struct relay *relay, struct slice body);
+/* Returns false for a setting that is neither sent at start-up nor taken from the primary. */
+bool relay__shares_setting(const struct relay *relay, const char *name);

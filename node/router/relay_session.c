@@ -9,6 +9,7 @@
  * the session there knows: there are as many as there are names.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
+#include "base/release.h"
 #include "node/router/relay_internal.h"
 
 #include <stdlib.h>
@@ -157,12 +158,21 @@ relay__forget_session(struct relay *relay)
     parameters_deinit(&relay->parameters);
 }
 
+/* A primary of 0.6.0 refuses the client encoding SQL_ASCII. Its session stays in UTF8, which
+ * takes and gives the same bytes. */
+bool
+relay__shares_setting(const struct relay *relay, const char *name)
+{
+    return relay->primary_release != RELEASE_FIRST || strcmp(name, "client_encoding") != 0;
+}
+
 void
 relay__note_parameter(struct relay *relay, struct slice body)
 {
     struct reader reader = reader_make(body);
     const char *name = read_cstring(&reader), *value = read_cstring(&reader);
-    if (name == NULL || value == NULL || strncmp(name, "rustydb.", 8) == 0) {
+    if (name == NULL || value == NULL || strncmp(name, "rustydb.", 8) == 0 ||
+        !relay__shares_setting(relay, name)) {
         return;
     }
     /* These two describe the node, and the client is connected to this one. */

@@ -143,8 +143,14 @@ append_row(struct copy_out *copy, const struct batch *batch, unsigned row)
 static enum status
 send_line(struct copy_out *copy)
 {
-    enum status status = copy->sink->copy_out(copy->sink, buf_slice(&copy->line));
-    copy->progress.bytes += copy->line.size;
+    struct slice line = buf_slice(&copy->line);
+    if (copy->options.map.encoding != NULL) {
+        buf_clear(&copy->field);
+        TRY(encoding_from_utf8(&copy->options.map, line, &copy->field, copy->cx->diag));
+        line = buf_slice(&copy->field);
+    }
+    enum status status = copy->sink->copy_out(copy->sink, line);
+    copy->progress.bytes += line.size;
     buf_clear(&copy->line);
     return run_sink_status(copy->cx, status);
 }

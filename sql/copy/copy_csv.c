@@ -1,7 +1,7 @@
 /* copy_csv.c: the CSV format of COPY, both ways.
  *
  * A line ends at a newline outside of quotes; the input comes in pieces of any size, so whether
- * it stands within quotes is kept between them. Every byte is looked at once.
+ * it stands within quotes is kept between them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/copy/copy_internal.h"
 
@@ -24,14 +24,28 @@ step_over(struct copy_in *copy, uint8_t c)
 static const uint8_t *
 find_end(struct copy_in *copy, const uint8_t *at, const uint8_t *end)
 {
+    uint8_t terminator = copy__terminator(copy);
     for (; at < end; at++) {
-        if (*at == '\n' && !copy->quoted) {
+        if (*at == terminator && !copy->quoted) {
             return at;
         }
-        copy->inner_lines += *at == '\n' && copy->line_end != LINE_END_UNKNOWN;
+        copy->inner_lines += *at == terminator && copy->line_end != LINE_END_UNKNOWN;
         step_over(copy, *at);
     }
     return NULL;
+}
+
+const uint8_t *
+copy_csv__find_break(struct copy_in *copy, struct slice data)
+{
+    bool quoted = copy->quoted, escaped = copy->escaped;
+    const uint8_t *at = data.data, *end = data.data + data.size;
+    while (at < end && (copy->quoted || (*at != '\r' && *at != '\n'))) {
+        step_over(copy, *at++);
+    }
+    copy->quoted = quoted; /* copy_csv__take() reads the same bytes again */
+    copy->escaped = escaped;
+    return at < end ? at : NULL;
 }
 
 enum status
@@ -61,14 +75,14 @@ copy_csv__check_line(struct copy_in *copy, const struct slice *line)
         copy->ended = true;
         return STATUS_OK;
     }
-    if (memchr(line->data, '\r', line->size) == NULL) {
+    uint8_t stray = copy->line_end == LINE_END_CR ? '\n' : '\r';
+    if (memchr(line->data, stray, line->size) == NULL) {
         return STATUS_OK;
     }
     copy->quoted = copy->escaped = false;
     for (size_t i = 0; i < line->size; i++) {
-        if (line->data[i] == '\r' && !copy->quoted) {
-            return copy__fail_input(copy, "unquoted carriage return found in data",
-                                    "Use quoted CSV field to represent carriage return.");
+        if (line->data[i] == stray && !copy->quoted) {
+            return copy__fail_break(copy, stray);
         }
         step_over(copy, line->data[i]);
     }

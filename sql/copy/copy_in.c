@@ -27,6 +27,7 @@ copy_in_close(struct copy_in *copy)
     row_inserter_close(copy->inserter);
     buf_deinit(&copy->pending);
     buf_deinit(&copy->field);
+    buf_deinit(&copy->converted);
     arena_deinit(&copy->line_arena);
     free(copy);
 }
@@ -381,7 +382,23 @@ copy__fail_input(const struct copy_in *copy, const char *message, const char *hi
     return STATUS_INVALID;
 }
 
-/* Looks for what may not stand in a line as it is: returns (a CR that is none of the end), and
+enum status
+copy__fail_break(const struct copy_in *copy, uint8_t byte)
+{
+    bool is_csv = copy->options.format == COPY_CSV;
+    if (byte == '\n') {
+        return is_csv ? copy__fail_input(copy, "unquoted newline found in data",
+                                         "Use quoted CSV field to represent newline.")
+                      : copy__fail_input(copy, "literal newline found in data",
+                                         "Use \"\\n\" to represent newline.");
+    }
+    return is_csv ? copy__fail_input(copy, "unquoted carriage return found in data",
+                                     "Use quoted CSV field to represent carriage return.")
+                  : copy__fail_input(copy, "literal carriage return found in data",
+                                     "Use \"\\r\" to represent carriage return.");
+}
+
+/* Looks for what may not stand in a line as it is: a CR or LF that does not end it, and
  * \. before its end. What is left of `line` before \. is the last row, if there is anything. */
 static enum status
 check_bytes(struct copy_in *copy, struct slice *line, bool whole)
@@ -393,13 +410,13 @@ check_bytes(struct copy_in *copy, struct slice *line, bool whole)
         return STATUS_OK;
     }
     bool escapes = memchr(line->data, '\\', line->size) != NULL;
-    if (!escapes && memchr(line->data, '\r', line->size) == NULL) {
+    uint8_t stray = copy->line_end == LINE_END_CR ? '\n' : '\r';
+    if (!escapes && memchr(line->data, stray, line->size) == NULL) {
         return STATUS_OK;
     }
     for (const uint8_t *p = line->data; p < end; p++) {
-        if (*p == '\r') {
-            return copy__fail_input(copy, "literal carriage return found in data",
-                                    "Use \"\\r\" to represent carriage return.");
+        if (*p == stray) {
+            return copy__fail_break(copy, stray);
         }
         if (*p != '\\' || p + 1 == end) {
             continue;
@@ -445,10 +462,7 @@ check_line_end(struct copy_in *copy, struct slice *line, bool whole)
         return STATUS_OK;
     }
     if (copy->line_end == LINE_END_CRLF && !take_return(line, is_csv)) {
-        return is_csv ? copy__fail_input(copy, "unquoted newline found in data",
-                                         "Use quoted CSV field to represent newline.")
-                      : copy__fail_input(copy, "literal newline found in data",
-                                         "Use \"\\n\" to represent newline.");
+        return copy__fail_break(copy, '\n');
     }
     return STATUS_OK;
 }
@@ -525,10 +539,11 @@ copy__take_row(struct copy_in *copy, struct slice line, size_t size)
 
 /* The end of the first whole line in the bytes; NULL: there is none. */
 static const uint8_t *
-find_line_end(const uint8_t *from, const uint8_t *start, const uint8_t *end)
+find_line_end(const struct copy_in *copy, const uint8_t *from, const uint8_t *start,
+              const uint8_t *end)
 {
     while (from < end) {
-        const uint8_t *newline = memchr(from, '\n', (size_t)(end - from));
+        const uint8_t *newline = memchr(from, copy__terminator(copy), (size_t)(end - from));
         if (newline == NULL) {
             return NULL;
         }
@@ -560,22 +575,21 @@ keep_part(struct copy_in *copy, const uint8_t *at, size_t size)
 }
 
 static enum status
-take_data(struct copy_in *copy, struct slice data)
+split_lines(struct copy_in *copy, struct slice data)
 {
-    if (copy->options.format != COPY_TEXT) {
-        return copy->options.format == COPY_CSV ? copy_csv__take(copy, data)
-                                                : copy_binary__take(copy, data);
+    if (copy->options.format == COPY_CSV) {
+        return copy_csv__take(copy, data);
     }
     const uint8_t *at = data.data, *end = data.data + data.size;
     while (copy->pending.size > 0 && at < end) { /* first the line that was cut */
         size_t old_size = copy->pending.size;
-        const uint8_t *newline = memchr(at, '\n', (size_t)(end - at));
+        const uint8_t *newline = memchr(at, copy__terminator(copy), (size_t)(end - at));
         size_t take = newline == NULL ? (size_t)(end - at) : (size_t)(newline - at) + 1;
         TRY(keep_part(copy, at, take));
         at += take;
         const uint8_t *start = copy->pending.data;
         const uint8_t *line_end =
-            find_line_end(start + old_size, start, start + copy->pending.size);
+            find_line_end(copy, start + old_size, start, start + copy->pending.size);
         if (line_end != NULL) {
             enum status status =
                 copy__take_line(copy, slice_make(start, (size_t)(line_end - start)), true);
@@ -584,11 +598,79 @@ take_data(struct copy_in *copy, struct slice data)
         }
     }
     const uint8_t *line_end;
-    while (at < end && (line_end = find_line_end(at, at, end)) != NULL) {
+    while (at < end && (line_end = find_line_end(copy, at, at, end)) != NULL) {
         TRY(copy__take_line(copy, slice_make(at, (size_t)(line_end - at)), true));
         at = line_end + 1;
     }
     return at == end ? STATUS_OK : keep_part(copy, at, (size_t)(end - at));
+}
+
+/* Returns the first CR or LF of the next piece of input that is not data, or NULL. */
+static const uint8_t *
+find_break(struct copy_in *copy, struct slice data)
+{
+    if (copy->options.format == COPY_CSV) {
+        return copy_csv__find_break(copy, data);
+    }
+    for (const uint8_t *at = data.data; at < data.data + data.size; at++) {
+        if (!copy->escaped && (*at == '\r' || *at == '\n')) {
+            return at;
+        }
+        copy->escaped = !copy->escaped && *at == '\\';
+    }
+    return NULL;
+}
+
+/* No LF follows the CR that `pending` ends with, so all lines end with CR alone. */
+static enum status
+end_line_at_return(struct copy_in *copy)
+{
+    copy->after_return = false;
+    copy->line_end = LINE_END_CR;
+    copy->pending.size--;
+    return split_lines(copy, slice_from_text("\r"));
+}
+
+/* The first line decides how lines end. Whether its CR stands alone may show only in the next
+ * piece of input. */
+static enum status
+take_text(struct copy_in *copy, struct slice data)
+{
+    if (copy->line_end == LINE_END_UNKNOWN && !copy->after_return && data.size > 0) {
+        const uint8_t *found = find_break(copy, data);
+        if (found != NULL && *found == '\r') {
+            size_t size = (size_t)(found - data.data) + 1;
+            TRY(split_lines(copy, slice_make(data.data, size)));
+            data = slice_make(found + 1, data.size - size);
+            copy->after_return = true;
+        }
+    }
+    if (data.size == 0) {
+        return STATUS_OK;
+    }
+    if (copy->after_return && data.data[0] != '\n') {
+        TRY(end_line_at_return(copy));
+    }
+    copy->after_return = false;
+    return split_lines(copy, data);
+}
+
+/* The lines before a byte that cannot be converted are read first: their errors come first,
+ * and one of them may end the data. */
+static enum status
+take_encoded(struct copy_in *copy, struct slice data)
+{
+    struct diag failure = {0};
+    buf_clear(&copy->converted);
+    enum status status = encoding_to_utf8(&copy->options.map, data, &copy->converted, &failure);
+    TRY(take_text(copy, buf_slice(&copy->converted)));
+    if (status == STATUS_OK || copy->ended) {
+        return STATUS_OK;
+    }
+    *copy->cx->diag = failure;
+    copy->line_no += copy->inner_lines;
+    copy_in_add_context(copy, copy->cx->diag);
+    return status;
 }
 
 /* Between two pieces the client may have been silent for long. As with PostgreSQL, what ends
@@ -613,7 +695,11 @@ copy_in_take(struct copy_in *copy, struct slice data)
     copy->progress.bytes += data.size;
     activity_note_copy(copy->activity, &copy->progress);
     TRY(check_clock(copy, session_waiter(copy->cx->session)));
-    return take_data(copy, data);
+    if (copy->options.format == COPY_BINARY) {
+        return copy_binary__take(copy, data);
+    }
+    return copy->options.map.encoding != NULL ? take_encoded(copy, data)
+                                              : take_text(copy, data);
 }
 
 enum status
@@ -621,6 +707,8 @@ copy_in_finish(struct copy_in *copy)
 {
     if (copy->options.format == COPY_BINARY) {
         TRY(copy_binary__finish(copy));
+    } else if (copy->after_return) {
+        TRY(end_line_at_return(copy));
     } else if (copy->quoted) {
         copy->line_no += 1 + copy->inner_lines;
         return copy__fail_line(copy, buf_slice(&copy->pending),

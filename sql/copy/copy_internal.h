@@ -8,6 +8,7 @@
 #include "sql/func/value_text.h"
 #include "sql/session/monitor/activity.h"
 #include "sql/session/statements.h"
+#include "sql/types/encoding.h"
 
 enum copy_format { COPY_TEXT, COPY_CSV, COPY_BINARY };
 /* FORCE_QUOTE and its like. */
@@ -21,11 +22,12 @@ struct copy_options {
     char quote, escape; /* CSV */
     struct slice null_text;
     bool header, header_match, freeze;
+    struct encoding_map map; /* of ENCODING; its encoding is NULL if nothing is converted */
     struct copy_columns force_quote, force_not_null, force_null; /* CSV */
 };
 
 /* ---- rows that come: copy_in.c ---- */
-enum line_end { LINE_END_UNKNOWN, LINE_END_LF, LINE_END_CRLF };
+enum line_end { LINE_END_UNKNOWN, LINE_END_LF, LINE_END_CRLF, LINE_END_CR };
 
 struct copy_in {
     struct sql_context *cx;    /* the session's */
@@ -38,6 +40,7 @@ struct copy_in {
     struct row_inserter *inserter;
     struct value *values; /* by column_no */
     struct buf pending, field;
+    struct buf converted; /* the piece of input at hand, in UTF8 */
     struct arena line_arena;
     struct copy_report progress;
     uint64_t line_no;
@@ -46,9 +49,17 @@ struct copy_in {
     size_t batch_input_bytes; /* their lines */
     bool skip_header, ended;  /* ended: \. was seen, or the trailer */
     enum line_end line_end;   /* of the first line; all are to end like it */
-    bool quoted, escaped;     /* CSV: where the input stands */
+    bool quoted, escaped;     /* where the input stands: CSV, and the first line of text */
+    bool after_return;        /* the first line has come up to a CR, and an LF may follow */
     unsigned inner_lines;     /* CSV: line ends within quotes, of the line at hand */
 };
+
+/* Returns the last byte of a line. */
+static inline uint8_t
+copy__terminator(const struct copy_in *copy)
+{
+    return copy->line_end == LINE_END_CR ? '\r' : '\n';
+}
 
 /* Opens the table, puts the new state into run->copy_in, and asks the client for data. */
 MUST_CHECK enum status copy__start_in(struct sql_session *session, struct run *run,
@@ -59,6 +70,8 @@ MUST_CHECK enum status copy__fail_line(struct copy_in *copy, struct slice line,
 /* The same without the line's text. */
 MUST_CHECK enum status copy__fail_input(const struct copy_in *copy, const char *message,
                                         const char *hint);
+/* 22P04 for a CR or LF that is neither data nor the end of its line. */
+MUST_CHECK enum status copy__fail_break(const struct copy_in *copy, uint8_t byte);
 /* `whole`: it had its newline. */
 MUST_CHECK enum status copy__take_line(struct copy_in *copy, struct slice line, bool whole);
 /* copy->values is a row, read from `size` bytes of input. */
@@ -66,7 +79,9 @@ MUST_CHECK enum status copy__take_row(struct copy_in *copy, struct slice line, s
 
 /* ---- copy_csv.c ---- */
 MUST_CHECK enum status copy_csv__take(struct copy_in *copy, struct slice data);
-/* Looks for an unquoted CR that is none of the end, and for \. */
+/* Returns the first unquoted CR or LF of the next piece of input, or NULL. */
+const uint8_t *copy_csv__find_break(struct copy_in *copy, struct slice data);
+/* Looks for an unquoted CR or LF within the line, and for \. */
 MUST_CHECK enum status copy_csv__check_line(struct copy_in *copy, const struct slice *line);
 /* The field that begins at *at, without quotes; *at then stands on the delimiter or the end. */
 struct slice copy_csv__field(struct copy_in *copy, const uint8_t **at, const uint8_t *end,

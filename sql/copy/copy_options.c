@@ -45,24 +45,20 @@ read_format(struct sql_context *cx, const struct ast_option *option, enum copy_f
 }
 
 static enum status
-check_encoding(struct sql_context *cx, const struct ast_option *option)
+read_encoding(struct sql_context *cx, const struct ast_option *option,
+              const struct encoding **encoding_out)
 {
-    static const char *const others[] = {"latin", "iso",  "win",   "sql_ascii",
-                                         "euc",   "koi8", "sjis",  "big5",
-                                         "gbk",   "uhc",  "johab", "gb18030"};
     const char *value = option->value == NULL ? "" : option->value;
-    if (strcasecmp(value, "utf8") == 0 || strcasecmp(value, "utf-8") == 0 ||
-        strcasecmp(value, "unicode") == 0) {
-        return STATUS_OK;
+    *encoding_out = encoding_find(slice_from_text(value));
+    if (*encoding_out == NULL) {
+        return fail_at(cx, option, SQLSTATE_INVALID_PARAMETER_VALUE,
+                       "argument to option \"encoding\" must be a valid encoding name");
     }
-    for (unsigned i = 0; i < ARRAY_SIZE(others); i++) {
-        if (strncasecmp(value, others[i], strlen(others[i])) == 0) {
-            return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "COPY encoding \"%s\" is not supported", value);
-        }
+    if ((*encoding_out)->kind == ENCODING_UNSUPPORTED) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "COPY encoding \"%s\" is not supported", value);
     }
-    return fail_at(cx, option, SQLSTATE_INVALID_PARAMETER_VALUE,
-                   "argument to option \"encoding\" must be a valid encoding name");
+    return STATUS_OK;
 }
 
 static enum status
@@ -87,6 +83,7 @@ read_header(struct sql_context *cx, const struct ast_option *option, bool from,
 /* Texts as they were given; NULL: not given. */
 struct found {
     const char *delimiter, *null_text, *quote, *escape;
+    const struct encoding *encoding;
 };
 
 static enum status
@@ -131,7 +128,7 @@ read_option(struct sql_context *cx, const struct ast_option *option, bool from,
         return option_bool(cx, option, &options->freeze);
     }
     if (strcmp(name, "encoding") == 0) {
-        return check_encoding(cx, option);
+        return read_encoding(cx, option, &found->encoding);
     }
     if (strcmp(name, "force_quote") == 0) {
         return read_columns(cx, option, true, &options->force_quote);
@@ -289,6 +286,11 @@ copy__read_options(struct sql_context *cx, const struct ast_copy *statement,
     TRY(check_texts(cx, &found, options, statement->from));
     if (!statement->from && options->freeze) {
         return unfit(cx, "COPY freeze cannot be used with COPY TO");
+    }
+    /* As in PostgreSQL, the binary format has its texts in the client's encoding. */
+    if (found.encoding != NULL && found.encoding->kind == ENCODING_SINGLE_BYTE &&
+        options->format != COPY_BINARY) {
+        return encoding_map_load(found.encoding, &options->map, cx->diag);
     }
     return STATUS_OK;
 }

@@ -3,6 +3,7 @@
 #include "base/errors.h"
 #include "sql/settings/settings_number.h"
 #include "sql/types/datetime.h"
+#include "sql/types/encoding.h"
 #include "sql/types/name_list.h"
 #include "sql/types/zone.h"
 
@@ -196,21 +197,19 @@ check_date_style(const struct text_style *style, const char **value,
     return STATUS_OK;
 }
 
-/* As PostgreSQL, which compares only letters and digits: "'utf-8'" is UTF8, too. */
+/* Only encodings that need no conversion are served. Input in SQL_ASCII must be valid UTF8. */
 static enum status
 check_encoding(const char **value, struct diag *diag)
 {
-    char letters[16] = "";
-    size_t size = 0;
-    for (const char *at = *value; *at != 0 && size + 1 < sizeof(letters); at++) {
-        if (isalnum((unsigned char)*at)) {
-            letters[size++] = (char)tolower((unsigned char)*at);
-        }
+    const struct setting *setting = &setting_table[SETTING_CLIENT_ENCODING];
+    const struct encoding *encoding = encoding_find(slice_from_text(*value));
+    if (encoding == NULL) {
+        return bad_value(setting, *value, diag);
     }
-    if (strcmp(letters, "utf8") != 0 && strcmp(letters, "unicode") != 0) {
-        return not_supported(&setting_table[SETTING_CLIENT_ENCODING], *value, diag);
+    if (encoding->kind != ENCODING_UNICODE && encoding->kind != ENCODING_RAW) {
+        return not_supported(setting, *value, diag);
     }
-    *value = "UTF8";
+    *value = encoding->name;
     return STATUS_OK;
 }
 

@@ -273,7 +273,7 @@ def copies(port):
     client.error = ""
     client.query("CREATE TABLE lines (a int, b text)")
     for data in (b"1\ta\r\n2\tb\r\n", b"1\ta\r\n2\tb\n", b"1\ta\n2\tb\r\n", b"1\ta\\\r\n", b"1\ta\\", b"1\ta\r\n\\.\r\n2\n",
-                 b"\\.", b"1\t\xff\n"):
+                 b"\\.", b"1\t\xff\n", b"1\ta\r2\tb\r", b"1\ta\r2\tb\n"):
         said = []
         for pieces in ([data], [data[i:i + 1] for i in range(len(data))]):
             client.query("COPY lines FROM STDIN")

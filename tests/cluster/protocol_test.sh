@@ -84,7 +84,9 @@ COPY 1 I twice
 COPY 1 I twice 
 ERROR 22P04 I twice end-of-copy marker corrupt
 ERROR 22021 I twice invalid byte sequence for encoding \"UTF8\": 0xff
-10 12 SELECT 1 I DROP TABLE I" "$port"
+COPY 2 I twice 
+ERROR 22P04 I twice literal newline found in data
+14 16 SELECT 1 I DROP TABLE I" "$port"
 
     case_is cancels "end /  SELECT 1 I /  SELECT 1 I
 end / ERROR 57014 I /  SELECT 1 I

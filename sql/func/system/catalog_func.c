@@ -445,11 +445,6 @@ DEFINE_ROWS(name_subscript, 2)
     out->b = v[1].u32 < v[0].bytes.size ? v[0].bytes.data[v[1].u32] : 0;
     return STATUS_OK;
 }
-DEFINE_ROWS(encoding_to_char, 1)
-{
-    out->bytes = func__text(call, v[0].i32 == 6 ? "UTF8" : v[0].i32 == 0 ? "SQL_ASCII" : "");
-    return STATUS_OK;
-}
 /* No publications: logical replication is not supported. */
 DEFINE_ROWS(relation_is_publishable, 1)
 {
@@ -465,14 +460,6 @@ database_encoding(FUNC_PARAMETERS)
     for (unsigned i = 0; i < count; i++) {
         ((struct slice *)result->data)[i] = func__text(call, "UTF8");
     }
-    return STATUS_OK;
-}
-DEFINE_ROWS(char_to_encoding, 1)
-{
-    UNUSED(call);
-    bool is_utf8 = slice_equal(v[0].bytes, slice_from_text("UTF8")) ||
-                   slice_equal(v[0].bytes, slice_from_text("utf8"));
-    out->i32 = is_utf8 ? 6 : -1;
     return STATUS_OK;
 }
 enum status

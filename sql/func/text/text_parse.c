@@ -1,5 +1,4 @@
-/* text_parse.c: functions that read a notation: unistr(), parse_ident(), pg_size_bytes(),
- * convert_from().
+/* text_parse.c: functions that read a notation: unistr(), parse_ident(), pg_size_bytes().
  * SPDX-License-Identifier: Apache-2.0 */
 #include <ctype.h>
 #include <string.h>
@@ -192,15 +191,4 @@ DEFINE_ROWS_OF(pg_size_pretty, 1)
     numeric_to_text(&shown, &text);
     buf_printf(&text, " %s", size_units[unit]);
     return func__take_text(call, STATUS_OK, &text, out);
-}
-
-/* ---- convert_from, convert_to ---- */
-
-DEFINE_ROWS(convert_utf8, 2)
-{
-    const char *name = terminated(call, v[1].bytes);
-    if (strcasecmp(name, "utf8") != 0 && strcasecmp(name, "utf-8") != 0) {
-        return func__unsupported(call, "an encoding other than UTF8");
-    }
-    return value_from_binary(TYPE_TEXT, -1, v[0].bytes, call->arena, out, call->diag);
 }

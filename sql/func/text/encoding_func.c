@@ -1,0 +1,113 @@
+/* encoding_func.c: convert() and its like, and the names and numbers of encodings.
+ *
+ * The conversions are STABLE, as in PostgreSQL, so no index key depends on iconv.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/func_internal.h"
+#include "sql/func/func_session.h"
+#include "sql/types/encoding.h"
+#include "sql/types/number_text.h"
+#include "sql/types/utf8.h"
+
+/* The names of the two encodings. */
+struct conversion {
+    struct slice from, to;
+};
+
+static enum status
+find_encoding(struct func_call *call, struct slice name, const char *role,
+              const struct encoding **encoding_out)
+{
+    *encoding_out = encoding_find(name);
+    if (*encoding_out == NULL) {
+        diag_fail(call->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "invalid %s encoding name \"%.*s\"", role, number_text_shown(name),
+                  (const char *)name.data);
+        return STATUS_INVALID;
+    }
+    if ((*encoding_out)->kind == ENCODING_UNSUPPORTED) {
+        return diag_fail(call->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "encoding \"%s\" is not supported", (*encoding_out)->name);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+convert_bytes(struct func_call *call, struct slice text, struct conversion names,
+              struct value *out)
+{
+    const struct encoding *from, *to;
+    TRY(find_encoding(call, names.from, "source", &from));
+    TRY(find_encoding(call, names.to, "destination", &to));
+    TRY(encoding_check(from, text, call->diag));
+    if (from->kind == ENCODING_RAW) {
+        TRY(encoding_check(to, text, call->diag));
+    }
+    if (from == to || from->kind == ENCODING_RAW || to->kind == ENCODING_RAW ||
+        utf8_is_ascii(text)) {
+        TRY(memory_check_room(text.size, call->diag));
+        out->bytes = arena_copy(call->arena, text);
+        return STATUS_OK;
+    }
+    if (from->kind == to->kind) {
+        diag_fail(call->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "conversion from \"%s\" to \"%s\" is not supported", from->name, to->name);
+        diag_hint(call->diag, "Convert to UTF8 first.");
+        return STATUS_UNSUPPORTED;
+    }
+    bool decodes = to->kind == ENCODING_UNICODE;
+    struct encoding_map map;
+    TRY(encoding_map_load(decodes ? from : to, &map, call->diag));
+    struct buf result = BUF_EMPTY;
+    enum status status = decodes ? encoding_to_utf8(&map, text, &result, call->diag)
+                                 : encoding_from_utf8(&map, text, &result, call->diag);
+    return func__take_text(call, status, &result, out);
+}
+
+DEFINE_ROWS(convert_between, 3)
+{
+    struct conversion names = {.from = v[1].bytes, .to = v[2].bytes};
+    return convert_bytes(call, v[0].bytes, names, out);
+}
+
+DEFINE_ROWS(convert_from, 2)
+{
+    struct conversion names = {.from = v[1].bytes, .to = slice_from_text("UTF8")};
+    return convert_bytes(call, v[0].bytes, names, out);
+}
+
+DEFINE_ROWS(convert_to, 2)
+{
+    struct conversion names = {.from = slice_from_text("UTF8"), .to = v[1].bytes};
+    return convert_bytes(call, v[0].bytes, names, out);
+}
+
+DEFINE_ROWS(encoding_to_char, 1)
+{
+    const struct encoding *encoding = encoding_of_number(v[0].i32);
+    out->bytes = func__text(call, encoding == NULL ? "" : encoding->name);
+    return STATUS_OK;
+}
+
+DEFINE_ROWS(char_to_encoding, 1)
+{
+    UNUSED(call);
+    const struct encoding *encoding = encoding_find(v[0].bytes);
+    out->i32 = encoding == NULL ? -1 : encoding_number(encoding);
+    return STATUS_OK;
+}
+
+enum status
+client_encoding(FUNC_PARAMETERS)
+{
+    UNUSED(args);
+    const struct func_session_hooks *hooks = call->cx == NULL ? NULL : call->cx->session_hooks;
+    const char *name = NULL;
+    if (hooks == NULL || hooks->setting == NULL) {
+        return func__unsupported(call, "pg_client_encoding()");
+    }
+    TRY(hooks->setting(call->cx, "client_encoding", &name));
+    for (unsigned i = 0; i < count; i++) {
+        ((struct slice *)result->data)[i] = func__text(call, name);
+    }
+    return STATUS_OK;
+}
