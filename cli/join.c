@@ -10,6 +10,7 @@
 #include "base/tls.h"
 #include "cli/authority.h"
 #include "cli/http.h"
+#include "cli/interrupt.h"
 #include "cli/local.h"
 #include "cli/members.h"
 
@@ -209,6 +210,7 @@ redeem(const struct joining *joining, bool dry_run)
             .revoked = json_string_value(json_object_get(joining->token, "revoked"))};
         if (json_unpack(json_array_get(members, i), "[s, i]", &server.host, &server.port) ==
             0) {
+            interrupt_says_work_goes_on();
             answer = http_post_to(&server, "/api/v1/cluster/join", request, &code);
         }
         if (code == 503) {

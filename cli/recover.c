@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "cli/http.h"
+#include "cli/interrupt.h"
 #include "cli/local_internal.h"
 #include "cli/members.h"
 
@@ -34,6 +35,7 @@ ask_at(const char *home, json_t *request, int *code_out)
         char *authority = ca_path != NULL ? verb_read_text(ca_path) : NULL;
         server.authority = ca_path != NULL && authority == NULL ? "" : authority;
         json_object_set_new(request, "key", json_string(key));
+        interrupt_says_work_goes_on();
         answer = http_post_to(&server, "/api/v1/cluster/recover", request, code_out);
         free(authority);
     }

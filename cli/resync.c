@@ -8,6 +8,7 @@
 #include "base/folder_link.h"
 #include "base/owner.h"
 #include "cli/connect.h"
+#include "cli/interrupt.h"
 #include "cli/local_internal.h"
 #include "cli/verb.h"
 
@@ -355,6 +356,7 @@ set_aside(const char *data, bool discard, char *aside)
     time_t now = time(NULL);
     struct tm when;
     *aside = '\0';
+    interrupt_says_work_goes_on();
     if (access(data, F_OK) != 0) {
         return true;
     }

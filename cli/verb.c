@@ -2,6 +2,7 @@
 #include "cli/verb.h"
 #include "base/macros.h"
 #include "cli/http.h"
+#include "cli/interrupt.h"
 
 #include <getopt.h>
 #include <stdlib.h>
@@ -258,6 +259,7 @@ exchange(const struct verb *verb, PGconn *there, const struct http_request *post
          json_t **answer_out)
 {
     char *body = NULL;
+    interrupt_says_work_goes_on();
     int code = http_post(there, post, &body);
     json_t *answer = json_loads(body == NULL ? "" : body, 0, NULL);
     free(body);

@@ -39,3 +39,22 @@ bank_agrees
 processed=$(cat "$WORK"/n?.bench | sed -n 's/.*actually processed: \([0-9]*\).*/\1/p' | awk '{ n += $1 } END { print n }')
 equal "history rows" "$processed" "$HISTORY_ROWS"
 expect_one_hash
+
+say "an interrupted switchover says that it goes on"
+wait_for 30 all_healthy
+from=$(primary_name) || fail "no primary"
+to=n2
+[ "$from" != n2 ] || to=n1
+open_session 1 "$(port_of "$from")"
+expect 1 "BEGIN; DELETE FROM bank_mark" "BEGIN"
+"$BIN/rusty-db-cluster" switchover --from "$from" --to "$to" --drain-timeout 60 2>"$WORK/said" &
+caller=$!
+HELPERS+=("$caller")
+# It catches SIGTERM from its request on, and the open transaction keeps it waiting.
+has_asked() { grep -q '^rusty-db' "/proc/$caller/comm" && grep -q '^SigCgt:.*[4-7c-f]...$' "/proc/$caller/status"; }
+wait_for 30 has_asked
+kill -TERM $caller
+wait $caller
+equal "the exit status" 143 $?
+[ -s "$WORK/said" ] || fail "the command ends without a word"
+expect 1 "COMMIT" "COMMIT"
