@@ -349,6 +349,57 @@ can_move(const char *data)
     return true;
 }
 
+static enum status
+move_if_ours(void *arg, const struct data_entry *entry, struct diag *diag)
+{
+    char to[PATH_BYTES];
+    snprintf(to, sizeof(to), "%s/%s", (const char *)arg, entry->name);
+    return !entry->is_ours || rename(entry->path, to) == 0
+               ? STATUS_OK
+               : diag_errno(diag, errno, "move \"%s\" to \"%s\"", entry->path, to);
+}
+
+/* A folder that is a symbolic link has gone aside with the old directory. The link returns to
+ * the new directory, and our files at its target move to a plain folder in the old one. A link
+ * to a place within the directory stays aside, as its target does. */
+static enum status
+keep_link(const char *data, char *aside, const char *folder, struct diag *diag)
+{
+    char link[PATH_BYTES + 8], kept[PATH_BYTES];
+    struct stat about;
+    snprintf(link, sizeof(link), "%s/%s", aside, folder);
+    snprintf(kept, sizeof(kept), "%s/%s", data, folder);
+    if (lstat(link, &about) != 0 || !S_ISLNK(about.st_mode)) {
+        return STATUS_OK;
+    }
+    if (rename(link, kept) != 0) {
+        return diag_errno(diag, errno, "move the link \"%s\"", link);
+    }
+    if (access(kept, F_OK) != 0) {
+        return rename(kept, link) == 0 ? STATUS_OK
+                                       : diag_errno(diag, errno, "move the link \"%s\"", kept);
+    }
+    TRY(vfs_make_dir(vfs_system(), link, diag));
+    TRY(data_dir_walk(data, folder, move_if_ours, aside, diag));
+    TRY(vfs_sync_dir(vfs_system(), link, diag));
+    return vfs_sync_dir(vfs_system(), kept, diag);
+}
+
+static bool
+keep_links(const char *data, char *aside)
+{
+    static const char *const folders[] = {"wal", "pages", "raft"};
+    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
+        struct diag diag = {0};
+        if (keep_link(data, aside, folders[i], &diag) != STATUS_OK) {
+            diag_hint(&diag, "The old data is in %s. Finish with --force --discard.", aside);
+            diag_print(&diag, "rusty-db-cluster");
+            return false;
+        }
+    }
+    return true;
+}
+
 /* `aside` (of PATH_BYTES): where the old data is now; empty: nowhere. */
 static bool
 set_aside(const char *data, bool discard, char *aside)
@@ -375,7 +426,7 @@ set_aside(const char *data, bool discard, char *aside)
         fprintf(stderr, "could not move \"%s\" away: %s\n", data, strerror(errno));
         return false;
     }
-    return true;
+    return keep_links(data, aside);
 }
 
 /* The lock ends with the process. `holder` says who else takes it. */
