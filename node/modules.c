@@ -24,6 +24,7 @@
 #include "node/rest/rest.h"
 #include "node/rpc/dispatcher.h"
 #include "node/security/certificate.h"
+#include "node/services/held_files.h"
 #include "node/services/log_files.h"
 
 /* ---- peer calls ---- */
@@ -153,6 +154,7 @@ make_independent_modules(struct node *node)
     node->backup_records = backup_records_new(services);
     node->certificate = certificate_new(services);
     node->crashed_statements = crashed_statements_new(services);
+    node->held_files = held_files_new(services);
     node->history = history_new(services);
     node->jobs = jobs_new(services);
     node->keeper = keeper_new(services);
@@ -197,7 +199,7 @@ node__make_modules(struct node *node)
     node->measurements = measurements_new(services, &measured);
 }
 
-/* The log files stay, for the node's last line. */
+/* The log files stay for the node's last line, and the held files for its last write. */
 void
 node__delete_modules(struct node *node)
 {

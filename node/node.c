@@ -38,6 +38,7 @@
 #include "node/security/certificate.h"
 #include "node/security/data_key.h"
 #include "node/security/file_modes.h"
+#include "node/services/held_files.h"
 #include "node/services/log_files.h"
 #include "sql/exec/key_program.h"
 #include "storage/buffer/pages_work.h"
@@ -375,6 +376,7 @@ open_files(struct node *node, struct diag *diag)
     TRY(write_pid(node, diag));
     if (!services->is_simulated) {
         file_modes_check(&services->settings, &services->log);
+        services->env.vfs = held_files_open(node->held_files);
     }
     if (services->settings.server_insecure) {
         log_warning(&services->log, "node",
@@ -531,6 +533,7 @@ node_free(struct node *node)
     }
     logger_deinit(&services->log);
     log_files_delete(node->log_files);
+    held_files_delete(node->held_files);
     arena_deinit(&services->arena);
     free(services);
     free(node);

@@ -24,6 +24,7 @@ struct node {
     struct disk *disk;
     struct dispatcher *dispatcher;
     struct frontend *frontend;
+    struct held_files *held_files;
     struct history *history;
     struct integrity *integrity;
     struct jobs *jobs;

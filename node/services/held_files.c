@@ -1,0 +1,319 @@
+/* held_files.c: see held_files.h.
+ *
+ * No system call runs under the mutex, so a volume that hangs does not hold up the others. A
+ * check can therefore meet a rename or removal by the node itself. Such a call takes the file's
+ * number away before it begins, and a check counts only if the file has kept its number.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/services/held_files.h"
+#include "base/errors.h"
+#include "base/folder_link.h"
+#include "base/list.h"
+#include "node/services/services.h"
+
+#include <errno.h>
+#include <fnmatch.h>
+#include <limits.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define TELL_NS (INT64_C(500) * 1000 * 1000) /* heartbeats carry the trouble to the others */
+#define HAND_OVER_NS (INT64_C(2500) * 1000 * 1000)
+
+struct held_file {
+    struct list link;
+    struct vfs_file *file;
+    uint64_t number; /* 0 while the node renames the file, and after it has removed it */
+    bool is_moving;
+    dev_t device;
+    ino_t inode;
+    char path[PATH_MAX];
+};
+
+struct held_files {
+    struct services *services;
+    struct vfs vfs;
+    struct vfs_ops ops;
+    const char *data_dir; /* NULL: not open, as in a simulation */
+    atomic_bool has_loss;
+
+    struct mutex mu;
+    struct list files; /* guarded by mu, as the next; the numbers other than 0 ascend */
+    uint64_t last_number;
+
+    /* the watch task's */
+    struct diag loss;
+    int64_t loss_ns;
+};
+
+struct held_files *
+held_files_new(struct services *services)
+{
+    struct held_files *held = arena_new(&services->arena, struct held_files);
+    held->services = services;
+    mutex_init(&held->mu, LOCK_RANK_LEAF);
+    list_init(&held->files);
+    return held;
+}
+
+void
+held_files_delete(struct held_files *held)
+{
+    mutex_deinit(&held->mu);
+}
+
+/* ---- names ---- */
+
+/* Returns the part of `path` behind the data directory, or NULL if it lies elsewhere. */
+static const char *
+below_data(const struct held_files *held, const char *path)
+{
+    size_t size = strlen(held->data_dir);
+    return strncmp(path, held->data_dir, size) == 0 && path[size] == '/' ? path + size + 1
+                                                                         : NULL;
+}
+
+static bool
+holds_data(const struct held_files *held, const char *path)
+{
+    const char *name = below_data(held, path);
+    if (folder_link_has(path)) {
+        return fnmatch("*/slots.+([0-9])", path, FNM_EXTMATCH) == 0;
+    }
+    return name != NULL &&
+           fnmatch("@(wal/*.seg|pages/root|pages/slots.+([0-9]))", name, FNM_EXTMATCH) == 0;
+}
+
+/* The spare holds no data, but becomes a segment while it is open. */
+static bool
+may_hold_data(const struct held_files *held, const char *path)
+{
+    const char *name = below_data(held, path);
+    return holds_data(held, path) || (name != NULL && strcmp(name, "wal/spare") == 0);
+}
+
+static enum status
+check_change(const struct held_files *held, const char *path, struct diag *diag)
+{
+    if (atomic_load(&held->has_loss) &&
+        (below_data(held, path) != NULL || folder_link_has(path))) {
+        return diag_fail(diag, STATUS_LIMIT, SQLSTATE_IO_ERROR,
+                         "\"%s\" is not changed, because files of this node were removed or "
+                         "replaced",
+                         path);
+    }
+    return STATUS_OK;
+}
+
+/* ---- the file system ---- */
+
+static struct held_files *
+held_of(struct vfs *vfs)
+{
+    return CONTAINER_OF(vfs, struct held_files, vfs);
+}
+
+static enum status
+open_file(struct vfs *vfs, const char *path, unsigned flags, struct vfs_file **file_out,
+          struct diag *diag)
+{
+    struct held_files *held = held_of(vfs);
+    struct stat about;
+    if ((flags & VFS_WRITE) == 0) {
+        return vfs_open(vfs_system(), path, flags, file_out, diag);
+    }
+    TRY(check_change(held, path, diag));
+    TRY(vfs_open(vfs_system(), path, flags, file_out, diag));
+    if (may_hold_data(held, path) && stat(path, &about) == 0) {
+        struct held_file *entry = malloc(sizeof(*entry));
+        ASSERT(entry != NULL);
+        *entry = (struct held_file){
+            .file = *file_out, .device = about.st_dev, .inode = about.st_ino};
+        snprintf(entry->path, sizeof(entry->path), "%s", path);
+        entry->file->vfs = vfs; /* so that close_file() closes it */
+        list_init(&entry->link);
+        mutex_lock(&held->mu);
+        entry->number = ++held->last_number;
+        list_push_back(&held->files, &entry->link);
+        mutex_unlock(&held->mu);
+    }
+    return STATUS_OK;
+}
+
+static void
+close_file(struct vfs_file *file)
+{
+    struct held_files *held = held_of(file->vfs);
+    struct held_file *entry = NULL;
+    mutex_lock(&held->mu);
+    for (struct list *at = held->files.next; at != &held->files; at = at->next) {
+        if (LIST_ITEM(at, struct held_file, link)->file == file) {
+            entry = LIST_ITEM(at, struct held_file, link);
+            list_remove(at);
+            break;
+        }
+    }
+    mutex_unlock(&held->mu);
+    free(entry);
+    file->vfs = vfs_system();
+    vfs_close(file);
+}
+
+/* Ends the checks of the files that are open under this name. */
+static void
+give_name_up(struct held_files *held, const char *path, bool is_moving)
+{
+    mutex_lock(&held->mu);
+    for (struct list *at = held->files.next; at != &held->files; at = at->next) {
+        struct held_file *entry = LIST_ITEM(at, struct held_file, link);
+        if (entry->number != 0 && strcmp(entry->path, path) == 0) {
+            entry->number = 0;
+            entry->is_moving = is_moving;
+        }
+    }
+    mutex_unlock(&held->mu);
+}
+
+/* Resumes the checks of the files that were being renamed. They have the name `now`. */
+static void
+end_move(struct held_files *held, const char *from, const char *now)
+{
+    mutex_lock(&held->mu);
+    for (struct list *at = held->files.next, *next = NULL; at != &held->files; at = next) {
+        struct held_file *entry = LIST_ITEM(at, struct held_file, link);
+        next = at->next;
+        if (entry->is_moving && strcmp(entry->path, from) == 0) {
+            snprintf(entry->path, sizeof(entry->path), "%s", now);
+            entry->is_moving = false;
+            entry->number = ++held->last_number;
+            list_remove(at);
+            list_push_back(&held->files, at);
+        }
+    }
+    mutex_unlock(&held->mu);
+}
+
+static enum status
+rename_file(struct vfs *vfs, const char *from, const char *to, struct diag *diag)
+{
+    struct held_files *held = held_of(vfs);
+    TRY(check_change(held, from, diag));
+    give_name_up(held, to, false);
+    give_name_up(held, from, true);
+    enum status status = vfs_rename(vfs_system(), from, to, diag);
+    end_move(held, from, status == STATUS_OK ? to : from);
+    return status;
+}
+
+static enum status
+remove_file(struct vfs *vfs, const char *path, struct diag *diag)
+{
+    TRY(check_change(held_of(vfs), path, diag));
+    give_name_up(held_of(vfs), path, false);
+    return vfs_remove(vfs_system(), path, diag);
+}
+
+struct vfs *
+held_files_open(struct held_files *held)
+{
+    held->data_dir = held->services->settings.paths_data_dir;
+    held->ops = *vfs_system()->ops;
+    held->ops.open = open_file;
+    held->ops.close = close_file;
+    held->ops.rename = rename_file;
+    held->ops.remove = remove_file;
+    held->vfs.ops = &held->ops;
+    return &held->vfs;
+}
+
+/* ---- the check ---- */
+
+/* Copies the file with the lowest number above `number`. Returns false if there is none. */
+static bool
+copy_next(struct held_files *held, uint64_t number, struct held_file *copy_out)
+{
+    bool is_found = false;
+    mutex_lock(&held->mu);
+    for (struct list *at = held->files.next; at != &held->files && !is_found; at = at->next) {
+        const struct held_file *entry = LIST_ITEM(at, struct held_file, link);
+        is_found = entry->number > number;
+        if (is_found) {
+            *copy_out = *entry;
+        }
+    }
+    mutex_unlock(&held->mu);
+    return is_found;
+}
+
+/* Returns what has become of the file, or NULL if it is in place. `entry` is NULL if any file
+ * of that name will do. Another error, such as a missing permission, proves no loss. */
+static const char *
+fate_of(const char *path, const struct held_file *entry)
+{
+    struct stat about;
+    if (stat(path, &about) != 0) {
+        return errno == ENOENT || errno == ENOTDIR ? "removed" : NULL;
+    }
+    return entry != NULL && (about.st_dev != entry->device || about.st_ino != entry->inode)
+               ? "replaced"
+               : NULL;
+}
+
+static enum status
+report_loss(const char *path, const char *fate, struct diag *diag)
+{
+    /* This status leaves no mark of damage: the next start judges the files that it finds. */
+    return diag_fail(diag, STATUS_LIMIT, SQLSTATE_IO_ERROR,
+                     "the file \"%s\" was %s while the node ran", path, fate);
+}
+
+static enum status
+check_files(struct held_files *held, struct diag *diag)
+{
+    struct held_file copy = {0}, again;
+    while (copy_next(held, copy.number, &copy)) {
+        const char *fate = holds_data(held, copy.path) ? fate_of(copy.path, &copy) : NULL;
+        if (fate != NULL && copy_next(held, copy.number - 1, &again) &&
+            again.number == copy.number) {
+            return report_loss(copy.path, fate, diag);
+        }
+    }
+    char identity[PATH_MAX]; /* it is not kept open, and no start succeeds without it */
+    snprintf(identity, sizeof(identity), "%s/raft/identity", held->data_dir);
+    const char *fate = fate_of(identity, NULL);
+    return fate == NULL ? STATUS_OK : report_loss(identity, fate, diag);
+}
+
+/* A follower would go on acknowledging entries that no restart finds, so it must end. */
+static void
+end_if_others_vote(struct held_files *held)
+{
+    struct cluster_state state;
+    bool others_vote = false, leads = false;
+    cluster_state(held->services->cluster, &state);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        others_vote |= !state.members[i].self && state.members[i].member.voter;
+        leads |= state.members[i].self && state.members[i].leader;
+    }
+    int64_t age_ns = clock_monotonic_ns(held->services->env.clock) - held->loss_ns;
+    if (others_vote && age_ns >= (leads ? HAND_OVER_NS : TELL_NS)) {
+        cluster_report_damage(held->services->cluster, &held->loss);
+    }
+}
+
+void
+held_files_watch(struct held_files *held)
+{
+    struct services *services = held->services;
+    if (atomic_load(&held->has_loss)) {
+        end_if_others_vote(held);
+    } else if (held->data_dir != NULL && check_files(held, &held->loss) != STATUS_OK) {
+        cluster_note_trouble(services->cluster, TROUBLE_FILES, true);
+        atomic_store(&held->has_loss, true);
+        held->loss_ns = clock_monotonic_ns(services->env.clock);
+        log_error(&services->log, "node", "%s: this node stops acknowledging commits",
+                  held->loss.message);
+    }
+}

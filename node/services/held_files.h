@@ -1,0 +1,24 @@
+/* held_files.h: notices that files of the running node were removed or replaced.
+ *
+ * An open file that has lost its name still takes writes and syncs, but no restart finds it. So
+ * this module notes each log segment and slot file that the node opens for writing, and checks
+ * in each round of the watch task that the name still leads to that file. The node's own
+ * renames and removals pass through this module, and are no loss.
+ *
+ * Promises: after a loss the node has TROUBLE_FILES, and changes no name in its data directory,
+ *           which may be another one by then. A member hands over and ends. The only voter of a
+ *           cluster refuses commits but runs on, because its open files may be the last copy.
+ * Does not: notice that a file is overwritten in place; checksums do that.
+ * Thread:   any; held_files_watch() on the watch task.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+struct held_files;
+struct services;
+struct vfs;
+
+struct held_files *held_files_new(struct services *services);
+void held_files_delete(struct held_files *held); /* after all files are closed */
+/* Returns the machine's file system with these checks. The settings must be loaded. */
+struct vfs *held_files_open(struct held_files *held);
+void held_files_watch(struct held_files *held);

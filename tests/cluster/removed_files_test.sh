@@ -1,0 +1,41 @@
+#!/usr/bin/env bash
+# removed_files_test.sh: files of a running node are replaced or removed. A primary hands over and ends, and comes back
+# by resync. A node alone refuses commits, and keeps its rows readable.
+# shellcheck source=tests/cluster/lib.sh
+source "$(dirname "$0")/lib.sh"
+logged() { grep -q " ERROR .*$2" "$DIR/$1/logs/rustydb.log"; }
+
+say "the log of the primary is replaced"
+up 3
+must "$P" "CREATE TABLE t AS SELECT 1 AS n"
+hurt=$(primary_name) || fail "no primary"
+wal=$DIR/$hurt/data/wal
+mkdir "$WORK/log" && touch "$WORK/log/notes" "$WORK/log/0000000000000001.seg"
+mv "$wal" "$WORK/former" && ln -s "$WORK/log" "$wal"
+wait_for 30 logged "$hurt" "$wal/"
+wait_for 30 stopped "$hurt"
+wait_for 30 a_primary_that_is_not "$hurt"
+
+say "a resync keeps the link and the files of others, and sets the old log aside"
+wait_for 30 cluster resync "$hurt" --force --wait 0
+[ -L "$wal" ] && [ -e "$wal/notes" ] || fail "the link or the notes are gone"
+ls "$DIR/$hurt"/data.*/wal/0000000000000001.seg >/dev/null || fail "the old log is not with the old data"
+wait_for 60 all_healthy
+expect_one_hash
+cluster local down >/dev/null || fail "local down"
+
+say "the data directory of a node alone is removed"
+rm -r "$DIR"
+up 1
+must "$P" "CREATE TABLE t AS SELECT 1 AS n"
+open_session 1 "$P"
+expect 1 "BEGIN; UPDATE t SET n = 2" "BEGIN"
+mv "$DIR/n1/data" "$WORK/removed"
+wait_for 30 logged n1 "$DIR/n1/data/"
+export PGOPTIONS='-c rustydb.read_consistency=local'
+has_stepped_down() { [ "$(sql "$P" "SELECT value FROM v_metrics WHERE name = 'is_primary'")" = 0 ]; }
+wait_for 30 has_stepped_down
+expect 1 "COMMIT" "ERROR"
+close_session 1
+equal "the node" "unhealthy|t" "$(sql "$P" "SELECT status, alarm IS NOT NULL FROM v_cluster_nodes")"
+equal "the rows" 1 "$(sql "$P" "SELECT n FROM t")"
