@@ -349,7 +349,7 @@ open_engine(struct node *node, struct diag *diag)
         .origin = node->services->identity.id,
         .reserved_connections =
             (unsigned)node->services->settings.server_superuser_reserved_connections,
-        .max_connections = (unsigned)node->services->settings.server_max_connections};
+        .max_connections = frontend_usage(node->frontend).client_count_max};
     return sql_engine_open(&options, &node->services->engine, diag);
 }
 

@@ -192,14 +192,17 @@ take_place(struct client *client, const struct startup *startup, struct diag *di
     const struct settings *settings = &client->services->settings;
     const struct sql_login *role = &client->login->attempt.role;
     struct admission admission = {.place = PLACE_PROGRAM,
-                                  .count_max = (unsigned)settings->server_max_connections,
+                                  .count_max = client->frontend->max_connections,
+                                  .sessions_max = client->frontend->sessions_max,
                                   .role_count_max = -1,
                                   .database_count_max = -1};
     if (startup->router_id != 0) {
         admission.place = PLACE_ROUTER;
         admission.count_max *= CLUSTER_MEMBERS_MAX - 1;
     } else if (role->is_superuser) {
-        admission.count_max += is_operators(startup) ? OPERATORS_PLACES : 0;
+        unsigned extra_count = is_operators(startup) ? OPERATORS_PLACES : 0;
+        admission.count_max += extra_count;
+        admission.sessions_max += extra_count;
     } else if (role->can_login && role->database_exists) { /* else sql_session_open() fails */
         admission.reserved_count = (unsigned)settings->server_superuser_reserved_connections;
         admission.role_count_max = role->role_connection_limit;

@@ -121,9 +121,12 @@ check_limits(const struct clients *clients, const struct client *client,
 {
     const char *sqlstate = SQLSTATE_TOO_MANY_CONNECTIONS;
     unsigned count = clients->place_count[admission->place];
-    if (count + admission->reserved_count >= admission->count_max) {
+    unsigned sessions =
+        clients->place_count[PLACE_PROGRAM] + clients->place_count[PLACE_ROUTER];
+    bool is_full = count >= admission->count_max || sessions >= admission->sessions_max;
+    if (is_full || count + admission->reserved_count >= admission->count_max) {
         return diag_fail(diag, STATUS_LIMIT, sqlstate,
-                         count >= admission->count_max
+                         is_full
                              ? "sorry, too many clients already"
                              : "remaining connection slots are reserved for non-replication "
                                "superuser connections");

@@ -47,6 +47,7 @@ unsigned clients_end_of(struct clients *clients, uint64_t router_id);
 struct admission {
     enum client_place place;
     unsigned count_max, reserved_count; /* of such places; the client must leave the latter */
+    unsigned sessions_max;              /* of programs and routers together */
     int32_t role_count_max, database_count_max; /* -1: no limit */
 };
 /* The client has proven who it is, and gets a place within these limits. Fails: 53300. */

@@ -7,6 +7,7 @@
 
 #include <malloc.h>
 
+#define SPARE_SLOTS 16U
 #define SESSION_BYTES ((size_t)256 << 10) /* more than an idle session has */
 #define FREE_BYTES_MAX ((size_t)64 << 20) /* kept for the next statements */
 
@@ -22,23 +23,28 @@ frontend_new(struct services *services, struct logins *logins, struct integrity 
     return frontend;
 }
 
-/* Clients, as many again that have not said who they are, and routers of other nodes; fewer
- * where the limit of open files is low. */
-static unsigned
-connections_max(struct services *services)
+/* There are slots for clients, for as many again that have not said who they are, and for
+ * routers of other nodes; fewer where the limit of open files is low. Sessions never take the
+ * last slots. So an operator's program comes in, and another client gets far enough to be told
+ * why it is refused. */
+static void
+open_clients(struct frontend *frontend)
 {
-    const struct settings *settings = &services->settings;
-    unsigned wanted = (unsigned)settings->server_max_connections * (CLUSTER_MEMBERS_MAX + 1);
-    if (services->is_simulated) {
-        return wanted;
+    struct services *services = frontend->services;
+    unsigned wanted = (unsigned)services->settings.server_max_connections;
+    unsigned slot_count = wanted * (CLUSTER_MEMBERS_MAX + 1);
+    if (!services->is_simulated) {
+        slot_count = MIN(slot_count, descriptors_for_clients(&services->settings));
     }
-    unsigned possible = descriptors_for_clients(settings);
-    if (possible < (unsigned)settings->server_max_connections) {
+    frontend->sessions_max = slot_count - MIN(MIN(SPARE_SLOTS, wanted), slot_count / 2);
+    frontend->max_connections = MIN(wanted, frontend->sessions_max);
+    if (frontend->max_connections < wanted) {
         log_warning(&services->log, "node",
-                    "the limit of open files allows %u connections, not max_connections = %lld",
-                    possible, (long long)settings->server_max_connections);
+                    "the limit of open files allows %u connections, not max_connections = %u",
+                    frontend->max_connections, wanted);
     }
-    return MIN(wanted, possible);
+    clients_init(&frontend->clients, slot_count,
+                 services->is_simulated ? services->env.seed | 1 : 0);
 }
 
 static void
@@ -66,8 +72,7 @@ frontend_open(struct frontend *frontend)
     struct services *services = frontend->services;
     open_client_memory(frontend);
     frontend->side_calls = services->is_simulated ? NULL : side_calls_new();
-    clients_init(&frontend->clients, connections_max(services),
-                 services->is_simulated ? services->env.seed | 1 : 0);
+    open_clients(frontend);
     frontend->is_open = true;
 }
 
@@ -97,6 +102,7 @@ frontend_usage(struct frontend *frontend)
 {
     return (struct frontend_usage){
         .client_count = clients_count_in(&frontend->clients, PLACE_PROGRAM),
+        .client_count_max = frontend->max_connections,
         .relayed_count = clients_count_in(&frontend->clients, PLACE_ROUTER),
         .logging_in_count = clients_count_in(&frontend->clients, PLACE_UNNAMED),
         .memory_bytes = atomic_load(&frontend->client_memory.used_bytes),

@@ -35,6 +35,7 @@ void frontend_set_rank(struct frontend *frontend, unsigned rank);
 
 struct frontend_usage {
     unsigned client_count, relayed_count, logging_in_count;
+    unsigned client_count_max; /* max_connections, or what the limit of open files allows */
     uint64_t memory_bytes, memory_limit_bytes;
 };
 struct frontend_usage frontend_usage(struct frontend *frontend);

@@ -21,6 +21,8 @@ struct frontend {
 
     bool is_open;
     struct clients clients;
+    unsigned max_connections; /* the setting, or what the limit of open files allows */
+    unsigned sessions_max;    /* of clients and routers together */
     struct memory_budget client_memory; /* of all clients together */
     struct side_calls *side_calls;      /* NULL in a simulation */
     struct lane *lanes;

@@ -16,8 +16,11 @@ clients_admit__limits__count_admitted_clients(void **state)
     } cases[] = {{1, 2, ""},  {1, 2, "too many connections for role"},
                  {2, 2, ""},  {3, 2, "too many connections for database"},
                  {3, -1, ""}, {4, -1, "remaining connection slots"}};
-    struct admission admission = {
-        .place = PLACE_PROGRAM, .count_max = 4, .reserved_count = 1, .role_count_max = 1};
+    struct admission admission = {.sessions_max = 100,
+                                  .place = PLACE_PROGRAM,
+                                  .count_max = 4,
+                                  .reserved_count = 1,
+                                  .role_count_max = 1};
     struct clients clients;
     struct client *all = calloc(ARRAY_SIZE(cases), sizeof(*all));
     ASSERT(all != NULL);
