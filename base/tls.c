@@ -55,6 +55,32 @@ tls_cluster_id(const struct tls *tls)
     return tls->cluster_id;
 }
 
+bool
+tls_is_for_members(const struct tls *tls)
+{
+    return tls->is_for_members;
+}
+
+static enum status
+refuse_subject(const struct tls *tls, const char *why, struct diag *diag)
+{
+    enum status status = tls__refuse(tls->options.cert_path, why, diag);
+    diag_hint(diag,
+              "Its subject must be /O=%s/OU=" TLS_MEMBER_UNIT
+              "/CN=%s/serialNumber=<cluster id>.",
+              tls->options.cluster_name, tls->options.node_name);
+    return status;
+}
+
+enum status
+tls_check_member_count(const struct tls *tls, unsigned member_count, struct diag *diag)
+{
+    return tls == NULL || tls->is_for_members || member_count <= 1
+               ? STATUS_OK
+               : refuse_subject(
+                     tls, "it serves clients only, and other members would refuse it", diag);
+}
+
 static bool
 read_cluster_id(const X509 *certificate, uint32_t *id_out)
 {
@@ -68,8 +94,8 @@ bool
 tls__names_member(const struct tls *tls, const X509 *certificate, const char *node_name)
 {
     uint32_t cluster_id = 0;
-    return certificate != NULL && read_cluster_id(certificate, &cluster_id) &&
-           cluster_id == tls->cluster_id &&
+    return tls->is_for_members && certificate != NULL &&
+           read_cluster_id(certificate, &cluster_id) && cluster_id == tls->cluster_id &&
            tls_subject_has(certificate, NID_organizationName, tls->options.cluster_name) &&
            tls_subject_has(certificate, NID_organizationalUnitName, TLS_MEMBER_UNIT) &&
            tls_subject_has(certificate, NID_commonName, node_name);
@@ -192,7 +218,8 @@ tls_own_objection(struct tls *tls)
 {
     int64_t expiry_s = 0;
     SSL_CTX *context = ref_context(tls);
-    const char *why = verify_own(tls, context, X509_PURPOSE_SSL_CLIENT, &expiry_s);
+    int purpose = tls->is_for_members ? X509_PURPOSE_SSL_CLIENT : X509_PURPOSE_SSL_SERVER;
+    const char *why = verify_own(tls, context, purpose, &expiry_s);
     SSL_CTX_free(context);
     return why;
 }
@@ -224,20 +251,23 @@ load(struct tls *tls, SSL_CTX *context, int64_t *expiry_s_out, struct diag *diag
 {
     const struct tls_options *options = &tls->options;
     TRY(read_files(context, options, diag));
-    if (tls->context == NULL) { /* a missing id fails the next check */
-        (void)read_cluster_id(SSL_CTX_get0_certificate(context), &tls->cluster_id);
+    const X509 *own = SSL_CTX_get0_certificate(context);
+    bool claims_member = tls_subject_has(own, NID_organizationalUnitName, TLS_MEMBER_UNIT);
+    if (tls->context == NULL) { /* a member's missing id fails a check below */
+        tls->is_for_members = claims_member;
+        (void)read_cluster_id(own, &tls->cluster_id);
     }
-    if (!tls__names_member(tls, SSL_CTX_get0_certificate(context), options->node_name)) {
-        enum status status =
-            tls__refuse(options->cert_path, "it is not the certificate of this node", diag);
-        diag_hint(diag,
-                  "Its subject must be /O=%s/OU=" TLS_MEMBER_UNIT
-                  "/CN=%s/serialNumber=<cluster id>.",
-                  options->cluster_name, options->node_name);
-        return status;
+    if (claims_member && !tls->is_for_members) {
+        return tls__refuse(options->cert_path, "a member's certificate needs a restart here",
+                           diag);
+    }
+    if (tls->is_for_members && !tls__names_member(tls, own, options->node_name)) {
+        return refuse_subject(tls, "it is not the certificate of this node", diag);
     }
     const char *why = verify_own(tls, context, X509_PURPOSE_SSL_SERVER, expiry_s_out);
-    why = why != NULL ? why : verify_own(tls, context, X509_PURPOSE_SSL_CLIENT, expiry_s_out);
+    if (why == NULL && tls->is_for_members) {
+        why = verify_own(tls, context, X509_PURPOSE_SSL_CLIENT, expiry_s_out);
+    }
     return why == NULL ? STATUS_OK : tls__refuse(options->cert_path, why, diag);
 }
 

@@ -36,7 +36,8 @@ struct tls_options {
     bool only_1_3;                        /* else TLS 1.2 is accepted, too */
 };
 
-/* Fails with F0000 unless the files give a certificate that other members would accept. */
+/* Fails with F0000 unless the files give a valid certificate of this member, or one of a server
+ * that does not claim to be a member. The latter serves clients only. */
 MUST_CHECK enum status tls_open(const struct tls_options *options, struct tls **tls_out,
                                 struct diag *diag);
 void tls_close(struct tls *tls); /* takes tls; NULL is fine */
@@ -51,6 +52,12 @@ void tls_print_lists(struct tls *tls, struct buf *out);
 const char *tls_own_objection(struct tls *tls);
 /* Has the subject this field (a NID of OpenSSL) exactly once, and with this value? */
 bool tls_subject_has(const struct x509_st *certificate, int field, const char *wanted);
+/* Is the node's certificate that of a member? A reload cannot change it. */
+bool tls_is_for_members(const struct tls *tls);
+/* Fails with F0000 if the certificate serves clients only and there are several members. `tls`
+ * may be NULL. */
+MUST_CHECK enum status tls_check_member_count(const struct tls *tls, unsigned member_count,
+                                              struct diag *diag);
 /* The cluster id that the node's certificate names. A reload cannot change it. */
 uint32_t tls_cluster_id(const struct tls *tls);
 /* False: the text is not in TLS_CLUSTER_ID_FORMAT. */

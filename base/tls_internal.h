@@ -12,6 +12,7 @@
 struct tls {
     struct tls_options options;
     uint32_t cluster_id; /* of the first certificate */
+    bool is_for_members; /* the first certificate has the unit of members */
     BIO_METHOD *bio_method;
     struct mutex mu;
     SSL_CTX *context; /* guarded by mu; each connection holds a reference to its own */

@@ -284,8 +284,9 @@ check_certificate(const struct cluster *cluster, struct diag *diag)
 {
     const struct tls *tls = cluster->env->tls;
     uint32_t id = membership_public_id(roster_membership(cluster->roster));
-    if (tls == NULL || roster_membership(cluster->roster)->cluster_id == 0 ||
-        tls_cluster_id(tls) == id) {
+    TRY(tls_check_member_count(tls, roster_membership(cluster->roster)->members.count, diag));
+    if (tls == NULL || !tls_is_for_members(tls) ||
+        roster_membership(cluster->roster)->cluster_id == 0 || tls_cluster_id(tls) == id) {
         return STATUS_OK;
     }
     enum status status =

@@ -114,7 +114,7 @@ check_config(const char *home, const char *path)
     struct diag diag = {0};
     arena_init(&arena);
     struct member founders[CLUSTER_MEMBERS_MAX];
-    unsigned founder_count;
+    unsigned founder_count = 0;
     enum status status = settings_load_file(vfs_system(), home, path, &arena, &settings, &diag);
     if (status == STATUS_OK) {
         status = seeds_load(vfs_system(), &settings, founders, &founder_count, &diag);
@@ -133,6 +133,8 @@ check_config(const char *home, const char *path)
     if (status == STATUS_OK) {
         struct tls *tls = NULL;
         status = certificate_open(&settings, &tls, &diag);
+        status =
+            status == STATUS_OK ? tls_check_member_count(tls, founder_count, &diag) : status;
         tls_close(tls);
     }
     if (status == STATUS_OK) {

@@ -288,6 +288,7 @@ open_cluster(struct node *node, struct diag *diag)
     struct member founders[CLUSTER_MEMBERS_MAX];
     unsigned founder_count = 0;
     TRY(seeds_load(node->services->env.vfs, settings, founders, &founder_count, diag));
+    TRY(tls_check_member_count(node->services->env.tls, founder_count, diag));
     TRY(secret_read(settings, &node->services->arena, &node->services->secret, diag));
     if (node->services->secret.size == 0 && founder_count > 1 &&
         node->services->env.tls == NULL) {

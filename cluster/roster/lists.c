@@ -159,8 +159,9 @@ uint64_t
 roster_new_cluster_id(const struct roster *roster, const struct members *founders)
 {
     uint64_t id = membership_cluster_id(founders);
-    if (roster->options.env->tls != NULL) { /* see membership_public_id() */
-        id = (uint64_t)tls_cluster_id(roster->options.env->tls) << 32 | (uint32_t)id | 1;
+    const struct tls *tls = roster->options.env->tls;
+    if (tls != NULL && tls_is_for_members(tls)) { /* see membership_public_id() */
+        id = (uint64_t)tls_cluster_id(tls) << 32 | (uint32_t)id | 1;
     }
     return id;
 }

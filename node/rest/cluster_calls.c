@@ -188,6 +188,7 @@ invite(struct rest_call *call, enum change_kind kind, struct diag *diag)
     struct cluster_state state;
     char secret[INVITATION_TEXT_SIZE];
     TRY(rest__check_range(call, "token_seconds", 1, TOKEN_SECONDS_MAX, diag));
+    TRY(tls_check_member_count(rest->services->env.tls, 2, diag)); /* with the invited one */
     invite_draw(secret);
     invite_draw(invitation->key);
     invite_digest(secret, invitation->digest);
