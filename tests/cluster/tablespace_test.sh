@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # tablespace_test.sh: three nodes share one volume (a small tmpfs: as root or with sudo), and one of them encrypts. Bytes
-# move; a kill, a missing mount, a missing directory, a full volume, a bad page, a resync and a restore lose nothing.
+# move; a kill, a missing folder, a missing directory, a full volume, a bad page, a resync and a restore lose nothing.
 source "$(dirname "$0")/backup_lib.sh"
 VOLUME=$WORK/data2
 as_root=()
@@ -33,14 +33,19 @@ tell "CREATE TABLESPACE late LOCATION '$WORK/late'"
 said 'n2: created'
 said 'n3: did not answer'
 tell "CREATE TABLE small TABLESPACE late AS SELECT 1 AS n"
-tell CHECKPOINT # n1 and n2 open their files, and do not miss the directory
+tell CHECKPOINT
+# n1 and n2 follow their folders to another place, so that only n3 misses the directory.
+stop_all
 mv "$WORK/late" "$WORK/away"
-ok rusty-db-cluster local start n3
+sed -i "s|^$WORK/late/|$WORK/away/|" "$DIR"/n[12]/data/pages/*.link
+up_again
+wait_for 30 all_healthy
+let_n1_lead
 wait_for 30 grep -q 'keeps the pages of tablespace "late" in its data directory' "$DIR/n3/logs/rustydb.log"
 wait_for 30 reads_here n3 "TABLE small"
 tell CHECKPOINT
 equal "status" 'no folder' "$(usage n3 status late)"
-mv "$WORK/away" "$WORK/late"
+mkdir "$WORK/late"
 wait_for 30 usage_is n3 'status, used_bytes > 0' 'online|t' late
 tell "DROP TABLE small"
 
@@ -63,19 +68,20 @@ wait_for 30 gave_back
 ok rusty-db-backup --port "$P" --type incremental --output "$B/more" --verify
 equal "folders after --verify" 3 "$(folders "$VOLUME")"
 
-say "a node is killed during a move, and finds an empty mount point"
+say "a node is killed during a move, and does not find its folder"
+folder=$(usage n2 folder)
 timeout 60 psql -Xq -p "$P" -c "ALTER INDEX t_pkey SET TABLESPACE data2" -c "ALTER TABLE t SET TABLESPACE pg_default" \
     -c "ALTER TABLE t SET TABLESPACE data2" >"$WORK/moves" 2>&1 &
 mover=$!
 sleep "0.$((RANDOM % 3))$((RANDOM % 10))"
 kill_node n2
 wait $mover || fail "the moves: $(cat "$WORK/moves")"
-mount_volume 1m
+mv "$folder" "$VOLUME/hidden" # an empty mount would also hide the files of the nodes that run
 rusty-db-cluster local start n2 >/dev/null 2>&1
 wait_for 20 grep -qrF "Mount the volume at \"$VOLUME\"" "$DIR/n2/logs"
 wait_for 20 stopped n2
-equal "folders in the mount point" 0 "$(folders "$VOLUME")"
-"${as_root[@]}" umount "$VOLUME"
+equal "folders without that of n2" 2 "$(folders "$VOLUME")"
+mv "$VOLUME/hidden" "$folder"
 ok rusty-db-cluster local start n2
 tell "ALTER INDEX t_pkey SET TABLESPACE pg_default"
 wait_for 30 holds_table n2
@@ -141,7 +147,7 @@ restore refused 'no tablespace at "/mistyped"'
 mapping=()
 restore ok
 equal "folders beside the live ones" 4 "$(folders "$VOLUME")"
-mapping=(--tablespace-mapping "$VOLUME=$WORK/mapped,$WORK/late=$WORK/mapped")
+mapping=(--tablespace-mapping "$VOLUME=$WORK/mapped,$WORK/away=$WORK/mapped")
 restore ok
 equal "folders after the second restore" "3 2" "$(folders "$VOLUME") $(folders "$WORK/mapped")"
 [ "$(kib "$WORK/mapped")" -gt 3000 ] || fail "the restored bytes are not in the new location"
