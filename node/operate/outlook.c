@@ -178,6 +178,10 @@ summary(const struct outlook *outlook, struct arena *arena)
     if (outlook->primary == NULL && outlook->short_log != NULL) {
         return waiting_for_lost_log(outlook, arena);
     }
+    if (outlook->voters == 1 && outlook->ailing != NULL && outlook->ailing->member.voter &&
+        (outlook->ailing->trouble & TROUBLE_FILES) != 0) { /* no voter is missing */
+        return arena_printf(arena, "The cluster takes no writes; %s.", remedy(outlook, arena));
+    }
     if (outlook->spare_voters < 0) {
         return without_quorum(outlook, arena);
     }

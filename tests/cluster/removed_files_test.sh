@@ -39,3 +39,5 @@ expect 1 "COMMIT" "ERROR"
 close_session 1
 equal "the node" "unhealthy|t" "$(sql "$P" "SELECT status, alarm IS NOT NULL FROM v_cluster_nodes")"
 equal "the rows" 1 "$(sql "$P" "SELECT n FROM t")"
+said=$(cluster status)
+[[ $said != *recover* ]] || fail "status advises a forced recovery: $said"
