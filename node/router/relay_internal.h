@@ -19,7 +19,8 @@ struct relay_statement {
     const char *text;       /* in `message` */
     uint64_t classified_at; /* sql_routing_version() of `needs_primary`; 0: not yet */
     bool needs_primary, known_here, known_there;
-    uint64_t sent_in; /* unit_no of its last Parse there; 0: the name is free there */
+    bool may_use_names; /* its text may have PREPARE, EXECUTE or DEALLOCATE */
+    uint64_t sent_in;   /* unit_no of its last Parse there; 0: the name is free there */
     char name[];
 };
 

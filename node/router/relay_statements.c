@@ -55,6 +55,13 @@ forget(struct relay *relay, struct relay_statement *statement, bool ran_there)
     }
 }
 
+static bool
+may_use_names(const char *text)
+{
+    return strcasestr(text, "deallocate") != NULL || strcasestr(text, "prepare") != NULL ||
+           strcasestr(text, "execute") != NULL;
+}
+
 static void
 note_parse(struct relay *relay, const struct wire_message *message, bool ran_there)
 {
@@ -68,6 +75,7 @@ note_parse(struct relay *relay, const struct wire_message *message, bool ran_the
         buf_append(&statement->message, whole.data, whole.size);
         statement->text =
             (const char *)statement->message.data + (text - (const char *)whole.data);
+        statement->may_use_names = may_use_names(statement->text);
         statement->named.name = statement->name;
         names_add(&relay->statements, &statement->named);
     }
@@ -194,9 +202,7 @@ relay__unsend_statements(struct relay *relay)
 static void
 find_name_uses(struct part_expansion expansion, const char *chars)
 {
-    if (chars != NULL && expansion.relay->statements.count > 0 &&
-        (strcasestr(chars, "deallocate") != NULL || strcasestr(chars, "prepare") != NULL ||
-         strcasestr(chars, "execute") != NULL)) {
+    if (chars != NULL && expansion.relay->statements.count > 0 && may_use_names(chars)) {
         struct sql_text text = {.session = expansion.relay->client->session, .chars = chars};
         sql_text_each_part(&text, relay__expand_part, &expansion);
         sql_text_deinit(&text);
@@ -248,9 +254,13 @@ relay_parse_named(struct client *client, const struct wire_message *message)
     }
     struct relay_statement *statement =
         relay__find_statement(relay, relay__statement_named(message));
+    const char *text = relay__text_in(message);
+    if (message->type == 'B' && statement != NULL && statement->may_use_names) {
+        text = statement->text;
+    }
     find_name_uses(
         (struct part_expansion){.relay = relay, .each = before_name_use_here, .arg = client},
-        message->type == 'B' && statement != NULL ? statement->text : relay__text_in(message));
+        text);
     if (message->type == 'Q' && client->state == CLIENT_SKIPPING) {
         relay_note_message(client, message);
         UNUSED(client_step_message(client, &(struct wire_message){.type = 'S'}));
@@ -387,7 +397,10 @@ relay__send_unit(struct relay *relay, struct slice unit)
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
         char type = walk.message.type;
         /* A failed block parses nothing, and a Query may end it before its EXECUTE. */
-        if (type != 'Q' || relay->txn_status != SQL_TXN_FAILED) {
+        bool is_skipped =
+            type == 'Q' ? relay->txn_status == SQL_TXN_FAILED
+                        : type != 'P' && walk.earlier != NULL && !walk.earlier->may_use_names;
+        if (!is_skipped) {
             find_name_uses((struct part_expansion){relay, &walk, .each = before_execute_there,
                                                    .arg = &sending},
                            type == 'Q' ? relay__text_in(&walk.message) : walk.text);
