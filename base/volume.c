@@ -4,6 +4,14 @@
 #define RESERVE_SEGMENTS 4U
 #define TABLESPACE_RESERVE_BYTES ((uint64_t)4 << 20)
 
+enum volume_level {
+    VOLUME_NORMAL,
+    VOLUME_THROTTLED, /* optional work stops, or frees what it has used before it goes on */
+    VOLUME_NO_GROWTH, /* the reserve is being used */
+    VOLUME_RESERVE_ONLY,
+    VOLUME_LOG_ONLY,
+};
+
 /* A level lasts while at least so many eighths of the reserve are free. */
 static const unsigned eighths_of_level[] = {
     [VOLUME_NORMAL] = 16,      [VOLUME_THROTTLED] = 8, [VOLUME_NO_GROWTH] = 4,

@@ -7,21 +7,13 @@
  *           so that the state does not flutter.
  * Does not: measure. node/services/disk.c does that for all volumes, and tells volume_note().
  * Thread:   initialisation before any other thread; volume_note() on one thread; the rest on
- * any.
+ *           any.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
-
-enum volume_level {
-    VOLUME_NORMAL,
-    VOLUME_THROTTLED, /* optional work stops, or frees what it has used before it goes on */
-    VOLUME_NO_GROWTH, /* the reserve is being used */
-    VOLUME_RESERVE_ONLY,
-    VOLUME_LOG_ONLY,
-};
 
 enum volume_use {
     USE_MOVE,       /* pages of a table that moves here from another volume */

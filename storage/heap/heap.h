@@ -7,6 +7,7 @@
  * Claim:    the writer that sets xmax on the newest version that is not undone, under the latch
  *           of its page, has the row. It links the successor afterwards, which may take several
  *           visits of the gate.
+ * Thread:   any. Pages change only inside the gate.
  * Latches:  index leaf, then row map page, then heap page; one heap page at a time.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
