@@ -99,12 +99,9 @@ refuse_damaged(struct cluster *cluster, struct diag *diag)
         status = diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
                            "this data directory was found damaged: %.*s", (int)bytes.size,
                            (const char *)bytes.data);
-        diag_hint(
-            diag, "%s",
-            memmem(bytes.data, bytes.size, CORE_LAST_COPY, strlen(CORE_LAST_COPY)) != NULL
-                ? "Save a copy of this data directory before you do anything else: it may "
-                  "be the only one that has these commits."
-                : "Resynchronize this node from another member.");
+        diag_hint(diag, "Resynchronize this node from another member. If the message says to "
+                        "keep this data directory, save a copy of it first: it may be the "
+                        "only one that has these commits.");
     }
     buf_deinit(&bytes);
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;

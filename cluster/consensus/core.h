@@ -24,9 +24,6 @@ struct core;
 /* Types of log entries as stored; those of libraft. */
 enum core_entry_type { CORE_COMMAND = 1, CORE_BARRIER = 2, CORE_CHANGE = 3 };
 
-/* The message of core_keep_last_copy() begins so. */
-#define CORE_LAST_COPY "the other members have lost log that was agreed"
-
 enum core_role { CORE_FOLLOWER, CORE_CANDIDATE, CORE_LEADER };
 
 struct core_ops {

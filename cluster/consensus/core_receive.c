@@ -122,8 +122,8 @@ core_keep_last_copy(struct core *core, uint64_t index)
 {
     struct diag diag = {0};
     (void)diag_fail(&diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
-                    CORE_LAST_COPY ": this data directory has "
-                                   "it, from entry %" PRIu64 " or an earlier one on; keep it",
+                    "the other members have lost log that was agreed: this data directory "
+                    "has it, from entry %" PRIu64 " or an earlier one on; keep it",
                     index);
     if (!core->halted) {
         core->options.ops->has_last_copy(core->options.arg, index);
