@@ -18,6 +18,7 @@
 #include "base/thread.h"
 #include "storage/page/pages_versions.h"
 #include "storage/snapshot/snapshots.h"
+#include "storage/store_shared.h"
 #include "storage/txn/objects/sequences.h"
 
 #include <inttypes.h>

@@ -5,7 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/store_internal.h"
+#include "storage/store_shared.h"
 #include "storage/txn/commit.h"
 
 #include <stdlib.h>

@@ -11,6 +11,7 @@
  * is given up if the commit names that savepoint.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/store_apply.h"
+#include "storage/store_shared.h"
 
 struct early *
 early_find(struct store *store, struct gtid gtid)

@@ -8,6 +8,7 @@
 #include "storage/snapshot/snapshots.h"
 #include "storage/store_apply.h"
 #include "storage/store_room.h"
+#include "storage/store_shared.h"
 #include "storage/txn/objects/sequences.h"
 
 #include <inttypes.h>

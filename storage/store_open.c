@@ -7,9 +7,9 @@
 #include "storage/page/spaces.h"
 #include "storage/snapshot/snapshots.h"
 #include "storage/store_apply.h"
-#include "storage/store_internal.h"
 #include "storage/store_parts.h"
 #include "storage/store_room.h"
+#include "storage/store_shared.h"
 #include "storage/txn/objects/sequences.h"
 
 #include <inttypes.h>

@@ -8,6 +8,7 @@
  * See: docs/adr/0063-apply-prefetches.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/store_apply.h"
+#include "storage/store_shared.h"
 
 #define WINDOW_ROWS 512U /* no further entry is added beyond so many rows */
 

@@ -4,7 +4,7 @@
 #include "base/errors.h"
 #include "base/thread.h"
 #include "storage/page/pages_need.h"
-#include "storage/store_internal.h"
+#include "storage/store_shared.h"
 
 #define ROOM_BYTES_MIN ((uint64_t)2 << 20) /* counts as none, but lets a small DELETE pass */
 /* A free slot that counts as allocated may be a hole, after a restart or a failed write. */

@@ -1,5 +1,5 @@
 /* store_sizes.c: store_sizes() of store.h. SPDX-License-Identifier: Apache-2.0 */
-#include "storage/store_internal.h"
+#include "storage/store_shared.h"
 #include "storage/txn/objects/directory.h"
 
 struct measuring {

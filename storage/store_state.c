@@ -4,6 +4,8 @@
 #include "base/log.h"
 #include "storage/page/pages_need.h"
 #include "storage/store_apply.h"
+#include "storage/store_shared.h"
+#include "storage/txn/locks/lock_table.h"
 #include "storage/verify/verify.h"
 
 /* ---- position ---- */

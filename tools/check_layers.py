@@ -15,8 +15,8 @@ def read_layers():
     for line in (ROOT / "tools/layers.txt").read_text().splitlines():
         line = line.split("#")[0].strip()
         if line.startswith("only "):
-            name, places = line[5:].split(":")
-            only[name.strip()] = places.split()
+            names, places = line[5:].split(":")
+            only.update(dict.fromkeys(names.split(), places.split()))
         elif line:
             name, below = line.split(":")
             may[name] = {name, *below.split()}
@@ -34,8 +34,9 @@ def sub_folder_may(may, place, name):
 
 
 def is_foreign_internal(place, name):
-    """An _internal.h is for its own folder and that folder's sub-folders."""
-    return name.endswith("_internal.h") and not place.startswith((name.rsplit("/", 1)[0] + "/", "tests/"))
+    """An _internal.h is for its own folder, without sub-folders, and for tests."""
+    is_at_home = name.rpartition("/")[0] == place.rpartition("/")[0]
+    return name.endswith("_internal.h") and not is_at_home and not place.startswith("tests/")
 
 
 @functools.cache

@@ -1,11 +1,15 @@
 /* builtin.c: definitions of the relations that every cluster has, made of builtin.def, and of
  * the host's views.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/builtin.h"
 #include "base/hash.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/roles.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/foreign.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/view_writer.h"
 #include "sql/catalog/views/views.h"
+#include "sql/host.h"
 
 struct builtin {
     uint32_t id, schema;

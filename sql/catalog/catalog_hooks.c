@@ -1,8 +1,17 @@
 /* catalog_hooks.c: what functions ask of the catalog (sql/func/func_catalog.h).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/functions.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/partition/partition_rows.h"
+#include "sql/catalog/rows/rows.h"
+#include "sql/catalog/rows/temporary.h"
+#include "sql/catalog/views/updatable.h"
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
 

@@ -1,7 +1,12 @@
 /* alter_sequence.c: ALTER SEQUENCE: its options, its value, its owner.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
+#include "sql/define/alter_sequence.h"
+#include "sql/define/common.h"
 #include "sql/define/locked_names.h"
+#include "sql/session/notice.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 
 /* OWNED BY table.column, or NONE. */
 static enum status

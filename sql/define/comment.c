@@ -1,8 +1,12 @@
 /* comment.c: COMMENT ON. The object is locked, so that DROP finds the comment.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
-#include "sql/define/define_internal.h"
+#include "sql/catalog/access/policy.h"
+#include "sql/define/common.h"
 #include "sql/define/locked_names.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 #include "sql/types/postgres_names.h"
 
 static enum status

@@ -1,13 +1,20 @@
 /* common.c: what definitions share: finding and locking tables, making names.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/common.h"
 #include "base/thread.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/conflicts/outdated.h"
-#include "sql/define/define_internal.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/table/table.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/func/value_text.h"
+#include "sql/session/notice.h"
 #include "sql/session/routine/routine.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 #include "sql/settings/options.h"
 
 #include <stdio.h>

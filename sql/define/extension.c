@@ -1,7 +1,9 @@
 /* extension.c: CREATE EXTENSION pg_stat_statements, which monitoring tools and dumps send. Its
  * views are built in, and the parser refuses all other extensions.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
+#include "sql/session/notice.h"
+#include "sql/session/run.h"
+#include "sql/session/statements.h"
 
 enum status
 statement_create_extension(struct sql_session *session, struct run *run, struct sql_sink *sink,

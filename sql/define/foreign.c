@@ -3,8 +3,11 @@
  * no foreign tables.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/foreign.h"
-#include "sql/define/define_internal.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/session/notice.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 #include "sql/types/array.h"
 
 enum status

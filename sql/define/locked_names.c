@@ -2,7 +2,8 @@
 #include "sql/define/locked_names.h"
 #include "base/thread.h"
 #include "sql/catalog/partition/partition.h"
-#include "sql/define/define_internal.h"
+#include "sql/session/session.h"
+#include "sql/session/transaction.h"
 
 enum status
 ddl_name_moved(struct sql_context *cx, const struct ast_relation *name, struct object_id locked,

@@ -2,9 +2,12 @@
  * makes the new ones. CONCURRENTLY deletes the rows instead of truncating the table, so that
  * readers go on meanwhile.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/session/routine/nested.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 
 static enum status
 check_concurrently(struct sql_context *cx, const struct ast_refresh *ast,

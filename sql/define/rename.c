@@ -1,9 +1,16 @@
 /* rename.c: ALTER .. RENAME. Nothing else changes: definitions know numbers, not names.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/rename.h"
 #include "sql/bind/relation_kinds.h"
-#include "sql/define/define_internal.h"
+#include "sql/catalog/rows/temporary.h"
+#include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/table/table.h"
+#include "sql/session/notice.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 
 enum status
 ddl__find_relation(struct sql_context *cx, const struct ast_relation *name,

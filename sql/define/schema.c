@@ -1,6 +1,8 @@
 /* schema.c: CREATE SCHEMA, DROP SCHEMA. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
+#include "sql/catalog/rows/temporary.h"
+#include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/session/statements.h"
 
 #include <stdlib.h>
 

@@ -1,7 +1,10 @@
 /* set_owner.c: ALTER .. OWNER TO.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
 #include "sql/define/routine/function.h"
+#include "sql/define/type/user_type.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 
 /* A role can give an object only to a role that it may become, and that could have created
  * it. */

@@ -1,7 +1,12 @@
 /* set_schema.c: ALTER .. SET SCHEMA of tables, views and sequences.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
+#include "sql/catalog/rows/temporary.h"
+#include "sql/define/common.h"
 #include "sql/define/locked_names.h"
+#include "sql/session/notice.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 
 struct move {
     const struct table_def *table;

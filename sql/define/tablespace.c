@@ -6,7 +6,13 @@
 #include "sql/define/tablespace.h"
 #include "base/volume.h"
 #include "sql/catalog/objects/tablespaces.h"
-#include "sql/define/define_internal.h"
+#include "sql/catalog/rows/temporary.h"
+#include "sql/define/define.h"
+#include "sql/session/notice.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
+#include "sql/session/transaction.h"
 #include "storage/page/tablespaces.h"
 
 #include <inttypes.h>

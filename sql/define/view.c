@@ -1,10 +1,16 @@
 /* view.c: CREATE VIEW. A view keeps its query as text with numbers for names (bind/stored.h),
  * so neither a rename nor another search_path changes what it shows.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/view.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/stored.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/locked_names.h"
+#include "sql/define/table/table.h"
+#include "sql/session/notice.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 #include "sql/settings/options.h"
 
 enum status

@@ -1,5 +1,8 @@
 /* call.c: what the functions of this folder share. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/context.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
+#include "sql/types/numeric.h"
 
 #define NEEDLE_SHORT_MAX 32
 #define LARGE_BYTES 4096 /* whose making takes time */

@@ -1,10 +1,17 @@
 /* casts.c: from one type of number to another, and the few casts of texts and dates that change
  * bytes.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/datetime/datetime_func.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/func/value_text.h"
+#include "sql/types/datetime.h"
 #include "sql/types/identifier.h"
 #include "sql/types/name_list.h"
+#include "sql/types/number_text.h"
+#include "sql/types/numeric.h"
+#include "sql/types/zone.h"
+
 #include <math.h>
 
 static enum status

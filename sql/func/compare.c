@@ -1,5 +1,7 @@
 /* compare.c: = <> < <= > >= of all types. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/implement.h"
+#include "sql/types/datetime.h"
+#include "sql/types/numeric.h"
 
 #define COMPARE(suffix, TA, TB, EQ, NE, LT, LE, GT, GE)                                        \
     DEFINE_BINARY(compare_eq_##suffix, TA, TB, uint8_t, EQ)                                    \

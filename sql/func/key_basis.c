@@ -1,6 +1,7 @@
 /* key_basis.c: see key_basis.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/key_basis.h"
-#include "sql/func/func_internal.h"
+#include "sql/context.h"
+#include "sql/func/implement.h"
 
 #include <gnu/libc-version.h>
 #include <string.h>

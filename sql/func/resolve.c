@@ -6,11 +6,15 @@
  * that unknown literals suggest, and last by taking unknowns to be of the one type that is
  * known.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/func_internal.h"
+#include "sql/func/system/administration.h"
 #include "sql/func/user_function.h"
 #include "sql/types/postgres_names.h"
 #include "sql/types/span.h"
+#include "storage/store.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 

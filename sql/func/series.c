@@ -1,9 +1,13 @@
 /* series.c: functions in FROM: generate_series, unnest, string_to_table.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/datetime/datetime_func.h"
 #include "sql/func/func_internal.h"
-#include "sql/func/json_internal.h"
-#include "sql/func/set_internal.h"
+#include "sql/func/implement.h"
+#include "sql/func/json/json_func.h"
+#include "sql/func/set_func.h"
 #include "sql/types/array.h"
+#include "sql/types/datetime.h"
+#include "sql/types/numeric.h"
 
 /* Made at the first batch, in call.state_arena. */
 struct int_series {

@@ -1,9 +1,11 @@
-/* set_internal.h: functions that give rows: what they share.
+/* set_func.h: functions that give rows: what they share.
  * Thread: a call's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/func/func_internal.h"
+#include "base/slice.h"
+#include "base/status.h"
+#include "sql/func/func.h"
 
 #define SET_PARAMETERS struct set_func_call *call, struct vector *result, unsigned *count_out
 

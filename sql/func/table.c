@@ -1,6 +1,7 @@
 /* table.c: the tables of functions, operators and casts, and plain look-ups in them.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 
 #define OPERATOR(oid_, sign_, proc_, proc_name_, left_, right_, result_, strict_, run_)        \
     {.oid = oid_,                                                                              \

@@ -5,7 +5,6 @@
 #include "sql/func/builtin_proc.h"
 #include "sql/func/func.h"
 #include "sql/func/func_catalog.h"
-#include "sql/func/func_internal.h"
 #include "sql/func/proc_name.h"
 #include "sql/types/array.h"
 #include "sql/types/identifier.h"
@@ -14,6 +13,7 @@
 #include "sql/types/record.h"
 
 #include "sql/types/text_style.h"
+
 #include <stdio.h>
 
 bool

@@ -2,7 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <string.h>
 
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/array.h"
 
 /* Arguments: the oid of the function, its leading arguments, the array. */

@@ -1,7 +1,10 @@
 /* accessors.c: the fields of a session that other folders may use. The release build inlines
  * these functions at link time.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/session/session_internal.h"
+#include "sql/session/monitor/activity.h"
+#include "sql/session/notice.h"
+#include "sql/session/session.h"
+#include "sql/session/session_state.h"
 
 struct sql_context *
 session_context(struct sql_session *session)

@@ -4,7 +4,9 @@
 
 #include "base/env.h"
 #include "base/memory.h"
+#include "sql/session/notice.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 #include <stdio.h>
 

@@ -1,6 +1,6 @@
 /* commit.c: see commit.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/commit.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 #include <stdlib.h>
 

@@ -4,6 +4,7 @@
 #include "sql/copy/copy.h"
 #include "sql/session/monitor/crash_scope.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 #include <stdio.h>
 

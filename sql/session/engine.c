@@ -9,7 +9,9 @@
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/cursor/cursor.h"
 #include "sql/exec/key_text.h"
+#include "sql/session/commit.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 #include "sql/types/identifier.h"
 #include "sql/types/zone.h"
 

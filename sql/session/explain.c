@@ -2,6 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
+#include "sql/session/statements.h"
 #include "sql/settings/options.h"
 
 #include <strings.h>

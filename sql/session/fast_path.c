@@ -1,7 +1,7 @@
 /* fast_path.c: the protocol's FunctionCall message, with which drivers reach large objects. It
  * becomes the text of a SELECT, and so has the privileges and the transaction of any other.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 static enum status
 append_argument(struct sql_session *session, const struct type *type,

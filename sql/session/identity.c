@@ -1,7 +1,10 @@
 /* identity.c: SET ROLE, SET SESSION AUTHORIZATION, and settings that need privileges.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/routine/routine.h"
+#include "sql/session/session.h"
+#include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 #include <strings.h>
 

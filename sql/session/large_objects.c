@@ -1,7 +1,8 @@
 /* large_objects.c: see large_objects.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/large_objects.h"
 #include "sql/catalog/objects/large_object.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session.h"
+#include "sql/session/session_state.h"
 
 #include <inttypes.h>
 

@@ -1,6 +1,7 @@
 /* open_runs.c: the runs of a session that are between their first batch and their last.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 const struct run *
 run_next_open(const struct sql_session *session, const struct run *run)

@@ -5,9 +5,14 @@
 #include "sql/copy/copy.h"
 #include "sql/cursor/cursor.h"
 #include "sql/func/func_session.h"
+#include "sql/func/value_text.h"
+#include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/crash_scope.h"
+#include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 #include "sql/session/spooled.h"
+#include "sql/sql_text.h"
 
 #include <stdio.h>
 #include <stdlib.h>

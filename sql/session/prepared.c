@@ -8,7 +8,12 @@
 #include "sql/bind/tree_walk.h"
 #include "sql/parse/long_names.h"
 #include "sql/session/monitor/crash_scope.h"
+#include "sql/session/notice.h"
+#include "sql/session/route/statement_route.h"
+#include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
+#include "sql/sql_text.h"
 
 #include <stdlib.h>
 

@@ -7,7 +7,9 @@
  *
  * See: docs/ops/reads.md.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 enum settings_reads
 session__read_level(struct sql_session *session)

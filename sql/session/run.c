@@ -8,10 +8,16 @@
 #include "sql/exec/spool.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/maintenance/maintenance.h"
+#include "sql/session/maintenance/session_checks.h"
+#include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/monitor/crash_scope.h"
 #include "sql/session/routine/routine.h"
+#include "sql/session/session.h"
+#include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
+#include "sql/sql_text.h"
 
 #include <stdio.h>
 

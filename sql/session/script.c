@@ -1,7 +1,10 @@
 /* script.c: texts of the simple protocol: statement after statement in one implicit
  * transaction.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
+#include "sql/sql_text.h"
 
 enum status
 sql_script_open(struct sql_session *session, const char *text, struct sql_script **script_out,

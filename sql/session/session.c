@@ -1,15 +1,22 @@
 /* session.c: a client's session: its life, its settings, its functions' hooks.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/session.h"
 #include "base/env.h"
+#include "sql/catalog/conflicts/references.h"
 #include "sql/cursor/cursor.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
+#include "sql/session/commit.h"
 #include "sql/session/large_objects.h"
+#include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/monitor/monitored.h"
+#include "sql/session/route/statement_route.h"
 #include "sql/session/routine/routine.h"
+#include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 #include "sql/types/zone.h"
 
 #include <stdio.h>

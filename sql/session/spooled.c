@@ -2,6 +2,7 @@
 #include "sql/session/spooled.h"
 #include "sql/exec/spool.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 #include <inttypes.h>
 #include <stdio.h>

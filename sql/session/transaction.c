@@ -15,11 +15,16 @@
 #include "sql/cursor/cursor.h"
 #include "sql/define/define.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/commit.h"
 #include "sql/session/large_objects.h"
 #include "sql/session/maintenance/maintenance.h"
+#include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/audited.h"
+#include "sql/session/notice.h"
 #include "sql/session/routine/saved_context.h"
+#include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 #include <stdio.h>
 #include <stdlib.h>

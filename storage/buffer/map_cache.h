@@ -10,7 +10,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/pages_internal.h"
+#include "storage/buffer/pages_state.h"
 
 /* Where page `no` lies, current view; it must not be written meanwhile, or the answer may be
  * old. STATUS_NOT_FOUND: there is no such page on disk. */

@@ -1,4 +1,4 @@
-/* pages_io.c: from frames to slots. See pages_internal.h for the calls and the rules.
+/* pages_io.c: from frames to slots. See pages_state.h for the calls and the rules.
  *
  * Writing a frame out: pin, mark busy, latch shared, copy, mark clean, unlatch; find slots;
  * write the copies in runs of neighbouring slots; tell the map; not busy, unpin. A writer may
@@ -8,7 +8,7 @@
 #include "base/fault.h"
 #include "base/log.h"
 #include "base/wait.h"
-#include "storage/pages_internal.h"
+#include "storage/buffer/pages_state.h"
 
 #include <stdlib.h>
 #include <string.h>

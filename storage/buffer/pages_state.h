@@ -1,4 +1,4 @@
-/* pages_internal.h: what stands behind struct pages; for storage/buffer and storage/checkpoint.
+/* pages_state.h: what stands behind struct pages; for storage/buffer and storage/checkpoint.
  *
  * Threads: the checkpoint owns `record`, `directory_bytes`, `meta_bytes`; `epoch` and
  *          `cut_epoch` change only with the gate closed (cut_epoch goes back to 0 with the gate

@@ -2,7 +2,7 @@
 #include "storage/buffer/pages_work.h"
 #include "base/clock.h"
 #include "base/env.h"
-#include "storage/pages_internal.h"
+#include "storage/buffer/pages_state.h"
 
 void
 pages__count_read(struct pages *pages, int64_t begun_ns)

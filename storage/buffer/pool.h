@@ -16,13 +16,14 @@
  *   dirty    it holds an image that no thread has begun to write out
  *   busy     one thread writes an image of it out, and no other may
  * From the first change of a page until the map knows where it lies, dirty or busy is set. One
- * load of `state` tells, and a frame with either bit cannot be taken (pages_internal.h).
+ * load of `state` tells, and a frame with either bit cannot be taken (pages_state.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "base/lock.h"
 #include "storage/buffer/latch.h"
 #include "storage/page/pages.h"
+
 #include <assert.h>
 
 #define FRAME_TAKEN 0x80000000u

@@ -8,7 +8,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/pages_internal.h"
+#include "storage/buffer/pages_state.h"
 
 /* `key` is the page's in the pool. */
 MUST_CHECK enum status pages__read_page(struct pages *pages, uint64_t key, uint32_t slot,

@@ -144,7 +144,7 @@ write_candidates(struct pages *pages, uint64_t epoch, const struct candidate *li
 }
 
 /* Holds each frame that has images not on disk once: afterwards none of them is of the cut
- * (pages_internal.h, rule 3), and none of the cut can be set aside any more. */
+ * (pages_state.h, rule 3), and none of the cut can be set aside any more. */
 static enum status
 write_pages(struct pages *pages, uint64_t epoch, struct diag *diag)
 {

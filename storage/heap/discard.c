@@ -5,8 +5,8 @@
 #include "storage/heap/discard.h"
 #include "base/errors.h"
 #include "base/progress.h"
-#include "storage/heap/table_internal.h"
-#include "storage/store_internal.h"
+#include "storage/heap/heap_memory.h"
+#include "storage/heap/version.h"
 
 #include <stdlib.h>
 

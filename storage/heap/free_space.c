@@ -1,6 +1,5 @@
 /* free_space.c: see free_space.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/free_space.h"
-#include "storage/heap/table_internal.h"
 
 #include <stdlib.h>
 

@@ -2,10 +2,13 @@
  * to insert into, so that threads do not meet on one page; what is known of free space; who has
  * the table for vacuum.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/heap/heap_memory.h"
 #include "base/thread.h"
 #include "storage/heap/free_space.h"
 #include "storage/heap/index/key_claims.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/index/page_watch.h"
+#include "storage/store_shared.h"
+
 #include <stdlib.h>
 
 #define TARGETS 16

@@ -3,7 +3,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/heap/long_value.h"
-#include "storage/heap/table_internal.h"
 #include "storage/heap/walk.h"
 
 #include <stdlib.h>

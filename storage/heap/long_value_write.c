@@ -4,10 +4,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/heap/long_value.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/place.h"
+#include "storage/heap/row_map.h"
 #include "storage/heap/walk.h"
-#include "storage/store_internal.h"
 #include "storage/store_room.h"
+#include "storage/store_shared.h"
 
 #include <stdlib.h>
 

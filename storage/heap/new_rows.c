@@ -5,10 +5,16 @@
  *          --> entries put off: one by one (key_insert)
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/new_rows.h"
+#include "storage/btree/key.h"
 #include "storage/btree/key_list.h"
+#include "storage/btree/terms.h"
+#include "storage/heap/heap_memory.h"
 #include "storage/heap/index/index_build.h"
 #include "storage/heap/index/key_claims.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/index/keys.h"
+#include "storage/heap/index/page_watch.h"
+#include "storage/heap/place.h"
+#include "storage/heap/row_map.h"
 #include "storage/heap/version.h"
 
 #include <stdlib.h>

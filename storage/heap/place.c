@@ -2,9 +2,13 @@
  * version that no snapshot can see goes without a look at the indexes when its successor, on
  * the same page, has the same keys. The rest is vacuum's.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/heap/place.h"
 #include "base/errors.h"
 #include "storage/heap/free_space.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/heap_memory.h"
+#include "storage/heap/index/page_watch.h"
+#include "storage/heap/version.h"
+#include "storage/store_shared.h"
 
 #define PAGES_TRIED_MAX 8 /* pages said to have room, before the heap grows */
 

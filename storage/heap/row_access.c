@@ -2,9 +2,8 @@
 #include "storage/heap/row_access.h"
 
 #include "base/errors.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
 #include "storage/heap/walk.h"
-#include "storage/store_internal.h"
 #include "storage/txn/snapshot.h"
 
 void

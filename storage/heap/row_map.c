@@ -1,8 +1,8 @@
 /* row_map.c: row id -> newest version. An entry is one word, read without a latch: writers
  * store it whole, under the exclusive latch. A zeroed page is one of empty entries.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/heap/row_map.h"
 #include "base/errors.h"
-#include "storage/heap/table_internal.h"
 
 #define ENTRY_BYTES 8
 

@@ -5,7 +5,6 @@
 #include "base/arena.h"
 #include "base/errors.h"
 #include "storage/heap/long_value.h"
-#include "storage/heap/table_internal.h"
 #include "storage/heap/walk.h"
 
 #define LONG_ENOUGH ((size_t)128) /* to be worth a look, while the row would fit */

@@ -8,10 +8,15 @@
 #include "base/errors.h"
 #include "base/fault.h"
 #include "storage/heap/index/index_build.h"
+#include "storage/heap/index/keys.h"
+#include "storage/heap/index/page_watch.h"
+#include "storage/heap/index/row_keys.h"
 #include "storage/heap/long_value.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/place.h"
+#include "storage/heap/row_map.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
+#include "storage/store_shared.h"
 
 struct applying {
     struct store *store;

@@ -5,8 +5,9 @@
 #include "base/errors.h"
 #include "storage/heap/discard.h"
 #include "storage/heap/new_rows.h"
-#include "storage/heap/table_internal.h"
-#include "storage/store_internal.h"
+#include "storage/heap/place.h"
+#include "storage/heap/row_map.h"
+#include "storage/store_shared.h"
 
 #include <stdlib.h>
 

@@ -5,13 +5,19 @@
  * or locked, or else what must happen before the next try.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/heap/index/keys.h"
+#include "storage/heap/index/page_watch.h"
+#include "storage/heap/index/row_keys.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/place.h"
 #include "storage/heap/row_access.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/row_map.h"
+#include "storage/heap/version.h"
 #include "storage/heap/walk.h"
-#include "storage/store_internal.h"
 #include "storage/store_room.h"
+#include "storage/store_shared.h"
 #include "storage/txn/snapshot.h"
+#include "storage/txn/usage.h"
 
 struct change {
     enum access_kind kind;

@@ -3,9 +3,13 @@
  * go on without the row (ON CONFLICT).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/heap/index/keys.h"
 #include "storage/heap/long_value.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/place.h"
+#include "storage/heap/row_map.h"
 #include "storage/heap/walk.h"
+#include "storage/store_shared.h"
+#include "storage/txn/usage.h"
 
 struct insertion {
     struct txn *txn;

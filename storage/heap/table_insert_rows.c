@@ -1,9 +1,11 @@
 /* table_insert_rows.c: many new rows of a session. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/heap/index/keys.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/new_rows.h"
-#include "storage/heap/table_internal.h"
 #include "storage/heap/walk.h"
+#include "storage/store_shared.h"
+#include "storage/txn/usage.h"
 
 bool
 table_row_joins(struct slice tuple)

@@ -4,12 +4,13 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/heap/index/index_build.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/index/keys.h"
 #include "storage/heap/version.h"
 #include "storage/page/pages_versions.h"
 #include "storage/page/tablespaces.h"
-#include "storage/store_internal.h"
 #include "storage/store_room.h"
+#include "storage/store_shared.h"
+#include "storage/txn/usage.h"
 
 /* Inside the gate; leaves it when the writer is refused. */
 static enum status

@@ -2,9 +2,13 @@
  * A failed read needs no report here: damage latches the pages, and apply meets any other
  * failure again.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/btree/key.h"
+#include "storage/heap/index/keys.h"
+#include "storage/heap/index/row_keys.h"
 #include "storage/heap/long_value.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/row_map.h"
 #include "storage/heap/walk.h"
+#include "storage/store_shared.h"
 
 static void
 prefetch_version(const struct heap *heap, struct row_id row, struct diag *diag)

@@ -4,10 +4,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/wait.h"
+#include "storage/heap/heap_memory.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/scan_value.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
 #include "storage/heap/walk.h"
+#include "storage/store_shared.h"
+#include "storage/txn/usage.h"
+
 #include <stdlib.h>
 
 #define PAGE_STEPS 1000 /* what reading a page is to waiter_work() */

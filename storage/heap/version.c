@@ -1,6 +1,7 @@
-/* version.c: what xmin and xmax of a version mean to whom (table_internal.h).
+/* version.c: what xmin and xmax of a version mean to whom (version.h).
  * SPDX-License-Identifier: Apache-2.0 */
-#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
+#include "storage/store_shared.h"
 
 bool
 version_undone(struct store *store, const struct version *version)

@@ -1,11 +1,13 @@
-/* walk.c: see table_internal.h. A step copies the version's header under the shared latch and
+/* walk.c: see walk.h. A step copies the version's header under the shared latch and
  * keeps the page pinned, so that the tuple stays readable. Between two steps vacuum may free
  * the next line and others may use it again: a line that is free or of another row sends the
  * walk back to the row map (rule 8).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/heap/walk.h"
 #include "base/errors.h"
 #include "base/thread.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/row_map.h"
+#include "storage/heap/version.h"
 
 #define RESTARTS_MAX 1000000 /* beyond: the chain is damaged */
 

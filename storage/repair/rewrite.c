@@ -16,7 +16,7 @@
 #include "storage/page/survey.h"
 #include "storage/page/tablespaces.h"
 #include "storage/repair/repair_internal.h"
-#include "storage/store_internal.h"
+#include "storage/store_shared.h"
 
 #include <stdlib.h>
 

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/snapshot/snapshot_internal.h"
+#include "storage/store_shared.h"
 
 #include <stdlib.h>
 

@@ -7,6 +7,7 @@
 #include "base/errors.h"
 #include "base/memory.h"
 #include "storage/snapshot/snapshot_internal.h"
+#include "storage/store_shared.h"
 
 #include <stdlib.h>
 

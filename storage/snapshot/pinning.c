@@ -10,6 +10,7 @@
  * starts from this root holds the horizon again, and its next checkpoint is as good.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/snapshot/snapshot_internal.h"
+#include "storage/store_shared.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -7,6 +7,7 @@
 #include "base/errors.h"
 #include "base/progress.h"
 #include "storage/snapshot/snapshot_internal.h"
+#include "storage/store_shared.h"
 #include "storage/txn/objects/sequences.h"
 
 #include <stdlib.h>

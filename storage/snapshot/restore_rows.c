@@ -11,6 +11,7 @@
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
 #include "storage/snapshot/snapshot_internal.h"
+#include "storage/store_shared.h"
 
 #include <stdlib.h>
 

@@ -5,7 +5,6 @@
 #include "storage/page/pins.h"
 #include "storage/snapshot/named_snapshot.h"
 #include "storage/snapshot/snapshots.h"
-#include "storage/store_internal.h"
 #include "storage/txn/objects/directory.h"
 
 /* ---- pinning.c ---- */

@@ -1,6 +1,8 @@
 /* commit.c: see commit.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/txn/commit.h"
+#include "storage/store_shared.h"
 #include "storage/txn/txn_internal.h"
+#include "storage/txn/txn_state.h"
 
 #include <stdlib.h>
 

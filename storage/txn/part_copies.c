@@ -6,8 +6,8 @@
 #include "base/progress.h"
 #include "base/release.h"
 #include "storage/page/pages_versions.h"
-#include "storage/store_internal.h"
 #include "storage/store_room.h"
+#include "storage/store_shared.h"
 
 #include <stdlib.h>
 

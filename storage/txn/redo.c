@@ -6,7 +6,10 @@
  * chunk is self-contained: it starts at savepoint 0, so that apply may read it alone.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/store_shared.h"
+#include "storage/txn/commit.h"
 #include "storage/txn/txn_internal.h"
+#include "storage/txn/txn_state.h"
 
 #include <stdlib.h>
 

@@ -2,7 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/txn/snapshot.h"
 #include "base/errors.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/locks/txn_locks.h"
+#include "storage/txn/txn_state.h"
+#include "storage/txn/txn_table.h"
 
 #define APPLY_POLL_NS ((int64_t)1000000)
 

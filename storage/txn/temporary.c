@@ -1,6 +1,7 @@
 /* temporary.c: temporary objects: their numbers, and their end with the session's.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/objects/txn_objects.h"
 
 struct object_id
 object_id_temporary(struct store *store)

@@ -6,8 +6,14 @@
  * neither); their memory and locks stay the session's, and locks of the dead count for nothing.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/store_shared.h"
+#include "storage/txn/commit.h"
+#include "storage/txn/locks/txn_locks.h"
+#include "storage/txn/objects/txn_objects.h"
 #include "storage/txn/snapshot.h"
 #include "storage/txn/txn_internal.h"
+#include "storage/txn/txn_state.h"
+#include "storage/txn/txn_table.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

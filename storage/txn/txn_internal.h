@@ -1,154 +1,20 @@
-/* txn_internal.h: the insides of a transaction, for storage/txn only.
+/* txn_internal.h: the functions that only the files directly in storage/txn call.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "base/memory.h"
-#include "storage/store_internal.h"
-#include "storage/txn/commit.h"
-#include "storage/txn/locks/locks.h"
-#include "storage/txn/objects/sequences.h"
-#include "storage/txn/snapshot.h"
+#include "base/status.h"
 
-#define FAST_LOCKS 16u  /* weak table locks kept in the transaction */
-#define VIEWS_CACHED 8u /* table views remembered */
-#define REDO_CHUNK_BYTES                                                                       \
-    ((size_t)960 << 10)    /* a part; leaves room for its head in an entry                    \
-                             */
-#define TXN_STATE_KILLED 4 /* ABORTED by a newer term; the session must end it */
-
-/* One xid of the transaction. Tail entries belong to the deeper savepoints. */
-struct txn_xid {
-    struct xid xid;
-    uint64_t number; /* savepoint number in the redo; 0: top */
-    unsigned depth;
-};
-
-/* A savepoint that is on the stack. levels[0] is the transaction itself. */
-struct txn_level {
-    uint64_t name;   /* what txn_savepoint() returned */
-    uint64_t number; /* in the redo; a fresh one after each ROLLBACK TO */
-    struct xid xid;  /* 0: wrote nothing yet */
-};
-
-struct view_cache {
-    struct cached_view {
-        struct object_id id;
-        enum view_mode mode;
-        bool settled; /* nothing about the table is undecided */
-        uint64_t version, snapshot, xid;
-        struct table_view view;
-        unsigned capacity;
-    } views[VIEWS_CACHED];
-    unsigned next;
-};
-
-/* Somebody asleep until a transaction ends. Lives on the sleeper's stack; under txns.mu. */
-struct end_wait {
-    struct list link;
-    struct txn *sleeper;
-};
-
-struct fast_lock {
-    _Atomic(uint64_t) word; /* table id << 8 | 1 << mode, modes joined; 0: free */
-    unsigned depth;         /* the owner's: savepoint depth at which it was taken */
-};
-
-struct txn {
-    /* ---- read by anyone ---- */
-    struct store *store;
-    struct txn *all_next;        /* set once */
-    _Atomic(int) state;          /* enum txn_state, or TXN_STATE_KILLED */
-    _Atomic(uint64_t) announced; /* lowest CSN that its snapshot may be; 0: none (rule 7) */
-    _Atomic(uint64_t) term;      /* 0: no write and no lock yet (rule 1) */
-    struct fast_lock fast[FAST_LOCKS];
-    _Atomic(unsigned) fast_count; /* slots ever used in this life */
-    _Atomic(bool) has_end_waiters;
-
-    /* ---- the session's ---- */
-    bool in_use;
-    _Atomic(enum isolation) isolation; /* locks__holds_up() reads that of others */
-    bool read_only, has_snapshot, has_ddl;
-    bool may_use_reserve;  /* txn_grant_reserve() */
-    struct waiter *waiter; /* written under txns.mu; NULL: SUBMITTED, or not in use */
-    int64_t lock_timeout_ns;
-    struct usage *usage;      /* txn_options' */
-    struct snapshot snapshot; /* what it looks through now */
-    struct memory_claim made; /* for the generations that it made */
-    uint64_t own_csn;         /* while it looks at the newest (snapshot.h); else 0 */
-    uint64_t first_csn;       /* of its first snapshot; only with has_snapshot */
-    uint64_t keep_from;       /* oldest CSN that it will look through again; 0: none */
-    uint32_t command;         /* what it writes carries it */
-    uint32_t last_command;    /* the newest; see txn_resume_command() */
-    uint32_t locking_command; /* that took the newest of `row_locks` */
-    uint64_t write_count;     /* see txn_write_count() */
-    uint64_t strong_ended;    /* the store's, before the snapshot was taken */
-    struct txn_level *levels;
-    unsigned depth, level_capacity; /* levels[depth] is the innermost */
-    uint64_t last_name, last_number;
-    struct txn_xid *xids; /* rising; changed inside the gate and under txns.mu */
-    size_t xid_count, xid_capacity;
-    struct txn_delta *deltas;
-    size_t delta_count, delta_capacity;
-    struct ddl_list ddl;
-    struct view_cache views;
-
-    /* redo: chunks[0..chunk_count) are full, redo is growing */
-    struct buf redo;
-    struct buf *chunks;
-    size_t chunk_count, chunk_capacity;
-    uint64_t redo_number;   /* savepoint number last said in redo */
-    struct buf rolled_back; /* varints */
-    struct buf left_tables; /* u32 ids: txn_leave_replaced_rows() */
-    uint64_t *part_indexes; /* under txns.mu: apply adds */
-    size_t part_count, part_capacity;
-    bool shipped;     /* a part was proposed: it may be in the log whatever the answer was */
-    bool ship_failed; /* ... and the answer was not yes: it must not be sent again */
-
-    /* ---- under txns.mu ---- */
-    struct gtid gtid; /* number 0: none yet */
-    struct txn *number_next;
-    struct list running_link; /* txns.writers, from the first xid on */
-    bool in_running;
-    struct xid first_xid; /* while in_running; names the transaction in lists of locks */
-    uint64_t owner;
-    uint64_t life_no;    /* tells the transactions apart that have used this struct */
-    bool is_only_writer; /* read without the mutex by whoever ends the transaction */
-    struct list end_waiters;
-    struct txn *free_next;
-    txn_done_fn done;
-    void *done_arg;
-
-    /* ---- waits-for graph; under all three lock mutexes to read, under one to write ---- */
-    struct txn *waits_for;         /* txns.mu: sleeps until that one ends */
-    struct lock_request *requests; /* the lock it queues for, or NULL; that lock table's mu */
-    bool sleeps;                   /* deadlock_check() let it: its edges are in the graph */
-    bool gives_way;                /* its request fails, whoever closes a cycle through it */
-    bool prevails;                 /* when it closes a cycle, another one's request fails */
-    int64_t sleeps_since_us;       /* wall clock */
-    uint64_t walk_mark;            /* of the deadlock walk */
-    struct txn *walk_next, *walk_from;
-    bool walk_by_turn; /* walk_from waits for it by the order of a queue alone */
-
-    struct list table_locks; /* holders; table_locks.mu */
-    struct list row_locks;   /* holders; row_locks.mu */
-};
+struct store;
+struct txn;
 
 /* ---- txn.c ---- */
-bool txn__alive(const struct txn *txn); /* RUNNING or SUBMITTED: its locks count */
-MUST_CHECK enum status txn__killed(struct diag *diag);
 /* Locks go, sleepers wake, the transaction leaves the tables. Any thread; not in the gate. */
 void txn__release(struct txn *txn);
-void txn__wake_end_waiters(struct txn *txn);
 /* Rule 4: gate closed. Collects the submitted ones that it aborted into `out` (a list by
  * free_next); the caller releases them and calls done. */
 void txn__abort_older_terms(struct store *store, uint64_t term, struct txn **submitted_out);
 /* The submitted transaction of this gtid, or NULL; txns.mu held. */
 struct txn *txn__by_number(struct store *store, uint64_t number);
-
-/* ---- only_writer.c ---- */
-/* Before a transaction's first write; txns.mu held. */
-MUST_CHECK enum status txn__admit_writer(struct txn *txn, struct diag *diag);
-void txn__readmit_writers(struct txn *txn); /* the only writer has ended */
 
 /* ---- redo.c ---- */
 /* What was added at that depth or deeper is undone. Before the bodies may go (ddl_undo). */
@@ -156,50 +22,3 @@ void txn__drop_deltas(struct txn *txn, unsigned depth);
 MUST_CHECK enum status txn__ship_all_but_tail(struct txn *txn, struct diag *diag);
 void redo_reset(struct txn *txn);
 void redo_free(struct txn *txn);
-
-/* ---- bodies.c: under objects.mu ---- */
-/* Inside the gate. */
-struct body *body_create(struct store *store, enum object_kind kind, bool temporary);
-void body_unref(struct body *body);
-void body_drop_spaces(struct store *store, struct body *body); /* inside the gate */
-struct hash128 body_take_hash(struct body *body);              /* leaves 0 */
-void body_save(const struct body *body, struct buf *out);
-struct body *body_load(enum object_kind kind, struct slice definition, struct reader *in);
-
-/* ---- objects.c ---- */
-void ddl_add(struct ddl_list *list, struct generation *generation, bool dropped, struct xid xid,
-             unsigned depth);
-void view_cache_free(struct view_cache *cache);
-/* The first of its generations, whoever sees it; NULL: there is none. objects.mu held. */
-struct generation *objects__newest(struct store *store, struct object_id id);
-/* A generation of the same definition, without a body and not linked. */
-struct generation *objects__copy(struct store *store, const struct generation *from,
-                                 struct diag *diag);
-
-/* ---- sequences.c ---- */
-void sequence_state_delete(struct sequence_state *state); /* NULL is fine */
-/* NULL: unreadable. */
-struct sequence_state *sequence_state_new(struct slice definition, int64_t value);
-void sequence_state_save(const struct sequence_state *state, struct buf *out);
-/* `definition` as in the generation. */
-struct sequence_state *sequence_state_load(struct slice definition, struct reader *in);
-/* At submit: the final state of the sequences that this transaction made, as effects. */
-void sequences_log_final(struct txn *txn);
-/* ---- locks.c ---- */
-void locks__release(struct txn *txn, unsigned depth); /* taken at that depth or deeper */
-/* Does `holder` use the table so that a gentle lock in `mode` waits for it? EXCLUSIVE also
- * waits for readers in REPEATABLE READ. Under table_locks.mu; any thread. */
-bool locks__holds_up(const struct txn *holder, struct object_id table,
-                     enum table_lock_mode mode);
-void locks__move_up(struct txn *txn, unsigned depth); /* RELEASE SAVEPOINT */
-/* 40P01 when `txn`, about to sleep, would close a cycle of sleepers; else it is one from here
- * on, until it clears `sleeps`. Takes the three mutexes. */
-MUST_CHECK enum status deadlock_check(struct txn *txn, struct diag *diag);
-/* Sleeps until `owner` (alive, found under txns.mu, which is held and given up) ended or the
- * sleeper is woken otherwise. */
-MUST_CHECK enum status txn__sleep_until_end(struct txn *txn, struct txn *owner,
-                                            int64_t deadline_ns, struct diag *diag);
-
-/* Does REPEATABLE READ read the newest generation of a table or index? So it does if the table
- * is newer than the snapshot (`is_missing`), or after txn_leave_replaced_rows(). */
-bool txn__reads_newest(struct txn *txn, struct object_id id, bool is_missing);

@@ -1,7 +1,8 @@
 /* usage.c: see usage.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/txn/usage.h"
-#include "storage/store_internal.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/objects/txn_objects.h"
+#include "storage/txn/txn_state.h"
 
 #include <stdlib.h>
 

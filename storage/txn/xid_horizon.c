@@ -17,7 +17,8 @@
  * Readers without a snapshot are apply, which is within entry 41 at most, and other vacuums,
  * whose own table holds the cut back.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/objects/directory.h"
 
 static void
 find_oldest(void *arg, struct generation *g)

@@ -2,7 +2,7 @@
 #include "storage/vacuum/bloat.h"
 #include "storage/btree/btree_sample.h"
 #include "storage/heap/heap.h"
-#include "storage/store_internal.h"
+#include "storage/store_shared.h"
 
 #include <math.h>
 

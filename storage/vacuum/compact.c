@@ -26,8 +26,8 @@
 #include "storage/heap/row_map.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
-#include "storage/store_internal.h"
 #include "storage/store_room.h"
+#include "storage/store_shared.h"
 #include "storage/vacuum/vacuum_internal.h"
 
 #define POLL_US 1000

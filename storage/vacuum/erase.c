@@ -13,7 +13,7 @@
 #include "storage/heap/long_value.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
-#include "storage/store_internal.h"
+#include "storage/store_shared.h"
 #include "storage/vacuum/vacuum_internal.h"
 
 #define POLL_US 1000

@@ -1,7 +1,7 @@
 /* needs.c: which tables ask for a vacuum. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/vacuum/needs.h"
 #include "storage/heap/heap.h"
-#include "storage/store_internal.h"
+#include "storage/store_shared.h"
 
 #include <stdlib.h>
 

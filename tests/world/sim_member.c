@@ -5,7 +5,7 @@
 #include "node/integrity/state_hashes.h"
 #include "node/node_internal.h"
 #include "storage/page/pages_versions.h"
-#include "storage/store_internal.h"
+#include "storage/store_shared.h"
 #include "storage/verify/verify.h"
 
 #include <stdio.h>

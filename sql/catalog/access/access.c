@@ -1,8 +1,10 @@
 /* access.c: see access.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/access/access.h"
 #include "base/hash.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/policy.h"
 #include "sql/catalog/objects/functions.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/func/builtin_proc.h"
 
 #define ALL_RIGHTS UINT32_MAX

@@ -1,7 +1,11 @@
 /* access_inquiry.c: has_table_privilege() and its like. An unknown name is an error, and an
  * unknown number gives NULL.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/value_text.h"
 

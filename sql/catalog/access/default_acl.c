@@ -1,7 +1,10 @@
 /* default_acl.c: the privileges that new objects get. An entry for all schemas replaces the
  * built-in default, and an entry for one schema adds to that.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/access/roles.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/rows/rows.h"
 
 #include <stdlib.h>
 

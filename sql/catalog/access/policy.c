@@ -1,6 +1,12 @@
 /* policy.c: see policy.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/policy.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
 
 #define PG_POLICY_OID 3256u /* the view, which dependencies name */

@@ -2,7 +2,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/access/roles.h"
 
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/securable.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
 #include "storage/txn/snapshot.h"
 
 static const char *

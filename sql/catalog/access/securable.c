@@ -1,8 +1,13 @@
 /* securable.c: see securable.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/access/roles.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/foreign.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/func/func.h"
 
 #include <stdlib.h>

@@ -1,10 +1,14 @@
 /* securable_name.c: the names of objects that have privileges.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/access/roles.h"
+#include "sql/catalog/builtin.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/large_object.h"
 #include "sql/catalog/objects/tablespaces.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/func/proc_name.h"
 #include "sql/func/value_text.h"
 

@@ -3,8 +3,15 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/as_of.h"
 #include "base/thread.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/access/policy.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/partition/partition.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/rows.h"
+#include "sql/host.h"
 
 enum status
 as_of_begin(struct sql_context *cx, const struct named_snapshot *snapshot,

@@ -6,8 +6,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "base/memory.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/host.h"
 #include "sql/types/postgres_names.h"
 #include "storage/txn/snapshot.h"

@@ -9,8 +9,8 @@
 #include <stdlib.h>
 
 #include "base/thread.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
-#include "sql/catalog/catalog_internal.h"
 
 struct known_type {
     struct known_type *next;

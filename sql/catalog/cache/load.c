@@ -1,6 +1,12 @@
 /* load.c: definitions read from the rows of catalog tables, with the caller's snapshot.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/conflicts/conflicts.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/partition/partition_rows.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
 #include "sql/types/array.h"
 #include "storage/txn/snapshot.h"

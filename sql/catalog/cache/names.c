@@ -1,8 +1,13 @@
 /* names.c: look-ups by name beside tables: schemas, indexes, roles, databases; and
  * lists.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
+#include "sql/catalog/rows/temporary.h"
 
 #include <stdlib.h>
 

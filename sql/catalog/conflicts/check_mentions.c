@@ -1,6 +1,8 @@
 /* check_mentions.c: see check_mentions.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/check_mentions.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
 
 #include <stdlib.h>
 

@@ -5,7 +5,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/outdated.h"
 #include "base/thread.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/conflicts/conflicts.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
 #include "storage/txn/snapshot.h"
 

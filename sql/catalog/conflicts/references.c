@@ -1,7 +1,11 @@
 /* references.c: see references.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/references.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/conflicts/conflicts.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/rows/rows.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/types/array.h"
 #include "storage/txn/snapshot.h"
 

@@ -8,7 +8,9 @@
  * the changes of others count, whatever the transaction has changed or locked itself.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/partition/partition.h"
+#include "sql/catalog/rows/change.h"
 #include "storage/txn/snapshot.h"
 
 static bool

@@ -1,8 +1,12 @@
 /* comment.c: what COMMENT ON says of objects: rows of rustydb_comment. pg_description
  * shows them beside the texts that every cluster has, and in the place of these.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/rows.h"
 
 static void
 key_of(const struct comment_place *place, struct value *keys)

@@ -4,7 +4,11 @@
  * a FOREIGN KEY, those that it refers to, and their index ('n': they stay while it does). What
  * refers to a table is found there.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/partition/partition_rows.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
 
 #include <stdlib.h>

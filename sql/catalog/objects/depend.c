@@ -1,6 +1,11 @@
 /* depend.c: the stored rows of pg_depend: what goes with a relation, and what holds it.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/securable.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/rows.h"
 
 enum status
 catalog__add_dependency(struct sql_context *cx, const struct dependency *d)

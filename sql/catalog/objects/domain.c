@@ -1,6 +1,9 @@
 /* domain.c: domains, read as tables of one column, and changed.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
 
 /* A domain over a domain stores this expression if it has no default. Release 0.6.0 stored no
  * expression for such a domain, which means the current default of the base domain. */

@@ -1,6 +1,8 @@
 /* foreign.c: see foreign.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/foreign.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/rows/rows.h"
 
 static const char *
 keep_text(struct sql_context *cx, const struct value *value)

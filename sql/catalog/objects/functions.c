@@ -1,7 +1,12 @@
 /* functions.c: see functions.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/functions.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
 
 static const char *

@@ -1,6 +1,8 @@
 /* large_object.c: see large_object.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/large_object.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/roles.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/rows/rows.h"
 #include "storage/txn/snapshot.h"
 
 #define DRAWN_ID_MIN 16384U /* up to INT32_MAX: some drivers keep an OID in a signed integer */

@@ -4,10 +4,13 @@
 #include <stdlib.h>
 
 #include "base/thread.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
-#include "sql/catalog/catalog_internal.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
 
 bool

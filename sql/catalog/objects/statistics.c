@@ -2,8 +2,11 @@
  * places, as in PostgreSQL, and each says which kind of figure it holds.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/statistics.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/columns.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/func/func.h"
 #include "sql/types/array.h"
 #include "storage/txn/snapshot.h"

@@ -1,6 +1,11 @@
 /* tablespaces.c: see tablespaces.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/tablespaces.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
 #include "storage/page/tablespaces.h"
 

@@ -1,8 +1,13 @@
 /* type.c: enums, domains and ranges: rows of rustydb_type and pg_enum.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
 
 #include <stdlib.h>
 

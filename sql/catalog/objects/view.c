@@ -4,7 +4,10 @@
  * pg_depend says what a view reads: its rule needs the relation or the column ('n'), and goes
  * with the view ('i').
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
 
 #include <stdlib.h>
 

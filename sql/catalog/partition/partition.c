@@ -1,7 +1,12 @@
 /* partition.c: what the catalogs say of partitioned tables and partitions, read into their
  * definitions. See partition.h; the text of a bound is in docs/format/catalog.md.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/partition/partition_rows.h"
+#include "sql/catalog/rows/rows.h"
+#include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
 #include "storage/txn/snapshot.h"
 

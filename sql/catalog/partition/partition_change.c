@@ -2,7 +2,13 @@
  * tables, indexes and constraints to those of the parent. See partition.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/partition/partition.h"
+#include "sql/catalog/partition/partition_rows.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/rows.h"
 
 static enum status
 set_class(struct sql_context *cx, struct object_id id, unsigned column_no, struct value value)

@@ -4,7 +4,9 @@
  * rename changes. Storage gets the values of all columns as one tuple, to make index keys.
  * See docs/adr/0038-added-columns.md.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
 
 void

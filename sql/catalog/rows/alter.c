@@ -1,7 +1,11 @@
 /* alter.c: what ALTER changes in the catalog: names, types, columns that go.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
 
 /* ---- single fields ---- */

@@ -1,8 +1,12 @@
 /* bootstrap.c: the catalogs of a new cluster: tables with fixed ids, their rows about
  * themselves, schemas, the role and the databases.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/roles.h"
+#include "sql/catalog/access/securable.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/tablespaces.h"
+#include "sql/catalog/rows/rows.h"
 
 static enum status
 add_namespace(struct sql_context *cx, uint32_t id, const char *name, uint32_t owner,

@@ -1,9 +1,17 @@
 /* change.c: what DDL writes: rows of catalog tables and storage objects, in one
  * transaction.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/access/policy.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/partition/partition_rows.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/stored_value.h"
+#include "sql/catalog/rows/temporary.h"
 
 #include <stdio.h>
 

@@ -1,7 +1,11 @@
 /* rows.c: rows of catalog tables as values. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/rows/rows.h"
 #include "base/hash.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/rows/stored_value.h"
+#include "sql/catalog/rows/temporary.h"
 #include "storage/txn/snapshot.h"
 
 #define FIXED_BYTES                                                                            \

@@ -4,7 +4,10 @@
  * stays when the statement's is rolled back, and snapshots taken before find it, too.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/rows/temporary.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/securable.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/rows/rows.h"
 
 #include <stdio.h>
 

@@ -5,7 +5,10 @@
  * relations, indexes and columns. While nodes are replaced one by one, an earlier one can be
  * the primary again: it leaves alone what it does not know.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/rows/rows.h"
 
 #include <string.h>
 

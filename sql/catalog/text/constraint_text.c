@@ -1,6 +1,8 @@
 /* constraint_text.c: CHECK and FOREIGN KEY constraints as pg_get_constraintdef() shows them.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/text/constraint_text.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/func/value_text.h"
 
 static void

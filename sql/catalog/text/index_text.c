@@ -1,6 +1,8 @@
 /* index_text.c: the definitions of indexes and keys as SQL.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/text/constraint_text.h"
 
 enum status
 catalog_index_column(struct sql_context *cx, const struct table_def *table,

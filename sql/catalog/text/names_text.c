@@ -1,6 +1,6 @@
 /* names_text.c: names as SQL text and in error reports.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/types/identifier.h"
 
 #include <stdio.h>

@@ -2,8 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/views/view_writer.h"
 
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
+#include "sql/host.h"
 #include "sql/types/utf8.h"
 
 #include <math.h>

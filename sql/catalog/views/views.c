@@ -1,7 +1,12 @@
 /* views.c: rows of the built-in views that are not tables: types, functions, tables by name ...
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/views/views.h"
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
+#include "sql/catalog/views/updatable.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/descriptions.h"
 #include "sql/func/func.h"

@@ -1,8 +1,10 @@
 /* views_func.c: functions, aggregates, operators and casts as rows of pg_proc, pg_operator,
  * pg_cast.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/builtin.h"
 #include "sql/catalog/objects/functions.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/func.h"

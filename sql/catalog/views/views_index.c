@@ -1,6 +1,7 @@
 /* views_index.c: the rows of pg_am, pg_opclass and pg_opfamily.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
 
 static void

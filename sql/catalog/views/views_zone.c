@@ -1,5 +1,5 @@
 /* views_zone.c: pg_timezone_names. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
 #include "sql/types/datetime.h"
 #include "sql/types/text_style.h"

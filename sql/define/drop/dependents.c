@@ -3,10 +3,15 @@
 #include "sql/define/drop/dependents.h"
 #include "base/thread.h"
 #include "sql/bind/relation_kinds.h"
+#include "sql/catalog/access/policy.h"
 #include "sql/catalog/conflicts/check_mentions.h"
 #include "sql/catalog/conflicts/outdated.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/table/table.h"
+#include "sql/func/value_text.h"
+#include "sql/session/session.h"
+#include "sql/session/transaction.h"
 
 #include <limits.h>
 

@@ -1,9 +1,13 @@
 /* dependents_drop.c: names the dependents that were found, or drops them; see dependents.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/access/policy.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/foreign.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/define/table/table.h"
+#include "sql/session/notice.h"
+#include "sql/session/session.h"
 
 #define LINES_MAX 100U /* as in PostgreSQL */
 

@@ -1,16 +1,23 @@
 /* drop.c: DROP TABLE, SEQUENCE, INDEX, and the dispatch of other kinds.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/drop/drop.h"
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/cache/search_path.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/drop/drop_absent.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/routine/function.h"
+#include "sql/define/type/user_type.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/maintenance/maintenance.h"
+#include "sql/session/notice.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
+#include "sql/session/transaction.h"
 
 /* "table "t" does not exist", or a notice with IF EXISTS. */
 static enum status

@@ -2,11 +2,13 @@
  * not exist, also of kinds that are not built.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/drop/drop_absent.h"
+#include "sql/bind/bind.h"
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/objects/operator_class.h"
-#include "sql/define/define_internal.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/builtin_proc.h"
+#include "sql/session/notice.h"
+#include "sql/session/session.h"
 
 /* ---- objects with a name ---- */
 bool

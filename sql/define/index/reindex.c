@@ -4,10 +4,15 @@
  * That is also the only way for catalogs, which sessions read without a lock, and the way for
  * a database, whose tables one transaction would all keep from their writers.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/maintenance/maintenance.h"
+#include "sql/session/notice.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
+#include "sql/session/transaction.h"
 #include "sql/settings/options.h"
 
 struct reindexing {

@@ -1,8 +1,10 @@
 /* partition_alter.c: ALTER TABLE of partitioned tables and of partitions. A command about a
  * column runs on each partition, too; constraints and indexes follow by partition_inherit.c.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/table/table.h"
+#include "sql/session/session.h"
 
 /* ---- what is refused ---- */
 static enum status

@@ -5,11 +5,16 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/conflicts/references.h"
-#include "sql/define/define_internal.h"
+#include "sql/catalog/rows/temporary.h"
+#include "sql/define/common.h"
+#include "sql/define/drop/drop.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/table/table.h"
 #include "sql/define/tablespace.h"
 #include "sql/exec/exec.h"
+#include "sql/session/session.h"
+#include "sql/session/transaction.h"
 #include "storage/page/pages_versions.h"
 
 /* ---- what all share ---- */

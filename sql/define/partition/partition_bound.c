@@ -2,7 +2,6 @@
  * it overlaps those of the others.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_partition.h"
-#include "sql/define/define_internal.h"
 #include "sql/define/partition/partition.h"
 #include "sql/exec/exec.h"
 

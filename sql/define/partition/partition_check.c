@@ -3,9 +3,11 @@
 #include "sql/bind/bind.h"
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/table/table.h"
 #include "sql/parse/parse.h"
+#include "sql/session/session.h"
 
 static bool
 has_term(const struct expr *condition, const struct expr *term)

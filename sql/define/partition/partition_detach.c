@@ -6,9 +6,12 @@
  * first commit do not read the partition (partition_is_read()). A cancel or a failover leaves
  * it detaching, and FINALIZE does the second half.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/table/table.h"
 #include "sql/session/maintenance/maintenance.h"
+#include "sql/session/session.h"
+#include "sql/session/transaction.h"
 #include "storage/page/pages_versions.h"
 
 enum status

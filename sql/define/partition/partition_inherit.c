@@ -6,10 +6,15 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/catalog/conflicts/references.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
+#include "sql/define/index/index.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/rename.h"
+#include "sql/define/table/table.h"
 #include "sql/define/tablespace.h"
 #include "sql/parse/parse.h"
+#include "sql/session/session.h"
+#include "sql/session/transaction.h"
 
 struct heir {
     struct sql_session *session;

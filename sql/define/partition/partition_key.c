@@ -1,7 +1,7 @@
 /* partition_key.c: PARTITION BY. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
-#include "sql/define/define_internal.h"
+#include "sql/catalog/objects/operator_class.h"
 #include "sql/define/partition/partition.h"
 
 #include <strings.h>

@@ -8,9 +8,11 @@
  * finds the keys that concern it in the partition's own definition.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/table/table.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/session.h"
 
 /* ---- making derived keys ---- */
 uint16_t *

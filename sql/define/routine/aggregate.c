@@ -1,10 +1,13 @@
 /* aggregate.c: CREATE AGGREGATE. An aggregate is owned, granted and dropped like a function.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/added.h"
-#include "sql/define/define_internal.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/aggregate/user_aggregate.h"
+#include "sql/func/value_text.h"
 #include "sql/session/routine/nested.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 
 static enum status
 find_step(struct sql_context *cx, const struct user_function *function,

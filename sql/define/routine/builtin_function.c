@@ -1,6 +1,6 @@
 /* builtin_function.c: finds the function that GRANT or REVOKE names, which may be built in.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
+#include "sql/bind/bind.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/builtin_proc.h"
 

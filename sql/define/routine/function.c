@@ -2,10 +2,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/routine/function.h"
 #include "sql/bind/stored.h"
-#include "sql/define/define_internal.h"
+#include "sql/catalog/rows/temporary.h"
+#include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/session/routine/routine.h"
+#include "sql/session/statements.h"
 #include "sql/types/postgres_names.h"
 
 static enum status

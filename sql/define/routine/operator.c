@@ -1,9 +1,11 @@
 /* operator.c: CREATE OPERATOR. An operator is stored, owned and dropped like a function.
  * See: ADR 0078.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
 #include "sql/define/routine/function.h"
 #include "sql/func/proc_name.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 
 /* Gives the operator its function, which has exactly its operands as parameters. */
 static enum status

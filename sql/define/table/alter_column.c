@@ -6,13 +6,19 @@
 #include "sql/bind/bind.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/access/policy.h"
 #include "sql/catalog/objects/tablespaces.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/alter_sequence.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/define/index/index.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/remarks.h"
+#include "sql/define/table/table.h"
+#include "sql/define/type/user_type.h"
 #include "sql/exec/rewrite.h"
 #include "sql/parse/parse.h"
+#include "sql/session/notice.h"
+#include "sql/session/session.h"
 
 /* ---- what is about a column (from 0) ---- */
 static bool

@@ -1,7 +1,11 @@
 /* alter_options.c: ALTER .. SET (..), RESET (..), SET STATISTICS and SET STORAGE.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/define.h"
+#include "sql/define/table/table.h"
+#include "sql/define/view.h"
+#include "sql/session/notice.h"
+#include "sql/session/session.h"
 #include "sql/settings/options.h"
 
 #include <strings.h>

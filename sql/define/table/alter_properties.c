@@ -1,6 +1,8 @@
 /* alter_properties.c: ALTER TABLE .. TRIGGER, CLUSTER ON, REPLICA IDENTITY and SET LOGGED.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
+#include "sql/catalog/access/access.h"
+#include "sql/define/table/table.h"
+#include "sql/session/session.h"
 
 /* ---- triggers ---- */
 /* Users cannot create triggers, so USER names none. */

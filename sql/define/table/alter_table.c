@@ -10,11 +10,19 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
-#include "sql/define/define_internal.h"
+#include "sql/catalog/access/policy.h"
+#include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/rename.h"
+#include "sql/define/table/table.h"
 #include "sql/define/tablespace.h"
+#include "sql/define/type/user_type.h"
 #include "sql/exec/rewrite.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/notice.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 
 /* Defaults of added columns are kept in the table's definition up to this size, all
  * together. */

@@ -1,10 +1,15 @@
 /* constraint.c: constraints of tables. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/partition/partition.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/define/index/index.h"
+#include "sql/define/table/table.h"
 #include "sql/define/tablespace.h"
+#include "sql/session/notice.h"
 #include "sql/session/routine/nested.h"
+#include "sql/session/session.h"
 #include "sql/settings/options.h"
 #include "storage/txn/snapshot.h"
 

@@ -1,11 +1,16 @@
 /* create_as.c: CREATE TABLE .. AS, SELECT INTO: a table like a query's result, and its rows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/collate.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/locked_names.h"
+#include "sql/define/table/table.h"
 #include "sql/define/tablespace.h"
+#include "sql/define/view.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/routine/nested.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 #include "sql/settings/options.h"
 
 #include <stdio.h>

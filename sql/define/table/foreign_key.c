@@ -2,10 +2,12 @@
  * at.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/foreign_key/foreign_key.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
+#include "sql/define/table/table.h"
 #include "sql/session/routine/nested.h"
+#include "sql/session/session.h"
 
 #include <stdio.h>
 

@@ -1,7 +1,11 @@
 /* identity.c: ALTER COLUMN .. ADD GENERATED, SET GENERATED, DROP IDENTITY.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
+#include "sql/define/alter_sequence.h"
+#include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/define/table/table.h"
+#include "sql/session/notice.h"
+#include "sql/session/session.h"
 
 static enum status
 refuse(struct sql_context *cx, const struct table_def *table, unsigned no, const char *what)

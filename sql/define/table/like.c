@@ -4,10 +4,13 @@
  * in the statement: so a copy is made, checked and named as anything else is.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/index/index.h"
 #include "sql/define/locked_names.h"
+#include "sql/define/table/table.h"
 #include "sql/define/tablespace.h"
+#include "sql/func/value_text.h"
 #include "sql/parse/parse.h"
+#include "sql/session/session.h"
 #include "sql/types/collation.h"
 
 struct copier {

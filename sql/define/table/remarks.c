@@ -1,7 +1,6 @@
 /* remarks.c: see remarks.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/table/remarks.h"
-#include "sql/define/define_internal.h"
 
 struct remark {
     struct remark *next;

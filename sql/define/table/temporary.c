@@ -4,8 +4,11 @@
  * or never came because its transaction was rolled back, is passed over and forgotten.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/rows/temporary.h"
-#include "sql/define/define_internal.h"
+#include "sql/catalog/conflicts/references.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/define/table/table.h"
+#include "sql/session/session.h"
+#include "sql/session/transaction.h"
 
 struct on_commit {
     struct object_id table;

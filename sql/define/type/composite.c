@@ -3,8 +3,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <string.h>
 
-#include "sql/define/define_internal.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/define/common.h"
 #include "sql/define/locked_names.h"
+#include "sql/define/table/table.h"
+#include "sql/define/type/user_type.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 
 enum status
 statement_create_composite(struct sql_session *session, struct run *run, struct sql_sink *sink,

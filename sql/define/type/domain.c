@@ -2,8 +2,17 @@
  * the value (catalog_domain()): its constraints are made as those of tables are.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
-#include "sql/define/define_internal.h"
+#include "sql/catalog/conflicts/references.h"
+#include "sql/define/common.h"
+#include "sql/define/define.h"
+#include "sql/define/table/table.h"
+#include "sql/define/type/user_type.h"
+#include "sql/session/notice.h"
 #include "sql/session/routine/nested.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
+#include "sql/session/transaction.h"
 
 /* ---- rows that are there ---- */
 

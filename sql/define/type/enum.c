@@ -1,8 +1,14 @@
 /* enum.c: CREATE TYPE .. AS ENUM, ALTER TYPE .. ADD and RENAME VALUE; DROP, RENAME and
  * SET SCHEMA of all types.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/define/define_internal.h"
+#include "sql/catalog/rows/temporary.h"
+#include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/define/type/user_type.h"
+#include "sql/session/notice.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 #include "sql/types/postgres_names.h"
 
 enum status

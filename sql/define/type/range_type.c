@@ -2,8 +2,13 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <string.h>
 
+#include "sql/catalog/access/access.h"
 #include "sql/catalog/objects/functions.h"
-#include "sql/define/define_internal.h"
+#include "sql/define/common.h"
+#include "sql/define/type/user_type.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
 #include "sql/types/collation.h"
 #include "sql/types/name_list.h"
 #include "sql/types/utf8.h"

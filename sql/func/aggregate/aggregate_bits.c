@@ -1,8 +1,11 @@
 /* aggregate_bits.c: bit_and(), bit_or() and bit_xor() of integers and bit strings.
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "sql/func/aggregate_internal.h"
+#include "sql/func/aggregate/aggregate_states.h"
 
+#include "base/errors.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/bits.h"
 
 enum bit_operation { BIT_AND, BIT_OR, BIT_XOR };

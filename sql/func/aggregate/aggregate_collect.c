@@ -1,8 +1,10 @@
 /* aggregate_collect.c: aggregates that keep all values until the end: array_agg(), json_agg(),
  * json_object_agg().
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/aggregate_internal.h"
-#include "sql/func/json_internal.h"
+#include "base/errors.h"
+#include "sql/func/aggregate/aggregate_states.h"
+#include "sql/func/implement.h"
+#include "sql/func/json/json_func.h"
 #include "sql/types/array.h"
 
 #define CAPACITY_MIN 4U

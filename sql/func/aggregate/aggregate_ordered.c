@@ -1,7 +1,10 @@
 /* aggregate_ordered.c: aggregates with WITHIN GROUP (ORDER BY ..): percentiles, the most
  * frequent value, and the place that a row would have. Values come in order.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/aggregate_internal.h"
+#include "base/errors.h"
+#include "sql/func/aggregate/aggregate_states.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/array.h"
 
 #include <math.h>

@@ -1,7 +1,8 @@
-/* aggregate_internal.h: what the aggregates share. SPDX-License-Identifier: Apache-2.0 */
+/* aggregate_states.h: what the aggregates share. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
+#include "sql/types/vector.h"
 
 /* rows that count: the first argument is not NULL */
 #define EACH_VALUE(i)                                                                          \

@@ -4,7 +4,12 @@
  * Sums of integers run in 128 bits; sums of numerics in 128 bits of fixed point with 16
  * decimals, and what does not fit there goes to a numeric beside it.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/aggregate_internal.h"
+#include "base/errors.h"
+#include "sql/func/aggregate/aggregate_states.h"
+#include "sql/func/datetime/datetime_func.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
+#include "sql/types/numeric.h"
 
 struct count_state {
     int64_t count;

@@ -3,7 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <math.h>
 
-#include "sql/func/aggregate_internal.h"
+#include "sql/func/aggregate/aggregate_states.h"
+#include "sql/func/implement.h"
 
 static bool
 is_finite(const struct regression_state *s)

@@ -2,8 +2,8 @@
 #include "sql/func/aggregate/user_aggregate.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/func_catalog.h"
-#include "sql/func/func_internal.h"
 #include "sql/func/func_session.h"
+#include "sql/func/implement.h"
 #include "sql/func/value_text.h"
 
 /* A step without `run` is a function of a user. */

@@ -2,7 +2,11 @@
  * PostgreSQL's scale of the quotient; for binary fractions its method (Youngs and Cramer,
  * 1971).
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/aggregate_internal.h"
+#include "sql/func/aggregate/aggregate_states.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
+#include "sql/types/numeric.h"
+
 #include <math.h>
 
 void

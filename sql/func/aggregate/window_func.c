@@ -1,6 +1,6 @@
 /* window_func.c: functions that need OVER. sql/exec computes them.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
 
 #define WINDOW_FUNC(kind_, oid_, name_, result_, arg_count_, ...)                              \
     {                                                                                          \

@@ -1,9 +1,11 @@
 /* array_func.c: making arrays, joining them, their shape and their texts.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
-#include "sql/func/set_internal.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
+#include "sql/func/set_func.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
+#include "sql/types/utf8.h"
 
 /* Adds all elements that are left. */
 static enum status

@@ -1,7 +1,9 @@
 /* array_search.c: finding elements in arrays.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
 #include "base/hash.h"
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/array.h"
 
 static bool

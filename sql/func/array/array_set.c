@@ -1,6 +1,8 @@
 /* array_set.c: arrays with a part of them changed: UPDATE .. SET a[2] = 5, a[1:2] = '{1,2}'.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/array.h"
 
 /* A box of elements: of each dimension the first subscript and the last. */

@@ -3,7 +3,10 @@
  * A date is the timestamp of its first moment. One that no timestamp reaches is beyond all of
  * them, so that comparing never fails.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/datetime/datetime_func.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/cross_type.h"
 
 static int64_t

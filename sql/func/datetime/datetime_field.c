@@ -1,6 +1,13 @@
 /* datetime_field.c: extract(), date_part() and date_trunc().
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/datetime/datetime_func.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
+#include "sql/types/datetime.h"
+#include "sql/types/numeric.h"
+#include "sql/types/zone.h"
+
 #include <strings.h>
 
 enum field {

@@ -1,8 +1,14 @@
 /* datetime_func.c: arithmetic of dates, timestamps and intervals; the current time; AT TIME
  * ZONE. Fields (extract, date_trunc) are in datetime_field.c.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/datetime/datetime_func.h"
+#include "sql/func/func.h"
 #include "sql/func/func_session.h"
+#include "sql/func/implement.h"
+#include "sql/types/datetime.h"
+#include "sql/types/number_text.h"
+#include "sql/types/zone.h"
+
 #include <math.h>
 
 static enum status

@@ -1,6 +1,10 @@
 /* time_func.c: time and time with time zone: arithmetic and conversions.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/datetime/datetime_func.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
+#include "sql/types/datetime.h"
+#include "sql/types/zone.h"
 
 /* Within the day, which begins anew after its end. */
 static int64_t

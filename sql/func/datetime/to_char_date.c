@@ -1,8 +1,13 @@
 /* to_char_date.c: to_char() of timestamps, dates and intervals. A format is a run of words
  * (HH24, Month, ...) with FM before and TH after; other characters stand for themselves.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/datetime/datetime_func.h"
+#include "sql/func/func.h"
 #include "sql/func/func_session.h"
+#include "sql/func/implement.h"
+#include "sql/types/datetime.h"
+#include "sql/types/zone.h"
+
 #include <stdlib.h>
 
 enum word {

@@ -8,9 +8,13 @@
  * that release's rules (key_basis.h): see `is_of_0_6_0`.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/datetime/to_date.h"
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/datetime/datetime_func.h"
+#include "sql/func/implement.h"
 #include "sql/func/key_basis.h"
+#include "sql/types/datetime.h"
 #include "sql/types/utf8.h"
+#include "sql/types/zone.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -1,7 +1,9 @@
 /* json_change.c: jsonb with something put in, taken out or joined.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
 #include "base/thread.h"
-#include "sql/func/json_internal.h"
+#include "sql/func/implement.h"
+#include "sql/func/json/json_func.h"
 #include "sql/types/array.h"
 
 static const struct slice nothing = {0};

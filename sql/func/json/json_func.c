@@ -1,6 +1,8 @@
 /* json_func.c: looking into json and jsonb. One function serves both types.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/json_internal.h"
+#include "sql/func/json/json_func.h"
+#include "base/errors.h"
+#include "sql/func/implement.h"
 #include "sql/types/array.h"
 
 enum status

@@ -1,10 +1,9 @@
-/* json_internal.h: what the functions of json and jsonb share.
+/* json_func.h: what the functions of json and jsonb share.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/func/func_internal.h"
 #include "sql/func/key_basis.h"
-#include "sql/func/set_internal.h"
+#include "sql/func/set_func.h"
 #include "sql/types/json.h"
 
 /* A document of type json or jsonb. */

@@ -1,6 +1,8 @@
 /* json_make.c: values of any type as JSON: to_json(), json_build_object() and their like.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/json_internal.h"
+#include "sql/func/datetime/datetime_func.h"
+#include "sql/func/implement.h"
+#include "sql/func/json/json_func.h"
 #include "sql/func/value_text.h"
 #include "sql/types/array.h"
 #include "sql/types/record.h"

@@ -3,7 +3,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 #include "base/thread.h"
-#include "sql/func/json_internal.h"
+#include "sql/func/implement.h"
+#include "sql/func/json/json_func.h"
 #include "sql/func/value_text.h"
 #include "sql/types/record.h"
 

@@ -1,6 +1,7 @@
 /* json_set.c: what is inside a document as rows: json_each() and its like.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/json_internal.h"
+#include "base/errors.h"
+#include "sql/func/json/json_func.h"
 
 static enum status
 refuse(struct set_func_call *call, const char *before, const char *name, const char *after)

@@ -2,8 +2,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <stdlib.h>
 
+#include "base/errors.h"
+#include "sql/context.h"
+#include "sql/func/datetime/datetime_func.h"
+#include "sql/func/implement.h"
+#include "sql/func/json/json_func.h"
 #include "sql/func/json/jsonpath_internal.h"
-#include "sql/func/json_internal.h"
 #include "sql/types/datetime.h"
 #include "sql/types/zone.h"
 

@@ -1,5 +1,7 @@
 /* jsonpath_func.c: jsonb_path_query() and its like, and the operators @? and @@.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "sql/func/implement.h"
 #include "sql/func/json/jsonpath_internal.h"
 
 /* A path that does not change from row to row is parsed once. */

@@ -9,7 +9,7 @@
 #pragma once
 
 #include "sql/func/datetime/to_date.h"
-#include "sql/func/json_internal.h"
+#include "sql/func/json/json_func.h"
 #include "sql/types/jsonpath.h"
 
 enum path_outcome { PATH_NOTHING, PATH_FOUND, PATH_FAILED };

@@ -4,9 +4,13 @@
  * last one they are results. So what nobody asks for is not computed, and its errors are not
  * met: exists() of a lax path ends with the first result.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
 #include "base/thread.h"
+#include "sql/func/implement.h"
 #include "sql/func/json/jsonpath_internal.h"
-#include "sql/func/regex_internal.h"
+#include "sql/func/text/regex.h"
+#include "sql/types/number_text.h"
+#include "sql/types/numeric.h"
 
 #include <math.h>
 #include <stdio.h>

@@ -1,5 +1,7 @@
 /* arith.c: arithmetic of integers and binary fractions. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
+
 #include <math.h>
 
 #define ARITHMETIC(suffix, TA, TB, TR, report)                                                 \

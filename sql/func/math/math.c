@@ -1,7 +1,11 @@
 /* math.c: functions of double precision, random(), gcd, and the sizes people print.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
 #include "sql/func/func_session.h"
+#include "sql/func/implement.h"
+#include "sql/func/math/power.h"
+#include "sql/types/number_text.h"
+
 #include <math.h>
 
 static enum status

@@ -2,7 +2,11 @@
  *
  * A result beyond its range is 22003, where PostgreSQL 15 gives an amount that is wrong.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
+#include "sql/types/numeric.h"
+
 #include <math.h>
 
 #define HUNDREDTHS 100

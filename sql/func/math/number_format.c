@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <string.h>
 
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
 #include "sql/func/math/number_format.h"
 #include "sql/types/utf8.h"
 

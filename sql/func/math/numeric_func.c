@@ -1,6 +1,10 @@
 /* numeric_func.c: operators and functions of numeric. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
+#include "sql/func/math/power.h"
 #include "sql/types/numeric_log.h"
+
 #include <math.h>
 
 typedef void (*numeric_operation)(const struct numeric *a, const struct numeric *b,

@@ -1,7 +1,8 @@
 /* to_char_number.c: to_char() of numbers.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/implement.h"
 #include "sql/func/math/number_format.h"
+#include "sql/types/numeric.h"
 
 #include <float.h>
 #include <math.h>

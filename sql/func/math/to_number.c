@@ -4,8 +4,10 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/implement.h"
 #include "sql/func/math/number_format.h"
+#include "sql/types/numeric.h"
 #include "sql/types/utf8.h"
 
 #define NUMBER_CHARACTERS "0123456789.,+-"

@@ -4,7 +4,10 @@
  * what the library gives there is scaled by what it gives for 30 or 60 degrees, whose true
  * value is 1/2.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
+
 #include <math.h>
 
 static enum status

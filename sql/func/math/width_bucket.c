@@ -2,8 +2,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <math.h>
 
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/array.h"
+#include "sql/types/numeric.h"
 
 /* Of the value and the two bounds, as doubles or as stand-ins for numerics. */
 static enum status

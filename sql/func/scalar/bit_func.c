@@ -1,7 +1,10 @@
 /* bit_func.c: functions, operators and casts of bit strings; single bits and bytes of bytea.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/bits.h"
+
 #include <inttypes.h>
 
 static enum status

@@ -1,7 +1,8 @@
 /* inet_arith.c: addresses as numbers: bit operators, sums and differences.
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/inet.h"
 
 static unsigned __int128

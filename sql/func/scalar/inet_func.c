@@ -1,6 +1,8 @@
 /* inet_func.c: functions and operators of inet and cidr, and of enums.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/array.h"
 #include "sql/types/inet.h"
 

@@ -1,6 +1,7 @@
 /* mac_func.c: macaddr and macaddr8: their bits, and each as the other.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/implement.h"
 
 #define MAC_BYTES 6
 #define MAC8_BYTES 8

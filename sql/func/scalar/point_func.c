@@ -1,9 +1,10 @@
 /* point_func.c: functions and operators of points. Points are multiplied and divided as complex
  * numbers.
  * SPDX-License-Identifier: Apache-2.0 */
-#include <math.h>
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 
-#include "sql/func/func_internal.h"
+#include <math.h>
 
 #define TOLERANCE 1e-6 /* closer coordinates count as equal */
 

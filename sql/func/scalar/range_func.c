@@ -1,7 +1,10 @@
 /* range_func.c: functions and operators of ranges and multiranges. A range counts as a
  * multirange of one, or of none if it is empty: so each is written once, over lists of spans.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/aggregate_internal.h"
+#include "base/errors.h"
+#include "sql/func/aggregate/aggregate_states.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/array.h"
 #include "sql/types/span.h"
 

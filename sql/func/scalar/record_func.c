@@ -1,7 +1,9 @@
 /* record_func.c: rows as values: made, taken apart, tested and compared.
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/record.h"
 
 static enum status

@@ -1,8 +1,9 @@
 /* acl_func.c: functions about privileges. text stands in for aclitem, as in the catalogs.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/func.h"
 #include "sql/func/func_catalog.h"
-#include "sql/func/func_internal.h"
-#include "sql/func/set_internal.h"
+#include "sql/func/implement.h"
+#include "sql/func/set_func.h"
 #include "sql/func/system/acl.h"
 
 static struct sql_context

@@ -1,7 +1,10 @@
 /* administration.c: hints for PostgreSQL's functions for administrators that are not built.
  * The list is asked only after a look-up has failed.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/system/administration.h"
+#include "base/macros.h"
+
+#include <string.h>
 
 #define NO_WRAPAROUND                                                                          \
     "Transaction ids have 64 bits and do not wrap around, so their age needs no watching."

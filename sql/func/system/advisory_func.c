@@ -1,7 +1,8 @@
 /* advisory_func.c: pg_advisory_lock() and its family; the session keeps the locks.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
 #include "sql/func/func_session.h"
+#include "sql/func/implement.h"
 
 static enum status
 run(struct func_call *call, const struct advisory_request *request, struct value *out)

@@ -4,7 +4,7 @@
 #include "sql/func/builtin_proc.h"
 #include "sql/func/descriptions.h"
 #include "sql/func/func_catalog.h"
-#include "sql/func/func_internal.h"
+#include "sql/func/implement.h"
 #include "sql/func/value_text.h"
 #include "sql/types/name_list.h"
 

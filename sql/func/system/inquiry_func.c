@@ -1,8 +1,10 @@
 /* inquiry_func.c: what tools ask about the server: keywords, extensions, properties of indexes.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/func.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
-#include "sql/func/set_internal.h"
+#include "sql/func/implement.h"
+#include "sql/func/set_func.h"
 #include "sql/types/identifier.h"
 
 #include <strings.h>

@@ -1,8 +1,9 @@
 /* large_object_func.c: lo_open() and its like. The session runs them, for it has the
  * descriptors (sql/session/large_objects.c).
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
 #include "sql/func/func_session.h"
+#include "sql/func/implement.h"
 
 static enum status
 ask_session(struct func_call *call, struct large_request request, struct value *out)

@@ -1,5 +1,8 @@
 /* log_func.c: pg_lsn: distances between places of a log. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
+#include "sql/types/numeric.h"
 
 static __int128
 place_of(const struct value *v)

@@ -1,7 +1,9 @@
 /* monitor_func.c: pg_stat_get_last_vacuum_time() and its like, and pg_ls_tmpdir().
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/func.h"
 #include "sql/func/func_session.h"
-#include "sql/func/set_internal.h"
+#include "sql/func/implement.h"
+#include "sql/func/set_func.h"
 #include "sql/host.h"
 #include "storage/temp/temp_files.h"
 #include "storage/txn/usage.h"

@@ -1,8 +1,10 @@
 /* partition_func.c: pg_partition_tree(), pg_partition_ancestors() and pg_partition_root(), of
  * tables and of indexes.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/func.h"
 #include "sql/func/func_catalog.h"
-#include "sql/func/set_internal.h"
+#include "sql/func/implement.h"
+#include "sql/func/set_func.h"
 
 struct tree_row {
     uint32_t relation;

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/builtin_proc.h"
 #include "sql/func/func_catalog.h"
-#include "sql/func/func_internal.h"
+#include "sql/func/implement.h"
 #include "sql/func/proc_name.h"
 #include "sql/func/user_function.h"
 #include "sql/func/value_text.h"

@@ -2,7 +2,8 @@
  * A position is the number of a log entry, so the difference of two counts entries, not bytes.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/host.h"
 
 static enum status

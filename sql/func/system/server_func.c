@@ -1,7 +1,8 @@
 /* server_func.c: functions that act on the server: resets of statistics, pg_reload_conf().
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
 #include "sql/func/func_session.h"
+#include "sql/func/implement.h"
 #include "sql/host.h"
 
 static enum status

@@ -2,9 +2,10 @@
  * sequences, gtids.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "proto/ids.h"
+#include "sql/func/func.h"
 #include "sql/func/func_catalog.h"
-#include "sql/func/func_internal.h"
 #include "sql/func/func_session.h"
+#include "sql/func/implement.h"
 #include "sql/func/value_text.h"
 #include "sql/host.h"
 #include "sql/sql.h"

@@ -1,6 +1,6 @@
 /* ascii_calls.c: see ascii_calls.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/text/ascii_calls.h"
-#include "sql/func/func_internal.h"
+#include "sql/func/implement.h"
 #include "sql/func/key_basis.h"
 
 #include <string.h>

@@ -1,6 +1,7 @@
 /* bytea_func.c: searching and trimming byte strings.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 
 DEFINE_ROWS(bytea_position, 2)
 {

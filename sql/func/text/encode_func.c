@@ -1,8 +1,11 @@
 /* encode_func.c: encode() and decode(): bytes as texts of hex, base64 or escapes.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/number_text.h"
 #include "sql/types/utf8.h"
+
 #include <strings.h>
 
 #define BASE64_LINE_MAX 76 /* symbols before a newline */

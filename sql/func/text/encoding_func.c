@@ -2,8 +2,9 @@
  *
  * The conversions are STABLE, as in PostgreSQL, so no index key depends on iconv.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
 #include "sql/func/func_session.h"
+#include "sql/func/implement.h"
 #include "sql/types/encoding.h"
 #include "sql/types/number_text.h"
 #include "sql/types/utf8.h"

@@ -1,8 +1,11 @@
 /* format_func.c: concat(), format(), quoting, and other functions over values of any type.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
+#include "sql/func/text/text_func.h"
 #include "sql/func/value_text.h"
 #include "sql/types/identifier.h"
+#include "sql/types/utf8.h"
 
 enum status
 func__append_value(struct func_call *call, const struct vector *arg, unsigned row,

@@ -4,9 +4,12 @@
  * tried again, for what follows it matched already (as in globs). So it needs no recursion and
  * its work is at most text times pattern.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/implement.h"
 #include "sql/func/text/ascii_calls.h"
+#include "sql/func/text/text_func.h"
 #include "sql/types/unicode.h"
+#include "sql/types/utf8.h"
 
 /* What a pattern without _ and \ comes down to. */
 enum shape { SHAPE_GENERAL, SHAPE_EXACT, SHAPE_PREFIX, SHAPE_SUFFIX, SHAPE_CONTAINS };

@@ -1,7 +1,9 @@
 /* md5.c: MD5 (RFC 1321), for md5() only: a checksum here, never a secret. sql/ links no
  * OpenSSL.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "base/codec.h"
+#include "base/wait.h"
+#include "sql/func/text/text_func.h"
 
 static const uint32_t sines[64] = {
     0xd76aa478, 0xe8c7b756, 0x242070db, 0xc1bdceee, 0xf57c0faf, 0x4787c62a, 0xa8304613,

@@ -1,10 +1,13 @@
 /* regex.c: ~ ~* !~ !~*, regexp_replace and friends. A compiled constant pattern is kept in
  * call->state.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/func/text/regex.h"
+#include "base/errors.h"
+#include "sql/func/implement.h"
 #include "sql/func/key_basis.h"
-#include "sql/func/regex_internal.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/func/text/regex_pcre2.h"
+#include "sql/types/utf8.h"
 
 struct regex {
     struct slice source;

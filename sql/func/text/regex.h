@@ -1,9 +1,8 @@
-/* regex_internal.h: a compiled regular expression, for the functions that look for its matches.
+/* regex.h: a compiled regular expression, for the functions that look for its matches.
  * Thread: a call's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/func/func_internal.h"
 #include "sql/func/text/regex_added.h"
 #include "sql/regex/pattern.h"
 

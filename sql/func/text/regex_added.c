@@ -1,6 +1,7 @@
 /* regex_added.c: see regex_added.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/text/regex_added.h"
-#include "sql/func/regex_internal.h"
+#include "sql/func/implement.h"
+#include "sql/func/text/regex.h"
 #include "sql/func/text/regex_pcre2.h"
 #include "sql/types/jsonpath.h"
 

@@ -1,9 +1,12 @@
 /* regex_parts.c: regexp_match, regexp_split and others that go from match to match.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "sql/func/implement.h"
 #include "sql/func/key_basis.h"
-#include "sql/func/regex_internal.h"
-#include "sql/func/set_internal.h"
+#include "sql/func/set_func.h"
+#include "sql/func/text/regex.h"
 #include "sql/types/array.h"
+#include "sql/types/utf8.h"
 
 /* A walk over the matches of a text. */
 struct walk {

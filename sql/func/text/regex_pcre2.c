@@ -18,8 +18,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #define PCRE2_CODE_UNIT_WIDTH 8
 #include "sql/func/text/regex_pcre2.h"
+#include "base/errors.h"
+#include "sql/func/implement.h"
 #include "sql/func/text/regex_added.h"
 #include "sql/func/text/regex_translate.h"
+
 #include <pcre2.h>
 #include <stdlib.h>
 

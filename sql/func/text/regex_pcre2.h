@@ -1,12 +1,12 @@
 /* regex_pcre2.h: regular expressions with the results of release 0.6.0, which used PCRE2. Its
  * groups follow Perl's rules, and its classes are PCRE2's. Only key programs of that release
  * run this, until their indexes are rebuilt, and partition keys until finalize (key_basis.h).
- * The functions are those of regex_internal.h.
+ * The functions are those of regex.h.
  * Thread: a call's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/func/func_internal.h"
+#include "sql/func/func.h"
 #include "sql/regex/pattern.h"
 
 struct pcre2_regex;

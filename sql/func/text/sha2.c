@@ -1,8 +1,9 @@
 /* sha2.c: sha224() to sha512().
  * SPDX-License-Identifier: Apache-2.0 */
-#include <openssl/evp.h>
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 
-#include "sql/func/func_internal.h"
+#include <openssl/evp.h>
 
 static enum status
 digest(struct func_call *call, const EVP_MD *method, struct slice bytes, struct value *out)

@@ -2,8 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <string.h>
 
-#include "sql/func/func_internal.h"
-#include "sql/func/regex_internal.h"
+#include "base/errors.h"
+#include "sql/func/implement.h"
+#include "sql/func/text/regex.h"
+#include "sql/func/text/text_func.h"
 #include "sql/types/utf8.h"
 
 /* Two escaped double quotes cut a pattern into three parts; the second is what substring()

@@ -1,9 +1,12 @@
 /* text_func.c: functions of texts and byte strings: parts, lengths, case, trimming, padding.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/func/func_internal.h"
+#include "sql/func/text/text_func.h"
+#include "base/errors.h"
+#include "sql/func/implement.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/types/lookup3.h"
 #include "sql/types/unicode.h"
+#include "sql/types/utf8.h"
 
 static enum status
 too_long(struct func_call *call)

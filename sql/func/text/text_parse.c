@@ -4,9 +4,12 @@
 #include <string.h>
 #include <strings.h>
 
-#include "sql/func/func_internal.h"
+#include "base/errors.h"
+#include "sql/func/func.h"
+#include "sql/func/implement.h"
 #include "sql/types/array.h"
 #include "sql/types/number_text.h"
+#include "sql/types/numeric.h"
 #include "sql/types/utf8.h"
 
 #define BLANKS " \t\n\r\f"

@@ -1,6 +1,6 @@
 /* text_search.c: tsvector @@ tsquery. SPDX-License-Identifier: Apache-2.0 */
 #include "base/wait.h"
-#include "sql/func/func_internal.h"
+#include "sql/func/implement.h"
 #include "storage/value/words.h"
 
 /* A word without positions has every weight. */

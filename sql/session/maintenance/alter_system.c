@@ -6,7 +6,9 @@
  * See: docs/ops/alter-system.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/roles/role_setting.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/maintenance/session_checks.h"
+#include "sql/session/session_state.h"
+#include "sql/session/statements.h"
 #include "sql/types/postgres_names.h"
 
 #include <strings.h>

@@ -2,8 +2,14 @@
 #include "sql/session/maintenance/maintenance.h"
 #include "base/thread.h"
 #include "sql/define/tablespace.h"
+#include "sql/session/commit.h"
+#include "sql/session/maintenance/session_checks.h"
 #include "sql/session/monitor/audited.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/notice.h"
+#include "sql/session/session_control.h"
+#include "sql/session/session_state.h"
+#include "sql/session/statements.h"
+#include "sql/sql_text.h"
 
 #include <stdio.h>
 

@@ -4,7 +4,10 @@
 #include "sql/catalog/cache/as_of.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/session/maintenance/maintenance.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/notice.h"
+#include "sql/session/session_control.h"
+#include "sql/session/session_state.h"
+#include "sql/session/statements.h"
 
 #include <inttypes.h>
 

@@ -8,7 +8,7 @@
 #include "sql/catalog/objects/statistics.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/func/func.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 #include <float.h>
 #include <math.h>

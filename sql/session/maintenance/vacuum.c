@@ -5,7 +5,9 @@
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/maintenance/sampling.h"
 #include "sql/session/maintenance/vacuum_full.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/notice.h"
+#include "sql/session/session_state.h"
+#include "sql/session/statements.h"
 #include "sql/settings/options.h"
 
 #include <inttypes.h>

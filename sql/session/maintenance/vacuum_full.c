@@ -1,7 +1,8 @@
 /* vacuum_full.c: see vacuum_full.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/maintenance/vacuum_full.h"
 #include "sql/define/define.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_control.h"
+#include "sql/session/session_state.h"
 #include "storage/snapshot/named_snapshot.h"
 
 /* ---- dropped columns ---- */

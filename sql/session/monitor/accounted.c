@@ -2,7 +2,9 @@
 #include "base/env.h"
 #include "sql/accounting/counters.h"
 #include "sql/parse/normalize.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/monitor/activity.h"
+#include "sql/session/session_control.h"
+#include "sql/session/session_state.h"
 
 #define TEXT_BYTES_MAX 2048U
 #define SAMPLED_FIRST_CALLS 2U

@@ -1,6 +1,6 @@
 /* activity.c: see activity.h and sql/monitor.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/monitor/activity.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 #include <stdio.h>
 

@@ -61,3 +61,8 @@ bool activity_begin_work(struct activity *activity, struct cpu_mark mark);
 void activity_end_work(struct activity *activity, int64_t cpu_ns);
 /* Adds the counters of a session that ends to the engine's. The caller holds sessions_mu. */
 void activity_retire(struct sql_session *session);
+
+#define TEXT_WITHHELD "(withheld: the text may contain a password)"
+
+/* Goes by the words of the text, so it also finds a statement inside a string. */
+bool session__may_set_password(const char *text);

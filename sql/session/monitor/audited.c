@@ -2,7 +2,7 @@
 #include "sql/session/monitor/audited.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/parse/parse_limits.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -3,7 +3,8 @@
 #include "sql/crash_key.h"
 #include "sql/parse/normalize.h"
 #include "sql/parse/parse_limits.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_control.h"
+#include "sql/session/session_state.h"
 
 #include <strings.h>
 

@@ -1,7 +1,9 @@
 /* monitored.c: see monitored.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/monitor/monitored.h"
+#include "sql/accounting/accounting.h"
+#include "sql/catalog/access/access.h"
 #include "sql/catalog/objects/tablespaces.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 uint64_t
 monitored_table_count(struct sql_context *cx, uint32_t relation, unsigned counter)

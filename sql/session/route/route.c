@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/route/route.h"
 #include "sql/func/func.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/route/statement_route.h"
 
 static bool select_needs(struct route_walk *walk, const struct ast_select *select);
 static bool expr_needs(struct route_walk *walk, const struct ast_expr *expr);

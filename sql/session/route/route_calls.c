@@ -8,7 +8,10 @@
 #include "sql/func/builtin_proc.h"
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/route/route.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/route/statement_route.h"
+#include "sql/session/session_control.h"
+#include "sql/session/session_state.h"
+#include "sql/sql_text.h"
 
 #define ROUTINES_SEEN_MAX 64u
 

@@ -2,7 +2,10 @@
  * transactions, and what of it belongs to the session.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/monitor/crash_scope.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/route/statement_route.h"
+#include "sql/session/session_control.h"
+#include "sql/session/session_state.h"
+#include "sql/sql_text.h"
 
 #include <stdio.h>
 

@@ -1,6 +1,7 @@
 /* nested.c: see nested.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/routine/nested.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_control.h"
+#include "sql/session/session_state.h"
 
 struct nested_sink {
     struct sql_sink sink;

@@ -6,7 +6,9 @@
 #include "sql/bind/collate.h"
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/monitor/audited.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_control.h"
+#include "sql/session/session_state.h"
+#include "sql/session/statements.h"
 
 #include <stdio.h>
 

@@ -2,9 +2,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/partition/partition.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/maintenance/session_checks.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/routine/routine.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_control.h"
+#include "sql/session/session_state.h"
 
 struct kept_row {
     struct kept_row *next;

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/added.h"
 #include "sql/session/routine/routine.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 static struct sql_prepared *
 body_of(const struct routine *routine)

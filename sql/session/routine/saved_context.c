@@ -1,6 +1,6 @@
 /* saved_context.c: see saved_context.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/routine/saved_context.h"
-#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
 
 void
 saved_context__look_back(struct sql_session *session, struct catalog *catalog)

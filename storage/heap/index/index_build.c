@@ -6,12 +6,15 @@
 #include "base/errors.h"
 #include "base/log.h"
 #include "base/progress.h"
+#include "storage/btree/key.h"
 #include "storage/btree/key_sorter.h"
+#include "storage/btree/terms.h"
+#include "storage/heap/heap_memory.h"
 #include "storage/heap/long_value.h"
-#include "storage/heap/table_internal.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
 #include "storage/store_room.h"
+#include "storage/store_shared.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

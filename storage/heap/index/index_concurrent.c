@@ -13,8 +13,9 @@
 #include "base/progress.h"
 #include "storage/btree/key_list.h"
 #include "storage/heap/index/index_build.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/index/page_watch.h"
 #include "storage/heap/version.h"
+#include "storage/store_shared.h"
 
 #define FEW_PAGES 32U /* to be read while writers wait */
 

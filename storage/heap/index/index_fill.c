@@ -19,10 +19,11 @@
 #include "base/log.h"
 #include "base/progress.h"
 #include "base/thread.h"
+#include "storage/heap/heap_memory.h"
 #include "storage/heap/index/index_build.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/index/keys.h"
 #include "storage/heap/version.h"
-#include "storage/store_internal.h"
+#include "storage/store_shared.h"
 #include "storage/txn/objects/directory.h"
 
 #include <inttypes.h>

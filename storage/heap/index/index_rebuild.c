@@ -15,11 +15,12 @@
 #include "base/errors.h"
 #include "base/progress.h"
 #include "base/thread.h"
+#include "storage/heap/heap_memory.h"
 #include "storage/heap/index/index_build.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/index/page_watch.h"
 #include "storage/heap/version.h"
-#include "storage/store_internal.h"
 #include "storage/store_room.h"
+#include "storage/store_shared.h"
 #include "storage/txn/objects/directory.h"
 
 #define POLL_US 1000

@@ -3,10 +3,15 @@
  * The tuples are copied into the scan, which holds no page between calls.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/btree/key.h"
+#include "storage/heap/index/keys.h"
 #include "storage/heap/long_value.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
 #include "storage/heap/walk.h"
+#include "storage/store_shared.h"
 #include "storage/txn/snapshot.h"
+#include "storage/txn/usage.h"
+
 #include <stdlib.h>
 
 /* Where the visible version of a row with a long chain lies: its other entries need not walk.

@@ -1,6 +1,5 @@
 /* key_claims.c: see key_claims.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/index/key_claims.h"
-#include "storage/heap/table_internal.h"
 
 #include <stdlib.h>
 

@@ -6,8 +6,8 @@
  * look notes what it lacks; its caller lets go, has it read, and looks again.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "storage/btree/key.h"
 #include "storage/heap/long_value.h"
-#include "storage/heap/table_internal.h"
 #include "storage/heap/walk.h"
 
 /* Of a longer text so much is read: its key is refused, or found to be none, all the same. */

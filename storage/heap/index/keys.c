@@ -3,11 +3,16 @@
  * (a writer in progress) is waited for outside, then everything is asked anew. Long chains,
  * long values and many rows on disk are read outside as well, under a watch (key_claims.h).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/heap/index/keys.h"
 #include "base/errors.h"
+#include "storage/btree/key.h"
+#include "storage/heap/heap_memory.h"
 #include "storage/heap/index/key_claims.h"
+#include "storage/heap/index/row_keys.h"
 #include "storage/heap/long_value.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/version.h"
 #include "storage/heap/walk.h"
+#include "storage/store_shared.h"
 
 void
 scratch_init(struct scratch *scratch, size_t bound)

@@ -8,7 +8,9 @@
 #include "storage/heap/index/term_scan.h"
 #include "base/arena.h"
 #include "base/memory.h"
-#include "storage/heap/table_internal.h"
+#include "storage/heap/heap.h"
+#include "storage/heap/index/keys.h"
+#include "storage/txn/usage.h"
 
 #define REQUIRED_TERMS_MAX ((size_t)32) /* of one query; the others are left to the recheck */
 #define STREAM_ROWS_MAX ((size_t)64)    /* read in one descent */

@@ -1,5 +1,8 @@
 /* lock_entry.c: see lock_entry.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/txn/locks/lock_entry.h"
+#include "storage/txn/locks/lock_table.h"
+
+#include <stdatomic.h>
 
 #include <stdlib.h>
 

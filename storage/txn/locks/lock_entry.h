@@ -6,7 +6,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "storage/txn/txn_internal.h"
+#include "base/hash.h"
+#include "base/list.h"
+#include "base/status.h"
+#include "storage/txn/locks/lock_table.h"
 
 struct lock_entry {
     uint32_t table;

@@ -3,7 +3,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/progress.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/locks/txn_locks.h"
+#include "storage/txn/txn_state.h"
 
 #include <string.h>
 

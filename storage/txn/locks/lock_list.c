@@ -1,6 +1,8 @@
 /* lock_list.c: see lock_list.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/txn/locks/lock_list.h"
+#include "storage/store_shared.h"
 #include "storage/txn/locks/lock_entry.h"
+#include "storage/txn/txn_state.h"
 
 /* All three lock mutexes are held while one exists. */
 struct listing {

@@ -22,8 +22,13 @@
 #include "storage/txn/locks/locks.h"
 
 #include "base/errors.h"
+#include "storage/store_shared.h"
+#include "storage/txn/commit.h"
 #include "storage/txn/locks/lock_entry.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/txn/locks/lock_table.h"
+#include "storage/txn/locks/txn_locks.h"
+#include "storage/txn/txn_state.h"
+#include "storage/txn/txn_table.h"
 
 #include <stdlib.h>
 

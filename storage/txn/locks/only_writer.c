@@ -4,7 +4,10 @@
  * are asked only at their first write, so the rule costs a running writer nothing.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/locks/txn_locks.h"
+#include "storage/txn/txn_state.h"
+#include "storage/txn/txn_table.h"
 
 /* A transaction that a newer term has killed stays in the list until its session ends it. */
 static struct txn *

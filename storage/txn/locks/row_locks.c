@@ -3,7 +3,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/txn/locks/row_locks.h"
 
+#include "storage/store_shared.h"
 #include "storage/txn/locks/lock_entry.h"
+#include "storage/txn/locks/lock_table.h"
+#include "storage/txn/txn_state.h"
 
 #define ALL_MODES (~0U)
 

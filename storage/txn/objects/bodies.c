@@ -5,7 +5,9 @@
  * values differs in nothing from one that has an empty heap of pieces.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/objects/directory.h"
+#include "storage/txn/objects/txn_objects.h"
 
 #include <stdlib.h>
 

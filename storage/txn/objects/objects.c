@@ -7,7 +7,10 @@
 #include "storage/txn/objects/objects.h"
 
 #include "base/errors.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/objects/object_table.h"
+#include "storage/txn/objects/txn_objects.h"
+#include "storage/txn/txn_state.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -5,7 +5,8 @@
  * store_place_objects(): the commit itself holds a lock under which no space can be reached.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/page/tablespaces.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/objects/directory.h"
 
 void
 body_place(struct store *store, struct body *body, uint32_t tablespace)

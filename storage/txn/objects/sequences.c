@@ -8,9 +8,12 @@
  * Who draws or sets holds the sequence in ROW EXCLUSIVE until its end, as in PostgreSQL: who
  * drops or restarts it waits for them, so that no value of before comes after the restart.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/txn/objects/sequences.h"
 #include "base/errors.h"
+#include "storage/store_shared.h"
 #include "storage/txn/objects/sequence_cache.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/txn/objects/txn_objects.h"
+#include "storage/txn/txn_state.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

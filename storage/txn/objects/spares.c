@@ -1,7 +1,8 @@
 /* spares.c: generations that only wait to be freed: dropped ones, and the spare tree of an
  * index that is rebuilt. See objects.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/objects/txn_objects.h"
 
 struct generation *
 objects_make_spare(struct store *store, struct generation *index)

@@ -2,7 +2,7 @@
  * entries of all rows, and admit no key twice.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
-#include "storage/store_internal.h"
+#include "storage/txn/objects/objects.h"
 #include "storage/verify/verify.h"
 #include "tests/unit/sql/cases.h"
 

@@ -1,6 +1,7 @@
 /* upgrade_test.c: a cluster whose program is replaced by another version keeps its catalogs.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/catalog/catalog_internal.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/rows/rows.h"
 #include "sql/session/session.h"
 #include "sql/session/transaction.h"
 #include "tests/unit/sql/cases.h"

@@ -4,8 +4,8 @@
 #include "base/codec.h"
 #include "base/env.h"
 #include "base/wait.h"
+#include "storage/buffer/pages_state.h"
 #include "storage/page/spaces.h"
-#include "storage/pages_internal.h"
 #include "tests/lib/sim_vfs.h"
 
 #include <setjmp.h>

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/progress.h"
 #include "base/thread.h"
-#include "storage/pages_internal.h"
+#include "storage/buffer/pages_state.h"
 #include "tests/unit/storage/checkpoint/fixture.h"
 
 #include <setjmp.h>

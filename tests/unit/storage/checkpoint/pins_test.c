@@ -4,8 +4,8 @@
 #include "base/cipher.h"
 #include "base/codec.h"
 #include "storage/buffer/map_cache.h"
+#include "storage/buffer/pages_state.h"
 #include "storage/page/pages_copy.h"
-#include "storage/pages_internal.h"
 #include "tests/unit/storage/checkpoint/fixture.h"
 
 #include <setjmp.h>

@@ -1,6 +1,7 @@
 /* free_space_test.c: room that vacuum has found is used, also after a restart.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "storage/store_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/objects/objects.h"
 #include "tests/lib/table_fixture.h"
 #include "tests/lib/unit.h"
 

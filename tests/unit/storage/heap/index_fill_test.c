@@ -7,8 +7,8 @@
 #include "base/hash.h"
 #include "base/progress.h"
 #include "base/thread.h"
-#include "storage/store_internal.h"
 #include "storage/store_room.h"
+#include "storage/store_shared.h"
 #include "storage/verify/verify.h"
 #include "tests/lib/table_world.h"
 

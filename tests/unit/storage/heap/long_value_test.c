@@ -2,12 +2,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/long_value.h"
 #include "storage/store_room.h"
-#include "storage/txn/txn_internal.h"
 #include "tests/lib/table_fixture.h"
 #include "tests/lib/unit.h"
 
 #include "base/rng.h"
 #include "storage/heap/walk.h"
+#include "storage/txn/txn_state.h"
 
 #include <stdlib.h>
 

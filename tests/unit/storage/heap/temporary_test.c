@@ -1,7 +1,7 @@
 /* temporary_test.c: temporary tables: no log, no checkpoint and no follower knows of them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/progress.h"
-#include "storage/store_internal.h"
+#include "storage/store_shared.h"
 #include "storage/verify/verify.h"
 #include "tests/lib/table_world.h"
 #include "tests/lib/unit.h"

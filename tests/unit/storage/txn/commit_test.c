@@ -4,7 +4,8 @@
 #include "tests/unit/storage/txn/lab.h"
 
 #include "base/errors.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/txn_state.h"
 
 #include <stdlib.h>
 

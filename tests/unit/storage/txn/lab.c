@@ -1,7 +1,7 @@
 /* lab.c: see lab.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/storage/txn/lab.h"
-
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/txn_state.h"
 
 #include <stdlib.h>
 

@@ -12,7 +12,6 @@
 #include "base/env.h"
 #include "base/vfs.h"
 #include "storage/store.h"
-#include "storage/store_internal.h"
 #include "storage/txn/locks/row_locks.h"
 #include "tests/lib/sim_vfs.h"
 

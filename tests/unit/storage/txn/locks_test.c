@@ -5,7 +5,9 @@
 
 #include "base/errors.h"
 #include "base/thread.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/locks/lock_table.h"
+#include "storage/txn/txn_state.h"
 
 #include <stdlib.h>
 #include <time.h>

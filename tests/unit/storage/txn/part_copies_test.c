@@ -5,7 +5,8 @@
 #include "base/release.h"
 #include "storage/store_parts.h"
 #include "storage/store_room.h"
-#include "storage/txn/txn_internal.h"
+#include "storage/store_shared.h"
+#include "storage/txn/txn_state.h"
 
 #define ROWS 2000 /* two parts, and a rest */
 

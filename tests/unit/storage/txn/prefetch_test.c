@@ -1,5 +1,6 @@
 /* prefetch_test.c: apply asks the disk early for the pages that it will read.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/txn/txn_state.h"
 #include "tests/unit/storage/txn/lab.h"
 
 #define ROWS 40000U

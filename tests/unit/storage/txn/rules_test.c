@@ -4,7 +4,9 @@
 
 #include "base/errors.h"
 #include "base/thread.h"
+#include "storage/store_shared.h"
 #include "storage/txn/txn_internal.h"
+#include "storage/txn/txn_state.h"
 
 #include <stdlib.h>
 

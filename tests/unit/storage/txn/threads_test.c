@@ -5,6 +5,8 @@
 
 #include "base/rng.h"
 #include "base/thread.h"
+#include "storage/store_shared.h"
+#include "storage/txn/txn_state.h"
 
 #include <stdlib.h>
 #include <time.h>

@@ -1,5 +1,6 @@
 /* undone_test.c: what rolled-back work leaves on followers and after a crash.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/txn/txn_state.h"
 #include "tests/unit/storage/txn/lab.h"
 
 static const struct index_definition on_text = {

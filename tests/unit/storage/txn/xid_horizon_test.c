@@ -1,5 +1,8 @@
 /* xid_horizon_test.c: the table of xids is cut where nobody can ask any more.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/store_shared.h"
+#include "storage/txn/txn_state.h"
+#include "storage/txn/xids.h"
 #include "tests/unit/storage/txn/lab.h"
 
 #include <stdlib.h>

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "storage/heap/place.h"
-#include "storage/store_internal.h"
+#include "storage/store_shared.h"
 #include "storage/vacuum/vacuum_internal.h"
 #include "tests/lib/table_fixture.h"
 #include "tests/lib/unit.h"

@@ -1,5 +1,5 @@
 /* table_check_test.c: the check finds what it is for. SPDX-License-Identifier: Apache-2.0 */
-#include "storage/heap/table_internal.h"
+#include "storage/heap/row_map.h"
 #include "storage/verify/verify.h"
 #include "tests/lib/table_world.h"
 #include "tests/lib/tree.h"

@@ -1,71 +1,25 @@
-/* store_internal.h: the parts of a store, for storage/ only.
+/* store_shared.h: the state that the parts of a store share.
  *
  * Lock order: table_locks.mu, row_locks.mu, txns.mu, sequences, objects.mu, gate, page latches,
  * state_mu. No mutex is held while waiting for the gate; state_mu is a leaf.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "base/list.h"
 #include "storage/store.h"
 #include "storage/txn/gtids.h"
-#include "storage/txn/objects/objects.h"
+#include "storage/txn/locks/lock_table.h"
+#include "storage/txn/objects/object_table.h"
 #include "storage/txn/part_copies.h"
 #include "storage/txn/parts.h"
+#include "storage/txn/txn_table.h"
 #include "storage/txn/xids.h"
 
-#define OBJECT_BUCKETS 4096u
-#define TXN_BUCKETS 1024u
-#define STRONG_COUNTERS 1024u
-#define TABLE_LOCK_BUCKETS 1024u
-#define ROW_LOCK_BUCKETS 16384u
-#define ROW_LOCKS_FEW 16384u              /* store_has_many_locks() */
-#define ROW_LOCKS_MAX ((uint64_t)4 << 20) /* beyond: 53200 */
+struct apply_scratch;
+struct past;
+
 #define VACUUM_PERCENT_AT_FIRST 20u
 #define INDEX_PAGES_AT_ONCE 64u           /* a few milliseconds */
 #define XIDS_KEPT_MAX ((uint64_t)8 << 20) /* 64 MiB of outcomes */
-
-struct object;     /* objects.c */
-struct lock_entry; /* locks.c */
-struct lock_holder;
-
-struct objects {
-    struct mutex mu;           /* OBJECTS */
-    _Atomic(uint64_t) version; /* rises with each change that a cached view could miss */
-    struct object *buckets[OBJECT_BUCKETS]; /* guarded by mu */
-    unsigned object_count, garbage_count;   /* guarded by mu; garbage: to be collected */
-    unsigned temporary_count;               /* of object_count; guarded by mu */
-    bool has_misplaced;                     /* guarded by mu: see placement.c */
-    uint32_t next_temporary;                /* guarded by mu */
-    struct view_cache *apply_views;         /* apply only */
-};
-
-struct txns {
-    struct mutex mu; /* TXN */
-    /* guarded by mu */
-    struct txn *by_number[TXN_BUCKETS]; /* those with a gtid */
-    struct txn *free;
-    uint64_t next_number;
-    struct list writers;       /* transactions with an xid, until they are released */
-    struct txn *only_writer;   /* txn_shut_out_writers(); or NULL */
-    uint64_t writers_from_csn; /* the commit of the last such transaction */
-    /* every txn struct ever made; pushed under mu, walked by anyone (rule 7) */
-    _Atomic(struct txn *) all;
-};
-
-/* One of two: tables by id, rows by (table, row). */
-struct lock_table {
-    struct mutex mu;
-    const uint16_t *conflicts; /* by mode: bits of the modes it cannot stand */
-    struct lock_entry **buckets;
-    unsigned bucket_count; /* a power of 2; it grows with entry_count */
-    uint64_t entry_count;
-    _Atomic(uint64_t) held_count; /* written under mu */
-    uint64_t held_max;
-    struct lock_entry *free_entries; /* kept for reuse */
-    struct lock_holder *free_holders;
-    _Atomic(uint32_t) *used; /* entries by hash: read without mu, so it never moves */
-    unsigned used_count;     /* a power of 2 */
-};
 
 /* Named snapshots: storage/snapshot/. */
 struct snapshots {
@@ -135,29 +89,37 @@ struct store {
     _Atomic(bool) checkpoint_failed; /* the last one that was not cancelled */
 };
 
+/* ---- snapshot.c ---- */
 /* Everything at or below this CSN is the past of every snapshot: versions that ended there can
  * go (rule 7). */
 struct csn store_horizon(struct store *store);
+
+/* ---- store_apply.c ---- */
 /* Latches the node as damaged: divergence, corruption. */
 enum status store_damage(struct store *store, enum status status, struct diag *diag);
 
+/* ---- store_state.c ---- */
 /* 57P03 in a store that was opened for a repair. */
 MUST_CHECK enum status store__refuse_under_repair(const struct store *store, struct diag *diag);
+
+/* ---- store_open.c ---- */
 /* store_checkpoint() without that refusal; no other one runs. */
 MUST_CHECK enum status
 store__checkpoint(struct store *store, struct checkpoint_result *result_out, struct diag *diag);
-
 /* A store that only reads a pinned root of `present`. Both that store and the pin must outlive
  * it. */
 MUST_CHECK enum status store__open_pinned(struct store *present, uint64_t pin_id,
                                           struct store **store_out, struct diag *diag);
 
+/* ---- xid_horizon.c ---- */
 /* Cuts the table of xids where no page and no reader can need it. Before each checkpoint. */
 void store__forget_xids(struct store *store);
 
+/* ---- redo.c ---- */
 /* Ships redo as TXN_PART entries when it has grown large. Outside the gate, no latch held; call
  * it after each change. Cheap when there is nothing to do. */
 MUST_CHECK enum status txn_ship_if_large(struct txn *txn, struct diag *diag);
 
+/* ---- store_room.c ---- */
 /* 53100 while growth is refused. */
 MUST_CHECK enum status store__check_growth(struct store *store, struct diag *diag);

@@ -1,0 +1,46 @@
+/* access_rows.h: loads and stores owners, privileges and policies.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/access/securable.h"
+
+struct cached_table;
+
+/* Languages. The list ends with id 0. */
+extern const struct fixed_object {
+    enum acl_kind kind;
+    uint32_t id;
+    const char *name;
+} catalog__fixed_objects[];
+
+struct privilege_inquiry;
+
+/* ---- securable.c ---- */
+/* An ACL as it is stored. Locks its roles. */
+MUST_CHECK enum status catalog__acl_value(struct sql_context *cx, const struct acl *acl,
+                                          struct value *value_out);
+/* These three are for objects whose owner and ACL lie in rustydb_acl. */
+MUST_CHECK enum status catalog__add_securable(struct sql_context *cx, enum acl_kind kind,
+                                              uint32_t id, uint32_t schema);
+MUST_CHECK enum status catalog__drop_securable(struct sql_context *cx, uint32_t id);
+MUST_CHECK enum status catalog__show_securable(struct sql_context *cx, struct object_ref ref,
+                                               struct value *owner_out, struct value *acl_out);
+/* Copies the ACL of a built-in relation into its relacl; counts it if that was another. */
+MUST_CHECK enum status catalog__mirror_acl(struct sql_context *cx, uint32_t relation,
+                                           unsigned *changed_io);
+
+/* ---- default_acl.c ---- */
+/* The same for a new object of the current role. */
+MUST_CHECK enum status catalog__new_acl(struct sql_context *cx, enum acl_kind kind,
+                                        uint32_t schema, struct value *value_out);
+
+/* ---- policy.c ---- */
+MUST_CHECK enum status catalog__load_policies(struct sql_context *cx,
+                                              struct cached_table *table);
+MUST_CHECK enum status catalog__row_security_active(struct sql_context *cx, uint32_t relation,
+                                                    bool *active_out);
+
+/* ---- access_inquiry.c ---- */
+MUST_CHECK enum status catalog__has_privilege(struct sql_context *cx,
+                                              const struct privilege_inquiry *inquiry,
+                                              struct value *answer_out);

@@ -1,0 +1,105 @@
+/* generation.h: a generation of cached definitions, and how it is loaded from the rows of the
+ * catalog tables.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/list.h"
+#include "sql/catalog/partition/partition.h"
+#include "sql/catalog/rows/change.h"
+
+struct known_type;
+
+#define CATALOG_BUCKETS 512u
+
+/* One definition, with the memory it lies in. */
+struct cached_table {
+    struct cached_table *next_by_name, *next_by_id;
+    struct arena arena;
+    struct table_def def;
+};
+
+/* Have users made operators? */
+enum operator_use { OPERATORS_UNKNOWN, OPERATORS_NONE, OPERATORS_SOME };
+
+/* One generation of definitions. */
+struct catalog {
+    struct catalogs *catalogs;
+    _Atomic(unsigned) reference_count;
+    uint64_t version;
+    struct csn csn;           /* shared ones: the catalog CSN it holds for */
+    struct csn ahead_csn;     /* private: see catalogs_ahead(); else 0 */
+    bool is_private;          /* of one transaction; not in catalogs->current */
+    bool is_past;             /* private: of a named snapshot */
+    bool has_changes;         /* private: the transaction has changed definitions */
+    struct catalog *previous; /* private: what the transaction used before it; a reference */
+    /* Where a session with temporary objects has all other definitions; a reference. NULL: they
+     * are here. */
+    struct catalog *shared;
+    struct catalog
+        *behind; /* of one that is ahead: that of the snapshot; a reference, or NULL */
+    _Atomic(bool) has_no_functions; /* false: it has some, or nobody has looked */
+    _Atomic(enum operator_use) operator_use;
+    _Atomic(uint32_t) public_schema; /* its id; 0: not looked up yet, or dropped */
+    struct mutex mu;                 /* rank CATALOG; below it: the buckets */
+    struct cached_table *by_name[CATALOG_BUCKETS], *by_id[CATALOG_BUCKETS];
+};
+
+/* All of an engine. */
+struct catalogs {
+    struct arena arena; /* built-in definitions; constant after open */
+    unsigned builtin_count;
+    struct table_def *builtins; /* those of builtin.def, then the host's views */
+    unsigned *builtin_buckets;  /* index + 1 by hash of the name; 0 empty; linear probing */
+    unsigned bucket_count;
+    catalog_settings_fn settings;
+    catalog_settings_fn cursors;
+    catalog_expression_fn show_expression;
+    catalog_index_key_fn show_index_key;
+    catalog_key_fn show_key;
+    catalog_view_fn show_view;
+    catalog_partition_fn show_partition;
+    catalog_updatable_fn view_is_updatable;
+    _Atomic(uint64_t) next_version;
+    struct mutex mu; /* rank LEAF; below it: all that follows */
+    struct catalog *current;
+    struct known_type *types[CATALOG_BUCKETS]; /* known_types.c; by oid */
+    struct arena type_arena;
+    struct list referring; /* struct temporary of sessions; references.c */
+};
+
+/* ---- catalogs.c ---- */
+/* catalog_touch() after a change of this session's: while it has changed temporary objects
+ * alone, other definitions are those of before. */
+void catalog__renew(struct sql_context *cx);
+void catalog__cached_free(struct cached_table *table);
+/* The same context with the definitions of the snapshot. They live as long as cx->catalog. */
+struct sql_context catalog__behind(const struct sql_context *cx);
+/* No lock of a replica holds the primary's definitions back. So there a table that was dropped
+ * or reshaped since the snapshot stays as the snapshot has it. False if it is not ahead. */
+bool catalog__keeps_tables(const struct sql_context *cx);
+
+/* ---- load.c ---- */
+/* "?": there is no such schema. */
+MUST_CHECK enum status catalog__schema_name(struct sql_context *cx, uint32_t id,
+                                            struct arena *arena, const char **name_out);
+/* NULL in *out: no such relation. The caller frees what it gets with cached_table_free(). */
+MUST_CHECK enum status catalog__load_by_name(struct sql_context *cx, uint32_t schema,
+                                             const char *schema_name, const char *name,
+                                             struct cached_table **out);
+MUST_CHECK enum status catalog__load_by_id(struct sql_context *cx, uint32_t id,
+                                           struct cached_table **out);
+
+/* ---- names.c ---- */
+/* catalog_schema_id() for looking a name up in the schema: 42501 without USAGE. */
+MUST_CHECK enum status catalog__usable_schema(struct sql_context *cx, const char *name,
+                                              uint32_t *id_out);
+
+/* ---- known_types.c ---- */
+/* The engine's object for a type. Of the names in `of` only `name` is read. `labels`: of an
+ * enum, else NULL. */
+const struct type *catalog__know_type(const struct catalog *catalog,
+                                      const struct type_description *of,
+                                      const struct enum_labels *labels);
+/* An object in `arena`, to be listed and not compared. */
+const struct type *catalog__passing_type(struct arena *arena,
+                                         const struct type_description *of);

@@ -1,0 +1,18 @@
+/* conflicts.h: what the other parts of the catalog need for conflicts between changes of
+ * definitions.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/status.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct sql_context;
+
+/* ---- outdated.c ---- */
+MUST_CHECK enum status catalog__report_outdated(struct sql_context *cx); /* 40001 */
+
+/* ---- references.c ---- */
+/* An array type has no row and no lock of its own: its element type stands for it. */
+uint32_t catalog__type_owner_id(struct sql_context *cx, uint32_t oid);

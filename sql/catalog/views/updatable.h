@@ -1,0 +1,13 @@
+/* updatable.h: whether the system views show a column as updatable.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/status.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct sql_context;
+
+MUST_CHECK enum status catalog__column_is_updatable(struct sql_context *cx, uint32_t relation,
+                                                    unsigned attribute_no, bool *updatable_out);

@@ -1,0 +1,33 @@
+/* index.h: the steps of CREATE INDEX that constraints use, too.
+ * Thread: the session's.
+ * Fails:  in the diag of session_context(), or of `cx`.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/status.h"
+
+struct arena;
+struct ast_create_index;
+struct index_column;
+struct index_exprs;
+struct index_program;
+struct new_index;
+struct sql_context;
+struct sql_session;
+struct sql_sink;
+struct table_def;
+
+/* Returns "a_b" for the columns a and b, as a part of the name of an index. */
+const char *ddl__column_names(struct arena *arena, const struct table_def *table,
+                              const struct index_column *columns, unsigned count);
+MUST_CHECK enum status ddl__check_key_size(struct sql_context *cx, unsigned count);
+MUST_CHECK enum status ddl__create_index(struct sql_session *session,
+                                         const struct ast_create_index *statement,
+                                         struct sql_sink *sink);
+/* Compiles the expressions of an index for catalog_add_index(). It fills all of `program`
+ * except the names and types of the columns. */
+MUST_CHECK enum status ddl__make_index_program(struct sql_context *cx,
+                                               const struct table_def *table,
+                                               struct index_exprs *exprs,
+                                               struct index_program *program,
+                                               struct new_index *index);

@@ -1,0 +1,37 @@
+/* user_type.h: the checks and the drop of user-defined types.
+ * Thread: the session's.
+ * Fails:  in the diag of session_context(), or of `cx`.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "storage/txn/locks/locks.h"
+
+struct ast_drop;
+struct ast_relation;
+struct sql_context;
+struct sql_session;
+struct sql_sink;
+struct table_def;
+struct type;
+
+/* ---- enum.c ---- */
+/* Finds a type, locks it, and looks again; *type_out NULL: there is none. */
+MUST_CHECK enum status ddl__lock_type(struct sql_session *session,
+                                      const struct ast_relation *name,
+                                      enum table_lock_mode mode, const struct type **type_out);
+/* Fails with 42710 if the schema has a type of that name. */
+MUST_CHECK enum status ddl__check_free_type(struct sql_context *cx, uint32_t schema,
+                                            const char *name);
+/* *found_out is false if there is no such type. */
+MUST_CHECK enum status ddl__drop_type(struct sql_session *session,
+                                      const struct ast_drop *statement,
+                                      const struct ast_relation *name, struct sql_sink *sink,
+                                      bool *found_out);
+
+/* ---- composite.c ---- */
+/* These fail with 0A000 if stored values of the relation's row type prevent a change of the
+ * type of column `no`, or the drop of a column. */
+MUST_CHECK enum status ddl__check_field_unused(struct sql_context *cx,
+                                               const struct table_def *relation, unsigned no);
+MUST_CHECK enum status ddl__check_field_unindexed(struct sql_context *cx,
+                                                  const struct table_def *relation);

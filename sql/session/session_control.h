@@ -1,0 +1,70 @@
+/* session_control.h: how routines, maintenance, routing and monitoring use their session's
+ * transactions, prepared statements and runs.
+ * Thread: the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/session/session_state.h"
+
+struct sql_text;
+
+/* ---- identity.c ---- */
+/* settings_set() with the checks of privileges. `value` NULL: the default. */
+MUST_CHECK enum status session__set(struct sql_context *cx, const char *name, const char *value,
+                                    enum setting_scope scope);
+
+/* ---- reads.c ---- */
+bool run__reads_for_client(const struct ast_statement *ast);
+
+/* ---- transaction.c ---- */
+MUST_CHECK enum status session__begin(struct sql_session *session, enum block block,
+                                      struct diag *diag);
+void session__set_repeatable_read(struct sql_session *session, bool repeatable_read);
+/* The next statement is the transaction's first again. */
+void session__forget_snapshot(struct sql_session *session);
+/* The same, but `committed` is called in the place of the session's. */
+enum sql_state session__commit_telling(struct sql_session *session, const char *tag,
+                                       void (*committed)(void *arg), void *arg,
+                                       struct diag *diag);
+void session__abort(struct sql_session *session, enum block block_after);
+/* Ends a transaction that has only looked at the catalog, without counting it. */
+void session__end_unseen(struct sql_session *session);
+/* `savepoint` stays where it is until it is released. */
+void session__set_savepoint(struct sql_session *session, struct savepoint *savepoint,
+                            const char *name);
+void session__release_savepoint(struct sql_session *session, const struct savepoint *savepoint);
+/* The savepoint stays. `had_definitions` false: the catalog is known not to have changed. */
+void session__rollback_to(struct sql_session *session, struct savepoint *savepoint,
+                          bool had_definitions);
+
+/* ---- prepared.c ---- */
+MUST_CHECK enum status prepared__parse(struct sql_session *session, const char *text,
+                                       const uint32_t *param_types, unsigned param_count,
+                                       struct sql_prepared **prepared_out, struct diag *diag);
+/* The same into text->parsed, unless that is there and its plans are current. */
+MUST_CHECK enum status prepared__of_text(struct sql_text *text, struct diag *diag);
+/* The statement within a PREPARE, with a reference; not kept by its text. */
+struct sql_prepared *prepared__within(struct sql_session *session, struct sql_prepared *owner,
+                                      const struct ast_statement *statement,
+                                      const uint32_t *param_types, unsigned param_count);
+/* Of a statement that PREPARE has named, it is that whole PREPARE. */
+struct slice prepared__statement_text(const struct sql_prepared *prepared,
+                                      const struct compiled *compiled);
+struct named_prepared *prepared__find(struct sql_session *session, const char *name);
+/* What an EXECUTE without arguments names, if that has no parameters and is not a query; else
+ * NULL. Only Parse gives such a statement a name. */
+struct sql_prepared *prepared__executed_utility(struct sql_session *session,
+                                                const struct ast_statement *ast);
+
+/* ---- run.c ---- */
+/* statement_timeout counts from here; a resumed portal's from its resumption. Returns now. */
+int64_t run__start_clock(struct sql_session *session);
+/* A statement that is no query and no transaction statement, once it has its snapshot. */
+MUST_CHECK enum status run__utility(struct sql_session *session, struct run *run,
+                                    struct sql_sink *sink, struct sql_result *result);
+/* All of a query that another statement needs (nested.h); errors go to session->cx.diag. */
+MUST_CHECK enum status run__nested(struct sql_session *session, struct run *run, bool newest,
+                                   struct sql_sink *sink, uint64_t *changed_out);
+
+/* ---- portal.c ---- */
+bool portal__any_held(struct sql_session *session);

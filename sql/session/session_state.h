@@ -1,0 +1,203 @@
+/* session_state.h: the state of the engine and of a session.
+ *
+ * Picture:
+ *
+ *   text --parse--> sql_prepared: statements (struct compiled) --bind, plan--> plan_unit
+ *   portal / script --struct run--> execution --batches--> sink
+ *
+ * See:      README.md, which lists the headers for other folders.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/rows/temporary.h"
+#include "sql/foreign_key/foreign_key.h"
+#include "sql/session/advisory.h"
+#include "sql/session/monitor/accounted.h"
+#include "sql/session/monitor/activity.h"
+#include "sql/session/run.h"
+#include "sql/session/transaction.h"
+#include "sql/settings/settings.h"
+#include "storage/txn/objects/sequence_cache.h"
+
+struct asked_sequence;
+struct large_descriptors;
+struct pending_commit;
+struct portal;
+struct routine_call;
+struct saved_context;
+
+struct sql_engine {
+    struct sql_options options;
+    struct catalogs *catalogs;
+    struct zones *zones;
+    struct accounting *accounting;
+    struct advisory_locks advisory;
+    struct mutex sessions_mu; /* rank SESSIONS; below it: sessions */
+    struct list sessions;
+    uint64_t retired_counters[SQL_COUNTERS]; /* of sessions that have ended */
+    struct list left;    /* pending_commit that a late call may still name */
+    _Atomic(bool) ready; /* catalogs seen; never unset */
+};
+
+struct named_prepared {
+    struct named named; /* its name is owned */
+    struct sql_prepared *prepared;
+    size_t bytes; /* in session->named_bytes */
+};
+
+struct sql_script {
+    struct sql_session *session;
+    struct sql_prepared *prepared;
+    unsigned next_no;
+    int64_t start_us; /* the statement_timestamp() of all its statements */
+    bool open;
+    bool has_begun; /* a statement was tried, though it may have to be tried again */
+};
+
+enum block {
+    BLOCK_NONE,     /* no transaction */
+    BLOCK_IMPLICIT, /* of one message or text */
+    BLOCK_OPEN,     /* after BEGIN */
+    BLOCK_FAILED,   /* waits for ROLLBACK */
+};
+
+struct savepoint {
+    struct savepoint *outer;
+    const char *name;
+    uint64_t number;
+    size_t settings_mark, follow_up_mark;
+    bool read_only; /* the transaction before it, and after it */
+    struct foreign_keys_mark keys_mark;
+};
+
+struct sequence_seen {
+    uint32_t sequence;
+    int64_t value;
+    struct sequence_cache cache;
+};
+
+/* What the voters said to the strong read that is about to start. */
+enum read_gate {
+    READ_GATE_SHUT, /* not asked */
+    READ_GATE_OPEN,
+    READ_GATE_REFUSED,
+};
+
+struct transaction_modes {
+    bool repeatable_read, says_uncommitted, read_only;
+};
+
+/* The session's current transaction. The struct is reused for the next one. */
+struct session_transaction {
+    struct txn *txn; /* NULL between transactions */
+    enum block block;
+    bool repeatable_read;
+    bool says_uncommitted; /* READ COMMITTED was asked for as READ UNCOMMITTED */
+    bool in_pipeline;      /* it is implicit, an Execute has run in it, and no Sync has come */
+    struct arena arena;    /* reset when the transaction ends */
+    struct list open_runs;
+    struct savepoint *savepoints;                /* innermost first */
+    struct large_descriptors *large_descriptors; /* in `arena`; NULL: none was opened */
+    struct buf configured;  /* names that set_config() has set, each with a zero byte */
+    bool is_audited;        /* the audit log waits for the end of this transaction */
+    uint64_t audited_count; /* statements that succeeded, less those that an exception undid */
+
+    /* snapshot and catalog */
+    bool snapshot_taken;
+    bool snapshot_unconfirmed; /* the snapshot was taken without asking the voters */
+    uint64_t snapshot_term;    /* the term that admitted writers at that time; 0: none did */
+    struct csn kept_csn;       /* of session_hold_snapshot(); 0: none */
+    uint64_t catalog_seen;     /* the catalog CSN when the catalog was chosen */
+    struct catalog *catalog_ahead;    /* the last result of catalogs_ahead(), or NULL */
+    struct old_catalogs old_catalogs; /* that the running statement has used before */
+
+    /* commit */
+    struct pending_commit *commit, *spare_commit;
+    char commit_tag[96];
+    struct buf follow_ups; /* the work that the commit waits for: maintenance_follow_commit() */
+    struct gtid doubt;     /* of a commit whose outcome is unknown; number 0: none */
+    struct transaction_modes first_modes; /* before BEGIN or SET TRANSACTION changed any */
+    bool chain;                           /* COMMIT AND CHAIN */
+    struct transaction_modes chain_modes; /* of the transaction that follows */
+};
+
+/* The session's cache of functions and procedures, and their running calls (routine/). */
+struct session_routines {
+    struct list cached; /* struct routine, the newest first */
+    unsigned cached_count;
+    struct routine_call *call;   /* the innermost; NULL: no routine runs */
+    struct saved_context *saved; /* the innermost; or NULL */
+    bool looks_back;             /* the session uses the catalog of an earlier snapshot */
+    struct catalog *set_aside;   /* the newest catalog, while `looks_back` */
+    const char *busy_with;       /* the running utility statement, except CALL and its like */
+    uint64_t definition_count;   /* statements of routines that may have changed the catalog */
+    struct arena raised;         /* diag.whole of the last long error that a routine raised */
+};
+
+/* The parsed texts that the session can find again (prepared.c). */
+struct statement_cache {
+    struct list texts; /* struct sql_prepared by its text, the newest first */
+    unsigned text_count;
+    uint64_t last_text_no;
+    struct names names; /* struct named_prepared, including the unnamed statement */
+};
+
+struct sql_session {
+    struct sql_engine *engine;
+    struct list link;       /* in engine->sessions */
+    struct sql_context cx;  /* template of each run's; its catalog is the session's reference */
+    struct arena statement; /* of utility statements and scripts: reset at each */
+    char *user, *database;
+    uint32_t login_role; /* the id of `user` */
+    uint64_t session_no;
+    struct waiter *waiter;
+    void (*committed)(void *arg);
+    void (*submitting)(void *arg);
+    void (*terminate)(void *arg);
+    bool (*ask_primary)(void *arg, const char *query, bool may_connect, int64_t *number_out);
+    void *node_arg; /* of the four */
+    struct sql_end client, server;
+    struct rng rng, sampling_rng; /* of random(), and of ANALYZE */
+    struct activity activity;
+
+    bool is_of_node;  /* as in its options */
+    bool met_primary; /* a primary has served it: session__read_level() */
+
+    uint64_t maintenance_seen; /* catalog CSN of settings.in_maintenance; 0: not read */
+
+    struct session_transaction transaction;
+    struct session_routines routines;
+    struct statement_cache cache;
+
+    /* the running statement */
+    const char *query;        /* the client's text; NULL between statements */
+    bool runs_executed;       /* the statement has taken the place of an EXECUTE */
+    enum read_gate read_gate; /* until the statement that asked has run */
+    bool read_awaited;        /* it or its message has waited for a fresh enough state */
+
+    struct settings settings;
+    struct temp_use temp_use;
+    struct temporary temporary;
+    struct buf on_commit; /* define/table/temporary.c */
+
+    struct advisory_owner advisory;
+    struct sql_sink *sink; /* of the statement that runs, for warnings of functions; or NULL */
+    struct foreign_keys foreign_keys;
+    struct access_cache access_cache;
+    struct session_accounts accounts;
+
+    struct names portals;
+    bool holds_uncommitted;      /* some portal awaits_commit */
+    size_t named_bytes;          /* that portals and named statements take */
+    struct portal *spare_portal; /* the unnamed one, between two uses */
+    struct sql_script script;
+    struct run script_run;
+    struct run *copying; /* whose COPY FROM takes input */
+
+    struct sequence_seen *sequences;
+    unsigned sequence_count, sequence_capacity;
+    uint32_t last_sequence;
+    bool primary_is_silent; /* it has not told a last_value in this transaction */
+    struct asked_sequence *asked_sequences; /* the primary's answers, in transaction.arena */
+};

@@ -1,0 +1,22 @@
+/* object_table.h: the hash table of a store's tables, indexes and sequences.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/lock.h"
+
+struct view_cache;
+
+#define OBJECT_BUCKETS 4096u
+
+struct object; /* objects.c */
+
+struct objects {
+    struct mutex mu;           /* OBJECTS */
+    _Atomic(uint64_t) version; /* rises with each change that a cached view could miss */
+    struct object *buckets[OBJECT_BUCKETS]; /* guarded by mu */
+    unsigned object_count, garbage_count;   /* guarded by mu; garbage: to be collected */
+    unsigned temporary_count;               /* of object_count; guarded by mu */
+    bool has_misplaced;                     /* guarded by mu: see placement.c */
+    uint32_t next_temporary;                /* guarded by mu */
+    struct view_cache *apply_views;         /* apply only */
+};

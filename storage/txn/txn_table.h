@@ -1,0 +1,23 @@
+/* txn_table.h: the table of a store's transactions.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/list.h"
+#include "base/lock.h"
+
+struct txn;
+
+#define TXN_BUCKETS 1024u
+
+struct txns {
+    struct mutex mu; /* TXN */
+    /* guarded by mu */
+    struct txn *by_number[TXN_BUCKETS]; /* those with a gtid */
+    struct txn *free;
+    uint64_t next_number;
+    struct list writers;       /* transactions with an xid, until they are released */
+    struct txn *only_writer;   /* txn_shut_out_writers(); or NULL */
+    uint64_t writers_from_csn; /* the commit of the last such transaction */
+    /* every txn struct ever made; pushed under mu, walked by anyone (rule 7) */
+    _Atomic(struct txn *) all;
+};
