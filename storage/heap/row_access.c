@@ -253,13 +253,34 @@ report_overtaken(const struct row_access *access, struct diag *diag)
     return STATUS_INVALID;
 }
 
-/* PostgreSQL has a queue for each version. An update or delete that finds a new version locked
- * gives up its turn, because those behind it may get along with that lock. */
+/* Has a version that was committed during the wait been replaced, by a conflicting change? */
+static enum status
+find_missed_version(const struct row_access *access, bool *found_out, struct diag *diag)
+{
+    struct walk walk;
+    walk_init(&walk, access->heap, access->read.row, NULL);
+    enum status status = walk_newest(&walk, found_out, diag);
+    if (status == STATUS_OK && *found_out) {
+        status = walk_newest(&walk, found_out, diag);
+    }
+    *found_out = *found_out && end_conflicts(access, &walk.version) &&
+                 version_begins_after(access->heap->store, &walk.version, access->queued_at);
+    walk_end(&walk);
+    return status;
+}
+
+/* PostgreSQL has a queue for each version. A waiter that finds a new version locked gives up
+ * its turn, because those behind it may get along with that lock. Only a locker carries its
+ * turn over, and only to the very next version. */
 static enum status
 wait_for_row(struct row_access *access, struct diag *diag)
 {
     struct row_request *lock = &access->lock;
-    if (access->verdict == VERDICT_LOCKED && lock->has_changed && !lock->only_locks) {
+    bool loses_turn = access->verdict == VERDICT_LOCKED && lock->has_turn && lock->has_changed;
+    if (loses_turn && lock->only_locks) {
+        TRY(find_missed_version(access, &loses_turn, diag));
+    }
+    if (loses_turn) {
         row_lock_end(lock);
     }
     if (access->verdict == VERDICT_LOCKED || !lock->has_turn) {
