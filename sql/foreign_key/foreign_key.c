@@ -239,7 +239,11 @@ check_added(struct looker *l, const struct key_event *event)
     }
     uint64_t count = 0;
     TRY(run_statement(l, KEY_TEXT_FIND_PARENT, &values, &count));
-    return count > 0 ? STATUS_OK : no_parent(l, &values);
+    if (count > 0) {
+        return STATUS_OK;
+    }
+    buf_clear(&l->last_key);
+    return event->only_locks ? STATUS_OK : no_parent(l, &values);
 }
 
 /* ---- a key that has gone ---- */
@@ -522,15 +526,20 @@ enum status
 foreign_keys_check_idle(struct sql_session *session, const struct table_def *table,
                         const char *verb)
 {
-    const struct buf *deferred = &session_foreign_keys(session)->events.deferred;
+    struct buf *deferred = &session_foreign_keys(session)->events.deferred;
     for (size_t at = 0; at < deferred->size; at += sizeof(struct key_event)) {
         struct key_event event;
         memcpy(&event, deferred->data + at, sizeof(event));
-        if (event.done == 0 && event.table.v == table->id.v) {
+        if (event.done != 0 || event.table.v != table->id.v) {
+            continue;
+        }
+        if (!event.only_locks) {
             return diag_fail(
                 session_context(session)->diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
                 "cannot %s \"%s\" because it has pending trigger events", verb, table->name);
         }
+        event.done = session_savepoint_number(session) + 1;
+        memcpy(deferred->data + at, &event, sizeof(event));
     }
     return STATUS_OK;
 }
@@ -651,6 +660,7 @@ foreign_keys_forget(struct foreign_keys *keys)
     buf_clear(&keys->events.pending);
     buf_clear(&keys->events.deferred);
     buf_clear(&keys->events.keys);
+    keys->events.locking_count = 0;
     buf_clear(&keys->timing);
 }
 
