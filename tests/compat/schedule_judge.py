@@ -17,7 +17,6 @@ from schedule_play import Server, Trace, Variant, WakeOrders
 SAME = "same"
 WAITS_LESS = "same with fewer waits"
 OPEN = "left open by PostgreSQL"
-ACCEPTED = "accepted"
 UNREPEATED = "not repeated"
 DIFFERENT = "different"
 
@@ -35,13 +34,9 @@ PLAN_VARIANTS = (
     Variant(), Variant(_SCAN, 1), Variant(_SCAN), Variant(_HASH), Variant(_LOOP), Variant(_MERGE), Variant(_SORT),
     Variant(_SCAN + _HASH, 1), Variant(_SCAN + _LOOP, 2), Variant(_SCAN + _LOOP + _SORT, 3), Variant(_SCAN + _HASH, 4),
     Variant(_LOOP + _AS_WRITTEN + _SORT, 1), Variant(_SCAN + _HASH + _AS_WRITTEN, 5),
+    Variant(_SCAN + _HASH, has_gaps=True), Variant(_SCAN + _LOOP, has_gaps=True),
 )
 ONE_CLIENT_VARIANTS = (Variant(_SCAN + _HASH, 1), Variant(_SCAN + _LOOP, 1), Variant(_SCAN + _LOOP, 2))
-# PostgreSQL then checks a foreign key only if an UPDATE assigns its columns: the accepted difference of README.md.
-KEYS_CHECKED_ONCE = Variant(definitions=(
-    "UPDATE pg_trigger SET tgattr = array_to_string(conkey, ' ')::int2vector FROM pg_constraint c"
-    """ WHERE c.oid = tgconstraint AND tgfoid = '"RI_FKey_check_upd"'::regproc AND NOT condeferrable"""
-    " AND connamespace = current_schema::regnamespace",))
 WAKE_ORDERS_MAX = 100
 RACE_RERUNS = 4
 FREE_RUNS = 100
@@ -189,9 +184,6 @@ class Judge:
         has_race = any(race <= position for race in verdict.theirs.races + verdict.ours.races)
         if self._is_open(schedule, verdict, position, has_race):
             return verdict._replace(result=OPEN)
-        relaxed = self._theirs.play(schedule, is_exact=True, order=verdict.theirs.steps(), variant=KEYS_CHECKED_ONCE)
-        if not _differs_through(position, relaxed, verdict.ours):
-            return verdict._replace(result=ACCEPTED)
         for _ in range(RACE_RERUNS if has_race else 1):
             again = self._ours.play(schedule, is_exact=True, order=verdict.theirs.steps())
             if not _differs_through(position, verdict.theirs, again):

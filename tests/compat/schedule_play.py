@@ -47,7 +47,7 @@ class Variant(NamedTuple):
     row_order: int = 0  # 0: as written; 1: reversed; any other number is the seed of a shuffle.
     # For the index of an event, the order in which waiters wake; alphabetical at other events. None: as they come.
     wake_orders: WakeOrders | None = None
-    definitions: tuple[str, ...] = ()  # They run after those of the schedule.
+    has_gaps: bool = False  # Deleted rows have left room, so that new versions lie before the rows and not behind them.
     client: str | None = None  # The only client that gets the settings.
 
 
@@ -91,11 +91,20 @@ class Stage:
         self._uses += 1
         if self._tables and (is_exact or self._uses % TRUNCATE_EVERY == 0):
             self._monitor.run("TRUNCATE " + ", ".join(self._tables))
-            statements = []
+            self._monitor.run("; ".join([*self._restarts(), *rows]))
         else:
-            statements = [f"DELETE FROM {table}" for table in self._tables]
-        statements += [f"SELECT setval('{sequence}', 1, false)" for sequence in self._sequences]
-        self._monitor.run("; ".join([*statements, *rows]))
+            self._replace_rows(rows)
+
+    def _restarts(self) -> list[str]:
+        return [f"SELECT setval('{sequence}', 1, false)" for sequence in self._sequences]
+
+    def _replace_rows(self, rows: Sequence[str]) -> None:
+        self._monitor.run("; ".join([*(f"DELETE FROM {table}" for table in self._tables), *self._restarts(), *rows]))
+
+    def fill_behind_gaps(self, rows: Sequence[str]) -> None:
+        """Replaces the rows of a filled stage, and frees the places of the old ones."""
+        self._replace_rows(rows)
+        self._monitor.run("VACUUM (INDEX_CLEANUP ON) " + ", ".join(self._tables))
 
     def read_tables(self) -> dict[str, tuple[str, ...]]:
         """The rows of each table, and the next value of each sequence."""
@@ -136,8 +145,11 @@ class Server:
     def play(self, schedule: Schedule, *, is_exact: bool, order: Sequence[Step] | None = None,
              variant: Variant = Variant()) -> Trace:
         """With `order`, plays those steps as another run did, until one of them belongs to a client that waits."""
-        stage = self._stage(schedule.schema + variant.definitions)
-        stage.fill(_reorder(schedule.rows, variant.row_order), is_exact)
+        stage = self._stage(schedule.schema)
+        rows = _reorder(schedule.rows, variant.row_order)
+        stage.fill(rows, is_exact)
+        if variant.has_gaps:
+            stage.fill_behind_gaps(rows)
         changed = [stage.clients.connection(client) for client in schedule.clients()
                    if variant.settings and variant.client in (None, client)]
         for connection in changed:

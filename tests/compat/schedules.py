@@ -18,7 +18,7 @@ import schedule_file
 import wire
 from schedule_file import Schedule
 from schedule_generator import generate
-from schedule_judge import DIFFERENT, POSTGRES_PARAMETERS, RUSTYDB_PARAMETERS, UNREPEATED, Judge, Verdict
+from schedule_judge import DIFFERENT, OPEN, POSTGRES_PARAMETERS, RUSTYDB_PARAMETERS, UNREPEATED, Judge, Verdict
 from schedule_play import Event, Server
 from schedule_themes import THEMES
 
@@ -102,13 +102,15 @@ def run_seeds(judge: Judge, options: argparse.Namespace) -> bool:
 
 
 def run_files(judge: Judge, options: argparse.Namespace) -> bool:
-    """A file must be answered alike also where PostgreSQL leaves the answer open: its author has chosen it."""
+    """A file must be answered alike also where PostgreSQL leaves the answer open, unless its name allows that."""
     different = 0
     for path in options.files:
         schedule = schedule_file.parse(path.read_text())
         verdict = judge.confirm(schedule, judge.compare(schedule, is_exact=True))
-        different += verdict.difference is not None
-        if verdict.difference is not None or options.verbose or len(options.files) == 1:
+        is_excused = verdict.result == OPEN and path.name.endswith(".open.schedule")
+        differs = verdict.difference is not None and not is_excused
+        different += differs
+        if differs or options.verbose or len(options.files) == 1:
             print(report(str(path), schedule, verdict), flush=True)
     print(f"# {len(options.files)} files, {different} differ")
     return different == 0
