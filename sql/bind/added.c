@@ -2,8 +2,6 @@
 #include "sql/bind/added.h"
 #include "base/release.h"
 #include "sql/bind/bind_internal.h"
-#include "sql/func/text/regex_added.h"
-#include "sql/types/array.h"
 #include "storage/page/pages_versions.h"
 
 #define VOID_CASTS_SINCE RELEASE_NUMBER(0, 6, 1)
@@ -56,57 +54,6 @@ note_name(struct addition *newest, const char *name, bool is_relation)
     }
 }
 
-/* ---- regular expressions ---- */
-
-/* The bytes of a constant that is not NULL, also behind casts; NULL: it is none. */
-static const struct slice *
-constant_bytes(const struct expr *expr)
-{
-    const struct value *value = expr_constant(expr);
-    return value != NULL && !value->is_null ? &value->bytes : NULL;
-}
-
-/* The array is the right side of ~ ANY or ~ ALL. */
-static bool
-has_added_pattern(const struct expr *array)
-{
-    const struct slice no_flags = {0};
-    while (array->kind == EXPR_CAST && type_is_array(array->args[0]->type)) {
-        array = array->args[0];
-    }
-    const struct slice *bytes = constant_bytes(array);
-    bool has = false;
-    if (bytes != NULL && !type_is_array(array->type)) {
-        has = type_is_text(array->type) && regex_is_added(*bytes, no_flags);
-    } else if (bytes != NULL && type_is_text(array->type->element_type)) {
-        struct array patterns = array_open(array->type, *bytes);
-        for (struct value one; !has && array_next(&patterns, &one);) {
-            has = !one.is_null && regex_is_added(one.bytes, no_flags);
-        }
-    }
-    for (unsigned i = 0; !has && array->kind == EXPR_ARRAY && i < array->arg_count; i++) {
-        has = has_added_pattern(array->args[i]);
-    }
-    return has;
-}
-
-/* Flags that are not constant may make any pattern a literal one. */
-static bool
-passes_added_pattern(const struct expr *call, const struct func *func)
-{
-    static const struct slice empty = {(const uint8_t *)"", 0};
-    if (call->kind == EXPR_ANY_ARRAY) {
-        return has_added_pattern(call->args[1]);
-    }
-    unsigned flags_no = regex_flags_no(func);
-    const struct slice *pattern = constant_bytes(call->args[1]);
-    const struct slice *flags =
-        flags_no < call->arg_count ? constant_bytes(call->args[flags_no]) : &empty;
-    return flags != NULL && regex_is_added(pattern != NULL ? *pattern : empty, *flags);
-}
-
-/* ---- expressions and queries ---- */
-
 /* NULL: the expression calls no built-in function. */
 static const struct func *
 builtin_of(const struct expr *expr)
@@ -122,16 +69,6 @@ builtin_of(const struct expr *expr)
     default:
         return NULL;
     }
-}
-
-static bool
-has_added_regex(const struct expr *expr, const struct func *func)
-{
-    if (expr->kind == EXPR_CONST) {
-        return expr->type == TYPE_JSONPATH && !expr->constant.is_null &&
-               regex_is_added_in_path(expr->constant.bytes);
-    }
-    return func != NULL && regex_is_taken_by(func) && passes_added_pattern(expr, func);
 }
 
 /* expr_visit_fn */
@@ -151,14 +88,14 @@ note_expr(void *newest_io, struct expr *expr, unsigned depth)
     if (expr->kind == EXPR_FUNC && expr->op.via_scalar) {
         note(newest, "a field of a sub-query's record", SUBQUERY_FIELDS_SINCE);
     }
-    if (newest->release < OWN_MATCHER_SINCE && has_added_regex(expr, func)) {
-        note(newest, "this regular expression", OWN_MATCHER_SINCE);
-    }
 }
 
-/* query_visit_fn */
+static void note_query(struct addition *newest, const struct query *query);
+
+/* query_visit_fn. A definition also holds what walks leave out: WITH queries that nobody names,
+ * and the volatile values of an INSERT, which the binder puts among the defaults. */
 static void
-note_relations(void *newest_io, struct query *query)
+note_beside_walk(void *newest_io, struct query *query)
 {
     for (unsigned i = 0; i < query->range_count; i++) {
         const struct table_def *table = query->ranges[i].table;
@@ -166,7 +103,22 @@ note_relations(void *newest_io, struct query *query)
             note_name(newest_io, table->name, true);
         }
     }
-    query_each_child(query, note_relations, newest_io);
+    for (unsigned i = 0; i < query->with_count; i++) {
+        if (query->with[i]->use_count == 0 && !query->with[i]->changes) {
+            note_query(newest_io, query->with[i]->query);
+        }
+    }
+    for (unsigned i = 0; query->defaults != NULL && i < query->table->column_count; i++) {
+        expr_walk(query->defaults[i], 0, note_expr, newest_io);
+    }
+    query_each_child(query, note_beside_walk, newest_io);
+}
+
+static void
+note_query(struct addition *newest, const struct query *query)
+{
+    query_walk(query, 0, note_expr, newest);
+    note_beside_walk(newest, (struct query *)query);
 }
 
 static enum status
@@ -194,8 +146,7 @@ enum status
 added_check_query(struct sql_context *cx, const struct query *query)
 {
     struct addition newest = no_addition(cx);
-    query_walk(query, 0, note_expr, &newest);
-    note_relations(&newest, (struct query *)query);
+    note_query(&newest, query);
     return refuse_addition(cx, newest);
 }
 

@@ -1,9 +1,9 @@
 /* added.h: keeps out of definitions what a release after the cluster version has added.
  *
- * Until finalize the cluster can go back to an earlier binary, which must be able to use all
+ * Until finalize the cluster can go back to an earlier binary, which must be able to bind all
  * definitions. The additions are the functions and system relations of sql/func/added.def,
- * casts of void, fields of a record that a scalar sub-query gives, and the constant regular
- * expressions of sql/func/text/regex_added.h.
+ * casts of void, and fields of a record that a scalar sub-query gives. What that binary accepts
+ * in a definition is no addition, even if it cannot run it, as with some regular expressions.
  *
  * Thread: the session's.
  * Fails:  0A000, with a hint that names finalize.

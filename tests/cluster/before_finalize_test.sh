@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# before_finalize_test.sh: what release 0.6.0 could not use after a rollback is refused until finalize, and the refusal says so.
-# What that release can use is accepted, and keys keep its results.
+# before_finalize_test.sh: what release 0.6.0 could not read after a rollback is refused until finalize, and the refusal says so.
+# What that release accepts is accepted, and keys keep its results.
 "$(dirname "$0")/../releases/build_first.sh" || exit
 source "$(dirname "$0")/upgrade_lib.sh"
 ln -s "$(realpath "$BUILD/releases/0.6.0")" "$OPT/0.6.0"
@@ -8,6 +8,14 @@ ln -s "$(realpath "$BUILD/releases/0.6.0")" "$OPT/0.6.0"
 WAITING=(
     "CREATE VIEW v1 AS SELECT pg_sleep(0)::text"
     "CREATE VIEW v2 AS SELECT (r).f1 FROM (SELECT (SELECT ROW(1, 2)) AS r) x"
+    "CREATE VIEW v7 AS WITH unused AS (SELECT timeofday()) SELECT 1"
+    "CREATE POLICY p2 ON t USING (EXISTS (WITH unused AS (TABLE pg_available_extensions) SELECT 1))"
+    "CREATE FUNCTION f2() RETURNS void LANGUAGE sql AS 'INSERT INTO t VALUES (pg_sleep(0))'"
+    "CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT pg_column_size(1)'"
+    "ALTER SYSTEM SET wal.mark_sync_interval_ms = 20"
+)
+# Release 0.6.0 accepts these patterns in a definition, and fails when it runs them.
+ACCEPTED=(
     "CREATE VIEW v3 AS SELECT regexp_replace(s, s, '', 1, 1, 'e') FROM t"
     "CREATE VIEW v4 AS SELECT * FROM regexp_matches('a', '(?e)a')"
     "CREATE VIEW v5 AS SELECT s ~ ANY ('{a,(?b)a}') FROM t"
@@ -15,8 +23,8 @@ WAITING=(
     "ALTER TABLE t ADD CHECK (s !~ '(?<=x.*)y')"
     "CREATE POLICY p ON t USING (s ~ '(?b)a')"
     "CREATE INDEX ON t ((s ~ '(?<=x.*)y'))"
-    "CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT pg_column_size(1)'"
-    "ALTER SYSTEM SET wal.mark_sync_interval_ms = 20"
+    "CREATE TABLE parts (s text) PARTITION BY LIST ((s ~ '(?b)a')); CREATE TABLE rest PARTITION OF parts DEFAULT"
+    "CREATE FUNCTION g() RETURNS bool LANGUAGE sql AS 'SELECT ''a'' ~ ''(?b)a'''"
 )
 waits() { refused 'HINT: .*rusty-db-cluster finalize' psql -Xp "$P" -c "$1"; }
 
@@ -26,6 +34,9 @@ must "$P" "CREATE TABLE t (s text); CREATE TABLE patterns (s text); CREATE INDEX
            CREATE TABLE keys (s text); CREATE UNIQUE INDEX ON keys (regexp_instr(s, 'a', 1, 1, 0, '', 1));
            INSERT INTO keys VALUES ('a');
            CREATE TABLE w (a int, b int); CREATE VIEW whole AS SELECT count(w) FROM w"
+for statement in "${ACCEPTED[@]}"; do
+    must "$P" "BEGIN; $statement; ROLLBACK"
+done
 cluster upgrade --to 0.6.1 --accept-downtime >/dev/null || fail "upgrade"
 wait_for 30 all_healthy
 
@@ -38,6 +49,20 @@ refused 'duplicate key' psql -Xp "$P" -c "INSERT INTO keys VALUES ('ba')" # both
 must "$P" "CREATE VIEW accepted AS SELECT s ~ '(?<=x)y' AS a, s ~ '(' AS b, regexp_like(s, '(?b)', 'q') AS c, s || pg_sleep(0) AS d FROM t;
            ALTER TABLE unusable DROP a"
 must "$P" "ALTER SYSTEM RESET wal.mark_sync_interval_ms"
+for statement in "${ACCEPTED[@]}"; do
+    must "$P" "$statement"
+done
+waits "INSERT INTO t VALUES ('a')"
+waits "INSERT INTO parts VALUES ('a')"
+must "$P" "INSERT INTO t VALUES (NULL); REINDEX TABLE t"
+
+say "after a rollback"
+cluster upgrade --rollback --accept-downtime >/dev/null || fail "rollback"
+wait_for 30 all_healthy
+pg_dump -p "$P" >/dev/null || fail "pg_dump"
+equal "rows" 1 "$(must "$P" "SELECT count(*) FROM t")"
+cluster upgrade --to 0.6.1 --accept-downtime >/dev/null || fail "the second upgrade"
+wait_for 30 all_healthy
 
 say "after finalize"
 cluster finalize >/dev/null || fail "finalize"
@@ -45,3 +70,4 @@ for statement in "${WAITING[@]}"; do
     must "$P" "$statement"
 done
 must "$P" "CREATE OR REPLACE VIEW whole AS SELECT count(w) FROM w; ALTER TABLE w DROP a"
+wait_for 60 sql "$P" "INSERT INTO t VALUES ('a'); INSERT INTO parts VALUES ('a')" 2>/dev/null

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/func/text/regex_added.h"
+#include "sql/func/text/regex_pcre2.h"
 #include "sql/regex/pattern.h"
 
 struct regex;

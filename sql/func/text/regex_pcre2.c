@@ -20,7 +20,6 @@
 #include "sql/func/text/regex_pcre2.h"
 #include "base/errors.h"
 #include "sql/func/implement.h"
-#include "sql/func/text/regex_added.h"
 #include "sql/func/text/regex_translate.h"
 
 #include <pcre2.h>

@@ -6,8 +6,11 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/release.h"
 #include "sql/func/func.h"
 #include "sql/regex/pattern.h"
+
+#define OWN_MATCHER_SINCE RELEASE_NUMBER(0, 6, 1)
 
 struct pcre2_regex;
 
