@@ -46,11 +46,14 @@ MUST_CHECK enum status sql_engine_tablespaces(struct sql_engine *engine, struct 
                                               struct tablespace_list *list_out,
                                               struct diag *diag);
 
-/* Appends the qualified name of a committed index, as SQL text. STATUS_NOT_FOUND, without a
- * diag: it has been dropped. */
-MUST_CHECK enum status sql_engine_index_name(struct sql_engine *engine, struct waiter *waiter,
-                                             struct object_id table, struct object_id index,
-                                             struct buf *out, struct diag *diag);
+/* Appends the qualified name of a committed index with a key program, as SQL text, and sets its
+ * staleness if only its definition shows that (sql/bind/stored_index.h). STATUS_NOT_FOUND,
+ * without a diag: it has been dropped. */
+struct computed_index;
+MUST_CHECK enum status sql_engine_examine_index(struct sql_engine *engine,
+                                                struct waiter *waiter,
+                                                struct computed_index *index_io,
+                                                struct buf *name_out, struct diag *diag);
 
 /* This node is not the primary any more: sessions that have temporary tables or advisory locks
  * end, for their next statements would run elsewhere, without them. Any thread. */

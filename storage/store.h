@@ -158,17 +158,15 @@ MUST_CHECK enum status store_fill_indexes(struct store *store, struct waiter *wa
  * alone. Any thread that may block. */
 MUST_CHECK enum status store_rebuild_index(struct store *store, struct object_id index,
                                            struct waiter *waiter, struct diag *diag);
-/* A committed index with a key program that this node does not search as it stands. */
-struct stale_index {
+/* A generation of an index with a key program. */
+struct computed_index {
     struct object_id index, table;
-    enum {
-        STALE_OUTDATED, /* a function of it has been corrected since: index_rebuild() helps */
-        STALE_FOREIGN,  /* made with another system library: the same, on the primary */
-        STALE_INVALID,  /* it has not been kept up here: store_rebuild_index() helps */
-    } reason;
+    struct csn created;
+    enum index_staleness staleness; /* as far as the program alone tells */
 };
-/* Appends a struct stale_index for each, but not for those of temporary tables. */
-void store_stale_indexes(struct store *store, struct buf *out);
+/* Appends a struct computed_index for each that a new snapshot sees, but not for those of
+ * temporary tables. */
+void store_computed_indexes(struct store *store, struct buf *out);
 /* Waits until the index is no longer being filled. XX002 if it is invalid here;
  * STATUS_NOT_FOUND as above. */
 MUST_CHECK enum status store_await_index(struct store *store, struct object_id index,

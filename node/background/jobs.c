@@ -426,7 +426,7 @@ jobs_delete(struct jobs *jobs)
         job__delete(LIST_ITEM(it, struct job, link));
     }
     buf_deinit(&jobs->due_tables);
-    buf_deinit(&jobs->stale_indexes);
+    buf_deinit(&jobs->computed_indexes);
     cond_deinit(&jobs->has_order);
     mutex_deinit(&jobs->mu);
 }

@@ -141,10 +141,10 @@ struct jobs {
     struct routine_state routines[ROUTINE_COUNT];
     struct turn_state turns[TURN_TASKS];
     struct turn_protocol protocol;
-    int64_t analyze_from_us;  /* wall clock: the interval of auto-analyze counts from here */
-    bool schedule_is_stored;  /* the runner's */
-    struct buf due_tables;    /* the vacuum thread's; see auto_vacuum.c */
-    struct buf stale_indexes; /* the runner's; see stale_indexes.c */
+    int64_t analyze_from_us;     /* wall clock: the interval of auto-analyze counts from here */
+    bool schedule_is_stored;     /* the runner's */
+    struct buf due_tables;       /* the vacuum thread's; see auto_vacuum.c */
+    struct buf computed_indexes; /* the runner's; see stale_indexes.c */
     char index_trouble[JOB_TEXT_BYTES]; /* guarded by mu; see jobs_index_trouble() */
 };
 

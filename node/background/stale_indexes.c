@@ -1,6 +1,7 @@
 /* stale_indexes.c: rebuilds indexes whose keys this node would no longer compute in the same
  * way (sql/func/key_basis.h).
  *
+ * Each generation of an index with a key program is compared with its definition once.
  * The primary runs REINDEX, which renews the key program on all nodes, but only once the
  * cluster version has reached this release: until then a rollback must find the keys that it
  * knows. A node that has not kept an index up, and can compute its keys again, rebuilds its own
@@ -11,6 +12,7 @@
 #include "storage/page/pages_versions.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 /* REINDEX makes writers wait, and so does its request for the table's lock. */
 #define LOCK_TIMEOUT_STATEMENT "SET lock_timeout = '1s'"
@@ -18,10 +20,11 @@
 #define RETRY_NS (3600 * JOB_SECOND_NS) /* after a failure that the rows have caused */
 
 struct known_index {
-    struct stale_index stale;
+    struct computed_index listed; /* by storage */
+    enum index_staleness reason;  /* with what its definition shows, once it is examined */
     int64_t retry_ns;             /* monotonic; 0: at once */
     char trouble[JOB_TEXT_BYTES]; /* "": nothing that needs an operator */
-    bool is_announced;
+    bool is_examined;
 };
 
 static size_t
@@ -36,24 +39,37 @@ known_at(const struct buf *list, size_t no)
     return (struct known_index *)(void *)list->data + no;
 }
 
-/* Replaces the runner's list with today's, and keeps what is known of each index. */
+static int
+compare_ids(const void *a, const void *b)
+{
+    uint32_t x = ((const struct computed_index *)a)->index.v;
+    uint32_t y = ((const struct computed_index *)b)->index.v;
+    return (x > y) - (x < y);
+}
+
+/* Replaces the runner's list with today's, and keeps what is known of each generation. The list
+ * is in the order of the ids. */
 static void
 update_list(struct jobs *jobs)
 {
-    struct buf found = BUF_EMPTY, list = BUF_EMPTY, *before = &jobs->stale_indexes;
-    store_stale_indexes(jobs->services->store, &found);
-    for (size_t at = 0; at < found.size; at += sizeof(struct stale_index)) {
+    struct buf found = BUF_EMPTY, list = BUF_EMPTY, *before = &jobs->computed_indexes;
+    store_computed_indexes(jobs->services->store, &found);
+    if (found.size > 0) {
+        qsort(found.data, found.size / sizeof(struct computed_index),
+              sizeof(struct computed_index), compare_ids);
+    }
+    for (size_t at = 0, no = 0; at < found.size; at += sizeof(struct computed_index)) {
         struct known_index index = {0};
-        memcpy(&index.stale, found.data + at, sizeof(index.stale));
-        for (size_t i = 0; i < known_count(before); i++) {
-            const struct known_index *old = known_at(before, i);
-            if (old->stale.index.v == index.stale.index.v &&
-                old->stale.reason == index.stale.reason) {
-                index = *old;
-                break;
-            }
+        memcpy(&index.listed, found.data + at, sizeof(index.listed));
+        while (no < known_count(before) &&
+               known_at(before, no)->listed.index.v < index.listed.index.v) {
+            no++;
         }
-        buf_append(&list, &index, sizeof(index));
+        const struct known_index *old = no < known_count(before) ? known_at(before, no) : NULL;
+        bool is_same = old != NULL && old->listed.index.v == index.listed.index.v &&
+                       old->listed.created.v == index.listed.created.v &&
+                       old->listed.staleness == index.listed.staleness;
+        buf_append(&list, is_same ? old : &index, sizeof(index));
     }
     buf_deinit(&found);
     buf_deinit(before);
@@ -64,8 +80,8 @@ static void
 publish_trouble(struct jobs *jobs)
 {
     const char *trouble = "";
-    for (size_t i = 0; i < known_count(&jobs->stale_indexes) && trouble[0] == '\0'; i++) {
-        trouble = known_at(&jobs->stale_indexes, i)->trouble;
+    for (size_t i = 0; i < known_count(&jobs->computed_indexes) && trouble[0] == '\0'; i++) {
+        trouble = known_at(&jobs->computed_indexes, i)->trouble;
     }
     mutex_lock(&jobs->mu);
     job__copy_text(jobs->index_trouble, trouble);
@@ -101,8 +117,8 @@ static void
 rebuild(struct jobs *jobs, struct known_index *index, const char *name)
 {
     struct diag diag = {0};
-    enum status status = index->stale.reason == STALE_INVALID
-                             ? store_rebuild_index(jobs->services->store, index->stale.index,
+    enum status status = index->reason == STALE_INVALID
+                             ? store_rebuild_index(jobs->services->store, index->listed.index,
                                                    runner_waiter(jobs), &diag)
                              : reindex_all_nodes(jobs, name, &diag);
     bool is_of_rows = strncmp(diag.sqlstate, "22", 2) == 0 ||
@@ -127,8 +143,7 @@ rebuild(struct jobs *jobs, struct known_index *index, const char *name)
 static void
 announce(struct jobs *jobs, struct known_index *index, const char *name)
 {
-    index->is_announced = true;
-    if (index->stale.reason == STALE_FOREIGN) {
+    if (index->reason == STALE_FOREIGN) {
         char text[2 * JOB_TEXT_BYTES];
         snprintf(text, sizeof(text),
                  "Index %s was built with another C library, so this node does not use it. The "
@@ -137,7 +152,7 @@ announce(struct jobs *jobs, struct known_index *index, const char *name)
                  name);
         log_warning(&jobs->services->log, "maintenance", "%s", text);
         job__copy_text(index->trouble, text);
-    } else if (index->stale.reason == STALE_OUTDATED) {
+    } else if (index->reason == STALE_OUTDATED) {
         log_info(
             &jobs->services->log, "maintenance",
             "index %s has keys of a function that has been corrected; queries use it again "
@@ -147,43 +162,53 @@ announce(struct jobs *jobs, struct known_index *index, const char *name)
 }
 
 static bool
-is_due(struct jobs *jobs, const struct known_index *index)
+can_rebuild(struct jobs *jobs, const struct known_index *index)
 {
-    bool can_renew = role_is_primary(jobs->services->role) &&
-                     pages_versions(store_pages(jobs->services->store)).cluster >=
-                         release_running()->version;
-    return (index->stale.reason == STALE_INVALID || can_renew) &&
-           clock_monotonic_ns(jobs->services->env.clock) >= index->retry_ns;
+    if (index->reason == STALE_NOT || index->reason == STALE_INVALID) {
+        return index->reason == STALE_INVALID;
+    }
+    return role_is_primary(jobs->services->role) &&
+           pages_versions(store_pages(jobs->services->store)).cluster >=
+               release_running()->version;
 }
 
 /* True: a rebuild was tried. */
 static bool
 look_after(struct jobs *jobs, struct known_index *index)
 {
-    struct buf name = BUF_EMPTY;
-    bool rebuilds = is_due(jobs, index);
-    if (index->is_announced && !rebuilds) {
+    if (index->is_examined && !can_rebuild(jobs, index)) {
         return false;
     }
+    int64_t now_ns = clock_monotonic_ns(jobs->services->env.clock);
+    if (now_ns < index->retry_ns) {
+        return false;
+    }
+    struct computed_index examined = index->listed;
+    struct buf name = BUF_EMPTY;
     waiter_reset_cancel(runner_waiter(jobs));
-    bool exists =
-        sql_engine_index_name(jobs->services->engine, runner_waiter(jobs), index->stale.table,
-                              index->stale.index, &name, &(struct diag){0}) == STATUS_OK;
+    if (sql_engine_examine_index(jobs->services->engine, runner_waiter(jobs), &examined, &name,
+                                 &(struct diag){0}) != STATUS_OK) {
+        index->retry_ns = now_ns + RETRY_SOON_NS;
+        return false;
+    }
     buf_u8(&name, 0);
-    if (exists && !index->is_announced) {
+    index->reason = examined.staleness;
+    if (!index->is_examined) {
+        index->is_examined = true;
         announce(jobs, index, (const char *)name.data);
     }
-    if (exists && rebuilds) {
+    bool rebuilds = can_rebuild(jobs, index);
+    if (rebuilds) {
         rebuild(jobs, index, (const char *)name.data);
     }
     buf_deinit(&name);
-    return exists && rebuilds;
+    return rebuilds;
 }
 
 bool
 stale__rebuild_next(struct jobs *jobs)
 {
-    const struct buf *list = &jobs->stale_indexes;
+    const struct buf *list = &jobs->computed_indexes;
     bool has_tried = false;
     if (!sql_engine_ready(jobs->services->engine) ||
         !log_waits_has_caught_up(jobs->services->log_waits)) {

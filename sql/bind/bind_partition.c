@@ -2,7 +2,7 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
-#include "sql/func/text/ascii_calls.h"
+#include "sql/bind/stored_index.h"
 
 static void
 note_column(void *found, struct expr *expr, unsigned depth)
@@ -72,37 +72,6 @@ stored_bind_partition_key(struct sql_context *cx, const struct table_def *table,
     return STATUS_OK;
 }
 
-static void
-note_basis(void *basis_io, struct expr *expr, unsigned depth)
-{
-    struct key_basis *basis = basis_io;
-    UNUSED(depth);
-    if (expr->kind == EXPR_FUNC || expr->kind == EXPR_ANY_ARRAY) {
-        key_basis_add(basis, expr->op.func);
-        basis->release = MAX(basis->release, expr->op.is_ascii ? ASCII_CALLS_SINCE : 0);
-    }
-}
-
-static void
-note_corrected_constant(void *found, struct expr *expr, unsigned depth)
-{
-    struct key_basis basis = key_basis_first;
-    bool has_column = false;
-    note_basis(&basis, expr, depth);
-    if (basis.release != key_basis_first.release) {
-        expr_walk(expr, 0, note_column, &has_column);
-        *(bool *)found |= !has_column;
-    }
-}
-
-bool
-expr_has_corrected_constant(const struct expr *expr)
-{
-    bool found = false;
-    expr_walk(expr, 0, note_corrected_constant, &found);
-    return found;
-}
-
 enum status
 partition_key_basis(struct sql_context *cx, const struct table_def *table,
                     struct key_basis *basis_out)
@@ -113,7 +82,7 @@ partition_key_basis(struct sql_context *cx, const struct table_def *table,
     *basis_out = key_basis_first;
     TRY(text == NULL ? STATUS_OK : stored_bind_list(cx, text, table, &computed, &count));
     for (unsigned i = 0; i < count; i++) {
-        expr_walk(computed[i], 0, note_basis, basis_out);
+        expr_add_key_basis(computed[i], basis_out);
     }
     return STATUS_OK;
 }

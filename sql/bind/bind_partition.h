@@ -26,8 +26,6 @@ MUST_CHECK enum status stored_bind_partition_key(struct sql_context *cx,
 MUST_CHECK enum status partition_key_basis(struct sql_context *cx,
                                            const struct table_def *table,
                                            struct key_basis *basis_out);
-/* Does it call a function that a release has corrected, with constant arguments only? */
-bool expr_has_corrected_constant(const struct expr *expr);
 /* A copy of an expression over range 0, in which column n is column map[n] of `range_no`. `map`
  * NULL: columns keep their numbers. */
 struct expr *expr_map_columns(struct arena *arena, const struct expr *expr, const uint16_t *map,

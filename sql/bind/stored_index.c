@@ -3,6 +3,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/show.h"
 #include "sql/bind/stored.h"
+#include "sql/func/text/ascii_calls.h"
 
 /* ---- CREATE INDEX ---- */
 static enum status
@@ -101,6 +102,46 @@ stored_bind_index(struct sql_context *cx, const struct table_def *table,
     index_exprs_note_reads(cx, out);
     return STATUS_OK;
 }
+
+/* ---- what the keys depend on ---- */
+static void
+note_basis(void *basis_io, struct expr *expr, unsigned depth)
+{
+    struct key_basis *basis = basis_io;
+    UNUSED(depth);
+    if (expr->kind == EXPR_FUNC || expr->kind == EXPR_ANY_ARRAY) {
+        key_basis_add(basis, expr->op.func);
+        basis->release = MAX(basis->release, expr->op.is_ascii ? ASCII_CALLS_SINCE : 0);
+    }
+}
+
+void
+expr_add_key_basis(const struct expr *expr, struct key_basis *basis_io)
+{
+    expr_walk(expr, 0, note_basis, basis_io);
+}
+
+enum index_staleness
+stored_index_staleness(struct sql_context *cx, const struct index_def *index,
+                       const struct index_exprs *exprs)
+{
+    struct reader program = reader_make(
+        cx->store == NULL ? (struct slice){0} : index_program_bytes(cx->txn, index->id));
+    struct key_basis stored;
+    if (reader_done(&program) || !key_basis_read(&program, cx->arena, &stored)) {
+        return STALE_NOT; /* index_usable() decides about these */
+    }
+    struct key_basis here = stored;
+    for (unsigned i = 0; i < exprs->count; i++) {
+        expr_add_key_basis(exprs->exprs[i], &here);
+    }
+    expr_add_key_basis(exprs->condition, &here);
+    return strcmp(stored.c_library, here.c_library) != 0 ? STALE_FOREIGN
+           : stored.release < here.release               ? STALE_OUTDATED
+                                                         : STALE_NOT;
+}
+
+/* ---- shown ---- */
 
 /* Calls stand as they are, all else in parentheses. */
 static bool

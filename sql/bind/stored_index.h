@@ -8,6 +8,7 @@
 #pragma once
 
 #include "sql/bind/tree.h"
+#include "sql/func/key_basis.h"
 
 struct ast_expr;
 
@@ -36,6 +37,16 @@ MUST_CHECK enum status stored_make_index(struct sql_context *cx, const struct ta
 MUST_CHECK enum status stored_bind_index(struct sql_context *cx, const struct table_def *table,
                                          const struct index_def *index,
                                          struct index_exprs *exprs_out);
+
+/* Adds what the results of its calls depend on in this process. `expr` may be NULL. */
+void expr_add_key_basis(const struct expr *expr, struct key_basis *basis_io);
+/* Whether queries on this node compute `exprs` as the program of the index does, in the
+ * generation that the transaction reads. Storage cannot tell that alone, because a program
+ * holds only the result of a call with constant arguments. */
+enum index_staleness stored_index_staleness(struct sql_context *cx,
+                                            const struct index_def *index,
+                                            const struct index_exprs *exprs);
+
 /* As pg_get_indexdef() shows them: computed column `no`, and the condition. */
 MUST_CHECK enum status stored_show_index_key(struct sql_context *cx,
                                              const struct table_def *table,

@@ -4,6 +4,7 @@
  * are in a machine. The machines of a program that nobody uses wait in a few places, so that a
  * run mostly allocates nothing.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/stored_index.h"
 #include "sql/exec/key_program_internal.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/types/datetime.h"
@@ -53,11 +54,10 @@ note_functions(const struct px *px, struct key_basis *basis)
     }
 }
 
-/* The basis on which queries of this node compute these expressions. */
+/* Adds to `basis` what the calls that remain in the program depend on in this process. */
 static struct key_basis
-basis_of_queries(const struct key_program_parts *parts)
+with_calls(struct key_basis basis, const struct key_program_parts *parts)
 {
-    struct key_basis basis = key_basis_first;
     for (unsigned i = 0; i < parts->expr_count; i++) {
         note_functions(parts->exprs[i], &basis);
     }
@@ -125,7 +125,11 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
     }
     TRY(refuse_zone_rules(cx, parts.exprs, parts.expr_count));
     TRY(refuse_zone_rules(cx, &parts.condition, 1));
-    struct key_basis wanted = basis_of_queries(&parts);
+    struct key_basis wanted = with_calls(key_basis_first, &parts);
+    for (unsigned i = 0; i < source->expr_count; i++) { /* also the calls that were folded */
+        expr_add_key_basis(source->exprs[i], &wanted);
+    }
+    expr_add_key_basis(source->condition, &wanted);
     parts.basis = cx->store == NULL
                       ? wanted
                       : key_basis_at(wanted, pages_versions(store_pages(cx->store)).cluster);
@@ -235,8 +239,9 @@ program_open(struct slice bytes, struct key_program **program_out, struct diag *
                          "an index computes what this version does not know");
     }
     const struct key_basis *stored = &program->parts.basis;
-    struct key_basis here = basis_of_queries(&program->parts);
-    if (stored->release > here.release || strcmp(stored->c_library, here.c_library) != 0) {
+    struct key_basis here = with_calls(*stored, &program->parts);
+    if (stored->release > release_running()->version ||
+        strcmp(stored->c_library, here.c_library) != 0) {
         enum status status = diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                                        "an index computes as RustyDB %s with glibc %s does",
                                        release_text(stored->release).text, stored->c_library);
@@ -253,22 +258,6 @@ static bool
 program_is_outdated(const struct key_program *program)
 {
     return program->is_outdated;
-}
-
-static void
-program_renew(struct slice bytes, uint32_t cluster_version, struct buf *out)
-{
-    struct arena arena;
-    struct key_program_parts parts;
-    arena_init(&arena);
-    if (key_program__decode(bytes, &arena, &parts)) {
-        parts.basis = key_basis_at(basis_of_queries(&parts), cluster_version);
-        bool is_written = key_program__encode(&parts, out);
-        ASSERT(is_written); /* it was written before */
-    } else {
-        buf_append(out, bytes.data, bytes.size);
-    }
-    arena_deinit(&arena);
 }
 
 /* Gives the number of their bytes. */
@@ -383,5 +372,4 @@ program_run(struct key_program *program, const struct column_value *values, stru
 const struct key_program_ops sql_key_programs = {.open = program_open,
                                                  .close = program_close,
                                                  .run = program_run,
-                                                 .is_outdated = program_is_outdated,
-                                                 .renew = program_renew};
+                                                 .is_outdated = program_is_outdated};

@@ -6,8 +6,6 @@
 
 _Static_assert(EXPR_ARRAY == 30 && CAST_DOMAIN == 4, "these numbers are stored");
 
-enum { FORMAT_FIRST = 1, FORMAT_WITH_BASIS };
-
 /* Enums have numbers that only the catalog knows. To compare their values none is needed. */
 enum { TYPE_NONE_HERE, TYPE_BUILT_IN, TYPE_ENUM_HERE };
 
@@ -106,13 +104,7 @@ bool
 key_program__encode(const struct key_program_parts *parts, struct buf *out)
 {
     bool good = true;
-    if (key_basis_equal(&parts->basis, &key_basis_first)) {
-        buf_u8(out, FORMAT_FIRST);
-    } else {
-        buf_u8(out, FORMAT_WITH_BASIS);
-        buf_u32(out, parts->basis.release);
-        buf_bytes(out, slice_from_text(parts->basis.c_library));
-    }
+    key_basis_write(&parts->basis, out);
     buf_u8(out, (uint8_t)parts->read_count);
     for (unsigned i = 0; i < parts->read_count; i++) {
         good = write_type(parts->read_types[i], out) && good;
@@ -324,26 +316,12 @@ read_px(struct reading *r, unsigned depth)
     return px;
 }
 
-static bool
-read_basis(struct reading *r, struct key_basis *basis_out)
-{
-    unsigned format = read_u8(&r->in);
-    if (format != FORMAT_WITH_BASIS) {
-        *basis_out = key_basis_first;
-        return format == FORMAT_FIRST;
-    }
-    basis_out->release = read_u32(&r->in);
-    struct slice version = read_bytes(&r->in);
-    basis_out->c_library = arena_strndup(r->arena, version.data, version.size);
-    return basis_out->release >= RELEASE_FIRST;
-}
-
 bool
 key_program__decode(struct slice bytes, struct arena *arena, struct key_program_parts *parts)
 {
     struct reading r = {.in = reader_make(bytes), .arena = arena, .parts = parts};
     *parts = (struct key_program_parts){0};
-    if (!read_basis(&r, &parts->basis)) {
+    if (!key_basis_read(&r.in, arena, &parts->basis)) {
         return false;
     }
     parts->read_count = read_u8(&r.in);

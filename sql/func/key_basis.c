@@ -6,6 +6,8 @@
 #include <gnu/libc-version.h>
 #include <string.h>
 
+enum { FORMAT_FIRST = 1, FORMAT_WITH_BASIS };
+
 const struct key_basis key_basis_first = {.release = RELEASE_FIRST, .c_library = "2.36"};
 
 static const struct {
@@ -44,6 +46,32 @@ bool
 key_basis_equal(const struct key_basis *a, const struct key_basis *b)
 {
     return a->release == b->release && strcmp(a->c_library, b->c_library) == 0;
+}
+
+void
+key_basis_write(const struct key_basis *basis, struct buf *out)
+{
+    if (key_basis_equal(basis, &key_basis_first)) {
+        buf_u8(out, FORMAT_FIRST);
+        return;
+    }
+    buf_u8(out, FORMAT_WITH_BASIS);
+    buf_u32(out, basis->release);
+    buf_bytes(out, slice_from_text(basis->c_library));
+}
+
+bool
+key_basis_read(struct reader *in, struct arena *arena, struct key_basis *basis_out)
+{
+    unsigned format = read_u8(in);
+    if (format != FORMAT_WITH_BASIS) {
+        *basis_out = key_basis_first;
+        return format == FORMAT_FIRST;
+    }
+    basis_out->release = read_u32(in);
+    struct slice version = read_bytes(in);
+    basis_out->c_library = arena_strndup(arena, version.data, version.size);
+    return basis_out->release >= RELEASE_FIRST;
 }
 
 bool

@@ -12,6 +12,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/codec.h"
 #include "base/release.h"
 #include "sql/func/func.h"
 
@@ -29,6 +30,10 @@ void key_basis_add(struct key_basis *basis, const struct func *func);
 /* The nearest basis that all binaries of a cluster of this version know. */
 struct key_basis key_basis_at(struct key_basis basis, uint32_t cluster_version);
 bool key_basis_equal(const struct key_basis *a, const struct key_basis *b);
+
+/* The head of a key program (docs/format/key_program.md). False: it is none of this version. */
+void key_basis_write(const struct key_basis *basis, struct buf *out);
+bool key_basis_read(struct reader *in, struct arena *arena, struct key_basis *basis_out);
 
 /* Is this call to give the results that `release` has corrected? */
 bool func_follows_release(const struct func_call *call, uint32_t release);

@@ -16,19 +16,7 @@ struct key_source {
     unsigned range_no;
 };
 
-/* The program of an index holds only the result of a constant call, and does not say which
- * release has computed it. */
-static bool
-may_hold_earlier_result(const struct index_exprs *exprs)
-{
-    bool may = exprs->condition != NULL && expr_has_corrected_constant(exprs->condition);
-    for (unsigned i = 0; i < exprs->count && !may; i++) {
-        may = expr_has_corrected_constant(exprs->exprs[i]);
-    }
-    return may;
-}
-
-/* False: its text cannot be bound or may mean other keys, and no query uses it. */
+/* False: its text cannot be bound or means other keys than it has, and no query uses it. */
 static bool
 load_computed(struct planner *pl, const struct key_source *source, struct index_keys *keys)
 {
@@ -40,7 +28,7 @@ load_computed(struct planner *pl, const struct key_source *source, struct index_
     diag_clear(&ignored);
     quiet.diag = &ignored;
     if (stored_bind_index(&quiet, source->table, index, &exprs) != STATUS_OK ||
-        may_hold_earlier_result(&exprs)) {
+        stored_index_staleness(&quiet, index, &exprs) != STALE_NOT) {
         return false;
     }
     unsigned next = 0;

@@ -194,31 +194,38 @@ sql_engine_tablespaces(struct sql_engine *engine, struct waiter *waiter, struct 
 }
 
 static enum status
-append_index_name(struct sql_context *cx, struct object_id table_id, struct object_id index,
-                  struct buf *out)
+examine_index(struct sql_context *cx, struct computed_index *computed, struct buf *name_out)
 {
     const struct table_def *table;
-    TRY(catalog_find_table_by_id(cx, table_id, &table));
+    TRY(catalog_find_table_by_id(cx, computed->table, &table));
     for (unsigned i = 0; table != NULL && i < table->index_count; i++) {
-        if (table->indexes[i].id.v == index.v) {
-            identifier_quote(slice_from_text(table->schema_name), out);
-            buf_append_text(out, ".");
-            identifier_quote(slice_from_text(table->indexes[i].name), out);
-            return STATUS_OK;
+        const struct index_def *index = &table->indexes[i];
+        struct index_exprs exprs;
+        if (index->id.v != computed->index.v) {
+            continue;
         }
+        if (computed->staleness == STALE_NOT) {
+            TRY(stored_bind_index(cx, table, index, &exprs));
+            computed->staleness = stored_index_staleness(cx, index, &exprs);
+        }
+        identifier_quote(slice_from_text(table->schema_name), name_out);
+        buf_append_text(name_out, ".");
+        identifier_quote(slice_from_text(index->name), name_out);
+        return STATUS_OK;
     }
     return STATUS_NOT_FOUND;
 }
 
 enum status
-sql_engine_index_name(struct sql_engine *engine, struct waiter *waiter, struct object_id table,
-                      struct object_id index, struct buf *out, struct diag *diag)
+sql_engine_examine_index(struct sql_engine *engine, struct waiter *waiter,
+                         struct computed_index *index_io, struct buf *name_out,
+                         struct diag *diag)
 {
     struct arena arena;
     struct sql_context cx;
     arena_init(&arena);
     TRY(open_context(engine, waiter, &arena, &cx, diag));
-    enum status status = append_index_name(&cx, table, index, out);
+    enum status status = examine_index(&cx, index_io, name_out);
     catalog_unref(cx.catalog);
     txn_abort(cx.txn);
     arena_deinit(&arena);

@@ -82,6 +82,13 @@ index_is_inverted(const struct index_definition *definition)
 {
     return definition->columns[0].terms != TERMS_NONE;
 }
+/* Why this node does not search an index with a key program as it stands. */
+enum index_staleness {
+    STALE_NOT,
+    STALE_OUTDATED, /* a function of it has been corrected since: index_rebuild() helps */
+    STALE_FOREIGN,  /* made with another system library: the same, on the primary */
+    STALE_INVALID,  /* it has not been kept up here: store_rebuild_index() helps */
+};
 /* See key_program_ops.is_outdated. */
 static inline bool
 index_is_outdated(const struct index_definition *definition)
@@ -146,6 +153,8 @@ struct index_range {
  * when it failed here, when it is outdated, and when it would lack the entries of rows that the
  * transaction writes. What it answered is good while store_index_changes() stands. */
 bool index_usable(struct txn *txn, struct object_id index);
+/* The key program of the generation that this snapshot reads; empty if there is none. */
+struct slice index_program_bytes(struct txn *txn, struct object_id index);
 
 struct index_scan;
 MUST_CHECK enum status index_scan_open(struct txn *txn, struct object_id index,
@@ -280,11 +289,18 @@ MUST_CHECK enum status index_create_concurrently(struct txn *txn,
                                                  const struct index_definition *definition,
                                                  struct change_result *result_out,
                                                  struct diag *diag);
+/* What replaces the fields of the same names in the definition of an index. */
+struct index_computation {
+    struct slice program;
+    unsigned read_count;
+    const uint16_t *reads;
+};
 /* Gives the index a new generation, built as by index_create() without a look at the old one.
- * Its program is renewed (key_program.h). The caller holds SHARE. */
+ * The caller holds SHARE. */
 MUST_CHECK enum status index_rebuild(struct txn *txn, struct object_id table,
-                                     struct object_id index, struct change_result *result_out,
-                                     struct diag *diag);
+                                     struct object_id index,
+                                     const struct index_computation *computation,
+                                     struct change_result *result_out, struct diag *diag);
 /* Later columns (ALTER TABLE ADD COLUMN): the kinds only. Discarded columns stay so. */
 MUST_CHECK enum status table_alter(struct txn *txn, struct object_id table,
                                    const struct table_definition *definition,

@@ -225,29 +225,21 @@ index_create_concurrently(struct txn *txn, const struct index_definition *defini
     return create_index(txn, definition, true, result_out, diag);
 }
 
-static enum status
-create_renewed(struct txn *txn, struct index_definition definition,
-               struct change_result *result_out, struct diag *diag)
-{
-    struct buf program = BUF_EMPTY;
-    if (definition.program.size > 0 && definition.ops != NULL) {
-        definition.ops->renew(definition.program, pages_versions(txn_store(txn)->pages).cluster,
-                              &program);
-        definition.program = buf_slice(&program);
-    }
-    enum status status = index_create(txn, &definition, result_out, diag);
-    buf_deinit(&program);
-    return status;
-}
-
 enum status
 index_rebuild(struct txn *txn, struct object_id table, struct object_id index,
-              struct change_result *result_out, struct diag *diag)
+              const struct index_computation *computation, struct change_result *result_out,
+              struct diag *diag)
 {
     const struct table_view *view = objects_table_write(txn, table);
     for (unsigned i = 0; view != NULL && i < view->index_count; i++) {
         if (view->indexes[i]->id.v == index.v) {
-            return create_renewed(txn, *view->indexes[i]->index_def, result_out, diag);
+            struct index_definition definition = *view->indexes[i]->index_def;
+            definition.program = computation->program;
+            definition.read_count = computation->read_count;
+            for (unsigned read = 0; read < computation->read_count; read++) {
+                definition.reads[read] = computation->reads[read];
+            }
+            return index_create(txn, &definition, result_out, diag);
         }
     }
     return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,

@@ -22,19 +22,30 @@ must "$P" "CREATE TABLE people (id int, name text); CREATE TABLE members (name t
 must "$P" "CREATE TABLE documents (j json); CREATE UNIQUE INDEX ON documents ((j ->> 'id'));
            INSERT INTO documents VALUES ('{\"id\": 1, \"cut\": \"\\ud83d\"}')"
 must "$P" "CREATE TABLE plain (w text COLLATE \"C\"); CREATE UNIQUE INDEX all_letters ON plain (initcap(w)); INSERT INTO plain VALUES ('éa')"
-FOLDED="w || ${SURNAME/name/"'Mrs Smith'"}" # the index keeps the result of the call
-must "$P" "CREATE TABLE folded (w text); CREATE INDEX ON folded (($FOLDED)); INSERT INTO folded VALUES ('x')"
+CONSTANT=${SURNAME/name/"'Mrs Smith'"} # a key program keeps only the result of this call
+FOLDED="w || $CONSTANT"
+must "$P" "CREATE TABLE folded (w text); CREATE INDEX of_constant ON folded (($FOLDED)); INSERT INTO folded VALUES ('x')"
+must "$P" "CREATE SCHEMA other; CREATE TYPE other.state AS ENUM ('new', 'old');
+           CREATE TABLE chosen (gone int, v text, s other.state DEFAULT 'new');
+           CREATE UNIQUE INDEX one_chosen ON chosen (v) WHERE v = $CONSTANT AND s = 'new';
+           ALTER TABLE chosen DROP gone; ALTER TABLE chosen RENAME v TO w; ALTER TYPE other.state RENAME VALUE 'new' TO 'fresh';
+           INSERT INTO chosen VALUES ('Smith'), ('s Smith')"
+must "$P" "CREATE TABLE twins (id int, w text); CREATE UNIQUE INDEX one_twin ON twins (w) WHERE w = $CONSTANT;
+           INSERT INTO twins VALUES (1, 'Smith'), (2, 'Smith')"
+CHOSEN="SELECT w FROM chosen WHERE w = $CONSTANT AND s = 'fresh'"
 equal "0.6.0" 1 "$(by_index "$P" "$(named Smith)")"
 
 cluster upgrade --to 0.6.1 >/dev/null || fail "upgrade"
 must "$P" "INSERT INTO people VALUES (3, 'Mrs Smith'); CREATE INDEX words ON people (id) WHERE name ~ '^\\w+ \\w+\$'"
-must "$P" "CREATE TABLE folded_later AS TABLE folded; CREATE INDEX ON folded_later (($FOLDED))"
+must "$P" "CREATE TABLE folded_later AS TABLE folded; CREATE INDEX of_later_constant ON folded_later (($FOLDED)); REINDEX TABLE folded"
 ASCII="SELECT count(*) FROM plain WHERE initcap(w) = 'éA'" # 0.6.0 gives "Éa", whatever the collation
 must "$P" "CREATE INDEX ascii_letters ON plain (initcap(w)); CREATE VIEW titles AS SELECT initcap(w) FROM plain"
 must "$P" "INSERT INTO plain VALUES ('Éa') ON CONFLICT (initcap(w)) DO NOTHING"
 equal "the meaning of an older index" 'initcap((w COLLATE "default"))' "$(must "$P" "SELECT pg_get_indexdef('all_letters'::regclass, 1, false)")"
 for port in $(all_ports); do
     equal "a collation before finalize" 1 "$(by_index "$port" "$ASCII")"
+    equal "a constant call before finalize" x "$(by_index "$port" "SELECT w FROM folded WHERE $FOLDED = 'xSmith'")"
+    equal "a constant condition before finalize" Smith "$(by_index "$port" "$CHOSEN")"
     equal "before finalize" "1 2 3" "$(by_index "$port" "$(named Smith)")"
     uses "$port" by_lower "SELECT id FROM people WHERE lower(name) = 'x'" || fail "an index without a corrected function is not used"
 done
@@ -44,7 +55,9 @@ cluster upgrade --rollback >/dev/null || fail "rollback"
 for port in $(all_ports); do
     uses "$port" by_surname "$(named Smith)" || fail "0.6.0 does not use its index"
     equal "a collated view after the rollback" Éa "$(must "$port" "TABLE titles")"
-    equal "a constant call after the rollback" x "$(by_index "$port" "SELECT w FROM folded_later WHERE $FOLDED = 'xs Smith'")"
+    for table in folded folded_later; do
+        equal "a constant call after the rollback" x "$(by_index "$port" "SELECT w FROM $table WHERE $FOLDED = 'xs Smith'")"
+    done
     equal "after the rollback" "2 3" "$(by_index "$port" "$(named 's Smith')")"
 done
 must "$P" "INSERT INTO people VALUES (4, 'Mrs Smith')"
@@ -55,16 +68,28 @@ for port in $(all_ports); do
     wait_for 60 uses "$port" by_surname "$(named Smith)"
     wait_for 60 uses "$port" words "SELECT id FROM people WHERE id = 1 AND name ~ '^\\w+ \\w+\$'"
     wait_for 60 uses "$port" ascii_letters "$ASCII"
+    wait_for 60 uses "$port" of_constant "SELECT w FROM folded WHERE $FOLDED = 'xSmith'"
+    wait_for 60 uses "$port" of_later_constant "SELECT w FROM folded_later WHERE $FOLDED = 'xSmith'"
+    wait_for 60 uses "$port" one_chosen "$CHOSEN"
+    equal "a constant condition after finalize" Smith "$(by_index "$port" "$CHOSEN")"
     equal "a collation after finalize" 1 "$(by_index "$port" "$ASCII")"
     equal "a constant call after finalize" x "$(by_index "$port" "SELECT w FROM folded WHERE $FOLDED = 'xSmith'")"
     equal "after finalize" "1 2 3 4" "$(by_index "$port" "$(named Smith)")"
 done
+equal "uniqueness by a corrected constant" 23505 "$(sqlstate_of "$P" "INSERT INTO chosen VALUES ('Smith')")"
+must "$P" "INSERT INTO chosen VALUES ('s Smith')"
 equal "the key of a json with a bad escape" 23505 "$(sqlstate_of "$P" "INSERT INTO documents VALUES ('{\"id\": 1}')")"
 primary=$(port_of "$(primary_name)")
 wait_for 60 health_says "$primary" '^degraded.*public.one_surname.*\(Smith\) is duplicated'
 equal "both rows stay" 2 "$(by_index "$P" "SELECT count(*) FROM members WHERE $SURNAME = 'Smith'")"
 must "$P" "DELETE FROM members WHERE name = 'Mr Smith'; REINDEX INDEX one_surname"
 equal "uniqueness by the corrected keys" 23505 "$(sqlstate_of "$P" "INSERT INTO members VALUES ('Mr Smith')")"
+wait_for 60 health_says "$primary" '^degraded.*public.one_twin.*\(Smith\) is duplicated'
+TWINS="SELECT count(*) FROM twins WHERE w = $CONSTANT"
+equal "a plan does not outlast the REINDEX that it relied on" "1 2" "$(must "$primary" "SET enable_seqscan = off; PREPARE twins AS $TWINS;
+    BEGIN; DELETE FROM twins WHERE id = 1; REINDEX INDEX one_twin; EXECUTE twins; ROLLBACK; EXECUTE twins" | xargs)"
+must "$P" "DELETE FROM twins WHERE id = 1; REINDEX INDEX one_twin"
+uses "$primary" one_twin "$TWINS" || fail "REINDEX has not renewed a constant"
 wait_for 30 health_says "$primary" '^healthy'
 
 say "another C library"
@@ -73,6 +98,8 @@ const char *gnu_get_libc_version(void) { return "9.9"; }
 double cbrt(double x) { return x + 1000; }
 C
 must "$P" "CREATE TABLE cubes (x float8); CREATE INDEX by_root ON cubes (cbrt(x)); INSERT INTO cubes VALUES (1)"
+must "$P" "CREATE TABLE sums (x float8); CREATE INDEX by_sum ON sums ((x + cbrt(1::float8))); INSERT INTO sums VALUES (1)"
+SUMS="SELECT count(*) FROM sums WHERE x + cbrt(1::float8) = 1 + cbrt(1::float8)"
 ROOTS="SELECT count(*) FROM cubes WHERE cbrt(x) = cbrt(1::float8)"
 # restart NAME [LIBRARY]
 restart() {
@@ -85,6 +112,7 @@ port=$(port_of "$replica")
 restart "$replica" "$WORK/library.so"
 must "$P" "INSERT INTO cubes VALUES (1)"
 equal "a replica with the other library" 2 "$(by_index "$port" "$ROOTS")"
+equal "a constant of the other library" 1 "$(by_index "$port" "$SUMS")"
 wait_for 30 health_says "$port" '^degraded.*public.by_root.*another C library'
 
 restart "$replica"
@@ -98,6 +126,8 @@ done
 for port in $(all_ports); do
     wait_for 60 uses "$port" by_root "$ROOTS"
     equal "all nodes with the other library" 5 "$(by_index "$port" "$ROOTS")"
+    wait_for 60 uses "$port" by_sum "$SUMS"
+    equal "a constant after the rebuild" 1 "$(by_index "$port" "$SUMS")"
     wait_for 30 health_says "$port" '^healthy'
 done
 cluster scrub --wait >/dev/null || fail "scrub"

@@ -524,10 +524,12 @@ build_index(struct sql_context *cx, const struct table_def *table,
 
 enum status
 catalog_rebuild_index(struct sql_context *cx, const struct table_def *table,
-                      const struct index_def *index)
+                      const struct index_def *index,
+                      const struct index_computation *computation)
 {
     struct change_result result = {0};
-    enum status status = index_rebuild(cx->txn, table->id, index->id, &result, cx->diag);
+    enum status status =
+        index_rebuild(cx->txn, table->id, index->id, computation, &result, cx->diag);
     return report_build(cx, table, index, status, &result);
 }
 

@@ -263,7 +263,8 @@ MUST_CHECK enum status catalog_add_key(struct sql_context *cx, const struct tabl
 /* index_rebuild(), with PostgreSQL's error for a duplicate. */
 MUST_CHECK enum status catalog_rebuild_index(struct sql_context *cx,
                                              const struct table_def *table,
-                                             const struct index_def *index);
+                                             const struct index_def *index,
+                                             const struct index_computation *computation);
 /* The new name is free. */
 MUST_CHECK enum status catalog_rename_relation(struct sql_context *cx, struct object_id id,
                                                const char *name);

@@ -200,11 +200,9 @@ make_program(struct index_maker *m)
 }
 
 enum status
-ddl__make_index_program(struct sql_context *cx, const struct table_def *table,
-                        struct index_exprs *exprs, struct index_program *program,
-                        struct new_index *index)
+ddl__compile_index(struct sql_context *cx, const struct table_def *table,
+                   const struct index_exprs *exprs, struct slice *code_out)
 {
-    index_exprs_note_reads(cx, exprs);
     if (exprs->read_count > INDEX_READS_MAX) {
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
                          "expressions of an index can read at most %d columns",
@@ -216,7 +214,16 @@ ddl__make_index_program(struct sql_context *cx, const struct table_def *table,
                                               .condition = exprs->condition,
                                               .read_count = exprs->read_count,
                                               .reads = exprs->reads};
-    TRY(key_program_make(cx, &source, &program->code));
+    return key_program_make(cx, &source, code_out);
+}
+
+enum status
+ddl__make_index_program(struct sql_context *cx, const struct table_def *table,
+                        struct index_exprs *exprs, struct index_program *program,
+                        struct new_index *index)
+{
+    index_exprs_note_reads(cx, exprs);
+    TRY(ddl__compile_index(cx, table, exprs, &program->code));
     program->read_count = exprs->read_count;
     program->reads = exprs->reads;
     index->program = program;

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/slice.h"
 #include "base/status.h"
 
 struct arena;
@@ -24,6 +25,10 @@ MUST_CHECK enum status ddl__check_key_size(struct sql_context *cx, unsigned coun
 MUST_CHECK enum status ddl__create_index(struct sql_session *session,
                                          const struct ast_create_index *statement,
                                          struct sql_sink *sink);
+/* Makes the key program of expressions whose reads are noted. It lies in cx->arena. */
+MUST_CHECK enum status ddl__compile_index(struct sql_context *cx, const struct table_def *table,
+                                          const struct index_exprs *exprs,
+                                          struct slice *code_out);
 /* Compiles the expressions of an index for catalog_add_index(). It fills all of `program`
  * except the names and types of the columns. */
 MUST_CHECK enum status ddl__make_index_program(struct sql_context *cx,

@@ -1,10 +1,13 @@
 /* reindex.c: REINDEX. An index gets a new generation under its old id, as from CREATE INDEX;
- * the log makes every other node build its own. Older snapshots keep the old generation.
+ * the log makes every other node build its own. Older snapshots keep the old generation. The
+ * key program is compiled anew, so that its constants are today's results, too.
  * CONCURRENTLY takes no lock and logs nothing: one node after the other replaces its own tree.
  * That is also the only way for catalogs, which sessions read without a lock, and the way for
  * a database, whose tables one transaction would all keep from their writers.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/stored_index.h"
 #include "sql/define/common.h"
+#include "sql/define/index/index.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/maintenance/maintenance.h"
@@ -71,6 +74,43 @@ lock_indexes(struct sql_session *session, const struct table_def **table_io,
     return has_more ? lock_indexes(session, table_io, only) : STATUS_OK;
 }
 
+static bool
+has_declared_types(const struct index_def *index, const struct index_exprs *exprs)
+{
+    unsigned next = 0;
+    for (unsigned i = 0; i < index->storage.column_count; i++) {
+        if (index->storage.columns[i].column_no == COLUMN_COMPUTED &&
+            (next == exprs->count ||
+             exprs->exprs[next++]->type->column_kind != index->computed[i]->column_kind)) {
+            return false;
+        }
+    }
+    return next == exprs->count;
+}
+
+static enum status
+rebuild_from_definition(struct sql_context *cx, const struct table_def *table,
+                        const struct index_def *index)
+{
+    struct index_computation computation = {0};
+    struct index_exprs exprs;
+    if (index_is_plain(index)) {
+        return catalog_rebuild_index(cx, table, index, &computation);
+    }
+    TRY(stored_bind_index(cx, table, index, &exprs));
+    if (!has_declared_types(index, &exprs)) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                  "the expressions of index \"%s\" no longer have the types of its columns",
+                  index->name);
+        diag_hint(cx->diag, "Drop the index and create it again.");
+        return STATUS_INVALID;
+    }
+    TRY(ddl__compile_index(cx, table, &exprs, &computation.program));
+    computation.read_count = exprs.read_count;
+    computation.reads = exprs.reads;
+    return catalog_rebuild_index(cx, table, index, &computation);
+}
+
 /* `only` NULL: all indexes. The table is locked, unless it is done CONCURRENTLY. */
 static enum status
 rebuild(struct reindexing *r, const struct table_def *table, const struct index_def *only)
@@ -101,7 +141,7 @@ rebuild(struct reindexing *r, const struct table_def *table, const struct index_
         maintenance_follow_commit(session, "REINDEX", r->target,
                                   (struct work){WORK_AWAIT_INDEX, table->id, index->id});
         maintenance_begin_work(m, (struct work){WORK_BUILD_INDEX, table->id, index->id});
-        TRY(catalog_rebuild_index(cx, table, index));
+        TRY(rebuild_from_definition(cx, table, index));
         if (r->verbose) {
             session_notice(session, session_sink(session), "INFO", SQLSTATE_SUCCESS,
                            "index \"%s\" was reindexed", index->name);

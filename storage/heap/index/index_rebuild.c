@@ -210,29 +210,37 @@ store_rebuild_index(struct store *store, struct object_id index, struct waiter *
     return status;
 }
 
+struct listing {
+    struct csn visible;
+    struct buf *out;
+};
+
 static void
-note_if_stale(void *arg, struct generation *g)
+note_if_computed(void *arg, struct generation *g)
 {
+    const struct listing *listing = arg;
     if (g->kind != OBJECT_INDEX || g->index_def->program.size == 0 || g->created_aborted ||
-        g->created_by.v != 0 || g->dropped_csn.v != 0 || object_is_temporary(g->id)) {
+        g->created_by.v != 0 || g->created_csn.v > listing->visible.v ||
+        g->dropped_csn.v != 0 || object_is_temporary(g->id)) {
         return;
     }
-    struct stale_index stale = {g->id, g->table, STALE_INVALID};
+    struct computed_index found = {g->id, g->table, g->created_csn, STALE_NOT};
     if (g->index_def->opened == NULL) {
-        stale.reason = STALE_FOREIGN;
-    } else if (generation_index_state(g) != INDEX_INVALID) {
-        stale.reason = STALE_OUTDATED;
+        found.staleness = STALE_FOREIGN;
+    } else if (generation_index_state(g) == INDEX_INVALID) {
+        found.staleness = STALE_INVALID;
+    } else if (index_is_outdated(g->index_def)) {
+        found.staleness = STALE_OUTDATED;
     }
-    if (stale.reason != STALE_OUTDATED || index_is_outdated(g->index_def)) {
-        buf_append(arg, &stale, sizeof(stale));
-    }
+    buf_append(listing->out, &found, sizeof(found));
 }
 
 void
-store_stale_indexes(struct store *store, struct buf *out)
+store_computed_indexes(struct store *store, struct buf *out)
 {
+    struct listing listing = {{atomic_load(&store->visible_csn)}, out};
     mutex_lock(&store->objects.mu);
-    objects_foreach(store, note_if_stale, out);
+    objects_foreach(store, note_if_computed, &listing);
     mutex_unlock(&store->objects.mu);
 }
 

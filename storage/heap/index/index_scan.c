@@ -63,6 +63,13 @@ index_usable(struct txn *txn, struct object_id index)
            !index_is_outdated(found->index_def) && !(may_write && was_replaced(txn, found));
 }
 
+struct slice
+index_program_bytes(struct txn *txn, struct object_id index)
+{
+    const struct generation *found = objects_index_read(txn, index);
+    return found != NULL ? found->index_def->program : (struct slice){0};
+}
+
 enum status
 index_pin_usable(struct txn *txn, struct object_id index, struct generation **index_out,
                  struct diag *diag)

@@ -28,10 +28,7 @@ struct key_program_ops {
     enum status (*run)(struct key_program *program, const struct column_value *values,
                        struct buf *out, struct column_value *keys, bool *holds_out,
                        struct diag *diag);
-    /* Does it compute as an earlier release did, where queries now get corrected results? Its
-     * index is kept up and enforces uniqueness, but it must not be searched. */
+    /* Does it call a function as an earlier release did, where queries now get corrected
+     * results? Its index is kept up and enforces uniqueness, but it must not be searched. */
     bool (*is_outdated)(const struct key_program *program);
-    /* Appends the same expressions as this node would store them today, in a form that
-     * `cluster_version` reads. Bytes that it cannot read stay as they are. */
-    void (*renew)(struct slice bytes, uint32_t cluster_version, struct buf *out);
 };
