@@ -186,7 +186,7 @@ judge_versions(struct row_access *access, const struct version *newest)
         return VERDICT_RESTART;
     }
     if (state == XID_COMMITTED) {
-        access->newest = csn;
+        access->lock.newest = csn;
     }
     if (passes_updates(access)) {
         access->lock.has_writer = state == XID_RUNNING;
@@ -217,7 +217,6 @@ row_access_judge(struct row_access *access, const struct version *newest, struct
     if (follows && access->read.lock_if_changed != 0) {
         lock->mode = access->read.lock_if_changed;
     }
-    lock->has_changed = access->newest.v > access->queued_at.v;
     enum status status = row_lock_try(lock, follows || access->only_locks, diag);
     if (status == STATUS_CONFLICT) {
         access->verdict = VERDICT_LOCKED;
@@ -263,8 +262,9 @@ find_missed_version(const struct row_access *access, bool *found_out, struct dia
     if (status == STATUS_OK && *found_out) {
         status = walk_newest(&walk, found_out, diag);
     }
-    *found_out = *found_out && end_conflicts(access, &walk.version) &&
-                 version_begins_after(access->heap->store, &walk.version, access->queued_at);
+    *found_out =
+        *found_out && end_conflicts(access, &walk.version) &&
+        version_begins_after(access->heap->store, &walk.version, access->lock.queued_at);
     walk_end(&walk);
     return status;
 }
@@ -276,7 +276,8 @@ static enum status
 wait_for_row(struct row_access *access, struct diag *diag)
 {
     struct row_request *lock = &access->lock;
-    bool loses_turn = access->verdict == VERDICT_LOCKED && lock->has_turn && lock->has_changed;
+    bool loses_turn =
+        access->verdict == VERDICT_LOCKED && lock->has_turn && row_lock_has_changed(lock);
     if (loses_turn && lock->only_locks) {
         TRY(find_missed_version(access, &loses_turn, diag));
     }
@@ -284,7 +285,7 @@ wait_for_row(struct row_access *access, struct diag *diag)
         row_lock_end(lock);
     }
     if (access->verdict == VERDICT_LOCKED || !lock->has_turn) {
-        access->queued_at = txn_newest_snapshot(access->txn).csn;
+        lock->queued_at = txn_newest_snapshot(access->txn).csn;
         TRY(row_lock_await_turn(lock, diag));
     }
     return access->verdict == VERDICT_WAIT ? txn_wait_xid(access->txn, access->writer, diag)
@@ -318,7 +319,7 @@ row_access_conclude(struct row_access *access, struct change_result *result, boo
     }
     if (verdict == VERDICT_CHANGED) {
         result->outcome = ROW_CHANGED;
-        result->csn = access->newest;
+        result->csn = access->lock.newest;
         return is_read_committed(access) ? STATUS_OK : row_access_conflict(diag, "update");
     }
     row_lock_undo(&access->lock); /* a lock on trial */

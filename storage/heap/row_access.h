@@ -52,8 +52,6 @@ struct row_access {
     struct xid writer;     /* a running transaction whose change conflicts with `mode`; or 0 */
     bool is_superseded;    /* a committed change since `read` conflicts with `mode` */
     bool is_behind_update; /* `read` itself was ended by an update that does not conflict */
-    struct csn newest;     /* the commit of the newest committed version that was met */
-    struct csn queued_at;  /* what was committed when the turn was asked for */
 };
 
 void row_access_begin(struct row_access *access, const struct heap *heap);

@@ -16,7 +16,8 @@ struct lock_entry {
     uint64_t row; /* 0: the table itself */
     struct lock_entry *next;
     struct list holders, queue;
-    bool strong; /* counted in store->strong */
+    bool strong;        /* counted in store->strong */
+    bool was_exclusive; /* a row had an exclusive lock when it was last locked */
 };
 
 /* One transaction's hold at one savepoint depth. */
@@ -38,9 +39,10 @@ struct lock_request {
     struct lock_entry *entry;
     struct txn *txn;
     unsigned mode;
-    unsigned held;   /* bits: what the transaction has of the entry already */
-    bool passes;     /* goes in front of those that are arriving: let_pass() */
-    bool only_locks; /* of a row: as in struct row_request */
+    unsigned held;      /* bits: what the transaction has of the entry already */
+    bool passes;        /* goes in front of those that are arriving: let_pass() */
+    bool only_locks;    /* of a row: as in struct row_request */
+    uint64_t queued_at; /* the same */
     bool granted;
     bool is_turned_away; /* by another transaction's deadlock_check() */
 };

@@ -21,12 +21,12 @@ strongest(unsigned modes)
 }
 
 static bool
-is_locked(const struct lock_entry *entry)
+is_locked(const struct lock_entry *entry, enum row_lock_mode at_least)
 {
     LIST_EACH(it, &entry->holders)
     {
         const struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, entry_link);
-        if (holder->modes != 0 && txn__alive(holder->txn)) {
+        if (holder->modes >> at_least != 0 && txn__alive(holder->txn)) {
             return true;
         }
     }
@@ -38,8 +38,8 @@ is_locked(const struct lock_entry *entry)
 static bool
 is_overtaken(const struct row_request *request, const struct lock_entry *entry)
 {
-    if (!request->has_turn || !request->has_changed || request->only_locks ||
-        request->held != 0 || !is_locked(entry)) {
+    if (!request->has_turn || !row_lock_has_changed(request) || request->only_locks ||
+        request->held != 0 || !is_locked(entry, ROW_LOCK_KEY_SHARE)) {
         return false;
     }
     LIST_EACH(it, &entry->queue)
@@ -58,10 +58,38 @@ has_locked_in_statement(const struct txn *txn)
     return txn->locking_command == txn->command && !list_empty(&txn->row_locks);
 }
 
-/* Waiters count only while nobody holds the row. They are about to wake then, and a newcomer
+/* PostgreSQL grants SHARE at once unless the row is marked as exclusively locked, and the mark
+ * outlasts its lock until the next one is taken. SHARE then joins the queue of the newest
+ * version, in which only those stand that came after that version. */
+static bool
+is_share_behind_waiter(const struct row_request *request, const struct lock_entry *entry)
+{
+    if (request->mode != ROW_LOCK_SHARE || request->held != 0 || !entry->was_exclusive) {
+        return false;
+    }
+    LIST_EACH(it, &entry->queue)
+    {
+        if (LIST_ITEM(it, struct lock_request, link)->queued_at >= request->newest.v) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Waiters count while nobody holds the row. They are about to wake then, and a newcomer
  * that went first would send them back to sleep, perhaps again and again. But a statement that
  * has locked other rows does go first. One commit may have woken it together with the waiter,
  * and if the waiter wanted one of those rows next, the two would deadlock every time. */
+static bool
+passes_waiters(const struct row_request *request, const struct lock_entry *entry)
+{
+    if (request->has_turn || request->has_waited || request->is_writer || request->has_writer) {
+        return true;
+    }
+    return is_locked(entry, ROW_LOCK_KEY_SHARE) ? !is_share_behind_waiter(request, entry)
+                                                : has_locked_in_statement(request->txn);
+}
+
 static bool
 must_wait(const struct row_request *request, struct lock_entry *entry)
 {
@@ -70,9 +98,7 @@ must_wait(const struct row_request *request, struct lock_entry *entry)
         .entry = entry,
         .txn = request->txn,
         .mode = request->mode,
-        .passes = request->has_turn || request->has_waited || request->is_writer ||
-                  request->has_writer || has_locked_in_statement(request->txn) ||
-                  is_locked(entry),
+        .passes = passes_waiters(request, entry),
     };
     return locks__is_blocked(&probe) || is_overtaken(request, entry);
 }
@@ -93,6 +119,11 @@ take(struct row_request *request, struct lock_entry *entry, bool keeps, struct d
         entry = lock_entry__find_or_add(locks, request->table.v, request->row.v);
     }
     struct lock_holder *holder = locks__holder(locks, entry, txn);
+    if (adds && request->only_locks) {
+        entry->was_exclusive =
+            request->mode >= ROW_LOCK_NO_KEY_UPDATE ||
+            (entry->was_exclusive && is_locked(entry, ROW_LOCK_NO_KEY_UPDATE));
+    }
     if (adds) {
         holder->modes |= 1U << request->mode;
         request->held = request->added = request->mode;
@@ -119,8 +150,8 @@ row_lock_try(struct row_request *request, bool keeps, struct diag *diag)
     struct lock_entry *entry = lock_entry__find(locks, table, request->row.v);
     if (entry != NULL) {
         request->held = strongest(locks__modes_held(entry, request->txn));
-        if (request->has_turn && request->has_changed) { /* their 40001 need not wait for us */
-            locks__wake_repeatable_readers(entry);
+        if (request->has_turn && row_lock_has_changed(request)) {
+            locks__wake_repeatable_readers(entry); /* their 40001 need not wait for us */
         }
     }
     enum status status = entry != NULL && must_wait(request, entry)
@@ -140,6 +171,7 @@ row_lock_await_turn(struct row_request *request, struct diag *diag)
                                   .txn = txn,
                                   .mode = request->mode,
                                   .only_locks = request->only_locks,
+                                  .queued_at = request->queued_at.v,
                                   .held = goes_first ? ALL_MODES : 0};
     bool busy;
     TRY(locks__queue(&queued, request->table.v, request->row.v, false, txn_deadline(txn), &busy,

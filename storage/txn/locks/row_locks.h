@@ -8,8 +8,8 @@
  *          ^                                                          |
  *          +----------------------------------------------------------+
  *
- * A turn is no lock. It only keeps later waiters behind this one. While nobody holds the row,
- * it also keeps most newcomers behind it (must_wait() in row_locks.c).
+ * A turn is no lock. It only keeps later waiters behind this one. It also keeps some
+ * newcomers behind it, although no holder is in their way (passes_waiters() in row_locks.c).
  *
  * Promises: PostgreSQL's four modes and its conflict table. Waiters get their turns in order,
  *           but holders of the row go first, and a new version can change the order as it does
@@ -29,18 +29,26 @@ struct row_request {
     struct object_id table;
     struct row_id row;
     enum row_lock_mode mode;
-    bool only_locks;  /* SELECT .. FOR UPDATE and its kin, as against an update or delete */
-    bool has_waited;  /* for the row's writer, elsewhere and without a turn */
-    bool is_writer;   /* the transaction itself has written the newest version */
-    bool has_writer;  /* another running one has, in a mode that `mode` gets along with */
-    bool skips_queue; /* it waits for the row's holders, but behind no other waiter */
-    bool has_changed; /* the row got a new version while this request waited for its turn */
+    bool only_locks;      /* SELECT .. FOR UPDATE and its kin, as against an update or delete */
+    bool has_waited;      /* for the row's writer, elsewhere and without a turn */
+    bool is_writer;       /* the transaction itself has written the newest version */
+    bool has_writer;      /* another running one has, in a mode that `mode` gets along with */
+    bool skips_queue;     /* it waits for the row's holders, but behind no other waiter */
+    struct csn newest;    /* the commit of the newest committed version that was met */
+    struct csn queued_at; /* what was committed when the turn was asked for */
 
     /* Set by the functions below. */
     bool has_turn;
     enum row_lock_mode held;  /* the transaction's strongest lock of the row; 0: none */
     enum row_lock_mode added; /* the lock that this request has taken; 0: none */
 };
+
+/* Has the row got a new version while the request waited for its turn? */
+static inline bool
+row_lock_has_changed(const struct row_request *request)
+{
+    return request->newest.v > request->queued_at.v;
+}
 
 /* Never waits. Call it inside the gate and under the latch of the newest version, so that no
  * writer comes in between. `keeps` false is for a caller that writes the row next, whose xid
