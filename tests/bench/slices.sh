@@ -2,13 +2,14 @@
 # slices.sh --old BUILD [--scale N (10)] [--seconds N (8)] [--runs N (3)] [--nodes "1 3"] [--clients "1 8 32"]
 #           [--tests "select tpcb"]: pgbench on this build and on the build of another commit, for a noisy machine.
 # Both systems run, each with its own pgbench. The two pgbench processes take turns in slices of 0.2 s, so a disturbance
-# that lasts longer hits both alike. Prints the transactions as a share of the old build's: the median and each run.
+# that lasts longer hits both alike. Prints the transactions, and the servers' processor time for each transaction, as
+# shares of the old build's: the median and each run.
 # Background work of one system also falls into the slices of the other; pgbench.sh does not have that error.
 source "$(dirname "$0")/../cluster/lib.sh"
 source "$(dirname "$0")/systems.sh"
 
 old='' scale=10 seconds=8 runs=3 nodes="1 3" clients="1 8 32" tests="select tpcb" pool_mb=512
-usage() { sed -n '2,6p' "$0" >&2; exit 2; }
+usage() { sed -n '2,7p' "$0" >&2; exit 2; }
 while [ $# -gt 0 ]; do
     [[ $1 =~ ^--(old|scale|seconds|runs|nodes|clients|tests)$ ]] || usage
     declare "${1#--}=$2"
@@ -27,9 +28,10 @@ prepare() {
 
 processed() { awk '/transactions actually processed/ { print $NF }' "$WORK/$1.log"; }
 
-# take_turns SCRIPT CLIENTS FIRST SECOND: prints the new build's transactions by the old build's.
+# take_turns SCRIPT CLIENTS FIRST SECOND: prints the new build's transactions and processor time, by the old build's.
 take_turns() {
-    local name slice pids=()
+    local name slice pids=() old_ticks new_ticks
+    old_ticks=$(ticks_of old) new_ticks=$(ticks_of new)
     for name in "$3" "$4"; do
         pgbench -n -b "$1" -M prepared -c "$2" -T 3600 --max-tries=10 -p "${ports[$name]}" >"$WORK/$name.log" 2>&1 &
         pids+=($!)
@@ -42,11 +44,14 @@ take_turns() {
     kill -ALRM "${pids[@]}" # as when the time of -T is over
     kill -CONT "${pids[@]}"
     wait "${pids[@]}" || fail "pgbench $1 with $2 clients"
-    awk -v new="$(processed new)" -v old="$(processed old)" 'BEGIN { printf "%.2f\n", new / old }'
+    awk -v new="$(processed new)" -v old="$(processed old)" -v new_ticks=$(($(ticks_of new) - new_ticks)) \
+        -v old_ticks=$(($(ticks_of old) - old_ticks)) 'BEGIN { printf "%.2f %.2f\n", new / old, new_ticks / new / (old_ticks / old) }'
 }
 
 base=${PORT:-$(free_base)} || fail "no free ports"
-printf '%-7s %5s %7s %7s  %s\n' test nodes clients median runs
+ROW='%-7s %5s %7s %12s %9s  %s\n'
+# shellcheck disable=SC2059
+printf "$ROW" test nodes clients transactions processor runs
 for node_count in $nodes; do
     BIN=$(realpath "$old")/bin prepare old "$node_count" "$base"
     prepare new "$node_count" $((base + 5))
@@ -56,7 +61,9 @@ for node_count in $nodes; do
             for ((run = 0; run < runs; run++)); do
                 if ((run % 2)); then take_turns "$script" "$count" new old; else take_turns "$script" "$count" old new; fi
             done >"$WORK/ratios"
-            printf '%-7s %5s %7s %7s  %s\n' "$test" "$node_count" "$count" "$(median "$WORK/ratios" 1)" "$(xargs <"$WORK/ratios")"
+            # shellcheck disable=SC2059
+            printf "$ROW" "$test" "$node_count" "$count" "$(median "$WORK/ratios" 1)" "$(median "$WORK/ratios" 2)" \
+                "$(tr ' ' / <"$WORK/ratios" | xargs)"
         done
     done
     for name in old new; do
