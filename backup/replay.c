@@ -89,6 +89,14 @@ has_target(struct replay_target target)
     return target.position != 0 || target.time_us != 0 || target.transaction.origin != 0;
 }
 
+/* Concurrent commits are in the log in slightly another order than that of their times. A
+ * larger step back is one of the clock. */
+static int64_t
+newer_commit_us(int64_t so_far_us, int64_t next_us)
+{
+    return next_us < so_far_us - CLOCK_SKEW_MAX_US ? next_us : MAX(so_far_us, next_us);
+}
+
 /* An entry holds a batch of commits, of which `size_max` bytes count unless that is 0. The
  * result says whether the target lies among those. *kept_out is the size of the commits up to
  * the target, or SIZE_MAX if the entry stays whole. *time_us_io follows the commits that count.
@@ -112,7 +120,7 @@ find_cut(struct slice bytes, struct replay_target target, size_t size_max, size_
         is_reached = target.time_us != 0 && (int64_t)record.commit_time_us > target.time_us;
         if (!is_reached) {
             kept = size - reader_left(&in);
-            *time_us_io = MAX(*time_us_io, (int64_t)record.commit_time_us);
+            *time_us_io = newer_commit_us(*time_us_io, (int64_t)record.commit_time_us);
             is_reached =
                 target.transaction.origin != 0 && gtid_equal(record.gtid, target.transaction);
         }
@@ -210,7 +218,9 @@ apply_entries(struct store *store, struct log_history *history, struct replay_ta
         TRY(log_archive_next(log_history_archive(history), &entry, diag));
         size_t size_max =
             leave != NULL && entry.index == leave->position ? leave->kept_bytes : 0;
-        is_reached = find_cut(entry.bytes, target, size_max, &kept, &end->commit_time_us);
+        struct replay_target here = target;
+        here.time_us = entry.index > target.misdated_until ? target.time_us : 0;
+        is_reached = find_cut(entry.bytes, here, size_max, &kept, &end->commit_time_us);
         if (kept > 0) {
             TRY(kept == SIZE_MAX ? apply(store, &entry, diag)
                                  : apply_prefix(store, entry, kept, diag));
@@ -256,21 +266,83 @@ replay_start(const struct backup_head *backup)
                                .commit_time_us = backup->commit_time_us};
 }
 
-enum status
-replay_select(struct log_history *history, struct replay_target target, struct replay_end start,
-              struct diag *diag)
+/* ---- choosing the history, and the end of a wrong clock ---- */
+
+static size_t
+rank_of_transaction(struct log_history *history, struct replay_target target,
+                    struct replay_end start)
 {
-    size_t count = log_history_count(history), found = 0;
+    size_t count = log_history_count(history);
     for (size_t rank = 0; target.transaction.origin != 0 && count > 1 && rank < count; rank++) {
         struct replay_end end = start;
         struct diag ignored = {0};
         if (log_history_select(history, rank, &ignored) == STATUS_OK &&
             apply_history(NULL, history, target, &end, &ignored) == STATUS_OK) {
-            found = rank;
-            break;
+            return rank;
         }
     }
-    TRY(log_history_select(history, found, diag));
+    return 0;
+}
+
+/* Reads the history to its end, or to its first fault, which the replay reports if it gets
+ * there. It looks for a step of the clock from after the target to before it. If the commits
+ * then go on from where they were before the target, the clock was ahead and was put right: the
+ * commits between belong to the restore. If the commits go further back, the clock became
+ * wrong after the target. The dates alone prove neither, so both get a warning. */
+static void
+find_clock_steps(struct log_history *history, struct replay_target *target_io,
+                 struct replay_end end)
+{
+    struct diag ignored = {0};
+    struct replay_end before = end; /* the last entry at which the restore could stop */
+    bool is_past_target = false;
+    for (;;) {
+        struct replay_end last = end;
+        struct replay_target next = {.position = end.point.position + 1};
+        enum status status = apply_entries(NULL, history, next, &end, &ignored);
+        if (status == STATUS_AGAIN && log_history_next_point(history) != NULL) {
+            status = log_history_pass_point(history, &end.point, &ignored);
+        }
+        if (status != STATUS_OK) {
+            return;
+        }
+        if (end.commit_time_us > target_io->time_us) {
+            is_past_target = true;
+        } else if (!is_past_target) {
+            before = end;
+        } else if (end.commit_time_us >= before.commit_time_us - CLOCK_SKEW_MAX_US) {
+            fprintf(stderr,
+                    "WARNING: the commits after position %" PRIu64 " up to %" PRIu64
+                    " are restored, although they are dated after the target: a clock was set "
+                    "back from %s, and later commits lie before the target\n"
+                    "HINT: To stop before them, use --recovery-target-position %" PRIu64 ".\n",
+                    before.point.position, last.point.position,
+                    replay_time_text(last.commit_time_us).text, before.point.position);
+            target_io->misdated_until = last.point.position;
+            before = end;
+            is_past_target = false;
+        } else {
+            fprintf(stderr,
+                    "WARNING: the commits from position %" PRIu64
+                    " on are not restored, although they are dated before the target: a clock "
+                    "was set back to %s after the target had passed\n"
+                    "HINT: To restore them, use --recovery-target-position.\n",
+                    end.point.position, replay_time_text(end.commit_time_us).text);
+            return;
+        }
+    }
+}
+
+enum status
+replay_select(struct log_history *history, struct replay_target *target_io,
+              struct replay_end start, struct diag *diag)
+{
+    size_t rank = rank_of_transaction(history, *target_io, start);
+    if (target_io->time_us != 0) {
+        TRY(log_history_select(history, rank, diag));
+        find_clock_steps(history, target_io, start);
+    }
+    TRY(log_history_select(history, rank, diag));
     log_history_report(history);
     return STATUS_OK;
 }

@@ -1,8 +1,9 @@
 /* replay.h: applies archived log to a restored backup, up to a time, a position or a commit.
  *
  * Promises: the result is the state after a prefix of the cluster's commits. With a time, the
- *           prefix ends before the first commit that is later; with a transaction, behind its
- *           commit. A target that the archive does not reach is an error.
+ *           prefix ends before the first commit that is later, unless that one has its date
+ *           from a clock that was ahead for a while. With a transaction, the prefix ends behind
+ *           its commit. A target that the archive does not reach is an error.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -15,6 +16,7 @@ struct replay_target {
     uint64_t position;
     int64_t time_us;
     struct gtid transaction;
+    uint64_t misdated_until; /* from replay_select(): the time stops no commit up to here */
 };
 
 /* "2026-12-25 18:30:00.25+01": local time if it has no zone. False: it is no such text, or a
@@ -32,9 +34,11 @@ struct replay_end {
     int64_t commit_time_us;
 };
 struct replay_end replay_start(const struct backup_head *backup);
-/* Selects the newest history, or the newest one that has the target's transaction. */
-MUST_CHECK enum status replay_select(struct log_history *history, struct replay_target target,
-                                     struct replay_end start, struct diag *diag);
+/* Selects the newest history, or the newest one that has the target's transaction. For a time,
+ * it reads all of that history, and warns if a clock was set back across the target. */
+MUST_CHECK enum status replay_select(struct log_history *history,
+                                     struct replay_target *target_io, struct replay_end start,
+                                     struct diag *diag);
 /* Goes on from *end_io, and ends with a checkpoint. The store reads parts from the same
  * history. With `store` NULL the archive is only read. */
 MUST_CHECK enum status replay(struct store *store, struct log_history *history,

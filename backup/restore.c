@@ -29,6 +29,7 @@ struct restoring {
     struct mapping mapping;
     struct master_keys masters; /* for the archive */
     struct log_history *history;
+    struct replay_target target; /* that of the options, as replay_select() has completed it */
     struct vfs_file *lock;
     struct link_locks link_locks;
 };
@@ -91,7 +92,8 @@ open_archive(struct restoring *r, struct diag *diag)
         wanted.member_timeline = old.members.timeline;
     }
     TRY(log_history_open(r->tool, &wanted, &r->history, diag));
-    return replay_select(r->history, options->target, replay_start(head), diag);
+    r->target = options->target;
+    return replay_select(r->history, &r->target, replay_start(head), diag);
 }
 
 /* The backups and --key-file are opened first, so they may be readable by root alone. */
@@ -305,7 +307,7 @@ work_on_store(struct restoring *r, struct restore_result *result, struct diag *d
     TRY(offline_store_open(options, &store, diag));
     enum status status = STATUS_OK;
     if (r->history != NULL) {
-        status = replay(store, r->history, r->options->target, &result->end, diag);
+        status = replay(store, r->history, r->target, &result->end, diag);
     }
     if (status == STATUS_OK && r->options->verify) {
         status = offline_store_verify(store, result->end.point.state_hash, diag);
@@ -372,7 +374,7 @@ run_dry(struct restoring *r, struct restore_result *result, struct diag *diag)
     for (size_t i = 0; i < r->chain.count; i++) {
         TRY(unpack_file(&r->chain.files[i], NULL, r->chain.thread_count, diag));
     }
-    return r->history != NULL ? replay(NULL, r->history, r->options->target, &result->end, diag)
+    return r->history != NULL ? replay(NULL, r->history, r->target, &result->end, diag)
                               : STATUS_OK;
 }
 

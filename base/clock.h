@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -23,6 +24,25 @@ static inline int64_t
 clock_wall_us(struct clock *clock)
 {
     return clock->wall_us(clock);
+}
+
+/* Times that differ by more than this are not explained by the skew between two nodes. */
+#define CLOCK_SKEW_MAX_US (INT64_C(60) * 1000000)
+
+/* Is a stored time so far ahead that a clock was set back since, or is wrong? Whatever goes by
+ * a stored time must not wait for such a one. */
+static inline bool
+clock_is_future(struct clock *clock, int64_t wall_us)
+{
+    return wall_us > clock_wall_us(clock) + CLOCK_SKEW_MAX_US;
+}
+
+/* The later of two stored times, where one in the future counts as 0. */
+static inline int64_t
+clock_later_past(struct clock *clock, int64_t a_us, int64_t b_us)
+{
+    a_us = clock_is_future(clock, a_us) ? 0 : a_us;
+    return b_us > a_us && !clock_is_future(clock, b_us) ? b_us : a_us;
 }
 
 /* The processor time that the calling thread has used; 0: unknown. This is a system call. */

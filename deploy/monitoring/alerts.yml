@@ -10,6 +10,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer."
           description: Start the node, or read logs/rustydb.log for why it has ended.
+      - alert: RustyDBNodeRestarting
+        expr: resets(rustydb_uptime_seconds[10m]) > 3
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has restarted {{ $value }} times in 10 minutes."
+          description: logs/rustydb.log says why it ends. v$refused_statements lists statements that have crashed it.
       - alert: RustyDBNoPrimary
         expr: max by (job) (rustydb_cluster_has_primary) == 0
         for: 30s

@@ -44,15 +44,20 @@ read_time(struct reader *in)
 
 /* ---- last logins ---- */
 
-/* mu is held. Beyond the limit, a new role replaces the one that has been away longest. */
+/* mu is held. A time in the future gives way to any other. Beyond the limit, a new role
+ * replaces the one that has been away longest. */
 static void
 raise_last_login(struct login_history *history, uint32_t role_id, int64_t time_us)
 {
+    struct clock *clock = history->services->env.clock;
     struct last_login *oldest = history->last;
     for (struct last_login *it = history->last; it < history->last + history->last_count;
          it++) {
         if (it->role_id == role_id) {
-            it->time_us = MAX(it->time_us, time_us);
+            it->time_us = clock_is_future(clock, it->time_us) ||
+                                  (time_us > it->time_us && !clock_is_future(clock, time_us))
+                              ? time_us
+                              : it->time_us;
             return;
         }
         oldest = it->time_us < oldest->time_us ? it : oldest;
@@ -103,7 +108,7 @@ take_unsaved_logins(struct login_history *history, int64_t slack_us)
 {
     bool is_due = false;
     for (unsigned i = 0; i < history->last_count; i++) {
-        is_due |= history->last[i].time_us - history->last[i].saved_us > slack_us;
+        is_due |= llabs(history->last[i].time_us - history->last[i].saved_us) > slack_us;
     }
     for (unsigned i = 0; is_due && i < history->last_count; i++) {
         history->last[i].saved_us = history->last[i].time_us;

@@ -13,6 +13,8 @@
 
 #define RECORDS_NAME "backup-history"
 #define RECORDS_MAGIC "RDBBKHS1"
+#define HEARD_NAME "newest-backup"
+#define HEARD_MAGIC "RDBBKNW1"
 #define PAGES_ID_NAME "id"
 #define PAGES_ID_MAGIC "RDBPGID1"
 
@@ -23,7 +25,10 @@ struct backup_records {
     struct backup_record *list; /* oldest first */
     unsigned count;
     _Atomic(int64_t) heard_us; /* the newest end of a backup that another member announced */
+    int64_t saved_heard_us;    /* as its file has it; the caller of backup_records_share() */
 };
+
+static void announce(struct backup_records *records);
 
 /* ---- bytes ---- */
 
@@ -191,6 +196,28 @@ backup_records_new(struct services *services)
     return records;
 }
 
+static struct record_file
+heard_file(const struct backup_records *records)
+{
+    return (struct record_file){&records->services->env,
+                                records->services->settings.paths_data_dir, HEARD_NAME,
+                                HEARD_MAGIC};
+}
+
+static void
+load_heard(struct backup_records *records)
+{
+    const struct record_file file = heard_file(records);
+    struct buf bytes = BUF_EMPTY;
+    record_file_read(&file, &bytes);
+    struct reader in = reader_make(buf_slice(&bytes)), fields;
+    if (file_record_next(&in, &fields)) {
+        records->saved_heard_us = read_time(&fields);
+        atomic_store(&records->heard_us, records->saved_heard_us);
+    }
+    buf_deinit(&bytes);
+}
+
 void
 backup_records_open(struct backup_records *records)
 {
@@ -214,6 +241,7 @@ backup_records_open(struct backup_records *records)
     }
     buf_deinit(&bytes);
     disown_later_backups(records);
+    load_heard(records);
 }
 
 void
@@ -336,16 +364,22 @@ backup_records_end(struct backup_records *records, uint64_t id,
             : diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                         "this node does not know backup %s", backup_id_text(id).text);
     mutex_unlock(&records->write_mu);
-    backup_records_announce(records);
+    announce(records);
     return status;
 }
 
 /* A backup that began while a full one was written stands behind that in the list, but belongs
  * to the chain before it. That chain must end: the full backup may have replaced its start. */
 static bool
-began_during(const struct backup_record *record, const struct backup_record *full)
+began_during(struct backup_records *records, const struct backup_record *record,
+             const struct backup_record *full)
 {
-    return full != NULL && record->type != BACKUP_FULL && record->start_us < full->end_us;
+    if (full == NULL || record->type == BACKUP_FULL || record->start_us >= full->end_us) {
+        return false;
+    }
+    /* The times alone mislead after a clock was set back. */
+    const struct backup_record *base = find(records, record->base_id);
+    return base == NULL || base < full;
 }
 
 enum status
@@ -363,7 +397,7 @@ backup_records_find_base(struct backup_records *records, enum backup_type type, 
         if (record->pages_id == pages_id && record->outcome.status == BACKUP_COMPLETED &&
             (type == BACKUP_INCREMENTAL || record->type == BACKUP_FULL) &&
             record->replaced_by == 0 && record->id != replaces_id &&
-            (id == 0 ? !began_during(record, full) : record->id == id)) {
+            (id == 0 ? !began_during(records, record, full) : record->id == id)) {
             *base_out = *record;
             full = record->type == BACKUP_FULL ? record : full;
         }
@@ -385,38 +419,53 @@ backup_records_find_base(struct backup_records *records, enum backup_type type, 
 
 /* ---- the newest backup of the cluster ---- */
 
-static int64_t
-newest_here_us(struct backup_records *records)
+int64_t
+backup_records_newest_us(struct backup_records *records)
 {
-    int64_t end_us = 0;
+    struct clock *clock = records->services->env.clock;
+    int64_t end_us = clock_later_past(clock, 0, atomic_load(&records->heard_us));
     mutex_lock(&records->mu);
-    for (unsigned i = 0; i < records->count; i++) {
-        if (records->list[i].outcome.status == BACKUP_COMPLETED) {
-            end_us = MAX(end_us, records->list[i].end_us);
+    for (unsigned i = records->count; i > 0; i--) {
+        const struct backup_record *record = &records->list[i - 1];
+        if (record->outcome.status == BACKUP_COMPLETED &&
+            !clock_is_future(clock, record->end_us)) {
+            end_us = MAX(end_us, record->end_us);
+            break; /* an earlier backup with a later date was taken under a wrong clock */
         }
     }
     mutex_unlock(&records->mu);
     return end_us;
 }
 
-int64_t
-backup_records_newest_us(struct backup_records *records)
-{
-    int64_t here_us = newest_here_us(records);
-    int64_t heard_us = atomic_load(&records->heard_us);
-    return MAX(here_us, heard_us);
-}
-
-void
-backup_records_announce(struct backup_records *records)
+static void
+announce(struct backup_records *records)
 {
     uint8_t body[8];
-    int64_t end_us = newest_here_us(records);
+    int64_t end_us = backup_records_newest_us(records);
     if (end_us != 0) {
         put_u64(body, (uint64_t)end_us);
         peer_tell_all(records->services, PEER_CALL_BACKUP_ENDED,
                       slice_make(body, sizeof(body)));
     }
+}
+
+enum status
+backup_records_share(struct backup_records *records, struct diag *diag)
+{
+    announce(records);
+    int64_t heard_us = atomic_load(&records->heard_us);
+    if (heard_us == records->saved_heard_us) {
+        return STATUS_OK;
+    }
+    const struct record_file file = heard_file(records);
+    struct buf bytes = BUF_EMPTY;
+    size_t start = file_record_begin(&bytes);
+    buf_u64(&bytes, (uint64_t)heard_us);
+    file_record_end(&bytes, start);
+    enum status status = record_file_write(&file, buf_slice(&bytes), diag);
+    buf_deinit(&bytes);
+    records->saved_heard_us = status == STATUS_OK ? heard_us : records->saved_heard_us;
+    return status;
 }
 
 void
@@ -426,8 +475,10 @@ backup_records_hear(struct backup_records *records, struct peer_caller caller,
     struct reader in = reader_make(body);
     int64_t end_us = read_time(&in);
     UNUSED(caller);
-    if (!in.failed && end_us > atomic_load(&records->heard_us)) {
-        atomic_store(&records->heard_us, end_us);
+    if (!in.failed) {
+        atomic_store(&records->heard_us,
+                     clock_later_past(records->services->env.clock,
+                                      atomic_load(&records->heard_us), end_us));
     }
 }
 

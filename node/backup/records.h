@@ -43,10 +43,11 @@ void backup_records_delete(struct backup_records *records);
 void backup_records_open(struct backup_records *records);
 
 /* When the newest completed backup of the cluster ended, as far as this node has heard; 0: it
- * knows of none. Never blocks. */
+ * knows of none. Backups with a date in the future do not count. Never blocks. */
 int64_t backup_records_newest_us(struct backup_records *records);
-/* Tells the other members when the newest backup from this node ended. Never blocks. */
-void backup_records_announce(struct backup_records *records);
+/* Tells that time to the other members, and stores what they have told. So the knowledge
+ * outlives restarts, and the node that took the backup. One thread calls this periodically. */
+MUST_CHECK enum status backup_records_share(struct backup_records *records, struct diag *diag);
 
 /* Sets record->pages_id. `replaces_id`, unless 0, is the backup whose file the new one will
  * take: from now on it is no base, whatever becomes of the new one. STATUS_CONFLICT: that one

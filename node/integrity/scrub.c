@@ -297,6 +297,9 @@ is_due(struct integrity *integrity, const struct scrub_pass *last, bool has_run)
                  integrity->services->started_ns) /
                 TURN_NS;
     }
+    if (clock_is_future(integrity->services->env.clock, last->finished_us)) {
+        return interval_s > 0;
+    }
     if (last->result == SCRUB_UNREPAIRED && !has_run) {
         return true; /* a repair or a new checkpoint may have replaced the pages */
     }

@@ -113,9 +113,6 @@ check_backup(struct examination *e)
     double hours = e->m.last_backup_age_seconds / 3600;
     if (isnan(hours)) {
         say(e, HEALTH_DEGRADED, "No backup is known; take one with rusty-db-backup.");
-    } else if (hours < -1) {
-        say(e, HEALTH_DEGRADED,
-            "The newest backup is dated %.0f hours ahead; check the clocks.", -hours);
     } else {
         say(e, degraded_if(hours > BACKUP_HOURS_MAX), "The newest backup is %.1f hours old.",
             hours);

@@ -4,6 +4,7 @@
 #include "node/services/services.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #define DAY_S INT64_C(86400)
 #define WARNING_DAYS 30
@@ -94,7 +95,7 @@ certificate_watch(struct certificate *certificate)
     int64_t left_s = tls_expiry_s(services->env.tls) - now_s;
     bool has_just_expired = left_s <= 0 && certificate->warned_s < now_s + left_s;
     if (left_s > WARNING_DAYS * DAY_S ||
-        (now_s - certificate->warned_s < DAY_S && !has_just_expired)) {
+        (llabs(now_s - certificate->warned_s) < DAY_S && !has_just_expired)) {
         return;
     }
     certificate->warned_s = now_s;

@@ -4,6 +4,7 @@
 #include "node/services/services.h"
 #include "sql/types/utf8.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -175,7 +176,12 @@ is_due(const struct log_files *files, enum log_file file)
         wall_time_text(clock_wall_us(files->services->env.clock) - DAY_US);
     int64_t mb_max =
         __atomic_load_n(&files->services->settings.logging_max_file_size_mb, __ATOMIC_RELAXED);
-    return status.st_size >= mb_max << 20 || memcmp(began, day_ago.text, sizeof(began)) <= 0;
+    struct time_text future =
+        wall_time_text(clock_wall_us(files->services->env.clock) + CLOCK_SKEW_MAX_US);
+    bool began_in_future =
+        isdigit((unsigned char)began[0]) && memcmp(began, future.text, sizeof(began)) > 0;
+    return status.st_size >= mb_max << 20 || began_in_future ||
+           memcmp(began, day_ago.text, sizeof(began)) <= 0;
 }
 
 /* Each generation below the first missing one moves up by one. Only when none is missing is the

@@ -10,6 +10,7 @@ import re
 import sys
 
 CALM_MINUTES, ALERT_MINUTES = 20, 12
+RECURRING = {"NodeRestarting"}  # their scrape alternates with the calm one
 monitoring, scrapes = map(pathlib.Path, sys.argv[1:])
 rules = monitoring / "alerts.yml"
 
@@ -28,7 +29,8 @@ def read(case):
 def case(name, expectations):
     calm, later = read("calm"), read(name)
     used = rules.read_text() + str(expectations)  # promtool is slow with many series
-    series = [{"series": key, "values": " ".join([str(calm.get(key, "_"))] * CALM_MINUTES + [str(later.get(key, "_"))] * (ALERT_MINUTES + 1))}
+    minutes = [calm] * CALM_MINUTES + [calm if name in RECURRING and minute % 2 else later for minute in range(ALERT_MINUTES + 1)]
+    series = [{"series": key, "values": " ".join(str(scrape.get(key, "_")) for scrape in minutes)}
               for key in calm | later if key.split("{")[0] in used]
     return {"interval": "1m", "input_series": series, "promql_expr_test": [
         {"expr": expression, "eval_time": f"{CALM_MINUTES + ALERT_MINUTES}m", "exp_samples": samples}

@@ -98,7 +98,7 @@ say "a member finds its list of dropped commits"
 touch "$DIR/n1/data/doubtful-commits.0000000000000001"
 launch n1
 wait_for 30 measures n1 lost_log_alarms 'v > 0'
-caused LogLost
+caused LogLost NodeRestarting
 kill_node n1
 
 say "a single node whose disk fills up"

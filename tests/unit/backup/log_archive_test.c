@@ -182,7 +182,7 @@ replay_dry(struct tool *tool, const char *dir, struct replay_target target,
     struct log_history *history = NULL;
     *end_out = replay_start(&backup);
     assert_int_equal(log_history_open(tool, &options, &history, diag), STATUS_OK);
-    assert_int_equal(replay_select(history, target, *end_out, diag), STATUS_OK);
+    assert_int_equal(replay_select(history, &target, *end_out, diag), STATUS_OK);
     enum status status = replay(NULL, history, target, end_out, diag);
     log_history_close(history);
     return status;

@@ -1,0 +1,83 @@
+#!/usr/bin/env bash
+# clock_steps_test.sh: wall clocks that were wrong for a while do no lasting harm. libfaketime moves the clocks of two nodes.
+source "$(dirname "$0")/backup_lib.sh"
+source "$(dirname "$0")/repair_lib.sh"
+mkdir "$B/log"
+up 2
+stop_all
+metrics_port() { echo $((P + 1004 + ${1#n})); }
+for name in n1 n2; do
+    configure "$name" wal 'archive_timeout_ms = 100' "$(archive_into "$B/log")"
+    configure "$name" metrics "listen_port = $(metrics_port "$name")"
+done
+
+start_with_clock() {
+    LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1) FAKETIME_TIMESTAMP_FILE=$WORK/clock FAKETIME_CACHE_DURATION=1 \
+        FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 launch "$1"
+}
+is_on_day() {
+    local name
+    for name in n1 n2; do
+        [ "$(sql "$(port_of $name)" "SELECT round((extract(epoch FROM now()) - $EPOCHSECONDS) / 86400)")" = "$1" ] || return 1
+    done
+}
+# on_day N: the clocks are N days ahead.
+on_day() {
+    printf '%+dd\n' "$1" >"$WORK/clock.new" && mv "$WORK/clock.new" "$WORK/clock"
+    wait_for 30 is_on_day "$1"
+}
+backup_is_days_old() {
+    curl -sf --noproxy '*' -m 30 "http://127.0.0.1:$(metrics_port "$1")/metrics" |
+        awk -v days="$2" '$1 == "rustydb_last_backup_age_seconds" { is = $2 >= 0 && int($2 / 86400) == days } END { exit !is }'
+}
+backup() { ok rusty-db-backup --port "$(port_of n1)" --type "$1" --output "$B/$2"; }
+commit() { must "$P" "INSERT INTO t VALUES ('$1')"; }
+is_archived() { [ "$(sql "$P" "SELECT archived_position = applied_position FROM v_archive_status")" = t ]; }
+log_began_today() { [[ $(head -c 10 "$DIR/n1/logs/rustydb.log") < $(date -u -d +2days +%F) ]]; }
+
+echo +0 >"$WORK/clock"
+for name in n1 n2; do start_with_clock $name; done
+wait_for 60 all_healthy
+must "$P" "CREATE TABLE t (what text)"
+backup full base
+commit before
+
+say "the clocks are ahead, and are put right"
+on_day 30
+commit ahead
+backup full ahead
+wait_for 30 test -s "$DIR/n1/logs/rustydb.log.1"
+on_day 0
+commit right
+target=$(must "$P" "SELECT now()")
+commit late
+backup incremental first
+backup incremental second
+equal "the base of an incremental backup" "$(info "$B/first" backup_id)" "$(info "$B/second" base_backup_id)"
+wait_for 30 log_began_today
+equal "the last login" t "$(must "$P" "SELECT last_login <= now() FROM v_users WHERE username = 'postgres'")"
+on_day 3
+for name in n1 n2; do wait_for 30 backup_is_days_old $name 3; done
+
+say "the clocks are behind"
+on_day -30
+commit behind
+wait_for 60 is_archived
+on_day 3
+
+say "a node knows of the backup without the node that took it"
+stop_node n2
+stop_node n1
+start_with_clock n2
+wait_for 30 backup_is_days_old n2 3
+stop_node n2
+
+say "a restore to a time"
+mv "$DIR" "$WORK/old"
+up 1
+stop_all
+ok rusty-db-restore --input "$B/base" --data-dir "$DIR/n1/data" --force --archive-dir "$B/log" --recovery-target-time "$target"
+said "are restored, although they are dated after the target"
+said "are not restored, although they are dated before the target"
+up_again
+equal "the rows" "ahead,before,right" "$(must "$P" "SELECT string_agg(what, ',' ORDER BY what) FROM t")"
