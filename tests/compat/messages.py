@@ -52,9 +52,15 @@ def answer_of(message: wire.Message) -> Answer:
 
 
 def is_description_before_error(answers: list[Answer], index: int) -> bool:
-    """RustyDB describes the rows of a Query once it has computed the first of them, PostgreSQL before."""
+    """RustyDB describes the rows of a Query once it has computed the first of them, PostgreSQL before.
+
+    In a failed block only Describe gives a RowDescription, and that one is compared.
+    """
+    if answers[index].text[0] != "T":
+        return False
+    earlier = next((answer for answer in reversed(answers[:index]) if answer.text[0] in "ZC"), Answer("Z"))
     following = next((answer for answer in answers[index + 1:] if answer.text[0] not in "NT"), Answer("Z"))
-    return answers[index].text[0] == "T" and following.text[0] == "E"
+    return earlier.text != "Z[E]" and following.text[0] == "E"
 
 
 def normalized(answers: list[Answer]) -> list[Answer]:
