@@ -126,6 +126,7 @@ struct sql_sink {
     bool
         binary; /* set around columns() and rows() of a BINARY cursor, which the simple protocol
                     sends so, and around copy_.._begin() */
+    bool drops_rows; /* set while a portal runs for which Describe answers NoData */
     /* Before the first rows of a statement that has a result. */
     void (*columns)(struct sql_sink *sink, const struct sql_column *columns, unsigned count);
     /* A status other than OK ends the statement: `diag` says what is wrong with a value, or
@@ -133,6 +134,7 @@ struct sql_sink {
     enum status (*rows)(struct sql_sink *sink, const struct batch *batch, struct diag *diag);
     void (*copy_out_begin)(struct sql_sink *sink, unsigned column_count);
     enum status (*copy_out)(struct sql_sink *sink, struct slice line);
+    void (*copy_out_end)(struct sql_sink *sink); /* after the last line, before any commit */
     void (*copy_in_begin)(struct sql_sink *sink, unsigned column_count);
     /* NOTICE, WARNING: severity, then a diag with its texts. */
     void (*notice)(struct sql_sink *sink, const char *severity, const struct diag *diag);
@@ -164,6 +166,11 @@ struct sql_prepared;
 MUST_CHECK enum status sql_prepare(struct sql_session *session, const char *name,
                                    const char *text, const uint32_t *param_types,
                                    unsigned param_count, struct diag *diag);
+/* As sql_prepare(), for a statement that the client has made in its session on another node.
+ * This works in a failed block, too, unless the statement has become invalid (25P02). */
+MUST_CHECK enum status sql_prepare_again(struct sql_session *session, const char *name,
+                                         const char *text, const uint32_t *param_types,
+                                         unsigned param_count, struct diag *diag);
 /* After sql_prepare() has succeeded: the notices of the grammar about the text. */
 void sql_prepare_notices(struct sql_session *session, const char *name, struct sql_sink *sink);
 /* 26000 when there is none. Borrowed until it is closed or replaced. */
@@ -259,8 +266,8 @@ uint64_t sql_role_changes(const struct sql_session *session);
 /* Writes the statements that give the same roles to another session of the same login. */
 #define SQL_ROLE_TEXT_MAX 320u
 void sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TEXT_MAX]);
-/* Must the statement prepared under that name run on the primary? True when there is none here.
- * sql_text.h has the questions about a text. */
+/* Must the statement prepared under that name run on the primary? True when there is none here,
+ * or an empty one, which may be the router's placeholder. sql_text.h has the questions about a text. */
 bool sql_name_needs_primary(struct sql_session *session, const char *name);
 /* What the statements of a text do to transactions, a set; SQL_SAYS_OTHER for all that is none
  * of these, AND CHAIN, and a text that does not parse. */

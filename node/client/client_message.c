@@ -31,6 +31,7 @@ ready_for_query(struct client *client, bool failed)
     }
     client->waits_since_ns = 0;
     client->at_unit_end = true;
+    relay_unit_ended(client, failed);
     if (sql_txn_status(client->session) == SQL_TXN_IDLE) {
         relay_block_ended(client, !failed && !client->rolled_back);
         relay_pass_configured(client);
@@ -102,7 +103,6 @@ run_anew(struct client *client)
     char *text = strdup(sql_script_text(client->script));
     ASSERT(text != NULL);
     close_script(client);
-    client->copies_out = false;
     client->out.size = client->script_out;
     client->waiter.limit_ns = WAIT_FOREVER; /* the session there has its own */
     if (relay_run_refused(client, text, &diag) != STATUS_OK) {
@@ -137,7 +137,6 @@ statement_failed(struct client *client, const struct diag *diag)
         run_anew(client);
         return;
     }
-    client->copies_out = false;
     report_failure(client, diag);
     if (client->script != NULL) {
         script_ended(client);
@@ -149,10 +148,6 @@ statement_failed(struct client *client, const struct diag *diag)
 static void
 statement_done(struct client *client)
 {
-    if (client->copies_out) {
-        client->copies_out = false;
-        wire_empty(&client->out, 'c');
-    }
     if (client->script != NULL ? sql_script_count(client->script) == 0
                                : client->result.empty_query) {
         wire_empty(&client->out, 'I');
@@ -344,7 +339,10 @@ parse(struct client *client, struct reader *body, struct diag *diag)
     for (unsigned i = 0; i < count; i++) {
         types[i] = read_be32(body);
     }
-    enum status status = sql_prepare(client->session, name, text, types, count, diag);
+    enum status status =
+        client->repeats_parse
+            ? sql_prepare_again(client->session, name, text, types, count, diag)
+            : sql_prepare(client->session, name, text, types, count, diag);
     if (types != few) {
         free(types);
     }
@@ -691,6 +689,7 @@ client_step_message(struct client *client, const struct wire_message *message)
         if (client->state != CLIENT_SKIPPING) {
             extended(client, type, &body);
             relay_note_message(client, message);
+            client->repeats_parse = relay_announces_parse(client, message);
         }
     } else {
         char what[64];

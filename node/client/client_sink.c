@@ -33,6 +33,9 @@ sink_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
     struct client *client = of(sink);
     static const uint16_t binary = 1;
     struct wire_cells cells = {client->row_formats, client->row_format_count, client->session};
+    if (sink->drops_rows) {
+        return STATUS_OK;
+    }
     if (client->calls_function) {
         return wire_function_result(&client->out, batch, &cells, diag);
     }
@@ -50,7 +53,6 @@ sink_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
 static void
 sink_copy_out_begin(struct sql_sink *sink, unsigned column_count)
 {
-    of(sink)->copies_out = true;
     wire_copy_response(&of(sink)->out, 'H', column_count, sink->binary);
 }
 
@@ -62,6 +64,12 @@ sink_copy_out(struct sql_sink *sink, struct slice line)
     buf_append(&client->out, line.data, line.size);
     wire_end(&client->out, start);
     return push_if_large(client);
+}
+
+static void
+sink_copy_out_end(struct sql_sink *sink)
+{
+    wire_empty(&of(sink)->out, 'c');
 }
 
 static void
@@ -89,6 +97,7 @@ client_sink_init(struct client *client)
                                      .rows = sink_rows,
                                      .copy_out_begin = sink_copy_out_begin,
                                      .copy_out = sink_copy_out,
+                                     .copy_out_end = sink_copy_out_end,
                                      .copy_in_begin = sink_copy_in_begin,
                                      .notice = sink_notice};
 }

@@ -31,6 +31,9 @@ bool relay_takes(struct client *client, const struct wire_message *message);
 /* Runner, before a message runs here: a statement that it names and that only the primary has
  * parsed is parsed here. False: that has failed, and a Query has its whole answer. */
 bool relay_parse_named(struct client *client, const struct wire_message *message);
+/* Runner: true if the message is the Close that another node's router sends before a Parse of
+ * its own. */
+bool relay_announces_parse(const struct client *client, const struct wire_message *message);
 /* Runner, before any message: a READ WRITE block that AND CHAIN has just begun on a replica
  * moves to the primary. It stays here if there is no primary. */
 void relay_move_chained_block(struct client *client);
@@ -60,6 +63,9 @@ void relay_note_tag(struct client *client, const char *tag);
 /* The first Execute of a portal with this statement has succeeded. */
 void relay_note_execute(struct client *client, bool failed,
                         const struct sql_prepared *prepared);
+/* Runner: a Query or a Sync has ended, which completes a transaction statement that EXECUTE has
+ * run. */
+void relay_unit_ended(struct client *client, bool failed);
 /* Runner: the session's transaction is over, and with it what was noted in it counts, or not.
  */
 void relay_block_ended(struct client *client, bool committed);

@@ -29,26 +29,26 @@ struct relay {
 
     /* runner */
     struct names statements;
-    struct names portals;     /* bound by the parts here and not executed: relay_portals.c */
-    struct buf rebinds;       /* messages that make those there, before the unit under way */
-    struct buf closes;        /* Close messages that the session there has yet to get */
-    struct buf sent_own;      /* a byte for each message of the unit there; 1: we added it */
-    uint64_t unit_no;         /* counts the units and parts sent */
-    bool parses_here;         /* the Parse that runs here is the router's own */
-    bool query_in_block;      /* the Query here is still in the block in which it began */
-    bool shows_activity;      /* sql_activity_begin() was called for a unit there */
-    bool copy_unchecked;      /* COPY data was sent, and may have failed there */
-    struct buf batch;         /* extended messages up to Sync or Flush */
-    struct sql_text bound;    /* of the Bind that relay_there.c asks about */
-    struct list notes;        /* SET statements and their like: relay_session.c */
-    struct list configured;   /* notes of what set_config() left there: after block_notes */
-    struct list block_notes;  /* notes of the transaction under way */
-    struct list bound_texts;  /* of the portals there that may need a note when they run */
-    size_t customs_told;      /* how many of the custom settings here exist there, too */
-    char gtid[GTID_TEXT_MAX]; /* of the transaction there; "": it has written nothing */
-    enum relay_there there;   /* changed by relay__move_there() alone */
-    enum relay_here here;     /* changed by relay__move_here() alone */
-    char txn_status;          /* of the session there: I, T or E */
+    struct names portals;        /* bound by the parts here and not executed: relay_portals.c */
+    struct buf rebinds;          /* messages that make those there, before the unit under way */
+    struct buf closes;           /* Close messages that the session there has yet to get */
+    struct buf sent_own;         /* a byte for each message of the unit there; 1: we added it */
+    uint64_t unit_no;            /* counts the units and parts sent */
+    bool query_in_block;         /* the Query here is still in the block in which it began */
+    bool shows_activity;         /* sql_activity_begin() was called for a unit there */
+    bool copy_unchecked;         /* COPY data was sent, and may have failed there */
+    struct buf batch;            /* extended messages up to Sync or Flush */
+    struct sql_text bound;       /* of the Bind that relay_there.c asks about */
+    struct list notes;           /* SET statements and their like: relay_session.c */
+    struct list configured;      /* notes of what set_config() left there: after block_notes */
+    struct list block_notes;     /* notes of the transaction under way */
+    struct list bound_texts;     /* of the portals there that may need a note when they run */
+    struct relay_note *executed; /* what EXECUTE has left for relay_unit_ended() */
+    size_t customs_told;         /* how many of the custom settings here exist there, too */
+    char gtid[GTID_TEXT_MAX];    /* of the transaction there; "": it has written nothing */
+    enum relay_there there;      /* changed by relay__move_there() alone */
+    enum relay_here here;        /* changed by relay__move_here() alone */
+    char txn_status;             /* of the session there: I, T or E */
     struct parameters parameters;  /* the settings that it has reported */
     char roles[SQL_ROLE_TEXT_MAX]; /* sql_role_statements() of it; "": not known */
     char own_error[6];         /* the SQLSTATE of the last error that the client does not see */
@@ -235,6 +235,10 @@ void relay__note_portal(struct client *client, const struct wire_message *messag
                         const char *text, bool failed);
 /* The text that an earlier unit has bound to the portal, if it may need a note; else NULL. */
 const char *relay__bound_text(struct relay *relay, const char *portal);
+/* Close has dropped a statement that PREPARE has made. True: the session there was told of it. */
+bool relay__forget_prepare(struct relay *relay, const char *name);
+/* What the end of the unit will do for an earlier EXECUTE: enum sql_says, or 0. */
+unsigned relay__executed_says(const struct relay *relay);
 /* Keeps a statement of rustydb.configured until relay__apply_configured(). */
 void relay__note_configured(struct client *client, const char *text);
 void relay__apply_configured(struct client *client);

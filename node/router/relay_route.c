@@ -321,6 +321,7 @@ leave_part_here(struct client *client)
     diag_clear(diag);
     relay__take_portals(client->relay);
     sql_sync(client->session, false, &client->sink, &client->result);
+    relay_unit_ended(client, client->result.state == SQL_FAILED);
     relay_block_ended(client, client->result.state != SQL_FAILED);
     relay__move_here(client->relay, HERE_ON_LEAVE);
 }

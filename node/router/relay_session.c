@@ -18,6 +18,8 @@
 struct relay_note {
     struct list link;
     enum sql_own own; /* SQL_OWN_NOT: it marks a savepoint among block_notes */
+    enum sql_savepoint savepoint;
+    unsigned says; /* enum sql_says */
     bool undoes;
     bool ran_there; /* in the block under way: not here yet */
     bool told;      /* the session there has it */
@@ -32,6 +34,8 @@ note_new(const struct sql_part *part, bool there)
     size_t size = sizeof(struct relay_note) + part->text.size + 1 + part->name.size;
     struct relay_note *note = memory_zalloc_anyway(size);
     *note = (struct relay_note){.own = part->own,
+                                .savepoint = part->savepoint,
+                                .says = part->says,
                                 .undoes = part->undoes,
                                 .ran_there = there,
                                 .told = there,
@@ -59,6 +63,13 @@ forget_notes(struct list *notes)
     {
         note_delete(LIST_ITEM(link, struct relay_note, link));
     }
+}
+
+static void
+forget_executed(struct relay *relay)
+{
+    memory_free(relay->executed);
+    relay->executed = NULL;
 }
 
 /* A PREPARE does not replace a DEALLOCATE: the session there needs both, or it would refuse the
@@ -92,6 +103,29 @@ keep(struct relay *relay, struct relay_note *note)
     } else {
         list_push_back(&relay->notes, &note->link);
     }
+}
+
+static bool
+forget_prepare_in(struct list *notes, struct slice name)
+{
+    bool was_told = false;
+    LIST_EACH(link, notes)
+    {
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        if (note->own == SQL_OWN_PREPARED && !note->undoes &&
+            slice_equal(slice_make(note->name, note->name_size), name)) {
+            was_told = was_told || note->told;
+            note_delete(note);
+        }
+    }
+    return was_told;
+}
+
+bool
+relay__forget_prepare(struct relay *relay, const char *name)
+{
+    bool was_told = forget_prepare_in(&relay->notes, slice_from_text(name));
+    return forget_prepare_in(&relay->block_notes, slice_from_text(name)) || was_told;
 }
 
 /* Settings go first, because a PREPARE needs the present search_path to find its tables. */
@@ -131,6 +165,9 @@ relay__untell(struct relay *relay)
     relay->customs_told = 0;
     parameters_deinit(&relay->parameters);
     forget_notes(&relay->bound_texts);
+    if (relay->executed != NULL && relay->executed->ran_there) {
+        forget_executed(relay);
+    }
     LIST_EACH(link, &relay->block_notes)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
@@ -155,6 +192,7 @@ relay__forget_session(struct relay *relay)
     forget_notes(&relay->bound_texts);
     forget_notes(&relay->configured);
     forget_notes(&relay->notes);
+    forget_executed(relay);
     parameters_deinit(&relay->parameters);
 }
 
@@ -277,6 +315,7 @@ struct noting {
     struct client *client;
     bool there;
     bool failed;         /* the block that goes on is failed: its COMMIT is a ROLLBACK */
+    bool is_executed;    /* the statement at hand is an EXECUTE, or is run by one */
     unsigned parts_left; /* the statements of the text behind these have not succeeded */
 };
 
@@ -307,11 +346,58 @@ note_savepoint(struct list *notes, const struct sql_part *part)
     }
 }
 
+/* A transaction statement that EXECUTE runs is complete only at relay_unit_ended(). Returns true
+ * if it has no effect before that. */
+static bool
+note_executed(const struct noting *noting, const struct sql_part *part)
+{
+    struct relay *relay = noting->client->relay;
+    bool ends = (part->says & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) != 0;
+    bool is_deferred = ends || part->savepoint == SQL_SAVEPOINT_ROLLBACK;
+    if (relay != NULL && (ends || (part->says & SQL_SAYS_BEGIN) != 0)) {
+        forget_executed(relay); /* a COMMIT outside a block has left nothing to complete */
+    }
+    if (!noting->is_executed || !(is_deferred || part->savepoint == SQL_SAVEPOINT_SET)) {
+        return false;
+    }
+    forget_executed(relay);
+    relay->executed = note_new(part, noting->there);
+    return is_deferred;
+}
+
+unsigned
+relay__executed_says(const struct relay *relay)
+{
+    return relay->executed == NULL ? 0 : relay->executed->says;
+}
+
+void
+relay_unit_ended(struct client *client, bool failed)
+{
+    struct relay *relay = client->relay;
+    const struct relay_note *note = relay == NULL ? NULL : relay->executed;
+    if (note == NULL) {
+        return;
+    }
+    if (note->savepoint == SQL_SAVEPOINT_NOT) {
+        relay_block_ended(client, !failed && (note->says & SQL_SAYS_COMMIT) != 0);
+    } else if (failed || note->savepoint == SQL_SAVEPOINT_ROLLBACK) {
+        const struct sql_part part = {.savepoint = failed ? SQL_SAVEPOINT_RELEASE
+                                                          : SQL_SAVEPOINT_ROLLBACK,
+                                      .name = slice_make(note->name, note->name_size)};
+        note_savepoint(&relay->block_notes, &part);
+    }
+    forget_executed(relay);
+}
+
 /* sql_part_fn */
 static void
 note_effect(void *arg, const struct sql_part *part)
 {
     struct noting *noting = arg;
+    if (note_executed(noting, part)) {
+        return;
+    }
     if (part->own != SQL_OWN_NOT) {
         struct relay *relay = relay_of(noting->client);
         if (!relay__note_deallocate(relay, part, noting->there)) {
@@ -338,6 +424,7 @@ note_part(void *arg, const struct sql_part *part)
         .relay = noting->client->relay, .each = note_effect, .arg = noting};
     if (noting->parts_left > 0) {
         noting->parts_left--;
+        noting->is_executed = part->executed != NULL && expansion.relay != NULL;
         relay__expand_part(&expansion, part);
     }
 }

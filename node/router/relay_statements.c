@@ -1,7 +1,8 @@
 /* relay_statements.c: the statements that a client has made with Parse, on either node.
  *
  * relay->statements holds what exists for the client. It changes only after a message has run.
- * A session that lacks a statement parses it just before the message that uses it. A message
+ * A session that lacks a statement parses it just before the message that uses it, even in a
+ * failed block, where the answer to a Bind or Describe still depends on the statement. A message
  * that needs only the name (DEALLOCATE, PREPARE, a second Parse) gets an empty statement as a
  * placeholder, because the real text may have become invalid.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -24,12 +25,23 @@ relay__drop_statement(struct relay *relay, struct relay_statement *statement)
 }
 
 static void
-write_close(struct buf *out, const char *name)
+write_close(struct buf *out, const char *name, bool announces_parse)
 {
     size_t start = wire_begin(out, 'C');
     buf_append(out, "S", 1);
     wire_cstring(out, name);
+    if (announces_parse) {
+        buf_u8(out, 'P');
+    }
     wire_end(out, start);
+}
+
+bool
+relay_announces_parse(const struct client *client, const struct wire_message *message)
+{
+    struct reader body = reader_make(message->body);
+    return client->is_relayed && message->type == 'C' && read_u8(&body) == 'S' &&
+           read_cstring(&body) != NULL && read_u8(&body) == 'P';
 }
 
 /* ---- noting what has run ---- */
@@ -42,7 +54,19 @@ close_other_copy(struct relay *relay, struct relay_statement *statement, bool ra
     if (ran_there) {
         sql_prepared_close(relay->client->session, statement->name);
     } else if (statement->sent_in != 0 && statement->name[0] != '\0') {
-        write_close(&relay->closes, statement->name);
+        write_close(&relay->closes, statement->name, false);
+    }
+}
+
+/* The same for a name that Parse has not given, so that PREPARE may have. */
+static void
+close_other_prepare(struct relay *relay, const char *name, bool ran_there)
+{
+    bool exists_there = relay__forget_prepare(relay, name);
+    if (ran_there) {
+        sql_prepared_close(relay->client->session, name);
+    } else if (exists_there) {
+        write_close(&relay->closes, name, false);
     }
 }
 
@@ -101,6 +125,8 @@ relay__note_message(struct relay *relay, const struct wire_message *message, boo
         }
     } else if (type == 'P' && succeeded && relay__text_in(message) != NULL) {
         note_parse(relay, message, ran_there);
+    } else if (type == 'C' && succeeded && statement == NULL) {
+        close_other_prepare(relay, name, ran_there);
     } else if (succeeded || name[0] == '\0') { /* a failure drops the unnamed statement, too */
         forget(relay, statement, ran_there);
     }
@@ -110,8 +136,8 @@ void
 relay_note_message(struct client *client, const struct wire_message *message)
 {
     char type = message->type;
-    if (client->is_relayed || (type != 'P' && type != 'C' && type != 'Q') ||
-        (client->relay != NULL && client->relay->parses_here)) {
+    if (client->is_relayed || client->repeats_parse ||
+        (type != 'P' && type != 'C' && type != 'Q')) {
         return;
     }
     /* A primary does not pay for a copy of each unnamed statement. */
@@ -217,12 +243,22 @@ parse_here(struct client *client, struct relay_statement *statement)
     struct wire_message message = {'P', slice_make(whole->data + 5, whole->size - 5)};
     size_t before = client->out.size;
     sql_prepared_close(client->session, statement->name);
-    client->relay->parses_here = true;
+    client->repeats_parse = true;
     UNUSED(client_step_message(client, &message));
-    client->relay->parses_here = false;
     statement->known_here = client->state == CLIENT_IDLE;
     if (statement->known_here) {
         client->out.size = before;
+    }
+}
+
+static void
+put_placeholder_here(struct client *client, const struct relay_statement *statement)
+{
+    if (statement != NULL && !statement->known_here && statement->name[0] != '\0') {
+        struct diag diag = {0};
+        sql_prepared_close(client->session, statement->name);
+        STATUS_IGNORED(sql_prepare(client->session, statement->name, "", NULL, 0,
+                                   &diag)); /* DEALLOCATE fails then */
     }
 }
 
@@ -231,16 +267,9 @@ static void
 before_name_use_here(void *arg, const struct sql_part *part)
 {
     struct client *client = arg;
-    struct relay_statement *statement = named_by(client->relay, part);
-    if (statement != NULL && !statement->known_here) {
-        struct diag diag = {0};
-        sql_prepared_close(client->session, statement->name);
-        STATUS_IGNORED(sql_prepare(client->session, statement->name, "", NULL, 0,
-                                   &diag)); /* DEALLOCATE fails then */
-    }
-    statement = relay__find_statement(client->relay, part->executed);
-    if (statement != NULL && !statement->known_here && client->state == CLIENT_IDLE &&
-        sql_txn_status(client->session) != SQL_TXN_FAILED) {
+    put_placeholder_here(client, named_by(client->relay, part));
+    struct relay_statement *statement = relay__find_statement(client->relay, part->executed);
+    if (statement != NULL && !statement->known_here && client->state == CLIENT_IDLE) {
         parse_here(client, statement);
     }
 }
@@ -266,8 +295,10 @@ relay_parse_named(struct client *client, const struct wire_message *message)
         UNUSED(client_step_message(client, &(struct wire_message){.type = 'S'}));
         return false;
     }
-    if (statement != NULL && !statement->known_here && client->state == CLIENT_IDLE &&
-        message->type != 'C' && (message->type != 'P' || statement->name[0] != '\0')) {
+    if (message->type == 'P') {
+        put_placeholder_here(client, statement);
+    } else if (statement != NULL && !statement->known_here && client->state == CLIENT_IDLE &&
+               message->type != 'C') {
         parse_here(client, statement);
     }
     return true;
@@ -289,9 +320,9 @@ count_message(struct sending *sending, bool is_own)
 }
 
 static void
-add_close(struct sending *sending, const char *name)
+add_close(struct sending *sending, const char *name, bool announces_parse)
 {
-    write_close(&sending->bytes, name);
+    write_close(&sending->bytes, name, announces_parse);
     count_message(sending, true);
 }
 
@@ -302,7 +333,7 @@ add_placeholder(struct sending *sending, struct relay_statement *statement)
         return;
     }
     static const uint8_t no_text_no_types[3] = {0};
-    add_close(sending, statement->name);
+    add_close(sending, statement->name, false);
     size_t start = wire_begin(&sending->bytes, 'P');
     wire_cstring(&sending->bytes, statement->name);
     buf_append(&sending->bytes, no_text_no_types, sizeof(no_text_no_types));
@@ -364,9 +395,9 @@ supply_statement(struct sending *sending, const char *name, struct relay_stateme
 {
     uint64_t unit_no = sending->relay->unit_no;
     if (statement == NULL && name[0] == '\0') {
-        add_close(sending, name);
+        add_close(sending, name, false);
     } else if (statement != NULL && !statement->known_there && statement->sent_in != unit_no) {
-        add_close(sending, name);
+        add_close(sending, name, true);
         buf_append(&sending->bytes, statement->message.data, statement->message.size);
         count_message(sending, true);
         statement->sent_in = unit_no;
@@ -396,11 +427,7 @@ relay__send_unit(struct relay *relay, struct slice unit)
     add_placeholders(&sending, unit);
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
         char type = walk.message.type;
-        /* A failed block parses nothing, and a Query may end it before its EXECUTE. */
-        bool is_skipped =
-            type == 'Q' ? relay->txn_status == SQL_TXN_FAILED
-                        : type != 'P' && walk.earlier != NULL && !walk.earlier->may_use_names;
-        if (!is_skipped) {
+        if (type == 'P' || walk.earlier == NULL || walk.earlier->may_use_names) {
             find_name_uses((struct part_expansion){relay, &walk, .each = before_execute_there,
                                                    .arg = &sending},
                            type == 'Q' ? relay__text_in(&walk.message) : walk.text);

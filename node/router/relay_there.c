@@ -71,7 +71,8 @@ unit_says(struct client *client, struct slice unit)
 {
     struct unit_walk walk;
     struct relay *relay = client->relay;
-    unsigned said = 0, bound_count = 0, run_count = 0, said_before = SQL_SAYS_OTHER;
+    unsigned said = relay__executed_says(relay), said_before = SQL_SAYS_OTHER;
+    unsigned bound_count = 0, run_count = 0;
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
         char type = walk.message.type;
         struct sql_text *text = text_of(client, &walk.message, walk.text);
@@ -406,7 +407,11 @@ static void
 note_unit(struct client *client, const struct attempt *attempt)
 {
     note_messages(client, attempt, attempt->succeeded, true);
-    if (client->relay->txn_status == SQL_TXN_IDLE && client->relay->there == THERE_NOTHING) {
+    if (client->relay->there != THERE_NOTHING) {
+        return;
+    }
+    relay_unit_ended(client, attempt->failed || attempt->is_skipped);
+    if (client->relay->txn_status == SQL_TXN_IDLE) {
         bool undone = attempt->failed || attempt->is_skipped || attempt->rolled_back;
         relay_block_ended(client, (attempt->committed && !attempt->failed) || !undone);
         relay__apply_configured(client);

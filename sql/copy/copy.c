@@ -294,6 +294,7 @@ send_all(struct copy_out *copy, const struct query *query, struct execution *exe
         copy_binary__trailer(&copy->line);
         TRY(send_line(copy));
     }
+    copy->sink->copy_out_end(copy->sink);
     return STATUS_OK;
 }
 

@@ -50,7 +50,7 @@ portal_close(struct sql_session *session, struct portal *portal)
     portal->bytes = 0;
     cursor_delete(portal->cursor);
     portal->cursor = NULL;
-    portal->awaits_commit = portal->is_superseded = false;
+    portal->awaits_commit = portal->is_superseded = portal->is_aborted = false;
     run_close(&portal->run);
     if (session->spare_portal == NULL && portal->named.name[0] == 0) {
         arena_reset(&portal->arena); /* the unnamed one comes again at once */
@@ -157,7 +157,7 @@ portal__fail_since(struct sql_session *session, uint64_t savepoint)
         copy_in_close(run->copy_in);
         run->copy_in = NULL;
         run_stop(run);
-        run->finished = run->failed = true;
+        run->finished = run->failed = portal->is_aborted = true;
     }
 }
 
@@ -213,6 +213,7 @@ portal_new(struct sql_session *session, const char *name)
     portal->savepoint =
         session->transaction.savepoints == NULL ? 0 : session->transaction.savepoints->number;
     portal->created_us = session__now_us(session); /* for pg_cursors */
+    portal->tag[0] = 0;
     portal->params = NULL;
     portal->param_count = 0;
     portal->formats = slice_make(NULL, 0);
@@ -298,10 +299,9 @@ check_bind(struct sql_session *session, const char *portal_name, const char *pre
                          "requires %u",
                          param_count, prepared_name, wanted);
     }
-    if (session->transaction.block == BLOCK_FAILED && prepared->count == 1) {
-        TRY(statement__ends_transaction(prepared->statements[0].ast)
-                ? STATUS_OK
-                : session__refuse_failed_block(diag));
+    if (session->transaction.block == BLOCK_FAILED && prepared->count == 1 &&
+        !statement__ends_transaction(prepared->statements[0].ast)) {
+        return session__refuse_failed_block(diag);
     }
     if (portal_name[0] != 0 && portal_find(session, portal_name) != NULL) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_DUPLICATE_CURSOR,
@@ -582,7 +582,7 @@ static void
 send_rest(struct sql_session *session, struct portal *portal, uint64_t row_limit,
           struct sql_sink *sink, struct sql_result *result)
 {
-    enum status status = portal->run.failed || !gives_rows(session, portal)
+    enum status status = portal->run.failed || portal->tag[0] == 0
                              ? diag_fail(&result->diag, STATUS_INVALID,
                                          SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                                          "portal \"%s\" cannot be run", portal->named.name)
@@ -600,7 +600,9 @@ run_statement(struct sql_session *session, struct portal *portal, uint64_t row_l
 {
     struct run *run = &portal->run;
     if (!gives_rows(session, portal)) {
+        sink->drops_rows = true; /* a nested EXECUTE or FETCH may have found its name since */
         run__step(session, run, 0, sink, result); /* COMMIT or VACUUM ends the portal */
+        sink->drops_rows = false;
         return;
     }
     bool spools = row_limit != 0 && !portal_runs_in_steps(portal);
@@ -684,7 +686,7 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
         return;
     }
     if (session->transaction.block == BLOCK_FAILED &&
-        (portal->run.failed || !statement__ends_transaction(portal->run.compiled->ast))) {
+        (portal->is_aborted || !statement__ends_transaction(portal->run.compiled->ast))) {
         result->state = SQL_FAILED;
         session__refuse_failed_block(&result->diag);
         return;
@@ -736,14 +738,10 @@ sql_sync(struct sql_session *session, bool failed, struct sql_sink *sink,
     result->tag[0] = 0;
     result->state = SQL_DONE;
     session->transaction.in_pipeline = false;
-    if (session->transaction.block == BLOCK_IMPLICIT) {
-        if (failed) {
-            session__abort(session, BLOCK_NONE);
-        } else {
-            result->state = session__commit(session, "", &result->diag);
-        }
-    } else if (failed) {
+    if (failed) {
         session__fail(session);
+    } else {
+        result->state = session__end_unit(session, "", &result->diag);
     }
     if (session->transaction.block == BLOCK_NONE) {
         portal__close_all(session); /* those that were bound and never run, too */

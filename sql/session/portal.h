@@ -17,6 +17,7 @@ struct portal {
     uint64_t savepoint;    /* within which it was opened; 0: none */
     bool awaits_commit;    /* WITH HOLD, of the transaction that is ending */
     bool is_superseded;    /* unnamed, and a Query has come since its last use */
+    bool is_aborted;       /* an error has undone the transaction or savepoint that made it */
     struct cursor *cursor; /* made by DECLARE, or by the first FETCH or MOVE; or NULL */
     int64_t created_us;
     size_t bytes; /* charged to the session */
@@ -25,7 +26,7 @@ struct portal {
     const struct type **param_types;
     unsigned param_count;
     struct slice formats; /* sql_portal_set_formats() */
-    char tag[32];         /* of its finished run, if the statement gives rows */
+    char tag[32];         /* of its finished run, if that gives rows; else empty */
     struct run run;
 };
 

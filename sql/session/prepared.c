@@ -753,41 +753,65 @@ parse_fresh(struct sql_session *session, const char *text, const uint32_t *param
     return prepared__parse(session, text, param_types, param_count, prepared_out, diag);
 }
 
+/* *prepared_out is set on failure, too, unless the text could not be read. */
+static enum status
+read_and_compile(struct sql_session *session, const char *text, const uint32_t *param_types,
+                 unsigned param_count, struct sql_prepared **prepared_out, struct diag *diag)
+{
+    TRY(parse_fresh(session, text, param_types, param_count, prepared_out, diag));
+    struct sql_prepared *prepared = *prepared_out;
+    if (prepared->count > 1) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                         "cannot insert multiple commands into a prepared statement");
+    }
+    if (prepared->count == 0) {
+        return STATUS_OK;
+    }
+    struct crash_context scope;
+    crash_scope_of_statement(session, prepared, &prepared->statements[0], &scope);
+    enum status status = crash_scope_admit(session, diag);
+    status = status == STATUS_OK ? compile_in_transaction(session, prepared, diag) : status;
+    crash_context_leave(&scope);
+    return status;
+}
+
 static enum status
 prepare(struct sql_session *session, const char *name, const char *text,
-        const uint32_t *param_types, unsigned param_count, struct diag *diag)
+        const uint32_t *param_types, unsigned param_count, bool lifts_failure,
+        struct diag *diag)
 {
-    struct named_prepared *there = prepared__find(session, name);
+    sql_activity_begin(session, text, ACTIVITY_RUNS);
+    sql_start_clock(session);
+    if (name[0] == 0) {
+        sql_prepared_close(session, name);
+    }
+    struct lifted_failure lifted;
+    if (lifts_failure) {
+        session__lift_failure(session, &lifted);
+    }
     struct sql_prepared *prepared = NULL;
-    if (there != NULL && name[0] == 0) {
-        prepared__remove_name(session, there);
+    enum status status =
+        read_and_compile(session, text, param_types, param_count, &prepared, diag);
+    if (lifts_failure) {
+        session__restore_failure(session, &lifted);
     }
-    enum status status = parse_fresh(session, text, param_types, param_count, &prepared, diag);
-    if (status == STATUS_OK && prepared->count > 1) {
-        status = diag_fail(diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
-                           "cannot insert multiple commands into a prepared statement");
+    if (lifts_failure && status != STATUS_OK) {
+        diag_clear(diag);
+        status = session__refuse_failed_block(diag);
     }
-    if (status == STATUS_OK && prepared->count == 1) {
-        struct crash_context scope;
-        crash_scope_of_statement(session, prepared, &prepared->statements[0], &scope);
-        status = crash_scope_admit(session, diag);
-        status = status == STATUS_OK ? compile_in_transaction(session, prepared, diag) : status;
-        crash_context_leave(&scope);
-    }
-    if (status == STATUS_OK && there != NULL && name[0] != 0) {
+    if (status == STATUS_OK && name[0] != 0 && prepared__find(session, name) != NULL) {
         status = diag_fail(diag, STATUS_INVALID, SQLSTATE_DUPLICATE_PREPARED_STATEMENT,
                            "prepared statement \"%s\" already exists", name);
     }
-    if (status != STATUS_OK) {
-        prepared_unref(prepared);
-        goto fail;
-    }
-    status = prepared__add_name(session, name, prepared, diag);
     if (status == STATUS_OK) {
-        return STATUS_OK;
+        status = prepared__add_name(session, name, prepared, diag);
+    } else {
+        prepared_unref(prepared);
     }
-fail:
-    session__fail(session);
+    if (status != STATUS_OK) {
+        session__fail(session);
+    }
+    sql_stop_clock(session);
     return status;
 }
 
@@ -795,11 +819,15 @@ enum status
 sql_prepare(struct sql_session *session, const char *name, const char *text,
             const uint32_t *param_types, unsigned param_count, struct diag *diag)
 {
-    sql_activity_begin(session, text, ACTIVITY_RUNS);
-    sql_start_clock(session);
-    enum status status = prepare(session, name, text, param_types, param_count, diag);
-    sql_stop_clock(session);
-    return status;
+    return prepare(session, name, text, param_types, param_count, false, diag);
+}
+
+enum status
+sql_prepare_again(struct sql_session *session, const char *name, const char *text,
+                  const uint32_t *param_types, unsigned param_count, struct diag *diag)
+{
+    bool is_failed = session->transaction.block == BLOCK_FAILED;
+    return prepare(session, name, text, param_types, param_count, is_failed, diag);
 }
 
 enum status

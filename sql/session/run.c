@@ -449,7 +449,8 @@ prepare_transaction(struct sql_session *session, const struct ast_statement *ast
         result->diag = *ast->unsupported;
         return result->diag.status == STATUS_OK ? STATUS_UNSUPPORTED : result->diag.status;
     }
-    if (ast->kind != AST_TRANSACTION && session->transaction.block == BLOCK_NONE) {
+    if ((ast->kind != AST_TRANSACTION || session->runs_executed) &&
+        session->transaction.block == BLOCK_NONE) {
         TRY(session__begin_at(session, BLOCK_IMPLICIT, session->cx.statement_start_us,
                               &result->diag));
     }

@@ -54,19 +54,14 @@ sql_script_begun_count(const struct sql_script *script)
     return script->next_no;
 }
 
-/* The last statement is done: the implicit transaction ends. */
+/* The last statement is done. */
 static void
-end_implicit(struct sql_session *session, struct sql_result *result)
+end_script(struct sql_session *session, struct sql_result *result)
 {
     if (session->transaction.block == BLOCK_NONE) {
         portal__close_all(session); /* those that were bound and have not begun to run */
     }
-    if (session->transaction.block != BLOCK_IMPLICIT) {
-        return;
-    }
-    char tag[sizeof(result->tag)];
-    memcpy(tag, result->tag, sizeof(tag));
-    result->state = session__commit(session, tag, &result->diag);
+    result->state = session__end_unit(session, result->tag, &result->diag);
 }
 
 void
@@ -78,7 +73,7 @@ sql_script_run_next(struct sql_script *script, struct sql_sink *sink, struct sql
         result->state = SQL_DONE;
         result->tag[0] = 0;
         result->empty_query = true;
-        end_implicit(session, result); /* of Execute messages that had no Sync */
+        end_script(session, result); /* of Execute messages that had no Sync */
         return;
     }
     ASSERT(script->next_no < script->prepared->count);
@@ -111,7 +106,7 @@ sql_script_run_next(struct sql_script *script, struct sql_sink *sink, struct sql
         compiled->unit = NULL;
     }
     if (result->state == SQL_DONE && script->next_no == script->prepared->count) {
-        end_implicit(session, result);
+        end_script(session, result);
     }
 }
 
@@ -121,7 +116,7 @@ script__copy_done(struct sql_session *session, struct sql_result *result)
 {
     run_close(&session->script_run);
     if (session->script.next_no == session->script.prepared->count) {
-        end_implicit(session, result);
+        end_script(session, result);
     }
 }
 

@@ -63,6 +63,18 @@ MUST_CHECK enum status session__begin_at(struct sql_session *session, enum block
 /* Ends the transaction. Returns SQL_DONE, SQL_FAILED, or SQL_COMMITTING with the tag in
  * transaction.commit_tag. */
 enum sql_state session__commit(struct sql_session *session, const char *tag, struct diag *diag);
+/* At the end of a Query and at a Sync without errors: completes a transaction statement that
+ * EXECUTE has run, and commits an implicit transaction. Returns as session__commit() does. */
+enum sql_state session__end_unit(struct sql_session *session, const char *tag,
+                                 struct diag *diag);
+/* Between these two calls a failed block can look up definitions. It sees what ROLLBACK TO its
+ * last savepoint would leave, or what is committed if it has none. Nothing may be written. */
+struct lifted_failure {
+    bool has_txn, has_snapshot;
+    struct transaction_modes first_modes;
+};
+void session__lift_failure(struct sql_session *session, struct lifted_failure *lifted_out);
+void session__restore_failure(struct sql_session *session, const struct lifted_failure *lifted);
 /* Reports 25P02. */
 enum status session__refuse_failed_block(struct diag *diag);
 /* A statement failed: what is left of its transaction. */

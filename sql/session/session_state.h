@@ -88,6 +88,14 @@ struct transaction_modes {
     bool repeatable_read, says_uncommitted, read_only;
 };
 
+/* A transaction statement that the SQL command EXECUTE has run. As in PostgreSQL, it is complete
+ * only at the end of the Query or at the next Sync. */
+struct executed_control {
+    bool is_pending, chain;
+    enum ast_transaction_kind kind;
+    struct savepoint *savepoint; /* of SAVEPOINT and ROLLBACK TO; else NULL */
+};
+
 /* The session's current transaction. The struct is reused for the next one. */
 struct session_transaction {
     struct txn *txn; /* NULL between transactions */
@@ -102,6 +110,7 @@ struct session_transaction {
     struct buf configured;  /* names that set_config() has set, each with a zero byte */
     bool is_audited;        /* the audit log waits for the end of this transaction */
     uint64_t audited_count; /* statements that succeeded, less those that an exception undid */
+    struct executed_control executed;
 
     /* snapshot and catalog */
     bool snapshot_taken;

@@ -261,7 +261,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->transaction.block = block_after;
     session->transaction.snapshot_taken = false;
     session->transaction.kept_csn.v = 0;
-    session->transaction.in_pipeline = false;
+    session->transaction.in_pipeline = session->transaction.executed.is_pending = false;
     session->transaction.savepoints = NULL;
     session->transaction.large_descriptors = NULL;
     session->asked_sequences = NULL;
@@ -311,9 +311,25 @@ session__refuse_failed_block(struct diag *diag)
                      "transaction block");
 }
 
+/* An error takes along the block or savepoint that an incomplete statement is about. */
+static void
+fail_executed(struct sql_session *session)
+{
+    struct executed_control *executed = &session->transaction.executed;
+    executed->is_pending = false;
+    if (executed->savepoint != NULL) {
+        session__release_savepoint(session, executed->savepoint);
+    } else if (executed->kind != AST_TXN_RELEASE) {
+        session__abort(session, BLOCK_NONE);
+    }
+}
+
 void
 session__fail(struct sql_session *session)
 {
+    if (session->transaction.executed.is_pending) {
+        fail_executed(session);
+    }
     switch (session->transaction.block) {
     case BLOCK_NONE:
         portal__close_all(session); /* those that were bound and have not begun to run */
@@ -352,6 +368,41 @@ sql_enter_failed_block(struct sql_session *session)
     ASSERT(session->transaction.block == BLOCK_NONE);
     ASSERT(session->transaction.txn == NULL);
     session->transaction.block = BLOCK_FAILED;
+}
+
+/* After a rollback to a savepoint, the definitions that were made since are gone. */
+static void
+forget_undone_definitions(struct sql_session *session)
+{
+    saved_context__look_ahead(session);
+    if (session->cx.catalog != NULL && catalog_is_private(session->cx.catalog)) {
+        catalog_touch(&session->cx);
+    }
+}
+
+void
+session__lift_failure(struct sql_session *session, struct lifted_failure *lifted_out)
+{
+    struct session_transaction *transaction = &session->transaction;
+    ASSERT(transaction->block == BLOCK_FAILED);
+    *lifted_out = (struct lifted_failure){.has_txn = transaction->txn != NULL,
+                                          .has_snapshot = transaction->snapshot_taken,
+                                          .first_modes = transaction->first_modes};
+    transaction->block = lifted_out->has_txn ? BLOCK_OPEN : BLOCK_NONE;
+    forget_undone_definitions(session);
+}
+
+void
+session__restore_failure(struct sql_session *session, const struct lifted_failure *lifted)
+{
+    struct session_transaction *transaction = &session->transaction;
+    if (!lifted->has_txn && transaction->txn != NULL) {
+        session__end_unseen(session);
+    } else if (!lifted->has_snapshot && transaction->snapshot_taken) {
+        session__forget_snapshot(session);
+    }
+    transaction->block = BLOCK_FAILED;
+    transaction->first_modes = lifted->first_modes;
 }
 
 static enum sql_state
@@ -541,7 +592,7 @@ session_in_block(const struct sql_session *session)
 {
     const struct sql_script *script = &session->script;
     return session->transaction.block == BLOCK_OPEN || session->routines.call != NULL ||
-           session->runs_executed ||
+           session->runs_executed || session->transaction.executed.is_pending ||
            (session->transaction.block == BLOCK_IMPLICIT && script->open &&
             script->prepared->count > 1);
 }
@@ -657,6 +708,16 @@ session__set_modes(struct sql_session *session, const struct ast_transaction_mod
 }
 
 static void
+leave_incomplete(struct sql_session *session, const struct ast_transaction *statement,
+                 struct savepoint *savepoint)
+{
+    session->transaction.executed = (struct executed_control){.is_pending = true,
+                                                              .chain = statement->chain,
+                                                              .kind = statement->kind,
+                                                              .savepoint = savepoint};
+}
+
+static void
 run_begin(struct sql_session *session, const struct ast_transaction *statement,
           struct sql_sink *sink, struct sql_result *result)
 {
@@ -678,6 +739,8 @@ run_begin(struct sql_session *session, const struct ast_transaction *statement,
         } else {
             session__fail(session);
         }
+    } else if (opens && session->runs_executed) {
+        leave_incomplete(session, statement, NULL);
     }
 }
 
@@ -699,13 +762,48 @@ modes_for_chain(const struct session_transaction *transaction, bool rolls_back)
     return modes;
 }
 
+static enum sql_state
+end_block(struct sql_session *session, bool commits, bool chain, const char *tag,
+          struct diag *diag)
+{
+    session->transaction.chain = chain;
+    if (chain) {
+        session->transaction.chain_modes = modes_for_chain(&session->transaction, !commits);
+    }
+    if (commits) {
+        enum sql_state state = session__commit(session, tag, diag);
+        session->transaction.chain = session->transaction.chain && state != SQL_FAILED;
+        return state;
+    }
+    session__abort(session, BLOCK_NONE);
+    return start_next_of_chain(session, diag);
+}
+
+enum sql_state
+session__end_unit(struct sql_session *session, const char *tag, struct diag *diag)
+{
+    struct executed_control *executed = &session->transaction.executed;
+    if (executed->is_pending) {
+        executed->is_pending = false;
+        if (executed->kind == AST_TXN_COMMIT || executed->kind == AST_TXN_ROLLBACK) {
+            return end_block(session, executed->kind == AST_TXN_COMMIT, executed->chain, tag,
+                             diag);
+        }
+        if (executed->kind == AST_TXN_ROLLBACK_TO) {
+            session__rollback_to(session, executed->savepoint, true);
+        }
+    }
+    return session->transaction.block == BLOCK_IMPLICIT ? session__commit(session, tag, diag)
+                                                        : SQL_DONE;
+}
+
 static void
 run_end(struct sql_session *session, const struct ast_transaction *statement,
         struct sql_sink *sink, struct sql_result *result)
 {
-    bool commits = statement->kind == AST_TXN_COMMIT;
-    const char *tag =
-        commits && session->transaction.block != BLOCK_FAILED ? "COMMIT" : "ROLLBACK";
+    bool commits =
+        statement->kind == AST_TXN_COMMIT && session->transaction.block != BLOCK_FAILED;
+    const char *tag = commits ? "COMMIT" : "ROLLBACK";
     snprintf(result->tag, sizeof(result->tag), "%s", tag);
     if (session->transaction.block == BLOCK_NONE ||
         session->transaction.block == BLOCK_IMPLICIT) {
@@ -718,23 +816,19 @@ run_end(struct sql_session *session, const struct ast_transaction *statement,
         }
         session_notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
                        "there is no transaction in progress");
+        if (commits && session->runs_executed) {
+            return; /* the implicit transaction commits at the end of the unit anyway */
+        }
         if (session->transaction.block == BLOCK_NONE) {
             portal__close_all(session);
             return;
         }
     }
-    session->transaction.chain = statement->chain;
-    if (statement->chain) {
-        session->transaction.chain_modes = modes_for_chain(
-            &session->transaction, !commits || session->transaction.block == BLOCK_FAILED);
+    if (session->runs_executed) {
+        leave_incomplete(session, statement, NULL);
+    } else {
+        result->state = end_block(session, commits, statement->chain, tag, &result->diag);
     }
-    if (commits && session->transaction.block != BLOCK_FAILED) {
-        result->state = session__commit(session, tag, &result->diag);
-        session->transaction.chain = session->transaction.chain && result->state != SQL_FAILED;
-        return;
-    }
-    session__abort(session, BLOCK_NONE);
-    result->state = start_next_of_chain(session, &result->diag);
 }
 
 static struct savepoint *
@@ -786,10 +880,7 @@ session__rollback_to(struct sql_session *session, struct savepoint *savepoint,
         MIN(session->transaction.follow_ups.size, savepoint->follow_up_mark);
     session->transaction.savepoints = savepoint;
     if (had_definitions) {
-        saved_context__look_ahead(session);
-        if (session->cx.catalog != NULL && catalog_is_private(session->cx.catalog)) {
-            catalog_touch(&session->cx); /* definitions made since are gone */
-        }
+        forget_undone_definitions(session);
     }
 }
 
@@ -804,7 +895,6 @@ run_savepoint(struct sql_session *session, const struct ast_transaction *stateme
         session__set_savepoint(session,
                                arena_new(&session->transaction.arena, struct savepoint),
                                arena_strdup(&session->transaction.arena, statement->savepoint));
-        return;
     }
     struct savepoint *savepoint = find_savepoint(session, statement->savepoint);
     if (savepoint == NULL) {
@@ -816,7 +906,11 @@ run_savepoint(struct sql_session *session, const struct ast_transaction *stateme
     }
     if (statement->kind == AST_TXN_RELEASE) {
         session__release_savepoint(session, savepoint);
-    } else {
+        savepoint = NULL;
+    }
+    if (session->runs_executed) {
+        leave_incomplete(session, statement, savepoint);
+    } else if (statement->kind == AST_TXN_ROLLBACK_TO) {
         session__rollback_to(session, savepoint, true);
         session->transaction.block = BLOCK_OPEN;
     }
@@ -834,6 +928,14 @@ session__run_transaction(struct sql_session *session, const struct ast_transacti
     static const char *const names[] = {[AST_TXN_SAVEPOINT] = "SAVEPOINT",
                                         [AST_TXN_RELEASE] = "RELEASE SAVEPOINT",
                                         [AST_TXN_ROLLBACK_TO] = "ROLLBACK TO SAVEPOINT"};
+    if (session->transaction.executed.is_pending) {
+        result->state = SQL_FAILED;
+        diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,
+                  "the transaction statement that EXECUTE has run is not complete yet");
+        diag_hint(&result->diag, "End the query, or send Sync, after that EXECUTE.");
+        session__fail(session);
+        return;
+    }
     result->state = SQL_DONE;
     snprintf(result->tag, sizeof(result->tag), "%s", tags[statement->kind]);
     switch (statement->kind) {

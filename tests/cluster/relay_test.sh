@@ -27,6 +27,11 @@ prepared: 1Z
 begun: 12CZ
 refused: 2E[25006]Z
 rolled back: CZ'
+# converse NAME STEP...: the answers of that node, in the notation of conversations.txt.
+converse() {
+    PYTHONPATH=$ROOT/tests/cluster python3 -B -c 'import sys, conversations_client as c; print(c.converse(int(sys.argv[1]), sys.argv[2:]))' \
+        "$(port_of "$1")" "${@:2}"
+}
 for name in "$primary" "$standby"; do
     got=$(timeout 30 python3 "$ROOT/tests/cluster/flush_client.py" "$(port_of "$name")" 2>&1)
     equal "Flush at $name" "$want" "$got"
@@ -34,8 +39,9 @@ for name in "$primary" "$standby"; do
         diff -U1 "$ROOT/tests/cluster/conversations.txt" - || fail "conversations at $name"
     # PostgreSQL refuses this TRUNCATE, so the conversation cannot be in that file.
     equal "TRUNCATE behind a Bind at $name" "C[BEGIN] Z[T] 1 2 Z[T] C[TRUNCATE TABLE] Z[T] D[0] C[SELECT 1] Z[T]" \
-        "$(PYTHONPATH=$ROOT/tests/cluster python3 -B -c 'import sys, conversations_client as c; print(c.converse(int(sys.argv[1]), sys.argv[2:]))' \
-            "$(port_of "$name")" "Q BEGIN" "P SELECT count(*) FROM flushed" B@p S "Q TRUNCATE flushed" E@p S)"
+        "$(converse "$name" "Q BEGIN" "P SELECT count(*) FROM flushed" B@p S "Q TRUNCATE flushed" E@p S)"
+    # PostgreSQL ends the session at this COMMIT.
+    equal "COMMIT behind an executed BEGIN at $name" "1 Z[I] C[BEGIN] E[25001] Z[I]" "$(converse "$name" "P:a BEGIN" S "Q EXECUTE a; COMMIT")"
     equal "rows at $name" "1
 2" "$(must "$P" "DELETE FROM flushed RETURNING a" | sort)"
 done

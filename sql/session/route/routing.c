@@ -58,9 +58,9 @@ bool
 sql_name_needs_primary(struct sql_session *session, const char *name)
 {
     const struct named_prepared *named = prepared__find(session, name);
-    return named == NULL || needs_primary(session, named->prepared) ||
-           (named->prepared->count == 1 &&
-            named->prepared->statements[0].ast->kind == AST_EXECUTE);
+    return named == NULL || named->prepared->count == 0 ||
+           needs_primary(session, named->prepared) ||
+           named->prepared->statements[0].ast->kind == AST_EXECUTE;
 }
 
 /* NULL: the text does not parse. Running it reports the error. */

@@ -477,6 +477,12 @@ on_copy_begin(struct sql_sink *sink, unsigned column_count)
     buf_printf(&of_sink(sink)->out, "copy %u\n", column_count);
 }
 
+static void
+on_copy_end(struct sql_sink *sink)
+{
+    UNUSED(sink);
+}
+
 static enum status
 on_copy_out(struct sql_sink *sink, struct slice line)
 {
@@ -512,6 +518,7 @@ lab_connect(struct lab *lab, struct lab_session *session)
                                       .rows = on_rows,
                                       .copy_out_begin = on_copy_begin,
                                       .copy_out = on_copy_out,
+                                      .copy_out_end = on_copy_end,
                                       .copy_in_begin = on_copy_begin,
                                       .notice = on_notice};
     struct sql_session_options options = {.user = "postgres",
