@@ -167,7 +167,8 @@ MUST_CHECK enum status sql_prepare(struct sql_session *session, const char *name
                                    const char *text, const uint32_t *param_types,
                                    unsigned param_count, struct diag *diag);
 /* As sql_prepare(), for a statement that the client has made in its session on another node.
- * This works in a failed block, too, unless the statement has become invalid (25P02). */
+ * It begins no transaction and fixes no snapshot. It works in a failed block, too, unless the
+ * statement has become invalid (25P02). */
 MUST_CHECK enum status sql_prepare_again(struct sql_session *session, const char *name,
                                          const char *text, const uint32_t *param_types,
                                          unsigned param_count, struct diag *diag);
@@ -267,7 +268,8 @@ uint64_t sql_role_changes(const struct sql_session *session);
 #define SQL_ROLE_TEXT_MAX 320u
 void sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TEXT_MAX]);
 /* Must the statement prepared under that name run on the primary? True when there is none here,
- * or an empty one, which may be the router's placeholder. sql_text.h has the questions about a text. */
+ * or an empty one, which may be the router's placeholder.
+ * sql_text.h has the questions about a text. */
 bool sql_name_needs_primary(struct sql_session *session, const char *name);
 /* What the statements of a text do to transactions, a set; SQL_SAYS_OTHER for all that is none
  * of these, AND CHAIN, and a text that does not parse. */

@@ -235,7 +235,7 @@ void relay__note_portal(struct client *client, const struct wire_message *messag
                         const char *text, bool failed);
 /* The text that an earlier unit has bound to the portal, if it may need a note; else NULL. */
 const char *relay__bound_text(struct relay *relay, const char *portal);
-/* Close has dropped a statement that PREPARE has made. True: the session there was told of it. */
+/* Close has dropped a statement that PREPARE has made. True: the session there has it. */
 bool relay__forget_prepare(struct relay *relay, const char *name);
 /* What the end of the unit will do for an earlier EXECUTE: enum sql_says, or 0. */
 unsigned relay__executed_says(const struct relay *relay);

@@ -346,8 +346,8 @@ note_savepoint(struct list *notes, const struct sql_part *part)
     }
 }
 
-/* A transaction statement that EXECUTE runs is complete only at relay_unit_ended(). Returns true
- * if it has no effect before that. */
+/* A transaction statement that EXECUTE runs is complete only at relay_unit_ended(). Returns
+ * true if it has no effect before that. */
 static bool
 note_executed(const struct noting *noting, const struct sql_part *part)
 {

@@ -2,9 +2,9 @@
  *
  * relay->statements holds what exists for the client. It changes only after a message has run.
  * A session that lacks a statement parses it just before the message that uses it, even in a
- * failed block, where the answer to a Bind or Describe still depends on the statement. A message
- * that needs only the name (DEALLOCATE, PREPARE, a second Parse) gets an empty statement as a
- * placeholder, because the real text may have become invalid.
+ * failed block, where the answer to a Bind or Describe still depends on the statement.
+ * A message that needs only the name (DEALLOCATE, PREPARE, a second Parse) gets an empty
+ * statement as a placeholder, because the real text may have become invalid.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "node/router/relay_internal.h"
@@ -224,6 +224,16 @@ relay__unsend_statements(struct relay *relay)
 
 /* ---- supplying the session here ---- */
 
+/* The text in which a message may use the names of statements; `statement` is the one that the
+ * message itself names, or NULL. */
+static const char *
+text_to_search(const struct wire_message *message, const struct relay_statement *statement)
+{
+    return message->type == 'B' && statement != NULL && statement->may_use_names
+               ? statement->text
+               : relay__text_in(message);
+}
+
 /* Expands the statements of `chars` (or NULL) if they may use a statement's name. */
 static void
 find_name_uses(struct part_expansion expansion, const char *chars)
@@ -283,13 +293,9 @@ relay_parse_named(struct client *client, const struct wire_message *message)
     }
     struct relay_statement *statement =
         relay__find_statement(relay, relay__statement_named(message));
-    const char *text = relay__text_in(message);
-    if (message->type == 'B' && statement != NULL && statement->may_use_names) {
-        text = statement->text;
-    }
     find_name_uses(
         (struct part_expansion){.relay = relay, .each = before_name_use_here, .arg = client},
-        text);
+        text_to_search(message, statement));
     if (message->type == 'Q' && client->state == CLIENT_SKIPPING) {
         relay_note_message(client, message);
         UNUSED(client_step_message(client, &(struct wire_message){.type = 'S'}));
@@ -310,6 +316,7 @@ struct sending {
     struct relay *relay;
     struct unit_walk *walk;
     struct buf bytes;
+    bool deallocates; /* add_placeholders() has come past a DEALLOCATE */
 };
 
 static void
@@ -329,7 +336,8 @@ add_close(struct sending *sending, const char *name, bool announces_parse)
 static void
 add_placeholder(struct sending *sending, struct relay_statement *statement)
 {
-    if (statement == NULL || statement->known_there || statement->name[0] == '\0') {
+    if (statement == NULL || statement->known_there || statement->name[0] == '\0' ||
+        statement->sent_in == sending->relay->unit_no) {
         return;
     }
     static const uint8_t no_text_no_types[3] = {0};
@@ -342,32 +350,52 @@ add_placeholder(struct sending *sending, struct relay_statement *statement)
     statement->sent_in = SENT_AS_PLACEHOLDER;
 }
 
+/* Before a Bind or Describe of a name that the unit has not parsed or closed. */
+static void
+supply_statement(struct sending *sending, const char *name, struct relay_statement *statement)
+{
+    uint64_t unit_no = sending->relay->unit_no;
+    if (statement == NULL && name[0] == '\0') {
+        add_close(sending, name, false);
+    } else if (statement != NULL && !statement->known_there && statement->sent_in != unit_no) {
+        add_close(sending, name, true);
+        buf_append(&sending->bytes, statement->message.data, statement->message.size);
+        count_message(sending, true);
+        statement->sent_in = unit_no;
+    }
+}
+
 /* sql_part_fn */
 static void
 before_name_use_there(void *arg, const struct sql_part *part)
 {
     struct sending *sending = arg;
+    sending->deallocates |= part->own == SQL_OWN_PREPARED && part->undoes;
     add_placeholder(sending, named_by(sending->relay, part));
 }
 
-/* Placeholders go before the unit, so that a DEALLOCATE ALL in the unit removes them. */
+/* Placeholders go before the unit, so that a DEALLOCATE in the unit removes them. So does a
+ * statement that is used behind a DEALLOCATE. */
 static void
 add_placeholders(struct sending *sending, struct slice unit)
 {
     struct relay *relay = sending->relay;
-    struct unit_reader reader = {unit};
-    struct wire_message message;
-    struct slice whole;
-    while (relay__next_message(&reader, &message, &whole)) {
+    struct unit_walk walk;
+    for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
+        char type = walk.message.type;
+        if (sending->deallocates && (type == 'B' || type == 'D') && walk.earlier != NULL &&
+            walk.name[0] != '\0') {
+            supply_statement(sending, walk.name, walk.earlier);
+        }
         find_name_uses((struct part_expansion){.relay = relay,
                                                .each = before_name_use_there,
                                                .arg = sending},
-                       relay__text_in(&message));
-        if (message.type == 'P') {
-            add_placeholder(sending,
-                            relay__find_statement(relay, relay__statement_named(&message)));
+                       text_to_search(&walk.message, walk.earlier));
+        if (type == 'P') {
+            add_placeholder(sending, relay__find_statement(relay, walk.name));
         }
     }
+    relay__walk_deinit(&walk);
 }
 
 static void
@@ -389,21 +417,6 @@ add_rebinds(struct sending *sending)
     }
 }
 
-/* Before a Bind or Describe of a name that the unit has not parsed or closed. */
-static void
-supply_statement(struct sending *sending, const char *name, struct relay_statement *statement)
-{
-    uint64_t unit_no = sending->relay->unit_no;
-    if (statement == NULL && name[0] == '\0') {
-        add_close(sending, name, false);
-    } else if (statement != NULL && !statement->known_there && statement->sent_in != unit_no) {
-        add_close(sending, name, true);
-        buf_append(&sending->bytes, statement->message.data, statement->message.size);
-        count_message(sending, true);
-        statement->sent_in = unit_no;
-    }
-}
-
 /* sql_part_fn */
 static void
 before_execute_there(void *arg, const struct sql_part *part)
@@ -419,7 +432,7 @@ void
 relay__send_unit(struct relay *relay, struct slice unit)
 {
     struct unit_walk walk;
-    struct sending sending = {relay, &walk, BUF_EMPTY};
+    struct sending sending = {relay, &walk, .bytes = BUF_EMPTY};
     const uint8_t *unsent = unit.data;
     relay->unit_no++;
     buf_clear(&relay->sent_own);

@@ -777,25 +777,24 @@ read_and_compile(struct sql_session *session, const char *text, const uint32_t *
 
 static enum status
 prepare(struct sql_session *session, const char *name, const char *text,
-        const uint32_t *param_types, unsigned param_count, bool lifts_failure,
-        struct diag *diag)
+        const uint32_t *param_types, unsigned param_count, bool is_repeated, struct diag *diag)
 {
     sql_activity_begin(session, text, ACTIVITY_RUNS);
     sql_start_clock(session);
     if (name[0] == 0) {
         sql_prepared_close(session, name);
     }
-    struct lifted_failure lifted;
-    if (lifts_failure) {
-        session__lift_failure(session, &lifted);
+    struct aside aside;
+    if (is_repeated) {
+        session__step_aside(session, &aside);
     }
     struct sql_prepared *prepared = NULL;
     enum status status =
         read_and_compile(session, text, param_types, param_count, &prepared, diag);
-    if (lifts_failure) {
-        session__restore_failure(session, &lifted);
+    if (is_repeated) {
+        session__step_back(session, &aside);
     }
-    if (lifts_failure && status != STATUS_OK) {
+    if (is_repeated && status != STATUS_OK && session->transaction.block == BLOCK_FAILED) {
         diag_clear(diag);
         status = session__refuse_failed_block(diag);
     }
@@ -826,8 +825,7 @@ enum status
 sql_prepare_again(struct sql_session *session, const char *name, const char *text,
                   const uint32_t *param_types, unsigned param_count, struct diag *diag)
 {
-    bool is_failed = session->transaction.block == BLOCK_FAILED;
-    return prepare(session, name, text, param_types, param_count, is_failed, diag);
+    return prepare(session, name, text, param_types, param_count, true, diag);
 }
 
 enum status

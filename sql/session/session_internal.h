@@ -67,14 +67,16 @@ enum sql_state session__commit(struct sql_session *session, const char *tag, str
  * EXECUTE has run, and commits an implicit transaction. Returns as session__commit() does. */
 enum sql_state session__end_unit(struct sql_session *session, const char *tag,
                                  struct diag *diag);
-/* Between these two calls a failed block can look up definitions. It sees what ROLLBACK TO its
- * last savepoint would leave, or what is committed if it has none. Nothing may be written. */
-struct lifted_failure {
+/* Between these two calls the session can look up definitions, and its transaction is left as
+ * it was. A failed block sees what ROLLBACK TO its last savepoint would leave, or what is
+ * committed if it has none. Nothing may be written. */
+struct aside {
+    enum block block;
     bool has_txn, has_snapshot;
     struct transaction_modes first_modes;
 };
-void session__lift_failure(struct sql_session *session, struct lifted_failure *lifted_out);
-void session__restore_failure(struct sql_session *session, const struct lifted_failure *lifted);
+void session__step_aside(struct sql_session *session, struct aside *aside_out);
+void session__step_back(struct sql_session *session, const struct aside *aside);
 /* Reports 25P02. */
 enum status session__refuse_failed_block(struct diag *diag);
 /* A statement failed: what is left of its transaction. */

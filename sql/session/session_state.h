@@ -88,8 +88,8 @@ struct transaction_modes {
     bool repeatable_read, says_uncommitted, read_only;
 };
 
-/* A transaction statement that the SQL command EXECUTE has run. As in PostgreSQL, it is complete
- * only at the end of the Query or at the next Sync. */
+/* A transaction statement that the SQL command EXECUTE has run. As in PostgreSQL, it is
+ * complete only at the end of the Query or at the next Sync. */
 struct executed_control {
     bool is_pending, chain;
     enum ast_transaction_kind kind;

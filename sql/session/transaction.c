@@ -381,28 +381,30 @@ forget_undone_definitions(struct sql_session *session)
 }
 
 void
-session__lift_failure(struct sql_session *session, struct lifted_failure *lifted_out)
+session__step_aside(struct sql_session *session, struct aside *aside_out)
 {
     struct session_transaction *transaction = &session->transaction;
-    ASSERT(transaction->block == BLOCK_FAILED);
-    *lifted_out = (struct lifted_failure){.has_txn = transaction->txn != NULL,
-                                          .has_snapshot = transaction->snapshot_taken,
-                                          .first_modes = transaction->first_modes};
-    transaction->block = lifted_out->has_txn ? BLOCK_OPEN : BLOCK_NONE;
-    forget_undone_definitions(session);
+    *aside_out = (struct aside){.block = transaction->block,
+                                .has_txn = transaction->txn != NULL,
+                                .has_snapshot = transaction->snapshot_taken,
+                                .first_modes = transaction->first_modes};
+    if (transaction->block == BLOCK_FAILED) {
+        transaction->block = aside_out->has_txn ? BLOCK_OPEN : BLOCK_NONE;
+        forget_undone_definitions(session);
+    }
 }
 
 void
-session__restore_failure(struct sql_session *session, const struct lifted_failure *lifted)
+session__step_back(struct sql_session *session, const struct aside *aside)
 {
     struct session_transaction *transaction = &session->transaction;
-    if (!lifted->has_txn && transaction->txn != NULL) {
+    if (!aside->has_txn && transaction->txn != NULL) {
         session__end_unseen(session);
-    } else if (!lifted->has_snapshot && transaction->snapshot_taken) {
+    } else if (!aside->has_snapshot && transaction->snapshot_taken) {
         session__forget_snapshot(session);
     }
-    transaction->block = BLOCK_FAILED;
-    transaction->first_modes = lifted->first_modes;
+    transaction->block = aside->block;
+    transaction->first_modes = aside->first_modes;
 }
 
 static enum sql_state
