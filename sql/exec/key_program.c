@@ -114,7 +114,9 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
     for (unsigned i = 0; i < source->read_count; i++) {
         parts.read_types[i] = source->table->columns[source->reads[i]].type;
     }
-    struct sql_context folding = *cx; /* a binary of the cluster version must find the keys */
+    /* A binary of the cluster version must find the keys. The version is read once, or a
+     * finalize meanwhile would give constants of the earlier release the basis of this one. */
+    struct sql_context folding = *cx;
     folding.key_release =
         cx->store == NULL ? 0 : pages_versions(store_pages(cx->store)).cluster;
     for (unsigned i = 0; i < source->expr_count; i++) {
@@ -130,9 +132,7 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
         expr_add_key_basis(source->exprs[i], &wanted);
     }
     expr_add_key_basis(source->condition, &wanted);
-    parts.basis = cx->store == NULL
-                      ? wanted
-                      : key_basis_at(wanted, pages_versions(store_pages(cx->store)).cluster);
+    parts.basis = cx->store == NULL ? wanted : key_basis_at(wanted, folding.key_release);
     if (strcmp(parts.basis.c_library, wanted.c_library) != 0) {
         diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                   "this mathematical function in an index needs cluster version %s",
