@@ -138,7 +138,11 @@ enum status
 added_check_expr(struct sql_context *cx, const struct expr *expr)
 {
     struct addition newest = no_addition(cx);
+    if (newest.release >= release_running()->version) {
+        return STATUS_OK;
+    }
     expr_walk(expr, 0, note_expr, &newest);
+    expr_each_query((struct expr *)expr, note_beside_walk, &newest);
     return refuse_addition(cx, newest);
 }
 

@@ -1,5 +1,6 @@
 /* bind_expr.c: expressions: operators, conditions, CASE, lists.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/added.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/variables.h"
 #include "sql/types/collation.h"
@@ -946,6 +947,11 @@ bind__expr(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         b->depth++;
         enum status status = forms[ast->kind](b, scope, ast, expr_out);
         b->depth--;
-        return status == STATUS_OK ? bind__merge_collations(b, *expr_out) : status;
+        TRY(status);
+        /* The caller may discard this expression, but it stays in the stored text. */
+        if (b->params != NULL && b->params->is_definition) {
+            TRY(added_check_expr(b->cx, *expr_out));
+        }
+        return bind__merge_collations(b, *expr_out);
     }
 }

@@ -12,6 +12,9 @@ WAITING=(
     "CREATE POLICY p2 ON t USING (EXISTS (WITH unused AS (TABLE pg_available_extensions) SELECT 1))"
     "CREATE FUNCTION f2() RETURNS void LANGUAGE sql AS 'INSERT INTO t VALUES (pg_sleep(0))'"
     "CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT pg_column_size(1)'"
+    "CREATE FUNCTION f3() RETURNS int LANGUAGE sql AS 'SELECT (ROW(1, timeofday())).f1'"
+    "CREATE FUNCTION f4() RETURNS int LANGUAGE sql AS 'SELECT (ROW(1, EXISTS (TABLE pg_available_extensions))).f1'"
+    "CREATE FUNCTION f5() RETURNS void LANGUAGE sql AS 'INSERT INTO ids VALUES (1) ON CONFLICT (id) WHERE pg_column_size(id) > 0 DO NOTHING'"
     "ALTER SYSTEM SET wal.mark_sync_interval_ms = 20"
 )
 # Release 0.6.0 accepts these patterns in a definition, and fails when it runs them.
@@ -32,7 +35,7 @@ BIN=$OPT/0.6.0/bin up_installed 1
 must "$P" "CREATE TABLE t (s text); CREATE TABLE patterns (s text); CREATE INDEX ON patterns (('a' ~ s));
            CREATE TABLE unusable (a int, s text, g bool GENERATED ALWAYS AS (s ~ '(?b)a') STORED);
            CREATE TABLE keys (s text); CREATE UNIQUE INDEX ON keys (regexp_instr(s, 'a', 1, 1, 0, '', 1));
-           INSERT INTO keys VALUES ('a');
+           INSERT INTO keys VALUES ('a'); CREATE TABLE ids (id int PRIMARY KEY);
            CREATE TABLE w (a int, b int); CREATE VIEW whole AS SELECT count(w) FROM w"
 for statement in "${ACCEPTED[@]}"; do
     must "$P" "BEGIN; $statement; ROLLBACK"
@@ -48,6 +51,7 @@ refused 'HINT: +Use DROP ... CASCADE' psql -Xp "$P" -c "CREATE VIEW reader AS SE
 refused 'duplicate key' psql -Xp "$P" -c "INSERT INTO keys VALUES ('ba')" # both keys are 0 in release 0.6.0
 must "$P" "CREATE VIEW accepted AS SELECT s ~ '(?<=x)y' AS a, s ~ '(' AS b, regexp_like(s, '(?b)', 'q') AS c, s || pg_sleep(0) AS d FROM t;
            ALTER TABLE unusable DROP a"
+must "$P" "CREATE VIEW first_field AS SELECT (ROW(1, timeofday())).f1" # a view stores only the field
 must "$P" "ALTER SYSTEM RESET wal.mark_sync_interval_ms"
 for statement in "${ACCEPTED[@]}"; do
     must "$P" "$statement"
@@ -60,6 +64,7 @@ say "after a rollback"
 cluster upgrade --rollback --accept-downtime >/dev/null || fail "rollback"
 wait_for 30 all_healthy
 pg_dump -p "$P" >/dev/null || fail "pg_dump"
+equal "a field of a row" 1 "$(must "$P" "TABLE first_field")"
 equal "rows" 1 "$(must "$P" "SELECT count(*) FROM t")"
 cluster upgrade --to 0.6.1 --accept-downtime >/dev/null || fail "the second upgrade"
 wait_for 30 all_healthy

@@ -46,6 +46,7 @@ read_statements(struct sql_session *session, struct routine *routine)
             .routine = function,
             .is_closed = true,
             .is_ascii = routine->is_ascii,
+            .is_definition = routine->is_checked,
             .gives_result = i + 1 == body->count && func->result != TYPE_VOID};
     }
     return STATUS_OK;
