@@ -10,7 +10,10 @@ void
 transport__number(struct transport *transport, uint8_t out[PROOF_BYTES])
 {
     uint64_t seed = transport->options.env->seed ^ transport->options.self.node_id;
+    uint8_t process[PROOF_BYTES];
+    proof_number(transport->options.secret, seed, 0, process);
     proof_number(transport->options.secret, seed, ++transport->number_count, out);
+    memcpy(out, process, sizeof(uint64_t));
 }
 
 static void

@@ -15,10 +15,12 @@
 #define READ_BYTES ((size_t)64 << 10)
 #define TURN_BYTES ((size_t)4 << 20) /* of one caller: more than the largest append */
 #define HELLO_BYTES_MAX ((size_t)12 << 10)
-#define COMPLAINTS_MAX 20U    /* a minute */
-#define FRESH_MAX 32U         /* callers without a hello */
-#define FAILURES_MAX 8U       /* of one machine between two looks */
-#define LEFTOVER_LOOKS_MIN 2U /* so silent, a connection may be replaced by a newer one */
+#define COMPLAINTS_MAX 20U      /* a minute */
+#define FRESH_MAX 32U           /* callers without a hello */
+#define FAILURES_MAX 8U         /* of one machine between two looks */
+#define LEFTOVER_LOOKS_MIN 2U   /* so silent, a connection may be replaced by a newer one */
+#define COPY_CALLS_UNLOGGED 20U /* a caller tries 10 to 20 times a second */
+#define COPY_CALLS_PER_LINE 1000U
 
 static void
 caller_free(struct caller *caller)
@@ -88,18 +90,39 @@ objection_of_list(const struct transport *transport, const struct peer_hello *he
     return NULL;
 }
 
-/* A member has one connection in. An older one that is still heard is no leftover: whoever says
- * hello now may be another process with the same name. False: the newer one has to wait. */
-static bool
-replace_leftover(struct transport *transport, const struct caller *caller, uint64_t id)
+/* A member that has just restarted looks like a copy for a moment, so the first calls are not
+ * logged. */
+static void
+note_copy(struct caller *original, const struct caller *copy, const char *name)
 {
+    if (++original->copy_count % COPY_CALLS_PER_LINE == COPY_CALLS_UNLOGGED) {
+        log_warning(original->transport->options.env->log, "cluster",
+                    "turned away node=%s at=%s: it is a copy, for the member runs at its own "
+                    "address; stop the copy",
+                    name, stream_peer_name(copy->stream));
+    }
+}
+
+/* A member has one connection in. An older one that is still heard is no leftover: whoever says
+ * hello now may be another process with the same name. Of two such processes, the one that
+ * answers at the member's address stays. False: the newer connection has to wait. */
+static bool
+replace_leftover(struct transport *transport, const struct caller *caller,
+                 const struct peer_hello *hello)
+{
+    uint64_t id = hello->node_id;
     LIST_EACH(it, &transport->callers)
     {
         struct caller *other = LIST_ITEM(it, struct caller, link);
         if (other == caller || other->id != id) {
             continue;
         }
-        if (other->silent_looks < LEFTOVER_LOOKS_MIN) {
+        bool differ = other->process != caller->process;
+        bool is_original = differ && transport__reaches_process(transport, id, caller->process);
+        if (other->silent_looks < LEFTOVER_LOOKS_MIN && !is_original) {
+            if (differ && transport__reaches_process(transport, id, other->process)) {
+                note_copy(other, caller, hello->node_name);
+            }
             return false;
         }
         other->id = 0;
@@ -201,9 +224,10 @@ caller_hello(struct caller *caller, const struct peer_message *message)
         return false;
     }
     caller->is_stranger = false;
+    caller->process = get_u64(talk.counter);
     uint8_t proof[PROOF_BYTES];
     proof_make(&talk, PROOF_LISTENER, proof);
-    if ((!hello->fetches && !replace_leftover(transport, caller, hello->node_id)) ||
+    if ((!hello->fetches && !replace_leftover(transport, caller, hello)) ||
         !answer(caller, proof, PROOF_BYTES, NULL)) {
         return false; /* not logged: it tries again at once */
     }

@@ -50,7 +50,9 @@ struct caller {
     struct transport *transport;
     struct stream *stream;
     struct address machine;
-    uint64_t id; /* 0 until its hello */
+    uint64_t id;         /* 0 until its hello */
+    uint64_t process;    /* see transport__number() */
+    unsigned copy_count; /* hellos of another process with this id that were turned away */
     uint8_t challenge[PROOF_BYTES];
     struct buf input;
     size_t used;           /* bytes of input that are done with */
@@ -79,9 +81,14 @@ struct transport {
 };
 
 /* ---- transport.c ---- */
+/* Makes a number for a proof. All numbers of one process begin with the same 8 bytes, by which
+ * a member tells that a caller is the process that it has reached itself. */
 void transport__number(struct transport *transport, uint8_t out[PROOF_BYTES]);
 
 /* ---- transport_out.c ---- */
+/* Does that process answer at the member's address? Never true of release 0.6.0. */
+bool transport__reaches_process(const struct transport *transport, uint64_t id,
+                                uint64_t process);
 void transport__peer_look(struct peer *peer);
 void transport__peer_drop(struct transport *transport, uint64_t id);
 void transport__peer_deinit(struct peer *peer); /* its connection and its timer */

@@ -308,6 +308,13 @@ transport_connected(const struct transport *transport, uint64_t id)
 }
 
 bool
+transport__reaches_process(const struct transport *transport, uint64_t id, uint64_t process)
+{
+    return transport_connected(transport, id) &&
+           get_u64(find_peer(transport, id)->talk.challenge) == process;
+}
+
+bool
 transport_crowded(const struct transport *transport, uint64_t id)
 {
     const struct peer *peer = find_peer(transport, id);
