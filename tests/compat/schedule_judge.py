@@ -39,7 +39,8 @@ PLAN_VARIANTS = (
 ONE_CLIENT_VARIANTS = (Variant(_SCAN + _HASH, 1), Variant(_SCAN + _LOOP, 1), Variant(_SCAN + _LOOP, 2))
 WAKE_ORDERS_MAX = 100
 RACE_RERUNS = 4
-FREE_RUNS = 100
+# Two waiters deadlock only if they take their rows in opposite orders and meet in the middle, in about 1 of 100 runs.
+FREE_RUNS = (Variant(),) * 100 + (Variant(row_order=1),) * 500
 FOREIGN_KEY_VIOLATION = "23503"
 
 # Parts of statements that the shrinker tries to leave out.
@@ -169,7 +170,7 @@ class Judge:
                for choice, trace in courses for variant in variants):
             return True
         # Waiters that wake together run side by side, and can meet in ways that no forced order has.
-        free_runs = (play(Variant()) for _ in range(FREE_RUNS if has_race else 0))
+        free_runs = map(play, FREE_RUNS if has_race else ())
         return any(not _differs_through(position, trace, verdict.ours) for trace in free_runs)
 
     def confirm(self, schedule: Schedule, verdict: Verdict) -> Verdict:
