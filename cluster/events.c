@@ -241,6 +241,7 @@ cluster__damaged(void *arg)
 struct peer_message
 cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
 {
+    unsigned trouble = watchdog_trouble(cluster->watchdog);
     struct peer_message state = {.kind = kind,
                                  .term = core_term(cluster->core),
                                  .number = number,
@@ -249,7 +250,8 @@ cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
                                  .log_index = wal_durable_index(cluster->wal),
                                  .applied_index = apply_index(cluster->apply),
                                  .commit_time_us = atomic_load(&cluster->commit_time_us),
-                                 .trouble = watchdog_trouble(cluster->watchdog),
+                                 .trouble = troubles_hampering(trouble),
+                                 .mild_trouble = trouble & ~troubles_hampering(trouble),
                                  .dropped_commits = log_recovery_has_alarm(cluster->recovery),
                                  .cluster_version = atomic_load(&cluster->cluster_version),
                                  .page_format = atomic_load(&cluster->page_format),

@@ -30,7 +30,8 @@ most_applied(const struct watchdog *watchdog, bool with_trouble)
     for (unsigned i = 0; i < roster_count(watchdog->options.roster); i++) {
         const struct member_state *state = roster_member(watchdog->options.roster, i);
         if (state->self || !state->member.voter || !state->connected || state->expelled ||
-            (with_trouble ? troubles_have(state->trouble, IS_UNSOUND) : state->trouble != 0)) {
+            (with_trouble ? troubles_have(state->trouble, IS_UNSOUND)
+                          : troubles_hampering(state->trouble) != 0)) {
             continue;
         }
         if (best == NULL || state->applied_index > best->applied_index ||

@@ -27,6 +27,17 @@ troubles_have(unsigned troubles, unsigned effects)
     return false;
 }
 
+unsigned
+troubles_hampering(unsigned troubles)
+{
+    for (size_t i = 0; troubles != 0 && i < ARRAY_SIZE(rows); i++) {
+        if ((rows[i].effects & ONLY_INFORMS) != 0) {
+            troubles &= ~rows[i].bit;
+        }
+    }
+    return troubles;
+}
+
 static const char *
 first_text(unsigned troubles, enum trouble_text text)
 {

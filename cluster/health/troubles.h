@@ -23,10 +23,16 @@ enum trouble_effect {
     HAS_HUNG_DISK = 16, /* its statements may never end */
     FALLS_BEHIND = 32,  /* an upgrade does not count on it */
     IS_UNHEALTHY = 64,  /* with any other trouble, it is degraded */
+    /* The member stays healthy, and is as fit to lead as any. Release 0.6.0 avoids a member
+     * with any bit in `trouble`, so such a bit travels in a field of its own. */
+    ONLY_INFORMS = 128,
 };
 
 /* Has one of `troubles` (enum member_trouble, joined) one of `effects`? */
 bool troubles_have(unsigned troubles, unsigned effects);
+
+/* Returns `troubles` without those that only inform. */
+unsigned troubles_hampering(unsigned troubles);
 
 /* The columns of troubles.def; NULL: none of `troubles` has such a text. */
 const char *troubles_alarm(unsigned troubles);

@@ -172,7 +172,8 @@ busyness(const struct resync *resync, unsigned i)
     const struct member_state *state = roster_member(resync->options.roster, i);
     const struct contact *contact = roster_contact(resync->options.roster, i);
     bool leads = state->member.id == resync->fetch.leader_id;
-    return contact->sending + (leads ? 4U : 0U) + (state->trouble != 0 ? 8U : 0U) +
+    return contact->sending + (leads ? 4U : 0U) +
+           (troubles_hampering(state->trouble) != 0 ? 8U : 0U) +
            (contact->told_id != taker_origin(resync->taker) ? 16U : 0U) +
            (contact->told_id == resync->fetch.failed_id ? 32U : 0U) +
            format_penalty(resync, state);

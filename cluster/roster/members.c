@@ -321,7 +321,7 @@ roster_note_state(struct roster *roster, uint64_t id, const struct peer_message 
         state->log_index = message->log_index;
         note_applied(roster, state, message->applied_index);
         state->has_answered = state->has_answered || message->kind == PEER_PONG;
-        state->trouble = message->trouble;
+        state->trouble = message->trouble | message->mild_trouble;
         state->dropped_commits = message->dropped_commits;
         state->cluster_version = message->cluster_version;
         state->page_format = message->page_format;

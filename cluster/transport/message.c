@@ -92,6 +92,7 @@ header_fill(Rustydb__Proto__PeerHeader *out, const struct peer_message *message)
     out->first_index = message->first_index;
     out->commit_time_us = message->commit_time_us;
     out->trouble = message->trouble;
+    out->mild_trouble = message->mild_trouble;
     out->last_copy_id = message->last_copy_id;
     out->witness_term = message->witness_term;
     out->dropped_commits = message->dropped_commits;
@@ -231,6 +232,7 @@ header_read(const Rustydb__Proto__PeerHeader *header, struct slice payload, stru
                                  .first_index = header->first_index,
                                  .commit_time_us = header->commit_time_us,
                                  .trouble = header->trouble,
+                                 .mild_trouble = header->mild_trouble,
                                  .last_copy_id = header->last_copy_id,
                                  .witness_term = header->witness_term,
                                  .dropped_commits = header->dropped_commits,

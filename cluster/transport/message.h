@@ -74,7 +74,7 @@ struct peer_message {
     uint64_t log_bytes;   /* of all its segments */
     uint32_t sending;     /* checkpoints, to how many */
     int64_t commit_time_us;
-    uint32_t trouble;
+    uint32_t trouble, mild_trouble;
     uint64_t last_copy_id, witness_term;
     bool dropped_commits;
     uint32_t cluster_version, page_format, binary_version;

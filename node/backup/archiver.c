@@ -24,6 +24,7 @@
 #define TURN_MS 200
 #define RETRY_MS 1000
 #define RETRY_TIMES_MAX 30 /* of RETRY_MS */
+#define LASTING_MS 3000    /* a failure that lasts so long is an error and a trouble */
 #define STOP_MS 5000
 #define COMMAND_MS (5 * 60 * 1000) /* a command that hangs would keep the log without a word */
 #define FILE_BYTES ((size_t)16 << 20)
@@ -48,8 +49,9 @@ struct archiver {
     /* the thread's: */
     struct buf entries; /* from `first` to `last`, as the file will have them */
     uint64_t first, last, last_term;
-    int64_t first_ns; /* when the first of them was collected */
-    char name[96];    /* of the file that holds them; "": it is not written yet */
+    int64_t first_ns;   /* when the first of them was collected */
+    int64_t failing_ns; /* when the first of the failed attempts in a row began */
+    char name[96];      /* of the file that holds them; "": it is not written yet */
 };
 
 /* ---- the position ---- */
@@ -257,19 +259,26 @@ static int64_t
 take_turn(struct archiver *archiver)
 {
     struct diag diag = {0};
+    struct clock *clock = archiver->services->env.clock;
+    if (atomic_load(&archiver->failure_count) == 0) {
+        archiver->failing_ns = clock_monotonic_ns(clock);
+    }
     enum status status = archive_file(archiver, &diag);
     if (status == STATUS_AGAIN) {
         return TURN_MS;
     }
+    bool lasts = status != STATUS_OK &&
+                 clock_monotonic_ns(clock) - archiver->failing_ns >= LASTING_MS * NS_PER_MS;
+    cluster_note_trouble(archiver->services->cluster, TROUBLE_ARCHIVE, lasts);
     if (status == STATUS_OK) {
-        atomic_store(&archiver->success_us, clock_wall_us(archiver->services->env.clock));
+        atomic_store(&archiver->success_us, clock_wall_us(clock));
         atomic_store(&archiver->failure_count, 0);
         atomic_fetch_add(&archiver->archived_total, 1);
         return 0;
     }
-    log_warning(&archiver->services->log, "backup",
-                "the log is kept until it can be archived: %s", diag.message);
-    atomic_store(&archiver->failure_us, clock_wall_us(archiver->services->env.clock));
+    log_write(&archiver->services->log, lasts ? LOG_ERROR : LOG_WARNING, "backup",
+              "the log is kept until it can be archived: %s", diag.message);
+    atomic_store(&archiver->failure_us, clock_wall_us(clock));
     atomic_fetch_add(&archiver->failed_total, 1);
     uint64_t count = atomic_fetch_add(&archiver->failure_count, 1) + 1;
     return (int64_t)MIN(count, (uint64_t)RETRY_TIMES_MAX) * RETRY_MS;

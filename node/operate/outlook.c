@@ -13,7 +13,8 @@ struct outlook {
     const struct member_state *learner; /* a healthy one of the primary's site */
     /* A member with each of these alarms; or NULL. */
     const struct member_state *short_log, *last_copy, *dropped_commits;
-    const char *standby_site; /* one with a healthy member; or NULL */
+    const struct member_state *informing; /* one with a trouble that only informs; or NULL */
+    const char *standby_site;             /* one with a healthy member; or NULL */
     int voters, able_voters;
     int spare_voters;      /* beyond a quorum; negative: missing */
     int tolerance;         /* how many voters may fail, so that a quorum and a primary remain */
@@ -46,6 +47,7 @@ look(struct services *services, struct outlook *out)
         out->short_log = (row->trouble & TROUBLE_SHORT_LOG) != 0 ? row : out->short_log;
         out->last_copy = row->has_last_copy ? row : out->last_copy;
         out->dropped_commits = row->dropped_commits ? row : out->dropped_commits;
+        out->informing = troubles_have(row->trouble, ONLY_INFORMS) ? row : out->informing;
         out->voters += member->voter;
         out->able_voters += acknowledges(row, out);
         sound_voters +=
@@ -100,7 +102,7 @@ remedy(const struct outlook *outlook, struct arena *arena)
         return arena_printf(
             arena, "%s has bad pages, which v$scrub_status names, so restore a backup", name);
     }
-    const char *advice = troubles_advice(row->trouble);
+    const char *advice = troubles_advice(troubles_hampering(row->trouble));
     return with_name(advice != NULL ? advice : "wait until {} has caught up", name, arena);
 }
 
@@ -121,6 +123,10 @@ next_step(const struct outlook *outlook, struct arena *arena)
                             "%s has dropped commits that may have been acknowledged, so check "
                             "those in its data/doubtful-commits.* and remove these files",
                             outlook->dropped_commits->member.name);
+    }
+    if (outlook->informing != NULL) {
+        return with_name(troubles_advice(outlook->informing->trouble),
+                         outlook->informing->member.name, arena);
     }
     if (outlook->voters >= 3) {
         return "nothing needs to be done";

@@ -303,7 +303,7 @@ find_successor(struct switchover *switchover, bool allows_older, int64_t late_ns
         const struct member_state *member = &state.members[i];
         bool able =
             !member->self && member->member.voter && member->connected && !member->expelled &&
-            member->trouble == 0 && (allows_older || !is_older(member)) &&
+            troubles_hampering(member->trouble) == 0 && (allows_older || !is_older(member)) &&
             member_behind_ns(&state, member,
                              clock_monotonic_ns(switchover->services->env.clock)) < late_ns;
         if (able && (best == NULL || is_better(member, best))) {

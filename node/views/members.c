@@ -73,9 +73,12 @@ worst_lag(struct services *services, const struct cluster_state *cluster, double
 static const char *
 alarm_of(const struct member_state *state)
 {
-    const char *alarm =
-        state->has_last_copy ? "last copy of commits" : troubles_alarm(state->trouble);
-    return alarm == NULL && state->dropped_commits ? "dropped commits" : alarm;
+    const char *alarm = state->has_last_copy
+                            ? "last copy of commits"
+                            : troubles_alarm(troubles_hampering(state->trouble));
+    return alarm != NULL            ? alarm
+           : state->dropped_commits ? "dropped commits"
+                                    : troubles_alarm(state->trouble);
 }
 
 const char *
@@ -94,7 +97,7 @@ health(const struct view_of_member *view, const struct cluster_state *cluster)
         return HEALTH_UNHEALTHY;
     }
     bool lags = view->lag_seconds > LAGGING_SECONDS;
-    bool hampered = view->state->trouble != 0;
+    bool hampered = troubles_hampering(view->state->trouble) != 0;
     return lags || hampered || cluster->leader_id == 0 ? HEALTH_DEGRADED : HEALTH_HEALTHY;
 }
 
