@@ -125,6 +125,17 @@ first_address(const char *host, uint16_t port, struct sockaddr_storage *socket_o
     return STATUS_OK;
 }
 
+bool
+address_resolve(const char *host, struct address *address_out)
+{
+    struct sockaddr_storage found;
+    if (first_address(host, 0, &found, NULL) != STATUS_OK) {
+        return false;
+    }
+    *address_out = address_of_socket((const struct sockaddr *)&found);
+    return true;
+}
+
 /* A bound, listening socket, or -1 and errno. */
 static int
 listening_socket(const struct sockaddr_storage *address)

@@ -31,6 +31,9 @@ struct address address_machine(struct address address);
 /* The first index of the address that a short list has most often. */
 unsigned address_most_frequent(const struct address *list, unsigned count);
 
+/* The first address of a name, as address_listen() takes it. It waits for the name service.
+ * False: the name is unknown. */
+bool address_resolve(const char *host, struct address *address_out);
 /* A non-blocking socket that listens on the first address of a name; "*" is 0.0.0.0. The caller
  * owns it. It waits for the name service. Fails: F0000 (unknown name), 55006 (port in use). */
 MUST_CHECK enum status address_listen(const char *host, uint16_t port, int *fd_out,

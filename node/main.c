@@ -1,6 +1,7 @@
 /* main.c: rusty-db-server: one node as a process. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/inherited.h"
+#include "base/owner.h"
 #include "base/release.h"
 #include "base/vfs.h"
 #include "node/auth/rules.h"
@@ -106,8 +107,32 @@ warn_of_pool_size(const struct settings *settings)
     }
 }
 
+/* A tunnel may lead to a listener on loopback, so it keeps no node from starting. */
+static void
+warn_of_listener(const char *home)
+{
+    struct arena arena;
+    struct settings settings;
+    struct diag warning = {0};
+    struct member founders[CLUSTER_MEMBERS_MAX];
+    unsigned count = 0;
+    arena_init(&arena);
+    if (settings_load(vfs_system(), home, &arena, &settings, &warning) == STATUS_OK &&
+        seeds_load(vfs_system(), &settings, founders, &count, &warning) == STATUS_OK &&
+        seeds_check_listener(&settings, founders, count, &warning) != STATUS_OK) {
+        fprintf(stderr, PROGRAM ": WARNING: %s\nHINT: %s\n", warning.message, warning.hint);
+    }
+    arena_deinit(&arena);
+}
+
+enum config_check {
+    CHECK_HOME,  /* as the home's owner, who runs the server */
+    CHECK_DRAFT, /* the same, but the draft of rustydb.toml may be the caller's own file */
+    CHECK_START, /* only what keeps a server of this user from starting */
+};
+
 static int
-check_config(const char *home, const char *path)
+check_config(const char *home, const char *path, enum config_check check)
 {
     struct arena arena;
     struct settings settings;
@@ -115,7 +140,13 @@ check_config(const char *home, const char *path)
     arena_init(&arena);
     struct member founders[CLUSTER_MEMBERS_MAX];
     unsigned founder_count = 0;
-    enum status status = settings_load_file(vfs_system(), home, path, &arena, &settings, &diag);
+    enum status status = check == CHECK_HOME ? owner_become(home, &diag) : STATUS_OK;
+    if (status == STATUS_OK) {
+        status = settings_load_file(vfs_system(), home, path, &arena, &settings, &diag);
+    }
+    if (status == STATUS_OK && check == CHECK_DRAFT) {
+        status = owner_become(home, &diag);
+    }
     if (status == STATUS_OK) {
         status = seeds_load(vfs_system(), &settings, founders, &founder_count, &diag);
     }
@@ -141,6 +172,9 @@ check_config(const char *home, const char *path)
         struct auth_rules *rules = NULL;
         status = auth_rules_load(&settings, settings.auth_rules, &rules, &diag);
         auth_rules_unref(rules);
+    }
+    if (status == STATUS_OK && check != CHECK_START) {
+        status = seeds_check_listener(&settings, founders, founder_count, &diag);
     }
     if (status == STATUS_OK) {
         printf("%s: ok\n", path);
@@ -189,7 +223,7 @@ check_upgrade(const char *home, const char *path, const char *cluster_version)
         diag_print(&diag, PROGRAM);
         return EXIT_OPEN;
     }
-    return check_config(home, path);
+    return check_config(home, path, CHECK_START);
 }
 
 static const int taken_signals[] = {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGALRM};
@@ -375,6 +409,7 @@ serve(const char *home, char **argv)
     signal(SIGPIPE, SIG_IGN);
     sigset_t taken = signals_taken();
     pthread_sigmask(SIG_BLOCK, &taken, NULL);
+    warn_of_listener(home);
     int exit_code = open_node(home, server);
     if (exit_code != EXIT_OK) {
         return exit_code;
@@ -489,7 +524,9 @@ run_command(const struct command *command, char **argv, struct arena *arena)
     const char *path = arena_printf(arena, "%s" CONFIG_BELOW_HOME, home);
     switch (command->action) {
     case 'c':
-        return check_config(home, command->checked_path != NULL ? command->checked_path : path);
+        return command->checked_path != NULL
+                   ? check_config(home, command->checked_path, CHECK_DRAFT)
+                   : check_config(home, path, CHECK_HOME);
     case 'u':
         return check_upgrade(home, path, command->cluster_version);
     case 's':

@@ -1,5 +1,6 @@
 /* seeds.c: see seeds.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/config/seeds.h"
+#include "base/address.h"
 #include "base/errors.h"
 #include "base/toml.h"
 #include "cluster/membership/members.h"
@@ -115,6 +116,40 @@ seeds_read(const struct settings *settings, struct member *founders_out, unsigne
            struct diag *diag)
 {
     return read_seeds(settings, false, founders_out, count_out, diag);
+}
+
+static bool
+resolves_to_loopback(const char *host)
+{
+    struct address address;
+    return address_resolve(host, &address) && address_is_loopback(address);
+}
+
+/* A machine's own name often stands for loopback there, and for its true address elsewhere. So
+ * such a seed is in order only if all members are on this machine. */
+enum status
+seeds_check_listener(const struct settings *settings, const struct member *founders,
+                     unsigned count, struct diag *diag)
+{
+    const struct member *self = NULL;
+    for (unsigned i = 0; i < count; i++) {
+        self = strcmp(founders[i].name, settings->instance_name) == 0 ? &founders[i] : self;
+    }
+    if (self == NULL || settings_is_loopback(self->host) ||
+        !resolves_to_loopback(settings->server_listen_host)) {
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < count; i++) {
+        if (!resolves_to_loopback(founders[i].host)) {
+            diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                      "[server] listen_host: \"%s\" is loopback, so other machines cannot "
+                      "reach this node at \"%s\"",
+                      settings->server_listen_host, self->host);
+            diag_hint(diag, "Set listen_host = \"*\", or \"::\" for IPv6.");
+            return STATUS_INVALID;
+        }
+    }
+    return STATUS_OK;
 }
 
 /* ---- today's members ---- */

@@ -16,6 +16,11 @@ MUST_CHECK enum status seeds_read(const struct settings *settings, struct member
 MUST_CHECK enum status seeds_load(struct vfs *vfs, const struct settings *settings,
                                   struct member *founders_out, unsigned *count_out,
                                   struct diag *diag);
+/* F0000 if the node listens on loopback, and `founders` look for it elsewhere. It waits for the
+ * name service. */
+MUST_CHECK enum status seeds_check_listener(const struct settings *settings,
+                                            const struct member *founders, unsigned count,
+                                            struct diag *diag);
 /* Writes that file unless seeds_load() gives today's members already. */
 MUST_CHECK enum status seeds_save(struct vfs *vfs, const struct settings *settings,
                                   const struct cluster_state *state, struct diag *diag);

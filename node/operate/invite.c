@@ -1,5 +1,6 @@
 /* invite.c: the secrets of a join token, and the configuration that its holder gets.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/address.h"
 #include "base/rng.h"
 #include "node/auth/login.h"
 #include "node/config/seeds.h"
@@ -83,6 +84,25 @@ print_protection(struct services *services, struct logins *logins, struct arena 
     buf_append_text(out, "]\n");
 }
 
+/* A node that listens on all addresses is reached by the members, whatever its name stands for
+ * on its own machine, and by the tools of that machine. A cluster on loopback stays there, and
+ * an insecure one is not opened wider than its primary is. */
+static const char *
+listen_host_for(const struct settings *settings, const char *host)
+{
+    struct address address;
+    const char *own = settings->server_listen_host;
+    bool is_open =
+        strcmp(own, "*") == 0 || strcmp(own, "0.0.0.0") == 0 || strcmp(own, "::") == 0;
+    if (!is_open && (settings->server_insecure || settings_is_loopback(own))) {
+        return host;
+    }
+    if (!address_resolve(host, &address)) {
+        return strcmp(own, "::") == 0 ? "::" : "*";
+    }
+    return address_is_loopback(address) ? host : address_is_v4(address) ? "*" : "::";
+}
+
 const char *
 invite_configuration(struct services *services, struct logins *logins,
                      const struct member *member, const char *listen_host, struct arena *arena)
@@ -91,6 +111,7 @@ invite_configuration(struct services *services, struct logins *logins,
     struct cluster_state state;
     struct buf out = BUF_EMPTY;
     cluster_state(services->cluster, &state);
+    listen_host = listen_host != NULL ? listen_host : listen_host_for(settings, member->host);
     buf_printf(&out,
                "# Written by rusty-db-cluster join; edit it freely.\n[instance]\nname = %s\n\n"
                "[server]\nlisten_host = %s\nlisten_port = %u\napi_port = %u\ninsecure = %s\n\n",

@@ -26,7 +26,8 @@ MUST_CHECK enum status operate_change(struct member_admin *member_admin,
 /* ---- invite.c ---- */
 void invite_draw(char text_out[INVITATION_TEXT_SIZE]); /* a secret */
 void invite_digest(const char *secret, char digest_out[INVITATION_TEXT_SIZE]);
-/* rustydb.toml for `member`, with its own SQL and REST ports. The text lies in the arena. */
+/* rustydb.toml for `member`, with its own SQL and REST ports. The text lies in the arena.
+ * With a NULL `listen_host` it chooses one, and may wait for the name service. */
 const char *invite_configuration(struct services *services, struct logins *logins,
                                  const struct member *member, const char *listen_host,
                                  struct arena *arena);

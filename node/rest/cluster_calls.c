@@ -244,7 +244,7 @@ redeem(struct rest_call *call, struct arena *arena, struct diag *diag)
     result.member.api_port = (uint16_t)rest_number(call, "api_port", 0);
     const char *configuration =
         invite_configuration(rest->services, rest->of.logins, &result.member,
-                             rest_text(call, "listen_host", result.member.host), arena);
+                             rest_text(call, "listen_host", NULL), arena);
     if (rest_flag(call, "dry_run")) {
         call->answer = json_pack("{s:s}", "message", "the join token is valid");
         return STATUS_OK;

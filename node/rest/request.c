@@ -1,5 +1,6 @@
 /* request.c: the way of a request: rate, route, body, origin, login, fields, handler.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/byte_order_mark.h"
 #include "base/errors.h"
 #include "base/long_texts.h"
 #include "node/auth/login.h"
@@ -225,6 +226,10 @@ read_body(struct request *request)
     if (request->body.size > 0 && memchr(request->body.data, 0, request->body.size) != NULL) {
         return refuse(request, MHD_HTTP_BAD_REQUEST, SQLSTATE_INVALID_PARAMETER_VALUE,
                       "the body has a zero byte", "Send JSON in UTF-8.");
+    }
+    size_t mark_size = byte_order_mark_size(buf_slice(&request->body));
+    if (mark_size > 0) { /* JSON skips blanks, and positions stay as they are */
+        memset(request->body.data, ' ', mark_size);
     }
     request->call.fields = request->body.size == 0
                                ? json_object()

@@ -36,7 +36,7 @@ certificate_open(const struct settings *settings, struct tls **tls_out, struct d
     enum status status = settings->tls_enabled ? tls_open(&options, tls_out, diag) : STATUS_OK;
     if (status != STATUS_OK && diag != NULL && diag->hint[0] == '\0') {
         diag_hint(diag, "`rusty-db-cluster init` makes the files that [tls] ca_path, cert_path "
-                        "and key_path name.");
+                        "and key_path name. The server's user must be able to read them.");
     }
     return status;
 }

@@ -141,6 +141,7 @@ ip netns exec n4 env -i "$BIN/rusty-db-cluster" join --token "$token" --home "$D
 start n4
 cluster wait --timeout 60 --host 10.77.0.1 || fail "the fourth node"
 says n4 "INSERT INTO greeting VALUES ('confidential') RETURNING *" confidential || fail "a write at n4"
+PGSSLMODE=verify-ca ip netns exec n4 pg_isready -q -h 127.0.0.1 || fail "the tools of its own machine do not reach n4"
 PGPASSWORD=pear refused "password authentication failed" at n4 "SELECT 1"
 cmp "$CA/ca.crl" "$DIR/n4/conf/secrets/tls/ca.crl" || fail "the new node lacks the revocation list"
 cluster revoke --authority "$CA" --node n4 | grep -q "new: 1" || fail "the authority does not know the token's certificate"
