@@ -24,6 +24,15 @@
     "coalesce(replication_lag_seconds OPERATOR(pg_catalog.<) 3, false) AND "                   \
     "last_heartbeat >= now() - $3::float8 * interval '1 s') "                                  \
     "FROM (" NODES ") n WHERE node_name = coalesce($1::text, node_name)"
+/* Has `finalize` set the cluster version, with no upgrade begun or rolled back since? Nodes
+ * roll back only to the cluster version, so the answer needs no clock. */
+#define IS_FINAL                                                                               \
+    "SELECT cluster_version FROM v$cluster_nodes p WHERE role = 'primary' "                    \
+    "AND NOT EXISTS (" NODES "AND version IS DISTINCT FROM p.cluster_version) "                \
+    "AND EXISTS (SELECT FROM v$cluster_history WHERE reason LIKE 'finalize%' "                 \
+    "AND event = concat('has cluster version ', p.cluster_version)) "                          \
+    "AND NOT EXISTS (SELECT FROM v$cluster_history WHERE reason LIKE 'rollback%' "             \
+    "AND event = concat('runs ', p.cluster_version))"
 
 struct rollout {
     struct verb verb;
@@ -251,6 +260,23 @@ run(struct rollout *rollout, const json_t *nodes)
     return status;
 }
 
+static int
+check_way_back(const struct rollout *rollout, PGconn *connection)
+{
+    json_t *rows = verb_rows(connection, IS_FINAL);
+    int status = rows == NULL ? EXIT_FAILED : EXIT_DONE;
+    if (json_array_size(rows) > 0) {
+        status = give_up(
+            rollout,
+            json_sprintf(
+                "the upgrade to RustyDB %s was finalized, so nothing can be rolled back",
+                verb_text(json_array_get(rows, 0), "cluster_version")),
+            json_string("After finalize, only a backup from before it leads back."));
+    }
+    json_decref(rows);
+    return status;
+}
+
 int
 upgrade_main(int argc, char **argv)
 {
@@ -281,9 +307,12 @@ upgrade_main(int argc, char **argv)
         (void)wait_until_serving(connection, NULL, NULL, rollout.timeout_s);
     }
     json_t *nodes = verb_rows(connection, IN_ORDER);
+    int status = nodes == NULL ? EXIT_FAILED
+                 : rolls_back  ? check_way_back(&rollout, connection)
+                               : EXIT_DONE;
     PQfinish(connection);
     rollout.steps = json_array();
-    int status = nodes == NULL ? EXIT_FAILED : run(&rollout, nodes);
+    status = status == EXIT_DONE ? run(&rollout, nodes) : status;
     json_decref(rollout.steps);
     json_decref(nodes);
     return status;
