@@ -348,7 +348,7 @@ run(struct carrying *c, struct diag *diag)
         TRY(find_member(c, c->options->member_homes.texts[i], diag));
     }
     TRY(c->is_exchanged ? STATUS_OK : check_majority(c, diag));
-    enum status status = scratch_open(c->scratch_dir, &lock, diag);
+    enum status status = scratch_open(NULL, c->scratch_dir, &lock, diag);
     if (status != STATUS_OK) {
         diag->hint[0] = '\0'; /* it names an option of other programs */
         diag_hint(diag, "Move it elsewhere: the command needs that name.");
@@ -356,7 +356,7 @@ run(struct carrying *c, struct diag *diag)
     }
     status = c->is_exchanged ? STATUS_OK : replace_directory(c, diag);
     status = status == STATUS_OK ? set_old_directories_aside(c, diag) : status;
-    scratch_close(c->scratch_dir, lock);
+    scratch_close(NULL, c->scratch_dir, lock);
     return status;
 }
 

@@ -288,7 +288,7 @@ chain_verify(struct tool *tool, struct chain *chain, const char *scratch, struct
 {
     struct env env = tool->env;
     struct vfs_file *lock = NULL;
-    TRY(scratch_open(scratch, &lock, diag));
+    TRY(scratch_open(tool->cleanup, scratch, &lock, diag));
     if (chain_is_encrypted(chain)) {
         uint8_t key[CIPHER_KEY_BYTES];
         ASSERT(RAND_priv_bytes(key, sizeof(key)) == 1);
@@ -298,7 +298,7 @@ chain_verify(struct tool *tool, struct chain *chain, const char *scratch, struct
     if (status == STATUS_LIMIT) {
         diag_hint(diag, "Name a folder with room for the whole database with --scratch-dir.");
     }
-    scratch_close(scratch, lock);
+    scratch_close(tool->cleanup, scratch, lock);
     cipher_delete(env.cipher);
     return status;
 }

@@ -63,6 +63,7 @@ start_program(char **words, FILE **text_out)
     pid_t pid = fork();
     if (pid == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
+        cleanup_unblock_signals();
         dup2(ends[1], STDOUT_FILENO);
         execvp(words[0], words);
         _exit(EXIT_NOT_STARTED);

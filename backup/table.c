@@ -106,7 +106,7 @@ restore_in_scratch(struct tool *tool, struct restore_options from,
     scratch_clear_environment(&tool->arena);
     connect_options_init(&tool->connect);
     signal(SIGPIPE, SIG_IGN); /* for the node's connections */
-    TRY(scratch_open(options->scratch, &lock, diag));
+    TRY(scratch_open(tool->cleanup, options->scratch, &lock, diag));
     enum status status = make_home(tool, from.input, options, ports, diag);
     status = status == STATUS_OK ? restore(tool, &from, result_out, diag) : status;
     status = status == STATUS_OK ? node_open(options->scratch, &node, diag) : status;
@@ -116,7 +116,7 @@ restore_in_scratch(struct tool *tool, struct restore_options from,
     }
     status = status == STATUS_OK ? dump_and_close(tool, options, node, ports[PORT_SQL], diag)
                                  : status;
-    scratch_close(options->scratch, lock);
+    scratch_close(tool->cleanup, options->scratch, lock);
     return status;
 }
 

@@ -224,8 +224,10 @@ enum status
 new_file_open(struct tool *tool, const char *path, enum new_content content,
               struct new_file *new_out, struct diag *diag)
 {
-    *new_out = (struct new_file){
-        .path = path, .partial_path = arena_printf(&tool->arena, "%s" PARTIAL_ENDING, path)};
+    *new_out =
+        (struct new_file){.path = path,
+                          .partial_path = arena_printf(&tool->arena, "%s" PARTIAL_ENDING, path),
+                          .cleanup = tool->cleanup};
     if (is_partial_name(path)) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "\"%s\" is the name of an unfinished file, which may be removed", path);
@@ -247,6 +249,7 @@ new_file_open(struct tool *tool, const char *path, enum new_content content,
                   tool_parent(tool, path));
     }
     TRY(status);
+    cleanup_note(new_out->cleanup, LEFTOVER_PARTIAL, new_out->partial_path);
     return vfs_truncate(new_out->file, 0, diag);
 }
 
@@ -254,6 +257,7 @@ enum status
 new_file_publish(struct tool *tool, struct new_file *new, struct diag *diag)
 {
     TRY(vfs_sync(new->file, diag));
+    cleanup_note(new->cleanup, LEFTOVER_PARTIAL, NULL);
     if (!has_own_partial(new)) {
         diag_fail(diag, STATUS_CONFLICT, SQLSTATE_UNDEFINED_FILE,
                   "\"%s\" was removed while it was written", new->partial_path);
@@ -272,6 +276,7 @@ new_file_close(struct new_file *new)
     if (new->file != NULL && has_own_partial(new)) {
         unlink(new->partial_path);
     }
+    cleanup_note(new->cleanup, LEFTOVER_PARTIAL, NULL);
     vfs_close(new->file);
     new->file = NULL;
 }
@@ -309,7 +314,8 @@ take_scratch(const char *dir, struct diag *diag)
 
 /* In a folder that all may write, such as /tmp, another user may have laid a link there. */
 enum status
-scratch_open(const char *dir, struct vfs_file **lock_out, struct diag *diag)
+scratch_open(struct cleanup *cleanup, const char *dir, struct vfs_file **lock_out,
+             struct diag *diag)
 {
     struct stat there;
     *lock_out = NULL;
@@ -326,15 +332,25 @@ scratch_open(const char *dir, struct vfs_file **lock_out, struct diag *diag)
         diag_hint(diag, "Name another place with --scratch-dir.");
         vfs_close(*lock_out);
         *lock_out = NULL;
+        return status;
     }
-    return status;
+    cleanup_note(cleanup, LEFTOVER_SCRATCH, dir);
+    return STATUS_OK;
+}
+
+bool
+scratch_remove(const char *dir)
+{
+    return remove_contents(dir, SCRATCH_MARK_NAME, NULL) == STATUS_OK &&
+           remove_contents(dir, NULL, NULL) == STATUS_OK && rmdir(dir) == 0;
 }
 
 void
-scratch_close(const char *dir, struct vfs_file *lock)
+scratch_close(struct cleanup *cleanup, const char *dir, struct vfs_file *lock)
 {
-    if (remove_contents(dir, SCRATCH_MARK_NAME, NULL) != STATUS_OK ||
-        remove_contents(dir, NULL, NULL) != STATUS_OK || rmdir(dir) != 0) {
+    bool is_removed = scratch_remove(dir);
+    cleanup_note(cleanup, LEFTOVER_SCRATCH, NULL);
+    if (!is_removed) {
         fprintf(stderr, "the scratch folder \"%s\" could not be removed\n", dir);
     }
     vfs_close(lock);

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "backup/cleanup.h"
 #include "base/env.h"
 #include "base/remove_tree.h"
 #include "cli/verb.h"
@@ -31,6 +32,7 @@ struct tool {
     const char *argument; /* the one that stands without an option; NULL: none */
     struct env env;       /* of this machine, without a cipher */
     struct arena arena;
+    struct cleanup *cleanup;
     const struct tool_option *options;
     uint32_t given; /* a bit for each of them */
 };
@@ -70,6 +72,7 @@ struct new_file {
     const char *path, *partial_path;
     struct vfs_file *file;
     uint64_t inode; /* of that file */
+    struct cleanup *cleanup;
 };
 /* Is it the name that such a file has until then? */
 bool is_partial_name(const char *name);
@@ -87,7 +90,10 @@ void new_file_close(struct new_file *new); /* removes it unless it was published
 /* Its name for the file `path`: in `dir`, or with NULL beside the file. */
 const char *scratch_name(struct tool *tool, const char *dir, const char *path);
 /* Makes it, or empties what a killed program has left, and refuses one with other files. It is
- * locked until it is closed. */
-MUST_CHECK enum status scratch_open(const char *dir, struct vfs_file **lock_out,
-                                    struct diag *diag);
-void scratch_close(const char *dir, struct vfs_file *lock); /* takes lock; removes the folder */
+ * locked until it is closed. Unless `cleanup` is NULL, a signal removes it. */
+MUST_CHECK enum status scratch_open(struct cleanup *cleanup, const char *dir,
+                                    struct vfs_file **lock_out, struct diag *diag);
+/* Takes `lock`, and removes the folder. */
+void scratch_close(struct cleanup *cleanup, const char *dir, struct vfs_file *lock);
+/* Removes a folder that this program has open. False: some of it is left. */
+bool scratch_remove(const char *dir);

@@ -166,6 +166,7 @@ tool_start(struct tool *tool, int argc, char **argv, const struct tool_option *o
     tool->argument = argv[optind];
     tool->env = (struct env){.vfs = vfs_system(), .clock = clock_system()};
     inherited_state_reset();
+    tool->cleanup = cleanup_start();
 }
 
 void

@@ -1,0 +1,20 @@
+/* cleanup.h: removes a program's unfinished files when a signal ends it.
+ *
+ * Promises: SIGINT, SIGTERM and SIGHUP still end the program, unless they were ignored before.
+ *           Once the removal has begun, cleanup_note() does not return, so the program neither
+ *           publishes a file nor reports the errors that the removal causes.
+ * Thread:   one of its own takes these signals, and all others block them.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+enum leftover { LEFTOVER_PARTIAL, LEFTOVER_SCRATCH, LEFTOVER_COUNT };
+
+struct cleanup;
+
+/* Call it before any other thread starts. The result lasts until the process ends. */
+struct cleanup *cleanup_start(void);
+/* From now on a signal removes `path`, unless another file has taken that name; with NULL,
+ * nothing of this kind. It does nothing if `cleanup` is NULL. */
+void cleanup_note(struct cleanup *cleanup, enum leftover kind, const char *path);
+/* For a forked child, which would inherit the blocked signals. */
+void cleanup_unblock_signals(void);
