@@ -42,12 +42,20 @@ skip_blanks(struct cursor *c)
     }
 }
 
+/* Some editors end lines with a bare CR. In a comment it is text only if no key or table can
+ * follow it before the next LF. */
 static void
 skip_comment(struct cursor *c)
 {
-    if (peek(c) == '#') {
-        while (c->at < c->end && *c->at != '\n') {
-            c->at++;
+    if (peek(c) != '#') {
+        return;
+    }
+    for (const char *first_cr = NULL; c->at < c->end && *c->at != '\n'; c->at++) {
+        if (first_cr == NULL) {
+            first_cr = *c->at == '\r' ? c->at : NULL;
+        } else if (*c->at == '=' || *c->at == '[') {
+            c->at = first_cr;
+            return;
         }
     }
 }
@@ -61,6 +69,7 @@ skip_space(struct cursor *c)
         skip_comment(c);
         if (peek(c) == '\r') {
             c->at++;
+            c->line += peek(c) != '\n';
         } else if (peek(c) == '\n') {
             c->at++;
             c->line++;
