@@ -68,7 +68,7 @@ diag_clear(struct diag *diag)
         diag->schema_name[0] = diag->table_name[0] = diag->column_name[0] = 0;
         diag->constraint_name[0] = diag->data_type_name[0] = 0;
         diag->whole = NULL;
-        diag->file = NULL;
+        diag->routine = diag->file = NULL;
         diag->line = 0;
     }
 }

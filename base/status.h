@@ -51,7 +51,8 @@ struct diag {
     char constraint_name[DIAG_NAME_MAX], data_type_name[DIAG_NAME_MAX];
     /* Borrowed from whoever has reported texts that do not fit above; else NULL. */
     const struct diag_texts *whole;
-    const char *file; /* place that reported first: a string literal */
+    const char *routine; /* PostgreSQL's, where drivers act on it: a string literal; or NULL */
+    const char *file;    /* place that reported first: a string literal */
     int line;
 };
 

@@ -168,10 +168,15 @@ MUST_CHECK enum status sql_prepare(struct sql_session *session, const char *name
                                    unsigned param_count, struct diag *diag);
 /* As sql_prepare(), for a statement that the client has made in its session on another node.
  * It begins no transaction and fixes no snapshot. It works in a failed block, too, unless the
- * statement has become invalid (25P02). */
+ * statement has become invalid (25P02). `signature` is that of the first Parse, or "". With it,
+ * the parameters keep their types, and a result with other columns is refused (0A000). */
 MUST_CHECK enum status sql_prepare_again(struct sql_session *session, const char *name,
                                          const char *text, const uint32_t *param_types,
-                                         unsigned param_count, struct diag *diag);
+                                         unsigned param_count, const char *signature,
+                                         struct diag *diag);
+/* After sql_prepare() has succeeded: appends a text and a zero byte that stand for the types of
+ * the parameters and the columns of the result. */
+void sql_prepared_signature(struct sql_session *session, const char *name, struct buf *out);
 /* After sql_prepare() has succeeded: the notices of the grammar about the text. */
 void sql_prepare_notices(struct sql_session *session, const char *name, struct sql_sink *sink);
 /* 26000 when there is none. Borrowed until it is closed or replaced. */

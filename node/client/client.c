@@ -617,6 +617,7 @@ client_free(void *arg)
     buf_deinit(&client->in);
     buf_deinit(&client->out);
     buf_deinit(&client->flushing);
+    buf_deinit(&client->repeated);
     waiter_deinit(&client->waiter);
     mutex_deinit(&client->mu);
     memory_account_close(client->memory);

@@ -84,7 +84,7 @@ struct client {
     bool answers_sent;      /* something of what the script said has left `out` */
     size_t script_out;      /* of `out`, before its first answer */
     int64_t waits_since_ns; /* the text at hand, for a primary that serves it; 0: it does not */
-    bool repeats_parse;     /* the next message is a router's Parse, not the client's */
+    struct buf repeated; /* a signature if the next message is a router's Parse; else empty */
     struct parameters told; /* by ParameterStatus */
     uint64_t told_version;  /* sql_settings_version() that `told` agrees with; 0: none */
     struct sql_sink sink;
@@ -99,6 +99,8 @@ struct client {
     uint32_t rest_role_id; /* as which a REST call has logged in; 0: not such a client */
     bool is_active;        /* counted by hold.h: in a transaction or a statement */
     bool is_relayed;       /* the other end is a replica's router */
+    bool
+        router_repeats; /* it announces a repeated Parse and takes signatures; 0.6.0 does not */
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
     uint64_t role_changes_told;

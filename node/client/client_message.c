@@ -339,15 +339,16 @@ parse(struct client *client, struct reader *body, struct diag *diag)
     for (unsigned i = 0; i < count; i++) {
         types[i] = read_be32(body);
     }
-    enum status status =
-        client->repeats_parse
-            ? sql_prepare_again(client->session, name, text, types, count, diag)
-            : sql_prepare(client->session, name, text, types, count, diag);
+    enum status status = client->repeated.size > 0
+                             ? sql_prepare_again(client->session, name, text, types, count,
+                                                 (const char *)client->repeated.data, diag)
+                             : sql_prepare(client->session, name, text, types, count, diag);
     if (types != few) {
         free(types);
     }
     if (status == STATUS_OK) {
         sql_prepare_notices(client->session, name, &client->sink);
+        relay_tell_signature(client, name);
         wire_empty(&client->out, '1');
     }
     return status;
@@ -689,7 +690,7 @@ client_step_message(struct client *client, const struct wire_message *message)
         if (client->state != CLIENT_SKIPPING) {
             extended(client, type, &body);
             relay_note_message(client, message);
-            client->repeats_parse = relay_announces_parse(client, message);
+            relay_note_announcement(client, message);
         }
     } else {
         char what[64];

@@ -312,6 +312,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     }
     TRY(sql_session_open(client->services->engine, &options, &client->session, diag));
     client->is_relayed = startup->router_id != 0;
+    client->router_repeats = client->is_relayed && startup->tls != NULL;
     atomic_store(&client->router_id, startup->router_id);
     for (unsigned i = 0; i < startup->option_count; i++) {
         TRY(apply_option(client, startup->options[i].name, startup->options[i].value, diag));

@@ -152,6 +152,7 @@ wire_report(struct buf *out, char type, const char *severity, const struct diag 
     report_field(out, 'c', diag->column_name);
     report_field(out, 'd', diag->data_type_name);
     report_field(out, 'n', diag->constraint_name);
+    report_field(out, 'R', diag->routine == NULL ? "" : diag->routine);
     buf_u8(out, 0);
     wire_end(out, start);
 }

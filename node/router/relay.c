@@ -294,6 +294,7 @@ relay_delete(struct relay *relay)
     buf_deinit(&relay->batch);
     buf_deinit(&relay->closes);
     buf_deinit(&relay->sent_own);
+    buf_deinit(&relay->signatures);
     relay__forget_session(relay);
     buf_deinit(&relay->in);
     buf_deinit(&relay->out);

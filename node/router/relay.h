@@ -31,9 +31,11 @@ bool relay_takes(struct client *client, const struct wire_message *message);
 /* Runner, before a message runs here: a statement that it names and that only the primary has
  * parsed is parsed here. False: that has failed, and a Query has its whole answer. */
 bool relay_parse_named(struct client *client, const struct wire_message *message);
-/* Runner: true if the message is the Close that another node's router sends before a Parse of
- * its own. */
-bool relay_announces_parse(const struct client *client, const struct wire_message *message);
+/* Runner, after an extended message: fills client->repeated if it is the Close that another
+ * node's router sends before a Parse of its own, and empties it otherwise. */
+void relay_note_announcement(struct client *client, const struct wire_message *message);
+/* Runner, before ParseComplete: a router learns the signature of its client's statement. */
+void relay_tell_signature(struct client *client, const char *name);
 /* Runner, before any message: a READ WRITE block that AND CHAIN has just begun on a replica
  * moves to the primary. It stays here if there is no primary. */
 void relay_move_chained_block(struct client *client);

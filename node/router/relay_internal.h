@@ -17,6 +17,7 @@ struct relay_statement {
     struct named named;
     struct buf message;     /* its whole Parse message */
     const char *text;       /* in `message` */
+    struct buf signature;   /* sql_prepared_signature() of the first Parse; "": not known */
     uint64_t classified_at; /* sql_routing_version() of `needs_primary`; 0: not yet */
     bool needs_primary, known_here, known_there;
     bool may_use_names; /* its text may have PREPARE, EXECUTE or DEALLOCATE */
@@ -33,6 +34,8 @@ struct relay {
     struct buf rebinds;          /* messages that make those there, before the unit under way */
     struct buf closes;           /* Close messages that the session there has yet to get */
     struct buf sent_own;         /* a byte for each message of the unit there; 1: we added it */
+    struct buf signatures;       /* of the named Parse messages of the unit there, in order */
+    size_t signatures_noted;     /* bytes of them that statements have taken */
     uint64_t unit_no;            /* counts the units and parts sent */
     bool query_in_block;         /* the Query here is still in the block in which it began */
     bool shows_activity;         /* sql_activity_begin() was called for a unit there */
@@ -181,6 +184,9 @@ void relay__expand_part(void *arg, const struct sql_part *part);
 /* NULL: there is none, or `name` is NULL. */
 struct relay_statement *relay__find_statement(struct relay *relay, const char *name);
 void relay__drop_statement(struct relay *relay, struct relay_statement *statement);
+/* Adds a message of the client to relay->batch. */
+void relay__add_to_batch(struct relay *relay, const struct wire_message *message,
+                         struct slice whole);
 /* Notes what a message that was not skipped has done to the client's statements. */
 void relay__note_message(struct relay *relay, const struct wire_message *message,
                          bool ran_there, bool succeeded);

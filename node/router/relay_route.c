@@ -510,7 +510,7 @@ step_extended(struct client *client, const struct wire_message *message, struct 
         next_part_has_come(client)) {
         return true; /* the two parts run as one, so that both run on the same node */
     }
-    buf_append(&relay->batch, whole.data, whole.size);
+    relay__add_to_batch(relay, message, whole);
     bool is_long = relay->batch.size > BATCH_BYTES_MAX;
     if (is_long && message->type != 'S' && message->type != 'H') {
         wire_empty(&relay->batch, 'H'); /* much before a Sync: as if a Flush had come */

@@ -21,27 +21,58 @@ relay__drop_statement(struct relay *relay, struct relay_statement *statement)
 {
     names_remove(&relay->statements, &statement->named);
     buf_deinit(&statement->message);
+    buf_deinit(&statement->signature);
     memory_free(statement);
 }
 
+/* With `repeated`, the Close announces the router's Parse of that statement. */
 static void
-write_close(struct buf *out, const char *name, bool announces_parse)
+write_close(struct buf *out, const char *name, const struct relay_statement *repeated)
 {
     size_t start = wire_begin(out, 'C');
     buf_append(out, "S", 1);
     wire_cstring(out, name);
-    if (announces_parse) {
+    if (repeated != NULL) {
         buf_u8(out, 'P');
+        buf_append(out, repeated->signature.data, repeated->signature.size);
     }
     wire_end(out, start);
 }
 
-bool
-relay_announces_parse(const struct client *client, const struct wire_message *message)
+/* Only the router may put bytes behind the name in a Close. */
+void
+relay__add_to_batch(struct relay *relay, const struct wire_message *message, struct slice whole)
+{
+    const char *closed = message->type == 'C' ? relay__statement_named(message) : NULL;
+    if (closed != NULL) {
+        write_close(&relay->batch, closed, NULL);
+    } else {
+        buf_append(&relay->batch, whole.data, whole.size);
+    }
+}
+
+void
+relay_note_announcement(struct client *client, const struct wire_message *message)
 {
     struct reader body = reader_make(message->body);
-    return client->is_relayed && message->type == 'C' && read_u8(&body) == 'S' &&
-           read_cstring(&body) != NULL && read_u8(&body) == 'P';
+    bool announces = client->router_repeats && message->type == 'C' && read_u8(&body) == 'S' &&
+                     read_cstring(&body) != NULL && read_u8(&body) == 'P';
+    const char *signature = announces ? read_cstring(&body) : NULL;
+    buf_clear(&client->repeated);
+    if (signature != NULL) {
+        wire_cstring(&client->repeated, signature);
+    }
+}
+
+void
+relay_tell_signature(struct client *client, const char *name)
+{
+    if (client->router_repeats && client->repeated.size == 0 && name[0] != '\0') {
+        struct buf signature = BUF_EMPTY;
+        sql_prepared_signature(client->session, name, &signature);
+        wire_parameter(&client->out, "rustydb.signature", (const char *)signature.data);
+        buf_deinit(&signature);
+    }
 }
 
 /* ---- noting what has run ---- */
@@ -54,7 +85,7 @@ close_other_copy(struct relay *relay, struct relay_statement *statement, bool ra
     if (ran_there) {
         sql_prepared_close(relay->client->session, statement->name);
     } else if (statement->sent_in != 0 && statement->name[0] != '\0') {
-        write_close(&relay->closes, statement->name, false);
+        write_close(&relay->closes, statement->name, NULL);
     }
 }
 
@@ -66,7 +97,7 @@ close_other_prepare(struct relay *relay, const char *name, bool ran_there)
     if (ran_there) {
         sql_prepared_close(relay->client->session, name);
     } else if (exists_there) {
-        write_close(&relay->closes, name, false);
+        write_close(&relay->closes, name, NULL);
     }
 }
 
@@ -84,6 +115,23 @@ may_use_names(const char *text)
 {
     return strcasestr(text, "deallocate") != NULL || strcasestr(text, "prepare") != NULL ||
            strcasestr(text, "execute") != NULL;
+}
+
+/* The unnamed statement is spared the cost, and a primary of 0.6.0 tells no signatures. */
+static void
+note_signature(struct relay *relay, struct relay_statement *statement, bool ran_there)
+{
+    bool is_named = statement->name[0] != '\0';
+    buf_clear(&statement->signature);
+    if (is_named && !ran_there) {
+        sql_prepared_signature(relay->client->session, statement->name, &statement->signature);
+    } else if (is_named && relay->signatures_noted < relay->signatures.size) {
+        wire_cstring(&statement->signature,
+                     (const char *)relay->signatures.data + relay->signatures_noted);
+        relay->signatures_noted += statement->signature.size;
+    } else {
+        buf_u8(&statement->signature, 0);
+    }
 }
 
 static void
@@ -104,6 +152,7 @@ note_parse(struct relay *relay, const struct wire_message *message, bool ran_the
         names_add(&relay->statements, &statement->named);
     }
     close_other_copy(relay, statement, ran_there);
+    note_signature(relay, statement, ran_there);
     statement->known_here = !ran_there;
     statement->known_there = ran_there;
     statement->sent_in = ran_there ? relay->unit_no : 0;
@@ -136,7 +185,7 @@ void
 relay_note_message(struct client *client, const struct wire_message *message)
 {
     char type = message->type;
-    if (client->is_relayed || client->repeats_parse ||
+    if (client->is_relayed || client->repeated.size > 0 ||
         (type != 'P' && type != 'C' && type != 'Q')) {
         return;
     }
@@ -253,7 +302,7 @@ parse_here(struct client *client, struct relay_statement *statement)
     struct wire_message message = {'P', slice_make(whole->data + 5, whole->size - 5)};
     size_t before = client->out.size;
     sql_prepared_close(client->session, statement->name);
-    client->repeats_parse = true;
+    buf_append(&client->repeated, statement->signature.data, statement->signature.size);
     UNUSED(client_step_message(client, &message));
     statement->known_here = client->state == CLIENT_IDLE;
     if (statement->known_here) {
@@ -327,9 +376,9 @@ count_message(struct sending *sending, bool is_own)
 }
 
 static void
-add_close(struct sending *sending, const char *name, bool announces_parse)
+add_close(struct sending *sending, const char *name, const struct relay_statement *repeated)
 {
-    write_close(&sending->bytes, name, announces_parse);
+    write_close(&sending->bytes, name, repeated);
     count_message(sending, true);
 }
 
@@ -341,7 +390,7 @@ add_placeholder(struct sending *sending, struct relay_statement *statement)
         return;
     }
     static const uint8_t no_text_no_types[3] = {0};
-    add_close(sending, statement->name, false);
+    add_close(sending, statement->name, NULL);
     size_t start = wire_begin(&sending->bytes, 'P');
     wire_cstring(&sending->bytes, statement->name);
     buf_append(&sending->bytes, no_text_no_types, sizeof(no_text_no_types));
@@ -356,9 +405,9 @@ supply_statement(struct sending *sending, const char *name, struct relay_stateme
 {
     uint64_t unit_no = sending->relay->unit_no;
     if (statement == NULL && name[0] == '\0') {
-        add_close(sending, name, false);
+        add_close(sending, name, NULL);
     } else if (statement != NULL && !statement->known_there && statement->sent_in != unit_no) {
-        add_close(sending, name, true);
+        add_close(sending, name, statement);
         buf_append(&sending->bytes, statement->message.data, statement->message.size);
         count_message(sending, true);
         statement->sent_in = unit_no;
@@ -436,6 +485,8 @@ relay__send_unit(struct relay *relay, struct slice unit)
     const uint8_t *unsent = unit.data;
     relay->unit_no++;
     buf_clear(&relay->sent_own);
+    buf_clear(&relay->signatures);
+    relay->signatures_noted = 0;
     add_rebinds(&sending);
     add_placeholders(&sending, unit);
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {

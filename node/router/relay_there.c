@@ -71,27 +71,28 @@ unit_says(struct client *client, struct slice unit)
 {
     struct unit_walk walk;
     struct relay *relay = client->relay;
-    unsigned said = relay__executed_says(relay), said_before = SQL_SAYS_OTHER;
-    unsigned bound_count = 0, run_count = 0;
+    unsigned said = relay__executed_says(relay);
+    const char *bound_last = NULL; /* the portal of the unit's latest Bind */
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
         char type = walk.message.type;
         struct sql_text *text = text_of(client, &walk.message, walk.text);
+        const char *portal = relay__portal_named(&walk.message);
         if (type == 'B' || type == 'Q') {
             said |= text == NULL ? (unsigned)SQL_SAYS_OTHER : sql_text_says(text);
-        } else if (type == 'E') {
-            const char *bound = relay__bound_text(relay, relay__portal_named(&walk.message));
+            bound_last = portal;
+        } else if (type == 'E' && portal != NULL &&
+                   (bound_last == NULL || strcmp(portal, bound_last) != 0)) {
+            const char *bound = relay__bound_text(relay, portal); /* by an earlier unit */
+            said |= SQL_SAYS_OTHER;
             text = bound == NULL ? NULL : relay__set_text(client, &relay->bound, bound);
         }
-        struct part_expansion expansion = {relay, &walk, .each = add_block_end,
-                                           .arg = type == 'E' ? &said_before : &said};
+        struct part_expansion expansion = {relay, &walk, .each = add_block_end, .arg = &said};
         if (text != NULL) {
             sql_text_each_part(text, relay__expand_part, &expansion);
         }
-        bound_count += type == 'B';
-        run_count += type == 'E';
     }
     relay__walk_deinit(&walk);
-    return run_count > bound_count ? said | said_before : said; /* a portal of before */
+    return said;
 }
 
 static bool
@@ -184,13 +185,15 @@ message_is(const struct buf *message, const char *name)
 /* ParameterStatus. The client hears of settings only before a ReadyForQuery, because earlier
  * answers of a unit may be taken back. */
 static void
-take_parameter(struct relay *relay, const struct buf *message)
+take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
 {
     const char *value = strchr((const char *)message->data + 5, '\0') + 1;
     if (message_is(message, "rustydb.position")) {
         log_waits_note_seen(relay->client->services->log_waits, strtoull(value, NULL, 10));
     } else if (message_is(message, "rustydb.gtid")) {
         snprintf(relay->gtid, sizeof(relay->gtid), "%s", value);
+    } else if (message_is(message, "rustydb.signature") && !answers_own) {
+        wire_cstring(&relay->signatures, value);
     } else if (message_is(message, "rustydb.roles")) {
         snprintf(relay->roles, sizeof(relay->roles), "%s", value);
     } else if (message_is(message, "rustydb.keeps")) {
@@ -249,11 +252,11 @@ static bool
 keep_answer(struct relay *relay, const struct buf *message, struct attempt *attempt)
 {
     char type = (char)message->data[0];
+    bool is_own = attempt->own.size > 0 && attempt->own.data[0] != 0;
     if (type == 'S') {
-        take_parameter(relay, message);
+        take_parameter(relay, message, is_own);
         return true;
     }
-    bool is_own = attempt->own.size > 0 && attempt->own.data[0] != 0;
     if (attempt->own.size > 0 && strchr(LAST_ANSWERS, type) != NULL) {
         attempt->own = slice_make(attempt->own.data + 1, attempt->own.size - 1);
         attempt->succeeded += !is_own;

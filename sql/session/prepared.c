@@ -4,6 +4,7 @@
  * simple queries like BEGIN profit alike. A plan is made anew when catalog_version() has moved
  * on; one that still runs keeps its unit (a reference).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/hash.h"
 #include "base/memory.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/parse/long_names.h"
@@ -521,6 +522,15 @@ same_columns(const struct plan_unit *a, const struct plan_unit *b)
     return same;
 }
 
+/* asyncpg, JDBC and Rails know this error by its routine, and then prepare anew. */
+static enum status
+refuse_changed_result(struct diag *diag)
+{
+    diag->routine = "RevalidateCachedQuery";
+    return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "cached plan must not change result type");
+}
+
 /* A statement without a plan gives its parameters no type: the client must have declared all.
  */
 static enum status
@@ -566,8 +576,7 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
     if (old != NULL && compiled->described && statement_is_query(compiled->ast) &&
         !same_columns(old, unit)) {
         plan_unit_unref(unit);
-        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "cached plan must not change result type");
+        return refuse_changed_result(diag);
     }
     plan_unit_unref(old);
     compiled->unit = unit;
@@ -775,10 +784,68 @@ read_and_compile(struct sql_session *session, const char *text, const uint32_t *
     return status;
 }
 
+/* It covers what same_columns() compares. */
+static uint64_t
+hash_result(const struct sql_prepared *prepared)
+{
+    const struct compiled *compiled = prepared->count == 0 ? NULL : &prepared->statements[0];
+    if (compiled == NULL || compiled->unit == NULL || !statement_is_query(compiled->ast)) {
+        return 0;
+    }
+    uint64_t hash = 0;
+    for (unsigned i = 0; i < compiled->unit->column_count; i++) {
+        const struct sql_column *column = &compiled->unit->columns[i];
+        hash = hash64(slice_from_text(column->name), hash);
+        hash = hash_word(hash ^ ((uint64_t)column->type->oid << 32 | (uint32_t)column->typmod));
+    }
+    return hash;
+}
+
+void
+sql_prepared_signature(struct sql_session *session, const char *name, struct buf *out)
+{
+    const struct sql_prepared *prepared = prepared__find(session, name)->prepared;
+    buf_printf(out, "%llx", (unsigned long long)hash_result(prepared));
+    for (unsigned i = 0; prepared->count > 0 && i < prepared->statements[0].params.count; i++) {
+        buf_printf(out, " %x", type_oid(prepared->statements[0].params.types[i]));
+    }
+    buf_u8(out, 0);
+}
+
+/* Definitions may have changed since the first Parse. As when a plan is made anew, parameters
+ * keep their types, and the result must have the same columns. */
+static enum status
+keep_signature(struct sql_session *session, const char *text, const char *signature,
+               struct sql_prepared **prepared, struct diag *diag)
+{
+    char *rest = NULL;
+    uint64_t result_hash = strtoull(signature, &rest, 16);
+    const struct bind_params *params = &(*prepared)->statements[0].params;
+    unsigned count = params->count;
+    uint32_t *types = memory_zalloc_anyway((count + 1) * sizeof(*types));
+    bool same = true;
+    for (unsigned i = 0; i < count; i++) {
+        types[i] = (uint32_t)strtoul(rest, &rest, 16);
+        same = same && types[i] == type_oid(params->types[i]);
+    }
+    enum status status = STATUS_OK;
+    if (!same) {
+        prepared_unref(*prepared);
+        *prepared = NULL;
+        status = read_and_compile(session, text, types, count, prepared, diag);
+    }
+    memory_free(types);
+    TRY(status);
+    return hash_result(*prepared) == result_hash ? STATUS_OK : refuse_changed_result(diag);
+}
+
+/* `signature` is NULL for a client's own Parse. */
 static enum status
 prepare(struct sql_session *session, const char *name, const char *text,
-        const uint32_t *param_types, unsigned param_count, bool is_repeated, struct diag *diag)
+        const uint32_t *param_types, unsigned param_count, const char *signature,
+        struct diag *diag)
 {
+    bool is_repeated = signature != NULL;
     sql_activity_begin(session, text, ACTIVITY_RUNS);
     sql_start_clock(session);
     if (name[0] == 0) {
@@ -791,6 +858,9 @@ prepare(struct sql_session *session, const char *name, const char *text,
     struct sql_prepared *prepared = NULL;
     enum status status =
         read_and_compile(session, text, param_types, param_count, &prepared, diag);
+    if (is_repeated && status == STATUS_OK && signature[0] != 0 && prepared->count > 0) {
+        status = keep_signature(session, text, signature, &prepared, diag);
+    }
     if (is_repeated) {
         session__step_back(session, &aside);
     }
@@ -818,14 +888,15 @@ enum status
 sql_prepare(struct sql_session *session, const char *name, const char *text,
             const uint32_t *param_types, unsigned param_count, struct diag *diag)
 {
-    return prepare(session, name, text, param_types, param_count, false, diag);
+    return prepare(session, name, text, param_types, param_count, NULL, diag);
 }
 
 enum status
 sql_prepare_again(struct sql_session *session, const char *name, const char *text,
-                  const uint32_t *param_types, unsigned param_count, struct diag *diag)
+                  const uint32_t *param_types, unsigned param_count, const char *signature,
+                  struct diag *diag)
 {
-    return prepare(session, name, text, param_types, param_count, true, diag);
+    return prepare(session, name, text, param_types, param_count, signature, diag);
 }
 
 enum status

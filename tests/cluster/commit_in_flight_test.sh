@@ -34,3 +34,17 @@ for round in 1 2; do
     close_session 2
     cluster local start "$primary" --dir "$DIR" >/dev/null || fail "local start $primary"
 done
+
+say "a COMMIT that an earlier unit has bound goes through, and its answer is lost"
+wait_for 60 all_healthy
+primary=$(primary_name)
+replica=$(port_of "$(node_names | grep -vx "$primary" | head -n 1)")
+PYTHONPATH=$ROOT/tests/cluster python3 -B -c 'import sys, conversations_client as c; print(c.converse(int(sys.argv[1]), sys.argv[2:]))' \
+    "$replica" "Q BEGIN; INSERT INTO t VALUES (3)" "P COMMIT" B@p S E@p "P SELECT pg_sleep(60)" B@unused R S >"$WORK/said" &
+client=$!
+HELPERS+=("$client")
+wait_for 30 sessions_are "$(port_of "$primary")" 1 "query = 'SELECT pg_sleep(60)'"
+kill_node "$primary"
+wait "$client"
+equal "committed rows" 1 "$(must "$replica" "SELECT count(*) FROM t")"
+grep -qF 'E[08007]' "$WORK/said" || fail "the client heard: $(cat "$WORK/said")"

@@ -42,6 +42,9 @@ for name in "$primary" "$standby"; do
         "$(converse "$name" "Q BEGIN" "P SELECT count(*) FROM flushed" B@p S "Q TRUNCATE flushed" E@p S)"
     # PostgreSQL ends the session at this COMMIT.
     equal "COMMIT behind an executed BEGIN at $name" "1 Z[I] C[BEGIN] E[25001] Z[I]" "$(converse "$name" "P:a BEGIN" S "Q EXECUTE a; COMMIT")"
+    # PostgreSQL refuses this Close. Only from a router does it announce a Parse that works in a failed block.
+    equal "bytes behind a Close at $name" "C[BEGIN] Z[T] E[22012] Z[E] 3 E[25P02] Z[E]" \
+        "$(converse "$name" "Q BEGIN" "Q SELECT 1 / 0" "C:a P" "P:a SELECT 1" S)"
     equal "rows at $name" "1
 2" "$(must "$P" "DELETE FROM flushed RETURNING a" | sort)"
 done
