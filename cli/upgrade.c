@@ -24,15 +24,15 @@
     "coalesce(replication_lag_seconds OPERATOR(pg_catalog.<) 3, false) AND "                   \
     "last_heartbeat >= now() - $3::float8 * interval '1 s') "                                  \
     "FROM (" NODES ") n WHERE node_name = coalesce($1::text, node_name)"
-/* Has `finalize` set the cluster version, with no upgrade begun or rolled back since? Nodes
- * roll back only to the cluster version, so the answer needs no clock. */
+/* Was the cluster version raised after the last change of a node's version? Such a change has
+ * no `pause_ms`, unlike the first start of a node. */
+#define LAST_VERSION_EVENT                                                                     \
+    "SELECT max(event_time) FROM v$cluster_history WHERE kind = 'version' "
 #define IS_FINAL                                                                               \
     "SELECT cluster_version FROM v$cluster_nodes p WHERE role = 'primary' "                    \
     "AND NOT EXISTS (" NODES "AND version IS DISTINCT FROM p.cluster_version) "                \
-    "AND EXISTS (SELECT FROM v$cluster_history WHERE reason LIKE 'finalize%' "                 \
-    "AND event = concat('has cluster version ', p.cluster_version)) "                          \
-    "AND NOT EXISTS (SELECT FROM v$cluster_history WHERE reason LIKE 'rollback%' "             \
-    "AND event = concat('runs ', p.cluster_version))"
+    "AND (" LAST_VERSION_EVENT "AND node_name = '(cluster)') > (" LAST_VERSION_EVENT           \
+    "AND pause_ms IS NULL)"
 
 struct rollout {
     struct verb verb;

@@ -11,7 +11,6 @@
 #define HISTORY_NAME "history"
 #define HISTORY_MAGIC "RDBHIST1"
 #define TEXT_SIZE 201
-#define RUNS "runs "
 
 enum text { TEXT_KIND, TEXT_SUBJECT, TEXT_WHAT, TEXT_REASON, TEXT_COST, TEXT_COUNT };
 
@@ -187,9 +186,8 @@ note_version(struct history *history)
         const struct record *record = &history->records[i];
         if (strcmp(record->texts[TEXT_KIND], event.kind) == 0 &&
             strcmp(record->texts[TEXT_SUBJECT], event.subject) == 0 &&
-            strncmp(record->texts[TEXT_WHAT], RUNS, strlen(RUNS)) == 0 &&
             record->position >= event.position) {
-            before = release_parse(record->texts[TEXT_WHAT] + strlen(RUNS));
+            before = (uint32_t)record->term;
             event.position = record->position + 1;
         }
     }
@@ -197,7 +195,7 @@ note_version(struct history *history)
     if (before == release_running()->version) {
         return;
     }
-    snprintf(what, sizeof(what), RUNS "%s", release_text(release_running()->version).text);
+    snprintf(what, sizeof(what), "runs %s", release_text(release_running()->version).text);
     if (before != 0) {
         snprintf(reason, sizeof(reason), "%s from %s",
                  before < release_running()->version ? "upgrade" : "rollback",
