@@ -153,10 +153,11 @@ static bool
 is_current(const struct sql_session *session, const struct sql_prepared *prepared)
 {
     const struct catalog *own = session->cx.catalog;
+    bool has_own = own != NULL && catalog_is_private(own);
     uint64_t newest = store_catalog_csn(session->cx.store);
     for (unsigned i = 0; i < prepared->count; i++) {
         const struct plan_unit *unit = prepared->statements[i].unit;
-        bool current = unit == NULL || (catalog_is_private(unit->catalog)
+        bool current = unit == NULL || (has_own || catalog_is_private(unit->catalog)
                                             ? own != NULL && catalog_number(unit->catalog) ==
                                                                  catalog_number(own)
                                             : catalog_csn(unit->catalog).v == newest);
