@@ -183,6 +183,9 @@ void relay__expand_part(void *arg, const struct sql_part *part);
 /* ---- relay_statements.c ---- */
 /* NULL: there is none, or `name` is NULL. */
 struct relay_statement *relay__find_statement(struct relay *relay, const char *name);
+/* With `repeated`, the Close announces the router's Parse of that statement. */
+void relay__write_close(struct buf *out, const char *name,
+                        const struct relay_statement *repeated);
 void relay__drop_statement(struct relay *relay, struct relay_statement *statement);
 /* Adds a message of the client to relay->batch. */
 void relay__add_to_batch(struct relay *relay, const struct wire_message *message,

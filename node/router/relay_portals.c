@@ -9,7 +9,7 @@
 
 struct bound_portal {
     struct named named;
-    struct buf messages; /* a Parse of the unnamed statement and a Bind; or only a Bind */
+    struct buf messages; /* Close and Parse of the unnamed statement, and a Bind; or a Bind */
     char name[];
 };
 
@@ -68,6 +68,7 @@ relay__note_portal_here(struct relay *relay, const struct wire_message *message)
         return;
     }
     const struct buf *parse = &statement->message;
+    relay__write_close(&portal->messages, "", statement);
     copy_unnamed(&portal->messages, 'P', slice_make(parse->data + 5, parse->size - 5), 0);
     copy_unnamed(&portal->messages, 'B', message->body, name_size);
 }

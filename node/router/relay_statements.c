@@ -25,9 +25,8 @@ relay__drop_statement(struct relay *relay, struct relay_statement *statement)
     memory_free(statement);
 }
 
-/* With `repeated`, the Close announces the router's Parse of that statement. */
-static void
-write_close(struct buf *out, const char *name, const struct relay_statement *repeated)
+void
+relay__write_close(struct buf *out, const char *name, const struct relay_statement *repeated)
 {
     size_t start = wire_begin(out, 'C');
     buf_append(out, "S", 1);
@@ -45,7 +44,7 @@ relay__add_to_batch(struct relay *relay, const struct wire_message *message, str
 {
     const char *closed = message->type == 'C' ? relay__statement_named(message) : NULL;
     if (closed != NULL) {
-        write_close(&relay->batch, closed, NULL);
+        relay__write_close(&relay->batch, closed, NULL);
     } else {
         buf_append(&relay->batch, whole.data, whole.size);
     }
@@ -67,7 +66,7 @@ relay_note_announcement(struct client *client, const struct wire_message *messag
 void
 relay_tell_signature(struct client *client, const char *name)
 {
-    if (client->router_repeats && client->repeated.size == 0 && name[0] != '\0') {
+    if (client->router_repeats && client->repeated.size == 0) {
         struct buf signature = BUF_EMPTY;
         sql_prepared_signature(client->session, name, &signature);
         wire_parameter(&client->out, "rustydb.signature", (const char *)signature.data);
@@ -85,7 +84,7 @@ close_other_copy(struct relay *relay, struct relay_statement *statement, bool ra
     if (ran_there) {
         sql_prepared_close(relay->client->session, statement->name);
     } else if (statement->sent_in != 0 && statement->name[0] != '\0') {
-        write_close(&relay->closes, statement->name, NULL);
+        relay__write_close(&relay->closes, statement->name, NULL);
     }
 }
 
@@ -97,7 +96,7 @@ close_other_prepare(struct relay *relay, const char *name, bool ran_there)
     if (ran_there) {
         sql_prepared_close(relay->client->session, name);
     } else if (exists_there) {
-        write_close(&relay->closes, name, NULL);
+        relay__write_close(&relay->closes, name, NULL);
     }
 }
 
@@ -117,15 +116,14 @@ may_use_names(const char *text)
            strcasestr(text, "execute") != NULL;
 }
 
-/* The unnamed statement is spared the cost, and a primary of 0.6.0 tells no signatures. */
+/* A primary of 0.6.0 tells no signatures. */
 static void
 note_signature(struct relay *relay, struct relay_statement *statement, bool ran_there)
 {
-    bool is_named = statement->name[0] != '\0';
     buf_clear(&statement->signature);
-    if (is_named && !ran_there) {
+    if (!ran_there) {
         sql_prepared_signature(relay->client->session, statement->name, &statement->signature);
-    } else if (is_named && relay->signatures_noted < relay->signatures.size) {
+    } else if (relay->signatures_noted < relay->signatures.size) {
         wire_cstring(&statement->signature,
                      (const char *)relay->signatures.data + relay->signatures_noted);
         relay->signatures_noted += statement->signature.size;
@@ -378,7 +376,7 @@ count_message(struct sending *sending, bool is_own)
 static void
 add_close(struct sending *sending, const char *name, const struct relay_statement *repeated)
 {
-    write_close(&sending->bytes, name, repeated);
+    relay__write_close(&sending->bytes, name, repeated);
     count_message(sending, true);
 }
 
