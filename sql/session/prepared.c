@@ -147,20 +147,28 @@ find_text(struct sql_session *session, const char *text, uint64_t hash,
     return NULL;
 }
 
+/* The catalog CSN counts neither a transaction's own changes nor temporary objects. */
+static bool
+is_newest(const struct sql_session *session, const struct catalog *catalog)
+{
+    const struct catalog *own = session->cx.catalog;
+    bool is_own = own != NULL && catalog_number(catalog) == catalog_number(own);
+    if (catalog_is_private(catalog) || (own != NULL && catalog_is_private(own))) {
+        return is_own;
+    }
+    return catalog_csn(catalog).v == store_catalog_csn(session->cx.store) &&
+           (is_own || !(temporary_used(&session->cx) || catalog_has_temporary(catalog)));
+}
+
 /* Was it planned for the definitions there are now? If not, what it was found to take and give
  * may be wrong, and may not be put right: names given to it earlier stand for just that. */
 static bool
 is_current(const struct sql_session *session, const struct sql_prepared *prepared)
 {
-    const struct catalog *own = session->cx.catalog;
-    bool has_own = own != NULL && catalog_is_private(own);
-    uint64_t newest = store_catalog_csn(session->cx.store);
     for (unsigned i = 0; i < prepared->count; i++) {
         const struct plan_unit *unit = prepared->statements[i].unit;
-        bool current = unit == NULL || (has_own || catalog_is_private(unit->catalog)
-                                            ? own != NULL && catalog_number(unit->catalog) ==
-                                                                 catalog_number(own)
-                                            : catalog_csn(unit->catalog).v == newest);
+        bool current =
+            unit == NULL || (is_newest(session, unit->catalog) && !unit->inherits_params);
         current &= unit == NULL || unit->meaning_changes == session->settings.meaning_changes;
         current &=
             unit == NULL || unit->literals.style_changes == session->settings.style_changes;
@@ -496,6 +504,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     }
     describe_unit(unit);
     unit->now_was_read = cx.now_was_read;
+    unit->inherits_params = compiled->unit != NULL && params.count > 0;
     /* is_current() checks a text that is sent again, but not after a SET within the text. */
     unit->keeps_literals = prepared->count == 1 && !plan_has_zoned_constant(unit->plan);
     if (params.count > compiled->params.capacity) {
@@ -516,7 +525,7 @@ same_columns(const struct plan_unit *a, const struct plan_unit *b)
 {
     bool same = a->column_count == b->column_count;
     for (unsigned i = 0; same && i < a->column_count; i++) {
-        same = a->columns[i].type == b->columns[i].type &&
+        same = a->columns[i].type->oid == b->columns[i].type->oid &&
                a->columns[i].typmod == b->columns[i].typmod &&
                strcmp(a->columns[i].name, b->columns[i].name) == 0;
     }

@@ -24,7 +24,8 @@ struct literal_basis {
 
 /* A bound and planned query. It belongs to one session, and runs share it by reference. */
 struct plan_unit {
-    bool now_was_read; /* it has a constant such as 'today', whose value changes later */
+    bool now_was_read;    /* it has a constant such as 'today', whose value changes later */
+    bool inherits_params; /* their types are those of an earlier plan */
     unsigned reference_count;
     struct arena arena;
     struct catalog *catalog;  /* reference: definitions that the plan borrows */
