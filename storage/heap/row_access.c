@@ -271,14 +271,15 @@ find_missed_version(const struct row_access *access, bool *found_out, struct dia
 
 /* PostgreSQL has a queue for each version. A waiter that finds a new version locked gives up
  * its turn, because those behind it may get along with that lock. Only a locker carries its
- * turn over, and only to the very next version. */
+ * turn over, and only to the very next version. A holder of the row stands in none of these
+ * queues, so it never keeps its turn while it waits for a lock. */
 static enum status
 wait_for_row(struct row_access *access, struct diag *diag)
 {
     struct row_request *lock = &access->lock;
-    bool loses_turn =
-        access->verdict == VERDICT_LOCKED && lock->has_turn && row_lock_has_changed(lock);
-    if (loses_turn && lock->only_locks) {
+    bool loses_turn = access->verdict == VERDICT_LOCKED && lock->has_turn &&
+                      (lock->held != 0 || row_lock_has_changed(lock));
+    if (loses_turn && lock->only_locks && lock->held == 0) {
         TRY(find_missed_version(access, &loses_turn, diag));
     }
     if (loses_turn) {

@@ -43,6 +43,7 @@ struct lock_request {
     bool passes;        /* goes in front of those that are arriving: let_pass() */
     bool only_locks;    /* of a row: as in struct row_request */
     uint64_t queued_at; /* the same */
+    bool upgrades_row;  /* it holds the row in a weaker mode, and keeps no waiter behind it */
     bool granted;
     bool is_turned_away; /* by another transaction's deadlock_check() */
 };

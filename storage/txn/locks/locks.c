@@ -244,8 +244,8 @@ holders_conflict(const struct lock_request *request)
 static bool
 request_conflicts(const struct lock_request *request, const struct lock_request *other)
 {
-    return other->txn != request->txn && (BIT(other->mode) & conflicts_of(request)) != 0 &&
-           txn__alive(other->txn);
+    return other->txn != request->txn && !other->upgrades_row &&
+           (BIT(other->mode) & conflicts_of(request)) != 0 && txn__alive(other->txn);
 }
 
 /* The link before which the request belongs: of the first one in the queue that waits for what
@@ -420,7 +420,9 @@ locks__queue(struct lock_request *request, uint32_t table, uint64_t row, bool no
         atomic_fetch_add(strong_counter(store, table), 1);
     }
     request->entry = entry;
-    request->held |= locks__modes_held(entry, request->txn);
+    unsigned held = locks__modes_held(entry, request->txn);
+    request->held |= held;
+    request->upgrades_row = row != 0 && held != 0;
     struct list *place = place_in_queue(request);
     if (!holders_conflict(request) && !queue_conflicts(request, place)) {
         hold(request);

@@ -69,7 +69,8 @@ is_share_behind_waiter(const struct row_request *request, const struct lock_entr
     }
     LIST_EACH(it, &entry->queue)
     {
-        if (LIST_ITEM(it, struct lock_request, link)->queued_at >= request->newest.v) {
+        const struct lock_request *waiter = LIST_ITEM(it, struct lock_request, link);
+        if (!waiter->upgrades_row && waiter->queued_at >= request->newest.v) {
             return true;
         }
     }

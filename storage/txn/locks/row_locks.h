@@ -13,8 +13,8 @@
  *
  * Promises: PostgreSQL's four modes and its conflict table. Waiters get their turns in order,
  *           but holders of the row go first, and a new version can change the order as it does
- *           in PostgreSQL. Locks go when their transaction ends or its savepoint is rolled
- *           back.
+ *           in PostgreSQL. A holder that waits for other holders keeps nobody behind it.
+ *           Locks go when their transaction ends or its savepoint is rolled back.
  * Owns:     nothing; locks belong to the store, and a request lies on its caller's stack.
  * Thread:   sessions.
  * Fails:    40P01, 55P03, 57014 or 53200, as each function says.
