@@ -169,17 +169,21 @@ MUST_CHECK enum status sql_prepare(struct sql_session *session, const char *name
 /* As sql_prepare(), for a statement that the client has made in its session on another node.
  * It begins no transaction and fixes no snapshot. It works in a failed block, too, unless the
  * statement has become invalid (25P02). `signature` is that of the first Parse, or "". With it,
- * the parameters keep their types, and a result with other columns is refused (0A000). */
+ * the parameters keep their types, and a run with other result columns is refused (0A000). */
 MUST_CHECK enum status sql_prepare_again(struct sql_session *session, const char *name,
                                          const char *text, const uint32_t *param_types,
                                          unsigned param_count, const char *signature,
                                          struct diag *diag);
-/* After sql_prepare() has succeeded: appends a text and a zero byte that stand for the types of
- * the parameters and the columns of the result. */
+/* Until it is called with NULL, SQL's PREPARE repeats one with this signature, which is
+ * lent. */
+void sql_repeat_prepare(struct sql_session *session, const char *signature);
+/* Appends a text and a zero byte that stand for the types of a statement's parameters and the
+ * columns of its result. The text is empty if there is no such statement. */
 void sql_prepared_signature(struct sql_session *session, const char *name, struct buf *out);
 /* After sql_prepare() has succeeded: the notices of the grammar about the text. */
 void sql_prepare_notices(struct sql_session *session, const char *name, struct sql_sink *sink);
-/* 26000 when there is none. Borrowed until it is closed or replaced. */
+/* For Describe. 26000 when there is none, and 0A000 if sql_prepare_again() has found other
+ * columns. Borrowed until it is closed or replaced. */
 MUST_CHECK enum status sql_prepared_find(struct sql_session *session, const char *name,
                                          struct sql_prepared **prepared_out, struct diag *diag);
 /* *columns_out NULL: it returns no rows; not NULL with no column: SELECT without any. */

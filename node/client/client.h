@@ -84,7 +84,7 @@ struct client {
     bool answers_sent;      /* something of what the script said has left `out` */
     size_t script_out;      /* of `out`, before its first answer */
     int64_t waits_since_ns; /* the text at hand, for a primary that serves it; 0: it does not */
-    struct buf repeated; /* a signature if the next message is a router's Parse; else empty */
+    struct buf repeated;    /* a signature, for a router's next Parse or PREPARE; else empty */
     struct parameters told; /* by ParameterStatus */
     uint64_t told_version;  /* sql_settings_version() that `told` agrees with; 0: none */
     struct sql_sink sink;

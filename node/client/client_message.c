@@ -31,6 +31,10 @@ ready_for_query(struct client *client, bool failed)
     }
     client->waits_since_ns = 0;
     client->at_unit_end = true;
+    if (client->repeated.size > 0) {
+        sql_repeat_prepare(client->session, NULL);
+        buf_clear(&client->repeated);
+    }
     relay_unit_ended(client, failed);
     if (sql_txn_status(client->session) == SQL_TXN_IDLE) {
         relay_block_ended(client, !failed && !client->rolled_back);
@@ -683,6 +687,9 @@ client_step_message(struct client *client, const struct wire_message *message)
         return true; /* skipped like the messages of the extended protocol */
     } else if (type == 'Q') {
         relay_note_message(client, message);
+        if (client->repeated.size > 0) {
+            sql_repeat_prepare(client->session, (const char *)client->repeated.data);
+        }
         simple_query(client, &body);
     } else if (type == 'F') {
         function_call(client, &body);

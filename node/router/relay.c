@@ -294,6 +294,8 @@ relay_delete(struct relay *relay)
     buf_deinit(&relay->batch);
     buf_deinit(&relay->closes);
     buf_deinit(&relay->sent_own);
+    buf_deinit(&relay->copy_query);
+    buf_deinit(&relay->prepared);
     buf_deinit(&relay->signatures);
     relay__forget_session(relay);
     buf_deinit(&relay->in);
@@ -636,7 +638,11 @@ prime(struct relay *relay, struct diag *diag)
         TRY(skip_to_ready(relay, diag));
     }
     TRY(tell_custom_settings(relay, diag));
-    for (const char *text; (text = relay__untold(relay)) != NULL;) {
+    for (const char *text; (text = relay__untold(relay, &relay->closes)) != NULL;) {
+        if (relay->closes.size > 0) {
+            relay_send(relay, buf_slice(&relay->closes));
+            buf_clear(&relay->closes);
+        }
         relay__note_own_query(relay, true);
         send_query(relay, text);
         TRY(skip_to_ready(relay, diag)); /* failing, the link is given up */

@@ -58,6 +58,9 @@ struct relay {
     bool lacks_role;           /* the session here could not take the role that is set there */
     bool keeps;                /* it has what lives only there: everything goes there */
     bool lost_kept;            /* that is gone: the client's session ends, too */
+    struct buf prepared;       /* the values of rustydb.prepared in the answers to the unit */
+    struct buf copy_query;     /* the text of that unit, if it is a Query */
+    unsigned copy_done_count;  /* its statements that have succeeded so far */
     unsigned copy_says;        /* of the unit that the COPY is of: enum sql_says */
     unsigned lost_count;       /* links that were lost under the unit under way */
     uint64_t primary_id;       /* whom the link goes to */
@@ -183,9 +186,8 @@ void relay__expand_part(void *arg, const struct sql_part *part);
 /* ---- relay_statements.c ---- */
 /* NULL: there is none, or `name` is NULL. */
 struct relay_statement *relay__find_statement(struct relay *relay, const char *name);
-/* With `repeated`, the Close announces the router's Parse of that statement. */
-void relay__write_close(struct buf *out, const char *name,
-                        const struct relay_statement *repeated);
+/* With a `signature`, the Close announces the router's Parse or PREPARE of a statement. */
+void relay__write_close(struct buf *out, const char *name, const struct buf *signature);
 void relay__drop_statement(struct relay *relay, struct relay_statement *statement);
 /* Adds a message of the client to relay->batch. */
 void relay__add_to_batch(struct relay *relay, const struct wire_message *message,
@@ -234,10 +236,10 @@ bool relay__answer_commit(struct client *client, struct slice unit, unsigned sai
 /* Runs a text here without an answer to the client. False: it failed. */
 bool relay__run_quietly(struct client *client, const char *text);
 bool relay_is_session_text(struct client *client, const char *text);
-/* A text whose first `done_count` statements have succeeded there; `failed`: it began in a
- * block that was failed. */
+/* Of a text, `done_count` statements behind the first `noted_count` have succeeded there;
+ * `failed`: they began in a block that was failed. */
 void relay_note_there(struct client *client, struct sql_text *text, bool failed,
-                      unsigned done_count);
+                      unsigned noted_count, unsigned done_count);
 /* A message of the extended protocol has succeeded there. `text` is that of a Bind's statement,
  * or NULL. A statement is noted as by relay_note_there() when its portal is executed. */
 void relay__note_portal(struct client *client, const struct wire_message *message,
@@ -252,8 +254,9 @@ unsigned relay__executed_says(const struct relay *relay);
 void relay__note_configured(struct client *client, const char *text);
 void relay__apply_configured(struct client *client);
 /* The next text that the session there is to run before any other, which counts as told then;
- * NULL: it knows all. The text is lent until the next note. */
-const char *relay__untold(struct relay *relay);
+ * NULL: it knows all. The text is lent until the next note. What must be sent before it is
+ * appended to `before`. */
+const char *relay__untold(struct relay *relay, struct buf *before);
 /* Notes miss what set_config() sets, which must not happen to a role.
  * So both sessions compare their roles between transactions. The first function gives the
  * statements that the session there needs, or NULL; the second follows that session. */

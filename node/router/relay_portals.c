@@ -68,7 +68,7 @@ relay__note_portal_here(struct relay *relay, const struct wire_message *message)
         return;
     }
     const struct buf *parse = &statement->message;
-    relay__write_close(&portal->messages, "", statement);
+    relay__write_close(&portal->messages, "", &statement->signature);
     copy_unnamed(&portal->messages, 'P', slice_make(parse->data + 5, parse->size - 5), 0);
     copy_unnamed(&portal->messages, 'B', message->body, name_size);
 }

@@ -24,14 +24,15 @@ struct relay_note {
     bool ran_there; /* in the block under way: not here yet */
     bool told;      /* the session there has it */
     size_t name_size;
-    char *name; /* behind the text */
+    struct buf signature; /* of a PREPARE that ran there; empty: it is not known */
+    char *name;           /* behind the text */
     char text[];
 };
 
 static struct relay_note *
 note_new(const struct sql_part *part, bool there)
 {
-    size_t size = sizeof(struct relay_note) + part->text.size + 1 + part->name.size;
+    size_t size = sizeof(struct relay_note) + part->text.size + 1 + part->name.size + 1;
     struct relay_note *note = memory_zalloc_anyway(size);
     *note = (struct relay_note){.own = part->own,
                                 .savepoint = part->savepoint,
@@ -53,6 +54,7 @@ static void
 note_delete(struct relay_note *note)
 {
     list_remove(&note->link);
+    buf_deinit(&note->signature);
     memory_free(note);
 }
 
@@ -147,11 +149,17 @@ next_untold(struct relay *relay)
 }
 
 const char *
-relay__untold(struct relay *relay)
+relay__untold(struct relay *relay, struct buf *before)
 {
     struct relay_note *note = next_untold(relay);
     if (note == NULL) {
         return NULL;
+    }
+    if (note->own == SQL_OWN_PREPARED && !note->undoes) {
+        struct buf signature = BUF_EMPTY;
+        sql_prepared_signature(relay->client->session, note->name, &signature);
+        relay__write_close(before, note->name, &signature);
+        buf_deinit(&signature);
     }
     note->told = true;
     relay->roles[0] = '\0'; /* the statement may change them */
@@ -302,7 +310,9 @@ relay_block_ended(struct client *client, bool committed)
             continue;
         }
         if (note->ran_there) {
+            sql_repeat_prepare(client->session, (const char *)note->signature.data);
             UNUSED(relay__run_quietly(client, note->text));
+            sql_repeat_prepare(client->session, NULL);
             note->ran_there = false;
         }
         keep(relay, note);
@@ -314,9 +324,10 @@ relay_block_ended(struct client *client, bool committed)
 struct noting {
     struct client *client;
     bool there;
-    bool failed;         /* the block that goes on is failed: its COMMIT is a ROLLBACK */
-    bool is_executed;    /* the statement at hand is an EXECUTE, or is run by one */
-    unsigned parts_left; /* the statements of the text behind these have not succeeded */
+    bool failed;          /* the block that goes on is failed: its COMMIT is a ROLLBACK */
+    bool is_executed;     /* the statement at hand is an EXECUTE, or is run by one */
+    unsigned parts_noted; /* the first statements of the text, which are passed over */
+    unsigned parts_left;  /* the statements of the text behind these have not succeeded */
 };
 
 static bool
@@ -390,6 +401,46 @@ relay_unit_ended(struct client *client, bool failed)
     forget_executed(relay);
 }
 
+static bool
+is_prepare(const struct sql_part *part)
+{
+    return part->own == SQL_OWN_PREPARED && !part->undoes;
+}
+
+/* sql_part_fn, on the primary. The router repeats the PREPARE when the block has ended, which
+ * may have changed the statement's tables. */
+static void
+tell_prepared(void *arg, const struct sql_part *part)
+{
+    struct client *client = arg;
+    if (!is_prepare(part)) {
+        return;
+    }
+    struct buf name = BUF_EMPTY, value = BUF_EMPTY;
+    buf_append(&name, part->name.data, part->name.size);
+    buf_u8(&name, 0);
+    sql_prepared_signature(client->session, (const char *)name.data, &value);
+    value.data[value.size - 1] = ':';
+    buf_append(&value, name.data, name.size);
+    wire_parameter(&client->out, "rustydb.prepared", (const char *)value.data);
+    buf_deinit(&name);
+    buf_deinit(&value);
+}
+
+static void
+take_signature(const struct relay *relay, struct relay_note *note)
+{
+    struct reader told = reader_make(buf_slice(&relay->prepared));
+    for (const char *value; (value = read_cstring(&told)) != NULL;) {
+        const char *colon = strchr(value, ':');
+        if (colon != NULL && strcmp(colon + 1, note->name) == 0) {
+            buf_append(&note->signature, value, (size_t)(colon - value));
+            buf_u8(&note->signature, 0);
+            return;
+        }
+    }
+}
+
 /* sql_part_fn */
 static void
 note_effect(void *arg, const struct sql_part *part)
@@ -401,7 +452,11 @@ note_effect(void *arg, const struct sql_part *part)
     if (part->own != SQL_OWN_NOT) {
         struct relay *relay = relay_of(noting->client);
         if (!relay__note_deallocate(relay, part, noting->there)) {
-            list_push_back(&relay->block_notes, &note_new(part, noting->there)->link);
+            struct relay_note *note = note_new(part, noting->there);
+            if (noting->there && is_prepare(part)) {
+                take_signature(relay, note);
+            }
+            list_push_back(&relay->block_notes, &note->link);
         }
     } else if (part->savepoint != SQL_SAVEPOINT_NOT) {
         if (has_block_notes(noting->client)) {
@@ -422,7 +477,9 @@ note_part(void *arg, const struct sql_part *part)
     struct noting *noting = arg;
     struct part_expansion expansion = {
         .relay = noting->client->relay, .each = note_effect, .arg = noting};
-    if (noting->parts_left > 0) {
+    if (noting->parts_noted > 0) {
+        noting->parts_noted--;
+    } else if (noting->parts_left > 0) {
         noting->parts_left--;
         noting->is_executed = part->executed != NULL && expansion.relay != NULL;
         relay__expand_part(&expansion, part);
@@ -463,9 +520,11 @@ may_control_transaction(const char *text)
 }
 
 void
-relay_note_there(struct client *client, struct sql_text *text, bool failed, unsigned done_count)
+relay_note_there(struct client *client, struct sql_text *text, bool failed,
+                 unsigned noted_count, unsigned done_count)
 {
-    struct noting noting = {client, .there = true, .failed = failed, .parts_left = done_count};
+    struct noting noting = {client, .there = true, .failed = failed, .parts_noted = noted_count,
+                            .parts_left = done_count};
     if ((has_block_notes(client) && may_control_transaction(text->chars)) ||
         may_be_noted(text->chars)) {
         sql_text_each_part(text, note_part, &noting);
@@ -478,6 +537,8 @@ relay_note_script(struct client *client, bool failed, unsigned done_count)
     struct noting noting = {client, .failed = failed, .parts_left = done_count};
     if (!client->is_relayed) {
         sql_script_each_part(client->script, note_part, &noting);
+    } else if (client->router_repeats) {
+        sql_script_each_part(client->script, tell_prepared, client);
     }
 }
 
@@ -487,6 +548,8 @@ relay_note_execute(struct client *client, bool failed, const struct sql_prepared
     struct noting noting = {client, .failed = failed, .parts_left = 1};
     if (!client->is_relayed) {
         sql_prepared_each_part(prepared, note_part, &noting);
+    } else if (client->router_repeats) {
+        sql_prepared_each_part(prepared, tell_prepared, client);
     }
 }
 
@@ -524,7 +587,7 @@ relay__note_portal(struct client *client, const struct wire_message *message, co
         list_remove(&bound->link); /* the end of a block empties the list */
     }
     if (bound != NULL && message->type == 'E') {
-        relay_note_there(client, relay__set_text(client, &relay->bound, bound->text), failed,
+        relay_note_there(client, relay__set_text(client, &relay->bound, bound->text), failed, 0,
                          1);
         relay__set_text(client, &relay->bound, NULL);
     }

@@ -26,14 +26,14 @@ relay__drop_statement(struct relay *relay, struct relay_statement *statement)
 }
 
 void
-relay__write_close(struct buf *out, const char *name, const struct relay_statement *repeated)
+relay__write_close(struct buf *out, const char *name, const struct buf *signature)
 {
     size_t start = wire_begin(out, 'C');
     buf_append(out, "S", 1);
     wire_cstring(out, name);
-    if (repeated != NULL) {
+    if (signature != NULL) {
         buf_u8(out, 'P');
-        buf_append(out, repeated->signature.data, repeated->signature.size);
+        buf_append(out, signature->data, signature->size);
     }
     wire_end(out, start);
 }
@@ -376,7 +376,7 @@ count_message(struct sending *sending, bool is_own)
 static void
 add_close(struct sending *sending, const char *name, const struct relay_statement *repeated)
 {
-    relay__write_close(&sending->bytes, name, repeated);
+    relay__write_close(&sending->bytes, name, repeated == NULL ? NULL : &repeated->signature);
     count_message(sending, true);
 }
 
@@ -484,6 +484,7 @@ relay__send_unit(struct relay *relay, struct slice unit)
     relay->unit_no++;
     buf_clear(&relay->sent_own);
     buf_clear(&relay->signatures);
+    buf_clear(&relay->prepared);
     relay->signatures_noted = 0;
     add_rebinds(&sending);
     add_placeholders(&sending, unit);

@@ -194,6 +194,8 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         snprintf(relay->gtid, sizeof(relay->gtid), "%s", value);
     } else if (message_is(message, "rustydb.signature") && !answers_own) {
         wire_cstring(&relay->signatures, value);
+    } else if (message_is(message, "rustydb.prepared")) {
+        wire_cstring(&relay->prepared, value);
     } else if (message_is(message, "rustydb.roles")) {
         snprintf(relay->roles, sizeof(relay->roles), "%s", value);
     } else if (message_is(message, "rustydb.keeps")) {
@@ -391,8 +393,9 @@ note_messages(struct client *client, const struct attempt *attempt, unsigned suc
          i++) {
         relay__note_message(relay, &message, true, i < succeeded);
         if (with_texts && message.type == 'Q' && client->query.chars != NULL) {
-            relay_note_there(client, &client->query, failed,
-                             attempt->failed ? attempt->completed : UINT_MAX);
+            bool is_whole = !attempt->failed && !relay_copies_in(client);
+            relay_note_there(client, &client->query, failed, 0,
+                             is_whole ? UINT_MAX : attempt->completed);
         } else if (with_texts && i < succeeded) {
             struct relay_statement *bound =
                 message.type == 'B'
@@ -617,6 +620,11 @@ try_unit(struct client *client, struct slice unit)
     }
     if (relay_copies_in(client)) {
         relay->copy_says = unit_says(client, unit);
+        relay->copy_done_count = attempt.completed;
+        buf_clear(&relay->copy_query);
+        if (client->query.chars != NULL && unit.data[0] == 'Q') {
+            wire_cstring(&relay->copy_query, client->query.chars);
+        }
         refuse_stray_message(client, &attempt);
     }
     note_unit(client, &attempt);
@@ -684,6 +692,20 @@ relay__may_copy(struct client *client)
     return status == STATUS_OK;
 }
 
+/* The statements of a Query from its COPY on have run only now. */
+static void
+note_rest_of_query(struct client *client, unsigned done_count)
+{
+    struct relay *relay = client->relay;
+    struct sql_text text = {.session = client->session,
+                            .chars = (const char *)relay->copy_query.data};
+    if (relay->copy_query.size > 0 && done_count > 0) {
+        relay_note_there(client, &text, false, relay->copy_done_count, done_count);
+        relay->copy_done_count += done_count;
+    }
+    sql_text_deinit(&text);
+}
+
 /* Reads the answer to a COPY at once: it decides whether the next messages are skipped. */
 static void
 await_copy(struct client *client, bool checks)
@@ -705,6 +727,7 @@ await_copy(struct client *client, bool checks)
     if (status != STATUS_OK || attempt.not_primary) {
         UNUSED(judge(client, &attempt, relay->copy_says, status, &diag));
     } else {
+        note_rest_of_query(client, attempt.completed);
         note_unit(client, &attempt);
     }
 }

@@ -431,7 +431,7 @@ bind(struct sql_session *session, const char *portal_name, const char *prepared_
 {
     struct sql_prepared *prepared = NULL;
     struct crash_context scope;
-    TRY(sql_prepared_find(session, prepared_name, &prepared, diag));
+    TRY(prepared__get(session, prepared_name, &prepared, diag));
     crash_scope_of_text(session,
                         prepared->count == 0
                             ? slice_from_text("")

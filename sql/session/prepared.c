@@ -571,7 +571,8 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
         return check_declared(compiled, diag);
     }
     struct plan_unit *old = compiled->unit;
-    if (old != NULL && unit_stands(session, old, session->cx.catalog)) {
+    if (old != NULL && !compiled->awaits_result &&
+        unit_stands(session, old, session->cx.catalog)) {
         return STATUS_OK;
     }
     struct plan_unit *unit = NULL;
@@ -584,11 +585,13 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
     }
     TRY(status);
     if (old != NULL && compiled->described && statement_is_query(compiled->ast) &&
-        !same_columns(old, unit)) {
+        (compiled->awaits_result ? prepared__hash_columns(unit) != compiled->awaited_hash
+                                 : !same_columns(old, unit))) {
         plan_unit_unref(unit);
         return refuse_changed_result(diag);
     }
     plan_unit_unref(old);
+    compiled->awaits_result = false;
     compiled->unit = unit;
     return STATUS_OK;
 }
@@ -726,8 +729,8 @@ prepared__renew(struct sql_session *session, struct sql_prepared *prepared, stru
         session->transaction.block != BLOCK_NONE && session->transaction.repeatable_read &&
         !session->transaction.snapshot_taken && statement_is_query(compiled->ast);
     const struct catalog *catalog = session->cx.catalog;
-    if (!needs_snapshot && catalog != NULL && unit_stands(session, compiled->unit, catalog) &&
-        !session_definitions_moved(session)) {
+    if (!needs_snapshot && !compiled->awaits_result && catalog != NULL &&
+        unit_stands(session, compiled->unit, catalog) && !session_definitions_moved(session)) {
         return STATUS_OK;
     }
     TRY(session__await_read(session, compiled->ast, diag));
@@ -795,58 +798,19 @@ read_and_compile(struct sql_session *session, const char *text, const uint32_t *
 }
 
 /* It covers what same_columns() compares. */
-static uint64_t
-hash_result(const struct sql_prepared *prepared)
+enum status
+prepared__copy_with_types(struct sql_session *session, const struct sql_prepared *prepared,
+                          const uint32_t *types, unsigned count, struct sql_prepared **copy_out,
+                          struct diag *diag)
 {
-    const struct compiled *compiled = prepared->count == 0 ? NULL : &prepared->statements[0];
-    if (compiled == NULL || compiled->unit == NULL || !statement_is_query(compiled->ast)) {
-        return 0;
+    if (prepared->owner == NULL) {
+        TRY(prepared_read(session, prepared->text, types, count, copy_out, diag));
+    } else {
+        TRY(check_types(session, types, count, diag));
+        *copy_out = prepared__within(session, prepared->owner, prepared->statements[0].ast,
+                                     types, count);
     }
-    uint64_t hash = 0;
-    for (unsigned i = 0; i < compiled->unit->column_count; i++) {
-        const struct sql_column *column = &compiled->unit->columns[i];
-        hash = hash64(slice_from_text(column->name), hash);
-        hash = hash_word(hash ^ ((uint64_t)column->type->oid << 32 | (uint32_t)column->typmod));
-    }
-    return hash;
-}
-
-void
-sql_prepared_signature(struct sql_session *session, const char *name, struct buf *out)
-{
-    const struct sql_prepared *prepared = prepared__find(session, name)->prepared;
-    buf_printf(out, "%llx", (unsigned long long)hash_result(prepared));
-    for (unsigned i = 0; prepared->count > 0 && i < prepared->statements[0].params.count; i++) {
-        buf_printf(out, " %x", type_oid(prepared->statements[0].params.types[i]));
-    }
-    buf_u8(out, 0);
-}
-
-/* Definitions may have changed since the first Parse. As when a plan is made anew, parameters
- * keep their types, and the result must have the same columns. */
-static enum status
-keep_signature(struct sql_session *session, const char *text, const char *signature,
-               struct sql_prepared **prepared, struct diag *diag)
-{
-    char *rest = NULL;
-    uint64_t result_hash = strtoull(signature, &rest, 16);
-    const struct bind_params *params = &(*prepared)->statements[0].params;
-    unsigned count = params->count;
-    uint32_t *types = memory_zalloc_anyway((count + 1) * sizeof(*types));
-    bool same = true;
-    for (unsigned i = 0; i < count; i++) {
-        types[i] = (uint32_t)strtoul(rest, &rest, 16);
-        same = same && types[i] == type_oid(params->types[i]);
-    }
-    enum status status = STATUS_OK;
-    if (!same) {
-        prepared_unref(*prepared);
-        *prepared = NULL;
-        status = read_and_compile(session, text, types, count, prepared, diag);
-    }
-    memory_free(types);
-    TRY(status);
-    return hash_result(*prepared) == result_hash ? STATUS_OK : refuse_changed_result(diag);
+    return compile_in_transaction(session, *copy_out, diag);
 }
 
 /* `signature` is NULL for a client's own Parse. */
@@ -868,8 +832,8 @@ prepare(struct sql_session *session, const char *name, const char *text,
     struct sql_prepared *prepared = NULL;
     enum status status =
         read_and_compile(session, text, param_types, param_count, &prepared, diag);
-    if (is_repeated && status == STATUS_OK && signature[0] != 0 && prepared->count > 0) {
-        status = keep_signature(session, text, signature, &prepared, diag);
+    if (status == STATUS_OK) {
+        status = prepared__keep_signature(session, signature, &prepared, diag);
     }
     if (is_repeated) {
         session__step_back(session, &aside);
@@ -910,8 +874,8 @@ sql_prepare_again(struct sql_session *session, const char *name, const char *tex
 }
 
 enum status
-sql_prepared_find(struct sql_session *session, const char *name,
-                  struct sql_prepared **prepared_out, struct diag *diag)
+prepared__get(struct sql_session *session, const char *name, struct sql_prepared **prepared_out,
+              struct diag *diag)
 {
     *prepared_out = NULL;
     struct named_prepared *named = prepared__find(session, name);
@@ -927,6 +891,18 @@ sql_prepared_find(struct sql_session *session, const char *name,
         return STATUS_NOT_FOUND;
     }
     *prepared_out = named->prepared;
+    return STATUS_OK;
+}
+
+enum status
+sql_prepared_find(struct sql_session *session, const char *name,
+                  struct sql_prepared **prepared_out, struct diag *diag)
+{
+    TRY(prepared__get(session, name, prepared_out, diag));
+    if ((*prepared_out)->count > 0 && (*prepared_out)->statements[0].awaits_result) {
+        session__fail(session);
+        return refuse_changed_result(diag);
+    }
     return STATUS_OK;
 }
 

@@ -50,8 +50,11 @@ struct compiled {
     struct bind_params params; /* types in the owner's arena, once bound */
     uint64_t fingerprint;      /* of its normalized text; 0: not computed yet */
     bool described;            /* columns of a utility statement are known */
-    struct plan_unit *unit;    /* of the query, or of the one that EXPLAIN shows; else NULL */
-    unsigned column_count;     /* of utility statements that return rows */
+    /* The client knows other columns than `unit` has, with this hash: sql_prepare_again(). */
+    bool awaits_result;
+    uint64_t awaited_hash;
+    struct plan_unit *unit; /* of the query, or of the one that EXPLAIN shows; else NULL */
+    unsigned column_count;  /* of utility statements that return rows */
     const struct sql_column *columns;
 };
 

@@ -115,6 +115,16 @@ MUST_CHECK enum status prepared__add_name(struct sql_session *session, const cha
                                           struct sql_prepared *prepared, struct diag *diag);
 void prepared__remove_name(struct sql_session *session, struct named_prepared *named);
 void prepared__close_all(struct sql_session *session); /* names; the cache stays */
+/* 26000 if there is no such statement, which fails the transaction. */
+MUST_CHECK enum status prepared__get(struct sql_session *session, const char *name,
+                                     struct sql_prepared **prepared_out, struct diag *diag);
+/* Compiles the statement anew with these parameter types, outside the statement cache.
+ * *copy_out may be set on failure, too. */
+MUST_CHECK enum status prepared__copy_with_types(struct sql_session *session,
+                                                 const struct sql_prepared *prepared,
+                                                 const uint32_t *types, unsigned count,
+                                                 struct sql_prepared **copy_out,
+                                                 struct diag *diag);
 void prepared__drop_texts(struct sql_session *session);
 /* At Bind: plans the statement again if definitions have changed, and takes the snapshot of a
  * REPEATABLE READ transaction. */
@@ -169,3 +179,13 @@ void portal__free_spare(struct sql_session *session);
 /* NULL: the portal gives no rows. */
 const struct sql_column *portal__columns(struct sql_session *session,
                                          const struct portal *portal, unsigned *count_out);
+
+/* ---- signature.c ---- */
+uint64_t prepared__hash_columns(const struct plan_unit *unit);
+/* Definitions may have changed since the client made the statement on another node. As when a
+ * plan is made anew, its parameters keep their types, and it runs only with the same result
+ * columns. It may replace *prepared_io, on failure also by NULL. `signature` may be NULL. */
+MUST_CHECK enum status prepared__keep_signature(struct sql_session *session,
+                                                const char *signature,
+                                                struct sql_prepared **prepared_io,
+                                                struct diag *diag);

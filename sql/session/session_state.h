@@ -149,7 +149,8 @@ struct statement_cache {
     struct list texts; /* struct sql_prepared by its text, the newest first */
     unsigned text_count;
     uint64_t last_text_no;
-    struct names names; /* struct named_prepared, including the unnamed statement */
+    const char *repeated_signature; /* sql_repeat_prepare() */
+    struct names names;             /* struct named_prepared, including the unnamed statement */
 };
 
 struct sql_session {

@@ -295,6 +295,10 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
                                                      types, prepare->type_count);
     enum status status =
         prepared_compile(session, prepared, &prepared->statements[0], cx->diag);
+    if (status == STATUS_OK) {
+        status = prepared__keep_signature(session, session->cache.repeated_signature, &prepared,
+                                          cx->diag);
+    }
     if (status == STATUS_OK && session->transaction.block == BLOCK_OPEN) {
         status = hold_named_tables(cx, prepared->statements[0].unit->plan);
     }

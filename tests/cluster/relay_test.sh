@@ -40,6 +40,15 @@ for name in "$primary" "$standby"; do
     # PostgreSQL refuses this TRUNCATE, so the conversation cannot be in that file.
     equal "TRUNCATE behind a Bind at $name" "C[BEGIN] Z[T] 1 2 Z[T] C[TRUNCATE TABLE] Z[T] D[0] C[SELECT 1] Z[T]" \
         "$(converse "$name" "Q BEGIN" "P SELECT count(*) FROM flushed" B@p S "Q TRUNCATE flushed" E@p S)"
+    # Another session changes the table between the PREPARE and its first run, which a block takes to the primary.
+    must "$P" "CREATE TABLE changing (a int)"
+    open_session 1 "$(port_of "$name")"
+    expect 1 "PREPARE q AS TABLE changing" PREPARE
+    must "$P" "ALTER TABLE changing ALTER a TYPE real"
+    expect 1 BEGIN BEGIN
+    expect 1 "EXECUTE q" "ERROR:  0A000"
+    close_session 1
+    must "$P" "DROP TABLE changing"
     # PostgreSQL ends the session at this COMMIT.
     equal "COMMIT behind an executed BEGIN at $name" "1 Z[I] C[BEGIN] E[25001] Z[I]" "$(converse "$name" "P:a BEGIN" S "Q EXECUTE a; COMMIT")"
     # PostgreSQL refuses this Close. Only from a router does it announce a Parse that works in a failed block.
