@@ -797,7 +797,6 @@ read_and_compile(struct sql_session *session, const char *text, const uint32_t *
     return status;
 }
 
-/* It covers what same_columns() compares. */
 enum status
 prepared__copy_with_types(struct sql_session *session, const struct sql_prepared *prepared,
                           const uint32_t *types, unsigned count, struct sql_prepared **copy_out,

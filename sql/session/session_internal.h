@@ -181,6 +181,7 @@ const struct sql_column *portal__columns(struct sql_session *session,
                                          const struct portal *portal, unsigned *count_out);
 
 /* ---- signature.c ---- */
+/* It covers the names, types and type modifiers. */
 uint64_t prepared__hash_columns(const struct plan_unit *unit);
 /* Definitions may have changed since the client made the statement on another node. As when a
  * plan is made anew, its parameters keep their types, and it runs only with the same result
