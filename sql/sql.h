@@ -332,6 +332,8 @@ void sql_each_reported_setting(struct sql_session *session,
                                void *arg);
 /* Differs from its last result whenever one of those may have changed. Never 0. */
 uint64_t sql_settings_version(struct sql_session *session);
+/* Rises with each change of a setting that gives texts another meaning, such as search_path. */
+uint64_t sql_meaning_changes(const struct sql_session *session);
 /* Calls `each` for the settings that the start-up packet brought. */
 void sql_each_startup_setting(const struct sql_session *session,
                               void (*each)(void *arg, const char *name, const char *value),

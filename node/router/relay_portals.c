@@ -2,7 +2,8 @@
  *
  * The router keeps the Parse and the Bind of each portal that has not been executed, and
  * repeats them there before the rest of the unit. A portal that has begun to run cannot follow,
- * because another node might not give the rest of the same rows.
+ * because another node might not give the rest of the same rows. Neither can one whose text and
+ * parameters would mean something else by now.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "node/router/relay_internal.h"
@@ -10,6 +11,7 @@
 struct bound_portal {
     struct named named;
     struct buf messages; /* Close and Parse of the unnamed statement, and a Bind; or a Bind */
+    uint64_t meaning_changes; /* sql_meaning_changes() at the Bind */
     char name[];
 };
 
@@ -60,6 +62,7 @@ relay__note_portal_here(struct relay *relay, const struct wire_message *message)
     size_t name_size = strlen(name) + 1;
     struct bound_portal *portal = memory_zalloc_anyway(sizeof(*portal) + name_size);
     portal->named.name = memcpy(portal->name, name, name_size);
+    portal->meaning_changes = sql_meaning_changes(relay->client->session);
     names_add(&relay->portals, &portal->named);
     const struct relay_statement *statement =
         relay__find_statement(relay, relay__statement_named(message));
@@ -81,7 +84,8 @@ relay__take_portals(struct relay *relay)
         /* SQL may have closed the portal, or fetched from it. */
         struct sql_prepared *unrun =
             sql_portal_hold_statement(relay->client->session, portal->name);
-        if (unrun != NULL) {
+        if (unrun != NULL &&
+            portal->meaning_changes == sql_meaning_changes(relay->client->session)) {
             buf_append(&relay->rebinds, portal->messages.data, portal->messages.size);
         }
         sql_prepared_release(unrun);

@@ -58,6 +58,11 @@ for name in "$primary" "$standby"; do
 2" "$(must "$P" "DELETE FROM flushed RETURNING a" | sort)"
 done
 
+# A portal that was bound under another search_path must not read another table on the primary.
+must "$P" "CREATE SCHEMA other; CREATE TABLE other.flushed AS SELECT 99 AS a"
+equal "a portal behind a SET" "1 2 1 2 C[SET] 1 2 C[DELETE 0] E[34000] Z[I]" "$(converse "$standby" "P TABLE flushed" B@p H "W 2" \
+    "P SET search_path = other" R H "W C" "P DELETE FROM public.flushed" R E@p S)"
+
 # A statement that was refused is not kept: 160 MB of them take no room. (A sanitizer keeps what was freed.)
 read -r -a said <<<"$(timeout 60 python3 "$ROOT/tests/cluster/hostile_client.py" refused "$(port_of "$standby")" "$(node_pid "$standby")" 2>&1)"
 equal "a Parse that fails" "ERROR 42601 I" "${said[*]:0:3}"
