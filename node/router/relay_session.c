@@ -427,8 +427,9 @@ tell_prepared(void *arg, const struct sql_part *part)
     buf_deinit(&value);
 }
 
+/* A unit may prepare one name several times, so each value is used once, in order. */
 static void
-take_signature(const struct relay *relay, struct relay_note *note)
+take_signature(struct relay *relay, struct relay_note *note)
 {
     struct reader told = reader_make(buf_slice(&relay->prepared));
     for (const char *value; (value = read_cstring(&told)) != NULL;) {
@@ -436,6 +437,7 @@ take_signature(const struct relay *relay, struct relay_note *note)
         if (colon != NULL && strcmp(colon + 1, note->name) == 0) {
             buf_append(&note->signature, value, (size_t)(colon - value));
             buf_u8(&note->signature, 0);
+            buf_consume(&relay->prepared, relay->prepared.size - reader_left(&told));
             return;
         }
     }
