@@ -333,6 +333,16 @@ no_such_type(struct binder *b, const struct ast_type_name *name)
         }
         return bind__fail_at(b, name->position, status);
     }
+    const struct table_def *table = NULL;
+    struct diag ignored = {0};
+    struct sql_context quiet = *b->cx;
+    quiet.diag = &ignored;
+    if (catalog_get_table(&quiet, name->schema, name->name, &table) == STATUS_OK &&
+        !relation_has_row_type(table->id) && table->kind != RELATION_INDEX &&
+        table->kind != RELATION_SEQUENCE) { /* a temporary relation, or a catalog */
+        return bind__fail_at(b, name->position,
+                             postgres_refuse("type", name->name, b->cx->diag));
+    }
     enum status status =
         diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
                   "type \"%s%s%s%s\" does not exist", schema, schema[0] == '\0' ? "" : ".",

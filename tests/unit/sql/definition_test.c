@@ -67,6 +67,8 @@ definitions__good_and_bad__answered_as_in_postgresql(void **state)
          "DETAIL: A shell turns v$name into v inside double quotes.\n"
          "HINT: Write v_name or v\\$name, or run \". /etc/profile.d/rustydb.sh\" in that shell "
          "first.\n"},
+        {"CREATE TEMP TABLE rowless (a int)", "CREATE TABLE\n"},
+        {"SELECT NULL::rowless", "ERROR 0A000: type \"rowless\" is not supported\n"},
         {"SELECT * FROM v_nodes", "[node_name|weight]\nn1|7\nSELECT 1\n"},
         {"SELECT weight FROM \"v$nodes\" WHERE node_name = 'n1'", "[weight]\n7\nSELECT 1\n"},
     };
