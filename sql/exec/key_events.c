@@ -4,8 +4,6 @@
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/exec_internal.h"
 
-#define LOCKING_EVENTS_MAX 1000
-
 /* The key's columns; returns how many are NULL. `columns` are attribute numbers. */
 static unsigned
 take_key(const struct table_def *table, const uint16_t *columns, unsigned count,
@@ -71,24 +69,6 @@ note_added(struct sql_context *cx, const struct constraint_def *constraint, stru
     const struct key_event event = {.constraint = constraint->id,
                                     .table = constraint->table,
                                     .kind = KEY_ADDED,
-                                    .row = row};
-    return note(cx, &event);
-}
-
-/* PostgreSQL locks the parent of a row that a transaction updates again, and other clients'
- * results depend on that. Integrity does not, so a bulk update is spared the time and the
- * memory. A row that the transaction has inserted has locked its parent already. */
-static enum status
-note_kept(struct sql_context *cx, const struct constraint_def *constraint, struct row_id row)
-{
-    if (cx->key_events->locking_count == LOCKING_EVENTS_MAX) {
-        return STATUS_OK;
-    }
-    cx->key_events->locking_count++;
-    const struct key_event event = {.constraint = constraint->id,
-                                    .table = constraint->table,
-                                    .kind = KEY_ADDED,
-                                    .only_locks = true,
                                     .row = row};
     return note(cx, &event);
 }
@@ -286,10 +266,9 @@ key_events__moved(struct sql_context *cx, const struct row_move *move)
 }
 
 enum status
-key_events__updated(struct sql_context *cx, const struct table_def *table,
-                    const struct change_result *result, struct slice old, struct slice tuple)
+key_events__updated(struct sql_context *cx, const struct table_def *table, struct row_id row,
+                    struct slice old, struct slice tuple)
 {
-    struct row_id row = result->row;
     struct column_value before[INDEX_COLUMNS_MAX], after[INDEX_COLUMNS_MAX];
     /* Actions come first: in a table that refers to itself they may repair this very row. */
     for (unsigned i = 0; cx->key_events != NULL && i < table->reference_count; i++) {
@@ -313,12 +292,10 @@ key_events__updated(struct sql_context *cx, const struct table_def *table,
         if (!checks_rows(table, constraint)) {
             continue;
         }
-        unsigned nulls = take_key(table, constraint->columns, count, old, before);
+        (void)take_key(table, constraint->columns, count, old, before);
         (void)take_key(table, constraint->columns, count, tuple, after);
         if (!same_key(count, before, after)) {
             TRY(note_added(cx, constraint, row));
-        } else if (result->was_updated && nulls == 0) {
-            TRY(note_kept(cx, constraint, row));
         }
     }
     return note_repeated(cx, table, row, &old, tuple);

@@ -22,7 +22,6 @@ struct key_event {
     struct object_id constraint, table; /* and the table whose row changed */
     uint32_t kind;
     uint32_t old_size, new_size; /* DELETED, CHANGED: of the key, before and after, as tuples */
-    bool only_locks;             /* ADDED: the row has kept its key, which is no violation */
     size_t keys_at;              /* in `keys`: the old one, then the new one */
     struct row_id row;           /* ADDED, REPEATED */
     uint64_t done; /* deferred: savepoint + 1 in which it was dealt with; 0: not yet */
@@ -32,7 +31,6 @@ struct key_events {
     struct buf pending;  /* struct key_event, in the order of the changes: of this statement */
     struct buf deferred; /* struct key_event: of the transaction */
     struct buf keys;
-    unsigned locking_count; /* the transaction's events with only_locks */
 };
 
 /* All do nothing at once where the table has no such constraint, or cx->key_events is NULL. */
@@ -40,9 +38,8 @@ MUST_CHECK enum status key_events__inserted(struct sql_context *cx,
                                             const struct table_def *table, struct row_id row,
                                             struct slice tuple);
 MUST_CHECK enum status key_events__updated(struct sql_context *cx,
-                                           const struct table_def *table,
-                                           const struct change_result *result, struct slice old,
-                                           struct slice tuple);
+                                           const struct table_def *table, struct row_id row,
+                                           struct slice old, struct slice tuple);
 MUST_CHECK enum status key_events__deleted(struct sql_context *cx,
                                            const struct table_def *table, struct slice old);
 /* An UPDATE has moved a row to another partition. That is a change for the keys that refer to

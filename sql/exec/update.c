@@ -67,12 +67,13 @@ note_keys(struct change_node *change, const struct batch *in, unsigned row,
     const struct row_writer *target = change->writer.target;
     const struct table_def *source = change->writer.source;
     struct sql_context *cx = change->node.ex->cx;
+    struct row_id id = {(uint64_t)VECTOR_AT(&in->columns[slots->row_slot], int64_t, row)};
     struct slice old = VECTOR_AT(&in->columns[slots->tuple_slot], struct slice, row);
     if (change->node.plan->kind == PLAN_DELETE) {
         return key_events__deleted(cx, source, old);
     }
     if (target->table == source) {
-        return key_events__updated(cx, source, result, old, buf_slice(&target->tuple));
+        return key_events__updated(cx, source, id, old, buf_slice(&target->tuple));
     }
     return key_events__moved(cx, &(struct row_move){.table = change->writer.table,
                                                     .source = source,

@@ -239,11 +239,7 @@ check_added(struct looker *l, const struct key_event *event)
     }
     uint64_t count = 0;
     TRY(run_statement(l, KEY_TEXT_FIND_PARENT, &values, &count));
-    if (count > 0) {
-        return STATUS_OK;
-    }
-    buf_clear(&l->last_key);
-    return event->only_locks ? STATUS_OK : no_parent(l, &values);
+    return count > 0 ? STATUS_OK : no_parent(l, &values);
 }
 
 /* ---- a key that has gone ---- */
@@ -526,20 +522,15 @@ enum status
 foreign_keys_check_idle(struct sql_session *session, const struct table_def *table,
                         const char *verb)
 {
-    struct buf *deferred = &session_foreign_keys(session)->events.deferred;
+    const struct buf *deferred = &session_foreign_keys(session)->events.deferred;
     for (size_t at = 0; at < deferred->size; at += sizeof(struct key_event)) {
         struct key_event event;
         memcpy(&event, deferred->data + at, sizeof(event));
-        if (event.done != 0 || event.table.v != table->id.v) {
-            continue;
-        }
-        if (!event.only_locks) {
+        if (event.done == 0 && event.table.v == table->id.v) {
             return diag_fail(
                 session_context(session)->diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
                 "cannot %s \"%s\" because it has pending trigger events", verb, table->name);
         }
-        event.done = session_savepoint_number(session) + 1;
-        memcpy(deferred->data + at, &event, sizeof(event));
     }
     return STATUS_OK;
 }
@@ -660,7 +651,6 @@ foreign_keys_forget(struct foreign_keys *keys)
     buf_clear(&keys->events.pending);
     buf_clear(&keys->events.deferred);
     buf_clear(&keys->events.keys);
-    keys->events.locking_count = 0;
     buf_clear(&keys->timing);
 }
 

@@ -45,7 +45,7 @@ MUST_CHECK enum status foreign_keys_check(struct sql_session *session, struct di
 MUST_CHECK enum status foreign_keys_check_deferred(struct sql_session *session,
                                                    struct diag *diag);
 /* 55006 ("cannot ALTER TABLE ..") while changed rows of the table are still to be looked at:
- * they are known by numbers that do not outlive this. Events that only lock are dropped. */
+ * they are known by numbers that do not outlive this. */
 MUST_CHECK enum status foreign_keys_check_idle(struct sql_session *session,
                                                const struct table_def *table, const char *verb);
 

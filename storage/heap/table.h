@@ -222,7 +222,6 @@ struct change_result {
     struct row_id conflicting_row;
     bool conflicting_is_new;  /* this very command made that version of the row */
     bool conflicting_is_seen; /* this transaction made it, or its snapshot shows it */
-    bool was_updated;         /* the changed version came from an update by this transaction */
 };
 
 MUST_CHECK enum status table_insert(struct txn *txn, struct object_id table, struct slice tuple,

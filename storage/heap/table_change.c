@@ -403,8 +403,6 @@ try_once(struct change *change, struct buf *newest_out, struct change_result *re
     gate_leave(change->heap.pages);
     if (change->claimed) {
         *done_out = true;
-        result->was_updated =
-            change->access.lock.is_writer && !version_at_none(change->walk.version.prev);
         return complete(change, status, result, diag);
     }
     return status == STATUS_OK ? answer(change, newest_out, result, done_out, diag) : status;

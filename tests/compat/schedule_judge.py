@@ -17,6 +17,7 @@ from schedule_play import Server, Trace, Variant, WakeOrders
 SAME = "same"
 WAITS_LESS = "same with fewer waits"
 OPEN = "left open by PostgreSQL"
+ACCEPTED = "accepted"
 UNREPEATED = "not repeated"
 DIFFERENT = "different"
 
@@ -37,6 +38,26 @@ PLAN_VARIANTS = (
     Variant(_SCAN + _HASH, has_gaps=True), Variant(_SCAN + _LOOP, has_gaps=True),
 )
 ONE_CLIENT_VARIANTS = (Variant(_SCAN + _HASH, 1), Variant(_SCAN + _LOOP, 1), Variant(_SCAN + _LOOP, 2))
+# PostgreSQL then checks a foreign key only if an UPDATE changes it: the accepted difference of README.md. The trigger
+# of each key gets the WHEN condition of a trigger that exists only for this purpose. A deferrable key needs its check,
+# because PostgreSQL skips the check of an inserted row that has been updated since.
+KEYS_CHECKED_ONCE = Variant(definitions=("""
+DO $$DECLARE key record; BEGIN
+    FOR key IN
+        SELECT t.oid, tgrelid, string_agg(format('OLD.%1$I IS DISTINCT FROM NEW.%1$I', attname), ' OR ') AS changes
+        FROM pg_trigger t JOIN pg_constraint c ON c.oid = tgconstraint
+        JOIN pg_attribute ON attrelid = tgrelid AND attnum = ANY (conkey)
+        WHERE tgfoid = '"RI_FKey_check_upd"'::regproc AND NOT condeferrable
+            AND connamespace = current_schema::regnamespace
+        GROUP BY 1, 2
+    LOOP
+        EXECUTE format('CREATE TRIGGER model AFTER UPDATE ON %s FOR EACH ROW WHEN (%s)'
+                       ' EXECUTE FUNCTION suppress_redundant_updates_trigger()', key.tgrelid::regclass, key.changes);
+        UPDATE pg_trigger SET tgqual = (SELECT tgqual FROM pg_trigger WHERE tgname = 'model' AND tgrelid = key.tgrelid)
+        WHERE oid = key.oid;
+        EXECUTE format('DROP TRIGGER model ON %s', key.tgrelid::regclass);
+    END LOOP;
+END$$""",))
 WAKE_ORDERS_MAX = 100
 RACE_RERUNS = 4
 # Two waiters deadlock only if they take their rows in opposite orders and meet in the middle, in about 1 of 100 runs.
@@ -135,7 +156,7 @@ class Judge:
         self._ours = ours
 
     def compare(self, schedule: Schedule, *, is_exact: bool) -> Verdict:
-        """One run at each server. The result is neither OPEN nor UNREPEATED."""
+        """One run at each server. The result is not OPEN, ACCEPTED or UNREPEATED."""
         theirs = self._theirs.play(schedule, is_exact=is_exact)
         ours = self._ours.play(schedule, is_exact=is_exact, order=theirs.steps())
         if (difference := first_difference(theirs, ours)) is not None:
@@ -185,6 +206,9 @@ class Judge:
         has_race = any(race <= position for race in verdict.theirs.races + verdict.ours.races)
         if self._is_open(schedule, verdict, position, has_race):
             return verdict._replace(result=OPEN)
+        relaxed = self._theirs.play(schedule, is_exact=True, order=verdict.theirs.steps(), variant=KEYS_CHECKED_ONCE)
+        if not _differs_through(position, relaxed, verdict.ours):
+            return verdict._replace(result=ACCEPTED)
         for _ in range(RACE_RERUNS if has_race else 1):
             again = self._ours.play(schedule, is_exact=True, order=verdict.theirs.steps())
             if not _differs_through(position, verdict.theirs, again):

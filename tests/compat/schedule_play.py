@@ -48,6 +48,7 @@ class Variant(NamedTuple):
     # For the index of an event, the order in which waiters wake; alphabetical at other events. None: as they come.
     wake_orders: WakeOrders | None = None
     has_gaps: bool = False  # Deleted rows have left room, so that new versions lie before the rows and not behind them.
+    definitions: tuple[str, ...] = ()  # They run after those of the schedule.
     client: str | None = None  # The only client that gets the settings.
 
 
@@ -145,7 +146,7 @@ class Server:
     def play(self, schedule: Schedule, *, is_exact: bool, order: Sequence[Step] | None = None,
              variant: Variant = Variant()) -> Trace:
         """With `order`, plays those steps as another run did, until one of them belongs to a client that waits."""
-        stage = self._stage(schedule.schema)
+        stage = self._stage(schedule.schema + variant.definitions)
         rows = _reorder(schedule.rows, variant.row_order)
         stage.fill(rows, is_exact)
         if variant.has_gaps:

@@ -18,7 +18,8 @@ import schedule_file
 import wire
 from schedule_file import Schedule
 from schedule_generator import generate
-from schedule_judge import DIFFERENT, OPEN, POSTGRES_PARAMETERS, RUSTYDB_PARAMETERS, UNREPEATED, Judge, Verdict
+from schedule_judge import (ACCEPTED, DIFFERENT, OPEN, POSTGRES_PARAMETERS, RUSTYDB_PARAMETERS, UNREPEATED, Judge,
+                            Verdict)
 from schedule_play import Event, Server
 from schedule_themes import THEMES
 
@@ -85,7 +86,7 @@ def run_seeds(judge: Judge, options: argparse.Namespace) -> bool:
             print(f"# seed {seed}: a server failed in this schedule or in a part of it\n{schedule.text()}")
             raise
         if verdict.result != DIFFERENT or verdict.difference is None:
-            if options.verbose or verdict.result == UNREPEATED:
+            if options.verbose or verdict.result in (ACCEPTED, UNREPEATED):
                 print(report(f"seed {seed}", schedule, verdict))
             continue
         text = report(f"seed {seed}", schedule, verdict)
@@ -107,7 +108,7 @@ def run_files(judge: Judge, options: argparse.Namespace) -> bool:
     for path in options.files:
         schedule = schedule_file.parse(path.read_text())
         verdict = judge.confirm(schedule, judge.compare(schedule, is_exact=True))
-        is_excused = verdict.result == OPEN and path.name.endswith(".open.schedule")
+        is_excused = (path.suffixes[0], verdict.result) in ((".open", OPEN), (".accepted", ACCEPTED))
         differs = verdict.difference is not None and not is_excused
         different += differs
         if differs or options.verbose or len(options.files) == 1:

@@ -393,30 +393,20 @@ repeatable_read__relation_replaced_since__is_refused(void **state)
     expect_state(&f->b, "INSERT INTO own VALUES (1); COMMIT", NULL);
 }
 
-/* Goal: the lock of the parent makes no statement fail that release 0.6.0 runs. */
+/* Goal: these statements work as in release 0.6.0. PostgreSQL locks the parent, and fails. */
 static void
-update__again_with_the_same_key__only_locks(void **state)
+update__again_with_the_same_key__leaves_the_parent_alone(void **state)
 {
     struct fixture *f = *state;
     expect_state(&f->a,
-                 "CREATE TABLE p (a int PRIMARY KEY); CREATE TABLE c (a int, n int);"
-                 "INSERT INTO c VALUES (0, 0), (1, 0); INSERT INTO p VALUES (1);"
-                 "ALTER TABLE c ADD FOREIGN KEY (a) REFERENCES p DEFERRABLE NOT VALID",
-                 NULL);
-    expect_state(&f->a, "UPDATE c SET n = 1; UPDATE c SET n = 2", NULL);
-    expect_state(&f->a, "UPDATE c SET n = 3; UPDATE c SET a = 0", "23503");
-    expect_state(&f->a,
-                 "BEGIN; SET CONSTRAINTS ALL DEFERRED; UPDATE c SET n = 4; UPDATE c SET n = 5;"
-                 "DROP TABLE c; COMMIT",
-                 NULL);
-    expect_state(&f->a,
-                 "INSERT INTO p SELECT generate_series(2, 1001);"
-                 "CREATE TABLE c (a int REFERENCES p, n int); INSERT INTO c SELECT a, 0 FROM p",
+                 "CREATE TABLE p (a int PRIMARY KEY, v int); INSERT INTO p VALUES (1, 0);"
+                 "CREATE TABLE c (a int REFERENCES p, n int); INSERT INTO c VALUES (1, 0)",
                  NULL);
     expect_state(&f->a, "BEGIN; UPDATE c SET n = 1; UPDATE c SET n = 2", NULL);
-    expect_state(&f->b,
-                 "SELECT 1 / (count(*) = 1)::int FROM (SELECT FROM p FOR UPDATE SKIP LOCKED) s",
-                 NULL);
+    expect_state(&f->b, "SELECT FROM p FOR UPDATE NOWAIT", NULL);
+    expect_state(&f->a, "COMMIT; BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM c", NULL);
+    expect_state(&f->b, "SELECT FROM p FOR UPDATE; UPDATE p SET v = 1", NULL);
+    expect_state(&f->a, "UPDATE c SET n = 3; UPDATE c SET n = 4; COMMIT", NULL);
 }
 
 /* Each new table gives `hub` another definition, with one more foreign key. */
@@ -444,7 +434,7 @@ main(void)
 {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, fixture_open, fixture_close)
     const struct CMUnitTest tests[] = {
-        CASE(update__again_with_the_same_key__only_locks),
+        CASE(update__again_with_the_same_key__leaves_the_parent_alone),
         CASE(transaction__many_definitions__frees_the_superseded),
         CASE(repeatable_read__relation_replaced_since__is_refused),
         CASE(block__statements__move_it_as_in_postgresql),
