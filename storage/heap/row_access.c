@@ -10,6 +10,7 @@ void
 row_access_begin(struct row_access *access, const struct heap *heap)
 {
     access->heap = heap;
+    access->awaited_rank = 0;
     access->lock =
         (struct row_request){.txn = access->txn,
                              .only_locks = access->kind == ACCESS_LOCK,
@@ -271,8 +272,9 @@ find_missed_version(const struct row_access *access, bool *found_out, struct dia
 
 /* PostgreSQL has a queue for each version. A waiter that finds a new version locked gives up
  * its turn, because those behind it may get along with that lock. Only a locker carries its
- * turn over, and only to the very next version. A holder of the row stands in none of these
- * queues, so it never keeps its turn while it waits for a lock. */
+ * turn over, until it meets the next update. It meets that update and the holders of the same
+ * version in the order of their ranks. A holder of the row stands in none of these queues, so
+ * it never keeps its turn while it waits for a lock. */
 static enum status
 wait_for_row(struct row_access *access, struct diag *diag)
 {
@@ -281,6 +283,7 @@ wait_for_row(struct row_access *access, struct diag *diag)
                       (lock->held != 0 || row_lock_has_changed(lock));
     if (loses_turn && lock->only_locks && lock->held == 0) {
         TRY(find_missed_version(access, &loses_turn, diag));
+        loses_turn = loses_turn && !row_lock_has_holder_before(lock, access->awaited_rank);
     }
     if (loses_turn) {
         row_lock_end(lock);
@@ -289,8 +292,13 @@ wait_for_row(struct row_access *access, struct diag *diag)
         lock->queued_at = txn_newest_snapshot(access->txn).csn;
         TRY(row_lock_await_turn(lock, diag));
     }
-    return access->verdict == VERDICT_WAIT ? txn_wait_xid(access->txn, access->writer, diag)
-                                           : STATUS_OK;
+    if (access->verdict != VERDICT_WAIT) {
+        return STATUS_OK;
+    }
+    if (lock->only_locks) {
+        access->awaited_rank = txn_rank_of(access->heap->store, access->writer);
+    }
+    return txn_wait_xid(access->txn, access->writer, diag);
 }
 
 static enum status

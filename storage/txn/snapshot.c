@@ -319,3 +319,13 @@ txn_wait_xid(struct txn *txn, struct xid xid, struct diag *diag) NO_THREAD_SAFET
     }
     return STATUS_OK;
 }
+
+uint64_t
+txn_rank_of(struct store *store, struct xid xid)
+{
+    mutex_lock(&store->txns.mu);
+    const struct txn *owner = owner_of(&store->txns, xid);
+    uint64_t rank = owner == NULL ? 0 : atomic_load(&owner->rank);
+    mutex_unlock(&store->txns.mu);
+    return rank;
+}

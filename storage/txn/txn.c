@@ -354,6 +354,8 @@ txn_claim_term(struct txn *txn, struct diag *diag)
         return diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
                          "cannot write: this node is not the primary");
     }
+    atomic_store_explicit(&txn->rank, atomic_fetch_add(&txn->store->txns.last_rank, 1) + 1,
+                          memory_order_relaxed);
     atomic_store(&txn->term, now);
     return STATUS_OK;
 }

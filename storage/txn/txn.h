@@ -135,6 +135,9 @@ bool txn_sees(const struct txn *txn, struct xid xid, uint32_t command_id);
 
 /* Outside the gate, no latch: sleeps until xid ended. 40P01, 57014, 55P03 by lock_timeout. */
 MUST_CHECK enum status txn_wait_xid(struct txn *txn, struct xid xid, struct diag *diag);
+/* Transactions are ranked from 1 on by their first write or row lock, which is when PostgreSQL
+ * assigns an xid. Returns the rank of the xid's transaction, or 0 if that has ended. */
+uint64_t txn_rank_of(struct store *store, struct xid xid);
 /* For other waits: when a wait that begins now must end, by lock_timeout. */
 int64_t txn_deadline(const struct txn *txn);
 /* Names the reason why a sleep has ended: 57014 or 55P03, or STATUS_OK if it was woken. */

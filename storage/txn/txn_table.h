@@ -20,4 +20,5 @@ struct txns {
     uint64_t writers_from_csn; /* the commit of the last such transaction */
     /* every txn struct ever made; pushed under mu, walked by anyone (rule 7) */
     _Atomic(struct txn *) all;
+    _Atomic(uint64_t) last_rank; /* see txn_rank_of() */
 };

@@ -181,6 +181,31 @@ row_lock_await_turn(struct row_request *request, struct diag *diag)
     return STATUS_OK;
 }
 
+static bool
+is_locked_before(const struct lock_entry *entry, uint64_t rank)
+{
+    LIST_EACH(it, &entry->holders)
+    {
+        const struct lock_holder *holder = LIST_ITEM(it, struct lock_holder, entry_link);
+        if (holder->modes != 0 && txn__alive(holder->txn) &&
+            atomic_load(&holder->txn->rank) < rank) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+row_lock_has_holder_before(const struct row_request *request, uint64_t rank)
+{
+    struct lock_table *locks = &request->txn->store->row_locks;
+    mutex_lock(&locks->mu);
+    const struct lock_entry *entry = lock_entry__find(locks, request->table.v, request->row.v);
+    bool has = entry != NULL && is_locked_before(entry, rank);
+    mutex_unlock(&locks->mu);
+    return has;
+}
+
 void
 row_lock_end(struct row_request *request)
 {

@@ -59,6 +59,8 @@ MUST_CHECK enum status row_lock_try(struct row_request *request, bool keeps, str
  * A request that has its turn already waits only for holders. Outside the gate. Fails with
  * 40P01, 55P03, 57014 or 53200. */
 MUST_CHECK enum status row_lock_await_turn(struct row_request *request, struct diag *diag);
+/* Does a transaction whose rank (txn_rank_of()) is below `rank` hold a lock of the row? */
+bool row_lock_has_holder_before(const struct row_request *request, uint64_t rank);
 /* Gives up the turn, if the request has one. */
 void row_lock_end(struct row_request *request);
 /* Gives back request->added, if there is one. */
