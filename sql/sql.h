@@ -167,9 +167,9 @@ MUST_CHECK enum status sql_prepare(struct sql_session *session, const char *name
                                    const char *text, const uint32_t *param_types,
                                    unsigned param_count, struct diag *diag);
 /* As sql_prepare(), for a statement that the client has made in its session on another node.
- * It begins no transaction and fixes no snapshot. It works in a failed block, too, unless the
- * statement has become invalid (25P02). `signature` is that of the first Parse, or "". With it,
- * the parameters keep their types, and a run with other result columns is refused (0A000). */
+ * It begins no transaction, fixes no snapshot, and works in a failed block. If the text has
+ * become invalid, its uses report that. `signature` is that of the first Parse, or "". With it,
+ * rows and binary parameters that do not fit the client's description are refused (0A000). */
 MUST_CHECK enum status sql_prepare_again(struct sql_session *session, const char *name,
                                          const char *text, const uint32_t *param_types,
                                          unsigned param_count, const char *signature,
@@ -182,8 +182,8 @@ void sql_repeat_prepare(struct sql_session *session, const char *signature);
 void sql_prepared_signature(struct sql_session *session, const char *name, struct buf *out);
 /* After sql_prepare() has succeeded: the notices of the grammar about the text. */
 void sql_prepare_notices(struct sql_session *session, const char *name, struct sql_sink *sink);
-/* For Describe. 26000 when there is none, and 0A000 if sql_prepare_again() has found other
- * columns. Borrowed until it is closed or replaced. */
+/* For Describe, whose answer the client knows from then on. 26000 when there is none. Borrowed
+ * until it is closed or replaced. */
 MUST_CHECK enum status sql_prepared_find(struct sql_session *session, const char *name,
                                          struct sql_prepared **prepared_out, struct diag *diag);
 /* *columns_out NULL: it returns no rows; not NULL with no column: SELECT without any. */
@@ -210,6 +210,8 @@ MUST_CHECK enum status sql_function_call_text(struct sql_session *session, uint3
 MUST_CHECK enum status sql_portal_describe(struct sql_session *session, const char *portal_name,
                                            const struct sql_column **columns_out,
                                            unsigned *column_count_out, struct diag *diag);
+/* The client gets the description of this portal, which exists. */
+void sql_portal_note_described(struct sql_session *session, const char *portal_name);
 /* Bind's result formats, as the client's side reads them: a copy is kept with the portal, and
  * lent until the portal ends; empty when there is none. */
 MUST_CHECK enum status sql_portal_set_formats(struct sql_session *session,
@@ -334,6 +336,9 @@ void sql_each_reported_setting(struct sql_session *session,
 uint64_t sql_settings_version(struct sql_session *session);
 /* Rises with each change of a setting that gives texts another meaning, such as search_path. */
 uint64_t sql_meaning_changes(const struct sql_session *session);
+/* Appends a statement and a zero byte. The statement gives those settings their present values
+ * in another session, until its transaction ends. */
+void sql_meaning_statement(const struct sql_session *session, struct buf *out);
 /* Calls `each` for the settings that the start-up packet brought. */
 void sql_each_startup_setting(const struct sql_session *session,
                               void (*each)(void *arg, const char *name, const char *value),

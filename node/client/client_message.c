@@ -476,6 +476,7 @@ describe(struct client *client, struct reader *body, struct diag *diag)
     }
     if (kind == 'P') {
         TRY(sql_portal_describe(client->session, name, &columns, &count, diag));
+        sql_portal_note_described(client->session, name);
         use_formats(client, name);
     } else {
         struct sql_prepared *prepared = NULL;

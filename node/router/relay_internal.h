@@ -11,6 +11,7 @@
 #include "node/router/relay_state.h"
 
 #define SENT_AS_PLACEHOLDER UINT64_MAX
+#define RELAY_OWN_PORTAL "rustydb.router"
 
 /* A statement that the client has made with Parse: relay_statements.c. */
 struct relay_statement {

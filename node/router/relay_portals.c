@@ -2,8 +2,8 @@
  *
  * The router keeps the Parse and the Bind of each portal that has not been executed, and
  * repeats them there before the rest of the unit. A portal that has begun to run cannot follow,
- * because another node might not give the rest of the same rows. Neither can one whose text and
- * parameters would mean something else by now.
+ * because another node might not give the rest of the same rows. If a setting such as
+ * search_path has changed since the Bind, it has its former value there during the new Bind.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "node/router/relay_internal.h"
@@ -12,6 +12,7 @@ struct bound_portal {
     struct named named;
     struct buf messages; /* Close and Parse of the unnamed statement, and a Bind; or a Bind */
     uint64_t meaning_changes; /* sql_meaning_changes() at the Bind */
+    struct buf settings;      /* sql_meaning_statement() at the Bind */
     char name[];
 };
 
@@ -21,6 +22,7 @@ forget_portal(struct relay *relay, struct named *named)
     struct bound_portal *portal = CONTAINER_OF(named, struct bound_portal, named);
     names_remove(&relay->portals, named);
     buf_deinit(&portal->messages);
+    buf_deinit(&portal->settings);
     memory_free(portal);
 }
 
@@ -63,6 +65,7 @@ relay__note_portal_here(struct relay *relay, const struct wire_message *message)
     struct bound_portal *portal = memory_zalloc_anyway(sizeof(*portal) + name_size);
     portal->named.name = memcpy(portal->name, name, name_size);
     portal->meaning_changes = sql_meaning_changes(relay->client->session);
+    sql_meaning_statement(relay->client->session, &portal->settings);
     names_add(&relay->portals, &portal->named);
     const struct relay_statement *statement =
         relay__find_statement(relay, relay__statement_named(message));
@@ -76,6 +79,47 @@ relay__note_portal_here(struct relay *relay, const struct wire_message *message)
     copy_unnamed(&portal->messages, 'B', message->body, name_size);
 }
 
+/* The messages that run a statement without parameters in the router's own portal. */
+static void
+write_run(struct buf *out, const char *text)
+{
+    static const uint8_t zeros[7] = {0};
+    size_t start = wire_begin(out, 'P');
+    wire_cstring(out, "");
+    wire_cstring(out, text);
+    buf_append(out, zeros, 2); /* no types */
+    wire_end(out, start);
+    start = wire_begin(out, 'B');
+    wire_cstring(out, RELAY_OWN_PORTAL);
+    buf_append(out, zeros, 7); /* the unnamed statement, without formats and values */
+    wire_end(out, start);
+    start = wire_begin(out, 'E');
+    wire_cstring(out, RELAY_OWN_PORTAL);
+    buf_be32(out, 0);
+    wire_end(out, start);
+    start = wire_begin(out, 'C');
+    buf_u8(out, 'P');
+    wire_cstring(out, RELAY_OWN_PORTAL);
+    wire_end(out, start);
+}
+
+static void
+add_rebind(struct relay *relay, const struct bound_portal *portal)
+{
+    const struct sql_session *session = relay->client->session;
+    bool has_changed = portal->meaning_changes != sql_meaning_changes(session);
+    if (has_changed) {
+        write_run(&relay->rebinds, (const char *)portal->settings.data);
+    }
+    buf_append(&relay->rebinds, portal->messages.data, portal->messages.size);
+    if (has_changed) {
+        struct buf present = BUF_EMPTY;
+        sql_meaning_statement(session, &present);
+        write_run(&relay->rebinds, (const char *)present.data);
+        buf_deinit(&present);
+    }
+}
+
 void
 relay__take_portals(struct relay *relay)
 {
@@ -84,9 +128,8 @@ relay__take_portals(struct relay *relay)
         /* SQL may have closed the portal, or fetched from it. */
         struct sql_prepared *unrun =
             sql_portal_hold_statement(relay->client->session, portal->name);
-        if (unrun != NULL &&
-            portal->meaning_changes == sql_meaning_changes(relay->client->session)) {
-            buf_append(&relay->rebinds, portal->messages.data, portal->messages.size);
+        if (unrun != NULL) {
+            add_rebind(relay, portal);
         }
         sql_prepared_release(unrun);
     }

@@ -310,7 +310,9 @@ relay_block_ended(struct client *client, bool committed)
             continue;
         }
         if (note->ran_there) {
-            sql_repeat_prepare(client->session, (const char *)note->signature.data);
+            sql_repeat_prepare(client->session, note->signature.size == 0
+                                                    ? ""
+                                                    : (const char *)note->signature.data);
             UNUSED(relay__run_quietly(client, note->text));
             sql_repeat_prepare(client->session, NULL);
             note->ran_there = false;

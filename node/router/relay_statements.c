@@ -7,6 +7,7 @@
  * statement as a placeholder, because the real text may have become invalid.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
+#include "base/release.h"
 #include "node/router/relay_internal.h"
 
 struct relay_statement *
@@ -459,19 +460,29 @@ add_rebinds(struct sending *sending)
         if (message.type == 'P') {
             relay__note_own_query(relay, true);
         }
-        relay__note_portal(relay->client, &message, text, false);
+        const char *portal = relay__portal_named(&message);
+        if (portal != NULL && strcmp(portal, RELAY_OWN_PORTAL) != 0) {
+            relay__note_portal(relay->client, &message, text, false);
+        }
         text = relay__text_in(&message);
     }
 }
 
-/* sql_part_fn */
+/* sql_part_fn. A primary of 0.6.0 refuses a Parse in a failed block, and would then skip the
+ * ROLLBACK before the EXECUTE. It may have the statement, unless it has got a placeholder. */
 static void
 before_execute_there(void *arg, const struct sql_part *part)
 {
     struct sending *sending = arg;
-    if (part->executed != NULL) {
-        supply_statement(sending, part->executed,
-                         relay__walk_earlier(sending->walk, part->executed));
+    struct relay *relay = sending->relay;
+    if (part->executed == NULL) {
+        return;
+    }
+    struct relay_statement *statement = relay__walk_earlier(sending->walk, part->executed);
+    bool is_refused = relay->primary_release == RELEASE_FIRST &&
+                      relay->txn_status == SQL_TXN_FAILED && sending->walk->message.type == 'Q';
+    if (!is_refused || (statement != NULL && statement->sent_in == SENT_AS_PLACEHOLDER)) {
+        supply_statement(sending, part->executed, statement);
     }
 }
 

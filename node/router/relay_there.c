@@ -264,6 +264,9 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
         attempt->succeeded += !is_own;
         return is_own;
     }
+    if (type == 'D' && is_own) {
+        return true;
+    }
     bool skips_query = type == 'E' && is_own && relay->there == THERE_QUERY;
     if (type == 'E' && (has_sqlstate(message, SQLSTATE_NOT_PRIMARY) ||
                         has_sqlstate(message, SQLSTATE_ADMIN_SHUTDOWN))) {

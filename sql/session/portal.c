@@ -279,6 +279,29 @@ read_params(struct sql_session *session, struct portal *portal, const struct com
     return STATUS_OK;
 }
 
+/* A value that does not suit the type which the client knows may suit the one that a repeated
+ * statement would get now. The portal then runs that variant. */
+static enum status
+bind_params(struct sql_session *session, struct portal *portal, const struct sql_param *params,
+            unsigned count, struct diag *diag)
+{
+    struct run *run = &portal->run;
+    if (!prepared__takes_params(run->prepared, params, count)) {
+        return prepared__refuse_changed_result(diag);
+    }
+    enum status status = read_params(session, portal, run->compiled, params, count, diag);
+    struct sql_prepared *retyped =
+        status == STATUS_OK ? NULL : prepared__retyped(run->prepared, diag);
+    if (retyped == NULL || !prepared__takes_params(retyped, params, count)) {
+        return status;
+    }
+    diag_clear(diag);
+    prepared_unref(run->prepared); /* its name keeps it */
+    run->prepared = prepared_ref(retyped);
+    run->compiled = &retyped->statements[0];
+    return read_params(session, portal, run->compiled, params, count, diag);
+}
+
 enum status
 portal_take_bytes(struct sql_session *session, struct portal *portal, struct diag *diag)
 {
@@ -353,6 +376,7 @@ start_portal(struct sql_session *session, struct portal *portal, struct diag *di
 {
     struct run *run = &portal->run;
     if (!starts_at_bind(session, run->compiled)) {
+        TRY(prepared__settle_executed(session, run->compiled->ast, diag));
         return prepared__renew(session, run->prepared, diag);
     }
     struct sql_result result;
@@ -401,7 +425,7 @@ bind_prepared(struct sql_session *session, const char *portal_name, const char *
     struct portal *portal = portal_new(session, portal_name);
     run_init(&portal->run, session, prepared, compiled, &portal->arena);
     if (compiled != NULL) {
-        status = read_params(session, portal, compiled, params, param_count, diag);
+        status = bind_params(session, portal, params, param_count, diag);
     }
     if (status == STATUS_OK) {
         status = portal_take_bytes(session, portal, diag);
@@ -556,6 +580,38 @@ sql_portal_describe(struct sql_session *session, const char *portal_name,
     return is_aborted && *columns_out != NULL ? session__refuse_failed_block(diag) : STATUS_OK;
 }
 
+void
+sql_portal_note_described(struct sql_session *session, const char *portal_name)
+{
+    const struct portal *portal = portal_find(session, portal_name);
+    unsigned count;
+    if (portal->run.prepared->repetition != NULL && portal->run.compiled != NULL) {
+        const struct sql_column *columns = own_columns(session, portal, &count);
+        prepared__note_columns(portal->run.prepared, columns, count);
+    }
+}
+
+/* As in PostgreSQL, FETCH and EXECUTE give the rows of what has the name now, whatever they
+ * were described with. Only a repeated statement has other columns than its client knows. */
+static bool
+would_be_misread(struct sql_session *session, const struct portal *portal)
+{
+    const struct run *run = &portal->run;
+    if (run->prepared->repetition == NULL || has_nothing_to_run(session, run)) {
+        return false;
+    }
+    const struct ast_statement *ast = run->compiled->ast;
+    unsigned count;
+    const struct sql_column *columns = own_columns(session, portal, &count);
+    if (prepared__fits_description(run->prepared, columns, count)) {
+        return false;
+    }
+    const struct named_prepared *named =
+        ast->kind == AST_EXECUTE ? prepared__find(session, ast->execute.name) : NULL;
+    return named != NULL ? !prepared__fits_description(named->prepared, columns, count)
+                         : statement_is_query(ast);
+}
+
 static bool
 gives_rows(struct sql_session *session, const struct portal *portal)
 {
@@ -689,6 +745,12 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
         (portal->is_aborted || !statement__ends_transaction(portal->run.compiled->ast))) {
         result->state = SQL_FAILED;
         session__refuse_failed_block(&result->diag);
+        return;
+    }
+    if (would_be_misread(session, portal)) {
+        result->state = SQL_FAILED;
+        prepared__refuse_changed_result(&result->diag);
+        session__fail(session);
         return;
     }
     portal->is_superseded = false;

@@ -56,6 +56,7 @@ prepared_unref(struct sql_prepared *prepared)
     for (unsigned i = 0; i < prepared->count; i++) {
         plan_unit_unref(prepared->statements[i].unit);
     }
+    prepared_unref(prepared->repetition == NULL ? NULL : prepared->repetition->retyped);
     struct sql_prepared *owner = prepared->owner;
     struct arena arena = prepared->arena;
     arena_deinit(&arena);
@@ -162,8 +163,8 @@ is_newest(const struct sql_session *session, const struct catalog *catalog)
 
 /* Was it planned for the definitions there are now? If not, what it was found to take and give
  * may be wrong, and may not be put right: names given to it earlier stand for just that. */
-static bool
-is_current(const struct sql_session *session, const struct sql_prepared *prepared)
+bool
+prepared__is_current(const struct sql_session *session, const struct sql_prepared *prepared)
 {
     for (unsigned i = 0; i < prepared->count; i++) {
         const struct plan_unit *unit = prepared->statements[i].unit;
@@ -312,7 +313,7 @@ prepared__parse(struct sql_session *session, const char *text, const uint32_t *p
     bool keep = size <= TEXT_CACHE_BYTES_MAX;
     struct sql_prepared *prepared =
         keep ? find_text(session, text, hash, param_types, param_count) : NULL;
-    if (prepared != NULL && is_current(session, prepared)) {
+    if (prepared != NULL && prepared__is_current(session, prepared)) {
         *prepared_out = prepared_ref(prepared);
         return STATUS_OK;
     }
@@ -355,7 +356,7 @@ sql_text_deinit(struct sql_text *text)
 enum status
 prepared__of_text(struct sql_text *text, struct diag *diag)
 {
-    if (text->parsed != NULL && is_current(text->session, text->parsed)) {
+    if (text->parsed != NULL && prepared__is_current(text->session, text->parsed)) {
         return STATUS_OK;
     }
     sql_text_deinit(text);
@@ -505,7 +506,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     describe_unit(unit);
     unit->now_was_read = cx.now_was_read;
     unit->inherits_params = compiled->unit != NULL && params.count > 0;
-    /* is_current() checks a text that is sent again, but not after a SET within the text. */
+    /* A text that is sent again is checked, but not after a SET within the text. */
     unit->keeps_literals = prepared->count == 1 && !plan_has_zoned_constant(unit->plan);
     if (params.count > compiled->params.capacity) {
         compiled->params.types =
@@ -533,8 +534,8 @@ same_columns(const struct plan_unit *a, const struct plan_unit *b)
 }
 
 /* asyncpg, JDBC and Rails know this error by its routine, and then prepare anew. */
-static enum status
-refuse_changed_result(struct diag *diag)
+enum status
+prepared__refuse_changed_result(struct diag *diag)
 {
     diag->routine = "RevalidateCachedQuery";
     return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -571,8 +572,7 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
         return check_declared(compiled, diag);
     }
     struct plan_unit *old = compiled->unit;
-    if (old != NULL && !compiled->awaits_result &&
-        unit_stands(session, old, session->cx.catalog)) {
+    if (old != NULL && unit_stands(session, old, session->cx.catalog)) {
         return STATUS_OK;
     }
     struct plan_unit *unit = NULL;
@@ -585,13 +585,11 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
     }
     TRY(status);
     if (old != NULL && compiled->described && statement_is_query(compiled->ast) &&
-        (compiled->awaits_result ? prepared__hash_columns(unit) != compiled->awaited_hash
-                                 : !same_columns(old, unit))) {
+        !same_columns(old, unit) && !prepared__allows_result(prepared, unit)) {
         plan_unit_unref(unit);
-        return refuse_changed_result(diag);
+        return prepared__refuse_changed_result(diag);
     }
     plan_unit_unref(old);
-    compiled->awaits_result = false;
     compiled->unit = unit;
     return STATUS_OK;
 }
@@ -607,16 +605,19 @@ prepared__find(struct sql_session *session, const char *name)
 struct sql_prepared *
 prepared__executed_utility(struct sql_session *session, const struct ast_statement *ast)
 {
-    const struct named_prepared *named =
-        ast->kind == AST_EXECUTE && ast->execute.args.count == 0
-            ? prepared__find(session, ast->execute.name)
-            : NULL;
-    if (named == NULL || named->prepared->count == 0) {
+    struct named_prepared *named = ast->kind == AST_EXECUTE && ast->execute.args.count == 0
+                                       ? prepared__find(session, ast->execute.name)
+                                       : NULL;
+    if (named == NULL || named->prepared->count == 0 ||
+        statement_is_query(named->prepared->statements[0].ast)) {
         return NULL;
     }
-    const struct compiled *compiled = &named->prepared->statements[0];
-    return statement_is_query(compiled->ast) || compiled->params.count > 0 ? NULL
-                                                                           : named->prepared;
+    struct diag ignored; /* run_init_execute() reports it */
+    diag_clear(&ignored);
+    return prepared__settle(session, named, &ignored) != STATUS_OK ||
+                   named->prepared->statements[0].params.count > 0
+               ? NULL
+               : named->prepared;
 }
 
 void
@@ -684,6 +685,22 @@ prepared__add_name(struct sql_session *session, const char *name, struct sql_pre
     return STATUS_OK;
 }
 
+enum status
+prepared__replace(struct sql_session *session, struct named_prepared *named,
+                  struct sql_prepared *prepared, struct diag *diag)
+{
+    size_t bytes = MAX(bytes_of(prepared) + strlen(named->named.name) + 1, named->bytes);
+    enum status status = session__take_named(session, bytes - named->bytes, diag);
+    if (status != STATUS_OK) {
+        prepared_unref(prepared);
+        return status;
+    }
+    prepared_unref(named->prepared);
+    named->prepared = prepared;
+    named->bytes = bytes;
+    return STATUS_OK;
+}
+
 /* ---- the facade ---- */
 bool
 statement__ends_transaction(const struct ast_statement *statement)
@@ -729,12 +746,32 @@ prepared__renew(struct sql_session *session, struct sql_prepared *prepared, stru
         session->transaction.block != BLOCK_NONE && session->transaction.repeatable_read &&
         !session->transaction.snapshot_taken && statement_is_query(compiled->ast);
     const struct catalog *catalog = session->cx.catalog;
-    if (!needs_snapshot && !compiled->awaits_result && catalog != NULL &&
-        unit_stands(session, compiled->unit, catalog) && !session_definitions_moved(session)) {
+    if (!needs_snapshot && catalog != NULL && unit_stands(session, compiled->unit, catalog) &&
+        !session_definitions_moved(session)) {
         return STATUS_OK;
     }
     TRY(session__await_read(session, compiled->ast, diag));
     return compile_with_snapshot(session, prepared, diag);
+}
+
+void
+prepared__try_renew(struct sql_session *session, struct sql_prepared *prepared)
+{
+    if (session->transaction.block == BLOCK_FAILED || prepared__is_current(session, prepared)) {
+        return;
+    }
+    struct diag ignored, *outer = session->cx.diag;
+    struct aside aside;
+    struct crash_context scope;
+    diag_clear(&ignored);
+    crash_scope_of_statement(session, prepared, &prepared->statements[0], &scope);
+    session__step_aside(session, &aside);
+    if (crash_scope_admit(session, &ignored) == STATUS_OK) {
+        STATUS_IGNORED(prepared__renew(session, prepared, &ignored)); /* a run reports it */
+    }
+    session__step_back(session, &aside);
+    crash_context_leave(&scope);
+    session->cx.diag = outer;
 }
 
 static enum status
@@ -768,27 +805,16 @@ parse_fresh(struct sql_session *session, const char *text, const uint32_t *param
         return STATUS_OK;
     }
     TRY(session__await_read(session, prepared->statements[0].ast, diag));
-    if (!session->read_awaited || is_current(session, prepared)) {
+    if (!session->read_awaited || prepared__is_current(session, prepared)) {
         return STATUS_OK;
     }
     prepared_unref(prepared);
     return prepared__parse(session, text, param_types, param_count, prepared_out, diag);
 }
 
-/* *prepared_out is set on failure, too, unless the text could not be read. */
 static enum status
-read_and_compile(struct sql_session *session, const char *text, const uint32_t *param_types,
-                 unsigned param_count, struct sql_prepared **prepared_out, struct diag *diag)
+compile_admitted(struct sql_session *session, struct sql_prepared *prepared, struct diag *diag)
 {
-    TRY(parse_fresh(session, text, param_types, param_count, prepared_out, diag));
-    struct sql_prepared *prepared = *prepared_out;
-    if (prepared->count > 1) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
-                         "cannot insert multiple commands into a prepared statement");
-    }
-    if (prepared->count == 0) {
-        return STATUS_OK;
-    }
     struct crash_context scope;
     crash_scope_of_statement(session, prepared, &prepared->statements[0], &scope);
     enum status status = crash_scope_admit(session, diag);
@@ -802,14 +828,22 @@ prepared__copy_with_types(struct sql_session *session, const struct sql_prepared
                           const uint32_t *types, unsigned count, struct sql_prepared **copy_out,
                           struct diag *diag)
 {
+    const struct ast_statement *ast = prepared->statements[0].ast;
+    struct sql_prepared *copy = NULL;
+    TRY(session__await_read(session, ast, diag));
     if (prepared->owner == NULL) {
-        TRY(prepared_read(session, prepared->text, types, count, copy_out, diag));
+        TRY(prepared_read(session, prepared->text, types, count, &copy, diag));
     } else {
         TRY(check_types(session, types, count, diag));
-        *copy_out = prepared__within(session, prepared->owner, prepared->statements[0].ast,
-                                     types, count);
+        copy = prepared__within(session, prepared->owner, ast, types, count);
     }
-    return compile_in_transaction(session, *copy_out, diag);
+    enum status status = compile_admitted(session, copy, diag);
+    if (status != STATUS_OK) {
+        prepared_unref(copy);
+        return status;
+    }
+    *copy_out = copy;
+    return STATUS_OK;
 }
 
 /* `signature` is NULL for a client's own Parse. */
@@ -824,31 +858,27 @@ prepare(struct sql_session *session, const char *name, const char *text,
     if (name[0] == 0) {
         sql_prepared_close(session, name);
     }
-    struct aside aside;
-    if (is_repeated) {
-        session__step_aside(session, &aside);
-    }
     struct sql_prepared *prepared = NULL;
     enum status status =
-        read_and_compile(session, text, param_types, param_count, &prepared, diag);
-    if (status == STATUS_OK) {
-        status = prepared__keep_signature(session, signature, &prepared, diag);
+        is_repeated ? prepared_read(session, text, param_types, param_count, &prepared, diag)
+                    : parse_fresh(session, text, param_types, param_count, &prepared, diag);
+    if (status == STATUS_OK && prepared->count > 1) {
+        status = diag_fail(diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                           "cannot insert multiple commands into a prepared statement");
     }
-    if (is_repeated) {
-        session__step_back(session, &aside);
-    }
-    if (is_repeated && status != STATUS_OK && session->transaction.block == BLOCK_FAILED) {
-        diag_clear(diag);
-        status = session__refuse_failed_block(diag);
+    if (status == STATUS_OK && prepared->count == 1 && !is_repeated) {
+        status = compile_admitted(session, prepared, diag);
     }
     if (status == STATUS_OK && name[0] != 0 && prepared__find(session, name) != NULL) {
         status = diag_fail(diag, STATUS_INVALID, SQLSTATE_DUPLICATE_PREPARED_STATEMENT,
                            "prepared statement \"%s\" already exists", name);
     }
-    if (status == STATUS_OK) {
-        status = prepared__add_name(session, name, prepared, diag);
-    } else {
+    if (status != STATUS_OK) {
         prepared_unref(prepared);
+    } else if (is_repeated) {
+        status = prepared__add_repeated(session, name, prepared, NULL, signature, diag);
+    } else {
+        status = prepared__add_name(session, name, prepared, diag);
     }
     if (status != STATUS_OK) {
         session__fail(session);
@@ -889,6 +919,14 @@ prepared__get(struct sql_session *session, const char *name, struct sql_prepared
         session__fail(session);
         return STATUS_NOT_FOUND;
     }
+    enum status status = prepared__settle(session, named, diag);
+    if (status != STATUS_OK) {
+        session__fail(session);
+        return status;
+    }
+    if (named->prepared->repetition != NULL) {
+        named->prepared->repetition->is_used = true;
+    }
     *prepared_out = named->prepared;
     return STATUS_OK;
 }
@@ -897,12 +935,14 @@ enum status
 sql_prepared_find(struct sql_session *session, const char *name,
                   struct sql_prepared **prepared_out, struct diag *diag)
 {
-    TRY(prepared__get(session, name, prepared_out, diag));
-    if ((*prepared_out)->count > 0 && (*prepared_out)->statements[0].awaits_result) {
-        session__fail(session);
-        return refuse_changed_result(diag);
+    sql_start_clock(session);
+    enum status status = prepared__get(session, name, prepared_out, diag);
+    if (status == STATUS_OK) {
+        prepared__try_renew(session, *prepared_out);
+        prepared__note_described(*prepared_out);
     }
-    return STATUS_OK;
+    sql_stop_clock(session);
+    return status;
 }
 
 void

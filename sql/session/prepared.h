@@ -50,12 +50,36 @@ struct compiled {
     struct bind_params params; /* types in the owner's arena, once bound */
     uint64_t fingerprint;      /* of its normalized text; 0: not computed yet */
     bool described;            /* columns of a utility statement are known */
-    /* The client knows other columns than `unit` has, with this hash: sql_prepare_again(). */
-    bool awaits_result;
-    uint64_t awaited_hash;
-    struct plan_unit *unit; /* of the query, or of the one that EXPLAIN shows; else NULL */
-    unsigned column_count;  /* of utility statements that return rows */
+    struct plan_unit *unit;    /* of the query, or of the one that EXPLAIN shows; else NULL */
+    unsigned column_count;     /* of utility statements that return rows */
     const struct sql_column *columns;
+};
+
+struct result_hashes {
+    uint64_t exact;     /* of the names, types and type modifiers of the columns */
+    uint64_t by_name;   /* of their names and types */
+    uint64_t by_origin; /* of their types and the table columns that they show */
+};
+
+enum repetition_state {
+    REPETITION_INVALID, /* the statement could not be analysed yet */
+    REPETITION_RETYPED, /* it is valid only with other parameter types than the client knows */
+    REPETITION_TYPES_KEPT /* it has the parameter types that the client knows */
+};
+
+/* What the client knows about a statement that a router has repeated, if that is not what the
+ * statement is on this node: signature.c. */
+struct repetition {
+    enum repetition_state state;
+    const struct ast_prepare *prepare; /* NULL: it repeats a Parse */
+    bool has_signature;                /* a node of 0.6.0 tells none */
+    bool is_used;                      /* by a Bind or Describe on this node */
+    uint64_t first_hash, own_hash; /* exact ones: on the other node, and when analysed here */
+    struct result_hashes shown;    /* of the client's newest description */
+    unsigned type_count;
+    uint32_t *types;
+    struct sql_prepared
+        *retyped; /* with the types that it would get now, or NULL; a reference */
 };
 
 /* A parsed text: of Parse, PREPARE or the simple protocol. */
@@ -76,7 +100,8 @@ struct sql_prepared {
         bool may_write;
         uint64_t version; /* sql_routing_version(); 0: not asked yet */
     } calls;              /* what route_calls.c found out about the functions that it calls */
-    struct sql_prepared *owner; /* of PREPARE: the text whose tree it borrows; a reference */
+    struct sql_prepared *owner;    /* of PREPARE: the text whose tree it borrows; a reference */
+    struct repetition *repetition; /* in `arena`, or NULL; such a text is not in the cache */
 };
 
 /* Parses a text without the statement cache. The caller gets a reference. */

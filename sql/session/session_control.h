@@ -51,6 +51,8 @@ struct sql_prepared *prepared__within(struct sql_session *session, struct sql_pr
 struct slice prepared__statement_text(const struct sql_prepared *prepared,
                                       const struct compiled *compiled);
 struct named_prepared *prepared__find(struct sql_session *session, const char *name);
+/* A router has repeated the statement, and its analysis has failed so far. */
+bool prepared__is_invalid(const struct sql_prepared *prepared);
 /* What an EXECUTE without arguments names, if that has no parameters and is not a query; else
  * NULL. Only Parse gives such a statement a name. */
 struct sql_prepared *prepared__executed_utility(struct sql_session *session,

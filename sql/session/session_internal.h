@@ -98,6 +98,10 @@ MUST_CHECK enum status session__set_mode_by_name(struct sql_context *cx, const c
 /* Runs a statement that is no query and no transaction statement. */
 void utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink,
                   struct sql_result *result);
+/* Looks up the parameter types of a PREPARE, with a snapshot. */
+MUST_CHECK enum status prepared__declared_types(struct sql_session *session,
+                                                const struct ast_prepare *prepare,
+                                                uint32_t *types_out, struct diag *diag);
 /* Columns of SHOW, EXPLAIN and EXECUTE. */
 MUST_CHECK enum status utility__describe(struct sql_session *session,
                                          struct sql_prepared *prepared,
@@ -113,13 +117,16 @@ MUST_CHECK enum status session__take_named(struct sql_session *session, size_t b
 /* Takes `prepared`. */
 MUST_CHECK enum status prepared__add_name(struct sql_session *session, const char *name,
                                           struct sql_prepared *prepared, struct diag *diag);
+/* Takes `prepared`. */
+MUST_CHECK enum status prepared__replace(struct sql_session *session,
+                                         struct named_prepared *named,
+                                         struct sql_prepared *prepared, struct diag *diag);
 void prepared__remove_name(struct sql_session *session, struct named_prepared *named);
 void prepared__close_all(struct sql_session *session); /* names; the cache stays */
-/* 26000 if there is no such statement, which fails the transaction. */
+/* For Bind and Describe. 26000 if there is none. An error fails the transaction. */
 MUST_CHECK enum status prepared__get(struct sql_session *session, const char *name,
                                      struct sql_prepared **prepared_out, struct diag *diag);
-/* Compiles the statement anew with these parameter types, outside the statement cache.
- * *copy_out may be set on failure, too. */
+/* Compiles the statement anew with these parameter types, outside the statement cache. */
 MUST_CHECK enum status prepared__copy_with_types(struct sql_session *session,
                                                  const struct sql_prepared *prepared,
                                                  const uint32_t *types, unsigned count,
@@ -130,6 +137,12 @@ void prepared__drop_texts(struct sql_session *session);
  * REPEATABLE READ transaction. */
 MUST_CHECK enum status prepared__renew(struct sql_session *session,
                                        struct sql_prepared *prepared, struct diag *diag);
+/* As prepared__renew(), but it leaves the transaction as it is. A statement that has become
+ * invalid keeps its plan. */
+void prepared__try_renew(struct sql_session *session, struct sql_prepared *prepared);
+bool prepared__is_current(const struct sql_session *session,
+                          const struct sql_prepared *prepared);
+enum status prepared__refuse_changed_result(struct diag *diag);          /* reports 0A000 */
 bool statement__ends_transaction(const struct ast_statement *statement); /* or ROLLBACK TO */
 
 /* ---- run.c ---- */
@@ -181,12 +194,39 @@ const struct sql_column *portal__columns(struct sql_session *session,
                                          const struct portal *portal, unsigned *count_out);
 
 /* ---- signature.c ---- */
-/* It covers the names, types and type modifiers. */
-uint64_t prepared__hash_columns(const struct plan_unit *unit);
-/* Definitions may have changed since the client made the statement on another node. As when a
- * plan is made anew, its parameters keep their types, and it runs only with the same result
- * columns. It may replace *prepared_io, on failure also by NULL. `signature` may be NULL. */
-MUST_CHECK enum status prepared__keep_signature(struct sql_session *session,
-                                                const char *signature,
-                                                struct sql_prepared **prepared_io,
+/* Takes `prepared`, which is not analysed yet, and names it even if it is invalid. `prepare` is
+ * NULL for a Parse. */
+MUST_CHECK enum status prepared__add_repeated(struct sql_session *session, const char *name,
+                                              struct sql_prepared *prepared,
+                                              const struct ast_prepare *prepare,
+                                              const char *signature, struct diag *diag);
+/* Before a use: analyses a repeated statement again if it has not been valid with the parameter
+ * types that its client knows. This may replace named->prepared, and leaves the transaction as
+ * it is. */
+MUST_CHECK enum status prepared__settle(struct sql_session *session,
+                                        struct named_prepared *named, struct diag *diag);
+/* If `ast` is the EXECUTE of a repeated query, brings the columns of that query up to date. */
+MUST_CHECK enum status prepared__settle_executed(struct sql_session *session,
+                                                 const struct ast_statement *ast,
+                                                 struct diag *diag);
+/* A repeated statement may have the columns that it first had on either node. */
+bool prepared__allows_result(const struct sql_prepared *prepared, const struct plan_unit *unit);
+/* The client gets the description of a portal of the statement, or of the statement itself. */
+void prepared__note_columns(struct sql_prepared *prepared, const struct sql_column *columns,
+                            unsigned count);
+void prepared__note_described(struct sql_prepared *prepared);
+/* Can the client read rows with these columns by the description that it has? */
+bool prepared__fits_description(const struct sql_prepared *prepared,
+                                const struct sql_column *columns, unsigned count);
+/* False if a binary value was written for another type than its parameter has. */
+bool prepared__takes_params(const struct sql_prepared *prepared, const struct sql_param *params,
+                            unsigned count);
+/* After reading the parameters has failed with `diag`: the same statement with the types that
+ * its text gives them now, or NULL. */
+struct sql_prepared *prepared__retyped(const struct sql_prepared *prepared,
+                                       const struct diag *diag);
+/* Before SQL's EXECUTE. 0.6.0 repeated a Parse only for a Bind or Describe, so until then other
+ * columns are refused as in PostgreSQL. */
+MUST_CHECK enum status prepared__check_executed(struct sql_session *session,
+                                                struct sql_prepared *prepared,
                                                 struct diag *diag);

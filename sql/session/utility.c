@@ -267,6 +267,25 @@ hold_named_tables(struct sql_context *cx, const struct plan *plan)
 }
 
 enum status
+prepared__declared_types(struct sql_session *session, const struct ast_prepare *prepare,
+                         uint32_t *types_out, struct diag *diag)
+{
+    if (session->transaction.block == BLOCK_NONE) {
+        TRY(session__begin(session, BLOCK_IMPLICIT, diag));
+    }
+    TRY(session__await_read(session, prepare->statement, diag));
+    TRY(session_snapshot(session, diag));
+    session->cx.diag = diag;
+    for (unsigned i = 0; i < prepare->type_count; i++) {
+        const struct type *type;
+        int32_t typmod;
+        TRY(bind_type_name(&session->cx, &prepare->types[i], &type, &typmod));
+        types_out[i] = type->oid;
+    }
+    return STATUS_OK;
+}
+
+enum status
 statement_prepare(struct sql_session *session, struct run *run, struct sql_sink *sink,
                   struct sql_result *result)
 {
@@ -282,23 +301,18 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "utility statements cannot be prepared");
     }
-    TRY(session__await_read(session, prepare->statement, cx->diag));
-    TRY(session_snapshot(session, cx->diag)); /* types of users are looked up with it */
-    uint32_t *types = arena_array(cx->arena, uint32_t, prepare->type_count + 1);
-    for (unsigned i = 0; i < prepare->type_count; i++) {
-        const struct type *type;
-        int32_t typmod;
-        TRY(bind_type_name(cx, &prepare->types[i], &type, &typmod));
-        types[i] = type->oid;
+    if (session->cache.repeated_signature != NULL) {
+        return prepared__add_repeated(
+            session, prepare->name,
+            prepared__within(session, run->prepared, prepare->statement, NULL, 0), prepare,
+            session->cache.repeated_signature, cx->diag);
     }
+    uint32_t *types = arena_array(cx->arena, uint32_t, prepare->type_count + 1);
+    TRY(prepared__declared_types(session, prepare, types, cx->diag));
     struct sql_prepared *prepared = prepared__within(session, run->prepared, prepare->statement,
                                                      types, prepare->type_count);
     enum status status =
         prepared_compile(session, prepared, &prepared->statements[0], cx->diag);
-    if (status == STATUS_OK) {
-        status = prepared__keep_signature(session, session->cache.repeated_signature, &prepared,
-                                          cx->diag);
-    }
     if (status == STATUS_OK && session->transaction.block == BLOCK_OPEN) {
         status = hold_named_tables(cx, prepared->statements[0].unit->plan);
     }
@@ -308,6 +322,29 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
     }
     prepared->statements[0].described = true;
     return prepared__add_name(session, prepare->name, prepared, cx->diag);
+}
+
+static enum status
+run_init_with_args(struct sql_session *session, struct sql_prepared *prepared,
+                   const struct ast_execute *execute, struct run *run_out)
+{
+    struct sql_context *cx = &session->cx;
+    struct compiled *compiled = &prepared->statements[0];
+    unsigned count = compiled->params.count;
+    struct value *values = arena_array(cx->arena, struct value, count + 1);
+    const struct type **types = arena_array(cx->arena, const struct type *, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        struct expr *expr = NULL;
+        types[i] = compiled->params.types[i];
+        TRY(bind_renew_type(cx, &types[i]));
+        TRY(bind_scalar(cx, execute->args.items[i], types[i], NULL, &expr));
+        TRY(expr_evaluate(cx, expr, &values[i]));
+    }
+    run_init(run_out, session, prepared, compiled, cx->arena);
+    run_out->cx.params = values;
+    run_out->cx.param_types = types;
+    run_out->cx.param_count = count;
+    return STATUS_OK;
 }
 
 enum status
@@ -321,6 +358,7 @@ run_init_execute(struct sql_session *session, const struct ast_execute *execute,
                   "prepared statement \"%s\" does not exist", execute->name);
         return cx->diag->status;
     }
+    TRY(prepared__settle(session, named, cx->diag));
     struct sql_prepared *prepared = named->prepared;
     if (prepared->count == 0) {
         run_init(run_out, session, prepared, NULL, cx->arena);
@@ -339,20 +377,16 @@ run_init_execute(struct sql_session *session, const struct ast_execute *execute,
                          "EXECUTE of a utility statement is not supported with parameters, "
                          "EXPLAIN or CREATE TABLE AS");
     }
-    struct value *values = arena_array(cx->arena, struct value, count + 1);
-    const struct type **types = arena_array(cx->arena, const struct type *, count + 1);
-    for (unsigned i = 0; i < count; i++) {
-        struct expr *expr = NULL;
-        types[i] = compiled->params.types[i];
-        TRY(bind_renew_type(cx, &types[i]));
-        TRY(bind_scalar(cx, execute->args.items[i], types[i], NULL, &expr));
-        TRY(expr_evaluate(cx, expr, &values[i]));
+    TRY(prepared__check_executed(session, prepared, cx->diag));
+    uint64_t write_count = txn_write_count(session->transaction.txn);
+    enum status status = run_init_with_args(session, prepared, execute, run_out);
+    struct sql_prepared *retyped =
+        status == STATUS_OK ? NULL : prepared__retyped(prepared, cx->diag);
+    if (retyped == NULL || txn_write_count(session->transaction.txn) != write_count) {
+        return status;
     }
-    run_init(run_out, session, prepared, compiled, cx->arena);
-    run_out->cx.params = values;
-    run_out->cx.param_types = types;
-    run_out->cx.param_count = count;
-    return STATUS_OK;
+    diag_clear(cx->diag);
+    return run_init_with_args(session, retyped, execute, run_out);
 }
 
 enum status
@@ -671,6 +705,7 @@ utility__describe(struct sql_session *session, struct sql_prepared *prepared,
         type = explain__result_type(&ast->explain);
         count = 1;
     } else if (ast->kind == AST_EXECUTE) {
+        TRY(prepared__settle_executed(session, ast, session->cx.diag));
         struct named_prepared *named = prepared__find(session, ast->execute.name);
         if (named != NULL) {
             const struct type *const *params;

@@ -275,16 +275,27 @@ note_change(struct settings *settings)
     note_disabled_methods(settings);
 }
 
+static bool
+holds_style(size_t slot)
+{
+    return slot == SETTING_TIMEZONE || slot == SETTING_DATESTYLE ||
+           slot == SETTING_INTERVALSTYLE;
+}
+
+bool
+settings_gives_meaning(size_t slot)
+{
+    return holds_style(slot) || slot == SETTING_SEARCH_PATH || slot == SETTING_BYTEA_OUTPUT ||
+           slot == SETTING_ROW_SECURITY;
+}
+
 /* Takes `value`. note_change() has to follow. */
 static void
 replace_value(struct settings *settings, size_t slot, char *value)
 {
-    bool is_style =
-        slot == SETTING_TIMEZONE || slot == SETTING_DATESTYLE || slot == SETTING_INTERVALSTYLE;
-    settings->style_changes += is_style;
+    settings->style_changes += holds_style(slot);
     settings->path_changes += slot == SETTING_SEARCH_PATH;
-    settings->meaning_changes += is_style || slot == SETTING_SEARCH_PATH ||
-                                 slot == SETTING_BYTEA_OUTPUT || slot == SETTING_ROW_SECURITY;
+    settings->meaning_changes += settings_gives_meaning(slot);
     settings->role_changes += holds_role(slot) && value != settings->slots[slot].value;
     memory_free(settings->slots[slot].value);
     settings->slots[slot].value = value;

@@ -131,3 +131,5 @@ const char *settings_name(const struct settings *settings, const char *name);
 /* Rows of pg_settings. */
 void settings_view(const struct settings *settings, bool with_restricted,
                    struct view_rows *rows);
+/* Does a change of this setting give texts another meaning? */
+bool settings_gives_meaning(size_t slot);

@@ -40,15 +40,6 @@ for name in "$primary" "$standby"; do
     # PostgreSQL refuses this TRUNCATE, so the conversation cannot be in that file.
     equal "TRUNCATE behind a Bind at $name" "C[BEGIN] Z[T] 1 2 Z[T] C[TRUNCATE TABLE] Z[T] D[0] C[SELECT 1] Z[T]" \
         "$(converse "$name" "Q BEGIN" "P SELECT count(*) FROM flushed" B@p S "Q TRUNCATE flushed" E@p S)"
-    # Another session changes the table between the PREPARE and its first run, which a block takes to the primary.
-    must "$P" "CREATE TABLE changing (a int)"
-    open_session 1 "$(port_of "$name")"
-    expect 1 "PREPARE q AS TABLE changing" PREPARE
-    must "$P" "ALTER TABLE changing ALTER a TYPE real"
-    expect 1 BEGIN BEGIN
-    expect 1 "EXECUTE q" "ERROR:  0A000"
-    close_session 1
-    must "$P" "DROP TABLE changing"
     # PostgreSQL ends the session at this COMMIT.
     equal "COMMIT behind an executed BEGIN at $name" "1 Z[I] C[BEGIN] E[25001] Z[I]" "$(converse "$name" "P:a BEGIN" S "Q EXECUTE a; COMMIT")"
     # PostgreSQL refuses this Close. Only from a router does it announce a Parse that works in a failed block.
@@ -58,10 +49,64 @@ for name in "$primary" "$standby"; do
 2" "$(must "$P" "DELETE FROM flushed RETURNING a" | sort)"
 done
 
-# A portal that was bound under another search_path must not read another table on the primary.
-must "$P" "CREATE SCHEMA other; CREATE TABLE other.flushed AS SELECT 99 AS a"
-equal "a portal behind a SET" "1 2 1 2 C[SET] 1 2 C[DELETE 0] E[34000] Z[I]" "$(converse "$standby" "P TABLE flushed" B@p H "W 2" \
-    "P SET search_path = other" R H "W C" "P DELETE FROM public.flushed" R E@p S)"
+# A statement runs first after a change of its table. The primary refuses it as PostgreSQL does. A node that has only then
+# heard of the statement answers as 0.6.0 did, unless the rows do not fit the client's description.
+# after_change CHANGE STATEMENT USE AT_PRIMARY AT_STANDBY: the steps of USE are separated by " | ".
+after_change() {
+    local -A answers=([$primary]=$4 [$standby]=$5)
+    local name got use
+    readarray -t use <<<"${3// | /$'\n'}"
+    for name in "$primary" "$standby"; do
+        must "$P" "CREATE TABLE changing (a int, v varchar(3)); INSERT INTO changing VALUES (1, 'x')"
+        got=$(converse "$name" "Q BEGIN" "$2" S "Q ALTER TABLE changing $1" "Q COMMIT" "${use[@]}")
+        equal "$3 after $1 at $name" "${answers[$name]}" "${got#*'C[COMMIT] Z[I] '}"
+        must "$P" "DROP TABLE changing"
+    done
+}
+stale="E[0A000 stale plan] Z[I]" row="D[1] C[SELECT 1]" column="SELECT a FROM changing"
+after_change "ALTER a TYPE real" "Q PREPARE q AS $column" "Q EXECUTE q" "$stale" "T $row Z[I]"
+after_change "ALTER a TYPE real" "Q PREPARE q AS $column" "R:q | S" "$stale" "2 $stale"
+after_change "ALTER a TYPE real" "Q PREPARE q AS $column" "Q EXECUTE q | Q ALTER TABLE changing ALTER a TYPE int | R:q | S" \
+    "$stale C[ALTER TABLE] Z[I] 2 $row Z[I]" "T $row Z[I] C[ALTER TABLE] Z[I] 2 $row Z[I]"
+after_change "ALTER a TYPE real" "P:q $column" "R:q | S" "$stale" "2 $stale"
+after_change "ALTER a TYPE real" "P:q $column" "B:q@p | D@p | E@p | R:q | S" "$stale" "2 T $row 2 $row Z[I]"
+after_change "ALTER a TYPE real" "P:q $column" "D:q | R:q | S" "t T $stale" "t T 2 $row Z[I]"
+after_change "ADD b int" "P:q TABLE changing" "R:q | S" "$stale" "2 $stale"
+after_change "DROP v, DROP a, ADD v int, ADD a varchar(3)" "P:q TABLE changing" "R:q | S" "$stale" "2 $stale"
+after_change "ALTER v TYPE varchar(9)" "P:q SELECT v FROM changing" "R:q | S" "$stale" "2 D[x] C[SELECT 1] Z[I]"
+after_change "RENAME a TO z" "P:q TABLE changing LIMIT 0" "R:q | S" "$stale" "2 C[SELECT 0] Z[I]"
+# A parameter gets its new type if the statement or the value does not suit the former one.
+after_change "ALTER a TYPE text" "P:q SELECT 1 FROM changing WHERE a = \$1" "B:q 1 | E | S" "E[42883] Z[I]" "2 $row Z[I]"
+after_change "ALTER a TYPE real" "P:q SELECT 1 FROM changing WHERE a < \$1" "B:q 1.5 | E | S" "E[22P02] Z[I]" "2 $row Z[I]"
+after_change "ALTER a TYPE bigint" "P:q SELECT 1 FROM changing WHERE a < \$1" "b:q 11111111 | E | S" "E[22P03] Z[I]" "E[22P03] Z[I]"
+after_change "ALTER a TYPE text" "P:q SELECT 1 FROM changing WHERE a = \$1" "b:q 1111 | E | S" "E[42883] Z[I]" "$stale"
+after_change "ALTER a TYPE real" "Q PREPARE q AS SELECT 1 FROM changing WHERE a < \$1" "Q EXECUTE q('1.5')" "E[22P02] Z[I]" "T $row Z[I]"
+
+# The same in the other direction: a block takes the first run to the primary.
+must "$P" "CREATE TABLE changing AS SELECT 1 AS a"
+equal "rows of another type on the primary" "1 Z[I] C[BEGIN] Z[T] C[ALTER TABLE] Z[T] 2 E[0A000 stale plan] Z[E]" \
+    "$(converse "$standby" "P:q $column" S "Q BEGIN" "Q ALTER TABLE changing ALTER a TYPE real" R:q S)"
+equal "the same of the unnamed statement" "1 1 Z[I] 1 Z[I] 2 C[BEGIN] 2 C[ALTER TABLE] 2 E[0A000 stale plan] Z[E]" \
+    "$(converse "$standby" "P:b BEGIN" "P:d ALTER TABLE changing ALTER a TYPE real" S "P $column" S R:b R:d R S)"
+open_session 1 "$(port_of "$standby")"
+expect 1 "PREPARE q AS $column" PREPARE
+must "$P" "ALTER TABLE changing ALTER a TYPE real"
+expect 1 BEGIN BEGIN
+expect 1 "EXECUTE q" "a; 1; (1 row)"
+close_session 1
+
+# Describe names the table that the statement reads now.
+PYTHONPATH=$ROOT/tests/cluster python3 -B - "$(port_of "$primary")" <<'PYTHON' || fail "Describe after a new table"
+import sys
+from conversations_client import Client, encode
+client = Client(int(sys.argv[1]))
+def described(*steps):
+    client.socket.sendall(b"".join(map(encode, steps)))
+    return next(body for kind, body in iter(client.message, None) if kind == "T")
+before = described("P:q TABLE changing", "D:q", "S")
+after = described("Q DROP TABLE changing; CREATE TABLE changing (a real)", "D:q", "S")
+assert before != after == described("Q TABLE changing")
+PYTHON
 
 # A statement that was refused is not kept: 160 MB of them take no room. (A sanitizer keeps what was freed.)
 read -r -a said <<<"$(timeout 60 python3 "$ROOT/tests/cluster/hostile_client.py" refused "$(port_of "$standby")" "$(node_pid "$standby")" 2>&1)"

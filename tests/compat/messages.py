@@ -25,7 +25,7 @@ LAST_QUERY = "end_of_sequence"  # Its syntax error shows that the session has li
 
 class Answer(NamedTuple):
     text: str  # what is compared: the type of the message and its content
-    error: str = ""  # the wording of an error, which is not compared
+    error: str = ""  # the wording of an error, or what a RowDescription describes; it is not compared
 
 
 def columns(body: bytes) -> str:
@@ -105,7 +105,9 @@ class Server:
             session.send(*messages, wire.copy_fail("end"), wire.SYNC, wire.query(LAST_QUERY), wire.TERMINATE)
             while True:
                 message = session.read()
-                if message.kind != "S":
+                if message.kind == "T" and answers and answers[-1].text[0] == "t":
+                    answers.append(answer_of(message)._replace(error="of a statement"))
+                elif message.kind != "S":
                     answers.append(answer_of(message))
         except ConnectionError:
             pass

@@ -59,7 +59,7 @@ sql_name_needs_primary(struct sql_session *session, const char *name)
 {
     const struct named_prepared *named = prepared__find(session, name);
     return named == NULL || named->prepared->count == 0 ||
-           needs_primary(session, named->prepared) ||
+           prepared__is_invalid(named->prepared) || needs_primary(session, named->prepared) ||
            named->prepared->statements[0].ast->kind == AST_EXECUTE;
 }
 
@@ -348,6 +348,22 @@ sql_custom_setting_statement(const struct sql_session *session, size_t no, struc
     func_quote_literal(slice_from_text(settings->slots[SETTING_COUNT + no].name), out);
     buf_append(out, ", '', true)", sizeof(", '', true)"));
     return true;
+}
+
+void
+sql_meaning_statement(const struct sql_session *session, struct buf *out)
+{
+    const char *before = "SELECT ";
+    for (size_t slot = 0; slot < SETTING_COUNT; slot++) {
+        if (settings_gives_meaning(slot)) {
+            const char *name = setting_table[slot].name;
+            buf_printf(out, "%spg_catalog.set_config('%s', ", before, name);
+            func_quote_literal(slice_from_text(settings_get(&session->settings, name)), out);
+            buf_append_text(out, ", true)");
+            before = ", ";
+        }
+    }
+    buf_u8(out, 0);
 }
 
 void

@@ -1,0 +1,18 @@
+#!/usr/bin/env bash
+# relay_upgrade_test.sh: a replica of this release gives the answers of 0.6.0 while its primary still runs that release.
+"$(dirname "$0")/../releases/build_first.sh" || exit
+source "$(dirname "$0")/lib.sh"
+BIN=$BUILD/releases/0.6.0/bin up 2
+replica=$(node_names | grep -vx "$(primary_name)")
+cluster local stop "$replica" --dir "$DIR" >/dev/null || fail "stopping $replica"
+cluster local start "$replica" --dir "$DIR" >/dev/null || fail "starting $replica"
+wait_for 30 all_healthy
+
+converse() {
+    PYTHONPATH=$ROOT/tests/cluster python3 -B -c 'import sys, conversations_client as c; print(c.converse(int(sys.argv[1]), sys.argv[2:]))' \
+        "$(port_of "$replica")" "$@"
+}
+equal "EXECUTE behind the ROLLBACK of a failed block" "1 Z[I] C[BEGIN] Z[T] E[22P02] Z[E] C[ROLLBACK] T D[1] C[SELECT 1] Z[I]" \
+    "$(converse "P:r SELECT \$1::int" S "Q BEGIN" "B:r x" S "Q ROLLBACK; EXECUTE r(1)")"
+equal "the same of a statement that the primary lacks" "1 Z[I] C[BEGIN] Z[T] E[22012] Z[E] C[ROLLBACK] E[26000] Z[I]" \
+    "$(converse "P:r SELECT 1" S "Q BEGIN" "Q SELECT 1 / 0" "Q ROLLBACK; EXECUTE r")"
