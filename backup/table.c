@@ -55,6 +55,8 @@ make_home(struct tool *tool, const char *input, const struct table_options *opti
     TRY(vfs_make_dir(tool->env.vfs, conf, diag));
     TRY(make_secrets(tool, conf, options->user, diag));
     TRY(scratch_find_ports(ports, PORT_COUNT, diag));
+    /* Unlike the file, the variable overrides the rules that the backup may hold. */
+    setenv("RUSTYDB_AUTH_RULES", "[\"hostssl all all all cert\"]", 1);
     const char *text = arena_printf(
         &tool->arena,
         "[instance]\nname = \"" NAME "\"\n"
@@ -65,8 +67,7 @@ make_home(struct tool *tool, const char *input, const struct table_options *opti
         "encryption_key_command = \"echo $" KEY_VARIABLE "\"\n"
         "[wal]\nmax_segment_mb = 8\n"
         "[tls]\nenabled = true\nca_path = \"ca.crt\"\n"
-        "cert_path = \"node-" NAME "/server.crt\"\nkey_path = \"node-" NAME "/server.key\"\n"
-        "[auth]\nrules = [\"hostssl all all all cert\"]\n",
+        "cert_path = \"node-" NAME "/server.crt\"\nkey_path = \"node-" NAME "/server.key\"\n",
         ports[PORT_SQL], ports[PORT_REST], ports[PORT_PEER], page_size);
     return vfs_write_file(tool->env.vfs, conf, "rustydb.toml", text, strlen(text), diag);
 }

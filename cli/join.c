@@ -255,6 +255,15 @@ write_certificate(struct joining *joining, const json_t *files, const json_t *an
            (lists[0] == '\0' || authority_save(dir, TLS_CRL_NAME, lists, strlen(lists)));
 }
 
+/* With the cluster's values at its first start, the node needs no restart for them. A file that
+ * the home has already stays, and the node brings it up to date. */
+static bool
+write_overrides(struct joining *joining, const char *text)
+{
+    return text[0] == '\0' || access(in_home(joining, "conf/rustydb.auto.toml"), F_OK) == 0 ||
+           authority_save(in_home(joining, "conf"), "rustydb.auto.toml", text, strlen(text));
+}
+
 static bool
 write_home(struct joining *joining, const json_t *answer)
 {
@@ -274,6 +283,7 @@ write_home(struct joining *joining, const json_t *answer)
                 (!json_is_true(json_object_get(answer, "encrypted")) ||
                  access(in_home(joining, "conf/secrets/master.key"), F_OK) == 0 ||
                  write_master_key(secrets)) &&
+                write_overrides(joining, verb_text(answer, "overrides")) &&
                 authority_save(in_home(joining, "conf"), "rustydb.toml", configuration,
                                strlen(configuration));
     OPENSSL_free(secret);

@@ -80,6 +80,7 @@ leadership(void *arg, uint64_t term, bool leader)
     if (leader) {
         history_note_primary(node->history, term);
         bootstrap_request(node->bootstrap);
+        scheduler_wake(node->services->scheduler, TASK_SETTINGS);
     } else if (node->services->engine != NULL) {
         sql_engine_end_temporary(node->services->engine);
     }

@@ -130,6 +130,7 @@ node__open_rest(struct node *node, struct diag *diag)
                                          .logins = node->logins,
                                          .measurements = node->measurements,
                                          .member_admin = node->member_admin,
+                                         .overrides = node->overrides,
                                          .recovery = node->recovery,
                                          .switchover = node->switchover,
                                          .upgrade = node->upgrade,
@@ -160,7 +161,6 @@ make_independent_modules(struct node *node)
     node->keeper = keeper_new(services);
     node->log_files = log_files_new(services);
     node->login_history = login_history_new(services);
-    node->overrides = overrides_new(services);
     node->state_hashes = state_hashes_new(services);
     node->dispatcher = dispatcher_new(
         services, &(struct dispatcher_options){handle_call, handle_slow_call, node});
@@ -172,6 +172,7 @@ node__make_modules(struct node *node)
     struct services *services = node->services;
     make_independent_modules(node);
     node->logins = logins_new(services, node->login_history);
+    node->overrides = overrides_new(services, node->logins, node->archiver);
     node->recovery = recovery_new(services, node->history);
     node->checkpointer = checkpointer_new(services, node->jobs);
     node->tablespaces = tablespaces_new(services, node->jobs, node->checkpointer);
@@ -209,6 +210,7 @@ node__delete_modules(struct node *node)
     integrity_delete(node->integrity);
     tablespaces_delete(node->tablespaces);
     checkpointer_delete(node->checkpointer);
+    overrides_delete(node->overrides);
     logins_delete(node->logins);
     dispatcher_delete(node->dispatcher);
     state_hashes_delete(node->state_hashes);
@@ -218,6 +220,7 @@ node__delete_modules(struct node *node)
     history_delete(node->history);
     crashed_statements_delete(node->crashed_statements);
     backup_records_delete(node->backup_records);
+    archiver_delete(node->archiver);
     scheduler_delete(node->services->scheduler);
     log_waits_delete(node->services->log_waits);
     role_delete(node->services->role);

@@ -30,6 +30,7 @@
 #include "node/node_internal.h"
 #include "node/operate/copies.h"
 #include "node/operate/operate.h"
+#include "node/operate/overrides.h"
 #include "node/operate/switchover.h"
 #include "node/operate/upgrade.h"
 #include "node/rest/rest.h"
@@ -400,6 +401,8 @@ open_parts(struct node *node, struct diag *diag)
     capacity_open(node->measurements);
     login_history_open(node->login_history);
     backup_records_open(node->backup_records);
+    TRY(archiver_open(node->archiver, diag));
+    overrides_open(node->overrides, repair_is_pending(node->integrity));
     TRY(archiver_start(node->archiver, diag));
     jobs_open(node->jobs, node->checkpointer, node->tablespaces);
     TRY(node__start_tasks(node, diag));

@@ -7,8 +7,6 @@
 #include "node/node.h"
 #include "node/services/services.h"
 
-#include <stdatomic.h>
-
 /* Each module's field has the name of its struct, which the tables of tasks, peer calls and
  * views rely on. */
 struct node {
@@ -48,7 +46,6 @@ struct node {
     struct sql_host host;
     const char *server_version; /* as SHOW has it */
     bool cluster_runs;
-    atomic_bool is_reloading;
 };
 
 /* ---- modules.c ---- */

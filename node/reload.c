@@ -4,13 +4,12 @@
 #include "node/auth/login.h"
 #include "node/backup/archiver.h"
 #include "node/node_internal.h"
+#include "node/operate/overrides.h"
 #include "node/rest/rest.h"
 #include "node/security/data_key.h"
 #include "node/services/log_files.h"
 
 #include <stdio.h>
-
-#define TURN_POLL_US 1000
 
 struct waiting_keys {
     struct node *node;
@@ -123,10 +122,8 @@ reload(struct node *node, struct buf *waiting_out, struct diag *diag)
 enum status
 node_reload(struct node *node, struct buf *waiting_out, struct diag *diag)
 {
-    while (atomic_exchange(&node->is_reloading, true)) {
-        thread_sleep_us(TURN_POLL_US);
-    }
+    overrides_begin_reload(node->overrides);
     reload(node, waiting_out, diag);
-    atomic_store(&node->is_reloading, false);
+    overrides_end_reload(node->overrides);
     return diag->status;
 }

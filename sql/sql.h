@@ -46,6 +46,21 @@ MUST_CHECK enum status sql_engine_tablespaces(struct sql_engine *engine, struct 
                                               struct tablespace_list *list_out,
                                               struct diag *diag);
 
+/* What ALTER SYSTEM has stored for the configuration of the nodes. Only the host knows what
+ * names and values mean. */
+struct node_key {
+    struct node_key *next;
+    const char *name, *value;
+};
+/* The rows that are committed now, in `arena`. */
+MUST_CHECK enum status sql_engine_node_keys(struct sql_engine *engine, struct waiter *waiter,
+                                            struct arena *arena, struct node_key **rows_out,
+                                            struct diag *diag);
+/* On the primary: adds or replaces rows in a transaction of its own, and awaits the commit. */
+MUST_CHECK enum status sql_engine_put_node_keys(struct sql_engine *engine,
+                                                struct waiter *waiter,
+                                                const struct node_key *rows, struct diag *diag);
+
 /* Appends the qualified name of a committed index with a key program, as SQL text, and sets its
  * staleness if only its definition shows that (sql/bind/stored_index.h). STATUS_NOT_FOUND,
  * without a diag: it has been dropped. */

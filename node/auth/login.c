@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #define APPLY_WAIT_NS INT64_C(2000000000)
+#define RULES_POLL_NS INT64_C(1000000)
 #define FREE_FAILURES 5
 /* Failures count for an address and one of so many groups of role names. A program with a stale
  * password rarely delays others on its machine, and trying many roles gains little. */
@@ -21,6 +22,7 @@ struct logins {
     struct login_history *login_history;
     struct mutex mu;
     struct auth_rules *rules; /* guarded by mu */
+    atomic_bool awaits_rules;
     struct throttle guesses;
     struct refusals refusals;
     _Atomic(uint64_t) failed_count, refused_count;
@@ -78,6 +80,12 @@ logins_set_rules(struct logins *logins, struct text_list lines, struct diag *dia
     mutex_unlock(&logins->mu);
     auth_rules_unref(former);
     return STATUS_OK;
+}
+
+void
+logins_await_rules(struct logins *logins, bool awaits)
+{
+    atomic_store(&logins->awaits_rules, awaits);
 }
 
 static struct auth_rules *
@@ -169,7 +177,9 @@ refuse(const struct login *login, const char *words, struct diag *diag)
     UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
                      "%s for host \"%s\", user \"%s\", database \"%s\", %s encryption", words,
                      host, login->user, login->database, login->encrypted ? "SSL" : "no"));
-    diag_hint(diag, "RustyDB has these entries as [auth] rules in rustydb.toml.");
+    diag_hint(
+        diag,
+        "RustyDB has these entries as [auth] rules, in rustydb.toml or from ALTER SYSTEM.");
     return STATUS_INVALID;
 }
 
@@ -218,8 +228,30 @@ login_find_role(struct login *login, struct diag *diag)
 bool
 login_must_wait(const struct login *login)
 {
-    return store_applied_index(login->logins->services->store) <
-           log_waits_seen_index(login->logins->services->log_waits);
+    return atomic_load(&login->logins->awaits_rules) ||
+           store_applied_index(login->logins->services->store) <
+               log_waits_seen_index(login->logins->services->log_waits);
+}
+
+/* The cluster's rules may have changed while this node was away. Only the first logins after
+ * it has caught up come here before it has looked. */
+static enum status
+await_rules(const struct login *login, struct diag *diag)
+{
+    struct services *services = login->logins->services;
+    int64_t end_ns = clock_monotonic_ns(services->env.clock) + APPLY_WAIT_NS;
+    while (atomic_load(&login->logins->awaits_rules)) {
+        int64_t now_ns = clock_monotonic_ns(services->env.clock);
+        scheduler_wake(services->scheduler, TASK_SETTINGS);
+        if (!login->may_wait || now_ns >= end_ns) {
+            return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
+                             "the database system is starting up");
+        }
+        if (waiter_wait(login->waiter, now_ns + RULES_POLL_NS) == STATUS_CANCELLED) {
+            end_ns = now_ns;
+        }
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -231,6 +263,7 @@ login_begin(struct login *login, struct diag *diag)
                          "a connection from another machine needs TLS");
     }
     struct logins *logins = login->logins;
+    TRY(await_rules(login, diag));
     if (login->may_wait) { /* a node that is cut off goes by what it has */
         STATUS_IGNORED(log_waits_await(
             logins->services->log_waits, log_waits_seen_index(logins->services->log_waits),

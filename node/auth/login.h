@@ -44,6 +44,8 @@ MUST_CHECK enum status logins_open(struct logins *logins, struct diag *diag);
 /* Replaces the rules for new attempts. A failure changes nothing. */
 MUST_CHECK enum status logins_set_rules(struct logins *logins, struct text_list lines,
                                         struct diag *diag);
+/* While this is set, logins wait for the task that follows the cluster's settings. */
+void logins_await_rules(struct logins *logins, bool awaits);
 /* The configured rules that are in force, copied into `arena`. The file may hold others that a
  * reload has refused. */
 struct text_list logins_rule_lines(struct logins *logins, struct arena *arena);

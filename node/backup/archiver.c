@@ -35,19 +35,27 @@
 
 struct archiver {
     struct services *services;
-    bool runs; /* there is a command, and the thread was started */
+    bool runs;         /* there has been a command, and the thread was started */
+    atomic_bool is_on; /* there is a command now */
     const char *raft_dir, *spool_path;
     struct thread thread;
     struct waiter waiter; /* cancelled when the node stops */
     atomic_bool is_stopping;
     _Atomic(uint64_t) position;
+    _Atomic(uint64_t)
+        told_position;              /* the cluster's command is at least as new; see is_due() */
+    _Atomic(uint64_t) due_position; /* the log up to here does not wait for the timeout */
     _Atomic(int64_t) success_us, failure_us;
     _Atomic(uint64_t) failure_count;                /* in a row */
     _Atomic(uint64_t) archived_total, failed_total; /* since the node started */
     struct mutex mu;
-    char *command; /* guarded by mu; from malloc() */
+    char *own_command, *cluster_command; /* guarded by mu; from malloc(), or NULL */
     /* the thread's: */
-    struct buf entries; /* from `first` to `last`, as the file will have them */
+    struct arena turn_arena;
+    const char *command; /* of this turn */
+    bool has_current_command;
+    uint64_t mark_position; /* at which archiving has gone on, when it was switched on */
+    struct buf entries;     /* from `first` to `last`, as the file will have them */
     uint64_t first, last, last_term;
     int64_t first_ns;   /* when the first of them was collected */
     int64_t failing_ns; /* when the first of the failed attempts in a row began */
@@ -160,7 +168,6 @@ static struct buf
 expand_command(struct archiver *archiver)
 {
     struct buf text = BUF_EMPTY;
-    mutex_lock(&archiver->mu);
     for (const char *at = archiver->command; *at != '\0'; at++) {
         if (at[0] == '%' && at[1] != '\0' && strchr("pf%", at[1]) != NULL) {
             at++;
@@ -169,7 +176,6 @@ expand_command(struct archiver *archiver)
             buf_u8(&text, (uint8_t)*at);
         }
     }
-    mutex_unlock(&archiver->mu);
     buf_u8(&text, 0);
     return text;
 }
@@ -220,7 +226,8 @@ begins_timeline(const struct archiver *archiver)
     return archiver->last_term >= term && cluster_term_of(cluster, archiver->first - 1) < term;
 }
 
-/* A directory that joins applies entries before it knows the id of its cluster. */
+/* A directory that joins applies entries before it knows the id of its cluster. While a
+ * restart replays the log, the catalog may still have a command that was replaced long ago. */
 static bool
 is_due(const struct archiver *archiver)
 {
@@ -228,8 +235,10 @@ is_due(const struct archiver *archiver)
         (clock_monotonic_ns(archiver->services->env.clock) - archiver->first_ns) / NS_PER_MS;
     return archiver->entries.size > 0 &&
            cluster_lineage(archiver->services->cluster).cluster_id != 0 &&
+           archiver->has_current_command &&
            (archiver->entries.size >= FILE_BYTES || atomic_load(&archiver->is_stopping) ||
             age_ms >= archiver->services->settings.wal_archive_timeout_ms ||
+            archiver->first <= atomic_load(&archiver->due_position) ||
             begins_timeline(archiver));
 }
 
@@ -254,12 +263,55 @@ archive_file(struct archiver *archiver, struct diag *diag)
 
 /* ---- the thread ---- */
 
+/* The position is 0 meanwhile, so that the log keeps what it has. */
+static void
+switch_on(struct archiver *archiver)
+{
+    atomic_store(&archiver->position, 0);
+    archiver->last = archiver->mark_position = read_position(archiver);
+    atomic_store(&archiver->position, archiver->last);
+    atomic_store(&archiver->is_on, true);
+}
+
+static void
+switch_off(struct archiver *archiver)
+{
+    atomic_store(&archiver->is_on, false);
+    atomic_store(&archiver->position, UINT64_MAX);
+    atomic_store(&archiver->failure_count, 0);
+    cluster_note_trouble(archiver->services->cluster, TROUBLE_ARCHIVE, false);
+    archiver->name[0] = '\0';
+    buf_deinit(&archiver->entries);
+    STATUS_IGNORED(vfs_remove(archiver->services->env.vfs, archiver->spool_path, NULL));
+    log_warning(&archiver->services->log, "backup", "the log is not archived any more");
+}
+
+/* Returns whether there is a command. */
+static bool
+take_command(struct archiver *archiver)
+{
+    uint64_t told_position = atomic_load(&archiver->told_position);
+    arena_reset(&archiver->turn_arena);
+    archiver->command = archiver_command(archiver, &archiver->turn_arena);
+    bool is_wanted = archiver->command[0] != '\0';
+    if (is_wanted && !atomic_load(&archiver->is_on)) {
+        switch_on(archiver);
+    } else if (!is_wanted && atomic_load(&archiver->is_on)) {
+        switch_off(archiver);
+    }
+    archiver->has_current_command = told_position >= archiver->mark_position;
+    return is_wanted;
+}
+
 /* Returns the pause before the next turn; 0 after a file was archived. */
 static int64_t
 take_turn(struct archiver *archiver)
 {
     struct diag diag = {0};
     struct clock *clock = archiver->services->env.clock;
+    if (!take_command(archiver)) {
+        return TURN_MS;
+    }
     if (atomic_load(&archiver->failure_count) == 0) {
         archiver->failing_ns = clock_monotonic_ns(clock);
     }
@@ -291,7 +343,7 @@ run(void *arg)
     struct clock *clock = archiver->services->env.clock;
     while (!atomic_load(&archiver->is_stopping)) {
         int64_t pause_ms = take_turn(archiver);
-        STATUS_IGNORED(waiter_wait(&archiver->waiter, /* it ends by time, or by the stop */
+        STATUS_IGNORED(waiter_wait(&archiver->waiter, /* any end of the pause is fine */
                                    clock_monotonic_ns(clock) + pause_ms * NS_PER_MS));
     }
     int64_t end_ns = clock_monotonic_ns(clock) + STOP_MS * NS_PER_MS;
@@ -315,23 +367,40 @@ archiver_check_settings(const struct settings *settings, struct diag *diag)
     return STATUS_INVALID;
 }
 
-static void
-set_command(struct archiver *archiver, const char *command)
+/* Returns whether the command has changed. */
+static bool
+set_command(struct archiver *archiver, char **field, const char *command)
 {
-    char *copy = strdup(command);
-    ASSERT(copy != NULL);
+    char *copy = command == NULL ? NULL : strdup(command);
+    ASSERT(command == NULL || copy != NULL);
     mutex_lock(&archiver->mu);
-    free(archiver->command);
-    archiver->command = copy;
+    char *former = *field;
+    *field = copy;
     mutex_unlock(&archiver->mu);
+    bool has_changed =
+        former == NULL || command == NULL ? former != command : strcmp(former, command) != 0;
+    free(former);
+    return has_changed;
 }
 
-static void
-deinit(struct archiver *archiver)
+/* The caller holds the mutex, or is the one that sets the commands. */
+static const char *
+command_in_force(const struct archiver *archiver)
 {
-    waiter_deinit(&archiver->waiter);
-    mutex_deinit(&archiver->mu);
-    free(archiver->command);
+    return archiver->cluster_command != NULL ? archiver->cluster_command
+                                             : archiver->own_command;
+}
+
+const char *
+archiver_command(struct archiver *archiver, struct arena *arena)
+{
+    mutex_lock(&archiver->mu);
+    char *copy = strdup(command_in_force(archiver));
+    mutex_unlock(&archiver->mu);
+    ASSERT(copy != NULL);
+    const char *command = arena_strdup(arena, copy);
+    free(copy);
+    return command;
 }
 
 struct archiver *
@@ -339,32 +408,61 @@ archiver_new(struct services *services)
 {
     struct archiver *archiver = arena_new(&services->arena, struct archiver);
     archiver->services = services;
+    atomic_init(&archiver->told_position, UINT64_MAX);
+    arena_init(&archiver->turn_arena);
+    waiter_init(&archiver->waiter);
+    mutex_init(&archiver->mu, LOCK_RANK_LEAF);
     return archiver;
+}
+
+void
+archiver_delete(struct archiver *archiver)
+{
+    arena_deinit(&archiver->turn_arena);
+    waiter_deinit(&archiver->waiter);
+    mutex_deinit(&archiver->mu);
+    free(archiver->own_command);
+    free(archiver->cluster_command);
+}
+
+enum status
+archiver_open(struct archiver *archiver, struct diag *diag)
+{
+    struct services *services = archiver->services;
+    const char *data_dir = services->settings.paths_data_dir;
+    TRY(archiver_check_settings(&services->settings, diag));
+    archiver->raft_dir = arena_printf(&services->arena, "%s/raft", data_dir);
+    archiver->spool_path = arena_printf(&services->arena, "%s/" SPOOL_NAME, data_dir);
+    UNUSED(
+        set_command(archiver, &archiver->own_command, services->settings.wal_archive_command));
+    return STATUS_OK;
 }
 
 enum status
 archiver_start(struct archiver *archiver, struct diag *diag)
 {
-    const char *data_dir = archiver->services->settings.paths_data_dir;
-    if (archiver->services->settings.wal_archive_command[0] == '\0') {
+    if (archiver->runs || command_in_force(archiver)[0] == '\0') {
         return STATUS_OK;
     }
-    TRY(archiver_check_settings(&archiver->services->settings, diag));
-    archiver->raft_dir = arena_printf(&archiver->services->arena, "%s/raft", data_dir);
-    archiver->spool_path = arena_printf(&archiver->services->arena, "%s/" SPOOL_NAME, data_dir);
-    archiver->last = read_position(archiver);
-    atomic_store(&archiver->position, archiver->last);
-    waiter_init(&archiver->waiter);
-    mutex_init(&archiver->mu, LOCK_RANK_LEAF);
-    set_command(archiver, archiver->services->settings.wal_archive_command);
-    enum status status =
-        thread_start(&archiver->thread, THREAD_BACKGROUND, "archiver", run, archiver, diag);
-    if (status != STATUS_OK) {
-        deinit(archiver);
-        return status;
-    }
+    switch_on(archiver);
+    TRY(thread_start(&archiver->thread, THREAD_BACKGROUND, "archiver", run, archiver, diag));
     archiver->runs = true;
     return STATUS_OK;
+}
+
+enum status
+archiver_set_cluster_command(struct archiver *archiver, const char *command, uint64_t position,
+                             struct diag *diag)
+{
+    bool has_changed = set_command(archiver, &archiver->cluster_command, command);
+    atomic_store(&archiver->told_position, position);
+    if (has_changed) { /* the former command may have earned a long pause */
+        waiter_wake(&archiver->waiter);
+    }
+    if (!archiver->runs && command_in_force(archiver)[0] == '\0') {
+        atomic_store(&archiver->position, UINT64_MAX);
+    }
+    return archiver_start(archiver, diag);
 }
 
 void
@@ -374,29 +472,34 @@ archiver_stop(struct archiver *archiver)
         atomic_store(&archiver->is_stopping, true);
         waiter_cancel(&archiver->waiter);
         thread_join(&archiver->thread);
-        deinit(archiver);
     }
 }
 
 void
 archiver_reload(struct archiver *archiver, struct settings *fresh)
 {
-    if (archiver->runs && fresh->wal_archive_command[0] != '\0') {
-        set_command(archiver, fresh->wal_archive_command);
+    if (archiver->own_command[0] != '\0' && fresh->wal_archive_command[0] != '\0') {
+        UNUSED(set_command(archiver, &archiver->own_command, fresh->wal_archive_command));
         fresh->wal_archive_command = archiver->services->settings.wal_archive_command;
     }
+}
+
+void
+archiver_hurry(struct archiver *archiver)
+{
+    atomic_store(&archiver->due_position, store_applied_index(archiver->services->store));
 }
 
 uint64_t
 archiver_failures(const struct archiver *archiver)
 {
-    return archiver->runs ? atomic_load(&archiver->failure_count) : 0;
+    return atomic_load(&archiver->failure_count);
 }
 
 uint64_t
 archiver_position(const struct archiver *archiver)
 {
-    return archiver->runs ? atomic_load(&archiver->position) : UINT64_MAX;
+    return atomic_load(&archiver->position);
 }
 
 /* ---- v$archive_status ---- */
@@ -405,7 +508,7 @@ static enum status
 status_rows(void *arg, struct view_writer *out)
 {
     struct archiver *archiver = arg;
-    if (archiver->runs) {
+    if (atomic_load(&archiver->is_on)) {
         view_put_text(out, archiver->services->settings.instance_name);
         view_put_count(out, atomic_load(&archiver->position));
         view_put_count(out, store_applied_index(archiver->services->store));

@@ -3,7 +3,7 @@
  * Promises: the log keeps each entry until the command has succeeded for it. An entry may be
  *           archived twice, but a name is never used for two different files.
  * Owns:     a thread, data/raft/archived, and the file that is being archived.
- * Thread:   start and stop by whoever opens the node; archiver_position() any.
+ * Thread:   one at a time for what starts it, stops it or sets a command; any for the rest.
  * See:      docs/ops/backup.md, docs/format/backup.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -14,18 +14,31 @@ struct archiver;
 struct services;
 
 struct archiver *archiver_new(struct services *services);
+void archiver_delete(struct archiver *archiver);
 /* F0000 for a command without %p or %f. */
 MUST_CHECK enum status archiver_check_settings(const struct settings *settings,
                                                struct diag *diag);
-/* Does nothing without a command. The cluster is open, and not started yet. */
+/* Takes the node's own command. The cluster is open, and not started yet. */
+MUST_CHECK enum status archiver_open(struct archiver *archiver, struct diag *diag);
+/* Unless `command` is NULL it takes the place of the node's own, and "" ends archiving. The
+ * catalog had it at `position` or later. Calls archiver_start(). */
+MUST_CHECK enum status archiver_set_cluster_command(struct archiver *archiver,
+                                                    const char *command, uint64_t position,
+                                                    struct diag *diag);
+/* Starts the thread, if there is a command and it does not run yet. */
 MUST_CHECK enum status archiver_start(struct archiver *archiver, struct diag *diag);
 /* Archives what is left, for a few seconds at most. The cluster has stopped. */
 void archiver_stop(struct archiver *archiver);
-/* A running archiver takes the command of `fresh`, which has passed the check; `fresh` then has
- * the command of the node's start, so that it counts as unchanged. Archiving begins and ends
- * only with a start of the node. */
+/* Takes the node's own command from `fresh`, which has passed the check; `fresh` then has the
+ * command of the node's start, so that it counts as unchanged. An own command is added or
+ * removed only by a start of the node. */
 void archiver_reload(struct archiver *archiver, struct settings *fresh);
+/* The command in force, copied into `arena`; "": none. */
+const char *archiver_command(struct archiver *archiver, struct arena *arena);
+/* What is applied now does not wait for archive_timeout_ms. */
+void archiver_hurry(struct archiver *archiver);
 /* How often the command has failed since its last success. */
 uint64_t archiver_failures(const struct archiver *archiver);
-/* The log up to here is archived; UINT64_MAX without a command. */
+/* The log up to here is archived; UINT64_MAX without a command, and 0 while it is not known
+ * whether the cluster has one. */
 uint64_t archiver_position(const struct archiver *archiver);

@@ -73,6 +73,7 @@ may_change(const struct key *key)
            strcmp(key->name, "rotate") == 0 || strcmp(key->name, "max_files") == 0 ||
            strcmp(key->name, "max_file_size_mb") == 0 ||
            strcmp(key->name, "authentication_timeout_ms") == 0 ||
+           strcmp(key->name, "archive_timeout_ms") == 0 ||
            strcmp(key->name, "scrub_interval_s") == 0 ||
            strcmp(key->name, "scrub_rate_mb") == 0 ||
            strcmp(key->name, "checkpoint_interval_ms") == 0 ||

@@ -64,6 +64,7 @@ source_open(void *arg, void **source_out, struct checkpoint_position *position_o
     *source_out = NULL;
     TRY(checkpointer_run_now(copies->checkpointer, diag));
     TRY(checkpointer_pin(copies->checkpointer, "for another member", &pin, &needs, diag));
+    archiver_hurry(copies->archiver); /* the receiver cannot archive the log before it */
     struct source *source = malloc(sizeof(*source));
     ASSERT(source != NULL);
     *source = (struct source){.copies = copies, .pin_id = pin.id};

@@ -2,13 +2,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/address.h"
 #include "base/rng.h"
-#include "node/auth/login.h"
+#include "node/config/override_file.h"
 #include "node/config/seeds.h"
 #include "node/operate/operate.h"
 #include "node/services/services.h"
 
 #include <inttypes.h>
-#include <jansson.h>
 #include <openssl/sha.h>
 #include <stdio.h>
 
@@ -37,18 +36,6 @@ invite_digest(const char *secret, char digest_out[INVITATION_TEXT_SIZE])
 
 /* ---- the configuration ---- */
 
-/* A string of JSON is one of TOML. */
-static const char *
-quoted(struct arena *arena, const char *text)
-{
-    json_t *string = json_string(text);
-    char *dump = json_dumps(string, JSON_ENCODE_ANY);
-    const char *copy = arena_strdup(arena, dump != NULL ? dump : "\"\"");
-    free(dump);
-    json_decref(string);
-    return copy;
-}
-
 static const char *
 truth(bool value)
 {
@@ -57,11 +44,9 @@ truth(bool value)
 
 /* What must be alike on all members, or the new one would be the way in. */
 static void
-print_protection(struct services *services, struct logins *logins, struct arena *arena,
-                 struct buf *out)
+print_protection(const struct settings *settings, struct arena *arena, struct buf *out)
 {
-    const struct settings *settings = &services->settings;
-    struct text_list rules = logins_rule_lines(logins, arena);
+    struct text_list rules = settings->auth_rules;
     buf_printf(out, "\n[storage]\npage_size = %" PRId64 "\n", settings->storage_page_size);
     if (settings->storage_encryption_enabled) {
         buf_append_text(
@@ -73,13 +58,13 @@ print_protection(struct services *services, struct logins *logins, struct arena 
     }
     if (settings->tls_enabled) {
         buf_printf(out, "\n[tls]\nenabled = true\nmin_version = %s\nrequire_client_cert = %s\n",
-                   quoted(arena, settings->tls_min_version),
+                   override_quote(settings->tls_min_version, arena),
                    truth(settings->tls_require_client_cert));
     }
     buf_printf(out, "\n[auth]\nfailure_delay_ms = %" PRId64 "\nrules = [",
                settings->auth_failure_delay_ms);
     for (unsigned i = 0; i < rules.count; i++) {
-        buf_printf(out, "%s%s", i == 0 ? "" : ", ", quoted(arena, rules.texts[i]));
+        buf_printf(out, "%s%s", i == 0 ? "" : ", ", override_quote(rules.texts[i], arena));
     }
     buf_append_text(out, "]\n");
 }
@@ -104,10 +89,9 @@ listen_host_for(const struct settings *settings, const char *host)
 }
 
 const char *
-invite_configuration(struct services *services, struct logins *logins,
+invite_configuration(struct services *services, const struct settings *settings,
                      const struct member *member, const char *listen_host, struct arena *arena)
 {
-    const struct settings *settings = &services->settings;
     struct cluster_state state;
     struct buf out = BUF_EMPTY;
     cluster_state(services->cluster, &state);
@@ -115,18 +99,18 @@ invite_configuration(struct services *services, struct logins *logins,
     buf_printf(&out,
                "# Written by rusty-db-cluster join; edit it freely.\n[instance]\nname = %s\n\n"
                "[server]\nlisten_host = %s\nlisten_port = %u\napi_port = %u\ninsecure = %s\n\n",
-               quoted(arena, member->name), quoted(arena, listen_host), member->sql_port,
-               member->api_port, truth(settings->server_insecure));
+               override_quote(member->name, arena), override_quote(listen_host, arena),
+               member->sql_port, member->api_port, truth(settings->server_insecure));
     buf_printf(&out,
                "[clustering]\ncluster_name = %s\nlisten_port = %u\nheartbeat_ms = %" PRId64
                "\nelection_timeout_ms = %" PRId64 "\n",
-               quoted(arena, settings->clustering_cluster_name), member->peer_port,
+               override_quote(settings->clustering_cluster_name, arena), member->peer_port,
                settings->clustering_heartbeat_ms, settings->clustering_election_timeout_ms);
     seeds_print(&state, member->name, &out);
     if (services->secret.size > 0) {
         buf_append_text(&out, "secret_file = \"conf/secrets/cluster.secret\"\n");
     }
-    print_protection(services, logins, arena, &out);
+    print_protection(settings, arena, &out);
     const char *text = arena_strndup(arena, out.data, out.size);
     buf_deinit(&out);
     return text;

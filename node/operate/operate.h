@@ -8,7 +8,7 @@
 #include "node/operate/history.h"
 
 struct frontend;
-struct logins;
+struct settings;
 struct member_admin;
 struct recovery;
 struct switchover;
@@ -28,7 +28,7 @@ void invite_draw(char text_out[INVITATION_TEXT_SIZE]); /* a secret */
 void invite_digest(const char *secret, char digest_out[INVITATION_TEXT_SIZE]);
 /* rustydb.toml for `member`, with its own SQL and REST ports. The text lies in the arena.
  * With a NULL `listen_host` it chooses one, and may wait for the name service. */
-const char *invite_configuration(struct services *services, struct logins *logins,
+const char *invite_configuration(struct services *services, const struct settings *settings,
                                  const struct member *member, const char *listen_host,
                                  struct arena *arena);
 

@@ -1,239 +1,122 @@
-/* overrides.c: see overrides.h.
+/* overrides.c: the statement of overrides.h, and what the nodes answer it.
  *
- * A request is: u8 writes, u8 resets, u64 value, then "section.key" or "" with a zero byte.
+ * A request is: u8 step, u8 resets, u64 number, then "section.key" or "" with a zero byte. The
+ * value of a text or list follows as in TOML, with a zero byte.
  * A reply is: u8 succeeded, then a sentence with a zero byte.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "node/operate/overrides.h"
 #include "base/codec.h"
 #include "base/errors.h"
-#include "base/memory.h"
-#include "base/release.h"
-#include "base/toml.h"
+#include "cluster/archive.h"
 #include "node/config/interval.h"
+#include "node/operate/overrides_internal.h"
 #include "node/services/services.h"
 #include "sql/settings/settings_value.h"
 #include "sql/types/postgres_names.h"
-#include "storage/page/pages_versions.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stddef.h>
 #include <stdlib.h>
 #include <strings.h>
 
 #define ALL_KEYS (-1)
+#define FOLLOW_PATIENCE_NS INT64_C(3000000000)
+
+enum override_step { STEP_CHECK = 0, STEP_WRITE = 1, STEP_FOLLOW = 2 };
 
 struct override_request {
-    bool writes;   /* else it is only checked */
-    bool resets;   /* else it sets `value` */
-    int64_t value; /* 0 or 1 for a Boolean */
-    int key_no;    /* a row of settings.def; -1 with `resets`: all keys */
+    enum override_step step;
+    bool resets;      /* else it sets the value */
+    int64_t number;   /* an integer, or 0 or 1; with STEP_FOLLOW, the position of the commit */
+    const char *text; /* the value of a text or list */
+    int key_no;       /* a row of settings.def; -1 with `resets`: all keys */
 };
 
-struct overrides {
-    struct services *services;
-    atomic_bool is_asking; /* a session of this node runs the statement */
-};
-
-struct overrides *
-overrides_new(struct services *services)
-{
-    struct overrides *overrides = arena_new(&services->arena, struct overrides);
-    overrides->services = services;
-    return overrides;
-}
-
-static const struct key {
-    const char *section, *name, *full_name;
-    enum toml_kind kind;
-    size_t offset;
-    int64_t min, max;
-} keys[] = {
-#define KEY(section, key, kind, min, max)                                                      \
-    {#section, #key, #section "." #key, kind, offsetof(struct settings, section##_##key),      \
-     min,      max},
-#define TEXT(section, key, value) KEY(section, key, TOML_STRING, 0, 0)
-#define INTEGER(section, key, value, min, max) KEY(section, key, TOML_INTEGER, min, max)
-#define BOOLEAN(section, key, value) KEY(section, key, TOML_BOOLEAN, 0, 1)
-#define LIST(section, key) KEY(section, key, TOML_STRINGS, 0, 0)
-#include "node/config/settings.def"
-#undef KEY
-#undef TEXT
-#undef INTEGER
-#undef BOOLEAN
-#undef LIST
-};
-#define KEY_COUNT ((int)ARRAY_SIZE(keys))
-
-/* Texts name paths, hosts and commands. The others here differ from node to node, are fixed
- * when a data directory is made, or guard the node against its own superusers. */
+/* An earlier binary does not start with such a key, or drops it from its file. */
 static bool
-may_override(const struct key *key)
+waits_for_finalize(int no)
 {
-    static const char *const fixed[] = {"listen_port",        "api_port", "page_size",
-                                        "encryption_enabled", "insecure", "audit_enabled",
-                                        "tablespaces_enabled"};
-    bool may = (key->kind == TOML_INTEGER || key->kind == TOML_BOOLEAN) &&
-               strcmp(key->section, "tls") != 0;
-    for (size_t i = 0; i < ARRAY_SIZE(fixed); i++) {
-        may = may && strcmp(key->name, fixed[i]) != 0;
-    }
-    return may;
+    return no == KEY_wal_mark_sync_interval_ms || no == KEY_wal_archive_command ||
+           no == KEY_auth_rules;
 }
 
-/* Returns how many keys have that name, with or without their section. */
-static unsigned
-find_key(const char *name, int *no_out)
+/* As in PostgreSQL, RESET ALL leaves the login rules alone. */
+static struct override_change
+change_of(const struct override_request *request, struct arena *arena)
 {
-    unsigned count = 0;
+    struct override_change change = {.mends_file = request->key_no == ALL_KEYS};
     for (int no = 0; no < KEY_COUNT; no++) {
-        if (strcasecmp(name, keys[no].name) == 0 || strcasecmp(name, keys[no].full_name) == 0) {
-            *no_out = no;
-            count++;
+        struct toml_value number = {.kind = override_keys[no].kind, .integer = request->number};
+        if (request->key_no == ALL_KEYS) {
+            bool resets = override_key_may_be_set(no) && no != KEY_auth_rules;
+            change.values.of[no] = resets ? KEY_IS_RESET : NULL;
+        } else if (request->key_no == no) {
+            bool is_number = number.kind == TOML_INTEGER || number.kind == TOML_BOOLEAN;
+            change.values.of[no] = request->resets ? KEY_IS_RESET
+                                   : is_number     ? override_format_value(&number, arena)
+                                                   : request->text;
         }
     }
-    return count;
+    return change;
 }
 
-/* ---- one node's file ---- */
-
-struct override_values {
-    bool is_set[KEY_COUNT];
-    int64_t value[KEY_COUNT];
-};
+/* ---- a node's answer ---- */
 
 static enum status
-read_values(struct overrides *overrides, struct arena *arena, struct override_values *values,
-            struct diag *diag)
+describe_outcome(const struct overrides *overrides, const bool keys[KEY_COUNT],
+                 struct buf *outcome, struct diag *diag)
 {
-    struct slice text;
-    struct toml_document document;
-    TRY(settings_read_overrides(overrides->services->env.vfs,
-                                overrides->services->settings.home, arena, &text, diag));
-    TRY(toml_parse(text, arena, &document, diag));
-    for (unsigned i = 0; i < document.count; i++) {
-        const struct toml_value *value = &document.values[i];
-        int no = 0;
-        if (find_key(arena_printf(arena, "%s.%s", value->section, value->key), &no) == 1 &&
-            may_override(&keys[no]) && value->kind == keys[no].kind) {
-            values->is_set[no] = true;
-            values->value[no] = value->integer;
+    for (int no = 0; no < KEY_COUNT; no++) {
+        if (keys[no] && overrides->problems[no][0] != '\0') {
+            return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                             "has not taken %s: %s", override_keys[no].full_name,
+                             overrides->problems[no]);
         }
+        if (keys[no] && overrides->awaits_restart[no]) {
+            buf_printf(outcome, "%s%s",
+                       outcome->size == 0 ? "stored; a restart is needed for " : ", ",
+                       override_keys[no].full_name);
+        }
+    }
+    if (outcome->size == 0) {
+        buf_append_text(outcome, "in force now; no reload or restart is needed");
     }
     return STATUS_OK;
 }
 
-static void
-format_values(const struct override_values *values, struct buf *text)
-{
-    const char *section = "";
-    buf_append_text(text, "# ALTER SYSTEM rewrites this file. It overrides rustydb.toml.\n");
-    for (int no = 0; no < KEY_COUNT; no++) {
-        if (!values->is_set[no]) {
-            continue;
-        }
-        if (strcmp(section, keys[no].section) != 0) {
-            section = keys[no].section;
-            buf_printf(text, "[%s]\n", section);
-        }
-        if (keys[no].kind == TOML_BOOLEAN) {
-            buf_printf(text, "%s = %s\n", keys[no].name, values->value[no] ? "true" : "false");
-        } else {
-            buf_printf(text, "%s = %" PRId64 "\n", keys[no].name, values->value[no]);
-        }
-    }
-}
-
-/* settings_stays_fn */
-static void
-note_restart(void *arg, const char *section, const char *key)
-{
-    struct buf *names = arg;
-    buf_printf(names, "%s%s.%s", names->size > 0 ? ", " : "", section, key);
-}
-
-/* Takes over the keys that were changed, and no other edit of the configuration. */
-static void
-take_changed(struct overrides *overrides, const struct settings *fresh, const bool *changed,
-             struct buf *outcome)
-{
-    struct settings wanted = overrides->services->settings;
-    struct buf waiting = BUF_EMPTY;
-    for (int no = 0; no < KEY_COUNT; no++) {
-        if (changed[no]) {
-            memcpy((char *)&wanted + keys[no].offset, (const char *)fresh + keys[no].offset,
-                   keys[no].kind == TOML_BOOLEAN ? sizeof(bool) : sizeof(int64_t));
-        }
-    }
-    settings_take(&overrides->services->settings, &wanted, note_restart, &waiting);
-    if (waiting.size == 0) {
-        buf_append_text(outcome, "in force now; no reload or restart is needed");
-    } else {
-        buf_printf(outcome, "stored; a restart is needed for %.*s", (int)waiting.size,
-                   (const char *)waiting.data);
-    }
-    buf_deinit(&waiting);
-}
-
-/* A pool that leaves no memory gets a node killed, and ALTER SYSTEM would do that to all
- * nodes at once. Clients get a quarter of the memory by default; the pool may have the rest. */
 static enum status
-check_pool_fits(const struct settings *now, const struct settings *fresh, struct diag *diag)
+await_commit(struct services *services, uint64_t position, struct waiter *waiter,
+             struct diag *diag)
 {
-    int64_t pages_max = (int64_t)(3 * memory_budget_default()) / fresh->storage_page_size;
-    if (fresh->storage_buffer_pool_pages <= MAX(pages_max, now->storage_buffer_pool_pages)) {
-        return STATUS_OK;
-    }
-    return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                     "its memory allows at most %" PRId64 " buffer_pool_pages", pages_max);
-}
-
-/* The stored value would never count. */
-static enum status
-check_environment(const struct key *key, struct arena *arena, struct diag *diag)
-{
-    const char *name = settings_variable(key->section, key->name, arena);
-    return getenv(name) == NULL
+    int64_t deadline_ns = clock_monotonic_ns(services->env.clock) + FOLLOW_PATIENCE_NS;
+    bool is_applied = scheduler_has_task(services->scheduler, TASK_SETTINGS) &&
+                      log_waits_await(services->log_waits, position, waiter, deadline_ns,
+                                      &(struct diag){0}) == STATUS_OK;
+    return is_applied && log_waits_has_caught_up(services->log_waits)
                ? STATUS_OK
-               : diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                           "it was started with %s, or with an option for this key", name);
+               : diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
+                           "is behind; it takes the change when it has caught up");
 }
 
+/* The caller has the turn. */
 static enum status
 carry_out(struct overrides *overrides, const struct override_request *request,
-          struct arena *arena, struct buf *outcome, struct diag *diag)
+          struct waiter *waiter, struct arena *arena, struct buf *outcome, struct diag *diag)
 {
-    struct override_values before = {0}, after = {0};
-    if (request->key_no == ALL_KEYS) { /* it also replaces a file that cannot be read */
-        STATUS_IGNORED(read_values(overrides, arena, &before, &(struct diag){0}));
+    struct override_change change = change_of(request, arena);
+    bool keys[KEY_COUNT] = {0};
+    if (request->step == STEP_CHECK) {
+        return overrides__check(overrides, &change, arena, diag);
+    }
+    if (request->step == STEP_WRITE) {
+        TRY(overrides__write(overrides, &change, keys, arena, diag));
     } else {
-        TRY(read_values(overrides, arena, &after, diag));
-        before.is_set[request->key_no] = true;
-        after.is_set[request->key_no] = !request->resets;
-        after.value[request->key_no] = request->value;
+        overrides->due_ns = 0; /* a statement that is repeated tries again at once */
+        TRY(overrides__follow(overrides, waiter, change.mends_file, diag));
+        for (int no = 0; no < KEY_COUNT; no++) {
+            keys[no] = change.values.of[no] != NULL;
+        }
     }
-    struct buf formatted = BUF_EMPTY;
-    format_values(&after, &formatted);
-    struct slice text = arena_copy(arena, buf_slice(&formatted));
-    buf_deinit(&formatted);
-    struct settings fresh;
-    TRY(settings_load_with(overrides->services->env.vfs, overrides->services->settings.home,
-                           text, arena, &fresh, diag));
-    TRY(check_pool_fits(&overrides->services->settings, &fresh, diag));
-    if (!request->resets && request->key_no != ALL_KEYS) {
-        TRY(check_environment(&keys[request->key_no], arena, diag));
-    }
-    if (request->writes) {
-        TRY(vfs_write_file(overrides->services->env.vfs,
-                           arena_printf(arena, "%s/conf", overrides->services->settings.home),
-                           SETTINGS_OVERRIDES_NAME, text.data, text.size, diag));
-        audit_settings(overrides->services->audit, "reload", &fresh);
-        take_changed(overrides, &fresh, before.is_set, outcome);
-        log_info(&overrides->services->log, "node", "ALTER SYSTEM changed %s: %.*s",
-                 request->key_no == ALL_KEYS ? "all keys" : keys[request->key_no].full_name,
-                 (int)outcome->size, (const char *)outcome->data);
-    }
-    return STATUS_OK;
+    return describe_outcome(overrides, keys, outcome, diag);
 }
 
 static void
@@ -256,12 +139,14 @@ overrides_answer(struct overrides *overrides, const struct peer_request *asked,
 {
     struct reader in = reader_make(asked->body);
     struct override_request request = {.key_no = ALL_KEYS};
-    request.writes = read_u8(&in) != 0;
+    request.step = (enum override_step)read_u8(&in);
     request.resets = read_u8(&in) != 0;
-    request.value = (int64_t)read_u64(&in);
+    request.number = (int64_t)read_u64(&in);
     const char *name = read_cstring(&in);
-    if (name == NULL || (name[0] != '\0' && (find_key(name, &request.key_no) != 1 ||
-                                             !may_override(&keys[request.key_no])))) {
+    request.text = read_cstring(&in);
+    if (name == NULL || request.step > STEP_FOLLOW ||
+        (name[0] != '\0' && (override_key_find(name, &request.key_no) != 1 ||
+                             !override_key_may_be_set(request.key_no)))) {
         write_reply(false, slice_from_text("its version does not have this key"), reply_out);
         return;
     }
@@ -269,7 +154,15 @@ overrides_answer(struct overrides *overrides, const struct peer_request *asked,
     struct buf outcome = BUF_EMPTY;
     struct diag diag = {0};
     arena_init(&arena);
-    bool succeeded = carry_out(overrides, &request, &arena, &outcome, &diag) == STATUS_OK;
+    bool succeeded = request.step != STEP_FOLLOW ||
+                     await_commit(overrides->services, (uint64_t)request.number, asked->waiter,
+                                  &diag) == STATUS_OK;
+    if (succeeded) {
+        overrides__take_turn(overrides);
+        succeeded =
+            carry_out(overrides, &request, asked->waiter, &arena, &outcome, &diag) == STATUS_OK;
+        overrides__end_turn(overrides);
+    }
     write_reply(succeeded, succeeded ? buf_slice(&outcome) : slice_from_text(diag.message),
                 reply_out);
     buf_deinit(&outcome);
@@ -279,7 +172,7 @@ overrides_answer(struct overrides *overrides, const struct peer_request *asked,
 /* ---- the statement: a session ---- */
 
 static bool
-read_value(const struct key *key, const char *text, int64_t *value_out)
+read_number(const struct override_key *key, const char *text, int64_t *value_out)
 {
     if (key->kind == TOML_BOOLEAN) {
         *value_out = strcasecmp(text, "true") == 0 || strcasecmp(text, "on") == 0;
@@ -295,6 +188,38 @@ read_value(const struct key *key, const char *text, int64_t *value_out)
     *value_out = strtoll(text, &end, 10);
     return errno == 0 && end != text && *end == '\0' && *value_out >= key->min &&
            *value_out <= key->max;
+}
+
+/* Each value holds lines of pg_hba.conf. Returns NULL if there is no rule among them. */
+static const char *
+read_rules(const struct node_key_change *change, struct arena *arena)
+{
+    struct buf list = BUF_EMPTY;
+    char *rest = arena_strdup(arena, change->lines);
+    for (const char *line; (line = strsep(&rest, "\r\n")) != NULL;) {
+        line += strspn(line, " \t");
+        if (line[0] != '\0' && line[0] != '#') {
+            buf_printf(&list, "%s%s", list.size == 0 ? "" : ", ", override_quote(line, arena));
+        }
+    }
+    const char *text =
+        list.size == 0 ? NULL
+                       : arena_printf(arena, "[%.*s]", (int)list.size, (const char *)list.data);
+    buf_deinit(&list);
+    return text;
+}
+
+static bool
+read_value(const struct node_key_change *change, struct override_request *request,
+           struct arena *arena)
+{
+    const struct override_key *key = &override_keys[request->key_no];
+    if (key->kind == TOML_INTEGER || key->kind == TOML_BOOLEAN) {
+        return read_number(key, change->value, &request->number);
+    }
+    request->text = key->kind == TOML_STRING ? override_quote(change->value, arena)
+                                             : read_rules(change, arena);
+    return request->text != NULL;
 }
 
 /* STATUS_NOT_FOUND, without a message, unless the name resembles only a key of the node. */
@@ -318,18 +243,18 @@ refuse_slip(const char *name, struct diag *diag)
 
 static enum status
 make_request(const struct node_key_change *change, struct override_request *request,
-             struct diag *diag)
+             struct arena *arena, struct diag *diag)
 {
     *request = (struct override_request){.resets = change->value == NULL, .key_no = ALL_KEYS};
     if (change->name == NULL) {
         return STATUS_OK;
     }
-    unsigned count = find_key(change->name, &request->key_no);
+    unsigned count = override_key_find(change->name, &request->key_no);
     if (count == 0) {
         return refuse_slip(change->name, diag);
     }
-    const struct key *key = &keys[request->key_no];
-    if (!may_override(key)) {
+    const struct override_key *key = &override_keys[request->key_no];
+    if (!override_key_may_be_set(request->key_no)) {
         UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_CANT_CHANGE_RUNTIME_PARAM,
                          "parameter \"%s\" cannot be changed by ALTER SYSTEM", change->name));
         diag_hint(diag, "Edit conf/rustydb.toml on each node.");
@@ -337,12 +262,14 @@ make_request(const struct node_key_change *change, struct override_request *requ
         UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "several sections have a key \"%s\"", change->name));
         diag_hint(diag, "Name the section, as in %s.", key->full_name);
-    } else if (!request->resets && !read_value(key, change->value, &request->value)) {
+    } else if (!request->resets && !read_value(change, request, arena)) {
         UNUSED(diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "invalid value for parameter \"%s\": \"%s\"", change->name,
                          change->value));
         if (key->kind == TOML_BOOLEAN) {
             diag_hint(diag, "Write true or false.");
+        } else if (key->kind == TOML_STRINGS) {
+            diag_hint(diag, "Give at least one rule. RESET brings each node's own rules back.");
         } else if (interval_is_key(key->name)) {
             diag_hint(diag, INTERVAL_HINT);
         } else {
@@ -361,11 +288,15 @@ ask_all(struct overrides *overrides, const struct cluster_state *state,
         struct peer_replies *replies_out, struct diag *diag)
 {
     struct buf body = BUF_EMPTY;
-    buf_u8(&body, request->writes);
+    buf_u8(&body, (uint8_t)request->step);
     buf_u8(&body, request->resets);
-    buf_u64(&body, (uint64_t)request->value);
-    buf_append_text(&body, request->key_no == ALL_KEYS ? "" : keys[request->key_no].full_name);
+    buf_u64(&body, (uint64_t)request->number);
+    buf_append_text(
+        &body, request->key_no == ALL_KEYS ? "" : override_keys[request->key_no].full_name);
     buf_u8(&body, 0);
+    if (request->text != NULL) {
+        buf_append(&body, request->text, strlen(request->text) + 1);
+    }
     struct peer_call call = {
         .kind = PEER_CALL_OVERRIDE, .body = buf_slice(&body), .waiter = waiter};
     enum status status = peer_call_all(overrides->services, state, &call, replies_out, diag);
@@ -406,46 +337,83 @@ check_everywhere(struct overrides *overrides, struct cluster_state *state,
     return status;
 }
 
+static void
+add_row(struct node_key **rows_io, const char *name, const char *value, struct arena *arena)
+{
+    struct node_key *row = arena_new(arena, struct node_key);
+    *row = (struct node_key){.next = *rows_io, .name = name, .value = value};
+    *rows_io = row;
+}
+
+/* RESET leaves a row, so that a node which is away will drop its value, too. */
+static enum status
+commit_change(struct services *services, const struct override_request *request,
+              struct waiter *waiter, struct arena *arena, struct diag *diag)
+{
+    struct override_change change = change_of(request, arena);
+    struct node_key *rows = NULL;
+    for (int no = 0; no < KEY_COUNT; no++) {
+        if (change.values.of[no] != NULL) {
+            add_row(&rows, override_keys[no].full_name, change.values.of[no], arena);
+        }
+    }
+    if (change.values.of[KEY_wal_archive_command] != NULL) {
+        uint64_t id = cluster_lineage(services->cluster).cluster_id;
+        add_row(&rows, ARCHIVE_CLUSTER_ROW, arena_printf(arena, "%016" PRIx64, id), arena);
+    }
+    return sql_engine_put_node_keys(services->engine, waiter, rows, diag);
+}
+
 static enum status
 alter_everywhere(struct overrides *overrides, struct override_request *request,
                  struct waiter *waiter, const struct node_key_change *change, struct diag *diag)
 {
+    struct services *services = overrides->services;
     struct cluster_state state;
     struct peer_replies replies;
-    cluster_state(overrides->services->cluster, &state);
+    cluster_state(services->cluster, &state);
     TRY(check_everywhere(overrides, &state, request, waiter, diag));
-    request->writes = true;
-    TRY(ask_all(overrides, &state, request, waiter, &replies, diag));
+    bool is_logged = overrides__are_in_log(overrides);
+    if (is_logged) {
+        TRY(commit_change(services, request, waiter, change->arena, diag));
+        request->number = (int64_t)store_applied_index(services->store);
+        request->text = NULL;
+    }
+    request->step = is_logged ? STEP_FOLLOW : STEP_WRITE;
+    enum status status = ask_all(overrides, &state, request, waiter, &replies, diag);
+    if (status != STATUS_OK && is_logged) {
+        diag_detail(diag, "The change is committed, and every node takes it.");
+    }
+    TRY(status);
+    const char *silence = is_logged ? "did not answer; it takes the change when it is back"
+                                    : "did not answer; repeat the statement when it is back";
     for (unsigned i = 0; i < state.member_count; i++) {
         bool succeeded = false;
         const char *sentence = sentence_of(&replies.of[i], &succeeded);
         change->tell(change->arg, state.members[i].member.name, succeeded,
-                     sentence != NULL ? sentence
-                                      : "did not answer; repeat the statement when it is back");
+                     sentence != NULL ? sentence : silence);
     }
     peer_replies_deinit(&replies);
     return STATUS_OK;
 }
 
-/* An earlier binary does not start with a key that it does not know. */
+/* RESET of a number needs no finalize, because it only removes a line. */
 static enum status
-check_finalized(struct overrides *overrides, const struct key *key, struct diag *diag)
+check_finalized(struct overrides *overrides, const struct override_request *request,
+                struct diag *diag)
 {
-    static const struct {
-        const char *full_name;
-        uint32_t release;
-    } added[] = {{"wal.mark_sync_interval_ms", RELEASE_NUMBER(0, 6, 1)}};
-    uint32_t cluster = pages_versions(store_pages(overrides->services->store)).cluster;
-    for (size_t i = 0; i < ARRAY_SIZE(added); i++) {
-        if (added[i].release > cluster && strcmp(added[i].full_name, key->full_name) == 0) {
-            UNUSED(diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                             "parameter \"%s\" needs cluster version %s", key->full_name,
-                             release_text(added[i].release).text));
-            diag_hint(diag, "Run `rusty-db-cluster finalize`.");
-            return STATUS_UNSUPPORTED;
-        }
+    if (!waits_for_finalize(request->key_no) || overrides__are_in_log(overrides)) {
+        return STATUS_OK;
     }
-    return STATUS_OK;
+    const struct override_key *key = &override_keys[request->key_no];
+    if (request->resets && key->kind == TOML_INTEGER) {
+        return STATUS_OK;
+    }
+    UNUSED(diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "parameter \"%s\" needs cluster version %s", key->full_name,
+                     release_text(KEYS_IN_LOG_SINCE).text));
+    diag_hint(diag, "Run `rusty-db-cluster finalize`.");
+    return STATUS_UNSUPPORTED;
 }
 
 enum status
@@ -453,8 +421,8 @@ overrides_alter(struct overrides *overrides, struct waiter *waiter,
                 const struct node_key_change *change, struct diag *diag)
 {
     struct override_request request;
-    TRY(make_request(change, &request, diag));
-    TRY(request.resets ? STATUS_OK : check_finalized(overrides, &keys[request.key_no], diag));
+    TRY(make_request(change, &request, change->arena, diag));
+    TRY(check_finalized(overrides, &request, diag));
     if (atomic_exchange(&overrides->is_asking, true)) {
         UNUSED(diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_IN_USE,
                          "another ALTER SYSTEM is under way"));

@@ -2,6 +2,7 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "node/auth/login.h"
+#include "node/operate/overrides.h"
 #include "node/rest/rest_internal.h"
 #include "node/rest/sql_session.h"
 #include "node/services/log_files.h"
@@ -37,18 +38,17 @@ list_setting(struct text_list list)
 enum status
 rest__config(struct rest_call *call, struct diag *diag)
 {
-    const struct settings *now = &call->services->settings;
-    json_t *settings = json_object();
     struct arena arena;
+    arena_init(&arena);
+    const struct settings now = overrides_in_force(call->rest->of.overrides, &arena);
+    json_t *settings = json_object();
     UNUSED(diag);
 #define PUT(section, key, value) json_object_set_new(settings, #section "." #key, value);
-#define TEXT(section, key, ...) PUT(section, key, text_setting(#key, now->section##_##key))
-#define INTEGER(section, key, ...) PUT(section, key, json_integer(now->section##_##key))
-#define BOOLEAN(section, key, ...) PUT(section, key, json_boolean(now->section##_##key))
-#define LIST(section, key) PUT(section, key, list_setting(now->section##_##key))
+#define TEXT(section, key, ...) PUT(section, key, text_setting(#key, now.section##_##key))
+#define INTEGER(section, key, ...) PUT(section, key, json_integer(now.section##_##key))
+#define BOOLEAN(section, key, ...) PUT(section, key, json_boolean(now.section##_##key))
+#define LIST(section, key) PUT(section, key, list_setting(now.section##_##key))
 #include "node/config/settings.def"
-    arena_init(&arena);
-    PUT(auth, rules, list_setting(logins_rule_lines(call->rest->of.logins, &arena)))
     arena_deinit(&arena);
     call->answer = json_pack("{s:o, s:s}", "settings", settings, "version",
                              release_text(release_running()->version).text);

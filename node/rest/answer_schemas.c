@@ -40,7 +40,7 @@ static const struct answer {
     {rest__health, JSON, "{status:string version:string uptime_seconds:integer}", true},
     {rest__join, JSON,
      "{" MESSAGE " configuration:string key:string cluster_secret:string encrypted:boolean "
-     "revocation_lists:string}",
+     "revocation_lists:string overrides:string}",
      false},
     {rest__liveness, JSON, "{" ROLE "}", true},
     {rest__logs, JSON, "string[]", false},

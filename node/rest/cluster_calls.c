@@ -4,6 +4,7 @@
 #include "base/tls.h"
 #include "node/config/seeds.h"
 #include "node/operate/operate.h"
+#include "node/operate/overrides.h"
 #include "node/operate/switchover.h"
 #include "node/rest/rest_internal.h"
 
@@ -242,9 +243,10 @@ redeem(struct rest_call *call, struct arena *arena, struct diag *diag)
     TRY(operate_change(rest->of.member_admin, change, NULL, &result, diag));
     result.member.sql_port = (uint16_t)rest_number(call, "sql_port", 0);
     result.member.api_port = (uint16_t)rest_number(call, "api_port", 0);
-    const char *configuration =
-        invite_configuration(rest->services, rest->of.logins, &result.member,
-                             rest_text(call, "listen_host", NULL), arena);
+    struct settings own;
+    const char *altered = overrides_for_new_member(rest->of.overrides, arena, &own);
+    const char *configuration = invite_configuration(
+        rest->services, &own, &result.member, rest_text(call, "listen_host", NULL), arena);
     if (rest_flag(call, "dry_run")) {
         call->answer = json_pack("{s:s}", "message", "the join token is valid");
         return STATUS_OK;
@@ -261,10 +263,11 @@ redeem(struct rest_call *call, struct arena *arena, struct diag *diag)
         tls_print_lists(rest->services->env.tls, &lists);
     }
     buf_u8(&lists, 0);
-    call->answer = json_pack("{s:s, s:s, s:s, s:b, s:s}", "configuration", configuration, "key",
-                             result.member.invitation.key, "cluster_secret", secret,
-                             "encrypted", rest->services->settings.storage_encryption_enabled,
-                             "revocation_lists", (const char *)lists.data);
+    call->answer =
+        json_pack("{s:s, s:s, s:s, s:b, s:s, s:s*}", "configuration", configuration, "key",
+                  result.member.invitation.key, "cluster_secret", secret, "encrypted",
+                  rest->services->settings.storage_encryption_enabled, "revocation_lists",
+                  (const char *)lists.data, "overrides", altered);
     buf_deinit(&lists);
     return STATUS_OK;
 }

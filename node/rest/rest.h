@@ -19,6 +19,7 @@ struct rest_modules {
     struct logins *logins;
     struct measurements *measurements;
     struct member_admin *member_admin;
+    struct overrides *overrides;
     struct recovery *recovery;
     struct switchover *switchover;
     struct upgrade *upgrade;

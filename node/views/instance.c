@@ -1,13 +1,12 @@
 /* instance.c: views of this node: its configuration, and other forms of what is measured.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "node/auth/login.h"
+#include "node/operate/overrides.h"
 #include "node/views/views.h"
 
 static enum status
 configuration_rows(void *arg, struct view_writer *out)
 {
-    struct logins *logins = arg;
-    struct settings settings = logins_settings(logins, out->cx->arena);
+    struct settings settings = overrides_in_force(arg, out->cx->arena);
     struct buf text = BUF_EMPTY;
     settings_list(&settings, &text);
     buf_u8(&text, 0);

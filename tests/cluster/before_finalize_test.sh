@@ -16,6 +16,8 @@ WAITING=(
     "CREATE FUNCTION f4() RETURNS int LANGUAGE sql AS 'SELECT (ROW(1, EXISTS (TABLE pg_available_extensions))).f1'"
     "CREATE FUNCTION f5() RETURNS void LANGUAGE sql AS 'INSERT INTO ids VALUES (1) ON CONFLICT (id) WHERE pg_column_size(id) > 0 DO NOTHING'"
     "ALTER SYSTEM SET wal.mark_sync_interval_ms = 20"
+    "ALTER SYSTEM SET archive_command = 'true %p %f'"
+    "ALTER SYSTEM RESET auth.rules"
 )
 # Release 0.6.0 accepts these patterns in a definition, and fails when it runs them.
 ACCEPTED=(
@@ -30,6 +32,11 @@ ACCEPTED=(
     "CREATE FUNCTION g() RETURNS bool LANGUAGE sql AS 'SELECT ''a'' ~ ''(?b)a'''"
 )
 waits() { refused 'HINT: .*rusty-db-cluster finalize' psql -Xp "$P" -c "$1"; }
+# The node's own values, and how many of them the catalog has.
+own_keys() {
+    must "$P" "SELECT string_agg(value, ' ' ORDER BY name), count(s) FROM v_configuration c LEFT JOIN
+        (SELECT name AS s FROM rustydb_role_setting) r ON s = section || '.' || name WHERE name IN ('scrub_rate_mb', 'turn_timeout')"
+}
 
 BIN=$OPT/0.6.0/bin up_installed 1
 must "$P" "CREATE TABLE t (s text); CREATE TABLE patterns (s text); CREATE INDEX ON patterns (('a' ~ s));
@@ -40,6 +47,7 @@ must "$P" "CREATE TABLE t (s text); CREATE TABLE patterns (s text); CREATE INDEX
 for statement in "${ACCEPTED[@]}"; do
     must "$P" "BEGIN; $statement; ROLLBACK"
 done
+must "$P" "ALTER SYSTEM SET scrub_rate_mb = 7" 2>/dev/null
 cluster upgrade --to 0.6.1 --accept-downtime >/dev/null || fail "upgrade"
 wait_for 30 all_healthy
 
@@ -53,6 +61,7 @@ must "$P" "CREATE VIEW accepted AS SELECT s ~ '(?<=x)y' AS a, s ~ '(' AS b, rege
            ALTER TABLE unusable DROP a"
 must "$P" "CREATE VIEW first_field AS SELECT (ROW(1, timeofday())).f1" # a view stores only the field
 must "$P" "ALTER SYSTEM RESET wal.mark_sync_interval_ms"
+must "$P" "ALTER SYSTEM SET turn_timeout = 77"
 for statement in "${ACCEPTED[@]}"; do
     must "$P" "$statement"
 done
@@ -64,6 +73,7 @@ say "after a rollback"
 cluster upgrade --rollback --accept-downtime >/dev/null || fail "rollback"
 wait_for 30 all_healthy
 pg_dump -p "$P" >/dev/null || fail "pg_dump"
+equal "keys after a rollback" 2 "$(grep -cE '= (7|77)$' "$DIR/n1/conf/rustydb.auto.toml")"
 equal "a field of a row" 1 "$(must "$P" "TABLE first_field")"
 equal "rows" 1 "$(must "$P" "SELECT count(*) FROM t")"
 cluster upgrade --to 0.6.1 --accept-downtime >/dev/null || fail "the second upgrade"
@@ -74,5 +84,8 @@ cluster finalize >/dev/null || fail "finalize"
 for statement in "${WAITING[@]}"; do
     must "$P" "$statement"
 done
+equal "keys from before finalize" "7 77|0" "$(own_keys)"
+must "$P" "ALTER SYSTEM RESET scrub_rate_mb"
+equal "after RESET" "16 77|1" "$(own_keys)"
 must "$P" "CREATE OR REPLACE VIEW whole AS SELECT count(w) FROM w; ALTER TABLE w DROP a"
 wait_for 60 sql "$P" "INSERT INTO t VALUES ('a'); INSERT INTO parts VALUES ('a')" 2>/dev/null

@@ -150,6 +150,18 @@ set_session_default(struct sql_session *session, struct ast_set set)
     return STATUS_OK;
 }
 
+static const char *
+as_lines(const struct ast_set *set, struct arena *arena)
+{
+    struct buf text = BUF_EMPTY;
+    for (unsigned i = 0; i < set->value_count; i++) {
+        buf_printf(&text, "%s\n", set->values[i].text);
+    }
+    const char *lines = arena_strndup(arena, text.data, text.size);
+    buf_deinit(&text);
+    return lines;
+}
+
 enum status
 statement_alter_system(struct sql_session *session, struct run *run, struct sql_sink *sink,
                        struct sql_result *result)
@@ -163,6 +175,8 @@ statement_alter_system(struct sql_session *session, struct run *run, struct sql_
     struct node_key_change change = {
         .name = set->kind == AST_SET_RESET_ALL ? NULL : set->name,
         .value = set->kind == AST_SET_VALUE ? set_statement_text(cx->arena, set) : NULL,
+        .lines = set->kind == AST_SET_VALUE ? as_lines(set, cx->arena) : NULL,
+        .arena = cx->arena,
         .tell = tell_outcome,
         .arg = session};
     if (change.name != NULL && strcasecmp(change.name, mode_name()) == 0) {

@@ -68,8 +68,9 @@ audited_statement(struct sql_session *session, const struct sql_prepared *prepar
     struct buf text = BUF_EMPTY;
     const char *script = prepared->owner != NULL ? prepared->owner->text : prepared->text;
     parse_redact(slice_make(script + ast->text_offset, ast->text_size), SIZE_MAX, &text);
-    if (!failed && ast->kind == AST_ALTER_SYSTEM && ast->set.kind == AST_SET_VALUE) {
-        append_value(&ast->set, &text); /* it takes no paths, commands or custom settings */
+    if (!failed && ast->kind == AST_ALTER_SYSTEM && ast->set.kind == AST_SET_VALUE &&
+        strcasestr(ast->set.name, "_command") == NULL) { /* a command may contain a token */
+        append_value(&ast->set, &text);
     }
     buf_u8(&text, 0);
     report(session, (struct audited_statement){
