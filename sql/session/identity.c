@@ -1,5 +1,6 @@
 /* identity.c: SET ROLE, SET SESSION AUTHORIZATION, and settings that need privileges.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/notice.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session.h"
 #include "sql/session/session_control.h"
@@ -117,6 +118,20 @@ session__read_setting(struct sql_context *cx, const char *name, const char **val
     return STATUS_OK;
 }
 
+/* Release 0.6.0 let every role set a name with a dot. So does PostgreSQL until it loads the
+ * library that owns the name; it then drops the value with this warning. */
+static enum status
+refuse_setting(struct sql_context *cx, const char *name)
+{
+    if (strchr(name, '.') == NULL) {
+        return access_deny(cx, "permission denied to set parameter \"%s\"", name);
+    }
+    session_notice(cx->session, session_sink(cx->session), "WARNING",
+                   SQLSTATE_INSUFFICIENT_PRIVILEGE, "permission denied to set parameter \"%s\"",
+                   name);
+    return STATUS_OK;
+}
+
 enum status
 session__set(struct sql_context *cx, const char *name, const char *value,
              enum setting_scope scope)
@@ -131,7 +146,7 @@ session__set(struct sql_context *cx, const char *name, const char *value,
             ? access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &may)
             : STATUS_OK);
     if (!may) {
-        return access_deny(cx, "permission denied to set parameter \"%s\"", name);
+        return refuse_setting(cx, name);
     }
     /* Code of another role must not prepare a trap, such as a search_path, for the session. */
     if (cx->acting.role != 0 && cx->acting.role != cx->roles->current) {

@@ -12,11 +12,6 @@ DO $$ DECLARE g int := 7; BEGIN RAISE NOTICE '%', (SELECT g FROM generate_series
 SET plpgsql.variable_conflict = use_column;
 DO $$ DECLARE g int := 7; BEGIN RAISE NOTICE '%', (SELECT g FROM generate_series(1, 1) g); END $$;
 RESET plpgsql.variable_conflict;
-CREATE ROLE settings_user;
-SET ROLE settings_user;
-SET plpgsql.variable_conflict = use_column;
-RESET ROLE;
-DROP ROLE settings_user;
 CREATE TYPE pair AS (a int, b int);
 SET plpgsql.extra_warnings = too_many_rows, strict_multi_assignment;
 DO $$ DECLARE x int; y int; z int; p pair; r record; BEGIN

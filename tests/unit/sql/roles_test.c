@@ -118,12 +118,28 @@ roles__stale_snapshot_or_missing_feature__is_refused(void **state)
     lab_close(&lab);
 }
 
+static void
+set__variable_conflict_by_a_plain_role__only_warns(void **state)
+{
+    (void)state;
+    struct lab lab;
+    struct lab_session s;
+    lab_open(&lab);
+    lab_connect(&lab, &s);
+    expect(&s, "CREATE ROLE x; SET ROLE x", "SET");
+    expect(&s, "SET plpgsql.variable_conflict = use_column", "WARNING");
+    expect(&s, "SHOW plpgsql.variable_conflict", "error");
+    lab_disconnect(&s);
+    lab_close(&lab);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(verifier__example_of_rfc_7677__matches_only_when_whole),
         cmocka_unit_test(login__plain_role__is_described_and_needs_connect),
+        cmocka_unit_test(set__variable_conflict_by_a_plain_role__only_warns),
         cmocka_unit_test(roles__stale_snapshot_or_missing_feature__is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
