@@ -9,6 +9,8 @@
     "applied_position, "                                                                       \
     "replication_lag_seconds AS lag_seconds, site, host, alarm, api_port "                     \
     "FROM v$cluster_nodes ORDER BY node_name"
+#define TROUBLES "SELECT node_name AS node, trouble, advice FROM v$cluster_troubles"
+#define HAS_TROUBLES "SELECT 1 FROM pg_catalog.pg_class WHERE relname = 'v$cluster_troubles'"
 #define HISTORY                                                                                \
     "SELECT date_trunc('milliseconds', event_time) AS time, kind, node_name AS node, event, "  \
     "reason, pause_ms, cost "                                                                  \
@@ -29,6 +31,26 @@ print_table(PGconn *connection, const char *query)
     return good ? EXIT_DONE : EXIT_FAILED;
 }
 
+/* The caller owns the rows. A node of release 0.6.0 lacks the view, and gives none. */
+static json_t *
+read_troubles(PGconn *connection)
+{
+    json_t *views = verb_rows(connection, HAS_TROUBLES);
+    json_t *rows = json_array_size(views) > 0 ? verb_rows(connection, TROUBLES) : NULL;
+    json_decref(views);
+    return rows != NULL ? rows : json_array();
+}
+
+static void
+print_troubles(const json_t *troubles)
+{
+    for (size_t i = 0; i < json_array_size(troubles); i++) {
+        json_t *row = json_array_get(troubles, i);
+        printf("%s: %s: %s.\n", verb_text(row, "node"), verb_text(row, "trouble"),
+               verb_text(row, "advice"));
+    }
+}
+
 static int
 print_status(const struct verb *verb, PGconn *connection)
 {
@@ -37,12 +59,16 @@ print_status(const struct verb *verb, PGconn *connection)
         "SELECT cluster_name AS cluster, primary_name AS primary, (SELECT json_agg(n) FROM "
         "(" NODES ") n) AS nodes, status, failure_tolerance, summary FROM v$cluster_status");
     int status = rows == NULL ? EXIT_FAILED : EXIT_DONE;
+    json_t *troubles = rows != NULL ? read_troubles(connection) : NULL;
     if (rows != NULL && verb->json) {
+        json_object_set(json_array_get(rows, 0), "troubles", troubles);
         verb_print_json(json_array_get(rows, 0));
     } else if (rows != NULL) {
         printf("%s\n\n", verb_text(json_array_get(rows, 0), "summary"));
         status = print_table(connection, NODES);
+        print_troubles(troubles);
     }
+    json_decref(troubles);
     json_decref(rows);
     return status;
 }

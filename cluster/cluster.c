@@ -349,6 +349,7 @@ hello_of(const struct cluster *cluster)
                                .cluster_name = options->cluster_name,
                                .node_name = options->node_name,
                                .version = options->version,
+                               .listen_host = options->listen_host,
                                .node_id = member_key(options->cluster_name, options->node_name),
                                .raft_id = cluster->identity.id,
                                .cluster_id = roster_membership(cluster->roster)->cluster_id,

@@ -22,6 +22,7 @@
 #define CLUSTER_MEMBERS_MAX 16
 #define NODE_NAME_MAX 64
 #define SITE_NAME_MAX 32
+#define COPY_ADDRESS_SIZE 56 /* "[IPv6 address]:port" */
 #define FOUNDERS_SITE "main"
 #define INVITATION_TEXT_SIZE 33 /* 128 bits in hexadecimal, and a zero */
 
@@ -51,6 +52,13 @@ static inline const char *
 member_site(const struct member *member)
 {
     return member->site[0] != '\0' ? member->site : FOUNDERS_SITE;
+}
+
+/* For sets of members. */
+static inline uint32_t
+member_seat_bit(const struct member *member)
+{
+    return 1U << member->seat;
 }
 
 static inline bool
@@ -250,6 +258,12 @@ struct member_state {
     bool has_last_copy;             /* of agreed entries, which the primary lacks */
     uint64_t due_index;             /* see member_behind_ns() */
     int64_t due_ns;
+    /* As last told: the members that it hears, and those that answer it; or 0. */
+    uint32_t heard_seats, answered_seats;
+    uint32_t cut_seats; /* the running members that its messages have not reached for seconds */
+    char copy_address[COPY_ADDRESS_SIZE]; /* of a copy of it that is turned away; "": none */
+    bool tells_time;
+    int64_t clock_ahead_us; /* its wall clock less that of this node */
 };
 
 /* The last primary that this member has heard of, before it became primary itself. */

@@ -256,7 +256,9 @@ cluster__my_state(struct cluster *cluster, enum peer_kind kind, uint64_t number)
                                  .cluster_version = atomic_load(&cluster->cluster_version),
                                  .page_format = atomic_load(&cluster->page_format),
                                  .needs_index = resync_incoming_index(cluster->resync),
-                                 .sending = resync_sending_count(cluster->resync)};
+                                 .sending = resync_sending_count(cluster->resync),
+                                 .wall_us = clock_wall_us(cluster->env->clock)};
+    roster_describe_links(cluster->roster, &state);
     log_recovery_describe(cluster->recovery, &state);
     return state;
 }
@@ -442,6 +444,13 @@ heard(void *arg, uint64_t key, const struct peer_hello *hello)
 }
 
 static void
+copied(void *arg, uint64_t key, const char *address)
+{
+    struct cluster *cluster = arg;
+    roster_note_copy(cluster->roster, key, address);
+}
+
+static void
 fetcher(void *arg, struct stream *stream)
 {
     struct cluster *cluster = arg;
@@ -457,6 +466,7 @@ const struct transport_ops cluster__transport_ops = {.received = received,
                                                      .introduced = introduced,
                                                      .gone = gone,
                                                      .heard = heard,
+                                                     .copied = copied,
                                                      .fetcher = fetcher};
 
 /* ---- from the roster ---- */
@@ -553,6 +563,7 @@ cluster__tick(void *arg)
         cluster__form(cluster);
         return;
     }
+    roster_review_links(cluster->roster);
     read_index_ping_all(cluster->read_index);
     roster_admit(cluster->roster);
     note_own_state(cluster);

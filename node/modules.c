@@ -8,8 +8,10 @@
 #include "node/background/jobs.h"
 #include "node/background/tablespaces.h"
 #include "node/backup/archiver.h"
+#include "node/backup/known.h"
 #include "node/backup/sources.h"
 #include "node/client/frontend.h"
+#include "node/crash/crash_loop.h"
 #include "node/crash/crashed_statements.h"
 #include "node/integrity/integrity.h"
 #include "node/integrity/state_hashes.h"
@@ -152,13 +154,14 @@ make_independent_modules(struct node *node)
     services->scheduler = scheduler_new(services);
     services->disk = node->disk = disk_new(services);
     node->archiver = archiver_new(services);
-    node->backup_records = backup_records_new(services);
     node->certificate = certificate_new(services);
+    node->crash_loop = crash_loop_new(services);
     node->crashed_statements = crashed_statements_new(services);
     node->held_files = held_files_new(services);
     node->history = history_new(services);
     node->jobs = jobs_new(services);
     node->keeper = keeper_new(services);
+    node->known_backups = known_backups_new(services);
     node->log_files = log_files_new(services);
     node->login_history = login_history_new(services);
     node->state_hashes = state_hashes_new(services);
@@ -171,6 +174,7 @@ node__make_modules(struct node *node)
 {
     struct services *services = node->services;
     make_independent_modules(node);
+    node->backup_records = backup_records_new(services, node->known_backups);
     node->logins = logins_new(services, node->login_history);
     node->overrides = overrides_new(services, node->logins, node->archiver);
     node->recovery = recovery_new(services, node->history);
@@ -221,6 +225,7 @@ node__delete_modules(struct node *node)
     crashed_statements_delete(node->crashed_statements);
     backup_records_delete(node->backup_records);
     archiver_delete(node->archiver);
+    known_backups_delete(node->known_backups);
     scheduler_delete(node->services->scheduler);
     log_waits_delete(node->services->log_waits);
     role_delete(node->services->role);

@@ -23,6 +23,7 @@
 #include "node/client/frontend.h"
 #include "node/config/secret.h"
 #include "node/config/seeds.h"
+#include "node/crash/crash_loop.h"
 #include "node/crash/crashed_statements.h"
 #include "node/integrity/integrity.h"
 #include "node/integrity/state_hashes.h"
@@ -396,6 +397,7 @@ open_parts(struct node *node, struct diag *diag)
     crashed_statements_open(node->crashed_statements);
     TRY(open_store(node, diag));
     TRY(open_cluster(node, diag));
+    crash_loop_open(node->crash_loop);
     TRY(open_engine(node, diag));
     keeper_open(node->keeper);
     capacity_open(node->measurements);
@@ -509,6 +511,7 @@ end_work(struct node *node)
         STATUS_IGNORED(checkpointer_run_now(node->checkpointer, &diag));
         keeper_save(node->keeper);
     }
+    crash_loop_close(node->crash_loop);
     return quiet;
 }
 

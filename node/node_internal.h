@@ -18,6 +18,7 @@ struct node {
     struct certificate *certificate;
     struct checkpointer *checkpointer;
     struct copies *copies;
+    struct crash_loop *crash_loop;
     struct crashed_statements *crashed_statements;
     struct disk *disk;
     struct dispatcher *dispatcher;
@@ -27,6 +28,7 @@ struct node {
     struct integrity *integrity;
     struct jobs *jobs;
     struct keeper *keeper;
+    struct known_backups *known_backups;
     struct log_files *log_files;
     struct login_history *login_history;
     struct logins *logins;

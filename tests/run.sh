@@ -300,6 +300,7 @@ stage_trials() {
     process_test build kill_primary --rounds 50 --rows 1500000
     process_test build regexes 100000
     process_test build sweep 1
+    process_test build conditions 100
 }
 
 case ${1:-} in

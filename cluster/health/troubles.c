@@ -27,15 +27,32 @@ troubles_have(unsigned troubles, unsigned effects)
     return false;
 }
 
-unsigned
-troubles_hampering(unsigned troubles)
+static unsigned
+without(unsigned troubles, enum trouble_effect effect)
 {
     for (size_t i = 0; troubles != 0 && i < ARRAY_SIZE(rows); i++) {
-        if ((rows[i].effects & ONLY_INFORMS) != 0) {
+        if ((rows[i].effects & effect) != 0) {
             troubles &= ~rows[i].bit;
         }
     }
     return troubles;
+}
+
+unsigned
+troubles_hampering(unsigned troubles)
+{
+    return without(troubles, ONLY_INFORMS);
+}
+
+unsigned
+troubles_first(unsigned troubles)
+{
+    for (size_t i = 0; troubles != 0 && i < ARRAY_SIZE(rows); i++) {
+        if ((troubles & rows[i].bit) != 0) {
+            return rows[i].bit;
+        }
+    }
+    return 0;
 }
 
 static const char *
@@ -50,9 +67,15 @@ first_text(unsigned troubles, enum trouble_text text)
 }
 
 const char *
-troubles_alarm(unsigned troubles)
+troubles_name(unsigned troubles)
 {
     return first_text(troubles, TEXT_ALARM);
+}
+
+const char *
+troubles_alarm(unsigned troubles)
+{
+    return troubles_name(without(troubles, IS_NO_ALARM));
 }
 
 const char *

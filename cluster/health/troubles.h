@@ -26,6 +26,9 @@ enum trouble_effect {
     /* The member stays healthy, and is as fit to lead as any. Release 0.6.0 avoids a member
      * with any bit in `trouble`, so such a bit travels in a field of its own. */
     ONLY_INFORMS = 128,
+    MAY_FAIL = 256, /* `status` does not count on it for what the cluster survives */
+    /* v$cluster_nodes.alarm leaves it out, because `status` or another alarm there tells it. */
+    IS_NO_ALARM = 512,
 };
 
 /* Has one of `troubles` (enum member_trouble, joined) one of `effects`? */
@@ -34,7 +37,11 @@ bool troubles_have(unsigned troubles, unsigned effects);
 /* Returns `troubles` without those that only inform. */
 unsigned troubles_hampering(unsigned troubles);
 
+/* Returns the one of `troubles` that comes first in troubles.def, or 0. */
+unsigned troubles_first(unsigned troubles);
+
 /* The columns of troubles.def; NULL: none of `troubles` has such a text. */
+const char *troubles_name(unsigned troubles); /* the alarm, also of one with IS_NO_ALARM */
 const char *troubles_alarm(unsigned troubles);
 const char *troubles_refusal(unsigned troubles);
 const char *troubles_advice(unsigned troubles);

@@ -10,8 +10,6 @@
 
 #include <stdio.h>
 
-#define UNHEARD_NS ((int64_t)2000 * NS_PER_MS) /* a member is not reached after this silence */
-
 /* ---- looking rows up ---- */
 
 unsigned
@@ -299,7 +297,8 @@ roster_note_hello(struct roster *roster, uint64_t key, const struct peer_hello *
     show_member(roster, i, member);
     if (state->connected) {
         state->connected_ns = contact->linked_ns;
-        state->has_answered = false;
+        state->has_answered = state->tells_time = false;
+        state->heard_seats = 0;
         state->due_ns = 0;        /* it may have been started anew */
         state->applied_index = 0; /* its next ping tells the index */
         note_heard(roster, state);
@@ -321,12 +320,18 @@ roster_note_state(struct roster *roster, uint64_t id, const struct peer_message 
         state->log_index = message->log_index;
         note_applied(roster, state, message->applied_index);
         state->has_answered = state->has_answered || message->kind == PEER_PONG;
-        state->trouble = message->trouble | message->mild_trouble;
+        /* A mild trouble of a later release must not hamper the member here. */
+        state->trouble = message->trouble |
+                         (message->mild_trouble & ~troubles_hampering(message->mild_trouble));
         state->dropped_commits = message->dropped_commits;
         state->cluster_version = message->cluster_version;
         state->page_format = message->page_format;
         state->applied_commit_time_us = message->commit_time_us;
         note_heard(roster, state);
+        roster__note_links(roster, i, message);
+        state->tells_time = message->wall_us > 0;
+        state->clock_ahead_us =
+            state->tells_time ? MIN(message->wall_us, INT64_MAX / 4) - state->last_heard_us : 0;
         state->expelled = state->expelled && !log_leads_on(wal_first_index(roster->parts.wal),
                                                            message->applied_index);
     }

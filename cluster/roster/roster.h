@@ -48,6 +48,12 @@ struct contact {
     uint64_t needs_index; /* it needs the log from this entry on, as told at needs_ns */
     int64_t needs_ns;
     unsigned sending; /* how many checkpoints it sends, as told */
+
+    /* For links.c; all times are monotonic. */
+    int64_t answered_ns;                 /* of its last pong */
+    int64_t cut_ns[CLUSTER_MEMBERS_MAX]; /* since when its link to each seat seems cut; or 0 */
+    int64_t copy_first_ns, copy_last_ns; /* of a run of calls by a copy of it */
+    int64_t copy_told_ns;                /* when the row's copy_address was last confirmed */
 };
 
 struct roster_ops {
@@ -169,6 +175,14 @@ void roster_note_left_behind(struct roster *roster, uint64_t id);
 void roster_note_compared(struct roster *roster, unsigned row);
 void roster_note_diverged(struct roster *roster, unsigned row);
 void roster_note_last_copy(struct roster *roster, unsigned row);
+
+/* ---- links among the members ---- */
+/* Updates the seats and the copy_address of all rows. Each tick. */
+void roster_review_links(struct roster *roster);
+/* As transport_ops.copied. */
+void roster_note_copy(struct roster *roster, uint64_t key, const char *address);
+/* Adds this member's links to a ping or pong, which borrows from the rows. */
+void roster_describe_links(const struct roster *roster, struct peer_message *state);
 
 /* ---- sending ---- */
 /* Drops the message if no member has directory `to_id` any more. */

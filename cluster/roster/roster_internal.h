@@ -6,6 +6,8 @@
 #include "cluster/roster/roster.h"
 #include "cluster/time_units.h"
 
+#define UNHEARD_NS ((int64_t)2000 * NS_PER_MS) /* a member is not reached after this silence */
+
 struct roster {
     struct roster_options options;
     struct roster_parts parts; /* all NULL until roster_attach() */
@@ -17,6 +19,7 @@ struct roster {
     struct contact contacts[CLUSTER_MEMBERS_MAX]; /* in the order of `members` */
     struct change_job *job; /* an operator's change that is not agreed yet; or NULL */
     bool has_left, is_frozen;
+    unsigned review_count; /* of roster_review_links() */
 
     /* Guarded by options.mu, and written by the cluster loop. */
     struct membership membership;
@@ -33,6 +36,11 @@ struct roster {
 void roster__list_members(struct roster *roster, const struct members *members);
 /* Removes the rows of all other members, and closes their connections. */
 void roster__hang_up(struct roster *roster);
+
+/* ---- links.c ---- */
+/* Notes what a ping or pong tells of links and copies. mu held. */
+void roster__note_links(struct roster *roster, unsigned row,
+                        const struct peer_message *message);
 
 /* ---- lists.c ---- */
 /* Returns the newest agreed list, or the founders if none is known yet. */

@@ -61,6 +61,7 @@ hello_fill(Rustydb__Proto__PeerHello *out, const struct peer_hello *hello)
     out->raft_id = hello->raft_id;
     out->cluster_id = hello->cluster_id;
     out->version = text(hello->version);
+    out->listen_host = text(hello->listen_host);
     out->peer_port = hello->peer_port;
     out->sql_port = hello->sql_port;
     out->api_port = hello->api_port;
@@ -102,6 +103,11 @@ header_fill(Rustydb__Proto__PeerHeader *out, const struct peer_message *message)
     out->needs_index = message->needs_index;
     out->log_bytes = message->log_bytes;
     out->sending = message->sending;
+    out->heard_seats = message->heard_seats;
+    out->answered_seats = message->answered_seats;
+    out->copy_key = message->copy_key;
+    out->copy_address = text(message->copy_address);
+    out->wall_us = message->wall_us;
 }
 
 void
@@ -195,6 +201,7 @@ hello_read(const Rustydb__Proto__PeerHello *hello, struct arena *arena, struct p
     out->cluster_name = arena_strdup(arena, hello->cluster_name);
     out->node_name = arena_strdup(arena, hello->node_name);
     out->version = arena_strdup(arena, hello->version);
+    out->listen_host = arena_strdup(arena, hello->listen_host);
     out->node_id = hello->node_id;
     out->raft_id = hello->raft_id;
     out->cluster_id = hello->cluster_id;
@@ -241,7 +248,14 @@ header_read(const Rustydb__Proto__PeerHeader *header, struct slice payload, stru
                                  .binary_version = header->binary_version,
                                  .needs_index = header->needs_index,
                                  .log_bytes = header->log_bytes,
-                                 .sending = header->sending};
+                                 .sending = header->sending,
+                                 .heard_seats = header->heard_seats,
+                                 .answered_seats = header->answered_seats,
+                                 .copy_key = header->copy_key,
+                                 .wall_us = header->wall_us};
+    if (header->copy_address[0] != '\0') {
+        out->copy_address = arena_strdup(arena, header->copy_address);
+    }
     if ((out->kind == PEER_HELLO) != (header->hello != NULL)) {
         return corrupt(diag, "a hello says nothing");
     }

@@ -49,7 +49,7 @@ struct peer_entry {
 
 struct peer_hello {
     uint32_t protocol, min_reader;
-    const char *cluster_name, *node_name, *version;
+    const char *cluster_name, *node_name, *version, *listen_host;
     uint64_t node_id; /* key of the node's name */
     uint64_t raft_id; /* of its data directory */
     uint64_t cluster_id;
@@ -75,6 +75,10 @@ struct peer_message {
     uint32_t sending;     /* checkpoints, to how many */
     int64_t commit_time_us;
     uint32_t trouble, mild_trouble;
+    uint32_t heard_seats, answered_seats;
+    uint64_t copy_key;
+    const char *copy_address; /* NULL: none */
+    int64_t wall_us;
     uint64_t last_copy_id, witness_term;
     bool dropped_commits;
     uint32_t cluster_version, page_format, binary_version;

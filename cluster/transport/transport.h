@@ -36,6 +36,9 @@ struct transport_ops {
     void (*gone)(void *arg, uint64_t id);
     /* A member said hello, or its connection in broke (hello NULL). */
     void (*heard)(void *arg, uint64_t id, const struct peer_hello *hello);
+    /* Another process has proved itself in that member's name, and was turned away. `address`
+     * is "host:port". Told at each try. May be NULL. */
+    void (*copied)(void *arg, uint64_t id, const char *address);
     /* A member has called for a checkpoint, and proved itself. Takes stream, which is on no
      * loop. */
     void (*fetcher)(void *arg, struct stream *stream);

@@ -10,6 +10,7 @@
 #include "base/tls.h"
 #include "cluster/transport/transport_internal.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #define READ_BYTES ((size_t)64 << 10)
@@ -72,10 +73,31 @@ objection(const struct transport *transport, const struct peer_hello *hello)
     return NULL;
 }
 
-/* The same, by the list of members. */
-static const char *
-objection_of_list(const struct transport *transport, const struct peer_hello *hello)
+/* A copy is named by its machine and the port on which it listens. Calls within one machine all
+ * come from the same address, so there the address on which it listens says more. */
+static void
+report_copy(const struct caller *copy, const struct peer_hello *hello)
 {
+    const struct transport_options *options = &copy->transport->options;
+    struct address address = address_of_peer(stream_peer_name(copy->stream)), listened;
+    char host[INET6_ADDRSTRLEN], text[COPY_ADDRESS_SIZE];
+    if (address_is_loopback(address) && address_parse(hello->listen_host, &listened) &&
+        address_is_loopback(listened)) {
+        address = listened;
+    }
+    address_format(address, host);
+    snprintf(text, sizeof(text), address_is_v4(address) ? "%s:%u" : "[%s]:%u", host,
+             hello->peer_port);
+    if (options->ops->copied != NULL) {
+        options->ops->copied(options->arg, hello->node_id, text);
+    }
+}
+
+/* As objection(), by the list of members. */
+static const char *
+objection_of_list(const struct caller *caller, const struct peer_hello *hello)
+{
+    const struct transport *transport = caller->transport;
     const struct member *member =
         transport->options.ops->member(transport->options.arg, hello->node_id);
     if (member == NULL) {
@@ -85,6 +107,7 @@ objection_of_list(const struct transport *transport, const struct peer_hello *he
         return "its id belongs to another name";
     }
     if (member->peer_port != hello->peer_port) {
+        report_copy(caller, hello);
         return "the member of this name listens elsewhere";
     }
     return NULL;
@@ -93,7 +116,7 @@ objection_of_list(const struct transport *transport, const struct peer_hello *he
 /* A member that has just restarted looks like a copy for a moment, so the first calls are not
  * logged. */
 static void
-note_copy(struct caller *original, const struct caller *copy, const char *name)
+log_copy(struct caller *original, const struct caller *copy, const char *name)
 {
     if (++original->copy_count % COPY_CALLS_PER_LINE == COPY_CALLS_UNLOGGED) {
         log_warning(original->transport->options.env->log, "cluster",
@@ -121,7 +144,8 @@ replace_leftover(struct transport *transport, const struct caller *caller,
         bool is_original = differ && transport__reaches_process(transport, id, caller->process);
         if (other->silent_looks < LEFTOVER_LOOKS_MIN && !is_original) {
             if (differ && transport__reaches_process(transport, id, other->process)) {
-                note_copy(other, caller, hello->node_name);
+                log_copy(other, caller, hello->node_name);
+                report_copy(caller, hello);
             }
             return false;
         }
@@ -212,7 +236,7 @@ caller_hello(struct caller *caller, const struct peer_message *message)
     if (why == NULL && transport->options.ops->introduced != NULL) {
         why = transport->options.ops->introduced(transport->options.arg, hello);
     }
-    why = why != NULL ? why : objection_of_list(transport, hello);
+    why = why != NULL ? why : objection_of_list(caller, hello);
     if (why != NULL) {
         if (may_complain(transport)) {
             char node[DIAG_NAME_MAX], cluster[DIAG_NAME_MAX];

@@ -30,8 +30,15 @@ groups:
         annotations:
           summary: "{{ $value }} members of {{ $labels.job }} are unreachable or damaged."
           description: rusty-db-cluster --status names the member and what to do.
+      - alert: RustyDBTrouble
+        expr: max by (job, member, trouble) (max_over_time(rustydb_member_trouble[1m]))
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} of {{ $labels.job }}: {{ $labels.trouble }}."
+          description: rusty-db-cluster status says what to do.
       - alert: RustyDBReplicationLag
-        expr: max by (job) (rustydb_replication_lag_seconds) > 3
+        expr: max by (job) (rustydb_replication_reached_lag_seconds) > 3
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -86,6 +86,7 @@ publish_trouble(struct jobs *jobs)
     mutex_lock(&jobs->mu);
     job__copy_text(jobs->index_trouble, trouble);
     mutex_unlock(&jobs->mu);
+    cluster_note_trouble(jobs->services->cluster, TROUBLE_INDEX, trouble[0] != '\0');
 }
 
 bool

@@ -4,6 +4,7 @@
 #include "base/durable_file.h"
 #include "base/errors.h"
 #include "base/record_file.h"
+#include "node/backup/known.h"
 #include "node/rpc/peer_calls.h"
 #include "node/views/views.h"
 #include "storage/buffer/changed_pages.h"
@@ -20,6 +21,7 @@
 
 struct backup_records {
     struct services *services;
+    struct known_backups *known;
     struct mutex write_mu; /* held from a change until the file has it */
     struct mutex mu;       /* the fields below change under both, and are read under either */
     struct backup_record *list; /* oldest first */
@@ -32,8 +34,8 @@ static void announce(struct backup_records *records);
 
 /* ---- bytes ---- */
 
-static void
-encode(const struct backup_record *record, struct buf *out)
+void
+backup_record_encode(const struct backup_record *record, struct buf *out)
 {
     size_t start = file_record_begin(out);
     buf_u64(out, record->id);
@@ -62,8 +64,8 @@ read_time(struct reader *in)
     return (int64_t)(read_u64(in) & (UINT64_MAX >> 8));
 }
 
-static bool
-decode(struct reader *records, struct backup_record *out)
+bool
+backup_record_decode(struct reader *records, struct backup_record *out)
 {
     struct reader in;
     if (!file_record_next(records, &in)) {
@@ -97,7 +99,7 @@ encode_all(struct backup_records *records, struct buf *out)
 {
     mutex_lock(&records->mu);
     for (unsigned i = 0; i < records->count; i++) {
-        encode(&records->list[i], out);
+        backup_record_encode(&records->list[i], out);
     }
     mutex_unlock(&records->mu);
 }
@@ -187,10 +189,11 @@ disown_later_backups(struct backup_records *records)
 }
 
 struct backup_records *
-backup_records_new(struct services *services)
+backup_records_new(struct services *services, struct known_backups *known)
 {
     struct backup_records *records = arena_new(&services->arena, struct backup_records);
     records->services = services;
+    records->known = known;
     mutex_init(&records->write_mu, LOCK_RANK_NODE);
     mutex_init(&records->mu, LOCK_RANK_LEAF);
     return records;
@@ -232,7 +235,7 @@ backup_records_open(struct backup_records *records)
                     diag.message);
     }
     for (struct reader in = reader_make(buf_slice(&bytes));
-         status == STATUS_OK && decode(&in, &record);) {
+         status == STATUS_OK && backup_record_decode(&in, &record);) {
         if (record.outcome.status == BACKUP_IN_PROGRESS) {
             record.outcome =
                 (struct backup_outcome){.status = BACKUP_FAILED, .failure = "the node stopped"};
@@ -242,6 +245,7 @@ backup_records_open(struct backup_records *records)
     buf_deinit(&bytes);
     disown_later_backups(records);
     load_heard(records);
+    known_backups_open(records->known);
 }
 
 void
@@ -447,12 +451,17 @@ announce(struct backup_records *records)
         peer_tell_all(records->services, PEER_CALL_BACKUP_ENDED,
                       slice_make(body, sizeof(body)));
     }
+    struct buf own = BUF_EMPTY;
+    encode_all(records, &own);
+    known_backups_share(records->known, buf_slice(&own));
+    buf_deinit(&own);
 }
 
 enum status
 backup_records_share(struct backup_records *records, struct diag *diag)
 {
     announce(records);
+    TRY(known_backups_save(records->known, diag));
     int64_t heard_us = atomic_load(&records->heard_us);
     if (heard_us == records->saved_heard_us) {
         return STATUS_OK;
@@ -519,27 +528,61 @@ put_record(struct view_writer *out, const char *node_name, const struct backup_r
                   record->replaced_by != 0 ? backup_id_text(record->replaced_by).text : NULL);
 }
 
+struct copies_left {
+    struct known_backup *list;
+    unsigned count;
+};
+
+/* A member's own records replace the copies of them. One whose history is full has dropped the
+ * rest on purpose. */
+static void
+put_records_of(struct view_writer *out, const char *node_name, struct slice bytes,
+               struct copies_left *copies)
+{
+    uint64_t ids[BACKUP_RECORDS_MAX];
+    unsigned id_count = 0, kept = 0;
+    struct backup_record record;
+    for (struct reader in = reader_make(bytes);
+         id_count < BACKUP_RECORDS_MAX && backup_record_decode(&in, &record);) {
+        put_record(out, node_name, &record);
+        ids[id_count++] = record.id;
+    }
+    for (unsigned k = 0; k < copies->count; k++) {
+        const struct known_backup *copy = &copies->list[k];
+        bool goes = id_count == BACKUP_RECORDS_MAX && strcmp(copy->node_name, node_name) == 0;
+        for (unsigned i = 0; i < id_count && !goes; i++) {
+            goes = ids[i] == copy->record.id;
+        }
+        if (!goes) {
+            copies->list[kept++] = *copy;
+        }
+    }
+    copies->count = kept;
+}
+
 static enum status
 history_rows(void *arg, struct view_writer *out)
 {
     struct backup_records *records = arg;
     struct cluster_state state;
     struct peer_replies replies;
-    struct backup_record record;
+    struct copies_left copies;
     struct peer_call call = {.kind = PEER_CALL_BACKUPS, .waiter = txn_waiter(out->cx->txn)};
     cluster_state(records->services->cluster, &state);
     TRY(peer_call_all(records->services, &state, &call, &replies, out->cx->diag));
+    copies.list = known_backups_copy(records->known, out->cx->arena, &copies.count);
     for (unsigned i = 0; i < state.member_count; i++) {
-        for (struct reader in = reader_make(buf_slice(&replies.of[i].bytes));
-             decode(&in, &record);) {
-            put_record(out, state.members[i].member.name, &record);
-        }
+        put_records_of(out, state.members[i].member.name, buf_slice(&replies.of[i].bytes),
+                       &copies);
+    }
+    for (unsigned k = 0; k < copies.count; k++) {
+        put_record(out, copies.list[k].node_name, &copies.list[k].record);
     }
     peer_replies_deinit(&replies);
     return STATUS_OK;
 }
 
-/* The [backups](backup.md) from all members that answer. Needs `pg_read_all_stats`. */
+/* The [backups](backup.md) of all members, also of lost ones. Needs `pg_read_all_stats`. */
 const struct view_definition backup_history_view = {
     .columns = "backup_id text, backup_type text, status text, start_time timestamptz, "
                "end_time timestamptz, node_name text, location text, size_bytes int8, "

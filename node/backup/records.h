@@ -14,6 +14,7 @@
 #define BACKUP_TEXT_BYTES 256U
 
 struct backup_records;
+struct known_backups;
 struct services;
 
 enum backup_status { BACKUP_IN_PROGRESS, BACKUP_COMPLETED, BACKUP_FAILED };
@@ -37,7 +38,12 @@ struct backup_record {
     struct backup_outcome outcome;
 };
 
-struct backup_records *backup_records_new(struct services *services);
+void backup_record_encode(const struct backup_record *record, struct buf *out);
+/* Reads the next record. Returns false at the end, or if it is malformed. */
+bool backup_record_decode(struct reader *records, struct backup_record *out);
+
+struct backup_records *backup_records_new(struct services *services,
+                                          struct known_backups *known);
 void backup_records_delete(struct backup_records *records);
 /* Before the first checkpoint of this start. */
 void backup_records_open(struct backup_records *records);
@@ -45,8 +51,9 @@ void backup_records_open(struct backup_records *records);
 /* When the newest completed backup of the cluster ended, as far as this node has heard; 0: it
  * knows of none. Backups with a date in the future do not count. Never blocks. */
 int64_t backup_records_newest_us(struct backup_records *records);
-/* Tells that time to the other members, and stores what they have told. So the knowledge
- * outlives restarts, and the node that took the backup. One thread calls this periodically. */
+/* Tells that time and the known backups to the other members, and stores what they have told.
+ * So the knowledge outlives restarts, and the node that took the backup. One thread calls this
+ * periodically. */
 MUST_CHECK enum status backup_records_share(struct backup_records *records, struct diag *diag);
 
 /* Sets record->pages_id. `replaces_id`, unless 0, is the backup whose file the new one will

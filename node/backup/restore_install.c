@@ -53,11 +53,11 @@ static const struct {
     const char *name;
     bool is_history;
 } old_files[] = {
-    {"counts-relations", false},  {"counts-statements", false}, {"counts-advice", false},
-    {"counts-database", false},   {"counts-functions", false},  {"last-logins", false},
-    {"log-to-archive", false},    {"newest-backup", false},     {"schedule", false},
-    {"capacity", true},           {"failed-logins", true},      {"key", false},
-    {RESTORE_REQUEST_NAME, false}};
+    {"counts-relations", false}, {"counts-statements", false}, {"counts-advice", false},
+    {"counts-database", false},  {"counts-functions", false},  {"last-logins", false},
+    {"log-to-archive", false},   {"newest-backup", false},     {"schedule", false},
+    {"capacity", true},          {"failed-logins", true},      {"key", false},
+    {"known-backups", true},     {RESTORE_REQUEST_NAME, false}};
 
 /* What this user may not read is foreign, like a master key that belongs to root. Any other
  * failure may be the damage that the restore is to repair. */

@@ -4,10 +4,12 @@
 #include "node/crash/crashed_statements.h"
 #include "node/integrity/integrity.h"
 #include "node/metrics/metrics_internal.h"
+#include "node/views/troubles.h"
 
 #include <assert.h>
 #include <math.h>
 #include <stdio.h>
+#include <string.h>
 
 #define DISK_PERCENT_MAX 80
 #define CONNECTIONS_PERCENT_MAX 90
@@ -91,6 +93,22 @@ check_wal(struct examination *e)
     }
 }
 
+/* Names as many troubles of members as fit behind the message. */
+static void
+add_troubles(struct examination *e)
+{
+    struct services *services = e->measurements->services;
+    struct cluster_state cluster;
+    cluster_state(services->cluster, &cluster);
+    for (struct trouble_walk walk = {0}; troubles_next(services, &cluster, &walk);) {
+        size_t size = strlen(e->check->message), room = sizeof(e->check->message) - size;
+        if ((size_t)snprintf(e->check->message + size, room, " %s: %s.",
+                             walk.member->member.name, troubles_name(walk.trouble)) >= room) {
+            e->check->message[size] = '\0';
+        }
+    }
+}
+
 static void
 check_replication(struct examination *e)
 {
@@ -99,11 +117,16 @@ check_replication(struct examination *e)
     } else if (e->m.cluster_unhealthy_members > 0) {
         say(e, HEALTH_DEGRADED, "Unhealthy members: %.0f of %.0f; see v$cluster_status.",
             e->m.cluster_unhealthy_members, e->m.cluster_members);
+    } else if (e->m.cluster_troubles > 0) {
+        say(e, HEALTH_DEGRADED, "Members have troubles; see v$cluster_troubles.");
     } else if (e->m.cluster_members <= 1) {
         say(e, HEALTH_HEALTHY, "The node has no standby.");
     } else {
         say(e, degraded_if(e->m.replication_lag_seconds > LAG_SECONDS_MAX),
             "The slowest standby is %.1f s behind.", e->m.replication_lag_seconds);
+    }
+    if (e->m.cluster_troubles > 0) {
+        add_troubles(e);
     }
 }
 

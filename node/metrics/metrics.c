@@ -10,6 +10,7 @@
 #include "node/client/frontend.h"
 #include "node/metrics/metrics_internal.h"
 #include "node/views/members.h"
+#include "node/views/troubles.h"
 #include "storage/buffer/pages_work.h"
 #include "storage/page/tablespaces.h"
 
@@ -28,7 +29,7 @@ struct sources {
     struct vfs_space disk;
     bool knows_disk;
     struct cluster_state cluster;
-    double lag_seconds, lag_bytes;
+    struct worst_lag lag;
     struct frontend_usage clients;
     struct login_counts logins;
     struct checkpointer_counts checkpoints;
@@ -48,7 +49,7 @@ ask_sources(struct measurements *measurements, struct sources *s)
     s->process = process_usage();
     s->knows_disk = disk_space(measurements->services->disk, &s->disk);
     cluster_state(measurements->services->cluster, &s->cluster);
-    worst_lag(measurements->services, &s->cluster, &s->lag_seconds, &s->lag_bytes);
+    s->lag = worst_lag(measurements->services, &s->cluster);
     s->clients = frontend_usage(measurements->of.frontend);
     s->logins = logins_counts(measurements->of.logins);
     s->checkpoints = checkpointer_counts(measurements->of.checkpointer);
@@ -92,6 +93,16 @@ count_unhealthy(struct services *services, const struct cluster_state *cluster)
     unsigned count = 0;
     for (unsigned i = 0; i < cluster->member_count; i++) {
         count += member_health_of(services, cluster, i) == HEALTH_UNHEALTHY;
+    }
+    return count;
+}
+
+static unsigned
+count_troubles(struct services *services, const struct cluster_state *cluster)
+{
+    unsigned count = 0;
+    for (struct trouble_walk walk = {0}; troubles_next(services, cluster, &walk);) {
+        count++;
     }
     return count;
 }

@@ -2,6 +2,7 @@
 #include "node/metrics/prometheus.h"
 #include "base/release.h"
 #include "node/metrics/metrics_internal.h"
+#include "node/views/troubles.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -32,6 +33,18 @@ write_histogram(struct buf *out, const struct metrics *metrics)
     buf_printf(out, "rustydb_" HISTOGRAM "_count %" PRIu64 "\n", count);
 }
 
+static void
+write_troubles(struct buf *out, struct services *services)
+{
+    struct cluster_state cluster;
+    cluster_state(services->cluster, &cluster);
+    write_head(out, "member_trouble", "gauge", "1 for each trouble of each member.");
+    for (struct trouble_walk walk = {0}; troubles_next(services, &cluster, &walk);) {
+        buf_printf(out, "rustydb_member_trouble{member=\"%s\",trouble=\"%s\"} 1\n",
+                   walk.member->member.name, troubles_name(walk.trouble));
+    }
+}
+
 void
 prometheus_write(struct measurements *measurements, struct buf *out)
 {
@@ -51,5 +64,6 @@ prometheus_write(struct measurements *measurements, struct buf *out)
             buf_printf(out, "rustydb_%s %.15g\n", table[i].name, value);
         }
     }
+    write_troubles(out, measurements->services);
     write_histogram(out, &metrics);
 }

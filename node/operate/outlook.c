@@ -1,24 +1,25 @@
 /* outlook.c: v$cluster_status, with the sentence that --status begins with, and v$raft_status.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "node/operate/electorate.h"
 #include "node/operate/operate.h"
 #include "node/views/members.h"
+#include "node/views/troubles.h"
 #include "node/views/views.h"
 
 #include <inttypes.h>
 
 struct outlook {
+    struct services *services;
     struct cluster_state state;
-    const struct member_state *primary; /* or NULL, as the next two */
-    const struct member_state *ailing;  /* the member that most needs an operator */
-    const struct member_state *learner; /* a healthy one of the primary's site */
-    /* A member with each of these alarms; or NULL. */
-    const struct member_state *short_log, *last_copy, *dropped_commits;
-    const struct member_state *informing; /* one with a trouble that only informs; or NULL */
-    const char *standby_site;             /* one with a healthy member; or NULL */
+    unsigned troubles[CLUSTER_MEMBERS_MAX]; /* of member_troubles() */
+    const struct member_state *primary;     /* or NULL, as the next two */
+    const struct member_state *ailing;      /* the member that most needs an operator */
+    const struct member_state *learner;     /* a healthy one of the primary's site */
+    const char *standby_site;               /* one with a healthy member; or NULL */
     int voters, able_voters;
-    int spare_voters;      /* beyond a quorum; negative: missing */
-    int tolerance;         /* how many voters may fail, so that a quorum and a primary remain */
-    int64_t now_ns, now_s; /* monotonic, and by the wall clock */
+    int spare_voters; /* beyond a quorum; negative: missing */
+    int tolerance;    /* how many voters may fail, so that a quorum and a primary remain */
+    int64_t now_ns;   /* monotonic */
 };
 
 /* A voter whose rows are wrong still counts for the quorum. */
@@ -30,12 +31,27 @@ acknowledges(const struct member_state *row, const struct outlook *outlook)
            !(row->self && outlook->state.damaged);
 }
 
+static int
+count_tolerance(const struct outlook *outlook)
+{
+    struct electorate electorate = {.voter_count = (unsigned)outlook->voters};
+    for (unsigned i = 0; i < outlook->state.member_count; i++) {
+        const struct member_state *row = &outlook->state.members[i];
+        uint32_t bit = member_seat_bit(&row->member);
+        if (acknowledges(row, outlook) && !troubles_have(row->trouble, MAY_FAIL)) {
+            electorate.able |= bit;
+            electorate.fit |= troubles_have(row->trouble, IS_UNSOUND | HAS_HUNG_DISK) ? 0 : bit;
+            electorate.cut[row->member.seat] = row->cut_seats;
+        }
+    }
+    return (int)electorate_tolerance(&electorate);
+}
+
 static void
 look(struct services *services, struct outlook *out)
 {
-    int sound_voters = 0;
-    *out = (struct outlook){.now_ns = clock_monotonic_ns(services->env.clock),
-                            .now_s = clock_wall_us(services->env.clock) / 1000000};
+    *out = (struct outlook){.services = services,
+                            .now_ns = clock_monotonic_ns(services->env.clock)};
     cluster_state(services->cluster, &out->state);
     for (unsigned i = 0; i < out->state.member_count; i++) {
         out->primary = out->state.members[i].leader ? &out->state.members[i] : out->primary;
@@ -44,15 +60,11 @@ look(struct services *services, struct outlook *out)
         const struct member_state *row = &out->state.members[i];
         const struct member *member = &row->member;
         enum health health = member_health_of(services, &out->state, i);
-        out->short_log = (row->trouble & TROUBLE_SHORT_LOG) != 0 ? row : out->short_log;
-        out->last_copy = row->has_last_copy ? row : out->last_copy;
-        out->dropped_commits = row->dropped_commits ? row : out->dropped_commits;
-        out->informing = troubles_have(row->trouble, ONLY_INFORMS) ? row : out->informing;
+        out->troubles[i] = member_troubles(services, &out->state, i);
         out->voters += member->voter;
         out->able_voters += acknowledges(row, out);
-        sound_voters +=
-            acknowledges(row, out) && !troubles_have(row->trouble, IS_UNSOUND | HAS_HUNG_DISK);
-        if (health != HEALTH_HEALTHY || (!member->voter && !member->stays_learner)) {
+        if (health != HEALTH_HEALTHY || row->cut_seats != 0 ||
+            (!member->voter && !member->stays_learner)) {
             out->ailing = out->ailing == NULL || (member->voter && !out->ailing->member.voter)
                               ? row
                               : out->ailing;
@@ -64,69 +76,51 @@ look(struct services *services, struct outlook *out)
         }
     }
     out->spare_voters = out->able_voters - (out->voters / 2 + 1);
-    out->tolerance = MAX(MIN(out->spare_voters, sound_voters - 1), 0);
+    out->tolerance = count_tolerance(out);
 }
 
-/* Replaces each {} of `text`. */
-static const char *
-with_name(const char *text, const char *name, struct arena *arena)
+/* Returns the first member that has one of `troubles`, or NULL. */
+static const struct member_state *
+member_with(const struct outlook *outlook, unsigned troubles)
 {
-    const char *filled = "";
-    for (const char *mark; (mark = strstr(text, "{}")) != NULL; text = mark + 2) {
-        filled = arena_printf(arena, "%s%.*s%s", filled, (int)(mark - text), text, name);
+    for (unsigned i = 0; i < outlook->state.member_count; i++) {
+        if ((outlook->troubles[i] & troubles) != 0) {
+            return &outlook->state.members[i];
+        }
     }
-    return arena_printf(arena, "%s%s", filled, text);
+    return NULL;
+}
+
+/* Returns the next step for the first of `troubles` that the member has. */
+static const char *
+advice(const struct outlook *outlook, const struct member_state *row, unsigned troubles,
+       struct arena *arena)
+{
+    unsigned i = (unsigned)(row - outlook->state.members);
+    return member_advice(outlook->services, &outlook->state, i, outlook->troubles[i] & troubles,
+                         arena);
 }
 
 static const char *
 remedy(const struct outlook *outlook, struct arena *arena)
 {
-    const struct member_state *row = outlook->ailing;
-    const char *name = row->member.name;
-    if (member_is_invited(&row->member) && row->member.invitation.expires_s <= outlook->now_s) {
-        return arena_printf(
-            arena,
-            "the join token of %s has expired, so run `rusty-db-cluster replace "
-            "%s` or `remove-node %s`",
-            name, name, name);
-    }
-    if (member_is_invited(&row->member)) {
-        return arena_printf(arena, "run `rusty-db-cluster join` on the machine of %s", name);
-    }
-    if (!member_is_reached(row, outlook->now_ns)) {
-        return arena_printf(
-            arena, "start %s, or run `rusty-db-cluster replace %s` if it is lost", name, name);
-    }
-    if (outlook->state.member_count == 1 && (row->trouble & TROUBLE_BAD_PAGES) != 0 &&
-        !troubles_have(row->trouble, IS_UNSOUND)) { /* no other node can help */
-        return arena_printf(
-            arena, "%s has bad pages, which v$scrub_status names, so restore a backup", name);
-    }
-    const char *advice = troubles_advice(troubles_hampering(row->trouble));
-    return with_name(advice != NULL ? advice : "wait until {} has caught up", name, arena);
+    return advice(outlook, outlook->ailing, troubles_hampering(~0U) | TROUBLE_CUT, arena);
 }
 
 static const char *
 next_step(const struct outlook *outlook, struct arena *arena)
 {
-    if (outlook->last_copy != NULL) {
-        return arena_printf(arena,
-                            "%s has acknowledged commits that the other nodes have lost, so "
-                            "save its data directory, which is their only copy",
-                            outlook->last_copy->member.name);
+    unsigned all = 0;
+    for (unsigned i = 0; i < outlook->state.member_count; i++) {
+        all |= outlook->troubles[i];
     }
-    if (outlook->ailing != NULL) {
+    unsigned first = troubles_first(all);
+    /* A cut explains why a member lags, and the last copy must be saved before any repair. */
+    if (outlook->ailing != NULL && first != TROUBLE_LAST_COPY && first != TROUBLE_CUT) {
         return remedy(outlook, arena);
     }
-    if (outlook->dropped_commits != NULL) {
-        return arena_printf(arena,
-                            "%s has dropped commits that may have been acknowledged, so check "
-                            "those in its data/doubtful-commits.* and remove these files",
-                            outlook->dropped_commits->member.name);
-    }
-    if (outlook->informing != NULL) {
-        return with_name(troubles_advice(outlook->informing->trouble),
-                         outlook->informing->member.name, arena);
+    if (first != 0) {
+        return advice(outlook, member_with(outlook, first), first, arena);
     }
     if (outlook->voters >= 3) {
         return "nothing needs to be done";
@@ -161,7 +155,7 @@ waiting_for_lost_log(const struct outlook *outlook, struct arena *arena)
         arena,
         "The disk of %s has lost the end of the log, and the cluster takes no writes until a "
         "node that has those entries is elected; %s.",
-        outlook->short_log->member.name,
+        member_with(outlook, TROUBLE_SHORT_LOG)->member.name,
         names != NULL ? arena_printf(arena, "start or reconnect %s", names)
                       : "if that lasts, run `rusty-db-cluster recover`");
 }
@@ -181,12 +175,18 @@ without_quorum(const struct outlook *outlook, struct arena *arena)
 static const char *
 summary(const struct outlook *outlook, struct arena *arena)
 {
-    if (outlook->primary == NULL && outlook->short_log != NULL) {
+    if (outlook->primary == NULL && member_with(outlook, TROUBLE_SHORT_LOG) != NULL) {
         return waiting_for_lost_log(outlook, arena);
     }
     if (outlook->voters == 1 && outlook->ailing != NULL && outlook->ailing->member.voter &&
         (outlook->ailing->trouble & TROUBLE_FILES) != 0) { /* no voter is missing */
         return arena_printf(arena, "The cluster takes no writes; %s.", remedy(outlook, arena));
+    }
+    const struct member_state *cut = member_with(outlook, TROUBLE_CUT);
+    if (cut != NULL && (outlook->primary == NULL || outlook->spare_voters < 0)) {
+        /* The others may serve, so this node must not advise a forced recovery. */
+        return arena_printf(arena, "This node has no primary with a quorum within reach; %s.",
+                            advice(outlook, cut, TROUBLE_CUT, arena));
     }
     if (outlook->spare_voters < 0) {
         return without_quorum(outlook, arena);

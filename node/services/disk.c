@@ -129,6 +129,8 @@ look(struct disk *disk)
     }
     set_room_for_pages(disk);
     uint64_t elsewhere = pages_watch_tablespaces(store_pages(disk->services->store));
+    cluster_note_trouble(disk->services->cluster, TROUBLE_TABLESPACE,
+                         pages_any_tablespace_full(store_pages(disk->services->store)));
     return left < reserve * NEAR_FACTOR || elsewhere < reserve ? LOOK_NEAR_NS : LOOK_NS;
 }
 

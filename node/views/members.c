@@ -4,6 +4,7 @@
 #include "node/views/members.h"
 #include "base/release.h"
 #include "base/tls.h"
+#include "node/views/troubles.h"
 #include "node/views/views.h"
 
 #include <inttypes.h>
@@ -12,11 +13,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LAGGING_SECONDS 10.0 /* a member that is so far behind is degraded */
-
 /* What can be said of a member's health and lag from here. */
 struct view_of_member {
     const struct member_state *state;
+    unsigned troubles; /* of member_troubles() */
     bool primary, heard, lag_known;
     double lag_seconds; /* for how long it has not applied what was agreed */
     int64_t
@@ -28,7 +28,8 @@ look_at(struct services *services, const struct cluster_state *cluster, unsigned
 {
     const struct member_state *state = &cluster->members[member_no];
     int64_t now_ns = clock_monotonic_ns(services->env.clock);
-    struct view_of_member view = {.state = state};
+    struct view_of_member view = {.state = state,
+                                  .troubles = member_troubles(services, cluster, member_no)};
     view.primary = cluster->leader_id != 0 && state->member.id == cluster->leader_id;
     view.heard = member_is_reached(state, now_ns);
     view.lag_seconds = (double)member_behind_ns(cluster, state, now_ns) / 1e9;
@@ -56,29 +57,26 @@ measure(struct services *services, const struct cluster_state *cluster, unsigned
     return view;
 }
 
-void
-worst_lag(struct services *services, const struct cluster_state *cluster, double *seconds_out,
-          double *bytes_out)
+struct worst_lag
+worst_lag(struct services *services, const struct cluster_state *cluster)
 {
-    *seconds_out = *bytes_out = 0;
+    struct worst_lag worst = {0};
+    int64_t now_ns = clock_monotonic_ns(services->env.clock);
     for (unsigned i = 0; i < cluster->member_count; i++) {
         struct view_of_member view = measure(services, cluster, i);
-        if (!view.primary) {
-            *seconds_out = MAX(*seconds_out, view.lag_known ? view.lag_seconds : 0);
-            *bytes_out = MAX(*bytes_out, (double)view.lag_bytes);
+        if (view.primary) {
+            continue;
+        }
+        worst.seconds = MAX(worst.seconds, view.lag_known ? view.lag_seconds : 0);
+        worst.bytes = MAX(worst.bytes, (double)view.lag_bytes);
+        if (view.heard) { /* one that has never caught up lags at least since it came */
+            int64_t since_ns = MAX(services->started_ns, view.state->connected_ns);
+            worst.reached_seconds =
+                MAX(worst.reached_seconds,
+                    MIN(view.lag_seconds, (double)(now_ns - since_ns) / 1e9));
         }
     }
-}
-
-static const char *
-alarm_of(const struct member_state *state)
-{
-    const char *alarm = state->has_last_copy
-                            ? "last copy of commits"
-                            : troubles_alarm(troubles_hampering(state->trouble));
-    return alarm != NULL            ? alarm
-           : state->dropped_commits ? "dropped commits"
-                                    : troubles_alarm(state->trouble);
+    return worst;
 }
 
 const char *
@@ -91,14 +89,12 @@ health_name(enum health health)
 static enum health
 health(const struct view_of_member *view, const struct cluster_state *cluster)
 {
-    bool is_unfit = troubles_have(view->state->trouble, IS_UNHEALTHY);
-    if (!view->heard || view->state->expelled || is_unfit ||
+    if (!view->heard || troubles_have(view->troubles, IS_UNHEALTHY) ||
         (view->state->self && cluster->damaged)) {
         return HEALTH_UNHEALTHY;
     }
-    bool lags = view->lag_seconds > LAGGING_SECONDS;
-    bool hampered = troubles_hampering(view->state->trouble) != 0;
-    return lags || hampered || cluster->leader_id == 0 ? HEALTH_DEGRADED : HEALTH_HEALTHY;
+    bool hampered = troubles_hampering(view->troubles) != 0;
+    return hampered || cluster->leader_id == 0 ? HEALTH_DEGRADED : HEALTH_HEALTHY;
 }
 
 enum health
@@ -178,7 +174,7 @@ fill_cluster_node(struct view_writer *out, const struct view_of_member *view,
     view_put_text(out, state->cluster_version == 0 ? NULL : version.text);
     view_put(out,
              (struct value){.is_null = state->page_format == 0, .i64 = state->page_format});
-    view_put_text(out, alarm_of(state));
+    view_put_text(out, troubles_alarm(view->troubles));
 }
 
 static enum status
@@ -211,7 +207,7 @@ fill_replication_status(struct view_writer *out, const struct view_of_member *vi
                         const struct cluster_state *cluster)
 {
     UNUSED(cluster);
-    bool lags = view->lag_seconds > LAGGING_SECONDS;
+    bool lags = (view->troubles & TROUBLE_LAG) != 0;
     view_put_text(out, view->state->member.name);
     view_put_float(out, view->lag_known ? view->lag_seconds : NAN);
     view_put_text(out, view->state->expelled ? "failed"

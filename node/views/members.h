@@ -5,6 +5,8 @@
 
 #include "cluster/cluster.h"
 
+#define LAGGING_NS (INT64_C(10) * 1000 * 1000 * 1000) /* a member so far behind is degraded */
+
 struct services;
 
 enum health { HEALTH_HEALTHY, HEALTH_DEGRADED, HEALTH_UNHEALTHY }; /* a greater one is worse */
@@ -14,6 +16,10 @@ const char *health_name(enum health health);                       /* "healthy" 
 enum health member_health_of(struct services *services, const struct cluster_state *cluster,
                              unsigned member_no);
 enum health own_health(struct services *services);
+
 /* Of the standby that is furthest behind, as far as this node knows; 0 without standbys. */
-void worst_lag(struct services *services, const struct cluster_state *cluster,
-               double *seconds_out, double *bytes_out);
+struct worst_lag {
+    double seconds, bytes;
+    double reached_seconds; /* among the standbys that are reached */
+};
+struct worst_lag worst_lag(struct services *services, const struct cluster_state *cluster);

@@ -3,7 +3,7 @@
 
 SCRAPES has a folder for each alert, and one named `calm`, with a file for each node; an empty file is a scrape that failed. In each case the
 calm scrape lasts for 20 minutes and the alert's for 12, and then the alert must fire. The calm scrape alone must fire nothing, and must
-give data to each panel of the dashboard."""
+give data to each panel of the dashboard. A dead node does not count as lagging."""
 import json
 import pathlib
 import re
@@ -43,7 +43,11 @@ def has_data(expression):
 
 panels = json.loads((monitoring / "grafana-dashboard.json").read_text())["panels"]
 queries = [target["expr"].replace("$job", "rustydb").replace("$__rate_interval", "5m") for panel in panels for target in panel["targets"]]
-cases = [case("calm", [("ALERTS", []), *map(has_data, queries)])]
+cases = [case("calm", [("ALERTS", []), *map(has_data, queries)]),
+         case("NodeDown", [('ALERTS{alertname="RustyDBReplicationLag"}', [])])]
+nodes_up = next(panel for panel in panels if panel["title"] == "Nodes up")
+if [step["color"] for step in nodes_up["fieldConfig"]["defaults"]["thresholds"]["steps"] if not step["value"]] != ["red"]:
+    sys.exit("the panel Nodes up is not red at 0")
 for alert in re.findall(r"- alert: RustyDB(\w+)", rules.read_text()):
     if not (scrapes / alert).exists():
         sys.exit(f"the test does not cause {alert}")

@@ -88,7 +88,13 @@ caused StateHashDiffers
 kill_node n3
 must "$P" "INSERT INTO t VALUES ('n3 lacks this', 4)"
 wait_for 30 measures n1 replication_lag_seconds 'v > 3.1'
-caused NodeDown MemberUnhealthy ReplicationLag
+caused NodeDown MemberUnhealthy Trouble
+say "a living standby lags beside the dead one"
+hang_thread n2 apply futex
+must "$P" "INSERT INTO t VALUES ('n2 does not apply this', 5)"
+wait_for 30 measures n1 replication_reached_lag_seconds 'v > 3.1'
+caused ReplicationLag
+let_go
 kill_node n2
 wait_for 30 measures n1 cluster_has_primary 'v == 0'
 caused NoPrimary

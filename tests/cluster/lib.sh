@@ -214,7 +214,7 @@ process_is_gone() {
     [[ -z ${status:-} || $status == *$'State:\tZ'*$'Threads:\t1\n'* ]]
 }
 
-# kill_node NAME...: SIGKILL to all of them at once. Sets KILLED_US, wall clock.
+# kill_node NAME...: SIGKILL to all of them at once. Sets KILLED_US, wall clock. These kills do not add up to a crash loop.
 kill_node() {
     local name pid pids=() end=$((SECONDS + 60))
     for name in "$@"; do pids+=("$(node_pid "$name")"); done
@@ -226,6 +226,7 @@ kill_node() {
             sleep 0.01
         done
     done
+    for name in "$@"; do rm -f "$DIR/$name/run/crashes"; done
 }
 
 # ---- SQL ----

@@ -62,6 +62,11 @@ export const cluster = {
         {label: "Version", key: "version"},
         {label: "Address", key: "host", kind: "wide", format: (host, node) => `${urlHost(host)}:${node.sql_port}`},
         {label: "Switchover", key: "primary_name", kind: "action", format: switchoverButton}]}),
+    table({title: "Troubles", note: "of all nodes", sql: "SELECT * FROM v$cluster_troubles", empty: ["No node has a trouble."],
+      columns: [
+        {label: "Node", key: "node_name", kind: "name"},
+        {label: "Trouble", key: "trouble"},
+        {label: "What to do", key: "advice", kind: "prose", format: withCode}]}),
     table({title: "Health", note: `of ${session.node_name}`, half: true, plain: true,
       sql: "SELECT * FROM v$database_health", empty: ["There is no check."],
       columns: [
@@ -101,7 +106,7 @@ export const backups = {
   id: "backups", title: "Backups", refreshSeconds: 15,
   panels: () => [
     tiles({sql: BACKUPS_SQL, tiles: backupTiles}),
-    table({title: "Backups", note: "from all nodes that answer, newest first", sql: BACKUPS_SQL, filter: true,
+    table({title: "Backups", note: "from all nodes, newest first", sql: BACKUPS_SQL, filter: true,
       empty: ["No backup was taken yet. Replicas do not protect against a mistaken DELETE, so take one:",
         "rusty-db-backup --type full --output /backups/full.backup --compress --verify"],
       columns: [
