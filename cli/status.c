@@ -1,6 +1,7 @@
 /* status.c: rusty-db-cluster status, watch and history. SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "cli/members.h"
+#include "cli/status_settings.h"
 
 #include <unistd.h>
 
@@ -58,6 +59,7 @@ print_status(const struct verb *verb, PGconn *connection)
         connection,
         "SELECT cluster_name AS cluster, primary_name AS primary, (SELECT json_agg(n) FROM "
         "(" NODES ") n) AS nodes, status, failure_tolerance, summary FROM v$cluster_status");
+    status_add_settings(connection, json_array_get(rows, 0));
     int status = rows == NULL ? EXIT_FAILED : EXIT_DONE;
     json_t *troubles = rows != NULL ? read_troubles(connection) : NULL;
     if (rows != NULL && verb->json) {
@@ -65,6 +67,7 @@ print_status(const struct verb *verb, PGconn *connection)
         verb_print_json(json_array_get(rows, 0));
     } else if (rows != NULL) {
         printf("%s\n\n", verb_text(json_array_get(rows, 0), "summary"));
+        status_print_settings(json_array_get(rows, 0));
         status = print_table(connection, NODES);
         print_troubles(troubles);
     }

@@ -35,8 +35,13 @@ ok rusty-db-cluster local start n3
 wait_for 30 admits guest "$(port_of n3)"
 ! admits barred "$(port_of n3)" || fail "n3 goes by its former rules"
 equal "after RESET" "3 16" "$(on_all storage.scrub_rate_mb)"
-shows server.superuser_reserved_connections "1 3 the cluster's value is not taken: .*max_connections\|2 3 a restart is needed.*" ||
-    fail "$(on_all server.superuser_reserved_connections)"
+ok rusty-db-cluster status
+said "server.max_connections differs: it is 500 on n1, n2."
+said "server.max_connections differs: it is 20 on n3."
+said "server.superuser_reserved_connections is 3 on n1, n2; a restart is needed"
+said "server.superuser_reserved_connections is 3 on n3; the cluster's value is not taken: "
+ok rusty-db-cluster status --user guest
+said "were not compared"
 equal "another role reads the command" "42501 42501 0" "$(export PGUSER=guest
     echo "$(sqlstate_of "$P" "TABLE rustydb_role_setting") $(sqlstate_of "$P" "TABLE v_node_settings") $(sql "$P" "SELECT count(*) FROM pg_db_role_setting")")"
 
@@ -64,6 +69,7 @@ touch "$WORK/load.stop"
 wait "${HELPERS[-1]}"
 equal "a key that counts at once" "3 10" "$(on_all maintenance.vacuum_threshold_percent)"
 equal "a key that counts from the start" "3 30" "$(on_all server.superuser_reserved_connections)"
+equal "settings that differ" "[]" "$(cluster status -o json | jq -c .settings)"
 ! grep -h barred "$DIR"/*/conf/rustydb.toml || fail "RESET could not take these rules back"
 rows=$(must "$P" "SELECT count(*) FROM t")
 position=$(acknowledged_position)

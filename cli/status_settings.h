@@ -1,0 +1,11 @@
+/* status_settings.h: the part of `status` that names settings which differ between nodes, and
+ * values of ALTER SYSTEM that are not in force.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "cli/verb.h"
+
+/* Adds the list "settings" to `status`, which may be NULL. If the nodes cannot be compared, the
+ * list is empty and "settings_error" says why. */
+void status_add_settings(PGconn *connection, json_t *status);
+void status_print_settings(const json_t *status);
