@@ -4,6 +4,7 @@
  * repeats them there before the rest of the unit. A portal that has begun to run cannot follow,
  * because another node might not give the rest of the same rows. If a setting such as
  * search_path has changed since the Bind, it has its former value there during the new Bind.
+ * A portal does not follow after a change of the role, because it would get that role's rights.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "node/router/relay_internal.h"
@@ -12,6 +13,7 @@ struct bound_portal {
     struct named named;
     struct buf messages; /* Close and Parse of the unnamed statement, and a Bind; or a Bind */
     uint64_t meaning_changes; /* sql_meaning_changes() at the Bind */
+    uint64_t role_changes;    /* sql_role_changes() at the Bind */
     struct buf settings;      /* sql_meaning_statement() at the Bind */
     char name[];
 };
@@ -65,6 +67,7 @@ relay__note_portal_here(struct relay *relay, const struct wire_message *message)
     struct bound_portal *portal = memory_zalloc_anyway(sizeof(*portal) + name_size);
     portal->named.name = memcpy(portal->name, name, name_size);
     portal->meaning_changes = sql_meaning_changes(relay->client->session);
+    portal->role_changes = sql_role_changes(relay->client->session);
     sql_meaning_statement(relay->client->session, &portal->settings);
     names_add(&relay->portals, &portal->named);
     const struct relay_statement *statement =
@@ -128,7 +131,7 @@ relay__take_portals(struct relay *relay)
         /* SQL may have closed the portal, or fetched from it. */
         struct sql_prepared *unrun =
             sql_portal_hold_statement(relay->client->session, portal->name);
-        if (unrun != NULL) {
+        if (unrun != NULL && portal->role_changes == sql_role_changes(relay->client->session)) {
             add_rebind(relay, portal);
         }
         sql_prepared_release(unrun);

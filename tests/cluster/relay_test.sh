@@ -49,6 +49,15 @@ for name in "$primary" "$standby"; do
 2" "$(must "$P" "DELETE FROM flushed RETURNING a" | sort)"
 done
 
+# A portal must not get the rights of a later role on the primary, and the rest of its unit must not fail for lack of them.
+must "$P" "CREATE ROLE guest; CREATE TABLE guarded AS SELECT 1 AS a; CREATE TABLE hidden (a int);
+    ALTER TABLE guarded ENABLE ROW LEVEL SECURITY; GRANT ALL ON guarded TO guest"
+equal "a portal behind RESET ROLE" "C[DELETE 0] Z[I] C[SET] Z[I] 1 2 1 2 C[RESET] 1 2 C[DELETE 0] E[34000] Z[I]" \
+    "$(converse "$standby" "Q DELETE FROM hidden" "Q SET ROLE guest" "P TABLE guarded" B@p "P RESET ROLE" R H "W 2" "W 2" "W C" \
+        "P DELETE FROM hidden" R E@p S)"
+equal "a write behind a portal and SET ROLE" "1 2 1 2 C[SET] 1 2 C[DELETE 0] Z[I]" \
+    "$(converse "$standby" "P TABLE hidden" B@p "P SET ROLE guest" R H "W C" "P DELETE FROM guarded" R S)"
+
 # A statement runs first after a change of its table. The primary refuses it as PostgreSQL does. A node that has only then
 # heard of the statement answers as 0.6.0 did, unless the rows do not fit the client's description.
 # after_change CHANGE STATEMENT USE AT_PRIMARY AT_STANDBY: the steps of USE are separated by " | ".
