@@ -307,6 +307,7 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
             prepared__within(session, run->prepared, prepare->statement, NULL, 0), prepare,
             session->cache.repeated_signature, cx->diag);
     }
+    TRY(session_await_names(session)); /* also a write keeps the types that it gets here */
     uint32_t *types = arena_array(cx->arena, uint32_t, prepare->type_count + 1);
     TRY(prepared__declared_types(session, prepare, types, cx->diag));
     struct sql_prepared *prepared = prepared__within(session, run->prepared, prepare->statement,
