@@ -11,7 +11,10 @@
     "replication_lag_seconds AS lag_seconds, site, host, alarm, api_port "                     \
     "FROM v$cluster_nodes ORDER BY node_name"
 #define TROUBLES "SELECT node_name AS node, trouble, advice FROM v$cluster_troubles"
-#define HAS_TROUBLES "SELECT 1 FROM pg_catalog.pg_class WHERE relname = 'v$cluster_troubles'"
+/* pg_class cannot tell, because it lists a new view only from finalize on. */
+#define HAS_TROUBLES                                                                           \
+    "SELECT 1 FROM v$cluster_nodes JOIN v$raft_status USING (node_name) WHERE version <> "     \
+    "'0.6.0'"
 #define HISTORY                                                                                \
     "SELECT date_trunc('milliseconds', event_time) AS time, kind, node_name AS node, event, "  \
     "reason, pause_ms, cost "                                                                  \
