@@ -253,51 +253,57 @@ report_overtaken(const struct row_access *access, struct diag *diag)
     return STATUS_INVALID;
 }
 
-/* Has a version that was committed during the wait been replaced, by a conflicting change? */
+/* A locker carries its place from version to version, until it meets a conflicting update that
+ * was committed during its wait. It meets that update and the holders of the same version in
+ * the order of their ranks. */
 static enum status
-find_missed_version(const struct row_access *access, bool *found_out, struct diag *diag)
+find_lockers_requeue(struct row_access *access, struct diag *diag)
 {
     struct walk walk;
+    bool found = false;
     walk_init(&walk, access->heap, access->read.row, NULL);
-    enum status status = walk_newest(&walk, found_out, diag);
-    if (status == STATUS_OK && *found_out) {
-        status = walk_newest(&walk, found_out, diag);
+    enum status status = walk_newest(&walk, &found, diag);
+    if (status == STATUS_OK && found) {
+        status = walk_newest(&walk, &found, diag);
     }
-    *found_out =
-        *found_out && end_conflicts(access, &walk.version) &&
-        version_begins_after(access->heap->store, &walk.version, access->lock.queued_at);
+    found = found && end_conflicts(access, &walk.version) &&
+            version_begins_after(access->heap->store, &walk.version, access->lock.queued_at);
     walk_end(&walk);
+    access->lock.lockers_requeue =
+        found && !row_lock_has_holder_before(&access->lock, access->awaited_rank);
     return status;
 }
 
 /* PostgreSQL has a queue for each version. A waiter that finds a new version locked gives up
- * its turn, because those behind it may get along with that lock. Only a locker carries its
- * turn over, until it meets the next update. It meets that update and the holders of the same
- * version in the order of their ranks. A holder of the row stands in none of these queues, so
- * it never keeps its turn while it waits for a lock. */
+ * its turn, because those behind it may get along with that lock. Only a locker may carry its
+ * turn over. If lockers cannot, an update need not yield to them, and tries once more. A holder
+ * of the row stands in none of these queues, so it never keeps its turn while it waits for a
+ * lock. */
 static enum status
 wait_for_row(struct row_access *access, struct diag *diag)
 {
     struct row_request *lock = &access->lock;
     bool loses_turn = access->verdict == VERDICT_LOCKED && lock->has_turn &&
                       (lock->held != 0 || row_lock_has_changed(lock));
-    if (loses_turn && lock->only_locks && lock->held == 0) {
-        TRY(find_missed_version(access, &loses_turn, diag));
-        loses_turn = loses_turn && !row_lock_has_holder_before(lock, access->awaited_rank);
+    if (loses_turn && lock->held == 0 && !lock->lockers_requeue) {
+        TRY(find_lockers_requeue(access, diag));
+        if (!lock->only_locks && lock->lockers_requeue) {
+            return STATUS_OK;
+        }
+        loses_turn = !lock->only_locks || lock->lockers_requeue;
     }
     if (loses_turn) {
         row_lock_end(lock);
     }
     if (access->verdict == VERDICT_LOCKED || !lock->has_turn) {
         lock->queued_at = txn_newest_snapshot(access->txn).csn;
+        lock->lockers_requeue = false;
         TRY(row_lock_await_turn(lock, diag));
     }
     if (access->verdict != VERDICT_WAIT) {
         return STATUS_OK;
     }
-    if (lock->only_locks) {
-        access->awaited_rank = txn_rank_of(access->heap->store, access->writer);
-    }
+    access->awaited_rank = txn_rank_of(access->heap->store, access->writer);
     return txn_wait_xid(access->txn, access->writer, diag);
 }
 

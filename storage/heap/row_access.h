@@ -50,7 +50,7 @@ struct row_access {
     struct row_request lock;
     enum verdict verdict;
     struct xid writer;     /* a running transaction whose change conflicts with `mode`; or 0 */
-    uint64_t awaited_rank; /* of the last `writer` that a locker has waited for; or 0 */
+    uint64_t awaited_rank; /* of the last `writer` that was waited for; or 0 */
     bool is_superseded;    /* a committed change since `read` conflicts with `mode` */
     bool is_behind_update; /* `read` itself was ended by an update that does not conflict */
 };

@@ -34,7 +34,8 @@ is_locked(const struct lock_entry *entry, enum row_lock_mode at_least)
 }
 
 /* An update or delete that has waited for a new version, of which others hold KEY SHARE, comes
- * after the waiters that only lock or already hold the row. PostgreSQL has that order. */
+ * after the waiters that already hold the row, and after the lockers that carry their place
+ * over to that version. PostgreSQL has that order. */
 static bool
 is_overtaken(const struct row_request *request, const struct lock_entry *entry)
 {
@@ -45,7 +46,7 @@ is_overtaken(const struct row_request *request, const struct lock_entry *entry)
     LIST_EACH(it, &entry->queue)
     {
         const struct lock_request *waiter = LIST_ITEM(it, struct lock_request, link);
-        if (waiter->only_locks || waiter->held != 0) {
+        if ((waiter->only_locks && !request->lockers_requeue) || waiter->held != 0) {
             return true;
         }
     }

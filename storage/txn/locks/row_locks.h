@@ -34,6 +34,7 @@ struct row_request {
     bool is_writer;       /* the transaction itself has written the newest version */
     bool has_writer;      /* another running one has, in a mode that `mode` gets along with */
     bool skips_queue;     /* it waits for the row's holders, but behind no other waiter */
+    bool lockers_requeue; /* those who only lock have lost their places of before `newest` */
     struct csn newest;    /* the commit of the newest committed version that was met */
     struct csn queued_at; /* what was committed when the turn was asked for */
 
