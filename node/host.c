@@ -175,6 +175,12 @@ await_read(void *host_arg, struct waiter *waiter, int64_t max_staleness_ns, stru
                                 diag);
 }
 
+static bool
+catch_up(void *host_arg, struct waiter *waiter)
+{
+    return log_waits_catch_up(services_of(host_arg)->log_waits, waiter);
+}
+
 static enum status
 check_rows(void *host_arg, struct diag *diag)
 {
@@ -357,6 +363,7 @@ node__init_host(struct node *node)
                           .is_lately_confirmed = is_lately_confirmed,
                           .confirm_term = confirm_term,
                           .await_read = await_read,
+                          .catch_up = catch_up,
                           .check_rows = check_rows,
                           .is_primary = is_primary,
                           .progress = progress,

@@ -93,6 +93,9 @@ struct sql_host {
      * Fails with 57P03 or 57014. NULL: there is nothing to wait for. */
     enum status (*await_read)(void *host_arg, struct waiter *waiter, int64_t max_staleness_ns,
                               struct diag *diag);
+    /* Returns whether this replica has applied every commit that was acknowledged before the
+     * call. It waits for that only briefly. NULL: there is nothing to wait for. */
+    bool (*catch_up)(void *host_arg, struct waiter *waiter);
     /* Fails if this node knows that its rows are wrong. Asked before a statement reads a table
      * of a user; views of the node stay readable. Never blocks. NULL: the rows are right. */
     enum status (*check_rows)(void *host_arg, struct diag *diag);

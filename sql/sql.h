@@ -195,6 +195,10 @@ void sql_repeat_prepare(struct sql_session *session, const char *signature);
 /* Appends a text and a zero byte that stand for the types of a statement's parameters and the
  * columns of its result. The text is empty if there is no such statement. */
 void sql_prepared_signature(struct sql_session *session, const char *name, struct buf *out);
+/* Gives the text (lent) and the signature with which sql_prepare_again() repeats a statement
+ * that PREPARE has made, under any name. False: there is no such statement. */
+bool sql_prepared_as_parse(struct sql_session *session, const char *name,
+                           struct slice *text_out, struct buf *signature_out);
 /* After sql_prepare() has succeeded: the notices of the grammar about the text. */
 void sql_prepare_notices(struct sql_session *session, const char *name, struct sql_sink *sink);
 /* For Describe, whose answer the client knows from then on. 26000 when there is none. Borrowed
@@ -233,6 +237,9 @@ MUST_CHECK enum status sql_portal_set_formats(struct sql_session *session,
                                               const char *portal_name, struct slice formats,
                                               struct diag *diag);
 struct slice sql_portal_formats(struct sql_session *session, const char *portal_name);
+/* The log index of the newest commit that the portal's Bind has seen. It is 0 if that Bind has
+ * taken no snapshot, or if the portal has been executed or does not exist. */
+uint64_t sql_portal_snapshot(struct sql_session *session, const char *portal_name);
 /* The statement of a portal that has not been executed yet; else NULL. It outlives the portal,
  * until sql_prepared_release(), for which NULL is fine. */
 struct sql_prepared *sql_portal_hold_statement(struct sql_session *session,

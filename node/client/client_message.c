@@ -523,7 +523,7 @@ close_named(struct client *client, struct reader *body, struct diag *diag)
     }
     if (kind == 'S') {
         sql_prepared_close(client->session, name);
-    } else {
+    } else if (!relay_spares_portal(client, name, body)) {
         sql_portal_close(client->session, name);
     }
     wire_empty(&client->out, '3');

@@ -239,6 +239,7 @@ relay_new(struct client *client)
     relay->txn_status = SQL_TXN_IDLE;
     names_init(&relay->statements);
     names_init(&relay->portals);
+    list_init(&relay->rebinds);
     list_init(&relay->notes);
     list_init(&relay->block_notes);
     list_init(&relay->bound_texts);
@@ -590,6 +591,31 @@ skip_to_ready(struct relay *relay, struct diag *diag)
     }
     buf_deinit(&message);
     return status;
+}
+
+enum status
+relay__run_own_part(struct relay *relay, struct slice messages, bool *failed_out,
+                    struct diag *diag)
+{
+    struct buf message = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    relay_send(relay, messages);
+    relay__send_empty(relay, 'H');
+    *failed_out = false;
+    for (unsigned due = relay__answers_due(messages); due > 0 && !*failed_out;) {
+        status = relay_receive(relay, RELAY_WAIT_ANSWER, &message, diag);
+        if (status != STATUS_OK) {
+            break;
+        }
+        *failed_out = message.data[0] == 'E';
+        due -= strchr(LAST_ANSWERS, message.data[0]) != NULL;
+    }
+    buf_deinit(&message);
+    if (!*failed_out) {
+        return status;
+    }
+    relay__send_empty(relay, 'S');
+    return skip_to_ready(relay, diag);
 }
 
 /* Nothing may run there under another role. 42501: the primary refuses the session's. */

@@ -10,8 +10,8 @@
 #include "node/router/relay.h"
 #include "node/router/relay_state.h"
 
+#define LAST_ANSWERS "123TnCIs" /* one of them ends each extended message that succeeds */
 #define SENT_AS_PLACEHOLDER UINT64_MAX
-#define RELAY_OWN_PORTAL "rustydb.router"
 
 /* A statement that the client has made with Parse: relay_statements.c. */
 struct relay_statement {
@@ -31,28 +31,28 @@ struct relay {
 
     /* runner */
     struct names statements;
-    struct names portals;        /* bound by the parts here and not executed: relay_portals.c */
-    struct buf rebinds;          /* messages that make those there, before the unit under way */
-    struct buf closes;           /* Close messages that the session there has yet to get */
-    struct buf sent_own;         /* a byte for each message of the unit there; 1: we added it */
-    struct buf signatures;       /* of the named Parse messages of the unit there, in order */
-    size_t signatures_noted;     /* bytes of them that statements have taken */
-    uint64_t unit_no;            /* counts the units and parts sent */
-    bool query_in_block;         /* the Query here is still in the block in which it began */
-    bool shows_activity;         /* sql_activity_begin() was called for a unit there */
-    bool copy_unchecked;         /* COPY data was sent, and may have failed there */
-    struct buf batch;            /* extended messages up to Sync or Flush */
-    struct sql_text bound;       /* of the Bind that relay_there.c asks about */
-    struct list notes;           /* SET statements and their like: relay_session.c */
-    struct list configured;      /* notes of what set_config() left there: after block_notes */
-    struct list block_notes;     /* notes of the transaction under way */
-    struct list bound_texts;     /* of the portals there that may need a note when they run */
-    struct relay_note *executed; /* what EXECUTE has left for relay_unit_ended() */
-    size_t customs_told;         /* how many of the custom settings here exist there, too */
-    char gtid[GTID_TEXT_MAX];    /* of the transaction there; "": it has written nothing */
-    enum relay_there there;      /* changed by relay__move_there() alone */
-    enum relay_here here;        /* changed by relay__move_here() alone */
-    char txn_status;             /* of the session there: I, T or E */
+    struct names portals;    /* bound by the parts here and not executed: relay_portals.c */
+    struct list rebinds;     /* those that are to be bound there before the unit under way */
+    struct buf closes;       /* Close messages that the session there has yet to get */
+    struct buf sent_own;     /* a byte for each message of the unit there; 1: we added it */
+    struct buf signatures;   /* of the named Parse messages of the unit there, in order */
+    size_t signatures_noted; /* bytes of them that statements have taken */
+    uint64_t unit_no;        /* counts the units and parts sent */
+    bool query_in_block;     /* the Query here is still in the block in which it began */
+    bool shows_activity;     /* sql_activity_begin() was called for a unit there */
+    bool copy_unchecked;     /* COPY data was sent, and may have failed there */
+    struct buf batch;        /* extended messages up to Sync or Flush */
+    struct sql_text bound;   /* of the Bind that relay_there.c asks about */
+    struct list notes;       /* SET statements and their like: relay_session.c */
+    struct list configured;  /* notes of what set_config() left there: after block_notes */
+    struct list block_notes; /* notes of the transaction under way */
+    struct list bound_texts; /* of the portals there that may need a note when they run */
+    struct relay_note *executed;   /* what EXECUTE has left for relay_unit_ended() */
+    size_t customs_told;           /* how many of the custom settings here exist there, too */
+    char gtid[GTID_TEXT_MAX];      /* of the transaction there; "": it has written nothing */
+    enum relay_there there;        /* changed by relay__move_there() alone */
+    enum relay_here here;          /* changed by relay__move_here() alone */
+    char txn_status;               /* of the session there: I, T or E */
     struct parameters parameters;  /* the settings that it has reported */
     char roles[SQL_ROLE_TEXT_MAX]; /* sql_role_statements() of it; "": not known */
     char own_error[6];         /* the SQLSTATE of the last error that the client does not see */
@@ -105,6 +105,10 @@ MUST_CHECK enum status relay_ready_link(struct relay *relay, int64_t deadline_ns
 /* Runner: opens a block there with the statement `begin`, which the client does not see. False:
  * no other node is the primary and can be reached. */
 bool relay__begin_there(struct relay *relay, const char *begin);
+/* Runner: runs extended messages of the router there, outside a block. Their transaction stays
+ * open, unless one of them fails. */
+MUST_CHECK enum status relay__run_own_part(struct relay *relay, struct slice messages,
+                                           bool *failed_out, struct diag *diag);
 /* Runner: a pause before another try; 57P03 at the deadline. */
 MUST_CHECK enum status relay_rest(struct relay *relay, int64_t deadline_ns, struct diag *diag);
 /* Runner: gives the link up (broken, or to a node that is not the primary). */
@@ -210,9 +214,18 @@ void relay__send_unit(struct relay *relay, struct slice unit);
 void relay__note_portal_here(struct relay *relay, const struct wire_message *message);
 /* The unit goes on at the primary: fills relay->rebinds. */
 void relay__take_portals(struct relay *relay);
+/* Binds them there, on a ready link. A portal whose Bind fails is left out. If the link fails
+ * or the wait is cancelled, all are forgotten, and the caller hangs up. */
+MUST_CHECK enum status relay__rebind_portals(struct relay *relay, struct diag *diag);
+void relay__forget_rebinds(struct relay *relay);
 void relay__forget_portals(struct relay *relay);
+/* With a `snapshot`, the Close spares a portal that has this snapshot. */
+void relay__write_portal_close(struct buf *out, const char *name, const uint64_t *snapshot);
 
 /* ---- relay_there.c ---- */
+/* How many of these extended messages get an answer. */
+unsigned relay__answers_due(struct slice unit);
+void relay__send_empty(struct relay *relay, char type);
 /* One unit on the primary, whoever that is by then. False: it is to run here: this node is the
  * primary now, or the unit ends a block that is lost (a failed one in the session here). */
 bool relay__run_there(struct client *client, struct slice unit);

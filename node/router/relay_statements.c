@@ -44,8 +44,11 @@ void
 relay__add_to_batch(struct relay *relay, const struct wire_message *message, struct slice whole)
 {
     const char *closed = message->type == 'C' ? relay__statement_named(message) : NULL;
+    const char *portal = message->type == 'C' ? relay__portal_named(message) : NULL;
     if (closed != NULL) {
         relay__write_close(&relay->batch, closed, NULL);
+    } else if (portal != NULL) {
+        relay__write_portal_close(&relay->batch, portal, NULL);
     } else {
         buf_append(&relay->batch, whole.data, whole.size);
     }
@@ -446,28 +449,6 @@ add_placeholders(struct sending *sending, struct slice unit)
     relay__walk_deinit(&walk);
 }
 
-static void
-add_rebinds(struct sending *sending)
-{
-    struct relay *relay = sending->relay;
-    struct unit_reader reader = {buf_slice(&relay->rebinds)};
-    struct wire_message message;
-    struct slice whole;
-    const char *text = NULL;
-    while (reader.rest.size > 0 && relay__next_message(&reader, &message, &whole)) {
-        buf_append(&sending->bytes, whole.data, whole.size);
-        count_message(sending, true);
-        if (message.type == 'P') {
-            relay__note_own_query(relay, true);
-        }
-        const char *portal = relay__portal_named(&message);
-        if (portal != NULL && strcmp(portal, RELAY_OWN_PORTAL) != 0) {
-            relay__note_portal(relay->client, &message, text, false);
-        }
-        text = relay__text_in(&message);
-    }
-}
-
 /* sql_part_fn. A primary of 0.6.0 refuses a Parse in a failed block, and would then skip the
  * ROLLBACK before the EXECUTE. It may have the statement, unless it has got a placeholder. */
 static void
@@ -497,7 +478,6 @@ relay__send_unit(struct relay *relay, struct slice unit)
     buf_clear(&relay->signatures);
     buf_clear(&relay->prepared);
     relay->signatures_noted = 0;
-    add_rebinds(&sending);
     add_placeholders(&sending, unit);
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
         char type = walk.message.type;

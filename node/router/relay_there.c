@@ -17,7 +17,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define LAST_ANSWERS "123TnCIs" /* one of them ends each extended message that succeeds */
 #define PUSH_BYTES ((size_t)256 << 10) /* of answers, before they go on to the client */
 /* A lost primary is noticed within this time: by pings, or by is_given_up() of relay.c. */
 #define NOTICE_NS (STREAM_PING_NS + INT64_C(1000) * 1000 * 1000)
@@ -229,8 +228,8 @@ count_answer(struct relay *relay, char type, struct attempt *attempt)
     attempt->ended = attempt->due == 0;
 }
 
-static unsigned
-answers_due(struct slice unit)
+unsigned
+relay__answers_due(struct slice unit)
 {
     struct unit_reader reader = {unit};
     struct wire_message message;
@@ -242,8 +241,8 @@ answers_due(struct slice unit)
     return count;
 }
 
-static void
-send_empty(struct relay *relay, char type)
+void
+relay__send_empty(struct relay *relay, char type)
 {
     const uint8_t message[] = {(uint8_t)type, 0, 0, 0, 4};
     relay_send(relay, slice_make(message, sizeof(message)));
@@ -276,7 +275,7 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
     }
     if (skips_query) { /* the error of the router's Parse becomes that of the Query */
         attempt->own.size = 0;
-        send_empty(relay, 'S');
+        relay__send_empty(relay, 'S');
     }
     return false;
 }
@@ -368,7 +367,7 @@ pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
 static enum status
 exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
 {
-    attempt->due = attempt->is_part ? answers_due(attempt->unit) : 0;
+    attempt->due = attempt->is_part ? relay__answers_due(attempt->unit) : 0;
     if (attempt->block == SQL_TXN_IDLE && !attempt->goes_on) {
         relay->gtid[0] = '\0';
     }
@@ -613,6 +612,12 @@ try_unit(struct client *client, struct slice unit)
         attempt.not_primary = true;
         return judge(client, &attempt, unit_says(client, unit), status, &diag);
     }
+    if (status == STATUS_OK && (status = relay__rebind_portals(relay, &diag)) != STATUS_OK) {
+        relay_hang_up(relay);
+        if (status == STATUS_IO) {
+            return UNIT_AGAIN; /* it was not sent yet */
+        }
+    }
     if (status != STATUS_OK) {
         tell_loss(client, &attempt, unit_says(client, unit), &diag);
         return UNIT_TOLD;
@@ -670,7 +675,7 @@ relay__run_there(struct client *client, struct slice unit)
         }
     }
     relay__set_text(client, &client->relay->bound, NULL);
-    buf_deinit(&client->relay->rebinds);
+    relay__forget_rebinds(client->relay);
     if (verdict == UNIT_HERE) {
         client->relay->shows_activity = false; /* ReadyForQuery of this node ends it */
     }
@@ -723,7 +728,7 @@ await_copy(struct client *client, bool checks)
                               .checks_copy = checks,
                               .out_size = client->out.size};
     if (is_part) {
-        send_empty(relay, 'H');
+        relay__send_empty(relay, 'H');
     }
     relay__move_there(relay, THERE_ON_COPY_END);
     enum status status = pass_answers(relay, &attempt, &diag);
@@ -742,7 +747,7 @@ relay__check_copy(struct client *client)
 {
     client->relay->copy_unchecked = false;
     if (relay__may_copy(client)) {
-        send_empty(client->relay, 'd');
+        relay__send_empty(client->relay, 'd');
         await_copy(client, true);
     }
 }

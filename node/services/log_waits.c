@@ -316,6 +316,18 @@ log_waits_await_read(struct log_waits *waits, struct waiter *waiter, int64_t max
     return status == STATUS_TIMEOUT ? report_stale(waits, true, diag) : status;
 }
 
+bool
+log_waits_catch_up(struct log_waits *waits, struct waiter *waiter)
+{
+    const int64_t patience_ns = INT64_C(1000) * 1000 * 1000;
+    int64_t now_ns = clock_monotonic_ns(waits->services->env.clock);
+    uint64_t index = 0;
+    struct diag ignored = {0};
+    return cluster_leader_id(waits->services->cluster) != 0 &&
+           find_read_index(waits, now_ns, waiter, now_ns + patience_ns, &index) == STATUS_OK &&
+           log_waits_await(waits, index, waiter, now_ns + patience_ns, &ignored) == STATUS_OK;
+}
+
 static void
 nobody_asked(void *arg, enum status status, uint64_t index)
 {

@@ -48,6 +48,7 @@ bool log_waits_reads_at_once(struct log_waits *waits);
 bool log_waits_is_lately_confirmed(struct log_waits *waits);
 MUST_CHECK enum status log_waits_await_read(struct log_waits *waits, struct waiter *waiter,
                                             int64_t max_staleness_ns, struct diag *diag);
+bool log_waits_catch_up(struct log_waits *waits, struct waiter *waiter);
 
 /* The highest position that a client of this node has seen on the primary. Every read here
  * waits for it. These three never block. */

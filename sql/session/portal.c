@@ -518,6 +518,13 @@ sql_portal_formats(struct sql_session *session, const char *portal_name)
     return portal == NULL ? slice_make(NULL, 0) : portal->formats;
 }
 
+uint64_t
+sql_portal_snapshot(struct sql_session *session, const char *portal_name)
+{
+    const struct portal *portal = portal_find(session, portal_name);
+    return portal != NULL && portal->run.is_bound ? portal->run.snapshot.csn.v : 0;
+}
+
 /* It is empty, its Bind has failed, or what its FETCH or EXECUTE names does not exist. */
 static bool
 has_nothing_to_run(struct sql_session *session, const struct run *run)

@@ -61,6 +61,10 @@ struct result_hashes {
     uint64_t by_origin; /* of their types and the table columns that they show */
 };
 
+/* The marks that may stand before a signature: signature.c. */
+#define SIGNATURE_TENTATIVE '?'
+#define SIGNATURE_WITHIN '('
+
 enum repetition_state {
     REPETITION_INVALID, /* the statement could not be analysed yet */
     REPETITION_RETYPED, /* it is valid only with other parameter types than the client knows */
@@ -73,7 +77,8 @@ struct repetition {
     enum repetition_state state;
     const struct ast_prepare *prepare; /* NULL: it repeats a Parse */
     bool has_signature;                /* a node of 0.6.0 tells none */
-    bool is_used;                      /* by a Bind or Describe on this node */
+    bool is_tentative; /* `types` count only if the statement is invalid without them */
+    bool is_used;      /* by a Bind or Describe on this node */
     uint64_t first_hash, own_hash; /* exact ones: on the other node, and when analysed here */
     struct result_hashes shown;    /* of the client's newest description */
     unsigned type_count;
@@ -96,6 +101,8 @@ struct sql_prepared {
     unsigned count;
     struct compiled *statements;
     bool needs_primary; /* as far as the text alone tells */
+    /* PREPARE may have inferred them from old definitions, and no Describe has told them. */
+    bool has_tentative_types;
     struct {
         bool may_write;
         uint64_t version; /* sql_routing_version(); 0: not asked yet */

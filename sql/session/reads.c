@@ -67,6 +67,21 @@ session_await_names(struct sql_session *session)
     return STATUS_OK;
 }
 
+bool
+session__catch_up(struct sql_session *session)
+{
+    const struct sql_options *options = &session->engine->options;
+    if (options->host->catch_up == NULL || !session__in_recovery(&session->cx)) {
+        return true;
+    }
+    if (keeps_snapshot(session) || session__read_level(session) == SETTINGS_READS_LOCAL ||
+        !options->host->catch_up(options->host_arg, session->waiter)) {
+        return false;
+    }
+    session->read_awaited = true;
+    return true;
+}
+
 enum status
 session__await_lookup(struct sql_session *session, struct diag *diag)
 {

@@ -15,6 +15,8 @@ MUST_CHECK enum status session__set(struct sql_context *cx, const char *name, co
 
 /* ---- reads.c ---- */
 bool run__reads_for_client(const struct ast_statement *ast);
+/* Tries to bring a replica up to date. False: its definitions may be behind the primary's. */
+bool session__catch_up(struct sql_session *session);
 
 /* ---- transaction.c ---- */
 MUST_CHECK enum status session__begin(struct sql_session *session, enum block block,

@@ -3,6 +3,8 @@
  * The definitions may have changed since the client made the statement on another node. Its
  * signature says what the client knows about it: three hashes of the result's columns, then
  * the oid of each parameter's type, as hexadecimal numbers with blanks between them.
+ * SIGNATURE_TENTATIVE before it lets this node infer the types anew. SIGNATURE_WITHIN says that
+ * the text of a Parse is a PREPARE, and stands for the statement within it.
  *
  * A statement that is invalid here keeps its name, and is analysed again at each use. One that
  * has other columns or parameter types runs all the same, as it did in 0.6.0, unless the client
@@ -74,9 +76,27 @@ sql_prepared_signature(struct sql_session *session, const char *name, struct buf
 {
     const struct named_prepared *named = prepared__find(session, name);
     if (named != NULL) {
+        if (named->prepared->has_tentative_types) {
+            buf_u8(out, SIGNATURE_TENTATIVE);
+        }
         append_signature(named->prepared, out);
     }
     buf_u8(out, 0);
+}
+
+bool
+sql_prepared_as_parse(struct sql_session *session, const char *name, struct slice *text_out,
+                      struct buf *signature_out)
+{
+    const struct named_prepared *named = prepared__find(session, name);
+    if (named == NULL || named->prepared->owner == NULL) {
+        return false;
+    }
+    *text_out = prepared__statement_text(named->prepared, &named->prepared->statements[0]);
+    buf_u8(signature_out, SIGNATURE_WITHIN);
+    append_signature(named->prepared, signature_out);
+    buf_u8(signature_out, 0);
+    return true;
 }
 
 void
@@ -89,6 +109,8 @@ static void
 read_signature(const char *signature, struct arena *arena, struct repetition *repetition)
 {
     char *rest = NULL;
+    repetition->is_tentative = signature[0] == SIGNATURE_TENTATIVE;
+    signature += repetition->is_tentative;
     repetition->has_signature = signature[0] != '\0';
     repetition->first_hash = repetition->shown.exact = strtoull(signature, &rest, 16);
     repetition->shown.by_name = strtoull(rest, &rest, 16);
@@ -190,7 +212,8 @@ analyse(struct sql_session *session, const struct sql_prepared *source,
     }
     struct diag ignored;
     diag_clear(&ignored);
-    if (analyse_as_known(session, source, &kept, &ignored) != STATUS_OK) {
+    if ((status == STATUS_OK && known->is_tentative) ||
+        analyse_as_known(session, source, &kept, &ignored) != STATUS_OK) {
         *analysed_out = written;
         return status;
     }
@@ -232,6 +255,14 @@ prepared__add_repeated(struct sql_session *session, const char *name,
                        struct sql_prepared *prepared, const struct ast_prepare *prepare,
                        const char *signature, struct diag *diag)
 {
+    if (signature[0] == SIGNATURE_WITHIN && prepared->count == 1 &&
+        prepared->statements[0].ast->kind == AST_PREPARE) {
+        struct sql_prepared *whole = prepared;
+        prepare = &whole->statements[0].ast->prepare;
+        prepared = prepared__within(session, whole, prepare->statement, NULL, 0);
+        prepared_unref(whole);
+        signature++;
+    }
     if (prepared->count > 0) {
         prepared->repetition = arena_new(&prepared->arena, struct repetition);
         prepared->repetition->prepare = prepare;
@@ -293,6 +324,7 @@ prepared__note_columns(struct sql_prepared *prepared, const struct sql_column *c
 void
 prepared__note_described(struct sql_prepared *prepared)
 {
+    prepared->has_tentative_types = false;
     if (prepared->repetition != NULL) {
         prepared->repetition->shown = hash_result(prepared);
         prepared->repetition->state = REPETITION_TYPES_KEPT;

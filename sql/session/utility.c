@@ -307,7 +307,7 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
             prepared__within(session, run->prepared, prepare->statement, NULL, 0), prepare,
             session->cache.repeated_signature, cx->diag);
     }
-    TRY(session_await_names(session)); /* also a write keeps the types that it gets here */
+    bool is_up_to_date = session__catch_up(session);
     uint32_t *types = arena_array(cx->arena, uint32_t, prepare->type_count + 1);
     TRY(prepared__declared_types(session, prepare, types, cx->diag));
     struct sql_prepared *prepared = prepared__within(session, run->prepared, prepare->statement,
@@ -322,6 +322,7 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
         return status;
     }
     prepared->statements[0].described = true;
+    prepared->has_tentative_types = !is_up_to_date;
     return prepared__add_name(session, prepare->name, prepared, cx->diag);
 }
 

@@ -58,13 +58,8 @@ equal "a portal behind RESET ROLE" "C[DELETE 0] Z[I] C[SET] Z[I] 1 2 1 2 C[RESET
 equal "a write behind a portal and SET ROLE" "1 2 1 2 C[SET] 1 2 C[DELETE 0] Z[I]" \
     "$(converse "$standby" "P TABLE hidden" B@p "P SET ROLE guest" R H "W C" "P DELETE FROM guarded" R S)"
 
-# The PREPARE of a write sees the session's own change of the table. The standby is behind in about every second round.
-rounds=()
-for _ in {1..20}; do
-    rounds+=("Q ALTER TABLE hidden ALTER a TYPE int" "Q TABLE hidden LIMIT 0" "Q ALTER TABLE hidden ALTER a TYPE numeric"
-        'Q PREPARE s AS INSERT INTO hidden VALUES ($1) RETURNING a' "Q EXECUTE s(1.75)" "Q DEALLOCATE s")
-done
-equal "PREPARE behind ALTER TABLE" 20 "$(converse "$standby" "${rounds[@]}" | grep -oF 'D[1.75]' | wc -l)"
+PYTHONPATH=$ROOT/tests/cluster timeout 100 python3 -B "$ROOT/tests/cluster/relay_changes_client.py" \
+    "$(port_of "$standby")" "$(port_of "$primary")" || fail "changes by another session"
 
 # A statement runs first after a change of its table. The primary refuses it as PostgreSQL does. A node that has only then
 # heard of the statement answers as 0.6.0 did, unless the rows do not fit the client's description.
@@ -301,3 +296,10 @@ for round in {1..10}; do
 done
 [ $found = yes ] || fail "no commit was in doubt with its gtid: $(grep -A 3 ERROR "$WORK/in.log" | head -n 20)"
 expect_one_hash
+
+# A node that is cut off takes the PREPARE of a write at every level.
+for name in $(node_names | grep -vx "$standby"); do
+    kill_node "$name"
+done
+equal "PREPARE without a primary" "C[SET] Z[I] C[PREPARE] Z[I]" \
+    "$(converse "$standby" "Q SET rustydb.read_consistency = strong" 'Q PREPARE s AS INSERT INTO t VALUES ($1)')"

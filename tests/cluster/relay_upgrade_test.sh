@@ -16,3 +16,5 @@ equal "EXECUTE behind the ROLLBACK of a failed block" "1 Z[I] C[BEGIN] Z[T] E[22
     "$(converse "P:r SELECT \$1::int" S "Q BEGIN" "B:r x" S "Q ROLLBACK; EXECUTE r(1)")"
 equal "the same of a statement that the primary lacks" "1 Z[I] C[BEGIN] Z[T] E[22012] Z[E] C[ROLLBACK] E[26000] Z[I]" \
     "$(converse "P:r SELECT 1" S "Q BEGIN" "Q SELECT 1 / 0" "Q ROLLBACK; EXECUTE r")"
+equal "a portal before a write" "C[PREPARE] Z[I] 2 1 2 C[CREATE TABLE] E[34000] Z[I]" \
+    "$(converse "Q PREPARE e AS SELECT 1" B:e@p H "W 2" "P CREATE TABLE written ()" R E@p S)"

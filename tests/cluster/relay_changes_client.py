@@ -1,0 +1,73 @@
+"""relay_changes_client.py STANDBY_PORT PRIMARY_PORT: a session at a standby, while another one commits."""
+import sys
+
+from conversations_client import Client, encode, word
+
+standby_port, primary_port = map(int, sys.argv[1:])
+
+
+def talk(client, *steps, until="Z"):
+    """Returns the answers up to the first one of the kind `until`, or up to an error behind a Flush."""
+    client.socket.sendall(b"".join(map(encode, steps)))
+    said = []
+    for kind, body in iter(client.message, None):
+        said += [] if kind in "SN" else [word(kind, body)]
+        if kind == until or (kind == "E" and steps[-1] == "H"):
+            return " ".join(said)
+
+
+def must(client, sql):
+    said = talk(client, "Q " + sql)
+    assert " E[" not in " " + said, (sql, said)
+    return said
+
+
+def at_level(level):
+    client = Client(standby_port)
+    must(client, "SET rustydb.read_consistency = " + level)
+    return client
+
+
+def equal(what, want, got):
+    if want != got:
+        print("%s: expected %r, got %r" % (what, want, got))
+        failures.append(what)
+
+
+failures = []
+other, strong = Client(primary_port), at_level("strong")
+must(other, """CREATE TABLE retyped (a int); CREATE TABLE bound AS SELECT 1 AS a; CREATE TABLE written (a int);
+    CREATE ROLE binder; GRANT ALL ON bound, written TO binder; INSERT INTO retyped VALUES (0);
+    CREATE FUNCTION put(v numeric) RETURNS numeric LANGUAGE sql AS 'DELETE FROM written; SELECT v'""")
+
+# A PREPARE has the parameter types of the primary. The standby is behind in about every second round.
+for level in "session", "local":
+    client = at_level(level)
+    for statement in ("UPDATE retyped SET a = $1 RETURNING a", "SELECT coalesce($1, a) FROM retyped",
+                      "SELECT put(coalesce($1, a)) FROM retyped"):
+        right = 0
+        for _ in range(10):
+            must(other, "ALTER TABLE retyped ALTER a TYPE int")
+            must(strong, "TABLE retyped")
+            must(other, "ALTER TABLE retyped ALTER a TYPE numeric")
+            must(client, "PREPARE s AS " + statement)
+            right += "D[1.75]" in must(client, "BEGIN; EXECUTE s(1.75); DEALLOCATE s; ROLLBACK")
+        equal("%s at %s" % (statement, level), 10, right)
+
+# These types stay when the table changes later.
+client = at_level("session")
+must(other, "ALTER TABLE retyped ALTER a TYPE int")
+must(client, "PREPARE s AS UPDATE retyped SET a = $1 RETURNING a")
+must(other, "ALTER TABLE retyped ALTER a TYPE numeric")
+equal("a change behind PREPARE", "T D[2] C[UPDATE 1] Z[I]", must(client, "EXECUTE s(1.75)"))
+
+# The portal p cannot be the same on the primary. It is closed, and the write and the portal q go on.
+must(strong, "SET ROLE binder")
+for change in "INSERT INTO bound VALUES (2)", "REVOKE ALL ON bound FROM binder":
+    for use, end in ("E@q", "C[SET] Z[I]"), ("E@p", "E[34000] Z[I]"):
+        must(other, "GRANT ALL ON bound TO binder")
+        talk(strong, "P SET lock_timeout = 700", "B@q", "P TABLE bound", "B@p", "D@p", "H", until="T")
+        must(other, change)
+        equal("%s behind %s" % (use, change), "1 2 C[INSERT 0 1] " + end,
+              talk(strong, "P INSERT INTO written VALUES (1)", "R", use, "S"))
+sys.exit(bool(failures))
