@@ -52,6 +52,13 @@ struct audited_statement {
     uint64_t session_no;
 };
 
+/* What ALTER SYSTEM has stored for the configuration of the nodes. Only the host knows what
+ * names and values mean. */
+struct node_key {
+    struct node_key *next;
+    const char *name, *value;
+};
+
 /* ALTER SYSTEM of a key in the configuration of every node. */
 struct node_key_change {
     const char *name;    /* NULL: RESET ALL */

@@ -46,13 +46,7 @@ MUST_CHECK enum status sql_engine_tablespaces(struct sql_engine *engine, struct 
                                               struct tablespace_list *list_out,
                                               struct diag *diag);
 
-/* What ALTER SYSTEM has stored for the configuration of the nodes. Only the host knows what
- * names and values mean. */
-struct node_key {
-    struct node_key *next;
-    const char *name, *value;
-};
-/* The rows that are committed now, in `arena`. */
+/* The keys of the nodes that are committed now, in `arena`. */
 MUST_CHECK enum status sql_engine_node_keys(struct sql_engine *engine, struct waiter *waiter,
                                             struct arena *arena, struct node_key **rows_out,
                                             struct diag *diag);

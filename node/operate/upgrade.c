@@ -323,9 +323,14 @@ finalize(struct upgrade *upgrade, const struct upgrade_request *request, struct 
     TRY(call_roll(upgrade, request->waiter, &roll, diag));
     TRY(check_all_run(&roll, request->version, diag));
     snprintf(reason, sizeof(reason), "finalize by %s", request->user);
-    return request->dry_run ? STATUS_OK
-                            : raise_cluster_version(upgrade, request->version, reason,
-                                                    request->waiter, diag);
+    if (request->dry_run) {
+        return STATUS_OK;
+    }
+    TRY(raise_cluster_version(upgrade, request->version, reason, request->waiter, diag));
+    /* If this fails, the first writer of a new catalog table makes it. */
+    STATUS_IGNORED(
+        sql_engine_bootstrap(upgrade->services->engine, request->waiter, &(struct diag){0}));
+    return STATUS_OK;
 }
 
 enum status

@@ -6,6 +6,7 @@
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/foreign.h"
+#include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/view_writer.h"
 #include "sql/catalog/views/views.h"
@@ -107,6 +108,8 @@ static const struct builtin_index indexes[] = {
     {ROLE_SETTING_INDEX, ROLE_SETTING_OID, "rustydb_role_setting_index", true, 3,
      {COL_RUSTYDB_ROLE_SETTING_SETROLE, COL_RUSTYDB_ROLE_SETTING_SETDATABASE,
       COL_RUSTYDB_ROLE_SETTING_NAME}},
+    {NODE_SETTING_INDEX, NODE_SETTING_OID, "rustydb_node_setting_index", true, 1,
+     {COL_RUSTYDB_NODE_SETTING_NAME}},
     {INHERIT_INDEX, INHERIT_OID, "rustydb_inherit_index", true, 1,
      {COL_RUSTYDB_INHERIT_INHRELID}},
     {INHERIT_PARENT_INDEX, INHERIT_OID, "rustydb_inherit_parent_index", false, 2,

@@ -6,7 +6,7 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
-#include "sql/catalog/access/roles.h"
+#include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/cursor/cursor.h"
 #include "sql/exec/key_text.h"
@@ -199,15 +199,9 @@ sql_engine_node_keys(struct sql_engine *engine, struct waiter *waiter, struct ar
                      struct node_key **rows_out, struct diag *diag)
 {
     struct sql_context cx;
-    struct role_setting *stored = NULL;
     *rows_out = NULL;
     TRY(open_context(engine, waiter, arena, &cx, diag));
-    enum status status = catalog_role_settings(&cx, 0, NODE_KEYS_DATABASE, &stored);
-    for (; stored != NULL; stored = stored->next) {
-        struct node_key *row = arena_new(arena, struct node_key);
-        *row = (struct node_key){*rows_out, stored->name, stored->value};
-        *rows_out = row;
-    }
+    enum status status = catalog_node_keys(&cx, rows_out);
     catalog_unref(cx.catalog);
     txn_abort(cx.txn);
     return status;
@@ -219,15 +213,10 @@ sql_engine_put_node_keys(struct sql_engine *engine, struct waiter *waiter,
 {
     struct arena arena;
     struct sql_context cx;
-    enum status status = STATUS_OK;
     arena_init(&arena); /* it takes no memory before its first use */
     TRY(open_context(engine, waiter, &arena, &cx, diag));
     txn_grant_reserve(cx.txn);
-    for (; rows != NULL && status == STATUS_OK; rows = rows->next) {
-        status = catalog_put_role_setting(
-            &cx, &(struct role_setting){
-                     .database = NODE_KEYS_DATABASE, .name = rows->name, .value = rows->value});
-    }
+    enum status status = catalog_put_node_keys(&cx, rows, NULL);
     catalog_unref(cx.catalog);
     arena_deinit(&arena);
     if (status != STATUS_OK) {

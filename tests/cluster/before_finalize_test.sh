@@ -35,7 +35,7 @@ waits() { refused 'HINT: .*rusty-db-cluster finalize' psql -Xp "$P" -c "$1"; }
 # The node's own values, and how many of them the catalog has.
 own_keys() {
     must "$P" "SELECT string_agg(value, ' ' ORDER BY name), count(s) FROM v_configuration c LEFT JOIN
-        (SELECT name AS s FROM rustydb_role_setting) r ON s = section || '.' || name WHERE name IN ('scrub_rate_mb', 'turn_timeout')"
+        (SELECT name AS s FROM rustydb_node_setting) r ON s = section || '.' || name WHERE name IN ('scrub_rate_mb', 'turn_timeout')"
 }
 
 BIN=$OPT/0.6.0/bin up_installed 1
@@ -48,6 +48,7 @@ for statement in "${ACCEPTED[@]}"; do
     must "$P" "BEGIN; $statement; ROLLBACK"
 done
 must "$P" "ALTER SYSTEM SET scrub_rate_mb = 7" 2>/dev/null
+must "$P" "CREATE SNAPSHOT early" 2>/dev/null
 cluster upgrade --to 0.6.1 --accept-downtime >/dev/null || fail "upgrade"
 wait_for 30 all_healthy
 
@@ -62,6 +63,9 @@ must "$P" "CREATE VIEW accepted AS SELECT s ~ '(?<=x)y' AS a, s ~ '(' AS b, rege
 must "$P" "CREATE VIEW first_field AS SELECT (ROW(1, timeofday())).f1" # a view stores only the field
 must "$P" "ALTER SYSTEM RESET wal.mark_sync_interval_ms"
 must "$P" "ALTER SYSTEM SET turn_timeout = 77"
+must "$P" "SELECT pg_database_size('postgres')" >/dev/null
+must "$P" "VACUUM ANALYZE"
+equal "a catalog table that waits" 42P01 "$(sqlstate_of "$P" "TABLE rustydb_node_setting")"
 for statement in "${ACCEPTED[@]}"; do
     must "$P" "$statement"
 done
@@ -73,6 +77,7 @@ say "after a rollback"
 cluster upgrade --rollback --accept-downtime >/dev/null || fail "rollback"
 wait_for 30 all_healthy
 pg_dump -p "$P" >/dev/null || fail "pg_dump"
+must "$P" "SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relkind = 'r'" >/dev/null
 equal "keys after a rollback" 2 "$(grep -cE '= (7|77)$' "$DIR/n1/conf/rustydb.auto.toml")"
 equal "a field of a row" 1 "$(must "$P" "TABLE first_field")"
 equal "rows" 1 "$(must "$P" "SELECT count(*) FROM t")"
@@ -87,5 +92,10 @@ done
 equal "keys from before finalize" "7 77|0" "$(own_keys)"
 must "$P" "ALTER SYSTEM RESET scrub_rate_mb"
 equal "after RESET" "16 77|1" "$(own_keys)"
+must "$P" "CREATE ROLE plain LOGIN; ALTER ROLE plain SET work_mem = 999"
+equal "what a plain role reads" "work_mem 42501" "$(export PGUSER=plain
+    echo "$(sql "$P" "SELECT name FROM rustydb_role_setting") $(sqlstate_of "$P" "TABLE rustydb_node_setting")")"
 must "$P" "CREATE OR REPLACE VIEW whole AS SELECT count(w) FROM w; ALTER TABLE w DROP a"
 wait_for 60 sql "$P" "INSERT INTO t VALUES ('a'); INSERT INTO parts VALUES ('a')" 2>/dev/null
+must "$P" "RESTORE SNAPSHOT early" 2>/dev/null
+equal "keys after the restore of a snapshot that lacks their table" "16 77|1" "$(own_keys)"

@@ -43,7 +43,10 @@ said "server.superuser_reserved_connections is 3 on n3; the cluster's value is n
 ok rusty-db-cluster status --user guest
 said "were not compared"
 equal "another role reads the command" "42501 42501 0" "$(export PGUSER=guest
-    echo "$(sqlstate_of "$P" "TABLE rustydb_role_setting") $(sqlstate_of "$P" "TABLE v_node_settings") $(sql "$P" "SELECT count(*) FROM pg_db_role_setting")")"
+    echo "$(sqlstate_of "$P" "TABLE rustydb_node_setting") $(sqlstate_of "$P" "TABLE v_node_settings") $(sql "$P" "SELECT count(*) FROM rustydb_role_setting")")"
+must "$P" "GRANT pg_read_all_data TO guest; ANALYZE rustydb_node_setting"
+equal "a reader of all data reads the command" "42501 0" "$(export PGUSER=guest
+    echo "$(sqlstate_of "$P" "TABLE rustydb_node_setting") $(sql "$P" "SELECT count(*) FROM pg_statistic WHERE starelid = 9043")")"
 
 say "every node is replaced under load"
 ok rusty-db-backup --type full --port "$P" --output "$B/first"

@@ -4,6 +4,7 @@
 #include "base/hash.h"
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/objects/functions.h"
+#include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/func/builtin_proc.h"
 
@@ -35,7 +36,7 @@ predefined_rights(const struct role_set *roles, struct object_ref ref)
                : reads || writes           ? RIGHT_USAGE
                                            : 0;
     }
-    if (ref.kind != ACL_RELATION && ref.kind != ACL_SEQUENCE) {
+    if ((ref.kind != ACL_RELATION && ref.kind != ACL_SEQUENCE) || ref.id == NODE_SETTING_OID) {
         return 0;
     }
     return (reads ? RIGHT_SELECT : 0) | (writes && ref.id >= CATALOG_OBJECT_ID_END

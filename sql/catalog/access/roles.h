@@ -94,9 +94,6 @@ MUST_CHECK enum status catalog_database_access(struct sql_context *cx, const cha
 MUST_CHECK enum status catalog_limit_database(struct sql_context *cx, uint32_t id,
                                               int32_t connection_limit);
 
-/* No database has this id. With role 0, it marks the keys of the nodes' configuration. */
-#define NODE_KEYS_DATABASE 9041U
-
 /* What ALTER ROLE .. SET has stored. Role or database 0: for all. */
 struct role_setting {
     struct role_setting *next;

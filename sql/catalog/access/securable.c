@@ -1,16 +1,15 @@
 /* securable.c: see securable.h.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "base/release.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/foreign.h"
+#include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/func/func.h"
-#include "storage/page/pages_versions.h"
 
 #include <stdlib.h>
 
@@ -61,17 +60,14 @@ place_of(struct object_ref ref, struct value keys_out[2])
     return &places[0];
 }
 
-/* The built-in relations with passwords or users' values. Everybody may read the others. From
- * finalize on, the stored settings have the archive command and the login rules. */
+/* The built-in relations with passwords or users' values. Everybody may read the others. */
 static bool
-is_confidential(const struct sql_context *cx, uint32_t relation)
+is_confidential(uint32_t relation)
 {
-    if (relation == ROLE_SETTING_OID) {
-        return pages_versions(store_pages(cx->store)).cluster >= RELEASE_NUMBER(0, 6, 1);
-    }
     return relation == PG_AUTHID_OID || relation == PG_SHADOW_OID ||
            relation == PG_STATISTIC_OID || relation == RUSTYDB_FOREIGN_OID ||
-           relation == PG_USER_MAPPING_OID || relation == PG_LARGEOBJECT_OID;
+           relation == PG_USER_MAPPING_OID || relation == PG_LARGEOBJECT_OID ||
+           relation == NODE_SETTING_OID;
 }
 
 static bool
@@ -88,7 +84,7 @@ initial_acl(struct sql_context *cx, struct object_ref ref, uint32_t owner)
     if (is_restricted(ref)) {
         acl_remove(&acl, (struct acl_item){ROLE_PUBLIC, owner, RIGHT_EXECUTE});
     }
-    if (is_relation(ref) && ref.id < CATALOG_OBJECT_ID_END && !is_confidential(cx, ref.id)) {
+    if (is_relation(ref) && ref.id < CATALOG_OBJECT_ID_END && !is_confidential(ref.id)) {
         acl_add(cx->arena, &acl, (struct acl_item){ROLE_PUBLIC, owner, RIGHT_SELECT});
     }
     return acl;

@@ -5,12 +5,37 @@
  * relations, indexes and columns. While nodes are replaced one by one, an earlier one can be
  * the primary again: it leaves alone what it does not know.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/rows/rows.h"
+#include "storage/page/pages_versions.h"
 
 #include <string.h>
+
+static const struct {
+    const char *name;
+    uint32_t release;
+} added_relations[] = {
+#define ADDED(name, major, minor, patch)
+#define ADDED_RELATION(name, major, minor, patch) {name, RELEASE_NUMBER(major, minor, patch)},
+#include "sql/func/added.def"
+#undef ADDED
+#undef ADDED_RELATION
+};
+
+/* An earlier release fails when it is asked for the size of a table that it does not know. */
+static bool
+waits_for_finalize(const struct sql_context *cx, const struct table_def *table)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(added_relations) && table->kind == RELATION_TABLE; i++) {
+        if (strcmp(added_relations[i].name, table->name) == 0) {
+            return pages_versions(store_pages(cx->store)).cluster < added_relations[i].release;
+        }
+    }
+    return false;
+}
 
 /* ---- writing ---- */
 enum status
@@ -200,6 +225,9 @@ upgrade_relation(struct sql_context *cx, const struct table_def *table, unsigned
 {
     bool exists = false, same = false;
     TRY(has_class_row(cx, table->id.v, table->name, shown_kind(table), &exists, &same));
+    if (!exists && waits_for_finalize(cx, table)) {
+        return STATUS_OK;
+    }
     if (!exists) {
         (*changed_io)++;
         TRY(catalog__create_builtin(cx, table));
@@ -229,7 +257,10 @@ catalog__describe_keys(struct sql_context *cx, unsigned *changed_io)
     const struct catalogs *catalogs = cx->catalog->catalogs;
     for (unsigned i = 0; i < catalogs->builtin_count; i++) {
         const struct table_def *table = &catalogs->builtins[i];
-        for (unsigned k = 0; k < table->index_count; k++) {
+        bool exists = false;
+        txn_next_command(cx->txn);
+        TRY(table->index_count == 0 ? STATUS_OK : catalog__has_table(cx, table->id.v, &exists));
+        for (unsigned k = 0; exists && k < table->index_count; k++) {
             TRY(describe_key(cx, table, &table->indexes[k], changed_io));
         }
     }

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/as_of.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/node_keys.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
 #include "sql/session/session_control.h"
@@ -97,15 +98,13 @@ value_in(const struct role_setting *list, const char *name)
 /* What ALTER SYSTEM has stored is configuration, not data. So a restore must neither end
  * nor begin the maintenance mode. Equal settings are not written, so that the hash stays. */
 static enum status
-put_system_settings_back(struct sql_context *cx, uint32_t database,
-                         const struct role_setting *wanted)
+put_system_settings_back(struct sql_context *cx, const struct role_setting *wanted)
 {
     struct role_setting *restored = NULL;
-    TRY(catalog_role_settings(cx, 0, database, &restored));
+    TRY(catalog_role_settings(cx, 0, 0, &restored));
     for (const struct role_setting *it = restored; it != NULL; it = it->next) {
         if (value_in(wanted, it->name) == NULL) {
-            TRY(catalog_put_role_setting(
-                cx, &(struct role_setting){.database = database, .name = it->name}));
+            TRY(catalog_put_role_setting(cx, &(struct role_setting){.name = it->name}));
         }
     }
     for (const struct role_setting *it = wanted; it != NULL; it = it->next) {
@@ -122,20 +121,22 @@ restore(struct sql_session *session, const struct named_snapshot *snapshot, stru
         struct restore_counts *counts_out)
 {
     struct sql_context *cx = &session->cx;
-    struct role_setting *settings = NULL, *node_keys = NULL;
+    struct role_setting *settings = NULL;
+    struct node_key *node_keys = NULL, *restored_keys = NULL;
     unsigned upgraded = 0;
     TRY(txn_shut_out_writers(cx->txn, cx->diag));
     session__forget_snapshot(session);
     TRY(session_snapshot(session, cx->diag));
     TRY(check_temporary_objects(cx));
     TRY(catalog_role_settings(cx, 0, 0, &settings));
-    TRY(catalog_role_settings(cx, 0, NODE_KEYS_DATABASE, &node_keys));
+    TRY(catalog_node_keys(cx, &node_keys));
     TRY(named_snapshot_restore(cx->txn, past, snapshot->hash, counts_out, cx->diag));
     txn_next_command(cx->txn);
     catalog_touch(cx);
     TRY(catalog_upgrade(cx, &upgraded)); /* the snapshot may be of an earlier version */
-    TRY(put_system_settings_back(cx, 0, settings));
-    TRY(put_system_settings_back(cx, NODE_KEYS_DATABASE, node_keys));
+    TRY(put_system_settings_back(cx, settings));
+    TRY(catalog_node_keys(cx, &restored_keys));
+    TRY(catalog_put_node_keys(cx, node_keys, restored_keys)); /* a key never loses its row */
     if (txn_has_writes(cx->txn) || cx->host->confirm_term == NULL) {
         return STATUS_OK;
     }

@@ -1,5 +1,6 @@
 /* vacuum.c: ANALYZE and VACUUM. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/define/define.h"
 #include "sql/session/maintenance/maintenance.h"
@@ -103,8 +104,8 @@ analyze_table(const struct analyzing *a, const struct task *task)
     }
     TRY(session_refresh_latest(a->session, cx->diag));
     TRY(catalog_find_table_by_id(cx, task->table, &table));
-    if (table == NULL) {
-        return STATUS_OK; /* dropped meanwhile */
+    if (table == NULL || table->id.v == NODE_SETTING_OID) {
+        return STATUS_OK; /* dropped meanwhile, or its values are secret */
     }
     TRY(catalog_refuse_outdated(cx, table->id.v));
     if (a->verbose) {
