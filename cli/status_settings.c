@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#define NO_NEXT_STEP "nothing needs to be done" /* as v$cluster_status says it */
+
 /* The view is read once, because each reading asks all nodes. */
 #define SETTINGS                                                                               \
     "SELECT coalesce(json_agg(json_build_object('name', name, 'nodes', nodes, 'value', "       \
@@ -13,6 +15,40 @@
     "min(value) OVER (PARTITION BY name) <> max(value) OVER (PARTITION BY name) AS differs "   \
     "FROM v$node_settings WHERE NOT is_per_node GROUP BY name, value, note) s "                \
     "WHERE differs OR note IS NOT NULL"
+
+/* Other keys may differ on purpose. The weakest login rules of any node are the cluster's. */
+static json_t *
+next_step(const json_t *rows)
+{
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        const char *name = verb_text(row, "name"), *note = verb_text(row, "note");
+        if (note[0] != '\0') {
+            return json_sprintf(
+                "see to %s on %s: %s", name,
+                json_string_value(json_array_get(json_object_get(row, "nodes"), 0)), note);
+        }
+        if (strcmp(name, "auth.rules") == 0) {
+            return json_string(
+                "the login rules differ between nodes, so set auth.rules with ALTER SYSTEM");
+        }
+    }
+    return NULL;
+}
+
+/* The node that words the summary does not know the settings of the others. */
+static void
+amend_summary(json_t *status)
+{
+    const char *summary = verb_text(status, "summary"), *end = strstr(summary, NO_NEXT_STEP);
+    json_t *step = end == NULL ? NULL : next_step(json_object_get(status, "settings"));
+    if (step != NULL) {
+        json_object_set_new(
+            status, "summary",
+            json_sprintf("%.*s%s.", (int)(end - summary), summary, json_string_value(step)));
+    }
+    json_decref(step);
+}
 
 void
 status_add_settings(PGconn *connection, json_t *status)
@@ -34,6 +70,7 @@ status_add_settings(PGconn *connection, json_t *status)
                                                       : "the connection was lost"));
     }
     PQclear(result);
+    amend_summary(status);
 }
 
 static void

@@ -301,6 +301,7 @@ stage_trials() {
     process_test build regexes 100000
     process_test build sweep 1
     process_test build conditions 100
+    process_test build replace_all
 }
 
 case ${1:-} in

@@ -403,6 +403,15 @@ archiver_command(struct archiver *archiver, struct arena *arena)
     return command;
 }
 
+bool
+archiver_has_cluster_command(struct archiver *archiver)
+{
+    mutex_lock(&archiver->mu);
+    bool has = archiver->cluster_command != NULL;
+    mutex_unlock(&archiver->mu);
+    return has;
+}
+
 struct archiver *
 archiver_new(struct services *services)
 {

@@ -1,6 +1,7 @@
 /* override_file.c: see override_file.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/config/override_file.h"
 #include "base/codec.h"
+#include "base/hash.h"
 
 #include <inttypes.h>
 #include <stddef.h>
@@ -121,6 +122,42 @@ override_format_value(const struct toml_value *value, struct arena *arena)
     return take_text(&out, arena);
 }
 
+uint32_t
+override_mark(const char *text)
+{
+    return (uint32_t)hash64(slice_from_text(text), 0) | 1U;
+}
+
+/* A mark does not spell its key, so that it stays when all lines with that name are deleted. */
+static void
+read_marks(struct slice text, struct arena *arena, uint32_t marks_out[KEY_COUNT])
+{
+    const char *all = arena_strndup(arena, text.data, text.size);
+    for (int no = 0; no < KEY_COUNT; no++) {
+        const char *label =
+            arena_printf(arena, " %08x:", override_mark(override_keys[no].full_name));
+        const char *at = strstr(all, label);
+        marks_out[no] = at == NULL ? 0 : (uint32_t)strtoul(at + strlen(label), NULL, 16);
+    }
+}
+
+static void
+write_marks(const struct override_values *values, struct buf *text)
+{
+    bool has_any = false;
+    for (int no = 0; no < KEY_COUNT; no++) {
+        uint32_t mark = values->marks[no] == 0 && values->of[no] != NULL
+                            ? override_mark(values->of[no])
+                            : values->marks[no];
+        if (mark != 0) {
+            buf_printf(text, "%s %08x:%08x", has_any ? "" : "# These digests reveal edits:",
+                       override_mark(override_keys[no].full_name), mark);
+            has_any = true;
+        }
+    }
+    buf_append_text(text, has_any ? "\n" : "");
+}
+
 enum status
 override_file_read(struct vfs *vfs, const char *home, struct arena *arena,
                    struct override_values *values_out, struct diag *diag)
@@ -130,6 +167,7 @@ override_file_read(struct vfs *vfs, const char *home, struct arena *arena,
     *values_out = (struct override_values){0};
     TRY(settings_read_overrides(vfs, home, arena, &text, diag));
     TRY(toml_parse(text, arena, &document, diag));
+    read_marks(text, arena, values_out->marks);
     for (unsigned i = 0; i < document.count; i++) {
         const struct toml_value *value = &document.values[i];
         const char *name = arena_printf(arena, "%s.%s", value->section, value->key);
@@ -148,6 +186,7 @@ override_file_format(const struct override_values *values, struct arena *arena)
     const char *section = "";
     struct buf text = BUF_EMPTY;
     buf_append_text(&text, "# ALTER SYSTEM rewrites this file. It overrides rustydb.toml.\n");
+    write_marks(values, &text);
     for (int no = 0; no < KEY_COUNT; no++) {
         if (values->of[no] == NULL) {
             continue;

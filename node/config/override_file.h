@@ -40,8 +40,12 @@ void override_key_copy(int no, const struct settings *from, struct settings *to)
 /* Each value is written as in TOML. It is NULL for a key that has none. */
 struct override_values {
     const char *of[KEY_COUNT];
+    /* override_mark() of the value that the node had written, whatever was edited since. A
+     * comment of the file keeps them. With 0, the value in `of` is marked. */
+    uint32_t marks[KEY_COUNT];
 };
 
+uint32_t override_mark(const char *text); /* never 0 */
 const char *override_quote(const char *text, struct arena *arena);
 const char *override_format_value(const struct toml_value *value, struct arena *arena);
 /* Leaves out what ALTER SYSTEM cannot have written. A missing file has no values. */

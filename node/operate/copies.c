@@ -54,6 +54,21 @@ source_close(void *arg)
     free(source);
 }
 
+/* With the cluster's archive command the receiver archives, too. It gets the log that this node
+ * has not archived. That would else be lost if all nodes were replaced while the archive
+ * fails. */
+static uint64_t
+first_to_send(struct copies *copies, uint64_t needed_index)
+{
+    struct cluster_state state;
+    uint64_t archived = archiver_position(copies->archiver);
+    if (archived >= needed_index || !archiver_has_cluster_command(copies->archiver)) {
+        return needed_index;
+    }
+    cluster_state(copies->services->cluster, &state);
+    return MIN(needed_index, MAX(archived + 1, state.first_index));
+}
+
 static enum status
 source_open(void *arg, void **source_out, struct checkpoint_position *position_out,
             struct buf *head_out, struct diag *diag)
@@ -64,7 +79,7 @@ source_open(void *arg, void **source_out, struct checkpoint_position *position_o
     *source_out = NULL;
     TRY(checkpointer_run_now(copies->checkpointer, diag));
     TRY(checkpointer_pin(copies->checkpointer, "for another member", &pin, &needs, diag));
-    archiver_hurry(copies->archiver); /* the receiver cannot archive the log before it */
+    archiver_hurry(copies->archiver); /* the receiver may not archive the log before it */
     struct source *source = malloc(sizeof(*source));
     ASSERT(source != NULL);
     *source = (struct source){.copies = copies, .pin_id = pin.id};
@@ -77,7 +92,8 @@ source_open(void *arg, void **source_out, struct checkpoint_position *position_o
     *position_out = (struct checkpoint_position){
         .index = pin.applied_index,
         .term = pin.applied_term,
-        .log_from = needs == 0 ? pin.applied_index : MIN(needs, pin.applied_index),
+        .log_from = first_to_send(copies, needs == 0 ? pin.applied_index
+                                                     : MIN(needs, pin.applied_index)),
         .reader_version = pages_versions(store_pages(copies->services->store)).reader};
     *source_out = source;
     return STATUS_OK;

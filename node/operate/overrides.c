@@ -111,10 +111,11 @@ carry_out(struct overrides *overrides, const struct override_request *request,
         TRY(overrides__write(overrides, &change, keys, arena, diag));
     } else {
         overrides->due_ns = 0; /* a statement that is repeated tries again at once */
-        TRY(overrides__follow(overrides, waiter, change.mends_file, diag));
         for (int no = 0; no < KEY_COUNT; no++) {
             keys[no] = change.values.of[no] != NULL;
+            overrides->overrules_edit[no] |= keys[no];
         }
+        TRY(overrides__follow(overrides, waiter, change.mends_file, diag));
     }
     return describe_outcome(overrides, keys, outcome, diag);
 }
@@ -359,7 +360,9 @@ commit_change(struct services *services, const struct override_request *request,
     }
     if (change.values.of[KEY_wal_archive_command] != NULL) {
         uint64_t id = cluster_lineage(services->cluster).cluster_id;
-        add_row(&rows, ARCHIVE_CLUSTER_ROW, arena_printf(arena, "%016" PRIx64, id), arena);
+        uint64_t position = store_applied_index(services->store);
+        add_row(&rows, ARCHIVE_CLUSTER_ROW,
+                arena_printf(arena, "%016" PRIx64 " %" PRIu64, id, position), arena);
     }
     return sql_engine_put_node_keys(services->engine, waiter, rows, diag);
 }

@@ -8,8 +8,9 @@
  * the nodes that answer are told the value, and write it.
  *
  * Promises: if a node that answers refuses the value, nothing changes. A file is replaced
- *           atomically. A key that the catalog does not name stays as the node has it. The
- *           archive command counts only in the cluster that has set it, not in a restored one.
+ *           atomically. A key that the catalog does not name stays as the node has it, and so
+ *           does a number that was edited in the file after the node took it. The archive
+ *           command counts only in the cluster that has set it, not in a restored one.
  * Thread:   any that may block.
  * See:      docs/ops/alter-system.md, ADR 0091.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -44,3 +45,6 @@ struct settings overrides_in_force(struct overrides *overrides, struct arena *ar
  * `own_out` those keys have the values that RESET would bring back on this node. */
 const char *overrides_for_new_member(struct overrides *overrides, struct arena *arena,
                                      struct settings *own_out);
+/* Returns what the archive loses if that member is replaced or removed, or NULL. */
+const char *overrides_warn_of_leaving(struct overrides *overrides, const char *name,
+                                      struct arena *arena);

@@ -5,6 +5,7 @@
  * open. The archive command is not copied, for the home may get the data of a restore.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/hash.h"
 #include "base/memory.h"
 #include "base/thread.h"
 #include "cluster/archive.h"
@@ -95,6 +96,7 @@ static void
 edit_draft(struct draft *draft, int no, const char *row)
 {
     draft->values.of[no] = value_of(row);
+    draft->values.marks[no] = 0;
     draft->changed[no] = true;
 }
 
@@ -252,10 +254,11 @@ keep_rows(struct overrides *overrides, const struct node_key *rows)
 {
     struct override_values stored = {0};
     bool differ = false;
-    overrides->archive_cluster_id = 0;
+    overrides->archive_cluster_id = overrides->archive_epoch = 0;
     for (int no = 0; rows != NULL; rows = rows->next) {
         if (strcmp(rows->name, ARCHIVE_CLUSTER_ROW) == 0) {
             overrides->archive_cluster_id = strtoull(rows->value, NULL, 16);
+            overrides->archive_epoch = hash64(slice_from_text(rows->value), 0);
         } else if (override_key_find(rows->name, &no) == 1 && override_key_may_be_set(no)) {
             stored.of[no] = rows->value;
         }
@@ -357,6 +360,17 @@ draft_open_keys(struct overrides *overrides, struct draft *draft, bool open[KEY_
     }
 }
 
+/* An operator deletes or edits a value with which the node does not start. Writing it back
+ * would break the next start, too. The login rules never depend on such an edit. */
+static bool
+is_edited(const struct overrides *overrides, const struct draft *draft, int no)
+{
+    const char *value = value_of(overrides->stored.of[no]);
+    return value != NULL && no != KEY_auth_rules && !overrides->overrules_edit[no] &&
+           draft->values.marks[no] == override_mark(value) &&
+           !is_same(value, draft->values.of[no]);
+}
+
 /* A file that cannot be written does not keep the values from counting until a restart. Returns
  * whether the file has all values now. */
 static bool
@@ -370,6 +384,12 @@ follow_file(struct overrides *overrides, bool mends_file, struct arena *arena)
         const char *row = no == KEY_wal_archive_command ? NULL : overrides->stored.of[no];
         open[no] = row != NULL && (!is_read || overrides->problems[no][0] != '\0' ||
                                    !is_same(value_of(row), draft.values.of[no]));
+        if (open[no] && is_edited(overrides, &draft, no)) {
+            open[no] = false;
+            note_problem(overrides, no,
+                         "it was edited in " SETTINGS_OVERRIDES_NAME
+                         "; SET or RESET it with ALTER SYSTEM");
+        }
         has_open = has_open || open[no];
         if (open[no] && !is_read && !mends_file) {
             note_problem(overrides, no,
@@ -413,8 +433,10 @@ overrides__follow(struct overrides *overrides, struct waiter *waiter, bool mends
         if (now_ns >= overrides->due_ns) {
             bool is_complete = follow_file(overrides, mends_file, &arena);
             overrides->due_ns = is_complete ? INT64_MAX : now_ns + RETRY_NS;
+            memset(overrides->overrules_edit, 0, sizeof(overrides->overrules_edit));
         }
         logins_await_rules(overrides->logins, false);
+        overrides__share_archivers(overrides, &arena);
     }
     arena_deinit(&arena);
     return status;
@@ -429,6 +451,7 @@ overrides_open(struct overrides *overrides, bool is_repairing)
     }
     struct arena arena;
     arena_init(&arena);
+    overrides__read_archivers(overrides, &arena);
     logins_await_rules(overrides->logins, true);
     struct waiter *waiter = scheduler_waiter(overrides->services->scheduler, TASK_SETTINGS);
     struct diag ignored = {0}; /* the task tries again */

@@ -83,28 +83,55 @@ is_per_node(const char *name)
     return is;
 }
 
-static void
-put_member(struct view_writer *out, const char *node, struct slice reply)
+struct listed_key {
+    const char *name, *value, *note;
+    bool is_archive;
+};
+
+static bool
+read_key(struct reader *in, struct listed_key *key_out)
+{
+    key_out->name = read_cstring(in);
+    key_out->value = read_cstring(in);
+    key_out->note = read_cstring(in);
+    key_out->is_archive =
+        key_out->note != NULL &&
+        strcmp(key_out->name, override_keys[KEY_wal_archive_command].full_name) == 0;
+    return key_out->note != NULL;
+}
+
+/* A member that has not answered may archive. */
+static bool
+may_archive(struct slice reply)
 {
     struct reader in = reader_make(reply);
-    for (;;) {
-        const char *name = read_cstring(&in), *value = read_cstring(&in);
-        const char *note = read_cstring(&in);
-        if (note == NULL) {
-            return;
+    for (struct listed_key key; read_key(&in, &key);) {
+        if (key.is_archive) {
+            return key.value[0] != '\0';
         }
+    }
+    return true;
+}
+
+static void
+put_member(struct view_writer *out, const char *node, struct slice reply, const char *loss)
+{
+    struct reader in = reader_make(reply);
+    for (struct listed_key key; read_key(&in, &key);) {
+        bool lacks_archive = key.is_archive && key.value[0] == '\0';
         view_put_text(out, node);
-        view_put_text(out, name);
-        view_put_text(out, value);
-        view_put_bool(out, is_per_node(name));
-        view_put_text(out, note[0] == '\0' ? NULL : note);
+        view_put_text(out, key.name);
+        view_put_text(out, key.value);
+        view_put_bool(out, is_per_node(key.name));
+        view_put_text(out, key.note[0] != '\0' ? key.note : lacks_archive ? loss : NULL);
     }
 }
 
 static enum status
 settings_rows(void *arg, struct view_writer *out)
 {
-    struct services *services = arg;
+    struct overrides *overrides = arg;
+    struct services *services = overrides->services;
     struct cluster_state state;
     struct peer_replies replies;
     cluster_state(services->cluster, &state);
@@ -113,8 +140,13 @@ settings_rows(void *arg, struct view_writer *out)
     }
     struct peer_call call = {.kind = PEER_CALL_SETTINGS, .waiter = txn_waiter(out->cx->txn)};
     TRY(peer_call_all(services, &state, &call, &replies, out->cx->diag));
+    unsigned archiver_count = 0;
     for (unsigned i = 0; i < state.member_count; i++) {
-        put_member(out, state.members[i].member.name, buf_slice(&replies.of[i].bytes));
+        archiver_count += may_archive(buf_slice(&replies.of[i].bytes));
+    }
+    const char *loss = overrides__archive_loss(overrides, archiver_count, state.member_count);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        put_member(out, state.members[i].member.name, buf_slice(&replies.of[i].bytes), loss);
     }
     peer_replies_deinit(&replies);
     return STATUS_OK;
@@ -122,7 +154,7 @@ settings_rows(void *arg, struct view_writer *out)
 
 /* The [keys](configuration.md) in force on each node that answers. Of a command it shows a
  * digest. `is_per_node` marks names, addresses and paths. `note` says why a value of ALTER
- * SYSTEM is not in force. Needs `pg_read_all_stats`. */
+ * SYSTEM is not in force, or that an archiver is lost. Needs `pg_read_all_stats`. */
 const struct view_definition node_settings_view = {
     .columns = "node_name text, name text, value text, is_per_node bool, note text",
     .rows = settings_rows,

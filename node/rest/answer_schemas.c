@@ -8,7 +8,7 @@
 #define ROLE "role:string"
 #define MEMBER                                                                                 \
     MESSAGE " name:string host:string peer_port:integer site:string votes:boolean "            \
-            "voters:integer dry_run:boolean repeat_at:string"
+            "voters:integer dry_run:boolean repeat_at:string details:string"
 
 /* A shape is a type of JSON, "SHAPE[]" for an array, or "{NAME:SHAPE NAME:SHAPE}" for an object
  * with these fields. A question mark behind a shape allows null. */

@@ -110,6 +110,22 @@ read_change(const struct rest_call *call, struct member_change *change, struct d
     return copy_field(call, "site", member->site, sizeof(member->site), diag);
 }
 
+/* NULL: there is nothing to warn of. */
+static json_t *
+archive_warning(struct rest *rest, const struct member_change *change)
+{
+    if (change->kind != CHANGE_REPLACE && change->kind != CHANGE_REMOVE) {
+        return NULL;
+    }
+    struct arena arena;
+    arena_init(&arena);
+    const char *text =
+        overrides_warn_of_leaving(rest->of.overrides, change->member.name, &arena);
+    json_t *warning = text == NULL ? NULL : json_string(text);
+    arena_deinit(&arena);
+    return warning;
+}
+
 /* `outcome` goes on from "node n4 is". */
 static enum status
 answer_change(struct rest_call *call, struct member_change change, const char *outcome,
@@ -117,11 +133,16 @@ answer_change(struct rest_call *call, struct member_change change, const char *o
 {
     struct change_outcome result;
     TRY(read_change(call, &change, diag));
+    json_t *warning = archive_warning(call->rest, &change); /* while the member is known */
     enum status status =
         operate_change(call->rest->of.member_admin, change, call->user, &result, diag);
     call->error_code = status == STATUS_NOT_FOUND ? "CLU_NODE_NOT_FOUND" : NULL;
-    TRY(status);
+    if (status != STATUS_OK) {
+        json_decref(warning);
+        return status;
+    }
     if (result.needs_hand_over && !change.dry_run) {
+        json_decref(warning);
         char primary[NODE_NAME_MAX];
         name_primary(call->rest, primary);
         call->code = MHD_HTTP_ACCEPTED;
@@ -131,13 +152,13 @@ answer_change(struct rest_call *call, struct member_change change, const char *o
     }
     const struct member *member = &result.member;
     call->answer = json_pack(
-        "{s:o, s:s, s:s, s:i, s:s, s:b, s:i, s:b}", "message",
+        "{s:o, s:s, s:s, s:i, s:s, s:b, s:i, s:b, s:o*}", "message",
         json_sprintf("node \"%s\" %s %s%s; voters in the end: %u", member->name,
                      change.dry_run ? "would be" : "is", outcome,
                      result.needs_hand_over ? " after a switchover" : "", result.voter_count),
         "name", member->name, "host", member->host, "peer_port", member->peer_port, "site",
         member_site(member), "votes", !member->stays_learner, "voters", (int)result.voter_count,
-        "dry_run", change.dry_run);
+        "dry_run", change.dry_run, "details", warning);
     return STATUS_OK;
 }
 

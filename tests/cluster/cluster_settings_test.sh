@@ -28,7 +28,9 @@ said "n3: did not answer; it takes the change when it is back"
 alter "SET superuser_reserved_connections = 30"
 alter "SET vacuum_threshold_percent = 10"
 alter "SET auth.rules = 'host all barred all reject', 'host all postgres,guest 127.0.0.1/32 trust'"
-alter "SET archive_command = '$command'"
+PGOPTIONS='-c log_min_duration_statement=0' alter "SET archive_command = '$command'"
+wait_for 30 grep -q 'result: ALTER SYSTEM' "$DIR/n1/logs/slow-query.log"
+! grep -rF %f.partial "$DIR"/*/logs || fail "a log shows the command"
 alter "SET archive_timeout_ms = 300"
 must "$P" "RESTORE SNAPSHOT early" 2>/dev/null
 ok rusty-db-cluster local start n3
@@ -48,8 +50,16 @@ must "$P" "GRANT pg_read_all_data TO guest; ANALYZE rustydb_node_setting"
 equal "a reader of all data reads the command" "42501 0" "$(export PGUSER=guest
     echo "$(sqlstate_of "$P" "TABLE rustydb_node_setting") $(sql "$P" "SELECT count(*) FROM pg_statistic WHERE starelid = 9043")")"
 
-say "every node is replaced under load"
+say "a value that was deleted from the file stays out until it is set again"
+sed -i /vacuum_threshold_percent/d "$DIR/n2/conf/rustydb.auto.toml"
+kill -HUP "$(node_pid n2)"
+wait_for 30 shows maintenance.vacuum_threshold_percent "1 20 .*was edited.*\|2 10"
+alter "SET vacuum_threshold_percent = 10"
+equal "after SET" "3 10" "$(on_all maintenance.vacuum_threshold_percent)"
+
+say "every node is replaced under load, while the archive fails"
 ok rusty-db-backup --type full --port "$P" --output "$B/first"
+mv "$B/log" "$B/away"
 (
     trap - EXIT
     until [ -e "$WORK/load.stop" ]; do
@@ -70,6 +80,8 @@ for name in n3 n2 n1; do
 done
 touch "$WORK/load.stop"
 wait "${HELPERS[-1]}"
+mv "$B/away" "$B/log"
+alter "SET archive_command = '$command '" # another text ends the pause after a failure
 equal "a key that counts at once" "3 10" "$(on_all maintenance.vacuum_threshold_percent)"
 equal "a key that counts from the start" "3 30" "$(on_all server.superuser_reserved_connections)"
 equal "settings that differ" "[]" "$(cluster status -o json | jq -c .settings)"

@@ -266,6 +266,9 @@ read_cpu_ns(const struct activity *activity)
 bool
 session__may_set_password(const char *text)
 {
+    if (strcasestr(text, "archive_command") != NULL && strcasestr(text, "system") != NULL) {
+        return true; /* a command may contain one */
+    }
     return strcasestr(text, "password") != NULL &&
            (strcasestr(text, "create") != NULL || strcasestr(text, "alter") != NULL) &&
            (strcasestr(text, "role") != NULL || strcasestr(text, "user") != NULL ||
