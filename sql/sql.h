@@ -291,6 +291,8 @@ bool sql_custom_setting_statement(const struct sql_session *session, size_t no,
                                   struct buf *out);
 /* Counts the changes of the session's roles; 0: it has those of its login. */
 uint64_t sql_role_changes(const struct sql_session *session);
+/* Whether the transaction has set a value that ends with it, as SET LOCAL does. */
+bool sql_has_local_settings(const struct sql_session *session);
 /* Writes the statements that give the same roles to another session of the same login. */
 #define SQL_ROLE_TEXT_MAX 320u
 void sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TEXT_MAX]);

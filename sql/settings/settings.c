@@ -523,6 +523,17 @@ settings_rollback(struct settings *settings, size_t mark)
     }
 }
 
+bool
+settings_any_local(const struct settings *settings)
+{
+    for (size_t i = 0; i < settings->undo_count; i++) {
+        if (settings->undo[i].is_local) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 settings_commit(struct settings *settings)
 {

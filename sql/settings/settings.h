@@ -111,6 +111,7 @@ void settings_reset_all(struct settings *settings, bool in_transaction);
 size_t settings_mark(const struct settings *settings);
 void settings_rollback(struct settings *settings, size_t mark);
 void settings_commit(struct settings *settings);
+bool settings_any_local(const struct settings *settings);
 /* Only members of pg_read_all_settings may see its value. */
 bool settings_is_restricted(const char *name);
 /* Calls `each` for all, by name. */

@@ -57,6 +57,13 @@ equal "a portal behind RESET ROLE" "C[DELETE 0] Z[I] C[SET] Z[I] 1 2 1 2 C[RESET
         "P DELETE FROM hidden" R E@p S)"
 equal "a write behind a portal and SET ROLE" "1 2 1 2 C[SET] 1 2 C[DELETE 0] Z[I]" \
     "$(converse "$standby" "P TABLE hidden" B@p "P SET ROLE guest" R H "W C" "P DELETE FROM guarded" R S)"
+for setting in "ROLE guest" "search_path = public" "app.tenant = 1"; do
+    equal "a portal behind SET LOCAL $setting" "1 2 C[SET] 1 2 1 2 C[DELETE 0] E[34000] Z[I]" \
+        "$(converse "$standby" "P SET LOCAL $setting" R "P TABLE guarded" B@p H "W C" "W 2" "P DELETE FROM hidden" R E@p S)"
+done
+equal "an isolation level behind a portal without a snapshot" "1 2 1 2 C[SET] 1 2 C[BEGIN] 1 2 C[COMMIT] Z[I]" \
+    "$(converse "$standby" "P SHOW work_mem" B@p "P SET search_path = public" R H "W C" \
+        "P BEGIN ISOLATION LEVEL REPEATABLE READ" R "P COMMIT" R S)"
 
 PYTHONPATH=$ROOT/tests/cluster timeout 100 python3 -B "$ROOT/tests/cluster/relay_changes_client.py" \
     "$(port_of "$standby")" "$(port_of "$primary")" || fail "changes by another session"

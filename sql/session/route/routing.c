@@ -42,6 +42,12 @@ sql_role_changes(const struct sql_session *session)
     return session->settings.role_changes;
 }
 
+bool
+sql_has_local_settings(const struct sql_session *session)
+{
+    return settings_any_local(&session->settings);
+}
+
 void
 sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TEXT_MAX])
 {
