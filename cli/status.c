@@ -11,7 +11,7 @@
     "replication_lag_seconds AS lag_seconds, site, host, alarm, api_port "                     \
     "FROM v$cluster_nodes ORDER BY node_name"
 #define TROUBLES "SELECT node_name AS node, trouble, advice FROM v$cluster_troubles"
-/* pg_class cannot tell, because it lists a new view only from finalize on. */
+/* pg_class cannot tell, because all nodes share its rows. */
 #define HAS_TROUBLES                                                                           \
     "SELECT 1 FROM v$cluster_nodes JOIN v$raft_status USING (node_name) WHERE version <> "     \
     "'0.6.0'"
@@ -62,11 +62,11 @@ print_status(const struct verb *verb, PGconn *connection)
         connection,
         "SELECT cluster_name AS cluster, primary_name AS primary, (SELECT json_agg(n) FROM "
         "(" NODES ") n) AS nodes, status, failure_tolerance, summary FROM v$cluster_status");
-    status_add_settings(connection, json_array_get(rows, 0));
     int status = rows == NULL ? EXIT_FAILED : EXIT_DONE;
     json_t *troubles = rows != NULL ? read_troubles(connection) : NULL;
+    json_object_set(json_array_get(rows, 0), "troubles", troubles);
+    status_add_settings(connection, json_array_get(rows, 0));
     if (rows != NULL && verb->json) {
-        json_object_set(json_array_get(rows, 0), "troubles", troubles);
         verb_print_json(json_array_get(rows, 0));
     } else if (rows != NULL) {
         printf("%s\n\n", verb_text(json_array_get(rows, 0), "summary"));

@@ -4,8 +4,6 @@
 
 #include <string.h>
 
-#define NO_NEXT_STEP "nothing needs to be done" /* as v$cluster_status says it */
-
 /* The view is read once, because each reading asks all nodes. */
 #define SETTINGS                                                                               \
     "SELECT coalesce(json_agg(json_build_object('name', name, 'nodes', nodes, 'value', "       \
@@ -36,16 +34,20 @@ next_step(const json_t *rows)
     return NULL;
 }
 
-/* The node that words the summary does not know the settings of the others. */
+/* The node that words the summary does not know the settings of the others. If it has found
+ * anything to do, that comes first. */
 static void
 amend_summary(json_t *status)
 {
-    const char *summary = verb_text(status, "summary"), *end = strstr(summary, NO_NEXT_STEP);
-    json_t *step = end == NULL ? NULL : next_step(json_object_get(status, "settings"));
+    json_int_t tolerance = json_integer_value(json_object_get(status, "failure_tolerance"));
+    bool is_well = strcmp(verb_text(status, "status"), "healthy") == 0 && tolerance > 0 &&
+                   json_array_size(json_object_get(status, "troubles")) == 0;
+    json_t *step = is_well ? next_step(json_object_get(status, "settings")) : NULL;
     if (step != NULL) {
         json_object_set_new(
             status, "summary",
-            json_sprintf("%.*s%s.", (int)(end - summary), summary, json_string_value(step)));
+            json_sprintf("The cluster survives the loss of any %d of its voters; %s.",
+                         (int)tolerance, json_string_value(step)));
     }
     json_decref(step);
 }

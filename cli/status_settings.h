@@ -5,8 +5,8 @@
 
 #include "cli/verb.h"
 
-/* Adds the list "settings" to `status`, which may be NULL. If the nodes cannot be compared, the
- * list is empty and "settings_error" says why. A setting that needs action becomes the next
- * step of a "summary" that has none. */
+/* Adds "settings" to `status`, which is NULL or has its "troubles". If the nodes cannot be
+ * compared, the list is empty and "settings_error" says why. A setting that needs action
+ * becomes the next step of a "summary" that has none. */
 void status_add_settings(PGconn *connection, json_t *status);
 void status_print_settings(const json_t *status);
