@@ -49,12 +49,18 @@ for statement in "${ACCEPTED[@]}"; do
 done
 must "$P" "ALTER SYSTEM SET scrub_rate_mb = 7" 2>/dev/null
 must "$P" "CREATE SNAPSHOT early" 2>/dev/null
+old_views=$(must "$P" "SELECT array_agg(oid) FROM pg_class WHERE relkind = 'v'")
 cluster upgrade --to 0.6.1 --accept-downtime >/dev/null || fail "upgrade"
 wait_for 30 all_healthy
 
 say "before finalize"
 for statement in "${WAITING[@]}" "INSERT INTO patterns VALUES ('(?b)a')" "ALTER TABLE w DROP a" "ALTER TABLE w ALTER a TYPE text"; do
     waits "$statement"
+done
+new_views=$(must "$P" "SELECT oid::regclass FROM pg_class WHERE relkind = 'v' AND oid <> ALL ('$old_views')")
+[ -n "$new_views" ] || fail "no new views"
+for view in $new_views; do
+    waits "CREATE VIEW reader AS TABLE $view"
 done
 refused 'HINT: +Use DROP ... CASCADE' psql -Xp "$P" -c "CREATE VIEW reader AS SELECT a FROM w; ALTER TABLE w DROP a"
 refused 'duplicate key' psql -Xp "$P" -c "INSERT INTO keys VALUES ('ba')" # both keys are 0 in release 0.6.0
