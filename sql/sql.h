@@ -333,6 +333,7 @@ struct sql_part {
     enum sql_savepoint savepoint;
     struct slice name; /* of the setting, prepared statement or savepoint; empty: all of them */
     bool undoes;       /* a session that never had it need not be told */
+    bool sets_local;   /* SET LOCAL or SET TRANSACTION */
     const char *executed; /* the name in an EXECUTE, also below EXPLAIN or CREATE; or NULL */
 };
 typedef void (*sql_part_fn)(void *arg, const struct sql_part *part);

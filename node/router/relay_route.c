@@ -87,6 +87,38 @@ unit_needs_primary(struct client *client, struct slice unit)
     return needs;
 }
 
+struct local_search {
+    bool sets_local, begins_block;
+};
+
+/* sql_part_fn */
+static void
+search_local(void *arg, const struct sql_part *part)
+{
+    struct local_search *search = arg;
+    search->begins_block |= (part->says & SQL_SAYS_BEGIN) != 0;
+    search->sets_local |= part->sets_local && !search->begins_block;
+}
+
+/* A later part may need the primary, and the value of a SET LOCAL could not follow it there. */
+static bool
+sets_local_outside_block(struct client *client, struct slice part)
+{
+    struct local_search search = {0};
+    struct unit_walk walk;
+    for (relay__walk_init(&walk, client->relay, part); relay__walk_next(&walk);) {
+        if (walk.message.type == 'B' && walk.text != NULL) {
+            struct sql_text text = {.session = client->session, .chars = walk.text};
+            struct part_expansion expansion = {client->relay, &walk, .each = search_local,
+                                               .arg = &search};
+            sql_text_each_part(&text, relay__expand_part, &expansion);
+            sql_text_deinit(&text);
+        }
+    }
+    relay__walk_deinit(&walk);
+    return search.sets_local;
+}
+
 /* ---- running a unit here ---- */
 
 /* A cancel request may have come while the router parsed a long text. */
@@ -326,6 +358,21 @@ leave_part_here(struct client *client)
     relay__move_here(client->relay, HERE_ON_LEAVE);
 }
 
+/* A part with SET LOCAL runs here only while no primary is known. */
+static enum status
+check_may_leave(const struct client *client, struct diag *diag)
+{
+    if (client->relay == NULL || client->relay->here != HERE_READ ||
+        !sql_has_local_settings(client->session)) {
+        return STATUS_OK;
+    }
+    UNUSED(diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                     "could not finish the transaction: it has set local values while no "
+                     "primary was known"));
+    diag_hint(diag, "Retry the transaction.");
+    return STATUS_NOT_LEADER;
+}
+
 static bool
 run_query(struct client *client, const struct wire_message *message, struct slice whole)
 {
@@ -334,6 +381,8 @@ run_query(struct client *client, const struct wire_message *message, struct slic
     sql_start_clock(client->session);
     bool goes_there = message->type == 'F' ? !follows_part : query_goes_there(client);
     sql_stop_clock(client->session);
+    bool is_refused = goes_there && check_may_leave(client, &diag) != STATUS_OK;
+    goes_there = goes_there && !is_refused;
     if (follows_part && goes_there) {
         leave_part_here(client);
     } else if (follows_part) {
@@ -344,7 +393,7 @@ run_query(struct client *client, const struct wire_message *message, struct slic
         if (relay__run_there(client, whole)) {
             return true;
         }
-    } else if (check_cancel(client, &diag) != STATUS_OK) {
+    } else if (is_refused || check_cancel(client, &diag) != STATUS_OK) {
         client_fail(client, "ERROR", &diag);
         if (block_is_here(client)) {
             sql_fail(client->session);
@@ -457,6 +506,14 @@ write_follows(struct client *client)
     return follows;
 }
 
+/* Could what comes behind this part need its transaction on the primary? */
+static bool
+goes_there_early(struct client *client, struct slice part)
+{
+    return write_follows(client) || (cluster_leader_id(client->services->cluster) != 0 &&
+                                     sets_local_outside_block(client, part));
+}
+
 /* Where the messages up to a Sync or Flush go. */
 static void
 run_extended(struct client *client, struct slice unit)
@@ -464,12 +521,18 @@ run_extended(struct client *client, struct slice unit)
     struct relay *relay = client->relay;
     bool part = relay__is_part(unit);
     sql_start_clock(client->session);
-    bool needs = relay__there_is(relay, THERE_IN_PART) || block_is_there(client) ||
-                 (client->state != CLIENT_SKIPPING &&
-                  (unit_needs_primary(client, unit) || (part && write_follows(client))));
+    bool needs =
+        relay__there_is(relay, THERE_IN_PART) || block_is_there(client) ||
+        (client->state != CLIENT_SKIPPING &&
+         (unit_needs_primary(client, unit) || (part && goes_there_early(client, unit))));
     sql_stop_clock(client->session);
     if (relay->there == THERE_PART_FAILED && part) {
         return; /* skipped there as well */
+    }
+    struct diag diag = {0};
+    if (needs && check_may_leave(client, &diag) != STATUS_OK) {
+        client_fail_extended(client, &diag);
+        needs = false;
     }
     if (needs && relay->here == HERE_READ) {
         leave_part_here(client);

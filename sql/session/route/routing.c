@@ -176,7 +176,8 @@ tell_own(const struct ast_statement *ast, struct sql_part *part)
     const char *name = "";
     switch (ast->kind) {
     case AST_SET:
-        if (ast->set.local || ast->set.kind == AST_SET_TRANSACTION) {
+        part->sets_local = ast->set.local || ast->set.kind == AST_SET_TRANSACTION;
+        if (part->sets_local) {
             return;
         }
         part->own = SQL_OWN_SETTING;
