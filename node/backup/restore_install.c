@@ -57,7 +57,7 @@ static const struct {
     {"counts-database", false},  {"counts-functions", false},  {"last-logins", false},
     {"log-to-archive", false},   {"newest-backup", false},     {"schedule", false},
     {"capacity", true},          {"failed-logins", true},      {"key", false},
-    {"known-backups", true},     {RESTORE_REQUEST_NAME, false}};
+    {"known-backups", true},     {"archivers", false},         {RESTORE_REQUEST_NAME, false}};
 
 /* What this user may not read is foreign, like a master key that belongs to root. Any other
  * failure may be the damage that the restore is to repair. */

@@ -10,23 +10,18 @@
 #include "node/operate/overrides_internal.h"
 #include "node/services/services.h"
 
-#define FILE_NAME "archivers"
+#define FILE_NAME "archivers" /* not in raft/, where the restore of 0.6.0 refuses other files */
 #define FILE_MAGIC "RDBARCS1"
 #define SEATS UINT64_C(0xffffffff)
 #define ARCHIVERS_WANTED 2
 
-static const char *
-raft_dir(const struct overrides *overrides, struct arena *arena)
-{
-    return arena_printf(arena, "%s/raft", overrides->services->settings.paths_data_dir);
-}
-
 void
-overrides__read_archivers(struct overrides *overrides, struct arena *arena)
+overrides__read_archivers(struct overrides *overrides)
 {
     struct buf bytes = BUF_EMPTY;
-    if (durable_file_read(overrides->services->env.vfs, raft_dir(overrides, arena), FILE_NAME,
-                          FILE_MAGIC, &bytes, NULL) == STATUS_OK) {
+    if (durable_file_read(overrides->services->env.vfs,
+                          overrides->services->settings.paths_data_dir, FILE_NAME, FILE_MAGIC,
+                          &bytes, NULL) == STATUS_OK) {
         struct reader in = reader_make(buf_slice(&bytes));
         overrides->saved_archivers = read_u64(&in);
         atomic_store(&overrides->archivers, overrides->saved_archivers);
@@ -71,8 +66,8 @@ overrides__share_archivers(struct overrides *overrides, struct arena *arena)
     struct slice body = slice_make(bytes, sizeof(bytes));
     peer_tell_all(services, PEER_CALL_ARCHIVERS, body);
     if (known != overrides->saved_archivers &&
-        durable_file_write(services->env.vfs, raft_dir(overrides, arena), FILE_NAME, FILE_MAGIC,
-                           body, NULL) == STATUS_OK) {
+        durable_file_write(services->env.vfs, services->settings.paths_data_dir, FILE_NAME,
+                           FILE_MAGIC, body, NULL) == STATUS_OK) {
         overrides->saved_archivers = known;
     }
 }

@@ -47,7 +47,7 @@ const char *overrides__archive_loss(struct overrides *overrides, unsigned archiv
                                     unsigned member_count);
 
 /* ---- with the turn ---- */
-void overrides__read_archivers(struct overrides *overrides, struct arena *arena);
+void overrides__read_archivers(struct overrides *overrides);
 void overrides__share_archivers(struct overrides *overrides, struct arena *arena);
 
 /* The values of a `change` are like the rows of the catalog. With `mends_file`, a file that

@@ -451,7 +451,7 @@ overrides_open(struct overrides *overrides, bool is_repairing)
     }
     struct arena arena;
     arena_init(&arena);
-    overrides__read_archivers(overrides, &arena);
+    overrides__read_archivers(overrides);
     logins_await_rules(overrides->logins, true);
     struct waiter *waiter = scheduler_waiter(overrides->services->scheduler, TASK_SETTINGS);
     struct diag ignored = {0}; /* the task tries again */
