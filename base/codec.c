@@ -104,7 +104,8 @@ read_bytes(struct reader *reader)
 const char *
 read_cstring(struct reader *reader)
 {
-    const uint8_t *zero = reader->failed ? NULL : memchr(reader->next, 0, reader_left(reader));
+    size_t left = reader->failed ? 0 : reader_left(reader);
+    const uint8_t *zero = left == 0 ? NULL : memchr(reader->next, 0, left);
     if (zero == NULL) {
         reader->failed = true;
         return NULL;
