@@ -5,6 +5,7 @@
  * because another node might not give the rest of the same rows. If a setting such as
  * search_path has changed since the Bind, it has its former value there during the new Bind.
  * A portal does not follow after a change of the role, because it would get that role's rights.
+ * Nor does it after SET LOCAL, whose value ends with the transaction here.
  * The primary closes it again if the new Bind has another snapshot than the first one.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
@@ -192,7 +193,8 @@ relay__take_portals(struct relay *relay)
         next = names_next(&relay->portals, named);
         /* SQL may have closed the portal, or fetched from it. */
         struct sql_prepared *unrun = sql_portal_hold_statement(session, portal->name);
-        if (unrun != NULL && portal->role_changes == sql_role_changes(session)) {
+        if (unrun != NULL && portal->role_changes == sql_role_changes(session) &&
+            !sql_has_local_settings(session)) {
             /* A Bind without a snapshot plans nothing, and set_config() would take one. */
             if (portal->meaning_changes != sql_meaning_changes(session) &&
                 sql_portal_snapshot(session, portal->name) != 0) {

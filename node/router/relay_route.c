@@ -358,21 +358,6 @@ leave_part_here(struct client *client)
     relay__move_here(client->relay, HERE_ON_LEAVE);
 }
 
-/* A part with SET LOCAL runs here only while no primary is known. */
-static enum status
-check_may_leave(const struct client *client, struct diag *diag)
-{
-    if (client->relay == NULL || client->relay->here != HERE_READ ||
-        !sql_has_local_settings(client->session)) {
-        return STATUS_OK;
-    }
-    UNUSED(diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
-                     "could not finish the transaction: it has set local values while no "
-                     "primary was known"));
-    diag_hint(diag, "Retry the transaction.");
-    return STATUS_NOT_LEADER;
-}
-
 static bool
 run_query(struct client *client, const struct wire_message *message, struct slice whole)
 {
@@ -381,8 +366,6 @@ run_query(struct client *client, const struct wire_message *message, struct slic
     sql_start_clock(client->session);
     bool goes_there = message->type == 'F' ? !follows_part : query_goes_there(client);
     sql_stop_clock(client->session);
-    bool is_refused = goes_there && check_may_leave(client, &diag) != STATUS_OK;
-    goes_there = goes_there && !is_refused;
     if (follows_part && goes_there) {
         leave_part_here(client);
     } else if (follows_part) {
@@ -393,7 +376,7 @@ run_query(struct client *client, const struct wire_message *message, struct slic
         if (relay__run_there(client, whole)) {
             return true;
         }
-    } else if (is_refused || check_cancel(client, &diag) != STATUS_OK) {
+    } else if (check_cancel(client, &diag) != STATUS_OK) {
         client_fail(client, "ERROR", &diag);
         if (block_is_here(client)) {
             sql_fail(client->session);
@@ -506,11 +489,13 @@ write_follows(struct client *client)
     return follows;
 }
 
-/* Could what comes behind this part need its transaction on the primary? */
+/* Could what comes behind this part need its transaction on the primary? A unit that has begun
+ * here stays as long as it can, because a move closes its portals. */
 static bool
 goes_there_early(struct client *client, struct slice part)
 {
-    return write_follows(client) || (cluster_leader_id(client->services->cluster) != 0 &&
+    return write_follows(client) || (client->relay->here == HERE_NOTHING &&
+                                     cluster_leader_id(client->services->cluster) != 0 &&
                                      sets_local_outside_block(client, part));
 }
 
@@ -528,11 +513,6 @@ run_extended(struct client *client, struct slice unit)
     sql_stop_clock(client->session);
     if (relay->there == THERE_PART_FAILED && part) {
         return; /* skipped there as well */
-    }
-    struct diag diag = {0};
-    if (needs && check_may_leave(client, &diag) != STATUS_OK) {
-        client_fail_extended(client, &diag);
-        needs = false;
     }
     if (needs && relay->here == HERE_READ) {
         leave_part_here(client);

@@ -59,6 +59,10 @@ equal "a write behind a portal and SET ROLE" "1 2 1 2 C[SET] 1 2 C[DELETE 0] Z[I
     "$(converse "$standby" "P TABLE hidden" B@p "P SET ROLE guest" R H "W C" "P DELETE FROM guarded" R S)"
 equal "a portal and a write behind SET LOCAL" "1 2 C[SET] 1 2 1 2 C[DELETE 0] C[SELECT 0] Z[I]" \
     "$(converse "$standby" "P SET LOCAL ROLE guest" R "P TABLE guarded" B@p H "W C" "W 2" "P DELETE FROM guarded" R E@p S)"
+equal "a portal behind a later SET LOCAL" "1 2 1 2 C[SET] D[1] C[SELECT 1] Z[I]" \
+    "$(converse "$standby" "P TABLE guarded" B@p H "W 2" "P SET LOCAL app.tenant = 1" R H "W C" E@p S)"
+equal "a later SET TRANSACTION" "1 2 D[1] C[SELECT 1] 1 2 E[25001] Z[I]" \
+    "$(converse "$standby" "P SELECT 1" R H "W C" "P SET TRANSACTION ISOLATION LEVEL REPEATABLE READ" R H "W E" S)"
 equal "an isolation level behind a portal without a snapshot" "1 2 1 2 C[SET] 1 2 C[BEGIN] 1 2 C[COMMIT] Z[I]" \
     "$(converse "$standby" "P SHOW work_mem" B@p "P SET search_path = public" R H "W C" \
         "P BEGIN ISOLATION LEVEL REPEATABLE READ" R "P COMMIT" R S)"
@@ -308,9 +312,3 @@ for name in $(node_names | grep -vx "$standby"); do
 done
 equal "PREPARE without a primary" "C[SET] Z[I] C[PREPARE] Z[I]" \
     "$(converse "$standby" "Q SET rustydb.read_consistency = strong" 'Q PREPARE s AS INSERT INTO t VALUES ($1)')"
-knows_no_primary() {
-    [ "$(PGOPTIONS='-c rustydb.read_consistency=local' sql "$(port_of "$standby")" 'SELECT leader_name IS NULL FROM v$raft_status')" = t ]
-}
-wait_for 30 knows_no_primary
-equal "a write behind SET LOCAL without a primary" "1 2 C[SET] E[40001] Z[I] 1 2 C[SET] E[40001] Z[I]" \
-    "$(converse "$standby" "P SET LOCAL work_mem = 99" R H "W C" "P DELETE FROM t" R S "W Z" "P SET LOCAL work_mem = 99" R H "W C" "Q DELETE FROM t")"
