@@ -15,12 +15,13 @@ endif()
 # object with all but its own hidden, so that none of them can meet ours or another library's.
 find_library(PG_QUERY_STATIC NAMES libpg_query.a REQUIRED)
 set(pg_query_object ${CMAKE_BINARY_DIR}/pg_query_hidden.o)
-add_library(pg_query_key OBJECT ${CMAKE_SOURCE_DIR}/cmake/pg_query_key.c)
+add_library(pg_query_wraps OBJECT ${CMAKE_SOURCE_DIR}/cmake/pg_query_key.c
+    ${CMAKE_SOURCE_DIR}/cmake/pg_query_error.c)
 add_custom_command(OUTPUT ${pg_query_object}
-    COMMAND ${CMAKE_LINKER} -r --wrap=pthread_key_create $<TARGET_OBJECTS:pg_query_key>
+    COMMAND ${CMAKE_LINKER} -r --wrap=pthread_key_create --wrap=CopyErrorData $<TARGET_OBJECTS:pg_query_wraps>
             --whole-archive ${PG_QUERY_STATIC} -o ${pg_query_object}
     COMMAND ${CMAKE_OBJCOPY} --wildcard --keep-global-symbol=pg_query_* ${pg_query_object}
-    DEPENDS ${PG_QUERY_STATIC} pg_query_key $<TARGET_OBJECTS:pg_query_key> VERBATIM)
+    DEPENDS ${PG_QUERY_STATIC} pg_query_wraps $<TARGET_OBJECTS:pg_query_wraps> COMMAND_EXPAND_LISTS VERBATIM)
 add_custom_target(pg_query_hidden DEPENDS ${pg_query_object})
 add_library(rustydb_pg_query INTERFACE)
 add_dependencies(rustydb_pg_query pg_query_hidden)

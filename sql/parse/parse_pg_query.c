@@ -12,8 +12,6 @@
 #include "sql/parse/parse_limits.h"
 #include "sql/parse/pg_query_adapter.h"
 
-#include <fnmatch.h>
-
 /* ---- what all files of the adapter share ---- */
 
 int
@@ -340,87 +338,21 @@ scratch_free(void *arena, void *pointer)
     UNUSED(pointer);
 }
 
-/* The scanner's own errors come without a place, and name the rest of the text: its place is
- * where that begins. */
-static int
-error_position(struct reader *reader, const PgQueryError *error)
-{
-    static const char near[] = " at or near \"";
-    const char *rest = strstr(error->message, near);
-    if (error->cursorpos > 0 || rest == NULL) {
-        return error->cursorpos; /* 1-based, in characters already */
-    }
-    rest += sizeof(near) - 1;
-    size_t size = strlen(rest), text_size = strlen(reader->text);
-    if (size == 0 || size - 1 > text_size ||
-        memcmp(reader->text + text_size - (size - 1), rest, size - 1) != 0) {
-        return 0;
-    }
-    return parse__position(reader, (int)(text_size - (size - 1)));
-}
-
-/* The library's errors come without PostgreSQL's hints; the grammar gives these two. */
-static void
-alias_hint(struct reader *reader, const char *message)
-{
-    if (strcmp(message, "subquery in FROM must have an alias") == 0) {
-        diag_hint(reader->diag, "For example, FROM (SELECT ...) [AS] foo.");
-    } else if (strcmp(message, "VALUES in FROM must have an alias") == 0) {
-        diag_hint(reader->diag, "For example, FROM (VALUES ...) [AS] foo.");
-    }
-}
-
-/* The library drops the SQLSTATE. These are the errors of PostgreSQL's scanner and grammar that
- * have another than 42601, as patterns of their messages. */
-static const struct {
-    const char *pattern, *sqlstate;
-} grammar_errors[] = {
-    {"memory exhausted*", SQLSTATE_PROGRAM_LIMIT_EXCEEDED},
-    {"out of memory*", SQLSTATE_OUT_OF_MEMORY},
-    {"invalid byte sequence*", SQLSTATE_CHARACTER_NOT_IN_REPERTOIRE},
-    {"* at or near \"*", SQLSTATE_SYNTAX_ERROR}, /* the user's text may have any words */
-    {"role name \"*", SQLSTATE_RESERVED_NAME},
-    {"* cannot be used as a role name here", SQLSTATE_RESERVED_NAME},
-    {"precision for type float must be *", SQLSTATE_INVALID_PARAMETER_VALUE},
-    {"column number must be in range *", SQLSTATE_INVALID_PARAMETER_VALUE},
-    {"* for hash partition provided more than once", SQLSTATE_DUPLICATE_OBJECT},
-    {"frame * cannot *", SQLSTATE_WINDOWING_ERROR},
-    {"* not yet implemented", SQLSTATE_FEATURE_NOT_SUPPORTED},
-    {"* not implemented*", SQLSTATE_FEATURE_NOT_SUPPORTED},
-    {"* is no longer *", SQLSTATE_FEATURE_NOT_SUPPORTED},
-    {"* not supported*", SQLSTATE_FEATURE_NOT_SUPPORTED},
-    {"* is only supported for *", SQLSTATE_FEATURE_NOT_SUPPORTED},
-    {"* constraints cannot be marked *", SQLSTATE_FEATURE_NOT_SUPPORTED},
-    {"CREATE SCHEMA IF NOT EXISTS cannot *", SQLSTATE_FEATURE_NOT_SUPPORTED},
-    {"aggregates cannot have output arguments", SQLSTATE_FEATURE_NOT_SUPPORTED},
-    {"an ordered-set aggregate with a VARIADIC *", SQLSTATE_FEATURE_NOT_SUPPORTED},
-    {"current database cannot be changed", SQLSTATE_FEATURE_NOT_SUPPORTED},
-    {"unsafe use of string constant *", SQLSTATE_FEATURE_NOT_SUPPORTED},
-};
-
-static const char *
-sqlstate_of(const PgQueryError *error)
-{
-    /* The same words are a syntax error in U&'..', which another function reads. */
-    if (strcmp(error->message, "invalid Unicode escape") == 0 &&
-        strcmp(error->funcname, "core_yylex") == 0) {
-        return SQLSTATE_INVALID_ESCAPE_SEQUENCE;
-    }
-    for (size_t i = 0; i < ARRAY_SIZE(grammar_errors); i++) {
-        if (fnmatch(grammar_errors[i].pattern, error->message, 0) == 0) {
-            return grammar_errors[i].sqlstate;
-        }
-    }
-    return SQLSTATE_SYNTAX_ERROR;
-}
-
+/* cmake/pg_query_error.c puts the SQLSTATE into `lineno`, with six bits for each character, and
+ * the hint into `filename`. */
 static enum status
 syntax_error(struct reader *reader, const PgQueryError *error)
 {
+    char sqlstate[6] = {0};
+    for (int i = 0; i < 5; i++) {
+        sqlstate[i] = (char)('0' + ((error->lineno >> (6 * i)) & 0x3f));
+    }
     enum status status =
-        diag_fail(reader->diag, STATUS_INVALID, sqlstate_of(error), "%s", error->message);
-    diag_position(reader->diag, error_position(reader, error));
-    alias_hint(reader, error->message);
+        diag_fail(reader->diag, STATUS_INVALID, sqlstate, "%s", error->message);
+    diag_position(reader->diag, error->cursorpos); /* from 1, in characters */
+    if (error->filename[0] != '\0') {
+        diag_hint(reader->diag, "%s", error->filename);
+    }
     return status;
 }
 

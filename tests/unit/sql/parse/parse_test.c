@@ -178,6 +178,27 @@ parse_script__syntax_error__message_and_position(void **state)
     }
 }
 
+/* The SQLSTATE and the hint of the grammar's errors are PostgreSQL's.
+ * Method: answers seen on PostgreSQL 15. */
+static void
+parse_script__error_of_the_grammar__sqlstate_and_hint(void **state)
+{
+    static const char *const cases[][3] = {
+        {"select 1::float(0)", "22023", ""},
+        {"create role public", "42939", ""},
+        {"select E'\\u12'", "22025", "Unicode escapes must be \\uXXXX or \\UXXXXXXXX."},
+        {"select 1 limit 1, 2", "42601", "Use separate LIMIT and OFFSET clauses."},
+        {"select * from (select 1)", "42601", "For example, FROM (SELECT ...) [AS] foo."},
+        {"select sum(1) over (rows unbounded following)", "42P20", ""},
+    };
+    struct parse_fixture *f = *state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        assert_int_equal(parse(f, cases[i][0]), STATUS_INVALID);
+        assert_string_equal(f->diag.sqlstate, cases[i][1]);
+        assert_string_equal(f->diag.hint, cases[i][2]);
+    }
+}
+
 /* Positions in trees count characters, not bytes, forwards and backwards. */
 static void
 parse_script__text_beyond_ascii__positions_in_characters(void **state)
@@ -438,6 +459,8 @@ main(void)
         cmocka_unit_test_setup_teardown(parse_script__several_statements__text_of_each, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(parse_script__syntax_error__message_and_position,
+                                        set_up, tear_down),
+        cmocka_unit_test_setup_teardown(parse_script__error_of_the_grammar__sqlstate_and_hint,
                                         set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             parse_script__text_beyond_ascii__positions_in_characters, set_up, tear_down),
