@@ -1,6 +1,7 @@
 /* connect.c: see connect.h. SPDX-License-Identifier: Apache-2.0 */
 #include "cli/connect.h"
 #include "base/macros.h"
+#include "cli/connect_attempt.h"
 #include "cli/local.h"
 
 #include <arpa/inet.h>
@@ -78,116 +79,77 @@ connect_option(struct connect_options *options, int option, const char *value)
     }
 }
 
-static PGconn *
-open_once(const char *host, const char *port, const struct connect_options *options)
-{
-    const char *keys[] = {
-        "host",       "port",    "user",    "dbname", "application_name", "connect_timeout",
-        "gssencmode", "sslmode", "options", NULL};
-    const char *values[] = {host,
-                            port,
-                            options->user,
-                            options->database,
-                            "rusty-db-cli",
-                            "5",
-                            "disable",
-                            options->sslmode,
-                            options->is_quiet ? "-c client_min_messages=error" : NULL,
-                            NULL};
-    return PQconnectdbParams(keys, values, 0);
-}
+static const struct {
+    bool is_served;   /* a node has judged the login */
+    bool may_come_up; /* waiting may help */
+    const char *hint;
+} causes[] = {
+    [ATTEMPT_NO_SERVER] = {.hint = "Check --host and --port, which is [server] listen_port and "
+                                   "not the port of REST or of the members."},
+    [ATTEMPT_UNKNOWN_HOST] = {.hint = "Give --host a machine, or a node that `rusty-db-cluster "
+                                      "status` lists."},
+    [ATTEMPT_REFUSED] = {.may_come_up = true,
+                         .hint = "Start the server, as with `systemctl start rustydb`, or give "
+                                 "its --host and --port."},
+    [ATTEMPT_TLS] = {.is_served = true,
+                     .hint = "Check PGSSLMODE, PGSSLROOTCERT, PGSSLCERT and PGSSLKEY; see "
+                             "docs/ops/security.md."},
+    [ATTEMPT_PASSWORD] = {.is_served = true,
+                          .hint = "Give the role's password in PGPASSWORD or in ~/.pgpass."},
+    [ATTEMPT_ROLE] = {.is_served = true,
+                      .hint = "Give --user a role that exists and may log in. With TLS, check "
+                              "PGSSLCERT and PGSSLKEY; see docs/ops/security.md."},
+    [ATTEMPT_DATABASE] = {.is_served = true,
+                          .hint = "Leave --database out: a cluster has the one database "
+                                  "postgres."},
+    [ATTEMPT_FULL] = {.hint = "Close other connections, or raise [server] max_connections."},
+    [ATTEMPT_NOT_READY] = {.may_come_up = true,
+                           .hint = "The node waits for a primary: start a majority of the "
+                                   "voters."},
+    [ATTEMPT_OTHER_ERROR] = {.hint = "logs/rustydb.log of the node may say more."}};
 
 PGconn *
 connect_try(const char *host, const char *port)
 {
     struct connect_options probe = {
         .user = "postgres", .database = "postgres", .sslmode = "prefer", .is_quiet = true};
-    PGconn *connection = open_once(host, port, &probe);
-    if (PQstatus(connection) == CONNECTION_OK) {
-        return connection;
-    }
-    PQfinish(connection);
-    return NULL;
+    struct attempt_failure failure;
+    return connect_attempt(host, port, &probe, &failure);
 }
 
 bool
 connect_is_served(const char *port, const struct connect_options *options)
 {
-    static const char *const refusals[] = {"password", "certificate", "pg_hba.conf",
-                                           "role \"",  "database \"", "support SSL"};
     struct connect_options probe = *options;
+    struct attempt_failure failure;
     probe.is_quiet = true;
-    PGconn *connection = open_once("127.0.0.1", port, &probe);
-    bool served = PQstatus(connection) == CONNECTION_OK;
-    for (size_t i = 0; i < ARRAY_SIZE(refusals) && !served; i++) { /* libpq gives no SQLSTATE */
-        served = strstr(PQerrorMessage(connection), refusals[i]) != NULL;
-    }
+    PGconn *connection = connect_attempt("127.0.0.1", port, &probe, &failure);
+    bool is_served = connection != NULL || causes[failure.cause].is_served;
     PQfinish(connection);
-    return served;
+    return is_served;
 }
 
-/* Not up yet (refused, 57P03) is worth waiting for; a wrong user or database is not. */
-static bool
-may_come_up(PGconn *connection)
-{
-    const char *message = PQerrorMessage(connection);
-    return strstr(message, "Connection refused") != NULL ||
-           strstr(message, "starting up") != NULL;
-}
-
-/* libpq gives no SQLSTATE, so its words decide. The first row fits. */
-static const char *
-hint_for(const char *message)
-{
-    static const char *const hints[][2] = {
-        {"role \"", "Give --user a role that exists and may log in."},
-        {"pg_hba.conf", "Connect as a role, and from an address, that [auth] rules admit."},
-        {"database \"", "Leave --database out: a cluster has the one database postgres."},
-        {"password", "Give the role's password in PGPASSWORD or in ~/.pgpass."},
-        {"certificate",
-         "Check PGSSLROOTCERT, PGSSLCERT and PGSSLKEY; see docs/ops/security.md."},
-        {"translate host",
-         "Give --host a machine, or a node that `rusty-db-cluster status` lists."},
-        {"Connection refused", "Start the server, as with `systemctl start rustydb`, or give "
-                               "its --host and --port."},
-        {"too many", "Close other connections, or raise [server] max_connections."},
-        {"starting up", "The node waits for a primary: start a majority of the voters."},
-        {"FATAL", "logs/rustydb.log of the node may say more."}};
-    for (size_t i = 0; i < ARRAY_SIZE(hints); i++) {
-        if (strstr(message, hints[i][0]) != NULL) {
-            return hints[i][1];
-        }
-    }
-    return "Check --host and --port, which is [server] listen_port and not the port of REST or "
-           "of the members.";
-}
-
-static void
-report_failure(const PGconn *connection)
-{
-    const char *message = PQerrorMessage(connection);
-    fputs(message, stderr);
-    if (strstr(message, "HINT:") == NULL) {
-        fprintf(stderr, "HINT: %s\n", hint_for(message));
-    }
-}
-
+/* A server that gives a hint of its own names a better step than waiting. */
 static PGconn *
 open_patiently(const char *host, const char *port, const struct connect_options *options)
 {
+    struct attempt_failure failure;
     for (int waited_ms = 0;; waited_ms += RETRY_US / 1000) {
-        PGconn *connection = open_once(host, port, options);
-        if (PQstatus(connection) == CONNECTION_OK) {
+        PGconn *connection = connect_attempt(host, port, options, &failure);
+        if (connection != NULL) {
             return connection;
         }
-        if (waited_ms >= CONNECT_PATIENCE_MS || !may_come_up(connection)) {
-            report_failure(connection);
-            PQfinish(connection);
-            return NULL;
+        if (waited_ms >= CONNECT_PATIENCE_MS || !causes[failure.cause].may_come_up ||
+            failure.has_hint) {
+            break;
         }
-        PQfinish(connection);
         usleep(RETRY_US);
     }
+    fputs(failure.message, stderr);
+    if (!failure.has_hint) {
+        fprintf(stderr, "HINT: %s\n", causes[failure.cause].hint);
+    }
+    return NULL;
 }
 
 static bool
@@ -271,7 +233,9 @@ open_named(const char *port, const struct connect_options *options)
         freeaddrinfo(found);
         return open_patiently(options->host, port, options);
     }
-    PGconn *nearby = open_once(from_environment("PGHOST", "127.0.0.1"), port, options);
+    struct attempt_failure failure;
+    PGconn *nearby =
+        connect_attempt(from_environment("PGHOST", "127.0.0.1"), port, options, &failure);
     PGresult *node = ask_for_node(nearby, options->host);
     PQfinish(nearby);
     return node != NULL ? open_node(node, options)
