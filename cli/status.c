@@ -10,11 +10,9 @@
     "applied_position, "                                                                       \
     "replication_lag_seconds AS lag_seconds, site, host, alarm, api_port "                     \
     "FROM v$cluster_nodes ORDER BY node_name"
-#define TROUBLES "SELECT node_name AS node, trouble, advice FROM v$cluster_troubles"
-/* pg_class cannot tell, because all nodes share its rows. */
-#define HAS_TROUBLES                                                                           \
-    "SELECT 1 FROM v$cluster_nodes JOIN v$raft_status USING (node_name) WHERE version <> "     \
-    "'0.6.0'"
+#define TROUBLES                                                                               \
+    "SELECT coalesce(json_agg(t), '[]') FROM (SELECT node_name AS node, trouble, advice "      \
+    "FROM v$cluster_troubles) t"
 #define HISTORY                                                                                \
     "SELECT date_trunc('milliseconds', event_time) AS time, kind, node_name AS node, event, "  \
     "reason, pause_ms, cost "                                                                  \
@@ -35,13 +33,17 @@ print_table(PGconn *connection, const char *query)
     return good ? EXIT_DONE : EXIT_FAILED;
 }
 
-/* The caller owns the rows. A node of release 0.6.0 lacks the view, and gives none. */
+/* The caller owns the rows. */
 static json_t *
 read_troubles(PGconn *connection)
 {
-    json_t *views = verb_rows(connection, HAS_TROUBLES);
-    json_t *rows = json_array_size(views) > 0 ? verb_rows(connection, TROUBLES) : NULL;
-    json_decref(views);
+    PGresult *result = PQexec(connection, TROUBLES);
+    bool is_read = PQresultStatus(result) == PGRES_TUPLES_OK;
+    json_t *rows = is_read ? json_loads(PQgetvalue(result, 0, 0), 0, NULL) : NULL;
+    if (!status_lacks_view(result)) {
+        fputs(PQerrorMessage(connection), stderr);
+    }
+    PQclear(result);
     return rows != NULL ? rows : json_array();
 }
 

@@ -52,6 +52,13 @@ amend_summary(json_t *status)
     json_decref(step);
 }
 
+bool
+status_lacks_view(const PGresult *result)
+{
+    const char *state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
+    return state != NULL && strcmp(state, SQLSTATE_UNDEFINED_TABLE) == 0;
+}
+
 void
 status_add_settings(PGconn *connection, json_t *status)
 {
@@ -63,9 +70,8 @@ status_add_settings(PGconn *connection, json_t *status)
     json_t *rows = is_read ? json_loads(PQgetvalue(result, 0, 0), 0, NULL) : NULL;
     json_object_set_new(status, "settings", rows != NULL ? rows : json_array());
     if (!is_read) {
-        const char *state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
         const char *why = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
-        bool lacks_view = state != NULL && strcmp(state, SQLSTATE_UNDEFINED_TABLE) == 0;
+        bool lacks_view = status_lacks_view(result);
         json_object_set_new(status, "settings_error",
                             json_string(lacks_view    ? "release 0.6.0 does not report them"
                                         : why != NULL ? why

@@ -5,6 +5,8 @@
 
 #include "cli/verb.h"
 
+/* Did a query of `status` fail because the node is of release 0.6.0, which lacks the view? */
+bool status_lacks_view(const PGresult *result);
 /* Adds "settings" to `status`, which is NULL or has its "troubles". If the nodes cannot be
  * compared, the list is empty and "settings_error" says why. A setting that needs action
  * becomes the next step of a "summary" that has none. */
