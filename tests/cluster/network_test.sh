@@ -3,23 +3,16 @@
 # with TLS on every socket and a password for every client. The quickstart's tour, a switchover, kill -9 and the return
 # of an emptied node work, a fourth node joins with a token alone, and a packet capture shows no plain text. It is skipped
 # where namespaces are refused.
-PATH=$PATH:/usr/sbin
-if [ -z "${OWN_NETWORK:-}" ]; then
-    apart=(unshare --map-root-user --net --mount)
-    "${apart[@]}" sh -ec 'ip link add type veth; ip link add type bridge; ip address add fd77::9 dev lo; mount -t tmpfs run /run' ||
-        { echo "network_test: SKIPPED: no network namespaces with IPv6 here"; exit 77; }
-    OWN_NETWORK=1 exec "${apart[@]}" bash "$0"
-fi
+# shellcheck source=tests/cluster/hosts_lib.sh
+source "$(dirname "$0")/hosts_lib.sh"
+own_network 'ip address add fd77::9 dev lo'
+WITH_IPV6=yes
 source "$(dirname "$0")/access_lib.sh"
 declare -A HOST=([n1]=10.77.0.1 [n2]=fd77::2 [n3]=third.test) LISTEN=([n1]='*' [n2]=:: [n3]=third.test)
 CA=$WORK/ca
 printf '127.0.0.1 localhost\n10.77.0.3 third.test\n' >"$WORK/hosts"
-mount --bind "$WORK/hosts" /etc/hosts && mount -t tmpfs run /run || fail "mount"
-# addresses DEVICE NUMBER: commands for ip.
-addresses() {
-    printf '%s\n' "link set lo up" "address add 10.77.0.$2/24 dev $1" "address add fd77::$2/64 dev $1 nodad" "link set $1 up"
-}
-ip link add name hub address 02:00:00:00:00:09 type bridge && addresses hub 9 | ip -batch - || fail "the bridge"
+mount --bind "$WORK/hosts" /etc/hosts || fail "mount"
+add_bridge 9
 python3 "$ROOT/tests/cluster/capture.py" "$WORK/packets" &
 HELPERS+=($!)
 disown
@@ -30,12 +23,8 @@ start() {
     HELPERS+=($!)
     disown
 }
-connect() {
-    ip netns add "$1" && ip link add name "to-$1" up master hub type veth peer name eth0 netns "$1" &&
-        addresses eth0 "${1#n}" | ip -n "$1" -batch - || fail "the network of $1"
-}
 for name in n1 n2 n3; do
-    connect $name
+    add_host $name "${name#n}"
     cluster init --out "$CA" --cluster-name far --node "$name=${HOST[$name]},10.77.0.${name#n}" >/dev/null || fail "init"
     mkdir -p "$DIR/$name"/{conf/secrets,logs}
     cp -r "$CA/node-$name" "$DIR/$name/conf/secrets/tls"
@@ -128,7 +117,7 @@ equal "rows" 9 "$(at n3 "SELECT count(*) FROM greeting")"
 wait_for 30 says n3 "SELECT count(state_hash), count(DISTINCT state_hash) FROM v_state_hash" "3|1"
 
 say "a fourth machine joins"
-connect n4
+add_host n4 4
 HOST[n4]=10.77.0.4
 refused "Add --authority" cluster add-node n4 --address 10.77.0.4:7432 --host 10.77.0.1
 cluster revoke --authority "$CA" --user postgres >/dev/null || fail "revoke"

@@ -3,25 +3,16 @@
 # new host under load, with no edited file. A restore from the first backup has every acknowledged commit. This is done twice: the
 # second time the archive fails meanwhile. The test is skipped where namespaces are refused.
 # Not a stage of tests/run.sh: its stage "trials" calls it.
-PATH=$PATH:/usr/sbin
-if [ -z "${OWN_NETWORK:-}" ]; then
-    apart=(unshare --map-root-user --net --mount)
-    "${apart[@]}" sh -ec 'ip link add type veth; ip link add type bridge; mount -t tmpfs run /run' ||
-        { echo "replace_all_test: SKIPPED: no network namespaces here"; exit 77; }
-    OWN_NETWORK=1 exec "${apart[@]}" bash "$0"
-fi
+# shellcheck source=tests/cluster/hosts_lib.sh
+source "$(dirname "$0")/hosts_lib.sh"
+own_network true
 # shellcheck source=tests/cluster/backup_lib.sh
 source "$(dirname "$0")/backup_lib.sh"
 CA=$WORK/ca
 declare -A HOST=([n1]=10.77.0.1 [n2]=10.77.0.2 [n3]=10.77.0.3)
 mkdir "$B/log"
-mount -t tmpfs run /run && ip link set lo up && ip link add name hub address 02:00:00:00:00:99 up type bridge &&
-    ip address add 10.77.0.99/24 dev hub || fail "the bridge"
-for number in {1..9}; do
-    ip netns add "10.77.0.$number" && ip link add name "to-$number" up master hub type veth peer name eth0 netns "10.77.0.$number" &&
-        printf '%s\n' "link set lo up" "address add 10.77.0.$number/24 dev eth0" "link set eth0 up" | ip -n "10.77.0.$number" -batch - ||
-        fail "the network of host $number"
-done
+add_bridge 99
+for number in {1..9}; do add_host "10.77.0.$number" "$number"; done
 start() {
     mkdir -p "$DIR/$1/logs"
     ip netns exec "${HOST[$1]}" "$BIN/rusty-db-server" --home "$DIR/$1" >>"$DIR/$1/logs/server.out" 2>&1 &
