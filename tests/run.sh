@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # run.sh [stage ... | --quick [PRESET] | --long]: everything that must pass before a change lands, on a clean Debian 12.
 # Installs what it needs, prints seconds per stage and ends with "N passed, N failed".
-#   default  the stages setup release unit fuzz sql crash sim cluster asan tsan check
+#   default  the stages setup release unit fuzz sql crash cluster sim asan tsan check
 #   --quick  a sample of a few minutes, with the build of the preset release or of PRESET
 #   --long   the stages setup release applications postgres upgrades trials, which take hours
 set -uo pipefail
@@ -101,6 +101,7 @@ TSAN_TARGETS='unit_base unit_storage unit_cluster rusty-db-server rusty-db-clust
 # lowest priority. With autogroups, that takes a session of its own.
 use_idle_time() {
     local script='echo 19 >/proc/self/autogroup; renice -n 19 $$'
+    ! is_wanted cluster || script+="; run idle-0.6.0 tests/releases/build_first.sh; run idle-format-1 tests/releases/build_first.sh format-1"
     ! is_wanted asan || script+="; run idle-asan build asan"
     ! is_wanted tsan || script+="; run idle-tsan build tsan $TSAN_TARGETS"
     ! is_wanted check || script+="; run tools/check tools/check"
@@ -181,9 +182,13 @@ stage_crash() {
 }
 # PLAN:SEED of simulations that have found a fault.
 PAST_FAILURES='sites:1080 upgrades:1006'
+# simulate JOBS. The lowest priority would not do, because a run that takes two minutes counts as hung.
+simulate() { run simulation nice -n 5 timeout 1800 build/tests/sim_test --runs 100 --seconds 10 --jobs "$1"; }
+simulation_pid=
 stage_sim() {
     local past
-    try 'simulation' timeout 900 build/tests/sim_test --runs 100 --seconds 10 --jobs 2
+    if [ -n "$simulation_pid" ]; then wait "$simulation_pid"; else simulate 2; fi
+    report simulation
     for past in $PAST_FAILURES; do
         start "simulation $past" timeout 900 build/tests/sim_test --plan "${past%:*}" --seed "${past#*:}" --runs 1 --seconds 10
     done
@@ -202,6 +207,10 @@ build_old_releases() {
 stage_cluster() {
     local test
     build_old_releases
+    if is_wanted sim && ! has_run simulation; then # most of these tests wait, which leaves a processor for it
+        simulate 1 &
+        simulation_pid=$!
+    fi
     start 'setup, by parts' tests/deploy/setup_test.sh
     start 'quickstart, by parts' tests/deploy/quickstart_test.sh
     for test in $(longest_first tests/cluster/*_test.sh); do
@@ -305,7 +314,7 @@ stage_trials() {
 }
 
 case ${1:-} in
-'') stages=(setup release unit fuzz sql crash sim cluster asan tsan check) ;;
+'') stages=(setup release unit fuzz sql crash cluster sim asan tsan check) ;;
 --quick) stages=(setup quick "${@:3}") quick_preset=${2:-release} ;;
 --long) stages=(setup release applications postgres upgrades trials "${@:2}") ;;
 *) stages=("$@") ;;
