@@ -569,8 +569,23 @@ run__bind(struct sql_session *session, struct run *run, struct sql_result *resul
     TRY(start(session, ast, run->start_us, result));
     refresh_context(session, run, result);
     run->is_bound = true;
-    return session__confirm_snapshot(session, ast, run_open(session, run, result),
-                                     &result->diag);
+    TRY(session__confirm_snapshot(session, ast, run_open(session, run, result), &result->diag));
+    run->admission =
+        (struct admission){.was_awaited = session->read_awaited,
+                           .is_unconfirmed = session->transaction.snapshot_unconfirmed,
+                           .term = session->transaction.snapshot_term};
+    return STATUS_OK;
+}
+
+/* The run is judged by the snapshot of its Bind, not by one that a later message has taken. */
+static void
+begin_bound(struct sql_session *session, struct run *run)
+{
+    run->is_bound = false;
+    session->cx.statement_start_us = run->start_us;
+    session->read_awaited = run->admission.was_awaited;
+    session->transaction.snapshot_unconfirmed = run->admission.is_unconfirmed;
+    session->transaction.snapshot_term = run->admission.term;
 }
 
 bool
@@ -645,8 +660,7 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
                is_first = !session->transaction.snapshot_taken;
     enum status status = run->started ? STATUS_OK : start(session, ast, run->start_us, result);
     if (run->is_bound) {
-        run->is_bound = false;
-        session->cx.statement_start_us = run->start_us;
+        begin_bound(session, run);
     }
     refresh_context(session, run, result);
     if (status == STATUS_OK) {

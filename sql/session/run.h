@@ -14,9 +14,16 @@
 struct copy_in;
 struct spool;
 
+/* What is known of the freshness of a snapshot: see reads.c. */
+struct admission {
+    bool was_awaited, is_unconfirmed;
+    uint64_t term;
+};
+
 struct run {
     struct list link; /* in the transaction's list of open runs */
     struct snapshot snapshot;
+    struct admission admission;    /* of a bound run: as its Bind has left it */
     struct sql_prepared *prepared; /* reference */
     struct compiled *compiled;
     struct plan_unit *unit; /* reference, while executing */
