@@ -291,8 +291,6 @@ bool sql_custom_setting_statement(const struct sql_session *session, size_t no,
                                   struct buf *out);
 /* Counts the changes of the session's roles; 0: it has those of its login. */
 uint64_t sql_role_changes(const struct sql_session *session);
-/* Whether the transaction has set a value that ends with it, as SET LOCAL does. */
-bool sql_has_local_settings(const struct sql_session *session);
 /* Writes the statements that give the same roles to another session of the same login. */
 #define SQL_ROLE_TEXT_MAX 320u
 void sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TEXT_MAX]);
@@ -333,7 +331,7 @@ struct sql_part {
     enum sql_savepoint savepoint;
     struct slice name; /* of the setting, prepared statement or savepoint; empty: all of them */
     bool undoes;       /* a session that never had it need not be told */
-    bool sets_local;   /* SET LOCAL or SET TRANSACTION */
+    bool sets_isolation;  /* of the transaction under way, without beginning a block */
     const char *executed; /* the name in an EXECUTE, also below EXPLAIN or CREATE; or NULL */
 };
 typedef void (*sql_part_fn)(void *arg, const struct sql_part *part);
@@ -342,6 +340,22 @@ void sql_script_each_part(const struct sql_script *script, sql_part_fn each, voi
 void sql_prepared_each_part(const struct sql_prepared *prepared, sql_part_fn each, void *arg);
 /* The whole text, lent until the script is closed. */
 const char *sql_script_text(const struct sql_script *script);
+/* ---- an implicit transaction that has only read goes on in another session: handover.c
+ * ---- */
+/* It has no snapshot yet, and the session has not asked to read on this node alone. */
+bool sql_may_change_node(const struct sql_session *session);
+/* Of the transaction under way, or else of the next one. */
+bool sql_is_repeatable_read(const struct sql_session *session);
+/* Appends the first record: start time, modes and snapshot. False: there is no transaction. */
+bool sql_describe_transaction(struct sql_session *session, struct buf *record);
+/* How many changes of settings the transaction has made. */
+size_t sql_setting_changes(const struct sql_session *session);
+/* Undoes the newest of them, and appends the record that makes it again. */
+void sql_take_setting_change(struct sql_session *session, struct buf *record);
+/* Applies one record, outside a block. An error ends the transaction: 40001 if REPEATABLE READ
+ * cannot have its snapshot here, or what SET would answer. */
+MUST_CHECK enum status sql_apply_record(struct sql_session *session, struct slice record,
+                                        struct diag *diag);
 /* ---- */
 /* SHOW's value; NULL: unknown. */
 const char *sql_setting(struct sql_session *session, const char *name);
@@ -353,11 +367,6 @@ void sql_each_reported_setting(struct sql_session *session,
                                void *arg);
 /* Differs from its last result whenever one of those may have changed. Never 0. */
 uint64_t sql_settings_version(struct sql_session *session);
-/* Rises with each change of a setting that gives texts another meaning, such as search_path. */
-uint64_t sql_meaning_changes(const struct sql_session *session);
-/* Appends a statement and a zero byte. The statement gives those settings their present values
- * in another session, until its transaction ends. */
-void sql_meaning_statement(const struct sql_session *session, struct buf *out);
 /* Calls `each` for the settings that the start-up packet brought. */
 void sql_each_startup_setting(const struct sql_session *session,
                               void (*each)(void *arg, const char *name, const char *value),

@@ -523,8 +523,8 @@ close_named(struct client *client, struct reader *body, struct diag *diag)
     }
     if (kind == 'S') {
         sql_prepared_close(client->session, name);
-    } else if (!relay_spares_portal(client, name, body)) {
-        sql_portal_close(client->session, name);
+    } else {
+        TRY(relay_close_portal(client, name, body, diag));
     }
     wire_empty(&client->out, '3');
     return STATUS_OK;

@@ -239,7 +239,9 @@ relay_new(struct client *client)
     relay->txn_status = SQL_TXN_IDLE;
     names_init(&relay->statements);
     names_init(&relay->portals);
-    list_init(&relay->rebinds);
+    list_init(&relay->bound_portals);
+    list_init(&relay->steps);
+    list_init(&relay->suspended_notes);
     list_init(&relay->notes);
     list_init(&relay->block_notes);
     list_init(&relay->bound_texts);
@@ -593,29 +595,39 @@ skip_to_ready(struct relay *relay, struct diag *diag)
     return status;
 }
 
+static enum status
+repeat_error(const struct buf *message, struct diag *diag)
+{
+    struct slice body = slice_make(message->data + HEADER_BYTES, message->size - HEADER_BYTES);
+    UNUSED(diag_fail(diag, STATUS_INVALID, wire_report_field(body, 'C'), "%s",
+                     wire_report_field(body, 'M')));
+    diag_hint(diag, "%s", wire_report_field(body, 'H'));
+    return STATUS_INVALID;
+}
+
 enum status
-relay__run_own_part(struct relay *relay, struct slice messages, bool *failed_out,
-                    struct diag *diag)
+relay__run_own_part(struct relay *relay, struct slice messages, struct diag *diag)
 {
     struct buf message = BUF_EMPTY;
     enum status status = STATUS_OK;
+    bool failed = false;
     relay_send(relay, messages);
     relay__send_empty(relay, 'H');
-    *failed_out = false;
-    for (unsigned due = relay__answers_due(messages); due > 0 && !*failed_out;) {
+    for (unsigned due = relay__answers_due(messages); due > 0 && !failed;) {
         status = relay_receive(relay, RELAY_WAIT_ANSWER, &message, diag);
         if (status != STATUS_OK) {
             break;
         }
-        *failed_out = message.data[0] == 'E';
+        failed = message.data[0] == 'E';
         due -= strchr(LAST_ANSWERS, message.data[0]) != NULL;
     }
-    buf_deinit(&message);
-    if (!*failed_out) {
-        return status;
+    if (failed) {
+        relay__send_empty(relay, 'S');
+        status = skip_to_ready(relay, diag);
+        status = status == STATUS_OK ? repeat_error(&message, diag) : status;
     }
-    relay__send_empty(relay, 'S');
-    return skip_to_ready(relay, diag);
+    buf_deinit(&message);
+    return status;
 }
 
 /* Nothing may run there under another role. 42501: the primary refuses the session's. */

@@ -34,9 +34,11 @@ bool relay_parse_named(struct client *client, const struct wire_message *message
 /* Runner, after an extended message: fills client->repeated if it is the Close that another
  * node's router sends before a Parse of its own, and empties it otherwise. */
 void relay_note_announcement(struct client *client, const struct wire_message *message);
-/* Runner, at the Close of a portal, with the `rest` of the message behind the name. True: the
- * Close is a router's, and the portal has the snapshot that it asks for. */
-bool relay_spares_portal(struct client *client, const char *name, struct reader *rest);
+/* Runner: the Close of a portal, with the `rest` of the message behind the name. A router's
+ * Close spares a portal that has the snapshot which it names, or brings a record of a
+ * transaction instead. */
+MUST_CHECK enum status relay_close_portal(struct client *client, const char *name,
+                                          struct reader *rest, struct diag *diag);
 /* Runner, before ParseComplete: a router learns the signature of its client's statement. */
 void relay_tell_signature(struct client *client, const char *name);
 /* Runner, before any message: a READ WRITE block that AND CHAIN has just begun on a replica

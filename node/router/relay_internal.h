@@ -31,29 +31,31 @@ struct relay {
 
     /* runner */
     struct names statements;
-    struct names portals;    /* bound by the parts here and not executed: relay_portals.c */
-    struct list rebinds;     /* those that are to be bound there before the unit under way */
-    struct buf closes;       /* Close messages that the session there has yet to get */
-    struct buf sent_own;     /* a byte for each message of the unit there; 1: we added it */
-    struct buf signatures;   /* of the named Parse messages of the unit there, in order */
-    size_t signatures_noted; /* bytes of them that statements have taken */
-    uint64_t unit_no;        /* counts the units and parts sent */
-    bool query_in_block;     /* the Query here is still in the block in which it began */
-    bool shows_activity;     /* sql_activity_begin() was called for a unit there */
-    bool copy_unchecked;     /* COPY data was sent, and may have failed there */
-    struct buf batch;        /* extended messages up to Sync or Flush */
-    struct sql_text bound;   /* of the Bind that relay_there.c asks about */
-    struct list notes;       /* SET statements and their like: relay_session.c */
-    struct list configured;  /* notes of what set_config() left there: after block_notes */
-    struct list block_notes; /* notes of the transaction under way */
-    struct list bound_texts; /* of the portals there that may need a note when they run */
-    struct relay_note *executed;   /* what EXECUTE has left for relay_unit_ended() */
-    size_t customs_told;           /* how many of the custom settings here exist there, too */
-    char gtid[GTID_TEXT_MAX];      /* of the transaction there; "": it has written nothing */
-    enum relay_there there;        /* changed by relay__move_there() alone */
-    enum relay_here here;          /* changed by relay__move_here() alone */
-    char txn_status;               /* of the session there: I, T or E */
-    struct parameters parameters;  /* the settings that it has reported */
+    struct names portals;      /* bound by the parts here and not executed: relay_move.c */
+    struct list bound_portals; /* the same, the newest first */
+    struct list steps;   /* rebuild there the transaction that the unit under way began here */
+    struct buf closes;   /* Close messages that the session there has yet to get */
+    struct buf sent_own; /* a byte for each message of the unit there; 1: we added it */
+    struct buf signatures;        /* of the named Parse messages of the unit there, in order */
+    size_t signatures_noted;      /* bytes of them that statements have taken */
+    uint64_t unit_no;             /* counts the units and parts sent */
+    bool query_in_block;          /* the Query here is still in the block in which it began */
+    bool shows_activity;          /* sql_activity_begin() was called for a unit there */
+    bool copy_unchecked;          /* COPY data was sent, and may have failed there */
+    struct buf batch;             /* extended messages up to Sync or Flush */
+    struct sql_text bound;        /* of the Bind that relay_there.c asks about */
+    struct list notes;            /* SET statements and their like: relay_session.c */
+    struct list configured;       /* notes of what set_config() left there: after block_notes */
+    struct list block_notes;      /* notes of the transaction under way */
+    struct list suspended_notes;  /* its notes of settings, while relay->steps exist */
+    struct list bound_texts;      /* of the portals there that may need a note when they run */
+    struct relay_note *executed;  /* what EXECUTE has left for relay_unit_ended() */
+    size_t customs_told;          /* how many of the custom settings here exist there, too */
+    char gtid[GTID_TEXT_MAX];     /* of the transaction there; "": it has written nothing */
+    enum relay_there there;       /* changed by relay__move_there() alone */
+    enum relay_here here;         /* changed by relay__move_here() alone */
+    char txn_status;              /* of the session there: I, T or E */
+    struct parameters parameters; /* the settings that it has reported */
     char roles[SQL_ROLE_TEXT_MAX]; /* sql_role_statements() of it; "": not known */
     char own_error[6];         /* the SQLSTATE of the last error that the client does not see */
     bool lacks_role;           /* the session here could not take the role that is set there */
@@ -106,9 +108,9 @@ MUST_CHECK enum status relay_ready_link(struct relay *relay, int64_t deadline_ns
  * no other node is the primary and can be reached. */
 bool relay__begin_there(struct relay *relay, const char *begin);
 /* Runner: runs extended messages of the router there, outside a block. Their transaction stays
- * open, unless one of them fails. */
+ * open. STATUS_INVALID: one of them has failed with that error, which ends the transaction. */
 MUST_CHECK enum status relay__run_own_part(struct relay *relay, struct slice messages,
-                                           bool *failed_out, struct diag *diag);
+                                           struct diag *diag);
 /* Runner: a pause before another try; 57P03 at the deadline. */
 MUST_CHECK enum status relay_rest(struct relay *relay, int64_t deadline_ns, struct diag *diag);
 /* Runner: gives the link up (broken, or to a node that is not the primary). */
@@ -209,15 +211,19 @@ void relay__unsend_statements(struct relay *relay);
 /* Sends a unit with the statements that the session there lacks, and fills relay->sent_own. */
 void relay__send_unit(struct relay *relay, struct slice unit);
 
-/* ---- relay_portals.c ---- */
+/* ---- relay_move.c ---- */
 /* A message of a part has succeeded here, outside a block. */
 void relay__note_portal_here(struct relay *relay, const struct wire_message *message);
-/* The unit goes on at the primary: fills relay->rebinds. */
-void relay__take_portals(struct relay *relay);
-/* Binds them there, on a ready link. A portal whose Bind fails is left out. If the link fails
- * or the wait is cancelled, all are forgotten, and the caller hangs up. */
-MUST_CHECK enum status relay__rebind_portals(struct relay *relay, struct diag *diag);
-void relay__forget_rebinds(struct relay *relay);
+/* The rest of the unit needs the primary: ends the transaction here and fills relay->steps. */
+void relay__leave_here(struct relay *relay);
+/* Takes the steps on a ready link. A portal whose Bind fails is left out. After an error the
+ * caller hangs up, and the portals are forgotten. Statuses as of relay_ready_link(), and
+ * STATUS_IO if the link is lost. */
+MUST_CHECK enum status relay__resume_there(struct relay *relay, struct diag *diag);
+/* Takes them in the session here, without the portals: this node has become the primary. */
+MUST_CHECK enum status relay__resume_here(struct relay *relay, struct diag *diag);
+/* The unit has been answered: forgets the steps. */
+void relay__end_move(struct relay *relay);
 void relay__forget_portals(struct relay *relay);
 /* With a `snapshot`, the Close spares a portal that has this snapshot. */
 void relay__write_portal_close(struct buf *out, const char *name, const uint64_t *snapshot);
@@ -276,6 +282,11 @@ const char *relay__untold(struct relay *relay, struct buf *before);
  * statements that the session there needs, or NULL; the second follows that session. */
 const char *relay__untold_roles(struct relay *relay);
 void relay__adopt_roles(struct relay *relay);
+/* The notes of a transaction's settings are put aside while it moves. When they are resumed,
+ * they count as having run where it goes on. */
+void relay__suspend_notes(struct relay *relay);
+void relay__resume_notes(struct relay *relay, bool there);
+void relay__forget_suspended_notes(struct relay *relay);
 /* The session there is gone, and its block. */
 void relay__untell(struct relay *relay);
 void relay__forget_session(struct relay *relay);

@@ -1,60 +1,62 @@
-/* relay_portals.c: portals that were bound here follow their unit to the primary.
+/* relay_move.c: the implicit transaction of a unit that has begun here goes on at the primary.
  *
- * The router keeps the Parse and the Bind of each portal that has not been executed, and
- * repeats them there before the rest of the unit. A portal that has begun to run cannot follow,
- * because another node might not give the rest of the same rows. If a setting such as
- * search_path has changed since the Bind, it has its former value there during the new Bind.
- * A portal does not follow after a change of the role, because it would get that role's rights.
- * Nor does it after SET LOCAL, whose value ends with the transaction here.
- * The primary closes it again if the new Bind has another snapshot than the first one.
+ * The transaction has only read. The router undoes its changes of settings here, and rebuilds
+ * it there in steps, before the rest of the unit: first its start time and modes, then each
+ * change of a setting and each portal, in the order in which the client made them.
+ *
+ * For a portal the router repeats the Parse and the Bind. The primary closes the portal again
+ * if the new Bind has another snapshot than the first one. A portal that has begun to run
+ * cannot follow, because another node might not give the rest of the same rows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
+#include "base/release.h"
 #include "node/router/relay_internal.h"
 
-#define OWN_PORTAL "rustydb.router"
+enum step_kind { STEP_TRANSACTION, STEP_SETTING, STEP_PORTAL };
 
-struct bound_portal {
-    struct named named;       /* in relay->portals */
-    struct list link;         /* in relay->rebinds, afterwards */
-    struct buf messages;      /* Close and Parse of the unnamed statement, Bind, and Close */
-    uint64_t meaning_changes; /* sql_meaning_changes() at the Bind */
-    uint64_t role_changes;    /* sql_role_changes() at the Bind */
-    struct buf settings;      /* sql_meaning_statement() at the Bind */
+struct step {
+    struct list link; /* in relay->steps; a portal is in relay->bound_portals before */
+    enum step_kind kind;
+    struct buf bytes; /* a record for sql_apply_record(), or the messages that bind a portal */
+
+    /* of a portal */
+    struct named named;     /* in relay->portals */
+    size_t setting_changes; /* sql_setting_changes() at the Bind */
     char name[];
 };
 
-static void
-portal_delete(struct bound_portal *portal)
+static struct step *
+step_new(enum step_kind kind, const char *name)
 {
-    list_remove(&portal->link);
-    buf_deinit(&portal->messages);
-    buf_deinit(&portal->settings);
-    memory_free(portal);
+    size_t name_size = strlen(name) + 1;
+    struct step *step = memory_zalloc_anyway(sizeof(*step) + name_size);
+    step->kind = kind;
+    step->named.name = memcpy(step->name, name, name_size);
+    list_init(&step->link);
+    return step;
 }
 
 static void
-forget_portal(struct relay *relay, struct named *named)
+step_delete(struct step *step)
 {
-    names_remove(&relay->portals, named);
-    portal_delete(CONTAINER_OF(named, struct bound_portal, named));
+    list_remove(&step->link);
+    buf_deinit(&step->bytes);
+    memory_free(step);
 }
 
-void
-relay__forget_rebinds(struct relay *relay)
+static void
+forget_portal(struct relay *relay, struct step *portal)
 {
-    LIST_EACH(link, &relay->rebinds)
-    {
-        portal_delete(LIST_ITEM(link, struct bound_portal, link));
-    }
+    names_remove(&relay->portals, &portal->named);
+    step_delete(portal);
 }
 
 void
 relay__forget_portals(struct relay *relay)
 {
-    struct named *next = names_next(&relay->portals, NULL);
-    for (struct named *named; (named = next) != NULL;) {
-        next = names_next(&relay->portals, named);
-        forget_portal(relay, named);
+    LIST_EACH(link, &relay->bound_portals)
+    {
+        forget_portal(relay, LIST_ITEM(link, struct step, link));
     }
 }
 
@@ -93,11 +95,31 @@ relay__write_portal_close(struct buf *out, const char *name, const uint64_t *sna
     wire_end(out, start);
 }
 
-bool
-relay_spares_portal(struct client *client, const char *name, struct reader *rest)
+enum status
+relay_close_portal(struct client *client, const char *name, struct reader *rest,
+                   struct diag *diag)
 {
-    return client->router_repeats && reader_left(rest) == sizeof(uint64_t) &&
-           read_be64(rest) == sql_portal_snapshot(client->session, name);
+    bool is_routers = client->router_repeats && reader_left(rest) >= sizeof(uint64_t);
+    uint64_t snapshot = is_routers ? read_be64(rest) : 0;
+    if (is_routers && reader_left(rest) > 0) {
+        return sql_apply_record(client->session, read_slice(rest, reader_left(rest)), diag);
+    }
+    if (!is_routers || snapshot != sql_portal_snapshot(client->session, name)) {
+        sql_portal_close(client->session, name);
+    }
+    return STATUS_OK;
+}
+
+/* A record travels behind the snapshot in the Close of a portal. */
+static void
+write_record(struct buf *out, struct slice record)
+{
+    size_t start = wire_begin(out, 'C');
+    buf_u8(out, 'P');
+    wire_cstring(out, "");
+    buf_be64(out, 0);
+    buf_append(out, record.data, record.size);
+    wire_end(out, start);
 }
 
 /* The messages that make the unnamed statement a copy of what `name` stands for now. */
@@ -131,117 +153,182 @@ relay__note_portal_here(struct relay *relay, const struct wire_message *message)
     }
     struct named *former = names_find(&relay->portals, name);
     if (former != NULL) {
-        forget_portal(relay, former);
+        forget_portal(relay, CONTAINER_OF(former, struct step, named));
     }
     struct buf messages = BUF_EMPTY;
     if (message->type != 'B' ||
         !write_statement(relay, relay__statement_named(message), &messages)) {
         return;
     }
-    size_t name_size = strlen(name) + 1;
-    struct bound_portal *portal = memory_zalloc_anyway(sizeof(*portal) + name_size);
-    portal->named.name = memcpy(portal->name, name, name_size);
-    portal->meaning_changes = sql_meaning_changes(relay->client->session);
-    portal->role_changes = sql_role_changes(relay->client->session);
-    sql_meaning_statement(relay->client->session, &portal->settings);
-    names_add(&relay->portals, &portal->named);
-    list_init(&portal->link);
     uint64_t snapshot = sql_portal_snapshot(relay->client->session, name);
-    copy_unnamed(&messages, 'B', message->body, name_size);
+    copy_unnamed(&messages, 'B', message->body, strlen(name) + 1);
     relay__write_portal_close(&messages, name, &snapshot);
-    portal->messages = messages;
+    struct step *portal = step_new(STEP_PORTAL, name);
+    portal->bytes = messages;
+    portal->setting_changes = sql_setting_changes(relay->client->session);
+    names_add(&relay->portals, &portal->named);
+    list_push_front(&relay->bound_portals, &portal->link);
 }
 
-/* The messages that run a statement without parameters in the router's own portal. */
+/* ---- leaving ---- */
+
+/* Changes are undone from the newest one backwards, so each step goes before the others. */
 static void
-write_run(struct buf *out, const char *text)
+take_settings(struct relay *relay, size_t kept_count)
 {
-    static const uint8_t zeros[7] = {0};
-    write_parse(out, slice_from_text(text));
-    size_t start = wire_begin(out, 'B');
-    wire_cstring(out, OWN_PORTAL);
-    buf_append(out, zeros, 7); /* the unnamed statement, without formats and values */
-    wire_end(out, start);
-    start = wire_begin(out, 'E');
-    wire_cstring(out, OWN_PORTAL);
-    buf_be32(out, 0);
-    wire_end(out, start);
-    relay__write_portal_close(out, OWN_PORTAL, NULL);
+    while (sql_setting_changes(relay->client->session) > kept_count) {
+        struct step *step = step_new(STEP_SETTING, "");
+        sql_take_setting_change(relay->client->session, &step->bytes);
+        list_push_front(&relay->steps, &step->link);
+    }
 }
 
-/* Puts the settings of the Bind before the portal's messages, and the present ones behind. */
 static void
-enclose_in_settings(const struct sql_session *session, struct bound_portal *portal)
-{
-    struct buf messages = BUF_EMPTY, present = BUF_EMPTY;
-    sql_meaning_statement(session, &present);
-    write_run(&messages, (const char *)portal->settings.data);
-    buf_append(&messages, portal->messages.data, portal->messages.size);
-    write_run(&messages, (const char *)present.data);
-    buf_deinit(&present);
-    buf_deinit(&portal->messages);
-    portal->messages = messages;
-}
-
-void
-relay__take_portals(struct relay *relay)
+take_steps(struct relay *relay)
 {
     struct sql_session *session = relay->client->session;
-    struct named *next = names_next(&relay->portals, NULL);
-    for (struct named *named; (named = next) != NULL;) {
-        struct bound_portal *portal = CONTAINER_OF(named, struct bound_portal, named);
-        next = names_next(&relay->portals, named);
+    LIST_EACH(link, &relay->bound_portals)
+    {
+        struct step *portal = LIST_ITEM(link, struct step, link);
         /* SQL may have closed the portal, or fetched from it. */
         struct sql_prepared *unrun = sql_portal_hold_statement(session, portal->name);
-        if (unrun != NULL && portal->role_changes == sql_role_changes(session) &&
-            !sql_has_local_settings(session)) {
-            /* A Bind without a snapshot plans nothing, and set_config() would take one. */
-            if (portal->meaning_changes != sql_meaning_changes(session) &&
-                sql_portal_snapshot(session, portal->name) != 0) {
-                enclose_in_settings(session, portal);
-            }
-            names_remove(&relay->portals, named);
-            list_push_back(&relay->rebinds, &portal->link);
+        if (unrun != NULL) {
+            take_settings(relay, portal->setting_changes);
+            names_remove(&relay->portals, &portal->named);
+            list_remove(&portal->link);
+            list_push_front(&relay->steps, &portal->link);
         }
         sql_prepared_release(unrun);
     }
-    relay__forget_portals(relay);
+    take_settings(relay, 0);
+    struct step *first = step_new(STEP_TRANSACTION, "");
+    list_push_front(&relay->steps, &first->link);
+    if (!sql_describe_transaction(session, &first->bytes)) {
+        step_delete(first);
+    }
 }
 
 static void
-note_rebind(struct relay *relay, const struct bound_portal *portal)
+commit_here(struct client *client)
 {
-    struct unit_reader reader = {buf_slice(&portal->messages)};
+    sql_sync(client->session, false, &client->sink, &client->result);
+    relay_unit_ended(client, client->result.state == SQL_FAILED);
+    relay_block_ended(client, client->result.state != SQL_FAILED);
+    relay_pass_configured(client);
+}
+
+void
+relay__leave_here(struct relay *relay)
+{
+    take_steps(relay);
+    relay__suspend_notes(relay);
+    commit_here(relay->client);
+    relay__move_here(relay, HERE_ON_LEAVE);
+}
+
+static void
+forget_steps(struct relay *relay, bool portals_only)
+{
+    LIST_EACH(link, &relay->steps)
+    {
+        struct step *step = LIST_ITEM(link, struct step, link);
+        if (!portals_only || step->kind == STEP_PORTAL) {
+            step_delete(step);
+        }
+    }
+}
+
+void
+relay__end_move(struct relay *relay)
+{
+    forget_steps(relay, false);
+    relay__forget_suspended_notes(relay);
+}
+
+/* ---- arriving ---- */
+
+/* `from`: the kinds of steps before it are left out, as portals always are. */
+static enum status
+resume_here(struct relay *relay, enum step_kind from, struct diag *diag)
+{
+    LIST_EACH(link, &relay->steps)
+    {
+        const struct step *step = LIST_ITEM(link, struct step, link);
+        if (step->kind >= from && step->kind != STEP_PORTAL) {
+            TRY(sql_apply_record(relay->client->session, buf_slice(&step->bytes), diag));
+        }
+    }
+    relay__resume_notes(relay, false);
+    return STATUS_OK;
+}
+
+enum status
+relay__resume_here(struct relay *relay, struct diag *diag)
+{
+    return resume_here(relay, STEP_TRANSACTION, diag);
+}
+
+static void
+note_rebind(struct relay *relay, const struct step *portal)
+{
+    struct unit_reader reader = {buf_slice(&portal->bytes)};
     struct wire_message message;
     struct slice whole;
     const char *text = NULL;
     while (relay__next_message(&reader, &message, &whole)) {
-        if (message.type == 'B' && strcmp(relay__portal_named(&message), portal->name) == 0) {
+        if (message.type == 'B') {
             relay__note_portal(relay->client, &message, text, false);
         }
         text = relay__text_in(&message);
     }
 }
 
-enum status
-relay__rebind_portals(struct relay *relay, struct diag *diag)
+/* STATUS_INVALID: the primary has refused the step, and its transaction is gone. */
+static enum status
+send_step(struct relay *relay, const struct step *step, struct diag *diag)
 {
-    for (struct list *link = relay->rebinds.next; link != &relay->rebinds;) {
-        struct bound_portal *portal = LIST_ITEM(link, struct bound_portal, link);
-        bool failed = false;
+    if (step->kind == STEP_PORTAL) {
         relay__note_own_query(relay, true);
-        enum status status =
-            relay__run_own_part(relay, buf_slice(&portal->messages), &failed, diag);
-        if (status != STATUS_OK) {
-            relay__forget_rebinds(relay); /* a Bind may be what has ended that server */
-            return status;
-        }
-        if (failed) {
-            portal_delete(portal);
-            link = relay->rebinds.next; /* the earlier portals have gone with the transaction */
-        } else {
-            note_rebind(relay, portal);
+        TRY(relay__run_own_part(relay, buf_slice(&step->bytes), diag));
+        note_rebind(relay, step);
+        return STATUS_OK;
+    }
+    struct buf message = BUF_EMPTY;
+    write_record(&message, buf_slice(&step->bytes));
+    enum status status = relay__run_own_part(relay, buf_slice(&message), diag);
+    buf_deinit(&message);
+    return status;
+}
+
+/* A primary of 0.6.0 takes no records. The settings are committed here, and reach that primary
+ * like those of any earlier transaction. */
+static enum status
+resume_at_first_release(struct relay *relay, struct diag *diag)
+{
+    TRY(resume_here(relay, STEP_SETTING, diag));
+    commit_here(relay->client);
+    relay__end_move(relay);
+    return relay_ready_link(relay, relay->patience_end_ns, diag);
+}
+
+enum status
+relay__resume_there(struct relay *relay, struct diag *diag)
+{
+    if (!list_empty(&relay->steps) && relay->primary_release == RELEASE_FIRST) {
+        return resume_at_first_release(relay, diag);
+    }
+    for (struct list *link = relay->steps.next; link != &relay->steps;) {
+        struct step *step = LIST_ITEM(link, struct step, link);
+        enum status status = send_step(relay, step, diag);
+        if (status == STATUS_OK) {
             link = link->next;
+        } else if (status == STATUS_INVALID && step->kind == STEP_PORTAL) {
+            diag_clear(diag);
+            step_delete(step);
+            link = relay->steps.next;
+        } else {
+            forget_steps(relay, true); /* a Bind may be what has ended that server */
+            return status;
         }
     }
     return STATUS_OK;

@@ -87,36 +87,42 @@ unit_needs_primary(struct client *client, struct slice unit)
     return needs;
 }
 
-struct local_search {
-    bool sets_local, begins_block;
+/* The transaction that is open behind the statements seen so far. */
+struct open_transaction {
+    bool is_block, may_be_repeatable;
 };
 
 /* sql_part_fn */
 static void
-search_local(void *arg, const struct sql_part *part)
+follow_transaction(void *arg, const struct sql_part *part)
 {
-    struct local_search *search = arg;
-    search->begins_block |= (part->says & SQL_SAYS_BEGIN) != 0;
-    search->sets_local |= part->sets_local && !search->begins_block;
+    struct open_transaction *open = arg;
+    if ((part->says & SQL_SAYS_BEGIN) != 0) {
+        open->is_block = true;
+    } else if (part->says == SQL_SAYS_COMMIT || part->says == SQL_SAYS_ROLLBACK) {
+        open->is_block = false;
+    }
+    open->may_be_repeatable |= part->sets_isolation && !open->is_block;
 }
 
-/* A later part may need the primary, and the value of a SET LOCAL could not follow it there. */
+/* A later part may need the primary, which could not give it the snapshot of this one. */
 static bool
-sets_local_outside_block(struct client *client, struct slice part)
+leaves_repeatable_read_open(struct client *client, struct slice part)
 {
-    struct local_search search = {0};
+    struct open_transaction open = {.may_be_repeatable =
+                                        sql_is_repeatable_read(client->session)};
     struct unit_walk walk;
     for (relay__walk_init(&walk, client->relay, part); relay__walk_next(&walk);) {
         if (walk.message.type == 'B' && walk.text != NULL) {
             struct sql_text text = {.session = client->session, .chars = walk.text};
-            struct part_expansion expansion = {client->relay, &walk, .each = search_local,
-                                               .arg = &search};
+            struct part_expansion expansion = {client->relay, &walk, .each = follow_transaction,
+                                               .arg = &open};
             sql_text_each_part(&text, relay__expand_part, &expansion);
             sql_text_deinit(&text);
         }
     }
     relay__walk_deinit(&walk);
-    return search.sets_local;
+    return open.may_be_repeatable && !open.is_block;
 }
 
 /* ---- running a unit here ---- */
@@ -345,19 +351,6 @@ relay_cuts_query(struct client *client)
     return true;
 }
 
-/* What ran here of a unit only read, and is over: the rest may go there. */
-static void
-leave_part_here(struct client *client)
-{
-    struct diag *diag = &client->result.diag;
-    diag_clear(diag);
-    relay__take_portals(client->relay);
-    sql_sync(client->session, false, &client->sink, &client->result);
-    relay_unit_ended(client, client->result.state == SQL_FAILED);
-    relay_block_ended(client, client->result.state != SQL_FAILED);
-    relay__move_here(client->relay, HERE_ON_LEAVE);
-}
-
 static bool
 run_query(struct client *client, const struct wire_message *message, struct slice whole)
 {
@@ -367,7 +360,7 @@ run_query(struct client *client, const struct wire_message *message, struct slic
     bool goes_there = message->type == 'F' ? !follows_part : query_goes_there(client);
     sql_stop_clock(client->session);
     if (follows_part && goes_there) {
-        leave_part_here(client);
+        relay__leave_here(client->relay);
     } else if (follows_part) {
         relay__move_here(client->relay, HERE_ON_LEAVE); /* the Query ends its transaction */
     }
@@ -489,14 +482,13 @@ write_follows(struct client *client)
     return follows;
 }
 
-/* Could what comes behind this part need its transaction on the primary? A unit that has begun
- * here stays as long as it can, because a move closes its portals. */
+/* Could what comes behind this part need its transaction on the primary? */
 static bool
 goes_there_early(struct client *client, struct slice part)
 {
-    return write_follows(client) || (client->relay->here == HERE_NOTHING &&
+    return write_follows(client) || (sql_may_change_node(client->session) &&
                                      cluster_leader_id(client->services->cluster) != 0 &&
-                                     sets_local_outside_block(client, part));
+                                     leaves_repeatable_read_open(client, part));
 }
 
 /* Where the messages up to a Sync or Flush go. */
@@ -515,7 +507,7 @@ run_extended(struct client *client, struct slice unit)
         return; /* skipped there as well */
     }
     if (needs && relay->here == HERE_READ) {
-        leave_part_here(client);
+        relay__leave_here(client->relay);
     }
     if (relay->here == HERE_WROTE || !needs || !relay__run_there(client, unit)) {
         relay__move_here(relay, !part   ? HERE_ON_SYNC

@@ -194,6 +194,35 @@ relay__untell(struct relay *relay)
 }
 
 void
+relay__suspend_notes(struct relay *relay)
+{
+    LIST_EACH(link, &relay->block_notes)
+    {
+        if (LIST_ITEM(link, struct relay_note, link)->own != SQL_OWN_PREPARED) {
+            list_remove(link);
+            list_push_back(&relay->suspended_notes, link);
+        }
+    }
+}
+
+void
+relay__resume_notes(struct relay *relay, bool there)
+{
+    LIST_EACH(link, &relay->suspended_notes)
+    {
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        note->ran_there = note->told = there;
+    }
+    list_move_all(&relay->block_notes, &relay->suspended_notes);
+}
+
+void
+relay__forget_suspended_notes(struct relay *relay)
+{
+    forget_notes(&relay->suspended_notes);
+}
+
+void
 relay__forget_session(struct relay *relay)
 {
     forget_notes(&relay->block_notes);

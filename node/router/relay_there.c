@@ -605,18 +605,20 @@ try_unit(struct client *client, struct slice unit)
     } else if (!relay_is_up(relay)) {
         status = STATUS_CONFLICT; /* and with it what it had begun */
     }
-    if (status == STATUS_AGAIN) {
-        return UNIT_HERE;
-    }
-    if (status == STATUS_CONFLICT) {
-        attempt.not_primary = true;
-        return judge(client, &attempt, unit_says(client, unit), status, &diag);
-    }
-    if (status == STATUS_OK && (status = relay__rebind_portals(relay, &diag)) != STATUS_OK) {
+    if (status == STATUS_OK && (status = relay__resume_there(relay, &diag)) != STATUS_OK) {
         relay_hang_up(relay);
         if (status == STATUS_IO) {
             return UNIT_AGAIN; /* it was not sent yet */
         }
+    }
+    if (status == STATUS_AGAIN) {
+        status = relay__resume_here(relay, &diag);
+        if (status == STATUS_OK) {
+            return UNIT_HERE;
+        }
+    } else if (status == STATUS_CONFLICT) {
+        attempt.not_primary = true;
+        return judge(client, &attempt, unit_says(client, unit), status, &diag);
     }
     if (status != STATUS_OK) {
         tell_loss(client, &attempt, unit_says(client, unit), &diag);
@@ -626,6 +628,7 @@ try_unit(struct client *client, struct slice unit)
     if (status != STATUS_OK || attempt.not_primary) {
         return judge(client, &attempt, unit_says(client, unit), status, &diag);
     }
+    relay__resume_notes(relay, true);
     if (relay_copies_in(client)) {
         relay->copy_says = unit_says(client, unit);
         relay->copy_done_count = attempt.completed;
@@ -675,7 +678,7 @@ relay__run_there(struct client *client, struct slice unit)
         }
     }
     relay__set_text(client, &client->relay->bound, NULL);
-    relay__forget_rebinds(client->relay);
+    relay__end_move(client->relay);
     if (verdict == UNIT_HERE) {
         client->relay->shows_activity = false; /* ReadyForQuery of this node ends it */
     }

@@ -270,12 +270,6 @@ sql_settings_version(struct sql_session *session)
     return session->settings.change_count * 2 + session__in_recovery(&session->cx);
 }
 
-uint64_t
-sql_meaning_changes(const struct sql_session *session)
-{
-    return session->settings.meaning_changes;
-}
-
 void
 sql_each_startup_setting(const struct sql_session *session,
                          void (*each)(void *arg, const char *name, const char *value),

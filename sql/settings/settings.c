@@ -282,8 +282,9 @@ holds_style(size_t slot)
            slot == SETTING_INTERVALSTYLE;
 }
 
-bool
-settings_gives_meaning(size_t slot)
+/* Does a change of this setting give texts another meaning? */
+static bool
+gives_meaning(size_t slot)
 {
     return holds_style(slot) || slot == SETTING_SEARCH_PATH || slot == SETTING_BYTEA_OUTPUT ||
            slot == SETTING_ROW_SECURITY;
@@ -295,7 +296,7 @@ replace_value(struct settings *settings, size_t slot, char *value)
 {
     settings->style_changes += holds_style(slot);
     settings->path_changes += slot == SETTING_SEARCH_PATH;
-    settings->meaning_changes += settings_gives_meaning(slot);
+    settings->meaning_changes += gives_meaning(slot);
     settings->role_changes += holds_role(slot) && value != settings->slots[slot].value;
     memory_free(settings->slots[slot].value);
     settings->slots[slot].value = value;
@@ -523,15 +524,15 @@ settings_rollback(struct settings *settings, size_t mark)
     }
 }
 
-bool
-settings_any_local(const struct settings *settings)
+struct setting_change
+settings_newest_change(const struct settings *settings)
 {
-    for (size_t i = 0; i < settings->undo_count; i++) {
-        if (settings->undo[i].is_local) {
-            return true;
-        }
-    }
-    return false;
+    ASSERT(settings->undo_count > 0);
+    const struct setting_undo *undo = &settings->undo[settings->undo_count - 1];
+    bool is_default = settings->slots[undo->slot].value == NULL;
+    return (struct setting_change){.name = name_of(settings, undo->slot),
+                                   .value = is_default ? NULL : value_of(settings, undo->slot),
+                                   .is_local = undo->is_local};
 }
 
 void

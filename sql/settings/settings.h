@@ -111,7 +111,12 @@ void settings_reset_all(struct settings *settings, bool in_transaction);
 size_t settings_mark(const struct settings *settings);
 void settings_rollback(struct settings *settings, size_t mark);
 void settings_commit(struct settings *settings);
-bool settings_any_local(const struct settings *settings);
+/* The last change of the transaction, which must have one. Its texts are borrowed. */
+struct setting_change {
+    const char *name, *value; /* `value` NULL: the default */
+    bool is_local;
+};
+struct setting_change settings_newest_change(const struct settings *settings);
 /* Only members of pg_read_all_settings may see its value. */
 bool settings_is_restricted(const char *name);
 /* Calls `each` for all, by name. */
@@ -132,5 +137,3 @@ const char *settings_name(const struct settings *settings, const char *name);
 /* Rows of pg_settings. */
 void settings_view(const struct settings *settings, bool with_restricted,
                    struct view_rows *rows);
-/* Does a change of this setting give texts another meaning? */
-bool settings_gives_meaning(size_t slot);

@@ -4,6 +4,7 @@ Run against PostgreSQL 15, it records the file anew.
 """
 import pathlib
 import socket
+import subprocess
 import sys
 
 from message_orders_client import message
@@ -46,6 +47,8 @@ def converse(port, steps):
                     while kind != step[2:]:
                         kind, body = client.message()
                         said += [] if kind in "SN" else [word(kind, body)]
+                elif step.startswith("! "):  # The rest is a shell command, which runs now.
+                    subprocess.run(step[2:], shell=True, check=True, stdout=subprocess.DEVNULL)
                 else:
                     unsent += encode(step)
             client.socket.sendall(unsent + encode("X"))

@@ -70,4 +70,27 @@ for change in "INSERT INTO bound VALUES (2)", "REVOKE ALL ON bound FROM binder":
         must(other, change)
         equal("%s behind %s" % (use, change), "1 2 C[INSERT 0 1] " + end,
               talk(strong, "P INSERT INTO written VALUES (1)", "R", use, "S"))
+
+# The primary checks the right to a role that the unit has taken at the standby.
+must(other, "CREATE ROLE member; GRANT binder TO member")
+client = at_level("strong")
+must(client, "SET SESSION AUTHORIZATION member")
+talk(client, "P SET LOCAL ROLE binder", "R", "H", until="C")
+must(other, "REVOKE binder FROM member")
+equal("a revoked role", "E[42501] Z[I]", talk(client, "P DELETE FROM written", "R", "S"))
+
+# REPEATABLE READ has one snapshot for a unit. Only a session that has asked to stay here fails for any commit.
+for begin, settings, change, end in (
+        ((), "", "UPDATE retyped SET a = a", "1 2 E[40001] Z[I]"),
+        ((), "", "DELETE FROM written", "1 2 C[SELECT 1] Z[I]"),
+        (("P SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", "R"), "RESET ALL",
+         "DELETE FROM written", "1 2 C[SELECT 1] Z[I]"),
+        ((), "SET default_transaction_read_only = on", "DELETE FROM written", "E[40001] Z[I]")):
+    must(other, "INSERT INTO written VALUES (1)")
+    client = at_level("local")
+    must(client, "SET default_transaction_isolation = 'repeatable read'; " + settings)
+    talk(client, *begin, "P TABLE retyped", "B@p", "D@p", "H", until="T")
+    must(other, change)
+    equal("REPEATABLE READ, %s, %s" % (settings, change), end,
+          talk(client, "P SELECT FROM retyped FOR UPDATE", "R", "S").replace("D[] ", ""))
 sys.exit(bool(failures))

@@ -52,7 +52,7 @@ done
 # A portal must not get the rights of a later role on the primary, and the rest of its unit must not fail for lack of them.
 must "$P" "CREATE ROLE guest; CREATE TABLE guarded AS SELECT 1 AS a; CREATE TABLE hidden (a int);
     ALTER TABLE guarded ENABLE ROW LEVEL SECURITY; GRANT ALL ON guarded TO guest"
-equal "a portal behind RESET ROLE" "C[DELETE 0] Z[I] C[SET] Z[I] 1 2 1 2 C[RESET] 1 2 C[DELETE 0] E[34000] Z[I]" \
+equal "a portal behind RESET ROLE" "C[DELETE 0] Z[I] C[SET] Z[I] 1 2 1 2 C[RESET] 1 2 C[DELETE 0] C[SELECT 0] Z[I]" \
     "$(converse "$standby" "Q DELETE FROM hidden" "Q SET ROLE guest" "P TABLE guarded" B@p "P RESET ROLE" R H "W 2" "W 2" "W C" \
         "P DELETE FROM hidden" R E@p S)"
 equal "a write behind a portal and SET ROLE" "1 2 1 2 C[SET] 1 2 C[DELETE 0] Z[I]" \
@@ -66,6 +66,30 @@ equal "a later SET TRANSACTION" "1 2 D[1] C[SELECT 1] 1 2 E[25001] Z[I]" \
 equal "an isolation level behind a portal without a snapshot" "1 2 1 2 C[SET] 1 2 C[BEGIN] 1 2 C[COMMIT] Z[I]" \
     "$(converse "$standby" "P SHOW work_mem" B@p "P SET search_path = public" R H "W C" \
         "P BEGIN ISOLATION LEVEL REPEATABLE READ" R "P COMMIT" R S)"
+
+# A unit that reads, waits for the answers and then needs the primary is one transaction.
+must "$P" "CREATE TABLE counter AS SELECT 0 AS n;
+    CREATE FUNCTION remember(v text) RETURNS text STABLE LANGUAGE sql AS \$\$ SELECT set_config('app.v', v, false) \$\$"
+# moved WHAT ANSWERS STEP...
+moved() {
+    equal "$1" "$2" "$(converse "$standby" "${@:3}")"
+}
+there="FROM counter FOR UPDATE"
+moved "SET LOCAL in a later part" "1 2 D[1] C[SELECT 1] 1 2 C[SET] 1 2 C[DELETE 0] Z[I] T D[1] C[SELECT 1] Z[I]" \
+    "P SELECT 1" R H "W C" "P SET LOCAL ROLE guest" R H "W C" "P DELETE FROM guarded" R S "Q TABLE guarded"
+moved "SET and SET LOCAL of one name" "1 2 C[SET] 1 2 C[SET] T D[b] C[SELECT 1] Z[I] T D[a] C[SHOW] Z[I] T D[a] C[SELECT 1] Z[I]" \
+    "P SET app.v = a" R H "W C" "P SET LOCAL app.v = b" R H "W C" "Q SELECT current_setting('app.v') $there" \
+    "Q SHOW app.v" "Q SELECT current_setting('app.v') $there"
+moved "a setting that a function makes" "1 2 D[a] C[SELECT 1] 1 2 D[a] C[SELECT 1] Z[I] T D[a] C[SHOW] Z[I]" \
+    "P SELECT remember('a')" R H "W C" "P SELECT current_setting('app.v') $there" R S "Q SHOW app.v"
+moved "an error undoes an earlier SET" "C[SET] Z[I] 1 2 C[RESET] E[42703] Z[I] T D[guest] C[SHOW] Z[I]" \
+    "Q SET ROLE guest" "P RESET ROLE" R H "W C" "P DELETE FROM counter WHERE nothing" S "Q SHOW role"
+moved "READ ONLY" "1 2 C[SET] 1 2 E[25006] Z[I]" "P SET TRANSACTION READ ONLY" R H "W C" "P DELETE FROM counter" R S
+moved "the start time" "1 2 C[SET] 1 2 D[] C[SELECT 1] 1 2 D[t] C[SELECT 1] Z[I]" \
+    "P SET timezone = UTC" R H "W C" "P SELECT substr(remember(now()::text), 0, 0)" R H "W C" \
+    "P SELECT now() = current_setting('app.v')::timestamptz $there" R S
+moved "a strong read between a Bind and its Execute" "C[SET] Z[I] 1 2 D[1] C[SELECT 1] 1 2 D[1] C[SELECT 1] Z[I]" \
+    "Q SET rustydb.read_consistency = strong" "P TABLE guarded" B@p H "W 2" E@p "P SELECT length(remember('a'))" R S
 
 PYTHONPATH=$ROOT/tests/cluster timeout 100 python3 -B "$ROOT/tests/cluster/relay_changes_client.py" \
     "$(port_of "$standby")" "$(port_of "$primary")" || fail "changes by another session"
@@ -175,9 +199,12 @@ SET statement_timeout = '1min'\; INSERT INTO t VALUES (100);
 SELECT 'before';
 SQL
 wait_for 30 grep -q before "$WORK/session.log"
+both="current_setting('app.v') || current_setting('app.w')"
 for to in "$other" "$standby"; do
-    cluster --switchover --from "$(primary_name)" --to "$to" --dir "$DIR" >/dev/null ||
-        fail "switchover to $to"
+    moved "a unit over the switchover to $to" "1 2 C[SET] 1 2 C[SET] 1 2 D[ab] C[SELECT 1] Z[I] T D[a] C[SELECT 1] Z[I]" \
+        "P SET app.v = a" R H "W C" "P SET LOCAL app.w = b" R H "W C" \
+        "! '$BIN/rusty-db-cluster' --switchover --from $(primary_name) --to $to --dir '$DIR'" \
+        "P SELECT $both $there" R S "Q SELECT $both"
     number=$(($([ "$to" = "$other" ] && echo 10 || echo 20)))
     cat >&5 <<SQL
 EXECUTE put ($number);

@@ -18,3 +18,5 @@ equal "the same of a statement that the primary lacks" "1 Z[I] C[BEGIN] Z[T] E[2
     "$(converse "P:r SELECT 1" S "Q BEGIN" "Q SELECT 1 / 0" "Q ROLLBACK; EXECUTE r")"
 equal "a portal before a write" "C[PREPARE] Z[I] 2 1 2 C[CREATE TABLE] E[34000] Z[I]" \
     "$(converse "Q PREPARE e AS SELECT 1" B:e@p H "W 2" "P CREATE TABLE written ()" R E@p S)"
+equal "a SET before a write" "1 2 C[SET] 1 2 D[a] C[SELECT 1] Z[I]" \
+    "$(converse "P SET app.v = a" R H "W C" "P SELECT current_setting('app.v') FOR UPDATE" R S)"

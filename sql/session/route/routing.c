@@ -42,12 +42,6 @@ sql_role_changes(const struct sql_session *session)
     return session->settings.role_changes;
 }
 
-bool
-sql_has_local_settings(const struct sql_session *session)
-{
-    return settings_any_local(&session->settings);
-}
-
 void
 sql_role_statements(const struct sql_session *session, char text_out[SQL_ROLE_TEXT_MAX])
 {
@@ -169,6 +163,15 @@ sql_script_says(const struct sql_script *script)
     return said;
 }
 
+static bool
+sets_isolation(const struct ast_set *set)
+{
+    return set->kind == AST_SET_TRANSACTION
+               ? set->modes.isolation != AST_ISOLATION_DEFAULT
+               : set->kind == AST_SET_VALUE &&
+                     strcasecmp(set->name, "transaction_isolation") == 0;
+}
+
 /* What a statement makes of the session, in `part`. */
 static void
 tell_own(const struct ast_statement *ast, struct sql_part *part)
@@ -176,8 +179,8 @@ tell_own(const struct ast_statement *ast, struct sql_part *part)
     const char *name = "";
     switch (ast->kind) {
     case AST_SET:
-        part->sets_local = ast->set.local || ast->set.kind == AST_SET_TRANSACTION;
-        if (part->sets_local) {
+        part->sets_isolation = sets_isolation(&ast->set);
+        if (ast->set.local || ast->set.kind == AST_SET_TRANSACTION) {
             return;
         }
         part->own = SQL_OWN_SETTING;
@@ -331,17 +334,25 @@ sql_text_is_of_session(struct sql_text *text)
 
 /* ---- set_config() ---- */
 
-void
-session__note_configured(struct sql_session *session, const char *name)
+bool
+session__is_configured(const struct sql_session *session, const char *name)
 {
     const char *names = (const char *)session->transaction.configured.data;
     for (size_t at = 0; at < session->transaction.configured.size;
          at += strlen(names + at) + 1) {
         if (strcasecmp(names + at, name) == 0) {
-            return;
+            return true;
         }
     }
-    buf_append(&session->transaction.configured, name, strlen(name) + 1);
+    return false;
+}
+
+void
+session__note_configured(struct sql_session *session, const char *name)
+{
+    if (!session__is_configured(session, name)) {
+        buf_append(&session->transaction.configured, name, strlen(name) + 1);
+    }
 }
 
 bool
@@ -355,22 +366,6 @@ sql_custom_setting_statement(const struct sql_session *session, size_t no, struc
     func_quote_literal(slice_from_text(settings->slots[SETTING_COUNT + no].name), out);
     buf_append(out, ", '', true)", sizeof(", '', true)"));
     return true;
-}
-
-void
-sql_meaning_statement(const struct sql_session *session, struct buf *out)
-{
-    const char *before = "SELECT ";
-    for (size_t slot = 0; slot < SETTING_COUNT; slot++) {
-        if (settings_gives_meaning(slot)) {
-            const char *name = setting_table[slot].name;
-            buf_printf(out, "%spg_catalog.set_config('%s', ", before, name);
-            func_quote_literal(slice_from_text(settings_get(&session->settings, name)), out);
-            buf_append_text(out, ", true)");
-            before = ", ";
-        }
-    }
-    buf_u8(out, 0);
 }
 
 void

@@ -23,3 +23,4 @@ bool prepared__calls_writer(struct sql_session *session, struct sql_prepared *pr
 /* ---- routing.c ---- */
 /* For sql_each_configured(). */
 void session__note_configured(struct sql_session *session, const char *name);
+bool session__is_configured(const struct sql_session *session, const char *name);

@@ -1,0 +1,161 @@
+/* handover.c: what a transaction that has only read consists of, as records that another
+ * session applies to continue it.
+ *
+ *   'T'  start time (8 bytes), snapshot (8 bytes), enum mode_flag (1 byte)
+ *   'V'  enum value_flag (1 byte), name, value; both end with a zero byte
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/route/statement_route.h"
+#include "sql/session/session_control.h"
+#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
+
+enum mode_flag {
+    MODE_REPEATABLE_READ = 1,
+    MODE_SAYS_UNCOMMITTED = 2,
+    MODE_READ_ONLY = 4,
+    MODE_KEEPS_SNAPSHOT = 8
+};
+
+enum value_flag { VALUE_IS_LOCAL = 1, VALUE_IS_DEFAULT = 2, VALUE_IS_CONFIGURED = 4 };
+
+bool
+sql_may_change_node(const struct sql_session *session)
+{
+    return !session->transaction.snapshot_taken &&
+           !(session->settings.read_only && session->settings.reads == SETTINGS_READS_LOCAL);
+}
+
+bool
+sql_is_repeatable_read(const struct sql_session *session)
+{
+    return session->transaction.txn != NULL ? session->transaction.repeatable_read
+                                            : session->settings.repeatable_read;
+}
+
+size_t
+sql_setting_changes(const struct sql_session *session)
+{
+    return settings_mark(&session->settings);
+}
+
+bool
+sql_describe_transaction(struct sql_session *session, struct buf *record)
+{
+    const struct session_transaction *transaction = &session->transaction;
+    if (transaction->txn == NULL) {
+        return false;
+    }
+    bool keeps_snapshot = transaction->repeatable_read && transaction->snapshot_taken;
+    buf_u8(record, 'T');
+    buf_be64(record, (uint64_t)session->cx.txn_start_us);
+    buf_be64(record, keeps_snapshot ? txn_snapshot_csn(transaction->txn).v : 0);
+    buf_u8(record, (transaction->repeatable_read ? MODE_REPEATABLE_READ : 0) |
+                       (transaction->says_uncommitted ? MODE_SAYS_UNCOMMITTED : 0) |
+                       (txn_read_only(transaction->txn) ? MODE_READ_ONLY : 0) |
+                       (keeps_snapshot ? MODE_KEEPS_SNAPSHOT : 0));
+    return true;
+}
+
+void
+sql_take_setting_change(struct sql_session *session, struct buf *record)
+{
+    struct settings *settings = &session->settings;
+    struct setting_change change = settings_newest_change(settings);
+    const char *value = change.value != NULL ? change.value : "";
+    buf_u8(record, 'V');
+    buf_u8(record,
+           (change.is_local ? VALUE_IS_LOCAL : 0) |
+               (change.value == NULL ? VALUE_IS_DEFAULT : 0) |
+               (session__is_configured(session, change.name) ? VALUE_IS_CONFIGURED : 0));
+    buf_append(record, change.name, strlen(change.name) + 1);
+    buf_append(record, value, strlen(value) + 1);
+    settings_rollback(settings, settings_mark(settings) - 1);
+}
+
+static enum status
+refuse_record(struct diag *diag)
+{
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_PROTOCOL_VIOLATION,
+                     "invalid record of a transaction that began on another node");
+}
+
+static enum status
+apply_transaction(struct sql_session *session, struct reader *record, struct diag *diag)
+{
+    int64_t start_us = (int64_t)read_be64(record);
+    uint64_t snapshot = read_be64(record);
+    unsigned modes = read_u8(record);
+    if (!reader_done(record) || session->transaction.block != BLOCK_NONE) {
+        return refuse_record(diag);
+    }
+    TRY(session__begin_at(session, BLOCK_IMPLICIT, start_us, diag));
+    session__set_repeatable_read(session, (modes & MODE_REPEATABLE_READ) != 0);
+    session->transaction.says_uncommitted = (modes & MODE_SAYS_UNCOMMITTED) != 0;
+    txn_set_read_only(session->transaction.txn, (modes & MODE_READ_ONLY) != 0);
+    if ((modes & MODE_KEEPS_SNAPSHOT) == 0) {
+        return STATUS_OK;
+    }
+    TRY(session_snapshot(session, diag));
+    if (txn_snapshot_csn(session->transaction.txn).v == snapshot) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+              "could not serialize access: the primary has commits that this transaction "
+              "has not seen");
+    diag_hint(diag, "Retry the transaction.");
+    return STATUS_CONFLICT;
+}
+
+/* The right to set a value is checked again, because a replica may not have seen a REVOKE. A
+ * return to the default needs no right: it may come from RESET ALL. */
+static enum status
+set_value(struct sql_session *session, const char *name, const char *value, bool is_local)
+{
+    struct sql_context *cx = &session->cx;
+    bool is_first = false;
+    if (value == NULL && settings_role_id(name) == SETTING_COUNT) {
+        return settings_set(&session->settings, name, NULL, is_local, true, cx->diag);
+    }
+    TRY(session__guards_setting(name) ? session_begin_lookup(session, &is_first) : STATUS_OK);
+    TRY(session__set(cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION));
+    session_end_lookup(session, is_first);
+    return STATUS_OK;
+}
+
+static enum status
+apply_value(struct sql_session *session, struct reader *record, struct diag *diag)
+{
+    unsigned flags = read_u8(record);
+    const char *name = read_cstring(record), *value = read_cstring(record);
+    if (!reader_done(record) || session->transaction.block > BLOCK_IMPLICIT) {
+        return refuse_record(diag);
+    }
+    if (session->transaction.block == BLOCK_NONE) {
+        TRY(session__begin(session, BLOCK_IMPLICIT, diag));
+    }
+    TRY(set_value(session, name, (flags & VALUE_IS_DEFAULT) != 0 ? NULL : value,
+                  (flags & VALUE_IS_LOCAL) != 0));
+    if ((flags & VALUE_IS_CONFIGURED) != 0) {
+        session__note_configured(session, name);
+    }
+    txn_set_lock_timeout(session->transaction.txn, session->settings.lock_timeout_ns);
+    return STATUS_OK;
+}
+
+enum status
+sql_apply_record(struct sql_session *session, struct slice record, struct diag *diag)
+{
+    struct reader reader = reader_make(record);
+    struct arena_mark mark = arena_mark(&session->statement);
+    char kind = (char)read_u8(&reader);
+    session->cx.diag = diag;
+    session->cx.arena = &session->statement;
+    enum status status = kind == 'T'   ? apply_transaction(session, &reader, diag)
+                         : kind == 'V' ? apply_value(session, &reader, diag)
+                                       : refuse_record(diag);
+    arena_rewind(&session->statement, mark);
+    if (status != STATUS_OK) {
+        session__fail(session);
+    }
+    return status;
+}
