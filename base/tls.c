@@ -20,7 +20,7 @@ tls__take_reason(void)
     const char *reason =
         ERR_SYSTEM_ERROR(code) ? strerror(ERR_GET_REASON(code)) : ERR_reason_error_string(code);
     ERR_clear_error();
-    return code != 0 && reason != NULL ? reason : TLS_ENDED;
+    return code != 0 && reason != NULL ? reason : "the connection has ended";
 }
 
 /* Sizes are compared, because a value may contain a zero byte. */

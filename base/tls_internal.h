@@ -7,8 +7,6 @@
 
 #include <openssl/ssl.h>
 
-#define TLS_ENDED "the connection has ended" /* the reason of a failure without a refusal */
-
 struct tls {
     struct tls_options options;
     uint32_t cluster_id; /* of the first certificate */

@@ -34,6 +34,7 @@ struct tls_stream {
     const SSL_CIPHER *cipher;
     enum tls_phase phase;
     const char *failure; /* why it is TLS_FAILED */
+    bool has_only_ended; /* that failure is the end of the connection, and no refusal */
     char *callee;        /* NULL: we were called */
     uint8_t consent;
     unsigned handshake_needs; /* enum stream_ready */
@@ -122,7 +123,16 @@ fail(struct tls_stream *stream, const char *why)
 {
     stream->phase = TLS_FAILED;
     stream->failure = why;
+    stream->has_only_ended = false;
     stream->says_goodbye = false;
+}
+
+static void
+fail_with_library_error(struct tls_stream *stream)
+{
+    bool has_error = ERR_peek_error() != 0;
+    fail(stream, tls__take_reason());
+    stream->has_only_ended = !has_error;
 }
 
 /* OpenSSL calls this for each certificate of the other end's chain; depth 0 is its own. */
@@ -177,9 +187,11 @@ shake_hands(struct tls_stream *stream)
     } else if (outcome == SSL_ERROR_WANT_WRITE) {
         stream->handshake_needs = STREAM_WRITABLE;
     } else {
-        const char *reason = tls__take_reason();
         long verdict = SSL_get_verify_result(stream->ssl);
-        fail(stream, verdict == X509_V_OK ? reason : X509_verify_cert_error_string(verdict));
+        fail_with_library_error(stream);
+        if (verdict != X509_V_OK) {
+            fail(stream, X509_verify_cert_error_string(verdict));
+        }
     }
 }
 
@@ -311,7 +323,7 @@ secure_read(struct stream *base, void *data, size_t size, size_t *size_out, stru
     if (ended) {
         stream->has_input = *size_out > 0; /* the next read reports the end */
     } else if (outcome != SSL_ERROR_NONE && outcome != SSL_ERROR_WANT_READ) {
-        fail(stream, tls__take_reason());
+        fail_with_library_error(stream);
     }
     update_watch(stream);
     if (*size_out > 0) {
@@ -458,8 +470,7 @@ tls_has_failed(struct stream *stream, struct diag *diag)
 const char *
 tls_refusal(struct stream *stream)
 {
-    const char *why = tls_encrypts(stream) ? of(stream)->failure : NULL;
-    return why != NULL && strcmp(why, TLS_ENDED) != 0 ? why : NULL;
+    return tls_encrypts(stream) && !of(stream)->has_only_ended ? of(stream)->failure : NULL;
 }
 
 bool

@@ -30,6 +30,7 @@ struct job_request {
     const char *operation; /* "VACUUM FULL" */
     const char *target;    /* "customers, orders"; "": none */
     unsigned stage_count;
+    bool is_vacuum_full;
     uint64_t session_no;
     struct waiter *waiter; /* borrowed until the job ends */
 };

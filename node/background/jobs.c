@@ -312,6 +312,7 @@ begin(void *arg, const struct job_request *request, struct job **job_out, struct
     struct job *job = is_new ? job__add(jobs, JOB_OF_USER, request->operation, request->target)
                              : CONTAINER_OF(waiter->progress, struct job, progress);
     job->session_no = request->session_no;
+    job->is_vacuum_full = request->is_vacuum_full;
     job->stage = (struct job_step){.count = request->stage_count};
     if (job->cancel_wanted) { /* each statement begins with a waiter that is not cancelled */
         waiter_cancel(waiter);

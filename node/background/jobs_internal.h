@@ -54,7 +54,8 @@ struct job {
     char operation[32], target[JOB_TEXT_BYTES];
     struct waiter *waiter; /* NULL unless it runs */
     bool cancel_wanted;
-    bool only_waits;  /* its statement is committed, and the nodes need it no more */
+    bool is_vacuum_full; /* its present statement */
+    bool only_waits;     /* its statement is committed, and the nodes need it no more */
     bool may_be_left; /* by a drain: a client's statement, on a tour, with nothing to commit */
     struct work work; /* in hand on this node */
     bool is_light;    /* that work, when it began */

@@ -135,7 +135,7 @@ each_work(struct jobs *jobs, struct view_writer *out,
                                     atomic_load(&job->progress.total),
                                     job->work,
                                     (enum progress_phase)atomic_load(&job->progress.phase),
-                                    strstr(job->operation, "VACUUM FULL") != NULL,
+                                    job->is_vacuum_full,
                                     false};
         if (hand.work.table.v == 0) {
             hand.work.table.v = atomic_load(&job->progress.table_id);

@@ -34,6 +34,7 @@ maintenance_begin(struct maintenance *m, const char *operation, const char *targ
     const struct job_request request = {.operation = operation,
                                         .target = target,
                                         .stage_count = stage_count,
+                                        .is_vacuum_full = m->is_vacuum_full,
                                         .session_no = session->session_no,
                                         .waiter = session->waiter};
     return ops_of(m)->begin(session->cx.host->jobs_arg, &request, &m->job, session->cx.diag);

@@ -13,7 +13,8 @@
 
 struct maintenance {
     struct sql_session *session;
-    bool verbose;    /* the outcome of a node is told even if there is no other node */
+    bool verbose; /* the outcome of a node is told even if there is no other node */
+    bool is_vacuum_full;
     struct job *job; /* NULL: not begun */
     /* Before each piece of work on the session's own node; may be NULL. */
     enum status (*prepare)(struct maintenance *m, struct work work);

@@ -475,6 +475,7 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
     TRY(options.skips_locked ? drop_locked_tasks(session, tasks) : STATUS_OK);
     TRY(options.verbose ? announce_tables(session, tasks) : STATUS_OK);
     m->verbose = options.verbose;
+    m->is_vacuum_full = options.full;
     TRY(maintenance_begin(m, operations[options.full][options.analyze],
                           target_of(session->cx.arena, vacuum), 1U + options.analyze));
     for (unsigned i = 0; i < task_count(tasks); i++) {
