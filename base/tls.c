@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -67,7 +68,8 @@ refuse_subject(const struct tls *tls, const char *why, struct diag *diag)
     enum status status = tls__refuse(tls->options.cert_path, why, diag);
     diag_hint(diag,
               "Its subject must be /O=%s/OU=" TLS_MEMBER_UNIT
-              "/CN=%s/serialNumber=<cluster id>.",
+              "/CN=%s/serialNumber=<cluster id>. A certificate for clients only goes "
+              "beside it, as " TLS_PUBLIC_CERT_NAME " and " TLS_PUBLIC_KEY_NAME ".",
               tls->options.cluster_name, tls->options.node_name);
     return status;
 }
@@ -131,6 +133,14 @@ tls__check_path(const char *path, struct diag *diag)
     return stat(path, &about) == 0 && S_ISFIFO(about.st_mode)
                ? tls__refuse(path, "it is a pipe, and must be a file", diag)
                : STATUS_OK;
+}
+
+void
+tls__path_beside(const char *path, const char *name, char path_out[PATH_MAX])
+{
+    const char *slash = strrchr(path, '/');
+    snprintf(path_out, PATH_MAX, "%.*s%s", slash != NULL ? (int)(slash + 1 - path) : 0, path,
+             name);
 }
 
 static enum status
@@ -295,23 +305,100 @@ context_new(bool only_1_3)
     return context;
 }
 
+/* ---- the public certificate ---- */
+
+/* Clients judge its authority and its dates: members never see it, so the node need not trust
+ * that authority, and an expired one does not keep the node from starting. Gives NULL if there
+ * is no such file. The caller frees the context, also after a failure. */
+static enum status
+load_public(struct tls *tls, SSL_CTX **context_out, int64_t *expiry_s_io, struct diag *diag)
+{
+    struct stat about;
+    struct tls_options files = {.cert_path = tls->public_cert_path,
+                                .key_path = tls->public_key_path,
+                                .ca_path = tls->options.ca_path};
+    if (lstat(files.cert_path, &about) != 0 && errno == ENOENT) {
+        return STATUS_OK;
+    }
+    *context_out = context_new(tls->options.only_1_3);
+    TRY(read_files(*context_out, &files, diag));
+    const X509 *own = SSL_CTX_get0_certificate(*context_out);
+    if (tls_subject_has(own, NID_organizationalUnitName, TLS_MEMBER_UNIT)) {
+        return tls__refuse(files.cert_path, "it is the certificate of a member", diag);
+    }
+    *expiry_s_io = MIN(*expiry_s_io, tls__expiry_s(own));
+    return STATUS_OK;
+}
+
+bool
+tls_public_paths(struct tls *tls, const char **cert_path_out, const char **key_path_out)
+{
+    *cert_path_out = tls->public_cert_path;
+    *key_path_out = tls->public_key_path;
+    mutex_lock(&tls->mu);
+    bool is_loaded = tls->public_context != NULL;
+    mutex_unlock(&tls->mu);
+    return is_loaded;
+}
+
+/* Under mu. */
+static bool
+is_public_host(const struct tls *tls, const char *host)
+{
+    return host != NULL && tls->public_context != NULL &&
+           X509_check_host(SSL_CTX_get0_certificate(tls->public_context), host, 0, 0, NULL) ==
+               1;
+}
+
+bool
+tls_is_public_host(struct tls *tls, const char *host)
+{
+    mutex_lock(&tls->mu);
+    bool is_public = is_public_host(tls, host);
+    mutex_unlock(&tls->mu);
+    return is_public;
+}
+
+/* OpenSSL calls this when it has read a client's hello. */
+static int
+choose_certificate(SSL *ssl, int *alert_out, void *arg)
+{
+    struct tls *tls = arg;
+    *alert_out = SSL_AD_INTERNAL_ERROR;
+    mutex_lock(&tls->mu);
+    bool is_public = is_public_host(tls, SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name));
+    bool has_failed = is_public && SSL_set_SSL_CTX(ssl, tls->public_context) == NULL;
+    mutex_unlock(&tls->mu);
+    return has_failed  ? SSL_TLSEXT_ERR_ALERT_FATAL
+           : is_public ? SSL_TLSEXT_ERR_OK
+                       : SSL_TLSEXT_ERR_NOACK;
+}
+
+/* ---- life ---- */
+
 enum status
 tls_reload(struct tls *tls, struct diag *diag)
 {
     int64_t expiry_s = 0;
     ERR_clear_error();
-    SSL_CTX *context = context_new(tls->options.only_1_3);
+    SSL_CTX *context = context_new(tls->options.only_1_3), *public_context = NULL;
     enum status status = load(tls, context, &expiry_s, diag);
+    status = status == STATUS_OK ? load_public(tls, &public_context, &expiry_s, diag) : status;
     if (status != STATUS_OK) {
         SSL_CTX_free(context);
+        SSL_CTX_free(public_context);
         return status;
     }
+    SSL_CTX_set_tlsext_servername_callback(context, choose_certificate);
+    SSL_CTX_set_tlsext_servername_arg(context, tls);
     mutex_lock(&tls->mu);
-    SSL_CTX *former = tls->context;
+    SSL_CTX *former = tls->context, *former_public = tls->public_context;
     tls->context = context;
+    tls->public_context = public_context;
     tls->expiry_s = expiry_s;
     mutex_unlock(&tls->mu);
     SSL_CTX_free(former);
+    SSL_CTX_free(former_public);
     return STATUS_OK;
 }
 
@@ -331,6 +418,8 @@ tls_open(const struct tls_options *options, struct tls **tls_out, struct diag *d
     struct tls *tls = calloc(1, sizeof(*tls));
     ASSERT(tls != NULL);
     tls->options = *options;
+    tls__path_beside(options->cert_path, TLS_PUBLIC_CERT_NAME, tls->public_cert_path);
+    tls__path_beside(options->cert_path, TLS_PUBLIC_KEY_NAME, tls->public_key_path);
     tls->bio_method = tls__bio_method_new();
     mutex_init(&tls->mu, LOCK_RANK_LEAF);
     enum status status = tls_reload_lists(tls, diag);
@@ -348,6 +437,7 @@ tls_close(struct tls *tls)
 {
     if (tls != NULL) {
         SSL_CTX_free(tls->context);
+        SSL_CTX_free(tls->public_context);
         sk_X509_INFO_pop_free(tls->lists, X509_INFO_free);
         BIO_meth_free(tls->bio_method);
         mutex_deinit(&tls->mu);

@@ -5,6 +5,8 @@
  *           as ready. A failed handshake is STATUS_IO from the next read or write.
  *           The certificate of a member has the subject O=<cluster>, OU=node, CN=<node>,
  *           serialNumber=<cluster id>.
+ *           A client that asks for a host of the public certificate (SNI) is shown that one.
+ *           Members ask for no host.
  *           A revoked certificate fails the handshake. A stream that is open when the other
  *           end's certificate is revoked fails at its next read or write.
  * Does not: time out. The owner's deadline for the first message also covers the handshake.
@@ -22,6 +24,9 @@
 #define TLS_BINDING_BYTES_MAX 64
 #define TLS_DESCRIPTION_BYTES 288U
 #define TLS_CRL_NAME "ca.crl" /* the usual file of revocation lists, beside the authority */
+/* The optional public certificate and its key, beside the node's own certificate. */
+#define TLS_PUBLIC_CERT_NAME "public.crt"
+#define TLS_PUBLIC_KEY_NAME "public.key"
 
 struct tls;
 struct x509_st;
@@ -41,7 +46,8 @@ struct tls_options {
 MUST_CHECK enum status tls_open(const struct tls_options *options, struct tls **tls_out,
                                 struct diag *diag);
 void tls_close(struct tls *tls); /* takes tls; NULL is fine */
-/* Reads certificate, key and authorities again, for new streams. A failure changes nothing. */
+/* Reads certificates, keys and authorities again, for new streams. A failure changes
+ * nothing. */
 MUST_CHECK enum status tls_reload(struct tls *tls, struct diag *diag);
 /* Reads the revocation lists again, for all streams. A failure changes nothing. */
 MUST_CHECK enum status tls_reload_lists(struct tls *tls, struct diag *diag);
@@ -58,6 +64,10 @@ bool tls_is_for_members(const struct tls *tls);
  * may be NULL. */
 MUST_CHECK enum status tls_check_member_count(const struct tls *tls, unsigned member_count,
                                               struct diag *diag);
+/* The files of the public certificate, which live as long as `tls`. False: none is loaded. */
+bool tls_public_paths(struct tls *tls, const char **cert_path_out, const char **key_path_out);
+/* Is a client that asks for this host shown the public certificate? */
+bool tls_is_public_host(struct tls *tls, const char *host);
 /* The cluster id that the node's certificate names. A reload cannot change it. */
 uint32_t tls_cluster_id(const struct tls *tls);
 /* False: the text is not in TLS_CLUSTER_ID_FORMAT. */
@@ -66,7 +76,7 @@ bool tls_parse_cluster_id(const char *text, uint32_t *id_out);
  * certificate of the user? If so, `expiry_s_out` is when it expires. */
 bool tls_chain_is_user(struct tls *tls, const struct slice *chain, unsigned count,
                        const char *user, int64_t *expiry_s_out);
-/* When the first certificate of the node's chain expires, in seconds since 1970. */
+/* When the node's chain or its public certificate first expires, in seconds since 1970. */
 int64_t tls_expiry_s(struct tls *tls);
 
 /* Which side of the handshake a stream takes, and what precedes the handshake in plain text. */

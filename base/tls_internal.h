@@ -5,16 +5,19 @@
 #include "base/lock.h"
 #include "base/tls.h"
 
+#include <limits.h>
 #include <openssl/ssl.h>
 
 struct tls {
     struct tls_options options;
     uint32_t cluster_id; /* of the first certificate */
     bool is_for_members; /* the first certificate has the unit of members */
+    char public_cert_path[PATH_MAX], public_key_path[PATH_MAX];
     BIO_METHOD *bio_method;
     struct mutex mu;
-    SSL_CTX *context; /* guarded by mu; each connection holds a reference to its own */
-    int64_t expiry_s; /* guarded by mu */
+    SSL_CTX *context;        /* guarded by mu; each connection holds a reference to its own */
+    SSL_CTX *public_context; /* guarded by mu; NULL: there is no public certificate */
+    int64_t expiry_s;        /* guarded by mu */
     STACK_OF(X509_INFO) * lists;     /* guarded by mu; each has a `crl`; NULL: none */
     _Atomic(unsigned) lists_version; /* counts their changes; written under mu */
 };
@@ -27,6 +30,8 @@ const char *tls__take_reason(void);
 enum status tls__refuse(const char *path, const char *why, struct diag *diag);
 /* Refuses a pipe, for which OpenSSL would wait for good. */
 MUST_CHECK enum status tls__check_path(const char *path, struct diag *diag);
+/* The file `name` in the folder of the file `path`. */
+void tls__path_beside(const char *path, const char *name, char path_out[PATH_MAX]);
 /* Does a list name any certificate of the chain? `chain` may be NULL. */
 bool tls__is_revoked(struct tls *tls, const STACK_OF(X509) * chain);
 /* `certificate` may be NULL. */

@@ -66,11 +66,10 @@ enum status
 tls_reload_lists(struct tls *tls, struct diag *diag)
 {
     const struct tls_options *options = &tls->options;
-    const char *path = options->crl_path, *slash = strrchr(options->ca_path, '/');
+    const char *path = options->crl_path;
     char usual[PATH_MAX];
     if (path[0] == '\0') {
-        snprintf(usual, sizeof(usual), "%.*s" TLS_CRL_NAME,
-                 slash != NULL ? (int)(slash + 1 - options->ca_path) : 0, options->ca_path);
+        tls__path_beside(options->ca_path, TLS_CRL_NAME, usual);
         path = usual;
         if (atomic_load(&tls->lists_version) == 0 && access(path, F_OK) != 0 &&
             errno == ENOENT) {

@@ -42,6 +42,7 @@ add_extension(X509 *certificate, X509 *issuer, int kind, const char *value)
     return good;
 }
 
+/* Every node is also called by the tools of its own machine. */
 static bool
 add_hosts(X509 *certificate, const char *hosts)
 {
@@ -56,6 +57,10 @@ add_hosts(X509 *certificate, const char *hosts)
         buf_printf(&list, "%s%s:%.*s", list.size > 0 ? "," : "", is_address ? "IP" : "DNS",
                    size, at);
         at += size;
+    }
+    static const char *const loopback[] = {"DNS:localhost", "IP:127.0.0.1", "IP:::1"};
+    for (size_t i = 0; i < ARRAY_SIZE(loopback); i++) {
+        buf_printf(&list, "%s%s", list.size > 0 ? "," : "", loopback[i]);
     }
     buf_append(&list, "", 1);
     bool good = add_extension(certificate, NULL, NID_subject_alt_name, (const char *)list.data);

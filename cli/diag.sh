@@ -93,7 +93,12 @@ if collect view-names "${cli[@]}" --tuples-only --command "SELECT relname FROM p
         collect "views/${view/\$/_}.csv" "${cli[@]}" --command "SELECT * FROM pg_catalog.$view LIMIT $ROWS_MAX"
     done <"$out/view-names"
 else
-    echo "rusty-db-diag: the server does not answer, so the file has no views; port $port was asked, and PGPORT counts if the configuration is unreadable" >&2
+    {
+        echo "rusty-db-diag: the file has no views, because they could not be read at port $port of $host:"
+        sed '$d; s/^/    /' "$out/view-names" | grep . || echo "    The server did not answer within $PATIENCE_S s."
+        echo "If the login was refused, run the tool as root with a role's certificate in ~/.postgresql, or set PGUSER and PGPASSWORD."
+        echo "PGPORT counts if the configuration is unreadable."
+    } >&2
 fi
 
 tar -C "$stage" -czf - "$name" >&3 || die 1 "cannot write $output; give another --output"

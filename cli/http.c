@@ -70,6 +70,10 @@ encrypt_like(SSL *model, BIO *plain)
     ASSERT(link != NULL);
     BIO_get_ssl(link, &ssl);
     BIO_push(link, plain);
+    const char *host = SSL_get_servername(model, TLSEXT_NAMETYPE_host_name);
+    if (host != NULL) { /* the server chooses its certificate by it */
+        (void)SSL_set_tlsext_host_name(ssl, host);
+    }
     EVP_PKEY *key = SSL_get_privatekey(model);
     if ((key != NULL && SSL_use_PrivateKey(ssl, key) != 1) || !shake_hands(link) ||
         SSL_get0_peer_certificate(ssl) == NULL ||

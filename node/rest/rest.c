@@ -28,7 +28,7 @@ note_visitor(void *arg, struct MHD_Connection *connection, void **context,
     mutex_lock(&rest->mu);
     visitor->certificate = rest->certificate;
     if (visitor->certificate != NULL) {
-        rest__certificate_use(visitor->certificate, connection);
+        rest__certificate_use(visitor, connection);
     }
     mutex_unlock(&rest->mu);
 }
@@ -40,7 +40,8 @@ rest_reload(struct rest *rest, struct diag *diag)
     if (rest == NULL || rest->services->env.tls == NULL) {
         return STATUS_OK;
     }
-    TRY(rest__certificate_load(&rest->services->settings, &fresh, diag));
+    TRY(rest__certificate_load(&rest->services->settings, rest->services->env.tls, &fresh,
+                               diag));
     mutex_lock(&rest->mu);
     struct rest_certificate *former = rest->certificate;
     rest->certificate = fresh;

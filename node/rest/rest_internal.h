@@ -93,13 +93,13 @@ enum MHD_Result rest__send(struct rest_call *call, struct MHD_Connection *connec
 /* ---- rest_tls.c ---- */
 struct rest_certificate; /* counts references: a connection keeps the one it began with */
 
-MUST_CHECK enum status rest__certificate_load(const struct settings *settings,
+MUST_CHECK enum status rest__certificate_load(const struct settings *settings, struct tls *tls,
                                               struct rest_certificate **certificate_out,
                                               struct diag *diag);
 void rest__certificate_unref(struct rest_certificate *certificate); /* NULL is fine */
-/* Before the handshake. Adds a reference, which the caller drops when the connection ends. */
-void rest__certificate_use(struct rest_certificate *certificate,
-                           struct MHD_Connection *connection);
+/* Before the handshake. Adds a reference to the visitor's certificate, which the caller drops
+ * when the connection ends. */
+void rest__certificate_use(struct visitor *visitor, struct MHD_Connection *connection);
 /* The daemon's options for TLS, for MHD_OPTION_ARRAY. */
 #define REST_TLS_OPTIONS 3
 void rest__tls_options(const struct settings *settings,
@@ -107,6 +107,12 @@ void rest__tls_options(const struct settings *settings,
 /* True: the caller has shown a certificate of `user`, which is valid until `expiry_s_out`. */
 bool rest__has_certificate_of(struct tls *tls, struct MHD_Connection *connection,
                               const char *user, int64_t *expiry_s_out);
+
+/* ---- rest_plain.c: a request without TLS on a port that has it ---- */
+/* Reads the request's head, and answers with the call that works. */
+void rest__refuse_plain(const struct visitor *visitor);
+/* Reads and drops what follows. Returns as recv() does, but never a count of bytes. */
+ssize_t rest__discard_plain(const struct visitor *visitor);
 
 /* ---- rest_login.c ---- */
 #define REST_DATABASE "postgres" /* for the rules, and of the session */

@@ -93,7 +93,8 @@ visitors_add(struct visitors *visitors, int fd, struct address address)
 {
     struct visitor *visitor = malloc(sizeof(*visitor));
     ASSERT(visitor != NULL);
-    *visitor = (struct visitor){.fd = fd,
+    *visitor = (struct visitor){.services = visitors->services,
+                                .fd = fd,
                                 .machine = address_machine(address),
                                 .deadline_ns = next_deadline_ns(visitors)};
     mutex_lock(&visitors->mu);

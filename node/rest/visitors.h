@@ -27,10 +27,12 @@ struct rest_call;
 
 /* An open connection; MHD's socket context. */
 struct visitor {
+    struct services *services;
     int fd;
-    struct address machine;               /* see address_machine() */
-    struct rest_certificate *certificate; /* NULL without TLS */
-    const char *target_end;               /* the first zero byte of the latest request's URL */
+    enum { SPEAKS_UNKNOWN, SPEAKS_TLS, SPEAKS_PLAIN } speaks; /* on a port with TLS */
+    struct address machine;                                   /* see address_machine() */
+    struct rest_certificate *certificate;                     /* NULL without TLS */
+    const char *target_end; /* the first zero byte of the latest request's URL */
     /* guarded by visitors.mu */
     struct list link;
     bool is_turned_out;        /* its socket is shut down, and MHD is about to close it */

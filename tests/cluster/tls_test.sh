@@ -15,7 +15,7 @@ give() { mkdir -p "$(secrets "$1")" && cp "$2"/server.* "$CA/ca.crt" "$(secrets 
 as() { PGSSLCERT=$1.crt PGSSLKEY=$1.key sql "$P" "SELECT 1"; }
 
 for name in $(node_names); do
-    issue "$CA" --node "$name=localhost,127.0.0.1,::1"
+    issue "$CA" --node "$name=$name.example.org" # loopback is always named
     give "$name" "$CA/node-$name"
     printf '[tls]\nenabled = true\nrequire_client_cert = true\n' >>"$DIR/$name/conf/rustydb.toml"
 done
@@ -51,7 +51,15 @@ rest=https://127.0.0.1:$((P + 1000))
 export CURL_CA_BUNDLE=$CA/ca.crt
 post_as() { post "$rest" --cert "$1.crt" --key "$1.key" "${@:2}"; }
 equal "health" 200 "$(http "$rest/api/v1/health")"
-equal "without TLS" 000 "$(http "${rest/https/http}/api/v1/health")"
+equal "without TLS" 400 "$(http "${rest/https/http}/api/v1/health")"
+mkdir -p "$WORK/home" && ln -s "$admin" "$WORK/home/.postgresql"
+for number in 05 17 23 40; do # the guide's calls are told what works
+    call=$(sed -n '/^curl/,/^$/p' "$ROOT"/tests/guide/$number-* | sed "s/8080/$((P + 1000))/")
+    hint=$(no_proxy='*' bash -c "$call" 2>/dev/null | jq -r .hint)
+    [[ $hint == curl*"'https://localhost:$((P + 1000))/api/v1/"* ]] || fail "block $number is told: $hint"
+done
+HOME=$WORK/home no_proxy='*' bash -c "$hint -s" | grep -q cache_hit_ratio || fail "$hint"
+equal "a long body without TLS" 400 "$(head -c 200000 /dev/zero | http "${rest/https/http}/api/v1/query" --data-binary @-)"
 equal "without a certificate" 401 "$(post "$rest")"
 equal "the administrator" "400 400" "$(post_as "$admin/postgresql") $(post_as "$admin/postgresql" --tls-max 1.2)"
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -sha1 -subj /CN=postgres -CA "$CA/ca.crt" -CAkey "$CA/ca.key" \
@@ -65,6 +73,30 @@ python3 "$ROOT/tests/cluster/http_client.py" $((P + 1000)) "$CA/ca.crt" crowd ||
 rest_warning() { curl -si --noproxy '*' -u "$1:" --cert "$CA/user-$1/postgresql.crt" --key "$CA/user-$1/postgresql.key" \
     "$rest/api/v1/cluster/config" | grep -c '^Warning: .*expires'; }
 equal "warnings of REST" "1 0" "$(rest_warning bob) $(rest_warning postgres)"
+
+PGSSLCERT=$WORK/none "$BIN/rusty-db-diag" --home "$DIR/n1" --output "$WORK/diag.tar.gz" 2>&1 | grep -c "certificate authentication failed" >/dev/null ||
+    fail "rusty-db-diag does not name the refusal"
+
+say "a company's certificate for clients; all that follows runs beside it"
+new=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90)
+"${new[@]}" -subj /CN=Company -keyout "$WORK/company.key" -out "$WORK/company.crt" 2>/dev/null || fail "the company's authority"
+for name in $(node_names); do
+    "${new[@]}" -subj /CN=db.example.com -CA "$WORK/company.crt" -CAkey "$WORK/company.key" -addext basicConstraints=CA:FALSE \
+        -addext subjectAltName=DNS:db.example.com -addext extendedKeyUsage=serverAuth \
+        -keyout "$(secrets "$name")/public.key" -out "$(secrets "$name")/public.crt" 2>/dev/null || fail "the company's certificate"
+    reload "$name"
+done
+by_name() { PGHOST=db.example.com PGHOSTADDR=127.0.0.1 PGSSLROOTCERT=$WORK/company.crt "$@"; }
+for name in $(node_names); do
+    by_name psql -Xq -p "$(port_of "$name")" -c "CREATE TABLE by_$name ()" || fail "a write by the public name on $name"
+done
+by_name "$BIN/rusty-db-backup" --host db.example.com --port "$P" --type full --output "$WORK/by-name" >/dev/null || fail "a tool by the public name"
+equal "REST by the public name" 400 "$(post "https://db.example.com:$((P + 1000))" --resolve "db.example.com:$((P + 1000)):127.0.0.1" \
+    --cacert "$WORK/company.crt" --cert "$PGSSLCERT" --key "$PGSSLKEY")"
+mkdir "$WORK/public" && mv "$(secrets n1)"/public.* "$WORK/public"
+for end in crt key; do cp "$CA/node-n2/server.$end" "$(secrets n1)/public.$end"; done
+refused "certificate of a member" sql "$P" "SELECT pg_reload_conf()"
+mv "$WORK"/public/* "$(secrets n1)"
 
 say "relayed sessions"
 primary=$(primary_name)
