@@ -659,6 +659,7 @@ cluster_state(struct cluster *cluster, struct cluster_state *state_out)
     state_out->durable_index = wal_durable_index(cluster->wal);
     state_out->first_index = wal_first_index(cluster->wal);
     state_out->applied_index = apply_index(cluster->apply);
+    state_out->lost_count = log_recovery_lost_count(cluster->recovery);
     uint64_t leading_term = apply_leading_term(cluster->apply);
     mutex_lock(&cluster->mu);
     state_out->term = cluster->role.term;

@@ -248,10 +248,11 @@ struct member_state {
     char version[32]; /* of its binary */
     uint32_t cluster_version, page_format;          /* as last told; 0: not yet */
     uint64_t first_index, log_index, applied_index; /* as last told; of self: now */
-    int64_t last_heard_us;          /* wall clock of this node; self: now; 0: never */
-    int64_t heard_ns;               /* the same on the monotonic clock, for how long ago */
-    int64_t connected_ns;           /* monotonic: when it last said hello */
-    bool has_answered;              /* a ping since that hello: our messages reach it */
+    int64_t last_heard_us; /* wall clock of this node; self: now; 0: never */
+    int64_t heard_ns;      /* the same on the monotonic clock, for how long ago */
+    int64_t absent_ns;     /* monotonic: when it was last heard on a former timeline; or 0 */
+    int64_t connected_ns;  /* monotonic: when it last said hello */
+    bool has_answered;     /* a ping since that hello: our messages reach it */
     int64_t applied_commit_time_us; /* as last told: commit time of its newest applied txn */
     unsigned trouble;               /* as last told: enum member_trouble, joined */
     bool dropped_commits;           /* as last told: they may have been acknowledged */
@@ -281,6 +282,7 @@ struct cluster_state {
     uint64_t last_index, durable_index, commit_index, applied_index, first_index;
     uint64_t members_index; /* of the entry with the newest agreed list that is known here */
     uint64_t timeline;      /* how many forced recoveries the cluster has had */
+    uint64_t lost_count;    /* commits that this run gave up for the last of those */
     struct last_primary last_primary;
     unsigned member_count;
     struct member_state members[CLUSTER_MEMBERS_MAX];

@@ -236,17 +236,29 @@ change_plan(const struct member_change *change, const struct change_scene *scene
 
 /* ---- in words ---- */
 
+/* After a forced recovery, a directory also takes a new id when it undoes the commits that were
+ * given up. The lists do not tell that from a new directory. */
+static const char *
+new_id_in_words(const struct member *after, const struct timeline *timeline)
+{
+    if (timeline->count != 0) {
+        return member_is_vacant(after) ? "no longer has all that it had acknowledged"
+                                       : "follows as a learner";
+    }
+    return member_is_vacant(after) ? "lost its data directory: the old one has no vote any more"
+                                   : "has a new data directory and is a learner now";
+}
+
 /* NULL: nothing. */
 static const char *
-difference(const struct member *before, const struct member *after)
+difference(const struct member *before, const struct member *after,
+           const struct timeline *timeline)
 {
     if (before == NULL || strcmp(before->invitation.key, after->invitation.key) != 0) {
         return before == NULL ? "is invited" : "is to be replaced";
     }
     if (before->id != after->id) {
-        return member_is_vacant(after)
-                   ? "lost its data directory: the old one has no vote any more"
-                   : "has a new data directory and is a learner now";
+        return new_id_in_words(after, timeline);
     }
     if (before->voter != after->voter || before->stays_learner != after->stays_learner) {
         return after->voter ? "has caught up and is a voter" : "is a learner";
@@ -269,7 +281,8 @@ change_describe(const struct members *before, const struct members *after,
     news->voters_after = members_voter_count(after);
     for (unsigned i = 0; i < after->count && news->what == NULL; i++) {
         news->name = after->list[i].name;
-        news->what = difference(members_find_name(before, news->name), &after->list[i]);
+        news->what = difference(members_find_name(before, news->name), &after->list[i],
+                                &after->timeline);
     }
     for (unsigned i = 0; i < before->count && news->what == NULL; i++) {
         news->name = before->list[i].name;

@@ -100,6 +100,7 @@ log_recovery_force(struct log_recovery *recovery, const char *site, uint64_t las
     log_warning(recovery->options.env->log, "cluster",
                 "forced recovery: timeline %" PRIu64 " begins behind position %" PRIu64,
                 members.timeline.count, last_index);
+    atomic_store(&recovery->lost_count, 0);
     core_force(recovery->core, &members);
     return STATUS_OK;
 }
@@ -153,6 +154,7 @@ log_recovery_enter_timeline(struct log_recovery *recovery, const struct membersh
              "the cluster went on by a forced recovery: timeline %" PRIu64
              " shares this log up to position %" PRIu64 " of %" PRIu64,
              line->count, mark.range.last, agreed);
+    atomic_store(&recovery->lost_count, 0);
     core_step_down(recovery->core);
     if (!rewinds) {
         list_overwritten_commits(recovery, line);

@@ -128,3 +128,5 @@ bool log_recovery_enter_timeline(struct log_recovery *recovery,
                                  const struct membership *membership);
 /* Is a thread listing lost commits? An append would overwrite them, so none is taken then. */
 bool log_recovery_is_listing(const struct log_recovery *recovery);
+/* How many commits the latest listing since the start has found; any thread. */
+uint64_t log_recovery_lost_count(const struct log_recovery *recovery);

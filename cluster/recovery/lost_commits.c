@@ -63,6 +63,7 @@ recovery__list_lost_commits(struct log_recovery *recovery, uint64_t timeline, ui
     uint64_t count = shared == 0 ? 0 : commits_behind(recovery->wal, last_kept, &lines);
     enum status status = STATUS_OK;
     snprintf(name, sizeof(name), "lost-commits.%" PRIu64, timeline);
+    atomic_store(&recovery->lost_count, count);
     if (count > 0) {
         status = vfs_write_file(recovery->options.env->vfs, recovery->options.data_dir, name,
                                 lines.data, lines.size, diag);
@@ -153,4 +154,10 @@ bool
 log_recovery_is_listing(const struct log_recovery *recovery)
 {
     return atomic_load(&recovery->listing_count) > 0;
+}
+
+uint64_t
+log_recovery_lost_count(const struct log_recovery *recovery)
+{
+    return log_recovery_is_listing(recovery) ? 0 : atomic_load(&recovery->lost_count);
 }

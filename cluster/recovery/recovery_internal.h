@@ -36,8 +36,9 @@ struct log_recovery {
     uint64_t told_agreed_index; /* the most that another member has called agreed */
     struct witness witness;
     struct doubt doubt;
-    struct list tail_readings; /* threads of lost_commits.c, the oldest first */
-    atomic_uint listing_count; /* how many of those list commits */
+    struct list tail_readings;    /* threads of lost_commits.c, the oldest first */
+    atomic_uint listing_count;    /* how many of those list commits */
+    _Atomic(uint64_t) lost_count; /* the commits of the latest listing */
 };
 
 /* ---- diverged.c and witness.c: the two halves of log_recovery_describe() ---- */

@@ -99,6 +99,12 @@ add_row(struct roster *roster, const struct member *member)
     roster->members[i].self = strcmp(member->name, roster->options.node_name) == 0;
     roster->contacts[i] = (struct contact){.address = *member};
     roster->contacts[i].address.id = member_key(roster->options.cluster_name, member->name);
+    for (unsigned k = 0; k < CLUSTER_MEMBERS_MAX; k++) {
+        if (roster->hung_up[k].key == roster->contacts[i].address.id) {
+            roster->members[i].absent_ns =
+                MAX(roster->members[i].absent_ns, roster->hung_up[k].heard_ns);
+        }
+    }
     if (roster->members[i].self) {
         roster->members[i].member.id = roster->contacts[i].told_id = roster->options.id;
     }
@@ -184,6 +190,9 @@ roster__hang_up(struct roster *roster)
 {
     for (unsigned i = roster->member_count; i-- > 0;) {
         if (!roster->members[i].self) {
+            roster->hung_up[i].key = roster->contacts[i].address.id;
+            roster->hung_up[i].heard_ns =
+                MAX(roster->members[i].heard_ns, roster->members[i].absent_ns);
             remove_row(roster, i);
         }
     }

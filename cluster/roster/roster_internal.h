@@ -19,7 +19,11 @@ struct roster {
     struct contact contacts[CLUSTER_MEMBERS_MAX]; /* in the order of `members` */
     struct change_job *job; /* an operator's change that is not agreed yet; or NULL */
     bool has_left, is_frozen;
-    unsigned review_count; /* of roster_review_links() */
+    struct {
+        uint64_t key;
+        int64_t heard_ns;
+    } hung_up[CLUSTER_MEMBERS_MAX]; /* of the rows that roster__hang_up() has last removed */
+    unsigned review_count;          /* of roster_review_links() */
 
     /* Guarded by options.mu, and written by the cluster loop. */
     struct membership membership;

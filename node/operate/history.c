@@ -5,6 +5,7 @@
 #include "node/rpc/peer_calls.h"
 #include "node/views/views.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -23,8 +24,9 @@ struct record {
 
 struct history {
     struct services *services;
-    const char *dir;  /* NULL until it is opened */
-    uint64_t told_to; /* watch task: a sum over the connections of its last round */
+    const char *dir;   /* NULL until it is opened */
+    uint64_t told_to;  /* watch task: a sum over the connections of its last round */
+    uint64_t timeline; /* watch task: the one whose lost commits it has noted */
     struct mutex mu;
     bool is_unsaved; /* guarded by mu, as all below */
     unsigned count;
@@ -206,6 +208,29 @@ note_version(struct history *history)
     history_note(history, &event);
 }
 
+/* Only this node knows what a forced recovery has cost it. */
+static void
+note_lost_commits(struct history *history, const struct cluster_state *state)
+{
+    char what[TEXT_SIZE], cost[TEXT_SIZE];
+    if (state->lost_count == 0 || state->leader_id == 0 ||
+        state->timeline == history->timeline) {
+        return;
+    }
+    history->timeline = state->timeline;
+    snprintf(what, sizeof(what), "undid %" PRIu64 " commit%s and follows", state->lost_count,
+             state->lost_count == 1 ? "" : "s");
+    snprintf(cost, sizeof(cost), "the commits in its data/lost-commits.%" PRIu64,
+             state->timeline);
+    history_note(history,
+                 &(struct history_event){.kind = "membership",
+                                         .subject = history->services->settings.instance_name,
+                                         .term = state->timeline, /* part of the event's name */
+                                         .what = what,
+                                         .reason = "forced recovery",
+                                         .cost = cost});
+}
+
 /* ---- keeping ---- */
 
 static void
@@ -231,6 +256,7 @@ history_watch(struct history *history, const struct cluster_state *state)
 {
     uint64_t connected = 0;
     note_version(history); /* a new data directory learns its past from the others */
+    note_lost_commits(history, state);
     for (unsigned i = 0; i < state->member_count; i++) {
         const struct member_state *member = &state->members[i];
         connected += member->connected && member->has_answered && member->applied_index != 0

@@ -36,9 +36,9 @@ look_at(struct services *services, const struct cluster_state *cluster, unsigned
     view.lag_known = state->due_ns != 0;
     if (!view.lag_known && !view.heard && state->member.id != 0) {
         /* It was away already when this node started, for example. This is a lower bound. */
+        int64_t heard_ns = MAX(state->heard_ns, state->absent_ns);
         view.lag_seconds =
-            MIN(view.lag_seconds,
-                (double)(now_ns - MAX(services->started_ns, state->heard_ns)) / 1e9);
+            MIN(view.lag_seconds, (double)(now_ns - MAX(services->started_ns, heard_ns)) / 1e9);
         view.lag_known = true;
     }
     view.lag_bytes = -1;

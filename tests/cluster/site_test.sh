@@ -59,12 +59,18 @@ for name in n1 n2 n3; do
     ! grep -q "took the place of" "$DIR/$name/logs/rustydb.log" || fail "$name came back by a full copy"
 done
 cluster history | grep "forced recovery.*lost commits" >/dev/null || fail "history: $(cluster history)"
+undoers_are() { [ "$(sql "$P" "SELECT string_agg(node_name, ' ' ORDER BY node_name) FROM v_cluster_history WHERE event = 'undid 3 commits and follows'")" = "$1" ]; }
+wait_for 30 undoers_are "n1 n2 n3"
+equal "directories that were not lost" 0 "$(must "$P" "SELECT count(*) FROM v_cluster_history WHERE node_name ~ '^n' AND event ~ 'directory'")"
 
 say "the old site is only cut off, and goes on beside the promoted one"
+paused=$SECONDS
 for name in n1 n2 n3; do cluster local pause $name && await_pause "$(node_pid $name)"; done
 can_promote() { echo "accept loss" | cluster promote-site dr --home "$DIR/dr-1" -p "$(port_of dr-1)"; }
 wait_for 60 can_promote
 must "$(port_of dr-1)" "INSERT INTO marks VALUES ('after')"
+lag=$(must "$(port_of dr-1)" "SELECT max(lag_seconds)::int FROM v_replication_status")
+[ "$lag" -le $((SECONDS - paused + 3)) ] || fail "a lag of $lag s after a silence of $((SECONDS - paused)) s"
 for name in n1 n2 n3; do cluster local resume $name; done
 whole
 equal "marks on n1" "after known" "$(must "$P" "SELECT string_agg(what, ' ' ORDER BY what) FROM marks")"
