@@ -16,11 +16,15 @@
 #include "node/security/data_key.h"
 #include "storage/page/pages_versions.h"
 
+#include <errno.h>
 #include <getopt.h>
 #include <inttypes.h>
 #include <libgen.h>
+#include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #define POOL_PAGES 1024U
@@ -48,7 +52,8 @@ usage(FILE *to)
                 "       rusty-db-upgrade --version | --help\n\n"
                 "Converts the data directory of a stopped node to this version's page format.\n"
                 "  --from VERSION   the directory's cluster version: 0.6, 0.6.x or 0.6.1\n"
-                "  --to VERSION     the version of this program\n"
+                "  --to VERSION     the version of this program; or a later one beside it,\n"
+                "                   which then converts and becomes `current`\n"
                 "  --data-dir DIR   as in /var/lib/rustydb/instances/default/data\n"
                 "  --config FILE    the node's rustydb.toml; it is checked, and not changed\n\n"
                 "For a directory of a build before release 0.6.0:\n"
@@ -157,7 +162,9 @@ convert(struct conversion *run, struct diag *diag)
     if (!names_version(run->to, release_running()->version)) {
         diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                   "this program converts to %s, not to %s", own.text, run->to);
-        diag_hint(diag, "Run the rusty-db-upgrade that comes with RustyDB %s.", run->to);
+        diag_hint(diag,
+                  "Install RustyDB %s, and repeat this as root or with its rusty-db-upgrade.",
+                  run->to);
         return STATUS_INVALID;
     }
     if (run->old_bindir != NULL) {
@@ -182,6 +189,84 @@ convert(struct conversion *run, struct diag *diag)
     }
     return STATUS_OK;
 }
+
+/* ---- the program of a later release ---- */
+
+struct release_search {
+    const char *wanted; /* as --to gives it */
+    uint32_t found;     /* the newest release that it names; 0: none */
+};
+
+/* vfs_name_fn */
+static void
+note_release(void *arg, const char *name)
+{
+    struct release_search *search = arg;
+    uint32_t version = release_parse(name);
+    if (version > release_running()->version && names_version(search->wanted, version)) {
+        search->found = MAX(search->found, version);
+    }
+}
+
+/* Returns the exit status of `program`. */
+static int
+run_program(const char *program, char **argv)
+{
+    int status = 0;
+    pid_t child = fork();
+    if (child == 0) {
+        (void)execv(program, argv);
+        fprintf(stderr, "rusty-db-upgrade: cannot run %s: %s\n", program, strerror(errno));
+        _exit(EXIT_REFUSED);
+    }
+    return child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status)
+               ? WEXITSTATUS(status)
+               : EXIT_REFUSED;
+}
+
+/* If this program is that of INSTALL_DIR/current, and --to names a later release beside it,
+ * that release converts and becomes the current one: this one could not open the result.
+ * Returns the exit status, or -1 if there is no such release. */
+static int
+hand_over(const char *to, char **argv)
+{
+    char own[PATH_MAX], current[PATH_MAX];
+    struct release_search search = {.wanted = to};
+    if (names_version(to, release_running()->version) ||
+        realpath("/proc/self/exe", own) == NULL) {
+        return -1;
+    }
+    char *folder = dirname(dirname(own)), *slash = strrchr(folder, '/');
+    if (slash == NULL || slash == folder) {
+        return -1;
+    }
+    char root[PATH_MAX / 2], link[PATH_MAX], path[PATH_MAX];
+    snprintf(root, sizeof(root), "%.*s", (int)(slash - folder), folder);
+    snprintf(link, sizeof(link), "%s/current", root);
+    if (realpath(link, current) == NULL || strcmp(current, folder) != 0 ||
+        vfs_list(vfs_system(), root, note_release, &search, NULL) != STATUS_OK ||
+        search.found == 0 || access(root, W_OK) != 0) {
+        return -1;
+    }
+    struct release_text later = release_text(search.found);
+    snprintf(path, sizeof(path), "%s/%s/bin/rusty-db-upgrade", root, later.text);
+    int status = run_program(path, argv);
+    if (status != EXIT_OK) {
+        return status;
+    }
+    snprintf(path, sizeof(path), "%s/current.new", root);
+    (void)unlink(path); /* of a run that was killed */
+    if (symlink(later.text, path) != 0 || rename(path, link) != 0 ||
+        vfs_sync_dir(vfs_system(), root, NULL) != STATUS_OK) {
+        fprintf(stderr, "rusty-db-upgrade: cannot point %s to %s: %s\n", link, later.text,
+                strerror(errno));
+        return EXIT_REFUSED;
+    }
+    printf("%s is RustyDB %s now, for all instances of this machine.\n", link, later.text);
+    return EXIT_OK;
+}
+
+/* ---- the command ---- */
 
 static int
 run_conversion(struct conversion *run)
@@ -246,5 +331,6 @@ main(int argc, char **argv)
         fprintf(stderr, "rusty-db-upgrade: --member-home needs --old-bindir\n");
         return usage(stderr);
     }
-    return run_conversion(&run);
+    int status = hand_over(run.to, argv);
+    return status >= 0 ? status : run_conversion(&run);
 }

@@ -9,6 +9,8 @@
 #include <math.h>
 
 #define NS_PER_MS 1e6
+/* Maintenance is slow by nature, and would hide the queries that can be tuned. */
+#define IS_QUERY "query_text !~* '^\\s*(vacuum|analy[sz]e|reindex|cluster|checkpoint)\\M'"
 
 /* Short executions count with the share that CPU time had in those that were sampled. */
 static double
@@ -92,14 +94,14 @@ const struct view_definition query_profile_view = {
     .rows = profile_rows,
 };
 
-/* A part of `v$query_profile`, with the names of the maintenance guide. */
+/* `v$query_profile` without maintenance statements, with the names of the maintenance guide. */
 const struct view_definition guide_statements_view = {
     .columns =
         "query_id int8, query_text text, calls int8, total_time float8, mean_time float8, "
         "max_time float8, stddev_time float8, min_time float8, rows int8, username text",
     .query =
         "SELECT query_id, query_text, calls, total_time, mean_time, max_time, stddev_time, "
-        "min_time, rows, username FROM v$query_profile",
+        "min_time, rows, username FROM v$query_profile WHERE " IS_QUERY,
 };
 
 /* The statements that have been slow, with their plans: [more](statistics.md). */
@@ -110,7 +112,7 @@ const struct view_definition slow_queries_view = {
         "max_execution_time_ms float8, slow_execution_count int8, username text, plan text",
     .query =
         "SELECT query_id, query_text, mean_time, calls, cpu_time, last_execution, max_time, "
-        "slow_calls, username, plan FROM v$query_profile WHERE slow_calls > 0",
+        "slow_calls, username, plan FROM v$query_profile WHERE slow_calls > 0 AND " IS_QUERY,
 };
 
 /* PostgreSQL's columns. NULL is what is not measured; zero is what RustyDB does not have: local

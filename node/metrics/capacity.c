@@ -1,4 +1,4 @@
-/* capacity.c: see capacity.h; and v$capacity_metrics.
+/* capacity.c: see capacity.h; and its views.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/metrics/capacity.h"
 #include "base/record_file.h"
@@ -162,7 +162,7 @@ capacity_close(struct measurements *measurements)
     }
 }
 
-/* ---- v$capacity_metrics ---- */
+/* ---- views ---- */
 
 static void
 put_day(struct view_writer *out, const struct day *day)
@@ -181,32 +181,86 @@ put_day(struct view_writer *out, const struct day *day)
     view_put_float(out, figures[MEMORY_BYTES] / GIB);
 }
 
-static enum status
-capacity_rows(void *arg, struct view_writer *out)
+/* Gives the days up to this moment, the oldest first. */
+static struct day *
+read_days(struct measurements *measurements, struct arena *arena, unsigned *count_out)
 {
-    struct measurements *measurements = arg;
     struct capacity *capacity = measurements->capacity;
-    struct day *days = arena_array(out->cx->arena, struct day, CAPACITY_DAYS_MAX);
+    struct day *days = arena_array(arena, struct day, CAPACITY_DAYS_MAX);
     struct metrics now;
     metrics_read(measurements, &now);
     capacity_note(measurements, &now);
     mutex_lock(&capacity->mu);
-    unsigned count = capacity->count;
-    memcpy(days, capacity->days, count * sizeof(*days));
+    *count_out = capacity->count;
+    memcpy(days, capacity->days, *count_out * sizeof(*days));
     mutex_unlock(&capacity->mu);
+    return days;
+}
+
+static enum status
+day_rows(void *measurements, struct view_writer *out)
+{
+    unsigned count = 0;
+    const struct day *days = read_days(measurements, out->cx->arena, &count);
     for (unsigned i = 0; i < count; i++) {
         put_day(out, &days[i]);
     }
     return STATUS_OK;
 }
 
+/* Makes `later` stand for both. */
+static void
+merge_days(const struct day *earlier, struct day *later)
+{
+    const double *from = earlier->figures;
+    double *into = later->figures;
+    into[PEAK_CONNECTIONS] = fmax(into[PEAK_CONNECTIONS], from[PEAK_CONNECTIONS]);
+    into[PEAK_MEMORY_BYTES] = fmax(into[PEAK_MEMORY_BYTES], from[PEAK_MEMORY_BYTES]);
+    into[TRANSACTIONS] += from[TRANSACTIONS];
+    into[SECONDS] += from[SECONDS];
+}
+
+static double
+weeks_ago(const struct day *day, int64_t today)
+{
+    return floor((double)(today - day->number) / 7);
+}
+
+static enum status
+week_rows(void *arg, struct view_writer *out)
+{
+    struct measurements *measurements = arg;
+    unsigned count = 0;
+    struct day *days = read_days(measurements, out->cx->arena, &count);
+    int64_t today = clock_wall_us(measurements->services->env.clock) / DAY_US;
+    for (unsigned i = 0; i < count; i++) {
+        if (i > 0 && i + 1 < count &&
+            weeks_ago(&days[i], today) == weeks_ago(&days[i + 1], today)) {
+            merge_days(&days[i], &days[i + 1]);
+        } else {
+            put_day(out, &days[i]);
+        }
+    }
+    return STATUS_OK;
+}
+
+#define CAPACITY_COLUMNS                                                                       \
+    "metric_date date, total_data_size_gb float8, total_index_size_gb float8, "                \
+    "total_log_size_gb float8, total_connections int8, avg_transactions_per_second "           \
+    "float8, max_connections int8, disk_used_gb float8, disk_size_gb float8, "                 \
+    "peak_memory_gb float8, memory_size_gb float8"
+
 /* A row for each of the last 400 days (UTC) on which this node ran, today included. Sizes are
  * those at the end of the day, in GiB; data is tables without their indexes.
  * `total_connections` is the highest number that a sample saw. */
+const struct view_definition capacity_days_view = {
+    .columns = CAPACITY_COLUMNS,
+    .rows = day_rows,
+};
+
+/* `v$capacity_days` by weeks, the last of which ends today. Date and sizes are those of the
+ * week's last known day. The oldest day has a row of its own, from which growth is counted. */
 const struct view_definition capacity_metrics_view = {
-    .columns = "metric_date date, total_data_size_gb float8, total_index_size_gb float8, "
-               "total_log_size_gb float8, total_connections int8, avg_transactions_per_second "
-               "float8, max_connections int8, disk_used_gb float8, disk_size_gb float8, "
-               "peak_memory_gb float8, memory_size_gb float8",
-    .rows = capacity_rows,
+    .columns = CAPACITY_COLUMNS,
+    .rows = week_rows,
 };

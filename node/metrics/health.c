@@ -5,6 +5,7 @@
 #include "node/integrity/integrity.h"
 #include "node/metrics/metrics_internal.h"
 #include "node/views/troubles.h"
+#include "storage/snapshot/named_snapshot.h"
 
 #include <assert.h>
 #include <math.h>
@@ -17,6 +18,8 @@
 #define LAG_SECONDS_MAX 30
 #define BACKUP_HOURS_MAX 25 /* a daily backup may take an hour longer than the one before */
 #define CERTIFICATE_DAYS_MIN 30
+#define SNAPSHOT_PERCENT_MAX 25 /* of the size of tables and indexes */
+#define SNAPSHOT_MIB_MIN 16
 #define MIB (1024.0 * 1024.0)
 
 struct examination {
@@ -60,6 +63,30 @@ check_database(struct examination *e)
     }
 }
 
+/* Snapshots share pages with each other, so the largest one counts. */
+static void
+check_sizes(struct examination *e)
+{
+    struct buf list = BUF_EMPTY;
+    struct held_snapshot held;
+    double mib = (e->m.data_bytes + e->m.index_bytes) / MIB, held_mib = 0;
+    named_snapshots_held(e->measurements->services->store, &list);
+    for (size_t at = 0; at < list.size; at += sizeof(held)) {
+        memcpy(&held, list.data + at, sizeof(held));
+        held_mib = fmax(held_mib, (double)held.bytes / MIB);
+    }
+    if (list.size == 0) {
+        say(e, HEALTH_HEALTHY, "Tables and indexes take %.1f MiB, and no damage is known.",
+            mib);
+    } else {
+        say(e, degraded_if(held_mib > fmax(mib * SNAPSHOT_PERCENT_MAX / 100, SNAPSHOT_MIB_MIN)),
+            "Tables and indexes take %.1f MiB, and a snapshot holds %.1f MiB more; drop those "
+            "of v$snapshots that are not needed.",
+            mib, held_mib);
+    }
+    buf_deinit(&list);
+}
+
 static void
 check_storage(struct examination *e)
 {
@@ -76,8 +103,7 @@ check_storage(struct examination *e)
                                   sizeof(e->check->message))) {
         e->check->health = HEALTH_DEGRADED;
     } else {
-        say(e, HEALTH_HEALTHY, "Tables and indexes take %.1f MiB, and no damage is known.",
-            (e->m.data_bytes + e->m.index_bytes) / MIB);
+        check_sizes(e);
     }
 }
 

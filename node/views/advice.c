@@ -8,7 +8,7 @@
     "WHEN growth > 0 THEN round((" share " * size - used) / growth) END"
 
 /* When each resource of this node runs out, by a straight line through the last 30 days of
- * `v$capacity_metrics`. The days are NULL if it does not grow, or if there is only one day of
+ * `v$capacity_days`. The days are NULL if it does not grow, or if there is only one day of
  * history. The disk grows as its file system or as the database does, whichever is faster.
  * Memory and connections go by the daily peaks. */
 const struct view_definition capacity_forecast_view = {
@@ -19,7 +19,7 @@ const struct view_definition capacity_forecast_view = {
     .query =
         "WITH days AS (SELECT * FROM (SELECT *, "
         "    metric_date - (clock_timestamp() AT TIME ZONE 'UTC')::date AS x "
-        "    FROM v$capacity_metrics) m WHERE x BETWEEN -30 AND 0), "
+        "    FROM v$capacity_days) m WHERE x BETWEEN -30 AND 0), "
         "today AS (SELECT * FROM days ORDER BY x DESC LIMIT 1), "
         "slopes AS (SELECT count(*) AS history, greatest(regr_slope(disk_used_gb, x), "
         "    regr_slope(total_data_size_gb + total_index_size_gb + total_log_size_gb, x)) "

@@ -660,9 +660,9 @@ relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t
     /* A look-up by name needs USAGE on the schema, and the size does not. */
     TRY(oid >= CATALOG_OBJECT_ID_END ? catalog_index_by_id(cx, oid, &table, &index)
                                      : catalog_find_index(cx, schema, name, &table, &index));
-    uint64_t own = index != NULL ? size.index_bytes : size.heap_bytes;
+    uint64_t own = index != NULL ? size.index_bytes : size.heap_bytes + size.row_map_bytes;
     uint64_t bytes = (part & SIZE_MAIN) != 0 ? own : 0;
-    bytes += (part & SIZE_AUXILIARY) != 0 ? size.row_map_bytes + size.long_value_bytes : 0;
+    bytes += (part & SIZE_AUXILIARY) != 0 ? size.long_value_bytes : 0;
     bytes += (part & SIZE_INDEXES) != 0 && index == NULL ? size.index_bytes : 0;
     *bytes_out = (int64_t)bytes;
     return STATUS_OK;

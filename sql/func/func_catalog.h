@@ -15,8 +15,8 @@ struct function_search; /* sql/func/user_function.h */
 struct user_function;
 
 enum size_part {
-    SIZE_MAIN = 1,
-    SIZE_AUXILIARY = 2, /* the row map and long values */
+    SIZE_MAIN = 1,      /* of a table: the heap and the row map, which grows with each row */
+    SIZE_AUXILIARY = 2, /* long values */
     SIZE_INDEXES = 4,
     SIZE_TABLE = SIZE_MAIN | SIZE_AUXILIARY,
     SIZE_TOTAL = SIZE_TABLE | SIZE_INDEXES,

@@ -96,6 +96,11 @@ measure_table(struct store *store, const struct body *body, struct bloat *bloat,
     } else if (rows <= 0) {
         bloat->share = share_returned(stored_pages, 1);
     }
+    uint64_t map_bytes = space_bytes(pages, body->row_map);
+    if (map_bytes > 0) { /* it is taken to stay as it is */
+        bloat->share *= (double)bloat->bytes / (double)(bloat->bytes + map_bytes);
+        bloat->bytes += map_bytes;
+    }
     return STATUS_OK;
 }
 

@@ -14,7 +14,7 @@
 /* A figure that is not known is NAN: the object is not committed or is being built, or the
  * sample met no row. */
 struct bloat {
-    uint64_t bytes; /* of the index, or of the table's heap */
+    uint64_t bytes; /* of the index, or of the table's heap and row map */
     double fill;    /* the share of a leaf or page that entries or row versions take, 0 to 1 */
     double share;   /* of `bytes` that REINDEX or VACUUM FULL would return, 0 to 1 */
 };

@@ -25,7 +25,7 @@ make_history() {
     days_ago 101 "CREATE ROLE dormant LOGIN; CREATE ROLE disabled NOLOGIN; CREATE ROLE guessed LOGIN PASSWORD 'right';
                   CREATE TABLE grown (n int, pad text); CREATE INDEX idx_forgotten ON grown (n)"
     days_ago 100 "SELECT 1" dormant
-    for day in 2 1; do
+    for day in 7 2 1; do
         days_ago $day "INSERT INTO grown SELECT n, repeat(md5(n::text), 10) FROM generate_series(1, 20000) n"
     done
 }
@@ -42,6 +42,9 @@ configuration_blocks() {
     block_shows auto_vacuum=true vacuum_threshold_percent=20 auto_statistics_gather=true 'statistics_gather_interval=86400' \
         checkpoint_interval_ms=60000
     wait_for 30 answers $P
+    echo wrong >"$INSTANCE/conf/overrides.d/wrong.toml"
+    ! "$STAND_INS/systemctl" reload rustydb 2>/dev/null || fail "a reload that was refused succeeds"
+    rm "$INSTANCE/conf/overrides.d/wrong.toml"
     equal "block 32: 1 GB" 1024 "$(must $P 'SELECT size_mb::int FROM v$buffer_pool_stats')"
     pages=$(sed -n 's/.*= \([0-9,]*\) pages/\1/p' "$ROOT"/tests/guide/33-*.txt | tr -d ,)
     equal "block 33: the pages of 4096 MB" "$pages" "$(must $P 'SELECT (total_pages * 4096 / size_mb)::int FROM v$buffer_pool_stats')"
@@ -52,7 +55,7 @@ history_blocks() {
     for _ in {1..11}; do ! PGUSER=guessed PGPASSWORD=wrong sql $P "SELECT 1" 2>/dev/null || fail "a wrong password"; done
     restart # what the blocks read is kept
     run_block 06 && block_shows 'pg_sleep' 'grown *\| *idx_forgotten *\| *0'
-    run_block 09 && block_shows '\|.*\| *0\.0*[1-9]' '\([3-4] rows\)'
+    run_block 09 && block_shows '\|.*\| *0\.01[0-9]' '\(2 rows\)' # two loads of 7 MB in the last week
     run_block 12 && block_shows '^ *dormant ' '^ *disabled .*\| *f' 'guessed *\| *127.0.0.1 *\| *11 '
     run_block 25 && block_shows pg_sleep
     run_block 52 && block_shows '^ *disk *\| *[0-9.]+ *\| *[0-9]'

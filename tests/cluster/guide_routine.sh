@@ -98,7 +98,7 @@ window_blocks() {
         cmp "$INSTANCE"/conf/rustydb.toml "$(ls "$INSTANCE"/conf/*.bak | tail -n 1)" || fail "the files of block 39"
     equal "a write in the window" 25006 "$(sqlstate_of "$P" "DELETE FROM orders")"
     run_block 40 -u # grep fails when it finds nothing
-    block_shows '^ *44500$' '^ *1636$' '"cache_hit_ratio":' 'maintenance_mode .*read.only'
+    block_shows 'storage .*a snapshot holds' '^ *44500$' '^ *1636$' '"cache_hit_ratio":' 'maintenance_mode .*read.only'
     ! grep -i error "$WORK/block.out" | grep -v '^6. Checking for errors' || fail "block 40 shows an error"
     value "DELETE FROM customers WHERE customer_id = 2"
     snapshot=$(value "SELECT max(snapshot_name) FROM v_snapshots")

@@ -24,7 +24,7 @@ must $P "INSERT INTO customers VALUES (0, 'written by 0.6.1')"
 before=$(rows)
 equal "rows after block 43" 2001 "${before%|*}"
 
-AFTER_STOP="ln -sfn 1.0.0 /opt/rustydb/current" run_block 44 # the guide has no step that installs 1.0
+run_block 44
 version_is 1.0.0 && grep -q 'CREATE TABLE public.customers' schema-0.6.sql || fail "block 44"
 equal "rows after block 44" "$before" "$(rows)"
 must $P "TRUNCATE customers"

@@ -38,11 +38,14 @@ open_session 1 "$P"
 ask 1 "SELECT 1"
 
 say "capacity"
-equal "days" "-98 -1 0" "$(must "$P" "SELECT string_agg((metric_date - current_date)::text, ' ') FROM v_capacity_metrics
+equal "days" "-98 -1 0" "$(must "$P" "SELECT string_agg((metric_date - current_date)::text, ' ') FROM v_capacity_days
     WHERE metric_date > current_date - 99")"
 equal "growth of a day, in MiB" "1|t|2" "$(must "$P" "SELECT round((total_data_size_gb - lag(total_data_size_gb) OVER w) * 1024),
-    total_index_size_gb > lag(total_index_size_gb) OVER w, least(total_connections, 2) FROM v_capacity_metrics
+    total_index_size_gb > lag(total_index_size_gb) OVER w, least(total_connections, 2) FROM v_capacity_days
     WINDOW w AS (ORDER BY metric_date) ORDER BY metric_date DESC LIMIT 1")"
+equal "weeks, and their growth in MiB" "-98|0 0|2" "$(must "$P" "SELECT * FROM (SELECT metric_date - current_date AS day,
+    round((total_data_size_gb - lag(total_data_size_gb, 1, total_data_size_gb) OVER (ORDER BY metric_date)) * 1024) FROM v_capacity_metrics) weeks
+    WHERE day > -99" | paste -sd' ')"
 equal "the forecast" "2|t|t" "$(must "$P" "SELECT days_of_history, growth_per_day * 1024 > 1,
     days_until_full = round((limit_value - current_value) / growth_per_day) FROM v_capacity_forecast WHERE resource_type = 'disk'")"
 for _ in 1 2 3; do must "$P" "SELECT count(*) FROM grown WHERE pad = ''" >/dev/null; done

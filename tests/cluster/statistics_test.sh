@@ -46,6 +46,9 @@ equal "two spellings" "2|2|t|t" "$(profile "calls, rows, min_time <= max_time AN
 equal "a prepared statement" 2 "$(profile calls 'PREPARE one (int) AS SELECT $1 + $2')"
 equal "COPY" "1|2" "$(profile "calls, rows" 'COPY "Mixed Case" FROM STDIN')"
 has "block 25" '\|SELECT pg_sleep\(\$1\) FROM orders_2025 .*\|1\|[0-9]{3,}' "$(block 25 | run)"
+run -c "SET log_min_duration_statement = 0" -c "/* a remark */ vacuum customers" -c "REINDEX TABLE orders_2025" -c CHECKPOINT 2>/dev/null
+equal "maintenance among the queries" "0|0|4" "$(must "$P" "SELECT $(printf "(SELECT count(*) FROM %s WHERE query_text ~* '^(vacuum|analyze|reindex|checkpoint)')," \
+    v_pg_stat_statements v_slow_queries v_query_profile | sed 's/,$//')")"
 has "block 06" '\|SELECT pg_sleep\(\$1\) FROM orders_2025 .*\|[0-9]{3,}[0-9.]*\|1\|[0-9.]+$' "$(block 06 | run)"
 equal "a sleep's processor time" t "$(must "$P" "SELECT total_cpu_time_ms < avg_execution_time_ms - 50 FROM v_slow_queries WHERE query_text ~ 'pg_sleep'")"
 has "the plan" 'Scan.* on orders_2025' "$(must "$P" "SELECT plan FROM v_slow_queries WHERE query_text ~ 'pg_sleep'")"
@@ -71,6 +74,19 @@ missing() { block 27 | sed '/^-- Create/,$d' | run; }
 equal "block 27: half of all rows are no case for an index" "customers|email|99|2" "$(missing | sed 's/\.[0-9]*//')"
 must "$P" "CREATE INDEX ON customers (email)"
 equal "block 27 with the index" "" "$(missing)"
+run >/dev/null <<'SQL'
+CREATE TABLE parted (k int, often int, once int) PARTITION BY LIST (k);
+CREATE TABLE part_0 PARTITION OF parted FOR VALUES IN (0);
+CREATE TABLE part_1 PARTITION OF parted FOR VALUES IN (1);
+INSERT INTO parted SELECT i % 2, i / 100, i FROM generate_series(1, 10000) i;
+SELECT FROM parted WHERE once = 1;
+SELECT FROM parted WHERE often = 1;
+SELECT FROM parted WHERE often = 2;
+SELECT FROM parted WHERE often = 3;
+SQL
+equal "block 27 ranks by the time saved, and names the parent" "parted|often|7|6 parted|once|2|2" "$(missing | sed 's/[0-9]\.[0-9]*//' | paste -sd' ')"
+must "$P" "SELECT statement || ';' FROM v_missing_indexes" | run
+equal "block 27 after its advice" "" "$(missing)"
 must "$P" "CREATE TABLE gone AS SELECT generate_series(1, 5000) AS n; SELECT FROM gone WHERE n = 3" >/dev/null
 must "$P" "DROP TABLE gone"
 equal "advice for a dropped table" 0 "$(must "$P" "SELECT count(*) FROM v_missing_indexes")"
@@ -87,6 +103,9 @@ equal "v\$table_statistics" "100|100|t" "$(must "$P" "SELECT row_count, stale_pe
 has "block 38" '^public\|orders_2025\|[0-9]+ kB$' "$(block 38 | run)"
 has "block 50" '^postgres\|[0-9]+ kB$' "$(block 50 | run)"
 has "block 51" '^public\|Mixed Case\|[0-9]+ [a-zA-Z]+\|' "$(block 51 | run)"
+
+must "$P" "CREATE TABLE bare AS SELECT generate_series(1, 5000) AS n"
+has "block 51 without an index" '^public\|bare\|.*\|0 bytes$' "$(block 51 | run)"
 
 say "bloat is what a rebuild returns"
 run >/dev/null 2>&1 <<'SQL'

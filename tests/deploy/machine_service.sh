@@ -53,7 +53,7 @@ equal "the tablespace" data2 "$(sql "SELECT tablespace FROM pg_tables WHERE tabl
 
 say "the journal has priorities"
 echo wrong >"$INSTANCE/conf/overrides.d/reload.toml"
-ok systemctl reload rustydb
+! systemctl reload rustydb 2>/dev/null || fail "the reload of a wrong configuration succeeds"
 wait_for journal_has 'configuration stays'
 ! journal_has ' INFO ' || fail "routine lines among the warnings"
 rm "$INSTANCE/conf/overrides.d/reload.toml"

@@ -117,6 +117,13 @@ export const backups = {
         {label: "Size", key: "size_bytes", kind: "number", format: bytes},
         {label: "Took", key: "duration_seconds", kind: "number", format: seconds},
         {label: "File or failure", key: "status", kind: "prose", format: (_, row) => row.failure ?? el("code", row.location)}]}),
+    table({title: "Snapshots", note: "each grows until DROP SNAPSHOT", sql: "SELECT * FROM v$snapshots ORDER BY created_at",
+      empty: ["There is no snapshot."],
+      columns: [
+        {label: "Name", key: "snapshot_name", kind: "name"},
+        {label: "Created", key: "created_at", format: time},
+        {label: "Holds", key: "bytes_held", kind: "number", format: bytes},
+        {label: "Nodes", key: "nodes"}]}),
     table({title: "Log archive", sql: "SELECT * FROM v$archive_status",
       empty: ["This node does not archive its log. For recovery to a point in time, set `[wal] archive_command` in rustydb.toml."],
       columns: [
@@ -160,7 +167,7 @@ export const storage = {
         {label: "Days of history", key: "days_of_history", kind: "number"}]}),
     chart({title: "Size by day", axis: byDay, scale: "bytes", format: (gib) => bytes(gib * GIB),
       sql: `SELECT metric_date, total_data_size_gb + total_index_size_gb AS pages_gb, total_log_size_gb
-        FROM v$capacity_metrics WHERE metric_date > current_date - 90 ORDER BY metric_date`,
+        FROM v$capacity_days WHERE metric_date > current_date - 90 ORDER BY metric_date`,
       empty: ["The node takes one sample a day, and has none yet."],
       series: [{label: "Tables and indexes", key: "pages_gb"}, {label: "Log", key: "total_log_size_gb"}]}),
     table({title: "Resources and their limits", sql: "SELECT * FROM v$resource_usage", empty: ["There is no resource."],

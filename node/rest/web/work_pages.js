@@ -131,7 +131,7 @@ export const queries = {
         {label: "Calls", key: "execution_count", kind: "number", format: number},
         {label: "Last run", key: "last_execution", kind: "number", format: time},
         detailsColumn("query_id", "Plan", showPlan)]}),
-    table({title: "Missing indexes", sql: "SELECT * FROM v$missing_indexes ORDER BY rows_read DESC",
+    table({title: "Missing indexes", sql: "SELECT * FROM v$missing_indexes ORDER BY estimated_improvement DESC",
       empty: ["No scan of a table would have gained much from an index."],
       columns: [
         {label: "Advice", key: "statement", kind: "prose", format: (statement) => el("code", statement)},
