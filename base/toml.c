@@ -1,4 +1,5 @@
-/* toml.c: see toml.h. A recursive-descent reader over one cursor; no value nests.
+/* toml.c: see toml.h. A recursive-descent reader over one cursor. Inline tables nest
+ * only as deep as the length of a table's name allows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/toml.h"
 #include "base/byte_order_mark.h"
@@ -6,6 +7,7 @@
 #include "base/errors.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 
 #define NAME_MAX_BYTES 128
 #define SECTIONS_MAX 64
@@ -21,11 +23,14 @@ struct cursor {
     struct diag *diag;
 };
 
+/* Text from a web page or a word processor has characters that look like blanks or quotes. */
 static enum status
 refuse(struct cursor *c, const char *what)
 {
-    return diag_fail(c->diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR, "line %d: %s",
-                     c->line, what);
+    bool is_odd = c->at < c->end && (uint8_t)*c->at >= 0xc2;
+    return diag_fail(c->diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR, "line %d: %s%s",
+                     c->line, what,
+                     is_odd ? "; the character here is not ASCII, like a no-break space" : "");
 }
 
 static char
@@ -60,23 +65,33 @@ skip_comment(struct cursor *c)
     }
 }
 
+static bool
+take_word(struct cursor *c, const char *word)
+{
+    size_t size = strlen(word);
+    if ((size_t)(c->end - c->at) < size || memcmp(c->at, word, size) != 0) {
+        return false;
+    }
+    c->at += size;
+    return true;
+}
+
+static bool
+take_line_end(struct cursor *c)
+{
+    bool is_taken = take_word(c, "\r\n") || take_word(c, "\n") || take_word(c, "\r");
+    c->line += is_taken;
+    return is_taken;
+}
+
 /* Blanks, comments and line ends: between values of an array, and between lines. */
 static void
 skip_space(struct cursor *c)
 {
-    for (;;) {
+    do {
         skip_blanks(c);
         skip_comment(c);
-        if (peek(c) == '\r') {
-            c->at++;
-            c->line += peek(c) != '\n';
-        } else if (peek(c) == '\n') {
-            c->at++;
-            c->line++;
-        } else {
-            return;
-        }
-    }
+    } while (take_line_end(c));
 }
 
 static bool
@@ -132,21 +147,73 @@ read_escape(struct cursor *c, struct buf *text)
     return STATUS_OK;
 }
 
-/* A string in single quotes has no escapes. */
+/* Reads one byte or escape. A string in single quotes has no escapes. */
+static enum status
+read_character(struct cursor *c, char quote, struct buf *text)
+{
+    uint8_t byte = (uint8_t)peek(c);
+    if (c->at == c->end || byte == '\n' || byte == '\r') {
+        return refuse(c, "a string is not closed on its line");
+    }
+    if (byte < 0x20 && byte != '\t') {
+        return refuse(c, "a string has a control character");
+    }
+    if (byte == '\\' && quote == '"') {
+        TRY(read_escape(c, text));
+    } else {
+        buf_u8(text, byte);
+    }
+    c->at++;
+    return STATUS_OK;
+}
+
+/* A backslash at the end of a line removes the white space that follows it. */
+static bool
+take_continuation(struct cursor *c)
+{
+    const char *start = c->at;
+    bool is_taken = false;
+    if (take_word(c, "\\")) {
+        for (skip_blanks(c); take_line_end(c); skip_blanks(c)) {
+            is_taken = true;
+        }
+    }
+    c->at = is_taken ? c->at : start;
+    return is_taken;
+}
+
+/* The cursor is behind the three opening quotes, which `quotes` repeats. */
+static enum status
+read_lines(struct cursor *c, const char *quotes, struct buf *text)
+{
+    int first_line = c->line;
+    take_line_end(c);
+    while (!take_word(c, quotes)) {
+        if (c->at == c->end) {
+            c->line = first_line;
+            return refuse(c, "a multi-line string is not closed");
+        }
+        if (take_line_end(c)) {
+            buf_u8(text, '\n');
+        } else if (quotes[0] != '"' || !take_continuation(c)) {
+            TRY(read_character(c, quotes[0], text));
+        }
+    }
+    for (int i = 0; i < 2 && peek(c) == quotes[0]; i++) { /* the text may end with two quotes */
+        buf_u8(text, (uint8_t)*c->at++);
+    }
+    return STATUS_OK;
+}
+
 static enum status
 read_characters(struct cursor *c, struct buf *text)
 {
-    char quote = *c->at++;
-    for (; peek(c) != quote; c->at++) {
-        uint8_t byte = (uint8_t)peek(c);
-        if (byte < 0x20 && byte != '\t') {
-            return refuse(c, "a string is not closed on its line");
-        }
-        if (byte == '\\' && quote == '"') {
-            TRY(read_escape(c, text));
-        } else {
-            buf_u8(text, byte);
-        }
+    const char *quotes = peek(c) == '"' ? "\"\"\"" : "'''";
+    if (take_word(c, quotes)) {
+        return read_lines(c, quotes, text);
+    }
+    for (c->at++; peek(c) != quotes[0];) {
+        TRY(read_character(c, quotes[0], text));
     }
     c->at++;
     return STATUS_OK;
@@ -165,18 +232,35 @@ read_string(struct cursor *c, const char **text_out)
 }
 
 static enum status
-read_name(struct cursor *c, bool dotted, const char **name_out)
+read_name(struct cursor *c, const char **name_out)
 {
+    if (is_at_string(c)) {
+        return read_string(c, name_out);
+    }
     const char *start = c->at;
-    while (is_bare(peek(c)) || (dotted && peek(c) == '.')) {
+    while (is_bare(peek(c))) {
         c->at++;
     }
     size_t size = (size_t)(c->at - start);
-    if (size == 0 || size > NAME_MAX_BYTES || start[0] == '.' || c->at[-1] == '.') {
+    if (size == 0 || size > NAME_MAX_BYTES) {
         return refuse(c, "a name of letters, digits, _ and - is expected");
     }
     *name_out = arena_strndup(c->arena, start, size);
     return STATUS_OK;
+}
+
+/* Makes the key the last part of the table's name. A part that is empty or has a dot keeps its
+ * quotes, so that it is not taken for another table. */
+static enum status
+descend(struct cursor *c, struct toml_value *value)
+{
+    const char *quote = value->key[0] == '\0' || strchr(value->key, '.') != NULL ? "\"" : "";
+    value->section =
+        arena_printf(c->arena, "%s%s%s%s%s", value->section,
+                     value->section[0] != '\0' ? "." : "", quote, value->key, quote);
+    return strlen(value->section) > NAME_MAX_BYTES
+               ? refuse(c, "the name of a table is too long")
+               : STATUS_OK;
 }
 
 /* The parts of a dotted key before the last one go on with the name of the table. */
@@ -184,42 +268,64 @@ static enum status
 read_key(struct cursor *c, struct toml_value *value)
 {
     for (;;) {
-        TRY(read_name(c, false, &value->key));
         skip_blanks(c);
-        if (peek(c) != '.') {
+        TRY(read_name(c, &value->key));
+        skip_blanks(c);
+        if (!take_word(c, ".")) {
             return STATUS_OK;
         }
-        c->at++;
-        skip_blanks(c);
-        value->section = arena_printf(c->arena, "%s%s%s", value->section,
-                                      value->section[0] != '\0' ? "." : "", value->key);
-        if (strlen(value->section) > NAME_MAX_BYTES) {
-            return refuse(c, "the name of a table is too long");
-        }
+        TRY(descend(c, value));
     }
 }
 
+/* Names the kinds of value that TOML has and no key takes. */
+static enum status
+refuse_other_kinds(struct cursor *c)
+{
+    char word[NAME_MAX_BYTES] = "", *end = NULL;
+    size_t size = 0;
+    for (const char *at = c->at; at < c->end && size + 1 < sizeof(word) &&
+                                 (is_bare(*at) || *at == '.' || *at == '+' || *at == ':');
+         at++) {
+        if (*at != '_') {
+            word[size++] = *at;
+        }
+    }
+    size_t digits = strspn(word, "0123456789");
+    if ((digits == 4 && word[4] == '-') || (digits == 2 && word[2] == ':')) {
+        return refuse(c, "no key takes a date or a time");
+    }
+    UNUSED(strtod(word, &end));
+    return *end == '\0' && strchr(word, 'x') == NULL && strpbrk(word, ".eEn") != NULL
+               ? refuse(c, "no key takes a floating-point number")
+               : STATUS_OK;
+}
+
+static bool
+is_at_digit(const struct cursor *c, int base)
+{
+    return isxdigit((unsigned char)peek(c)) && (int)hex_digit((uint8_t)peek(c)) < base;
+}
+
+/* Leading zeros and stray underscores are no TOML, but release 0.6.0 took them. */
 static enum status
 read_integer(struct cursor *c, int64_t *integer_out)
 {
-    bool negative = peek(c) == '-';
-    if (negative || peek(c) == '+') {
-        c->at++;
-    }
-    if (!isdigit((unsigned char)peek(c))) {
+    TRY(refuse_other_kinds(c));
+    int base = take_word(c, "0x") ? 16 : take_word(c, "0o") ? 8 : take_word(c, "0b") ? 2 : 10;
+    int sign = base == 10 && !take_word(c, "+") && take_word(c, "-") ? -1 : 1;
+    if (!is_at_digit(c, base)) {
         return refuse(c, "a string, integer, boolean or array of strings is expected");
     }
     int64_t value = 0;
-    while (isdigit((unsigned char)peek(c)) || peek(c) == '_') {
-        if (*c->at != '_') {
-            if (__builtin_mul_overflow(value, 10, &value) ||
-                __builtin_add_overflow(value, *c->at - '0', &value)) {
-                return refuse(c, "integer out of range");
-            }
+    for (; is_at_digit(c, base) || peek(c) == '_'; c->at++) {
+        if (*c->at != '_' &&
+            (__builtin_mul_overflow(value, base, &value) ||
+             __builtin_add_overflow(value, sign * (int)hex_digit((uint8_t)*c->at), &value))) {
+            return refuse(c, "integer out of range");
         }
-        c->at++;
     }
-    *integer_out = negative ? -value : value;
+    *integer_out = value;
     return STATUS_OK;
 }
 
@@ -250,17 +356,6 @@ read_strings(struct cursor *c, struct toml_value *value)
     }
     c->at++;
     return STATUS_OK;
-}
-
-static bool
-take_word(struct cursor *c, const char *word)
-{
-    size_t size = strlen(word);
-    if ((size_t)(c->end - c->at) < size || memcmp(c->at, word, size) != 0) {
-        return false;
-    }
-    c->at += size;
-    return true;
 }
 
 static enum status
@@ -299,6 +394,46 @@ add_value(struct cursor *c)
     return &document->values[document->count++];
 }
 
+/* Makes the key a table, to which the pairs that follow belong. */
+static enum status
+open_table(struct cursor *c, struct toml_value *name)
+{
+    TRY(descend(c, name));
+    for (unsigned i = 0; i < c->section_count; i++) {
+        if (strcmp(c->sections[i], name->section) == 0) {
+            return diag_fail(c->diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                             "line %d: table [%s] is opened twice: merge the two", c->line,
+                             name->section);
+        }
+    }
+    if (c->section_count == SECTIONS_MAX) {
+        return refuse(c, "too many tables");
+    }
+    c->section = c->sections[c->section_count++] = name->section;
+    return STATUS_OK;
+}
+
+static enum status read_pair(struct cursor *c);
+
+/* An empty one is refused, because the document would have no trace of its key. */
+static enum status
+read_inline_table(struct cursor *c, struct toml_value *name)
+{
+    const char *outer = c->section;
+    TRY(open_table(c, name));
+    skip_blanks(c);
+    if (peek(c) == '}') {
+        return refuse(c, "an empty inline table sets no key");
+    }
+    do {
+        TRY(read_pair(c));
+        skip_blanks(c);
+    } while (take_word(c, ","));
+    c->section = outer;
+    return take_word(c, "}") ? STATUS_OK
+                             : refuse(c, "',' or '}' is expected on an inline table's line");
+}
+
 static enum status
 read_pair(struct cursor *c)
 {
@@ -312,11 +447,13 @@ read_pair(struct cursor *c)
                              value.key, other->line);
         }
     }
-    if (peek(c) != '=') {
+    if (!take_word(c, "=")) {
         return refuse(c, "'=' is expected after the key");
     }
-    c->at++;
     skip_blanks(c);
+    if (take_word(c, "{")) {
+        return read_inline_table(c, &value);
+    }
     TRY(read_value(c, &value));
     *add_value(c) = value;
     return STATUS_OK;
@@ -325,26 +462,14 @@ read_pair(struct cursor *c)
 static enum status
 read_section(struct cursor *c)
 {
+    struct toml_value name = {.section = ""};
     c->at++; /* [ */
-    skip_blanks(c);
-    TRY(read_name(c, true, &c->section));
-    skip_blanks(c);
-    if (peek(c) != ']') {
-        return refuse(c, "']' is expected after the table's name");
+    if (peek(c) == '[') {
+        return refuse(c, "no key takes an array of tables");
     }
-    c->at++;
-    for (unsigned i = 0; i < c->section_count; i++) {
-        if (strcmp(c->sections[i], c->section) == 0) {
-            return diag_fail(c->diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-                             "line %d: table [%s] is opened twice: merge the two", c->line,
-                             c->section);
-        }
-    }
-    if (c->section_count == SECTIONS_MAX) {
-        return refuse(c, "too many tables");
-    }
-    c->sections[c->section_count++] = c->section;
-    return STATUS_OK;
+    TRY(read_key(c, &name));
+    return take_word(c, "]") ? open_table(c, &name)
+                             : refuse(c, "']' is expected after the table's name");
 }
 
 enum status
@@ -359,6 +484,9 @@ toml_parse(struct slice text, struct arena *arena, struct toml_document *documen
                        .document = document_out,
                        .section = "",
                        .diag = diag};
+    if (take_word(&c, "\xff\xfe") || take_word(&c, "\xfe\xff")) {
+        return refuse(&c, "the text is in UTF-16 or UTF-32: save it as UTF-8");
+    }
     for (skip_space(&c); c.at < c.end; skip_space(&c)) {
         TRY(peek(&c) == '[' ? read_section(&c) : read_pair(&c));
         skip_blanks(&c);

@@ -1,9 +1,9 @@
-/* toml.h: a strict reader of the part of TOML that configuration files need.
+/* toml.h: a reader of TOML 1.0 that gives a flat list of keys, each with the name of its table.
  *
- * Promises: tables, dotted table names, bare and dotted keys, basic and literal strings of one
- *           line, integers (with _), booleans and arrays of strings; everything else of TOML is
- *           refused with its line, as are duplicate keys and duplicate tables. Any bytes are
- *           safe to feed.
+ * Promises: all forms of tables, keys, strings, integers and booleans are read, and arrays of
+ *           strings. Floats, dates, other arrays, empty inline tables and a zero in a string
+ *           are refused by name and with their line, as are duplicate keys and tables. Any
+ *           bytes are safe to feed.
  * Owns:     the document's values lie in `arena`.
  * Fails:    STATUS_INVALID, F0000, "line N: ...".
  * SPDX-License-Identifier: Apache-2.0 */
