@@ -11,6 +11,7 @@
 #include "node/config/settings.h"
 #include "node/node.h"
 #include "node/operate/installed.h"
+#include "node/preflight.h"
 #include "node/security/certificate.h"
 #include "node/security/data_key.h"
 
@@ -128,7 +129,7 @@ warn_of_listener(const char *home)
 enum config_check {
     CHECK_HOME,  /* as the home's owner, who runs the server */
     CHECK_DRAFT, /* the same, but the draft of rustydb.toml may be the caller's own file */
-    CHECK_START, /* only what keeps a server of this user from starting */
+    CHECK_START, /* only what keeps this version from taking over from a running server */
 };
 
 static int
@@ -175,6 +176,13 @@ check_config(const char *home, const char *path, enum config_check check)
     }
     if (status == STATUS_OK && check != CHECK_START) {
         status = seeds_check_listener(&settings, founders, founder_count, &diag);
+    }
+    if (status == STATUS_OK && check != CHECK_START) {
+        status = preflight_check(&settings, founders, founder_count, &arena, &diag);
+        if (status != STATUS_OK && check == CHECK_DRAFT) { /* it may be for another node */
+            fprintf(stderr, PROGRAM ": WARNING: a start here would fail: %s\n", diag.message);
+            status = STATUS_OK;
+        }
     }
     if (status == STATUS_OK) {
         printf("%s: ok\n", path);

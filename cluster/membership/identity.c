@@ -48,10 +48,13 @@ identity_decode(struct slice bytes, const char *cluster_name, const char *node_n
     }
     if (!slice_equal(cluster, slice_from_text(cluster_name)) ||
         !slice_equal(node, slice_from_text(node_name))) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-                         "this data directory belongs to node \"%.*s\" of cluster \"%.*s\"",
-                         (int)node.size, (const char *)node.data, (int)cluster.size,
-                         (const char *)cluster.data);
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+                  "this data directory belongs to node \"%.*s\" of cluster \"%.*s\"",
+                  (int)node.size, (const char *)node.data, (int)cluster.size,
+                  (const char *)cluster.data);
+        diag_hint(diag, "Set [instance] name and [clustering] cluster_name to these, or change "
+                        "[paths] data_dir.");
+        return STATUS_INVALID;
     }
     return STATUS_OK;
 }

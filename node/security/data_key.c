@@ -16,6 +16,7 @@
 struct key_set {
     struct master_keys masters;
     uint8_t data[WRAPPED_BYTES]; /* the key; OpenSSL wants room for all of its input */
+    bool needs_writing;          /* it is new, or is not wrapped with the first master key */
 };
 
 static enum status
@@ -30,8 +31,7 @@ write_key(const struct env *env, const char *dir, const struct key_set *keys, st
 }
 
 static enum status
-unwrap_key(const struct env *env, const char *dir, struct slice wrapped, struct key_set *keys,
-           struct diag *diag)
+unwrap_key(struct slice wrapped, struct key_set *keys, struct diag *diag)
 {
     if (keys->masters.count == 0) {
         return keys_refuse(
@@ -42,7 +42,8 @@ unwrap_key(const struct env *env, const char *dir, struct slice wrapped, struct 
                       ? master_keys_unwrap(&keys->masters, wrapped, keys->data)
                       : -1;
     if (fitting >= 0) {
-        return fitting == 0 ? STATUS_OK : write_key(env, dir, keys, diag);
+        keys->needs_writing = fitting > 0;
+        return STATUS_OK;
     }
     return keys_refuse(
         "none of the master keys opens this data directory",
@@ -59,11 +60,12 @@ create_key(const struct env *env, const char *dir, struct key_set *keys, struct 
             "Only a new directory can be encrypted: resync the node.", diag);
     }
     ASSERT(RAND_priv_bytes(keys->data, CIPHER_KEY_BYTES) == 1);
-    return write_key(env, dir, keys, diag);
+    keys->needs_writing = true;
+    return STATUS_OK;
 }
 
 static enum status
-load_keys(const struct env *env, const struct settings *settings, struct key_set *keys,
+find_keys(const struct env *env, const struct settings *settings, struct key_set *keys,
           struct diag *diag)
 {
     const char *dir = settings->paths_data_dir;
@@ -71,12 +73,21 @@ load_keys(const struct env *env, const struct settings *settings, struct key_set
     TRY(master_keys_read(settings, &keys->masters, diag));
     enum status status = durable_file_read(env->vfs, dir, KEY_NAME, KEY_MAGIC, &wrapped, diag);
     if (status == STATUS_OK) {
-        status = unwrap_key(env, dir, buf_slice(&wrapped), keys, diag);
+        status = unwrap_key(buf_slice(&wrapped), keys, diag);
     } else if (status == STATUS_NOT_FOUND) {
         status = keys->masters.count == 0 ? STATUS_OK : create_key(env, dir, keys, diag);
     }
     buf_deinit(&wrapped);
     return status;
+}
+
+static enum status
+load_keys(const struct env *env, const struct settings *settings, struct key_set *keys,
+          struct diag *diag)
+{
+    TRY(find_keys(env, settings, keys, diag));
+    return keys->needs_writing ? write_key(env, settings->paths_data_dir, keys, diag)
+                               : STATUS_OK;
 }
 
 enum status
@@ -108,5 +119,19 @@ data_key_check_settings(const struct settings *settings, struct diag *diag)
     struct key_set keys = {0};
     enum status status = master_keys_read(settings, &keys.masters, diag);
     OPENSSL_cleanse(&keys, sizeof(keys));
+    return status;
+}
+
+enum status
+data_key_check_directory(const struct env *env, const struct settings *settings,
+                         struct diag *diag)
+{
+    struct key_set keys = {0};
+    struct diag why = {0}; /* a missing file leaves its message */
+    enum status status = find_keys(env, settings, &keys, &why);
+    OPENSSL_cleanse(&keys, sizeof(keys));
+    if (status != STATUS_OK) {
+        *diag = why;
+    }
     return status;
 }

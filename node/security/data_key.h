@@ -24,3 +24,7 @@ MUST_CHECK enum status data_key_rewrap(const struct env *env, const struct setti
 /* Checks that the master keys can be read, without a look at the data directory. */
 MUST_CHECK enum status data_key_check_settings(const struct settings *settings,
                                                struct diag *diag);
+/* Fails as data_key_open() would, but writes nothing and needs no lock. */
+MUST_CHECK enum status data_key_check_directory(const struct env *env,
+                                                const struct settings *settings,
+                                                struct diag *diag);

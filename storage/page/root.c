@@ -219,19 +219,53 @@ refuse_foreign(const struct block *blocks, struct diag *diag)
     return STATUS_OK;
 }
 
+static enum status
+refuse_other_size(const struct root_record *record, uint32_t page_size, struct diag *diag)
+{
+    if (record->page_size == page_size) {
+        return STATUS_OK;
+    }
+    diag_fail(
+        diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+        "pages are of %u bytes here, not %u: the size is fixed when a data directory is made",
+        record->page_size, page_size);
+    diag_hint(diag, "Set [storage] page_size = %u.", record->page_size);
+    return STATUS_INVALID;
+}
+
+/* Returns false if the file cannot be opened. */
+static bool
+peek_at_blocks(struct vfs *vfs, const char *path, struct block blocks_out[BLOCK_COUNT])
+{
+    struct vfs_file *file;
+    if (vfs_open(vfs, path, VFS_READ, &file, NULL) != STATUS_OK) {
+        return false;
+    }
+    for (unsigned i = 0; i < BLOCK_COUNT; i++) {
+        blocks_out[i] = read_block(file, i);
+    }
+    vfs_close(file);
+    return true;
+}
+
 enum status
 root_check_format(struct vfs *vfs, const char *path, struct diag *diag)
 {
-    struct vfs_file *file;
     struct block blocks[BLOCK_COUNT];
-    if (vfs_open(vfs, path, VFS_READ, &file, NULL) != STATUS_OK) {
-        return STATUS_OK;
+    return peek_at_blocks(vfs, path, blocks) ? refuse_foreign(blocks, diag) : STATUS_OK;
+}
+
+enum status
+root_check_page_size(struct vfs *vfs, const char *path, uint32_t page_size, struct diag *diag)
+{
+    struct block blocks[BLOCK_COUNT];
+    bool is_read = peek_at_blocks(vfs, path, blocks);
+    for (unsigned i = 0; is_read && i < BLOCK_COUNT; i++) {
+        if (blocks[i].state == BLOCK_LIVE) {
+            TRY(refuse_other_size(&blocks[i].record, page_size, diag));
+        }
     }
-    for (unsigned i = 0; i < BLOCK_COUNT; i++) {
-        blocks[i] = read_block(file, i);
-    }
-    vfs_close(file);
-    return refuse_foreign(blocks, diag);
+    return STATUS_OK;
 }
 
 /* The newest live root, if the other pair allows to trust it. */
@@ -292,11 +326,8 @@ root_open(struct root_file *root, struct vfs *vfs, const char *dir, uint32_t pag
     if (status == STATUS_OK) {
         status = choose(blocks, record_out, found_out, diag);
     }
-    if (status == STATUS_OK && *found_out && record_out->page_size != page_size) {
-        status = diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                           "pages are of %u bytes here, not %u: the size is fixed when a data "
-                           "directory is made",
-                           record_out->page_size, page_size);
+    if (status == STATUS_OK && *found_out) {
+        status = refuse_other_size(record_out, page_size, diag);
     }
     if (status != STATUS_OK) {
         root_close(root);

@@ -1,11 +1,23 @@
 #!/usr/bin/env bash
-# check_config_test.sh: --check-config finds a listener that other machines cannot reach, and files that the home's owner cannot read.
+# check_config_test.sh: --check-config finds keys that do not fit the machine or the data directory,
+# a listener that other machines cannot reach, and files that the home's owner cannot read.
 source "$(dirname "$0")/backup_lib.sh"
 up 1
 api=http://127.0.0.1:$(sql "$P" 'SELECT api_port FROM v_cluster_nodes')/api/v1
 equal "a REST body with a byte order mark" 200 "$(curl -sm 60 -o /dev/null -w '%{http_code}' -H 'Content-Type: application/json' \
     "$api/query" -d $'\xef\xbb\xbf{"sql": "SELECT $1::numeric", "params": [1.5]}')"
+check=(rusty-db-server --home "$DIR/n1" --check-config)
+equal "beside its own server" "$DIR/n1/conf/rustydb.toml: ok" "$("${check[@]}" 2>&1)"
+RUSTYDB_PATHS_DATA_DIR=other ok "${check[@]}"
+said "WARNING: a start would fail now: port $P"
 stop_all
+RUSTYDB_CLUSTERING_CLUSTER_NAME=other refused 'belongs to node "n1"' "${check[@]}"
+RUSTYDB_STORAGE_PAGE_SIZE=8192 refused 'pages are of 4096 bytes' "${check[@]}"
+(umask 077 && new_key >"$WORK/master")
+RUSTYDB_STORAGE_ENCRYPTION_ENABLED=true RUSTYDB_STORAGE_ENCRYPTION_KEY_FILE=$WORK/master refused 'has no file "key"' "${check[@]}"
+RUSTYDB_PATHS_LOGS_DIR=no/such refused 'No such file' "${check[@]}"
+RUSTYDB_PATHS_RUN_DIR=conf/rustydb.toml refused 'Not a directory' "${check[@]}"
+RUSTYDB_SERVER_INSECURE=true RUSTYDB_SERVER_LISTEN_HOST=192.0.2.1 refused 'an address of this machine' "${check[@]}"
 
 home=$WORK/home
 check=(rusty-db-server --home "$home" --check-config)
@@ -33,6 +45,7 @@ HELPERS+=($!)
 wait_for 30 answers "$P"
 said 'WARNING: [server] listen_host'
 kill $! && wait $!
+rm -r "$home/data"
 
 [ "$(id -u)" = 0 ] || exit 0
 say "root checks as the owner"
