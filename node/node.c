@@ -23,6 +23,7 @@
 #include "node/client/frontend.h"
 #include "node/config/secret.h"
 #include "node/config/seeds.h"
+#include "node/config/sites.h"
 #include "node/crash/crash_loop.h"
 #include "node/crash/crashed_statements.h"
 #include "node/integrity/integrity.h"
@@ -290,6 +291,9 @@ open_cluster(struct node *node, struct diag *diag)
     struct member founders[CLUSTER_MEMBERS_MAX];
     unsigned founder_count = 0;
     TRY(seeds_load(node->services->env.vfs, settings, founders, &founder_count, diag));
+    if (restore_mark_read(&node->services->env, settings->paths_data_dir) == RESTORE_COMPLETE) {
+        TRY(sites_restore(node->services->env.vfs, settings, founders, founder_count, diag));
+    }
     TRY(tls_check_member_count(node->services->env.tls, founder_count, diag));
     TRY(secret_read(settings, &node->services->arena, &node->services->secret, diag));
     if (node->services->secret.size == 0 && founder_count > 1 &&

@@ -2,6 +2,7 @@
 #include "base/errors.h"
 #include "node/client/frontend.h"
 #include "node/config/seeds.h"
+#include "node/config/sites.h"
 #include "node/operate/operate.h"
 #include "node/operate/switchover.h"
 #include "node/services/services.h"
@@ -90,18 +91,24 @@ const struct member_ops member_admin_ops = {.changed = changed,
 void
 member_admin_watch(struct member_admin *member_admin)
 {
+    struct services *services = member_admin->services;
     struct cluster_state state;
     struct diag diag = {0};
-    cluster_state(member_admin->services->cluster, &state);
+    cluster_state(services->cluster, &state);
     history_watch(member_admin->history, &state);
-    if (state.members_index > 1 && state.members_index != member_admin->listed_index &&
-        state.leader_id != 0) {
-        member_admin->listed_index = state.members_index;
-        if (seeds_save(member_admin->services->env.vfs, &member_admin->services->settings,
-                       &state, &diag) != STATUS_OK) {
-            log_warning(&member_admin->services->log, "node",
-                        "[clustering] seeds should name today's members: %s", diag.message);
-        }
+    if (state.members_index == member_admin->listed_index || state.leader_id == 0) {
+        return;
+    }
+    member_admin->listed_index = state.members_index;
+    if (state.members_index > 1 &&
+        seeds_save(services->env.vfs, &services->settings, &state, &diag) != STATUS_OK) {
+        log_warning(&services->log, "node",
+                    "[clustering] seeds should name today's members: %s", diag.message);
+    }
+    diag_clear(&diag);
+    if (sites_save(services->env.vfs, &services->settings, &state, &diag) != STATUS_OK) {
+        log_warning(&services->log, "node", "a restore here would not keep the sites: %s",
+                    diag.message);
     }
 }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # site_test.sh: a standby site of learners serves reads and slows no commit. A planned change of
 # site loses no transaction. When the primary site is lost, promote-site says what it gives up, and
-# the old site returns by difference, without the commits that only it had.
+# the old site returns by difference, without the commits that only it had. A restored cluster keeps its sites.
 source "$(dirname "$0")/runbook_lib.sh"
 up 3
 timeout 60 pgbench -q -i -s 1 -p "$P" >"$WORK/init.log" 2>&1 || fail "pgbench -i"
@@ -74,3 +74,15 @@ lag=$(must "$(port_of dr-1)" "SELECT max(lag_seconds)::int FROM v_replication_st
 for name in n1 n2 n3; do cluster local resume $name; done
 whole
 equal "marks on n1" "after known" "$(must "$P" "SELECT string_agg(what, ' ' ORDER BY what) FROM marks")"
+
+say "a restore keeps the sites, and moves the votes only to the site of the restored node"
+"$BIN/rusty-db-backup" --type full --port "$P" --output "$WORK/full" >/dev/null || fail "the backup"
+for plan in "dr-2:dr-1 dr-2" "n2:n1 n2 n3"; do
+    cluster local down >/dev/null || fail "local down"
+    rm -r "$DIR"/*/data
+    "$BIN/rusty-db-restore" --input "$WORK/full" --data-dir "$DIR/${plan%:*}/data" >/dev/null || fail "the restore"
+    up_again
+    whole
+    equal "voters" "${plan#*:}" "$(voters)"
+    equal "site dr" "dr-1 dr-2" "$(must "$P" "SELECT string_agg(node_name, ' ' ORDER BY node_name) FROM v_cluster_nodes WHERE site = 'dr'")"
+done

@@ -1,0 +1,19 @@
+/* sites.h: HOME/sites.toml: the members' sites, and which members stay learners.
+ *
+ * The list of members has both, but a restore founds a new list. So the file outlives the data
+ * directory, as members.toml does, which release 0.6.0 ignores if it has a second key.
+ * Thread: any that may block.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "cluster/cluster.h"
+#include "node/config/settings.h"
+
+/* Writes the file. It is removed if all members are to vote and are in the founders' site. */
+MUST_CHECK enum status sites_save(struct vfs *vfs, const struct settings *settings,
+                                  const struct cluster_state *state, struct diag *diag);
+/* Tells the founders of a restored directory what the file has; other names are passed over.
+ * This node gets a vote. If its site had none, the votes move there. F0000 for a wrong file. */
+MUST_CHECK enum status sites_restore(struct vfs *vfs, const struct settings *settings,
+                                     struct member *founders, unsigned count,
+                                     struct diag *diag);
