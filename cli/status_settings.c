@@ -14,44 +14,6 @@
     "FROM v$node_settings WHERE NOT is_per_node GROUP BY name, value, note) s "                \
     "WHERE differs OR note IS NOT NULL"
 
-/* Other keys may differ on purpose. The weakest login rules of any node are the cluster's. */
-static json_t *
-next_step(const json_t *rows)
-{
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
-        const char *name = verb_text(row, "name"), *note = verb_text(row, "note");
-        if (note[0] != '\0') {
-            return json_sprintf(
-                "see to %s on %s: %s", name,
-                json_string_value(json_array_get(json_object_get(row, "nodes"), 0)), note);
-        }
-        if (strcmp(name, "auth.rules") == 0) {
-            return json_string(
-                "the login rules differ between nodes, so set auth.rules with ALTER SYSTEM");
-        }
-    }
-    return NULL;
-}
-
-/* The node that words the summary does not know the settings of the others. If it has found
- * anything to do, that comes first. */
-static void
-amend_summary(json_t *status)
-{
-    json_int_t tolerance = json_integer_value(json_object_get(status, "failure_tolerance"));
-    bool is_well = strcmp(verb_text(status, "status"), "healthy") == 0 && tolerance > 0 &&
-                   json_array_size(json_object_get(status, "troubles")) == 0;
-    json_t *step = is_well ? next_step(json_object_get(status, "settings")) : NULL;
-    if (step != NULL) {
-        json_object_set_new(
-            status, "summary",
-            json_sprintf("The cluster survives the loss of any %d of its voters; %s.",
-                         (int)tolerance, json_string_value(step)));
-    }
-    json_decref(step);
-}
-
 bool
 status_lacks_view(const PGresult *result)
 {
@@ -78,7 +40,6 @@ status_add_settings(PGconn *connection, json_t *status)
                                                       : "the connection was lost"));
     }
     PQclear(result);
-    amend_summary(status);
 }
 
 static void

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/release.h"
+#include "cluster/cluster.h"
 #include "node/config/override_file.h"
 #include "node/operate/overrides.h"
 
@@ -24,6 +25,9 @@ struct overrides {
     atomic_bool is_taken;        /* a thread has the turn, which guards the rest */
     _Atomic(uint64_t) archivers; /* see overrides_archivers.c; it needs no turn */
     uint64_t saved_archivers;
+    struct heard_summary {
+        _Atomic(uint64_t) id, summary;
+    } heard[CLUSTER_MEMBERS_MAX]; /* by seat; see overrides_troubles.c; it needs no turn */
 
     struct arena arena;            /* of the next two */
     struct override_values stored; /* the rows of the catalog */
@@ -49,6 +53,9 @@ const char *overrides__archive_loss(struct overrides *overrides, unsigned archiv
 /* ---- with the turn ---- */
 void overrides__read_archivers(struct overrides *overrides);
 void overrides__share_archivers(struct overrides *overrides, struct arena *arena);
+/* Returns why the cluster's value of the key is not in force here, or "". */
+const char *overrides__note_on(const struct overrides *overrides, int no, struct arena *arena);
+void overrides__note_troubles(struct overrides *overrides, struct arena *arena);
 
 /* The values of a `change` are like the rows of the catalog. With `mends_file`, a file that
  * cannot be read counts as empty. */

@@ -437,6 +437,7 @@ overrides__follow(struct overrides *overrides, struct waiter *waiter, bool mends
         }
         logins_await_rules(overrides->logins, false);
         overrides__share_archivers(overrides, &arena);
+        overrides__note_troubles(overrides, &arena);
     }
     arena_deinit(&arena);
     return status;

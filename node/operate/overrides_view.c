@@ -34,15 +34,17 @@ shown_value(const struct settings *settings, int no, struct arena *arena)
     return override_format_value(&value, arena);
 }
 
-static const char *
-note_on(const struct overrides *overrides, int no, struct arena *arena)
+const char *
+overrides__note_on(const struct overrides *overrides, int no, struct arena *arena)
 {
-    const char *row = overrides->stored.of[no], *variable = override_key_variable(no, arena);
+    const char *row = overrides->stored.of[no];
+    bool is_set = row != NULL && strcmp(row, KEY_IS_RESET) != 0;
+    const char *variable = is_set ? override_key_variable(no, arena) : NULL;
     if (overrides->problems[no][0] != '\0') {
         return arena_printf(arena, "the cluster's value is not taken: %s",
                             overrides->problems[no]);
     }
-    if (row != NULL && strcmp(row, KEY_IS_RESET) != 0 && variable != NULL) {
+    if (variable != NULL) {
         return arena_printf(arena, "%s or an option overrides the cluster's value", variable);
     }
     return overrides->awaits_restart[no] ? "a restart is needed for the new value" : "";
@@ -59,7 +61,7 @@ overrides_answer_list(struct overrides *overrides, const struct peer_request *re
     struct settings settings = overrides_in_force(overrides, &arena);
     for (int no = 0; no < KEY_COUNT; no++) {
         const char *texts[] = {override_keys[no].full_name, shown_value(&settings, no, &arena),
-                               note_on(overrides, no, &arena)};
+                               overrides__note_on(overrides, no, &arena)};
         for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
             buf_append(reply_out, texts[i], strlen(texts[i]) + 1);
         }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # archive_alarm_test.sh: every node tells of an archive that fails, and its node is as fit to lead as any.
-# `replace` and `status` tell of an archiver that is lost, and `status` of other settings that need action.
+# `replace` and `status` tell of an archiver that is lost, and a setting that needs action is a trouble.
 source "$(dirname "$0")/backup_lib.sh"
 up 3
 stop_all
@@ -40,6 +40,12 @@ say "rules that differ, and a value that waits for a restart"
 configure n3 auth 'rules = ["host all all 127.0.0.1/32 trust"]'
 kill -HUP "$(node_pid n3)"
 wait_for 30 status_says "$P" '^The cluster survives.*the login rules differ'
+troubles_are() { [ "$(sql "$1" "SELECT string_agg(node_name || ': ' || trouble, ', ' ORDER BY node_name) FROM v_cluster_troubles")" = "$2" ]; }
+for port in $(all_ports); do wait_for 30 troubles_are "$port" 'n3: login rules differ'; done
+equal "health" 1 "$(must "$P" "SELECT count(*) FROM v_database_health WHERE message LIKE '%n3: login rules differ%'")"
 must "$P" "ALTER SYSTEM SET rules = 'host all all 127.0.0.1/32 trust'" 2>/dev/null
 must "$P" "ALTER SYSTEM SET max_connections = 77" 2>/dev/null
-wait_for 30 status_says "$P" '^The cluster survives.*max_connections on n1: a restart is needed'
+wait_for 30 status_says "$P" '^The cluster survives.*is not in force on n1'
+status_says "$P" 'max_connections is 500 on n1, n2, n3; a restart is needed' || fail "$(cat "$WORK/status")"
+must "$P" "ALTER SYSTEM RESET max_connections" 2>/dev/null
+wait_for 30 troubles_are "$P" ''
