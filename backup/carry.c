@@ -36,6 +36,7 @@ struct carrying {
     const struct carry_options *options;
     struct arena *arena;
     struct env env;
+    struct cleanup *cleanup;
     const char *data_dir, *exchange_dir, *scratch_dir;
     bool is_exchanged; /* by an earlier run */
     struct old_cluster cluster;
@@ -307,6 +308,7 @@ replace_directory(struct carrying *c, struct diag *diag)
     status = status == STATUS_OK ? transfer_to(c, home, diag) : status;
     old_cluster_stop(&c->cluster);
     TRY(status);
+    cleanup_defer(c->cleanup);
     TRY(make_directory(c, join(c, home, "/data"), diag));
     if (renameat2(AT_FDCWD, c->exchange_dir, AT_FDCWD, c->data_dir, RENAME_EXCHANGE) != 0) {
         return diag_errno(diag, errno, "exchange \"%s\" and \"%s\"", c->exchange_dir,
@@ -348,7 +350,7 @@ run(struct carrying *c, struct diag *diag)
         TRY(find_member(c, c->options->member_homes.texts[i], diag));
     }
     TRY(c->is_exchanged ? STATUS_OK : check_majority(c, diag));
-    enum status status = scratch_open(NULL, c->scratch_dir, &lock, diag);
+    enum status status = scratch_open(c->cleanup, c->scratch_dir, &lock, diag);
     if (status != STATUS_OK) {
         diag->hint[0] = '\0'; /* it names an option of other programs */
         diag_hint(diag, "Move it elsewhere: the command needs that name.");
@@ -356,7 +358,7 @@ run(struct carrying *c, struct diag *diag)
     }
     status = c->is_exchanged ? STATUS_OK : replace_directory(c, diag);
     status = status == STATUS_OK ? set_old_directories_aside(c, diag) : status;
-    scratch_close(NULL, c->scratch_dir, lock);
+    scratch_close(c->cleanup, c->scratch_dir, lock);
     return status;
 }
 
@@ -365,7 +367,8 @@ carry(const struct carry_options *options, struct arena *arena, struct diag *dia
 {
     struct carrying c = {.options = options,
                          .arena = arena,
-                         .env = {.vfs = vfs_system(), .clock = clock_system()}};
+                         .env = {.vfs = vfs_system(), .clock = clock_system()},
+                         .cleanup = cleanup_start()};
     c.data_dir = real_dir(&c, options->settings->paths_data_dir);
     c.exchange_dir = join(&c, c.data_dir, EXCHANGE_ENDING);
     c.scratch_dir = join(&c, c.data_dir, SCRATCH_ENDING);

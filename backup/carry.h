@@ -5,6 +5,7 @@
  *           the same call finishes a run that was killed. The new directory founds a cluster as
  *           a restored one does, and the other members join it with empty directories.
  * Fails:    for anything that today's server does not take; then nothing has changed.
+ *           The same holds after SIGINT, SIGTERM or SIGHUP, unless the exchange was due.
  *
  *   copies of the old directories --> old servers --SQL--> a scratch node --> its pages
  *       (old_cluster.h)                       (carry_sql.h)             NAME.exchange <-> NAME

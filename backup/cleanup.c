@@ -1,6 +1,7 @@
 /* cleanup.c: see cleanup.h. SPDX-License-Identifier: Apache-2.0 */
 #include "backup/cleanup.h"
 #include "backup/tool.h"
+#include "node/backup/restore_install.h"
 
 #include <limits.h>
 #include <pthread.h>
@@ -18,6 +19,7 @@ struct cleanup {
         char path[PATH_MAX]; /* "": none */
         ino_t inode;
     } noted[LEFTOVER_COUNT]; /* guarded by mu */
+    bool is_deferred;        /* guarded by mu */
 };
 
 static bool
@@ -27,20 +29,45 @@ is_there(const struct noted_file *file)
     return lstat(file->path, &there) == 0 && there.st_ino == file->inode;
 }
 
+static void
+remove_stage(const char *data_dir)
+{
+    struct env env = {.vfs = vfs_system()};
+    char stage[PATH_MAX + sizeof(RESTORE_STAGE_DIR)];
+    snprintf(stage, sizeof(stage), "%s/" RESTORE_STAGE_DIR, data_dir);
+    for (int i = 0; i < REMOVAL_TRIES && access(stage, F_OK) == 0; i++) {
+        STATUS_IGNORED(restore_stage_remove(&env, data_dir, NULL));
+    }
+}
+
+static void
+remove_leftovers(const struct noted_file noted[LEFTOVER_COUNT])
+{
+    if (is_there(&noted[LEFTOVER_PARTIAL])) {
+        unlink(noted[LEFTOVER_PARTIAL].path);
+    }
+    if (is_there(&noted[LEFTOVER_STAGE])) {
+        remove_stage(noted[LEFTOVER_STAGE].path);
+    }
+    for (int i = 0; i < REMOVAL_TRIES && is_there(&noted[LEFTOVER_SCRATCH]); i++) {
+        (void)scratch_remove(noted[LEFTOVER_SCRATCH].path);
+    }
+}
+
 static void *
 await_signal(void *arg)
 {
     struct cleanup *cleanup = arg;
-    const struct noted_file *partial = &cleanup->noted[LEFTOVER_PARTIAL],
-                            *scratch = &cleanup->noted[LEFTOVER_SCRATCH];
     int signal_no = 0;
     ASSERT(sigwait(&cleanup->signals, &signal_no) == 0);
     pthread_mutex_lock(&cleanup->mu);
-    if (is_there(partial)) {
-        unlink(partial->path);
-    }
-    for (int i = 0; i < REMOVAL_TRIES && is_there(scratch); i++) {
-        (void)scratch_remove(scratch->path);
+    if (cleanup->is_deferred) {
+        pthread_mutex_unlock(&cleanup->mu);
+        fprintf(stderr,
+                "\ninterrupted: the new data is being put in place, and that goes on\n");
+        ASSERT(sigwait(&cleanup->signals, &signal_no) == 0);
+    } else {
+        remove_leftovers(cleanup->noted);
     }
     cleanup_unblock_signals();
     (void)raise(signal_no);
@@ -82,6 +109,16 @@ cleanup_note(struct cleanup *cleanup, enum leftover kind, const char *path)
     snprintf(cleanup->noted[kind].path, PATH_MAX, "%s", exists ? path : "");
     cleanup->noted[kind].inode = there.st_ino;
     pthread_mutex_unlock(&cleanup->mu);
+}
+
+void
+cleanup_defer(struct cleanup *cleanup)
+{
+    if (cleanup != NULL) {
+        pthread_mutex_lock(&cleanup->mu);
+        cleanup->is_deferred = true;
+        pthread_mutex_unlock(&cleanup->mu);
+    }
 }
 
 void

@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "backup/old_cluster.h"
 #include "backup/carry_sql.h"
+#include "backup/cleanup.h"
 #include "backup/scratch_node.h"
 #include "base/address.h"
 #include "base/codec.h"
@@ -229,6 +230,7 @@ start_server(struct old_member *member, const char *program, struct arena *arena
     }
     pid_t parent = getpid(), pid = fork();
     if (pid == 0) {
+        cleanup_unblock_signals();
         if (prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent &&
             dup2(output, STDOUT_FILENO) >= 0 && dup2(output, STDERR_FILENO) >= 0) {
             execl(program, program, "--home", member->home, (char *)NULL);

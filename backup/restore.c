@@ -391,9 +391,12 @@ run(struct restoring *r, struct restore_result *result, struct diag *diag)
         return run_dry(r, result, diag);
     }
     TRY(claim_directory(r, diag));
+    struct cleanup *cleanup = r->options->is_scratch ? NULL : r->tool->cleanup;
+    cleanup_note(cleanup, LEFTOVER_STAGE, r->options->data_dir);
     enum status status = fill_stage(r, result, diag);
     status = status == STATUS_OK ? check_before_install(r, diag) : status;
     if (status == STATUS_OK) {
+        cleanup_defer(cleanup);
         return install(r, diag);
     }
     if (strcmp(diag->sqlstate, SQLSTATE_DISK_FULL) == 0) {
@@ -405,6 +408,7 @@ run(struct restoring *r, struct restore_result *result, struct diag *diag)
     if (restore_stage_remove(&r->env, r->options->data_dir, NULL) == STATUS_OK) {
         (void)rmdir(tool_join(r->tool, r->options->data_dir, "raft")); /* if it is empty */
     }
+    cleanup_note(cleanup, LEFTOVER_STAGE, NULL);
     return status;
 }
 

@@ -23,6 +23,7 @@ struct restore_options {
     const char *tablespace_mapping; /* "OLD=NEW,OLD=NEW"; NULL: the locations stay */
     bool without_tablespaces;       /* all pages go to data_dir */
     unsigned thread_count;          /* that unpack the files */
+    bool is_scratch; /* data_dir lies in a scratch folder, which a signal removes */
     bool force, verify;
     bool is_incremental; /* an earlier restore may be replaced if no server has run on it */
     bool is_dry_run;     /* the files are read and checked, and nothing is written */

@@ -102,7 +102,7 @@ restore_in_scratch(struct tool *tool, struct restore_options from,
     struct node *node = NULL;
     unsigned ports[PORT_COUNT] = {0};
     from.home = options->scratch;
-    from.without_tablespaces = true;
+    from.without_tablespaces = from.is_scratch = true;
     from.data_dir = tool_join(tool, options->scratch, "data");
     scratch_clear_environment(&tool->arena);
     connect_options_init(&tool->connect);

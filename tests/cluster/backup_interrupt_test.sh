@@ -1,19 +1,20 @@
 #!/usr/bin/env bash
-# backup_interrupt_test.sh: a signal ends a verification, and neither its scratch folder nor an unfinished file stays.
+# backup_interrupt_test.sh: a signal ends a verification or a restore, and neither a scratch folder nor an unfinished file stays.
 source "$(dirname "$0")/backup_lib.sh"
 up 1
 fill "$P" 300
 ok rusty-db-backup --type full --output "$B/full"
-# interrupted SIGNAL FILE ARGUMENTS...: the signal comes while the program is held up in FILE.scratch.
+# signal_at FOLDER SIGNAL COMMAND...: the signal comes while the command is held up after it has made FOLDER.
+signal_at() {
+    env --default-signal strace -Do /dev/null -e trace=mkdir -e inject=mkdir:delay_exit=2s:when=1 -P "$1" "${@:3}" >"$WORK/said" 2>&1 &
+    HELPERS+=($!)
+    wait_for 60 test -d "$1"
+    kill "-$2" "${HELPERS[-1]}"
+    wait "${HELPERS[-1]}" 2>/dev/null
+}
+# interrupted SIGNAL FILE ARGUMENTS...
 interrupted() {
-    local pid
-    env --default-signal strace -Do /dev/null -e trace=mkdir -e inject=mkdir:delay_exit=2s -P "$B/$2.scratch/pages" \
-        rusty-db-backup "${@:3}" >"$WORK/said" 2>&1 &
-    pid=$!
-    HELPERS+=("$pid")
-    wait_for 60 test -d "$B/$2.scratch/pages"
-    kill "-$1" $pid
-    wait $pid 2>/dev/null
+    signal_at "$B/$2.scratch/pages" "$1" rusty-db-backup "${@:3}"
     equal "the status after SIG$1" "$1" "$(kill -l $?)"
     equal "the files after SIG$1" full "$(ls "$B")"
 }
@@ -21,3 +22,11 @@ interrupted INT full --verify "$B/full"
 interrupted HUP full --verify "$B/full"
 interrupted TERM next --type full --output "$B/next" --verify
 ok rusty-db-backup --verify "$B/full"
+
+say "a restore is called off, until its data is put in place"
+restore=(rusty-db-restore --input "$B/full" --data-dir "$WORK/data")
+signal_at "$WORK/data/restoring/pages" INT "${restore[@]}" && fail "the restore went on"
+equal "the files of the restore" "" "$(find "$WORK/data" -type f -o -name restoring)"
+signal_at "$WORK/data/pages" INT "${restore[@]}" || fail "$(cat "$WORK/said")"
+said "goes on"
+[ -f "$WORK/data/pages/root" ] && [ ! -e "$WORK/data/restoring" ] || fail "the restore has not finished"

@@ -42,6 +42,10 @@ place single-clean
 refused 'has ended' "${carry[@]}" --old-bindir "$BIN"
 said "database files are incompatible"
 refused 'has ended' "${carry[@]}" --old-bindir "$WORK"
+"${carry[@]}" >/dev/null 2>&1 &
+wait_for 60 test -d "$DIR/n1/data.scratch/old-0"
+kill $! && wait $!
+equal "what an interrupted run leaves" "$DIR/n1/data" "$(echo "$DIR"/n1/data*)"
 equal "the directory after the refusals" "$before" "$(files data)"
 took_us ok "${carry[@]}"
 is_whole
