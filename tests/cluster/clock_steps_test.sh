@@ -33,6 +33,9 @@ backup_is_days_old() {
 backup() { ok rusty-db-backup --port "$(port_of n1)" --type "$1" --output "$B/$2"; }
 commit() { must "$P" "INSERT INTO t VALUES ('$1')"; }
 is_archived() { [ "$(sql "$P" "SELECT archived_position = applied_position FROM v_archive_status")" = t ]; }
+was_scrubbed_on_day() {
+    [ "$(sql "$P" "SELECT count(*) FROM v_scrub_status WHERE round((extract(epoch FROM finished_at) - $EPOCHSECONDS) / 86400) = $1")" = 2 ]
+}
 log_began_today() { [[ $(head -c 10 "$DIR/n1/logs/rustydb.log") < $(date -u -d +2days +%F) ]]; }
 
 echo +0 >"$WORK/clock"
@@ -47,7 +50,11 @@ on_day 30
 commit ahead
 backup full ahead
 wait_for 30 test -s "$DIR/n1/logs/rustydb.log.1"
+ok rusty-db-cluster scrub n1 --wait
+ok rusty-db-cluster scrub n2 --wait
+wait_for 30 was_scrubbed_on_day 30
 on_day 0
+wait_for 30 was_scrubbed_on_day 0
 commit right
 target=$(must "$P" "SELECT now()")
 commit late
@@ -57,6 +64,7 @@ equal "the base of an incremental backup" "$(info "$B/first" backup_id)" "$(info
 wait_for 30 log_began_today
 equal "the last login" t "$(must "$P" "SELECT last_login <= now() FROM v_users WHERE username = 'postgres'")"
 on_day 3
+wait_for 30 was_scrubbed_on_day 3
 for name in n1 n2; do wait_for 30 backup_is_days_old $name 3; done
 
 say "the clocks are behind"
