@@ -3,6 +3,7 @@
 #include "base/inherited.h"
 #include "base/owner.h"
 #include "base/release.h"
+#include "base/thread.h"
 #include "base/vfs.h"
 #include "node/auth/rules.h"
 #include "node/backup/archiver.h"
@@ -24,12 +25,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/prctl.h>
 #include <systemd/sd-daemon.h>
 #include <unistd.h>
 
 #define PROGRAM "rusty-db-server"
 #define STOP_SECONDS_MAX 30
+#define OWN_PROGRAM "/proc/self/exe"
+#define ROOM_RETRY_US 2000000
 #define PINGS_PER_TIMEOUT 4
 #define US_PER_S 1000000
 #define PIECE_BYTES_KEPT (1088 << 10) /* a log entry is a little above 1 MiB at most */
@@ -318,12 +322,38 @@ take_signals(void *arg)
     _exit(EXIT_GENERAL); /* the log has all that counts */
 }
 
+static bool
+is_to_stop(struct server *server)
+{
+    pthread_mutex_lock(&server->mu);
+    bool stop = server->stop;
+    pthread_mutex_unlock(&server->mu);
+    return stop;
+}
+
+static bool
+lacks_room(const struct diag *diag)
+{
+    return strcmp(diag->sqlstate, SQLSTATE_DISK_FULL) == 0;
+}
+
+/* A node that has run before waits for room on a full disk, because nobody is there to start
+ * it again. */
 static int
-open_node(const char *home, struct server *server)
+open_node(struct server *server, bool has_run)
 {
     struct diag diag = {0};
     struct node *node = NULL;
-    if (node_open(home, &node, &diag) != STATUS_OK) {
+    for (bool has_said = false; node_open(server->home, &node, &diag) != STATUS_OK;
+         has_said = true) {
+        if (has_run && lacks_room(&diag) && !is_to_stop(server)) {
+            if (!has_said) {
+                fprintf(stderr, PROGRAM ": waits for room on the disk: %s\n", diag.message);
+            }
+            diag_clear(&diag);
+            thread_sleep_us(ROOM_RETRY_US);
+            continue;
+        }
         diag_print(&diag, PROGRAM);
         return strcmp(diag.sqlstate, SQLSTATE_CONFIG_FILE_ERROR) == 0 ? EXIT_CONFIG : EXIT_OPEN;
     }
@@ -353,18 +383,9 @@ make_way(struct server *server)
 static _Noreturn void
 begin_anew(struct server *server)
 {
-    (void)execv("/proc/self/exe", server->argv);
+    (void)execv(OWN_PROGRAM, server->argv);
     fprintf(stderr, "rusty-db-server: cannot begin anew: %s\n", strerror(errno));
     _exit(EXIT_GENERAL);
-}
-
-static bool
-is_to_stop(struct server *server)
-{
-    pthread_mutex_lock(&server->mu);
-    bool stop = server->stop;
-    pthread_mutex_unlock(&server->mu);
-    return stop;
 }
 
 /* Until the node is to stop, for good or to be opened anew. */
@@ -375,7 +396,7 @@ run_node(struct server *server)
     enum node_end end = node_wait(node);
     if (end == NODE_DAMAGED) {
         node_leave_clients(node);
-        if (node_wants_repair(node) && !is_to_stop(server)) {
+        if ((node_wants_repair(node) || lacks_room(node_fault(node))) && !is_to_stop(server)) {
             begin_anew(server);
         }
         fprintf(stderr, "rusty-db-server: ended by a fault, see logs/rustydb.log\n");
@@ -418,7 +439,8 @@ serve(const char *home, char **argv)
     sigset_t taken = signals_taken();
     pthread_sigmask(SIG_BLOCK, &taken, NULL);
     warn_of_listener(home);
-    int exit_code = open_node(home, server);
+    bool has_run = strcmp((const char *)getauxval(AT_EXECFN), OWN_PROGRAM) == 0;
+    int exit_code = has_run ? EXIT_OK : open_node(server, false);
     if (exit_code != EXIT_OK) {
         return exit_code;
     }
@@ -427,9 +449,12 @@ serve(const char *home, char **argv)
         fprintf(stderr, "rusty-db-server: could not start the signal thread\n");
         return EXIT_GENERAL;
     }
+    if (has_run) { /* it may wait, so signals are taken first */
+        exit_code = open_node(server, true);
+    }
     sd_notify(0, "READY=1");
     while (exit_code == EXIT_OK && run_node(server) == NODE_RENEWED) {
-        exit_code = open_node(home, server);
+        exit_code = open_node(server, true);
     }
     return exit_code;
 }

@@ -351,6 +351,7 @@ void
 wal_stop(struct wal *wal)
 {
     if (wal->writer != NULL) {
+        atomic_store(&wal->is_stopping, true);
         worker_stop(wal->writer);
         wal->writer = NULL;
         /* What was appended becomes durable still: others may have agreed on it, so that it is

@@ -83,6 +83,8 @@ struct wal {
     int64_t mark_sync_interval_ms;
     struct worker *mark_syncer; /* NULL: the writer syncs the mark itself */
     atomic_bool mark_sync_is_due, mark_fails;
+    atomic_bool is_stopping;
+    bool is_held; /* the caller of wal_write_here() does the writer's work */
 
     struct mutex mu;
     struct cond durable_changed;

@@ -118,15 +118,20 @@ write_group(struct wal *wal, const struct wal_group *group, uint64_t *block_out,
     return STATUS_OK;
 }
 
-/* No room, no descriptor, no permission: that may pass, or an operator mends it. Others of the
- * cluster go on meanwhile; after a while the member had better end. */
+/* A shortage may pass, or an operator mends it, and the other members go on meanwhile. The
+ * writer's own thread waits for room until the log is stopped. After a while of any other
+ * shortage, such as of descriptors or permissions, the member had better end. */
 static enum status
 write_patiently(struct wal *wal, const struct wal_group *group, struct diag *diag)
 {
     enum status status = write_group(wal, group, &wal->written_block, diag);
-    for (int waited_ms = 0;
-         status == STATUS_LIMIT && wal->writer != NULL && waited_ms < SHORTAGE_PATIENCE_MS;
+    for (int64_t waited_ms = 0; status == STATUS_LIMIT && wal->writer != NULL;
          waited_ms += SHORTAGE_RETRY_MS) {
+        bool awaits_room = strcmp(diag->sqlstate, SQLSTATE_DISK_FULL) == 0 && !wal->is_held &&
+                           !atomic_load(&wal->is_stopping);
+        if (waited_ms >= SHORTAGE_PATIENCE_MS && !awaits_room) {
+            break;
+        }
         if (waited_ms == 0) {
             log_warning(wal->env->log, "cluster", "the log waits: %s", diag->message);
         }
@@ -326,7 +331,9 @@ wal_write_here(struct wal *wal)
         return false;
     }
     bool durable = false;
+    wal->is_held = true;
     bool more = write_whole(wal, &durable);
+    wal->is_held = false;
     worker_release(wal->writer, more);
     return durable;
 }
