@@ -331,7 +331,8 @@ struct sql_part {
     enum sql_savepoint savepoint;
     struct slice name; /* of the setting, prepared statement or savepoint; empty: all of them */
     bool undoes;       /* a session that never had it need not be told */
-    bool sets_isolation;  /* of the transaction under way, without beginning a block */
+    bool takes_snapshot;
+    bool sets_isolation;  /* of this transaction or of later ones, without beginning a block */
     const char *executed; /* the name in an EXECUTE, also below EXPLAIN or CREATE; or NULL */
 };
 typedef void (*sql_part_fn)(void *arg, const struct sql_part *part);
@@ -342,7 +343,7 @@ void sql_prepared_each_part(const struct sql_prepared *prepared, sql_part_fn eac
 const char *sql_script_text(const struct sql_script *script);
 /* ---- an implicit transaction that has only read goes on in another session: handover.c
  * ---- */
-/* It has no snapshot yet, and the session has not asked to read on this node alone. */
+/* It has read nothing yet, and the session has not asked to read on this node alone. */
 bool sql_may_change_node(const struct sql_session *session);
 /* Of the transaction under way, or else of the next one. */
 bool sql_is_repeatable_read(const struct sql_session *session);

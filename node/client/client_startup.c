@@ -13,7 +13,6 @@
 #include <strings.h>
 
 #define OPTIONS_MAX 64
-#define ROUTER_TLS_OPTION "_pq_.rustydb.tls"
 #define OPERATORS_PLACES 3U /* beyond max_connections */
 
 struct startup {
@@ -23,6 +22,7 @@ struct startup {
     uint32_t pid;       /* with router_id: of the client there; 0: the router did not tell */
     const char *peer;   /* with pid: the client's "host:port" */
     const char *tls;    /* with router_id: of the client there; NULL: the router did not tell */
+    bool repeats;       /* with router_id: see client->router_repeats */
     unsigned option_count;
     struct {
         const char *name, *value;
@@ -87,6 +87,8 @@ read_parameters(struct slice body, struct startup *startup, struct diag *diag)
             startup->peer = end + strspn(end, " ");
         } else if (strcmp(name, ROUTER_TLS_OPTION) == 0) {
             startup->tls = value;
+        } else if (strcmp(name, ROUTER_REPEATS_OPTION) == 0) {
+            startup->repeats = true;
         } else if (strcmp(name, "replication") == 0) {
             startup->replication = value;
         } else if (!is_protocol_option(name)) {
@@ -312,7 +314,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     }
     TRY(sql_session_open(client->services->engine, &options, &client->session, diag));
     client->is_relayed = startup->router_id != 0;
-    client->router_repeats = client->is_relayed && startup->tls != NULL;
+    client->router_repeats = client->is_relayed && startup->repeats;
     atomic_store(&client->router_id, startup->router_id);
     for (unsigned i = 0; i < startup->option_count; i++) {
         TRY(apply_option(client, startup->options[i].name, startup->options[i].value, diag));
@@ -337,7 +339,8 @@ negotiate(struct client *client, uint32_t code, struct slice body)
     uint32_t count = 0;
     for (const char *name; (name = read_cstring(&reader)) != NULL && name[0] != '\0';) {
         UNUSED(read_cstring(&reader));
-        if (is_protocol_option(name) && strcmp(name, ROUTER_TLS_OPTION) != 0) {
+        if (is_protocol_option(name) && strcmp(name, ROUTER_TLS_OPTION) != 0 &&
+            strcmp(name, ROUTER_REPEATS_OPTION) != 0) {
             wire_cstring(&names, name);
             count++;
         }

@@ -512,8 +512,10 @@ send_startup(struct relay *relay)
     snprintf(id, sizeof(id), "%llu %u %u %s", (unsigned long long)client->services->identity.id,
              client->role_id, client->pid, client->peer);
     wire_cstring(&packet, id);
-    wire_cstring(&packet, "_pq_.rustydb.tls"); /* an older node ignores names with _pq_. */
+    wire_cstring(&packet, ROUTER_TLS_OPTION); /* an older node ignores names with _pq_. */
     wire_cstring(&packet, client->tls);
+    wire_cstring(&packet, ROUTER_REPEATS_OPTION);
+    wire_cstring(&packet, "on");
     sql_each_startup_setting(client->session, startup_setting,
                              &(struct startup_packet){relay, &packet});
     buf_u8(&packet, 0);
@@ -606,20 +608,22 @@ repeat_error(const struct buf *message, struct diag *diag)
 }
 
 enum status
-relay__run_own_part(struct relay *relay, struct slice messages, struct diag *diag)
+relay__run_own_part(struct relay *relay, struct slice messages, unsigned *succeeded_out,
+                    struct diag *diag)
 {
     struct buf message = BUF_EMPTY;
     enum status status = STATUS_OK;
     bool failed = false;
+    *succeeded_out = 0;
     relay_send(relay, messages);
     relay__send_empty(relay, 'H');
-    for (unsigned due = relay__answers_due(messages); due > 0 && !failed;) {
+    for (unsigned due = relay__answers_due(messages); *succeeded_out < due && !failed;) {
         status = relay_receive(relay, RELAY_WAIT_ANSWER, &message, diag);
         if (status != STATUS_OK) {
             break;
         }
         failed = message.data[0] == 'E';
-        due -= strchr(LAST_ANSWERS, message.data[0]) != NULL;
+        *succeeded_out += strchr(LAST_ANSWERS, message.data[0]) != NULL;
     }
     if (failed) {
         relay__send_empty(relay, 'S');

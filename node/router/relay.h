@@ -18,6 +18,11 @@
 
 #include "node/client/wire.h"
 
+/* Options of a router's StartupMessage. With the second one it promises that the bytes behind
+ * the name in a Close are its own. A router of 0.6.0 passes on those of its client. */
+#define ROUTER_TLS_OPTION "_pq_.rustydb.tls"
+#define ROUTER_REPEATS_OPTION "_pq_.rustydb.repeats"
+
 struct client;
 struct relay;
 struct sql_prepared;

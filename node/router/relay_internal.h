@@ -47,7 +47,7 @@ struct relay {
     struct list notes;            /* SET statements and their like: relay_session.c */
     struct list configured;       /* notes of what set_config() left there: after block_notes */
     struct list block_notes;      /* notes of the transaction under way */
-    struct list suspended_notes;  /* its notes of settings, while relay->steps exist */
+    struct list suspended_notes;  /* its notes, while relay->steps exist */
     struct list bound_texts;      /* of the portals there that may need a note when they run */
     struct relay_note *executed;  /* what EXECUTE has left for relay_unit_ended() */
     size_t customs_told;          /* how many of the custom settings here exist there, too */
@@ -110,7 +110,7 @@ bool relay__begin_there(struct relay *relay, const char *begin);
 /* Runner: runs extended messages of the router there, outside a block. Their transaction stays
  * open. STATUS_INVALID: one of them has failed with that error, which ends the transaction. */
 MUST_CHECK enum status relay__run_own_part(struct relay *relay, struct slice messages,
-                                           struct diag *diag);
+                                           unsigned *succeeded_out, struct diag *diag);
 /* Runner: a pause before another try; 57P03 at the deadline. */
 MUST_CHECK enum status relay_rest(struct relay *relay, int64_t deadline_ns, struct diag *diag);
 /* Runner: gives the link up (broken, or to a node that is not the primary). */
@@ -282,10 +282,12 @@ const char *relay__untold(struct relay *relay, struct buf *before);
  * statements that the session there needs, or NULL; the second follows that session. */
 const char *relay__untold_roles(struct relay *relay);
 void relay__adopt_roles(struct relay *relay);
-/* The notes of a transaction's settings are put aside while it moves. When they are resumed,
- * they count as having run where it goes on. */
+/* The notes of a transaction are put aside while it moves. When they are resumed, they count as
+ * having run where it goes on. */
 void relay__suspend_notes(struct relay *relay);
 void relay__resume_notes(struct relay *relay, bool there);
+/* PREPARE and DEALLOCATE do not depend on the transaction's outcome. True: there was one. */
+bool relay__keep_suspended_prepares(struct relay *relay);
 void relay__forget_suspended_notes(struct relay *relay);
 /* The session there is gone, and its block. */
 void relay__untell(struct relay *relay);

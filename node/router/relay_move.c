@@ -283,20 +283,41 @@ note_rebind(struct relay *relay, const struct step *portal)
     }
 }
 
-/* STATUS_INVALID: the primary has refused the step, and its transaction is gone. */
-static enum status
-send_step(struct relay *relay, const struct step *step, struct diag *diag)
+/* The step that has the message with that number, from 0. */
+static struct step *
+step_of_message(struct relay *relay, unsigned number)
 {
-    if (step->kind == STEP_PORTAL) {
-        relay__note_own_query(relay, true);
-        TRY(relay__run_own_part(relay, buf_slice(&step->bytes), diag));
-        note_rebind(relay, step);
-        return STATUS_OK;
+    for (struct list *link = relay->steps.next;; link = link->next) {
+        ASSERT(link != &relay->steps);
+        struct step *step = LIST_ITEM(link, struct step, link);
+        unsigned count =
+            step->kind == STEP_PORTAL ? relay__answers_due(buf_slice(&step->bytes)) : 1;
+        if (number < count) {
+            return step;
+        }
+        number -= count;
     }
-    struct buf message = BUF_EMPTY;
-    write_record(&message, buf_slice(&step->bytes));
-    enum status status = relay__run_own_part(relay, buf_slice(&message), diag);
-    buf_deinit(&message);
+}
+
+/* STATUS_INVALID: the primary has refused *refused_out, and its transaction is gone. */
+static enum status
+send_steps(struct relay *relay, struct step **refused_out, struct diag *diag)
+{
+    struct buf messages = BUF_EMPTY;
+    unsigned succeeded = 0;
+    LIST_EACH(link, &relay->steps)
+    {
+        const struct step *step = LIST_ITEM(link, struct step, link);
+        if (step->kind == STEP_PORTAL) {
+            relay__note_own_query(relay, true);
+            buf_append(&messages, step->bytes.data, step->bytes.size);
+        } else {
+            write_record(&messages, buf_slice(&step->bytes));
+        }
+    }
+    enum status status = relay__run_own_part(relay, buf_slice(&messages), &succeeded, diag);
+    buf_deinit(&messages);
+    *refused_out = status == STATUS_INVALID ? step_of_message(relay, succeeded) : NULL;
     return status;
 }
 
@@ -314,21 +335,31 @@ resume_at_first_release(struct relay *relay, struct diag *diag)
 enum status
 relay__resume_there(struct relay *relay, struct diag *diag)
 {
-    if (!list_empty(&relay->steps) && relay->primary_release == RELEASE_FIRST) {
+    if (relay->primary_release != RELEASE_FIRST && relay__keep_suspended_prepares(relay)) {
+        TRY(relay_ready_link(relay, relay->patience_end_ns, diag));
+    }
+    if (relay->primary_release == RELEASE_FIRST &&
+        !(list_empty(&relay->steps) && list_empty(&relay->suspended_notes))) {
         return resume_at_first_release(relay, diag);
     }
-    for (struct list *link = relay->steps.next; link != &relay->steps;) {
-        struct step *step = LIST_ITEM(link, struct step, link);
-        enum status status = send_step(relay, step, diag);
+    while (!list_empty(&relay->steps)) {
+        struct step *refused = NULL;
+        enum status status = send_steps(relay, &refused, diag);
         if (status == STATUS_OK) {
-            link = link->next;
-        } else if (status == STATUS_INVALID && step->kind == STEP_PORTAL) {
-            diag_clear(diag);
-            step_delete(step);
-            link = relay->steps.next;
-        } else {
+            break;
+        }
+        if (refused == NULL || refused->kind != STEP_PORTAL) {
             forget_steps(relay, true); /* a Bind may be what has ended that server */
             return status;
+        }
+        diag_clear(diag);
+        step_delete(refused);
+    }
+    LIST_EACH(link, &relay->steps)
+    {
+        const struct step *step = LIST_ITEM(link, struct step, link);
+        if (step->kind == STEP_PORTAL) {
+            note_rebind(relay, step);
         }
     }
     return STATUS_OK;

@@ -89,7 +89,7 @@ unit_needs_primary(struct client *client, struct slice unit)
 
 /* The transaction that is open behind the statements seen so far. */
 struct open_transaction {
-    bool is_block, may_be_repeatable;
+    bool is_block, may_be_repeatable, reads;
 };
 
 /* sql_part_fn */
@@ -100,9 +100,10 @@ follow_transaction(void *arg, const struct sql_part *part)
     if ((part->says & SQL_SAYS_BEGIN) != 0) {
         open->is_block = true;
     } else if (part->says == SQL_SAYS_COMMIT || part->says == SQL_SAYS_ROLLBACK) {
-        open->is_block = false;
+        open->is_block = open->reads = false;
     }
-    open->may_be_repeatable |= part->sets_isolation && !open->is_block;
+    open->may_be_repeatable |= part->sets_isolation;
+    open->reads |= part->takes_snapshot;
 }
 
 /* A later part may need the primary, which could not give it the snapshot of this one. */
@@ -122,7 +123,7 @@ leaves_repeatable_read_open(struct client *client, struct slice part)
         }
     }
     relay__walk_deinit(&walk);
-    return open.may_be_repeatable && !open.is_block;
+    return open.may_be_repeatable && open.reads && !open.is_block;
 }
 
 /* ---- running a unit here ---- */

@@ -196,13 +196,22 @@ relay__untell(struct relay *relay)
 void
 relay__suspend_notes(struct relay *relay)
 {
-    LIST_EACH(link, &relay->block_notes)
+    list_move_all(&relay->suspended_notes, &relay->block_notes);
+}
+
+bool
+relay__keep_suspended_prepares(struct relay *relay)
+{
+    bool has_kept = false;
+    LIST_EACH(link, &relay->suspended_notes)
     {
-        if (LIST_ITEM(link, struct relay_note, link)->own != SQL_OWN_PREPARED) {
-            list_remove(link);
-            list_push_back(&relay->suspended_notes, link);
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        if (note->own == SQL_OWN_PREPARED) {
+            keep(relay, note);
+            has_kept = true;
         }
     }
+    return has_kept;
 }
 
 void
@@ -219,6 +228,7 @@ relay__resume_notes(struct relay *relay, bool there)
 void
 relay__forget_suspended_notes(struct relay *relay)
 {
+    UNUSED(relay__keep_suspended_prepares(relay));
     forget_notes(&relay->suspended_notes);
 }
 
@@ -490,6 +500,9 @@ note_effect(void *arg, const struct sql_part *part)
                 take_signature(relay, note);
             }
             list_push_back(&relay->block_notes, &note->link);
+        }
+        if (part->own == SQL_OWN_ALL) {
+            relay_block_ended(noting->client, true); /* no later error undoes it */
         }
     } else if (part->savepoint != SQL_SAVEPOINT_NOT) {
         if (has_block_notes(noting->client)) {

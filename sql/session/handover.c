@@ -21,7 +21,7 @@ enum value_flag { VALUE_IS_LOCAL = 1, VALUE_IS_DEFAULT = 2, VALUE_IS_CONFIGURED 
 bool
 sql_may_change_node(const struct sql_session *session)
 {
-    return !session->transaction.snapshot_taken &&
+    return !session->transaction.has_read &&
            !(session->settings.read_only && session->settings.reads == SETTINGS_READS_LOCAL);
 }
 
@@ -45,7 +45,7 @@ sql_describe_transaction(struct sql_session *session, struct buf *record)
     if (transaction->txn == NULL) {
         return false;
     }
-    bool keeps_snapshot = transaction->repeatable_read && transaction->snapshot_taken;
+    bool keeps_snapshot = transaction->repeatable_read && transaction->has_read;
     buf_u8(record, 'T');
     buf_be64(record, (uint64_t)session->cx.txn_start_us);
     buf_be64(record, keeps_snapshot ? txn_snapshot_csn(transaction->txn).v : 0);

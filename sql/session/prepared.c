@@ -434,6 +434,10 @@ choose_literals(struct sql_context *cx, const struct sql_prepared *prepared,
                 const struct plan_unit *old, struct literal_basis *basis_out)
 {
     const struct settings *settings = &cx->session->settings;
+    if (prepared->first_literals != NULL) {
+        *basis_out = *prepared->first_literals;
+        return STATUS_OK;
+    }
     bool keeps = old != NULL && prepared->count == 1 &&
                  old->literals.path_changes == settings->path_changes &&
                  (old->now_was_read || old->literals.style_changes != settings->style_changes);
@@ -837,7 +841,9 @@ prepared__copy_with_types(struct sql_session *session, const struct sql_prepared
         TRY(check_types(session, types, count, diag));
         copy = prepared__within(session, prepared->owner, ast, types, count);
     }
+    copy->first_literals = prepared->first_literals;
     enum status status = compile_admitted(session, copy, diag);
+    copy->first_literals = NULL;
     if (status != STATUS_OK) {
         prepared_unref(copy);
         return status;

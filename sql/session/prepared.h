@@ -107,7 +107,8 @@ struct sql_prepared {
         bool may_write;
         uint64_t version; /* sql_routing_version(); 0: not asked yet */
     } calls;              /* what route_calls.c found out about the functions that it calls */
-    struct sql_prepared *owner;    /* of PREPARE: the text whose tree it borrows; a reference */
+    struct sql_prepared *owner; /* of PREPARE: the text whose tree it borrows; a reference */
+    const struct literal_basis *first_literals; /* lent for its first plan, or NULL */
     struct repetition *repetition; /* in `arena`, or NULL; such a text is not in the cache */
 };
 

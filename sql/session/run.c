@@ -548,6 +548,7 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
     if ((statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) != 0) {
         TRY(session__await_read(session, ast, &result->diag));
         TRY(session_snapshot(session, &result->diag));
+        session->transaction.has_read = true;
         TRY(session__read_maintenance(session, &result->diag));
     }
     return run__reads_for_client(ast) /* before any row is sent */

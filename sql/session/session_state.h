@@ -114,6 +114,7 @@ struct session_transaction {
 
     /* snapshot and catalog */
     bool snapshot_taken;
+    bool has_read; /* a statement has begun with a snapshot; a Parse alone does not count */
     bool snapshot_unconfirmed; /* the snapshot was taken without asking the voters */
     uint64_t snapshot_term;    /* the term that admitted writers at that time; 0: none did */
     struct csn kept_csn;       /* of session_hold_snapshot(); 0: none */

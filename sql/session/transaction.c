@@ -259,7 +259,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->transaction.txn = NULL;
     session->cx.txn = NULL;
     session->transaction.block = block_after;
-    session->transaction.snapshot_taken = false;
+    session->transaction.snapshot_taken = session->transaction.has_read = false;
     session->transaction.kept_csn.v = 0;
     session->transaction.in_pipeline = session->transaction.executed.is_pending = false;
     session->transaction.savepoints = NULL;

@@ -451,7 +451,9 @@ statement_discard(struct sql_session *session, struct run *run, struct sql_sink 
         advisory_release_session(session);
         session->sequence_count = 0;
         session->last_sequence = 0;
-        return ddl_discard_temporary(session);
+        TRY(ddl_discard_temporary(session));
+        settings_commit(&session->settings); /* as in PostgreSQL, no later error undoes it */
+        return STATUS_OK;
     case AST_DISCARD_SEQUENCES:
         session->sequence_count = 0;
         session->last_sequence = 0;

@@ -88,6 +88,20 @@ moved "READ ONLY" "1 2 C[SET] 1 2 E[25006] Z[I]" "P SET TRANSACTION READ ONLY" R
 moved "the start time" "1 2 C[SET] 1 2 D[] C[SELECT 1] 1 2 D[t] C[SELECT 1] Z[I]" \
     "P SET timezone = UTC" R H "W C" "P SELECT substr(remember(now()::text), 0, 0)" R H "W C" \
     "P SELECT now() = current_setting('app.v')::timestamptz $there" R S
+moved "a deferred constraint" "C[CREATE TABLE] Z[I] 1 2 C[SET CONSTRAINTS] 1 2 C[INSERT 0 1] 1 2 C[INSERT 0 1] Z[I]" \
+    "Q CREATE TABLE tree (id int PRIMARY KEY, parent int REFERENCES tree DEFERRABLE)" "P SET CONSTRAINTS ALL DEFERRED" R H "W C" \
+    "P INSERT INTO tree VALUES (1, 2)" R "P INSERT INTO tree VALUES (2, 2)" R S
+moved "DISCARD ALL" "C[PREPARE] C[SET] Z[I] 1 2 C[DISCARD ALL] 1 2 E[26000] Z[I] T D[none] C[SHOW] Z[I]" \
+    "Q PREPARE q AS DELETE FROM counter; SET ROLE guest" "P DISCARD ALL" R H "W C" "P EXECUTE q" R S "Q SHOW role"
+# The literals of a statement keep their values on the node that first needs it under other settings.
+literals="SELECT to_char('01/02/2020 9:00'::timestamptz AT TIME ZONE 'UTC', 'MM HH24')"
+styles="Q SET datestyle = dmy; SET timezone = '<+09>-09:00'"
+moved "literals" "C[SET] C[SET] Z[I] 1 Z[I] C[PREPARE] C[RESET] Z[I] C[BEGIN] T D[02 00] C[SELECT 1] Z[T] 2 D[02 00] C[SELECT 1] Z[T]" \
+    "$styles" "P:s $literals" S "Q PREPARE q AS $literals; RESET ALL" "Q BEGIN; EXECUTE q" R:s S
+moved "literals that the primary has read" "C[SET] C[SET] Z[I] C[BEGIN] C[PREPARE] C[RESET] C[COMMIT] Z[I] T D[02 00] C[SELECT 1] Z[I]" \
+    "$styles" "Q BEGIN; PREPARE q AS $literals; RESET ALL; COMMIT" "Q EXECUTE q"
+moved "a Parse alone stays under REPEATABLE READ" "C[SET] Z[I] 1 2 D[t] C[SELECT 1] Z[I]" \
+    "Q SET default_transaction_isolation = 'repeatable read'" "P SELECT pg_is_in_recovery()" H "W 1" R S
 moved "a strong read between a Bind and its Execute" "C[SET] Z[I] 1 2 D[1] C[SELECT 1] 1 2 D[1] C[SELECT 1] Z[I]" \
     "Q SET rustydb.read_consistency = strong" "P TABLE guarded" B@p H "W 2" E@p "P SELECT length(remember('a'))" R S
 

@@ -20,3 +20,14 @@ equal "a portal before a write" "C[PREPARE] Z[I] 2 1 2 C[CREATE TABLE] E[34000] 
     "$(converse "Q PREPARE e AS SELECT 1" B:e@p H "W 2" "P CREATE TABLE written ()" R E@p S)"
 equal "a SET before a write" "1 2 C[SET] 1 2 D[a] C[SELECT 1] Z[I]" \
     "$(converse "P SET app.v = a" R H "W C" "P SELECT current_setting('app.v') FOR UPDATE" R S)"
+must "$(port_of "$replica")" "CREATE TABLE kept ()"
+equal "a PREPARE behind a SET" "1 2 C[SET] 1 2 C[PREPARE] 1 2 C[DELETE 0] 1 2 C[SELECT 0] Z[I]" \
+    "$(converse "P SET search_path = information_schema" R "P PREPARE v AS SELECT FROM schemata LIMIT 0" R H "W C" "W C" \
+        "P DELETE FROM public.kept" R "P EXECUTE v" R S)"
+
+# A router of 0.6.0 passes on the bytes behind a Close, so the primary must not take them for a router's.
+old=$(primary_name)
+cluster --switchover --from "$old" --to "$replica" --dir "$DIR" >/dev/null || fail "switchover to $replica"
+replica=$old
+equal "bytes behind a Close" "C[BEGIN] Z[T] E[22012] Z[E] 3 E[25P02] Z[E]" \
+    "$(converse "Q BEGIN" "Q SELECT 1 / 0" "C:a P" "P:a SELECT 1" S)"

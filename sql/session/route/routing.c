@@ -166,10 +166,12 @@ sql_script_says(const struct sql_script *script)
 static bool
 sets_isolation(const struct ast_set *set)
 {
-    return set->kind == AST_SET_TRANSACTION
-               ? set->modes.isolation != AST_ISOLATION_DEFAULT
-               : set->kind == AST_SET_VALUE &&
-                     strcasecmp(set->name, "transaction_isolation") == 0;
+    if (set->kind == AST_SET_TRANSACTION || set->kind == AST_SET_SESSION_CHARACTERISTICS) {
+        return set->modes.isolation == AST_ISOLATION_REPEATABLE_READ;
+    }
+    return set->kind == AST_SET_VALUE &&
+           (strcasecmp(set->name, "transaction_isolation") == 0 ||
+            strcasecmp(set->name, "default_transaction_isolation") == 0);
 }
 
 /* What a statement makes of the session, in `part`. */
@@ -238,11 +240,12 @@ executed_name(const struct ast_statement *ast)
 static struct sql_part
 part_of(const struct sql_prepared *prepared, const struct ast_statement *ast)
 {
-    struct sql_part part = {.text =
-                                slice_make(prepared->text + ast->text_offset, ast->text_size),
-                            .offset = ast->text_offset,
-                            .says = says(ast),
-                            .executed = executed_name(ast)};
+    struct sql_part part = {
+        .text = slice_make(prepared->text + ast->text_offset, ast->text_size),
+        .offset = ast->text_offset,
+        .says = says(ast),
+        .takes_snapshot = (statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) != 0,
+        .executed = executed_name(ast)};
     tell_own(ast, &part);
     if (ast->kind == AST_TRANSACTION && ast->transaction.kind >= AST_TXN_SAVEPOINT) {
         part.savepoint = ast->transaction.kind == AST_TXN_SAVEPOINT ? SQL_SAVEPOINT_SET
