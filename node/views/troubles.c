@@ -119,6 +119,8 @@ member_advice(struct services *services, const struct cluster_state *cluster,
                 ? "run `rusty-db-cluster join` on the machine of {}"
                 : "the join token of {} has expired, so run `rusty-db-cluster replace {}` or "
                   "`remove-node {}`";
+    } else if (trouble == TROUBLE_SILENT && (row->trouble & TROUBLE_DISK) != 0) {
+        advice = "make room on the disk of {}, and start {} if it has ended";
     } else if (trouble == TROUBLE_LOG && (row->trouble & TROUBLE_DISK) != 0) {
         advice = troubles_advice(TROUBLE_DISK); /* the log waits for room */
     } else if (trouble == TROUBLE_BAD_PAGES && cluster->member_count == 1) {

@@ -40,21 +40,27 @@ wait_for 60 all_healthy
 grep -q 'took the place of what this data directory had' "$DIR/n1/logs/rustydb.log" || fail "n1 came back without a checkpoint"
 expect_one_hash
 
+resize_log_volume_to_its_use() { "${as_root[@]}" mount -o "remount,size=$(df --output=used -k "$small" | tail -n 1 | xargs)k" "$small" || fail "remount"; }
+advises() { [[ $(sql "$(port_of n2)" "SELECT advice FROM v_cluster_troubles WHERE trouble = '$1'") == "$2"* ]]; }
 say "a replica has no room for its log for longer than other shortages may last"
 primary_is n2 || cluster switchover --from "$(primary_name)" --to n2 >/dev/null || fail "switchover to n2"
-"${as_root[@]}" mount -o "remount,size=$(df --output=used -k "$small" | tail -n 1 | xargs)k" "$small" || fail "remount"
+resize_log_volume_to_its_use
 must "$(port_of n2)" "INSERT INTO t SELECT repeat('x', 1000) FROM generate_series(1, 20000)"
 wait_for 30 grep -q 'the log waits' "$DIR/n1/logs/rustydb.log"
 sleep 11 # SHORTAGE_PATIENCE_MS
-equal "the next step" "make room on the disk of n1" "$(must "$(port_of n2)" "SELECT advice FROM v_cluster_troubles WHERE trouble = 'log write hangs'")"
+advises 'log write hangs' 'make room on the disk of n1' || fail "the next step is not to make room"
 ! grep 'this member stops' "$DIR/n1/logs/rustydb.log" || fail "n1 has not waited"
 "${as_root[@]}" mount -o remount,size=900m "$small" || fail "remount"
 wait_for 60 all_healthy
 
 say "a replica has no room for a new term"
 cat /dev/zero >"$DIR/n1/data/raft/filler" 2>/dev/null
+resize_log_volume_to_its_use
+wait_for 30 advises 'disk full' 'make room on the disk of n1'
 cluster switchover --from n2 --to n3 -p "$(port_of n2)" >/dev/null || fail "switchover to n3"
 wait_for 30 grep -q 'waits for room' "$DIR/n1/logs/server.out"
+wait_for 30 advises 'not reached' 'make room on the disk of n1'
+"${as_root[@]}" mount -o remount,size=900m "$small" || fail "remount"
 rm "$DIR/n1/data/raft/filler"
 wait_for 60 all_healthy
 expect_one_hash
