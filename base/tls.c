@@ -307,9 +307,18 @@ context_new(bool only_1_3)
 
 /* ---- the public certificate ---- */
 
+static bool
+is_same_file(const char *path, const char *other_path)
+{
+    struct stat one, other;
+    return stat(path, &one) == 0 && stat(other_path, &other) == 0 &&
+           one.st_dev == other.st_dev && one.st_ino == other.st_ino;
+}
+
 /* Clients judge its authority and its dates: members never see it, so the node need not trust
  * that authority, and an expired one does not keep the node from starting. Gives NULL if there
- * is no such file. The caller frees the context, also after a failure. */
+ * is no such file, or if the options name it for another use. The caller frees the context,
+ * also after a failure. */
 static enum status
 load_public(struct tls *tls, SSL_CTX **context_out, int64_t *expiry_s_io, struct diag *diag)
 {
@@ -317,7 +326,9 @@ load_public(struct tls *tls, SSL_CTX **context_out, int64_t *expiry_s_io, struct
     struct tls_options files = {.cert_path = tls->public_cert_path,
                                 .key_path = tls->public_key_path,
                                 .ca_path = tls->options.ca_path};
-    if (lstat(files.cert_path, &about) != 0 && errno == ENOENT) {
+    if ((lstat(files.cert_path, &about) != 0 && errno == ENOENT) ||
+        is_same_file(files.cert_path, tls->options.cert_path) ||
+        is_same_file(files.cert_path, tls->options.ca_path)) {
         return STATUS_OK;
     }
     *context_out = context_new(tls->options.only_1_3);

@@ -47,20 +47,18 @@ skip_blanks(struct cursor *c)
     }
 }
 
-/* Some editors end lines with a bare CR. In a comment it is text only if no key or table can
- * follow it before the next LF. */
+/* A comment ends only at LF, as in release 0.6.0, so it hides the lines behind a bare CR. If
+ * they took effect now, a node could start on another data directory than before. */
 static void
 skip_comment(struct cursor *c)
 {
     if (peek(c) != '#') {
         return;
     }
-    for (const char *first_cr = NULL; c->at < c->end && *c->at != '\n'; c->at++) {
-        if (first_cr == NULL) {
-            first_cr = *c->at == '\r' ? c->at : NULL;
-        } else if (*c->at == '=' || *c->at == '[') {
-            c->at = first_cr;
-            return;
+    for (bool is_behind_cr = false; c->at < c->end && *c->at != '\n'; c->at++) {
+        is_behind_cr |= *c->at == '\r';
+        if (is_behind_cr && (*c->at == '=' || *c->at == '[') && c->document->hiding_line == 0) {
+            c->document->hiding_line = c->line;
         }
     }
 }

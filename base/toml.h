@@ -28,6 +28,7 @@ struct toml_value {
 struct toml_document {
     unsigned count, capacity;
     struct toml_value *values;
+    int hiding_line; /* of the first comment with keys or tables behind a bare CR; 0: none */
 };
 
 MUST_CHECK enum status toml_parse(struct slice text, struct arena *arena,

@@ -112,20 +112,41 @@ warn_of_pool_size(const struct settings *settings)
     }
 }
 
-/* A tunnel may lead to a listener on loopback, so it keeps no node from starting. */
+/* The mistakes that keep no node from starting: release 0.6.0 ran with ignored keys, and a
+ * tunnel may lead to a listener on loopback. */
+static enum status
+check_tolerated(const struct settings *settings, struct diag *diag)
+{
+    struct member founders[CLUSTER_MEMBERS_MAX];
+    unsigned count = 0;
+    if (settings->warning != NULL) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR, "%s",
+                         settings->warning);
+    }
+    return seeds_load(vfs_system(), settings, founders, &count, NULL) == STATUS_OK
+               ? seeds_check_listener(settings, founders, count, diag)
+               : STATUS_OK;
+}
+
 static void
-warn_of_listener(const char *home)
+warn_of_tolerated(const struct settings *settings)
+{
+    struct diag warning = {0};
+    if (check_tolerated(settings, &warning) != STATUS_OK) {
+        fprintf(stderr, PROGRAM ": WARNING: %s%s%s\n", warning.message,
+                warning.hint[0] != '\0' ? "\nHINT: " : "", warning.hint);
+    }
+}
+
+static void
+warn_at_start(const char *home)
 {
     struct arena arena;
     struct settings settings;
-    struct diag warning = {0};
-    struct member founders[CLUSTER_MEMBERS_MAX];
-    unsigned count = 0;
+    struct diag diag = {0}; /* the node reports it when it opens */
     arena_init(&arena);
-    if (settings_load(vfs_system(), home, &arena, &settings, &warning) == STATUS_OK &&
-        seeds_load(vfs_system(), &settings, founders, &count, &warning) == STATUS_OK &&
-        seeds_check_listener(&settings, founders, count, &warning) != STATUS_OK) {
-        fprintf(stderr, PROGRAM ": WARNING: %s\nHINT: %s\n", warning.message, warning.hint);
+    if (settings_load(vfs_system(), home, &arena, &settings, &diag) == STATUS_OK) {
+        warn_of_tolerated(&settings);
     }
     arena_deinit(&arena);
 }
@@ -133,7 +154,7 @@ warn_of_listener(const char *home)
 enum config_check {
     CHECK_HOME,  /* as the home's owner, who runs the server */
     CHECK_DRAFT, /* the same, but the draft of rustydb.toml may be the caller's own file */
-    CHECK_START, /* only what keeps this version from taking over from a running server */
+    CHECK_START, /* only what a running server refuses in a reload, or its successor */
 };
 
 static int
@@ -178,8 +199,10 @@ check_config(const char *home, const char *path, enum config_check check)
         status = auth_rules_load(&settings, settings.auth_rules, &rules, &diag);
         auth_rules_unref(rules);
     }
-    if (status == STATUS_OK && check != CHECK_START) {
-        status = seeds_check_listener(&settings, founders, founder_count, &diag);
+    if (status == STATUS_OK && check == CHECK_START) {
+        warn_of_tolerated(&settings);
+    } else if (status == STATUS_OK) {
+        status = check_tolerated(&settings, &diag);
     }
     if (status == STATUS_OK && check != CHECK_START) {
         status = preflight_check(&settings, founders, founder_count, &arena, &diag);
@@ -207,6 +230,7 @@ show_config(const char *home, struct arena *arena)
         diag_print(&diag, PROGRAM);
         return EXIT_CONFIG;
     }
+    warn_of_tolerated(&settings);
     settings_list(&settings, &text);
     bool is_written = fwrite(text.data, 1, text.size, stdout) == text.size;
     buf_deinit(&text);
@@ -438,7 +462,7 @@ serve(const char *home, char **argv)
     signal(SIGPIPE, SIG_IGN);
     sigset_t taken = signals_taken();
     pthread_sigmask(SIG_BLOCK, &taken, NULL);
-    warn_of_listener(home);
+    warn_at_start(home);
     bool has_run = strcmp((const char *)getauxval(AT_EXECFN), OWN_PROGRAM) == 0;
     int exit_code = has_run ? EXIT_OK : open_node(server, false);
     if (exit_code != EXIT_OK) {
@@ -463,6 +487,8 @@ serve(const char *home, char **argv)
 
 #define CONFIG_BELOW_HOME "/conf/rustydb.toml"
 #define FIRST_KEY_OPTION 256
+/* The unit sets it. It is no option, because the unit must also work after a rollback. */
+#define RELOAD_VARIABLE "RUSTYDB_RELOADING"
 
 struct command {
     int action; /* the letter of its option; 0: serve */
@@ -559,7 +585,8 @@ run_command(const struct command *command, char **argv, struct arena *arena)
     case 'c':
         return command->checked_path != NULL
                    ? check_config(home, command->checked_path, CHECK_DRAFT)
-                   : check_config(home, path, CHECK_HOME);
+                   : check_config(home, path,
+                                  getenv(RELOAD_VARIABLE) != NULL ? CHECK_START : CHECK_HOME);
     case 'u':
         return check_upgrade(home, path, command->cluster_version);
     case 's':

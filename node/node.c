@@ -478,6 +478,9 @@ node_open_in(const struct node_world *world, const char *home, struct node **nod
         node_free(node);
         return status;
     }
+    if (node->services->settings.warning != NULL) {
+        log_warning(&node->services->log, "node", "%s", node->services->settings.warning);
+    }
     log_info(&node->services->log, "node", "RustyDB %s serves SQL on %s:%lld, REST on %lld",
              release_text(release_running()->version).text,
              node->services->settings.server_listen_host,

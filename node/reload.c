@@ -102,6 +102,9 @@ reload(struct node *node, struct buf *waiting_out, struct diag *diag)
                       diag) == STATUS_OK &&
         archiver_check_settings(&fresh, diag) == STATUS_OK &&
         logins_set_rules(node->logins, fresh.auth_rules, diag) == STATUS_OK) {
+        if (fresh.warning != NULL) {
+            log_warning(&node->services->log, "node", "%s", fresh.warning);
+        }
         audit_settings(node->services->audit, "reload", &fresh);
         __atomic_store_n(&node->services->log.level, settings_log_level(&fresh),
                          __ATOMIC_RELAXED);

@@ -552,6 +552,13 @@ apply_text(struct settings *settings, const struct settings_text *text, struct a
                   "whole number without a unit, true, false, or a list like [\"a\", \"b\"].");
         return status;
     }
+    if (document.hiding_line != 0) {
+        settings->warning = arena_printf(
+            arena,
+            "%s, line %d: the keys behind this comment are ignored, because it ends with a "
+            "bare CR. Check that they fit this node, and save the file with LF line ends",
+            text->name, document.hiding_line);
+    }
     for (unsigned i = 0; i < document.count; i++) {
         const struct toml_value *value = &document.values[i];
         TRY(apply_value(settings, value,

@@ -21,6 +21,7 @@ struct text_list {
 
 struct settings {
     const char *home;
+    const char *warning; /* says which lines of the files have no effect; NULL: none */
 #define TEXT(section, key, value) const char *section##_##key;
 #define INTEGER(section, key, value, min, max) int64_t section##_##key;
 #define BOOLEAN(section, key, value) bool section##_##key;

@@ -29,6 +29,8 @@ write_configuration() {
 write_configuration 127.0.0.1 '"n1=192.0.2.1:7432", "n2=192.0.2.2:7432"'
 refused 'is loopback, so other machines cannot reach this node at "192.0.2.1"' "${check[@]}"
 ok rusty-db-server --home "$home" --check-upgrade 0.6.0
+RUSTYDB_RELOADING=1 ok "${check[@]}"
+said 'WARNING: [server] listen_host'
 # The resolver reads 127.1 as it reads a name that /etc/hosts gives a loopback address.
 write_configuration 127.1 '"n1=127.1:7432", "n2=192.0.2.2:7432"'
 refused 'is loopback' "${check[@]}"
@@ -37,7 +39,23 @@ ok "${check[@]}"
 write_configuration '*' '"n1=192.0.2.1:7432", "n2=192.0.2.2:7432"'
 ok "${check[@]}"
 
-say "a server with such a listener starts, and warns"
+say "keys behind a comment with a bare CR stay ignored, as in release 0.6.0, but not silently"
+printf '# mine\r[paths]\rdata_dir = "other"\r' >"$home/conf/rustydb.toml"
+refused_keys='line 1: the keys behind this comment are ignored'
+! "${check[@]}" >"$WORK/said" 2>&1 || fail "ignored keys pass the check"
+said "$refused_keys"
+ok rusty-db-server --home "$home" --show-config
+said "$refused_keys"
+said "paths.data_dir=$home/data"
+
+say "a node's own certificate may have the name of the public one"
+ok rusty-db-cluster init --cluster-name rustydb-cluster --node default=localhost --out "$WORK/ca"
+mv "$WORK/ca/node-default/server.crt" "$WORK/ca/public.crt"
+printf '[tls]\nenabled = true\ncert_path = "%s"\nkey_path = "%s"\nca_path = "%s"\n' \
+    "$WORK"/ca/{public.crt,node-default/server.key,ca.crt} >"$home/conf/rustydb.toml"
+ok "${check[@]}"
+
+say "a server with a listener on loopback starts, and warns"
 export RUSTYDB_SERVER_LISTEN_PORT=$P RUSTYDB_SERVER_API_PORT=$((P + 1000)) RUSTYDB_CLUSTERING_LISTEN_PORT=$((P + 2000))
 write_configuration 127.0.0.1 "\"n1=192.0.2.1:$((P + 2000))\""
 rusty-db-server --home "$home" 2>"$WORK/said" &

@@ -107,7 +107,7 @@ toml_parse__bad_line__refused_with_its_line(void **state)
         {"a. = 1", "line 1: a name of letters, digits, _ and - is expected"},
         {"x = 1\nx = 2", "line 2: key \"x\" is set twice, first on line 1"},
         {"[a]\n[a]", "line 2: table [a] is opened twice: merge the two"},
-        {"# a\r\r# b\rx = 1 # c\rx = 2\r", "line 5: key \"x\" is set twice, first on line 4"},
+        {"x = 1\r\rx = 2\r", "line 3: key \"x\" is set twice, first on line 1"},
         {"# a\rb\r\nx 1", "line 2: '=' is expected after the key"},
         {"x = 1 y = 2", "line 1: the line should end here"},
         {"x = 99999999999999999999", "line 1: integer out of range"},
