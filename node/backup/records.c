@@ -504,8 +504,16 @@ backup_records_answer(struct backup_records *records, struct peer_caller caller,
     buf_deinit(&bytes);
 }
 
+/* A date in the future would pass every check for a recent backup. */
 static void
-put_record(struct view_writer *out, const char *node_name, const struct backup_record *record)
+put_past_time(struct view_writer *out, struct clock *clock, int64_t time_us)
+{
+    view_put_time(out, clock_is_future(clock, time_us) ? 0 : time_us);
+}
+
+static void
+put_record(struct view_writer *out, struct clock *clock, const char *node_name,
+           const struct backup_record *record)
 {
     static const char *const statuses[] = {"in_progress", "completed", "failed"};
     const struct backup_outcome *outcome = &record->outcome;
@@ -513,8 +521,8 @@ put_record(struct view_writer *out, const char *node_name, const struct backup_r
     view_put_text(out, backup_id_text(record->id).text);
     view_put_text(out, backup_type_name(record->type));
     view_put_text(out, statuses[outcome->status]);
-    view_put_time(out, record->start_us);
-    view_put_time(out, record->end_us);
+    put_past_time(out, clock, record->start_us);
+    put_past_time(out, clock, record->end_us);
     view_put_text(out, node_name);
     view_put_text(out, is_completed ? outcome->location : NULL);
     view_put(out,
@@ -536,15 +544,15 @@ struct copies_left {
 /* A member's own records replace the copies of them. One whose history is full has dropped the
  * rest on purpose. */
 static void
-put_records_of(struct view_writer *out, const char *node_name, struct slice bytes,
-               struct copies_left *copies)
+put_records_of(struct view_writer *out, struct clock *clock, const char *node_name,
+               struct slice bytes, struct copies_left *copies)
 {
     uint64_t ids[BACKUP_RECORDS_MAX];
     unsigned id_count = 0, kept = 0;
     struct backup_record record;
     for (struct reader in = reader_make(bytes);
          id_count < BACKUP_RECORDS_MAX && backup_record_decode(&in, &record);) {
-        put_record(out, node_name, &record);
+        put_record(out, clock, node_name, &record);
         ids[id_count++] = record.id;
     }
     for (unsigned k = 0; k < copies->count; k++) {
@@ -564,6 +572,7 @@ static enum status
 history_rows(void *arg, struct view_writer *out)
 {
     struct backup_records *records = arg;
+    struct clock *clock = records->services->env.clock;
     struct cluster_state state;
     struct peer_replies replies;
     struct copies_left copies;
@@ -572,17 +581,18 @@ history_rows(void *arg, struct view_writer *out)
     TRY(peer_call_all(records->services, &state, &call, &replies, out->cx->diag));
     copies.list = known_backups_copy(records->known, out->cx->arena, &copies.count);
     for (unsigned i = 0; i < state.member_count; i++) {
-        put_records_of(out, state.members[i].member.name, buf_slice(&replies.of[i].bytes),
-                       &copies);
+        put_records_of(out, clock, state.members[i].member.name,
+                       buf_slice(&replies.of[i].bytes), &copies);
     }
     for (unsigned k = 0; k < copies.count; k++) {
-        put_record(out, copies.list[k].node_name, &copies.list[k].record);
+        put_record(out, clock, copies.list[k].node_name, &copies.list[k].record);
     }
     peer_replies_deinit(&replies);
     return STATUS_OK;
 }
 
-/* The [backups](backup.md) of all members, also of lost ones. Needs `pg_read_all_stats`. */
+/* The [backups](backup.md) of all members, also of lost ones. A time in the future is NULL.
+ * Needs `pg_read_all_stats`. */
 const struct view_definition backup_history_view = {
     .columns = "backup_id text, backup_type text, status text, start_time timestamptz, "
                "end_time timestamptz, node_name text, location text, size_bytes int8, "

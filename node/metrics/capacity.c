@@ -194,6 +194,9 @@ read_days(struct measurements *measurements, struct arena *arena, unsigned *coun
     *count_out = capacity->count;
     memcpy(days, capacity->days, *count_out * sizeof(*days));
     mutex_unlock(&capacity->mu);
+    while (*count_out > 0 && days[*count_out - 1].number > now.time_us / DAY_US) {
+        (*count_out)--; /* the clock was ahead then; or it is behind now, so the day is kept */
+    }
     return days;
 }
 
