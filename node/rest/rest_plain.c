@@ -20,7 +20,8 @@ static void
 name_working_call(const char *head, struct diag *diag)
 {
     char method[8] = "GET", target[160] = "/", host[128] = "HOST:PORT";
-    (void)sscanf(head, "%7[A-Z] %159[" WORD "/?&=+,-]", method, target);
+    char next = 0;
+    (void)sscanf(head, "%7[A-Z] %159[" WORD "/?&=+,$@;*()!-]%c", method, target, &next);
     for (const char *line = head; (line = strchr(line, '\n')) != NULL && *++line > '\r';) {
         if (strncasecmp(line, "Host:", 5) == 0) {
             (void)sscanf(line + 5, " %127[]" WORD "[-]", host);
@@ -33,7 +34,8 @@ name_working_call(const char *head, struct diag *diag)
     diag_hint(diag,
               "curl --cacert ~/.postgresql/root.crt --cert ~/.postgresql/postgresql.crt "
               "--key ~/.postgresql/postgresql.key -X %s 'https://%s%s'",
-              method, host, target[0] == '/' ? target : "/");
+              method, host,
+              target[0] == '/' && next == ' ' ? target : "/PATH"); /* never a part of it */
 }
 
 void

@@ -58,6 +58,8 @@ for number in 05 17 23 40; do # the guide's calls are told what works
     hint=$(no_proxy='*' bash -c "$call" 2>/dev/null | jq -r .hint)
     [[ $hint == curl*"'https://localhost:$((P + 1000))/api/v1/"* ]] || fail "block $number is told: $hint"
 done
+call=$(curl -s --noproxy '*' "http://localhost:$((P + 1000))/api/v1/a\$b?c=d@e" | jq -r .hint)
+equal "the end of the call" "v1/a\$b?c=d@e'" "${call##*/api/}"
 HOME=$WORK/home no_proxy='*' bash -c "$hint -s" | grep -q cache_hit_ratio || fail "$hint"
 equal "a long body without TLS" 400 "$(head -c 200000 /dev/zero | http "${rest/https/http}/api/v1/query" --data-binary @-)"
 equal "without a certificate" 401 "$(post "$rest")"
