@@ -38,6 +38,8 @@ remove_stage(const char *data_dir)
     for (int i = 0; i < REMOVAL_TRIES && access(stage, F_OK) == 0; i++) {
         STATUS_IGNORED(restore_stage_remove(&env, data_dir, NULL));
     }
+    snprintf(stage, sizeof(stage), "%s/raft", data_dir);
+    (void)rmdir(stage); /* if it is empty */
 }
 
 static void

@@ -10,6 +10,7 @@
 #include "base/owner.h"
 #include "cluster/membership/restore_mark.h"
 #include "node/backup/restore_install.h"
+#include "node/config/sites.h"
 #include "node/security/data_key.h"
 
 #include <errno.h>
@@ -351,6 +352,29 @@ check_before_install(struct restoring *r, struct diag *diag)
     return place_check_room(r->tool, r->options->data_dir, diag);
 }
 
+/* A file that the home has already is newer than the backup, and stays. */
+static void
+bring_sites(struct restoring *r)
+{
+    struct diag why = {0};
+    const char *sites = r->chain.files[0].head.sites, *data_dir = r->options->data_dir;
+    const char *home =
+        r->options->home != NULL ? r->options->home : tool_parent(r->tool, data_dir);
+    if (sites[0] == '\0' || r->options->is_scratch || exists(r, home, SITES_FILE_NAME)) {
+        return;
+    }
+    if (exists(r, home, "conf") && sites_write(r->env.vfs, home, sites, &why) == STATUS_OK) {
+        fprintf(stderr,
+                "the backup's sites and permanent learners are in %s/" SITES_FILE_NAME "\n",
+                home);
+    } else {
+        fprintf(stderr,
+                "WARNING: to keep the sites, put these lines into " SITES_FILE_NAME
+                " in the node's home before it starts:\n%s",
+                sites);
+    }
+}
+
 static enum status
 install(struct restoring *r, struct diag *diag)
 {
@@ -397,6 +421,7 @@ run(struct restoring *r, struct restore_result *result, struct diag *diag)
     status = status == STATUS_OK ? check_before_install(r, diag) : status;
     if (status == STATUS_OK) {
         cleanup_defer(cleanup);
+        bring_sites(r);
         return install(r, diag);
     }
     if (strcmp(diag->sqlstate, SQLSTATE_DISK_FULL) == 0) {

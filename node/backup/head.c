@@ -11,7 +11,7 @@
 #include <stdlib.h>
 
 #define FORMAT_FIRST 1U
-#define FORMAT 2U /* adds a restore point, which readers of the first format skip */
+#define FORMAT 2U /* adds a restore point or the sites, which older readers skip */
 #define SIZE_AT 12U
 #define FLAG_COMPRESSED 1U
 #define FLAG_ENCRYPTED 2U
@@ -83,9 +83,9 @@ void
 backup_head_encode(const struct backup_head *head, struct buf *out)
 {
     size_t start = out->size;
-    bool has_point = head->restore_point.cluster_id != 0;
+    bool has_point = head->restore_point.cluster_id != 0, has_sites = head->sites[0] != '\0';
     buf_append(out, BACKUP_MAGIC, BACKUP_MAGIC_BYTES);
-    buf_u16(out, has_point ? FORMAT : FORMAT_FIRST);
+    buf_u16(out, has_point || has_sites ? FORMAT : FORMAT_FIRST);
     buf_u16(out, FORMAT_FIRST); /* min_reader */
     buf_u32(out, 0);
     buf_bytes(out, slice_from_text(head->version));
@@ -114,6 +114,8 @@ backup_head_encode(const struct backup_head *head, struct buf *out)
     }
     if (has_point) {
         restore_point_encode(&head->restore_point, out);
+    } else if (has_sites) {
+        buf_bytes(out, slice_from_text(head->sites));
     }
     size_t size = out->size - start;
     uint8_t *digest = buf_extend(out, BACKUP_DIGEST_BYTES);
@@ -170,6 +172,9 @@ read_fields(struct reader *in, unsigned format, struct backup_head *head)
     head->state_hash.high = read_u64(in);
     head->page_size = read_u32(in);
     read_array(in, head->root, sizeof(head->root));
+    if (format > FORMAT_FIRST && reader_left(in) > 0) {
+        read_text(in, head->sites, sizeof(head->sites));
+    }
     return !in->failed && head->type >= BACKUP_FULL && head->type < BACKUP_LOG &&
            head->page_size >= PAGE_SIZE_MIN && head->page_size <= PAGE_SIZE_MAX;
 }

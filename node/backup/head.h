@@ -16,6 +16,7 @@
 #define BACKUP_MAGIC_BYTES 8U
 #define BACKUP_KEY_BYTES 32U
 #define BACKUP_HEAD_BYTES_MAX 4096U
+#define BACKUP_SITES_BYTES 1024U
 
 enum backup_type { BACKUP_FULL = 1, BACKUP_INCREMENTAL, BACKUP_DIFFERENTIAL, BACKUP_LOG };
 
@@ -33,6 +34,7 @@ struct backup_head {
     struct hash128 state_hash;
     uint32_t page_size;
     uint8_t root[ROOT_RECORD_BYTES];
+    char sites[BACKUP_SITES_BYTES]; /* the lines of sites.toml (node/config/sites.h) */
     /* log only */
     uint64_t first_position, previous_term; /* previous_term 0: not known */
     struct restore_point restore_point;     /* of the cluster, if this node knows one */

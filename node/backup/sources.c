@@ -8,6 +8,7 @@
 #include "base/rate_limiter.h"
 #include "base/release.h"
 #include "node/background/checkpointer.h"
+#include "node/config/sites.h"
 #include "node/integrity/integrity.h"
 #include "node/rpc/peer_calls.h"
 #include "node/views/views.h"
@@ -222,6 +223,23 @@ backup_head_of_node(struct services *services, enum backup_type type,
     return status;
 }
 
+static void
+describe_sites(struct services *services, struct backup_head *head)
+{
+    struct cluster_state state;
+    struct arena arena;
+    arena_init(&arena);
+    cluster_state(services->cluster, &state);
+    const char *text = sites_text(&state, &arena);
+    if (strlen(text) < sizeof(head->sites)) {
+        snprintf(head->sites, sizeof(head->sites), "%s", text);
+    } else {
+        log_warning(&services->log, "node",
+                    "the backup has no room for the sites: keep a copy of " SITES_FILE_NAME);
+    }
+    arena_deinit(&arena);
+}
+
 static enum status
 describe_root(struct backup_sources *sources, const struct pin_info *pin,
               struct backup_head *head, struct diag *diag)
@@ -232,6 +250,7 @@ describe_root(struct backup_sources *sources, const struct pin_info *pin,
     TRY(pages_copy_record(store_pages(sources->services->store), pin->id, &root, diag));
     memcpy(head->root, root.data, sizeof(head->root));
     buf_deinit(&root);
+    describe_sites(sources->services, head);
     head->position = pin->applied_index;
     head->term = pin->applied_term;
     head->page_size = (uint32_t)sources->services->settings.storage_page_size;

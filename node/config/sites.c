@@ -5,8 +5,32 @@
 
 #include <stdio.h>
 
-#define FILE_NAME "sites.toml"
 #define FILE_BYTES_MAX 16384
+
+const char *
+sites_text(const struct cluster_state *state, struct arena *arena)
+{
+    const char *text = "";
+    bool is_needed = false;
+    for (unsigned i = 0; i < state->member_count; i++) {
+        const struct member *member = &state->members[i].member;
+        is_needed |= member->stays_learner || strcmp(member_site(member), FOUNDERS_SITE) != 0;
+        text = arena_printf(arena, "%s%s = { site = \"%s\", learner = %s }\n", text,
+                            override_quote(member->name, arena), member_site(member),
+                            member->stays_learner ? "true" : "false");
+    }
+    return is_needed ? text : "";
+}
+
+enum status
+sites_write(struct vfs *vfs, const char *home, const char *text, struct diag *diag)
+{
+    struct buf file = BUF_EMPTY;
+    buf_printf(&file, "# The server keeps this file. A restored cluster goes by it.\n%s", text);
+    enum status status = vfs_write_file(vfs, home, SITES_FILE_NAME, file.data, file.size, diag);
+    buf_deinit(&file);
+    return status;
+}
 
 enum status
 sites_save(struct vfs *vfs, const struct settings *settings, const struct cluster_state *state,
@@ -14,19 +38,12 @@ sites_save(struct vfs *vfs, const struct settings *settings, const struct cluste
 {
     struct arena arena;
     arena_init(&arena);
-    const char *text = "# The server keeps this file. A restored cluster goes by it.\n";
-    bool is_needed = false;
-    for (unsigned i = 0; i < state->member_count; i++) {
-        const struct member *member = &state->members[i].member;
-        is_needed |= member->stays_learner || strcmp(member_site(member), FOUNDERS_SITE) != 0;
-        text = arena_printf(&arena, "%s%s = { site = \"%s\", learner = %s }\n", text,
-                            override_quote(member->name, &arena), member_site(member),
-                            member->stays_learner ? "true" : "false");
-    }
+    const char *text = sites_text(state, &arena);
     enum status status =
-        is_needed
-            ? vfs_write_file(vfs, settings->home, FILE_NAME, text, strlen(text), diag)
-            : vfs_remove(vfs, arena_printf(&arena, "%s/" FILE_NAME, settings->home), diag);
+        text[0] != '\0'
+            ? sites_write(vfs, settings->home, text, diag)
+            : vfs_remove(vfs, arena_printf(&arena, "%s/" SITES_FILE_NAME, settings->home),
+                         diag);
     arena_deinit(&arena);
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
@@ -102,7 +119,7 @@ sites_restore(struct vfs *vfs, const struct settings *settings, struct member *f
     struct vfs_file *file = NULL;
     struct diag why = {0};
     arena_init(&arena);
-    const char *path = arena_printf(&arena, "%s/" FILE_NAME, settings->home);
+    const char *path = arena_printf(&arena, "%s/" SITES_FILE_NAME, settings->home);
     enum status status = vfs_open(vfs, path, VFS_READ, &file, &why);
     status = status == STATUS_OK ? read_file(file, founders, count, &arena, &why) : status;
     status =

@@ -9,7 +9,14 @@
 #include "cluster/cluster.h"
 #include "node/config/settings.h"
 
-/* Writes the file. It is removed if all members are to vote and are in the founders' site. */
+#define SITES_FILE_NAME "sites.toml"
+
+/* The file's lines, which a backup carries too. There are none if all members are to vote and
+ * are in the founders' site. */
+const char *sites_text(const struct cluster_state *state, struct arena *arena);
+MUST_CHECK enum status sites_write(struct vfs *vfs, const char *home, const char *text,
+                                   struct diag *diag);
+/* Writes the file, or removes it if it would have no lines. */
 MUST_CHECK enum status sites_save(struct vfs *vfs, const struct settings *settings,
                                   const struct cluster_state *state, struct diag *diag);
 /* Tells the founders of a restored directory what the file has; other names are passed over.

@@ -26,7 +26,7 @@ ok rusty-db-backup --verify "$B/full"
 say "a restore is called off, until its data is put in place"
 restore=(rusty-db-restore --input "$B/full" --data-dir "$WORK/data")
 signal_at "$WORK/data/restoring/pages" INT "${restore[@]}" && fail "the restore went on"
-equal "the files of the restore" "" "$(find "$WORK/data" -type f -o -name restoring)"
+equal "the files of the restore" "" "$(find "$WORK/data" -mindepth 1)"
 signal_at "$WORK/data/pages" INT "${restore[@]}" || fail "$(cat "$WORK/said")"
 said "goes on"
 [ -f "$WORK/data/pages/root" ] && [ ! -e "$WORK/data/restoring" ] || fail "the restore has not finished"

@@ -80,6 +80,7 @@ say "a restore keeps the sites, and moves the votes only to the site of the rest
 for plan in "dr-2:dr-1 dr-2" "n2:n1 n2 n3"; do
     cluster local down >/dev/null || fail "local down"
     rm -r "$DIR"/*/data
+    [ "${plan%:*}" != n2 ] || rm "$DIR"/*/sites.toml # as on new machines
     "$BIN/rusty-db-restore" --input "$WORK/full" --data-dir "$DIR/${plan%:*}/data" >/dev/null || fail "the restore"
     up_again
     whole
