@@ -22,6 +22,13 @@
 #define TELL_NS (INT64_C(500) * 1000 * 1000) /* heartbeats carry the trouble to the others */
 #define HAND_OVER_NS (INT64_C(2500) * 1000 * 1000)
 
+/* The first bytes of a write to a log segment. The log only appends, so they must stay. */
+struct sample {
+    uint64_t offset;
+    size_t size; /* 0: none */
+    uint8_t bytes[32];
+};
+
 struct held_file {
     struct list link;
     struct vfs_file *file;
@@ -29,14 +36,22 @@ struct held_file {
     bool is_moving;
     dev_t device;
     ino_t inode;
+    /* A write that follows a foreign one is intact, so a check also reads the former sample. */
+    struct sample newest, checked;
+    off_t checked_size; /* the node never shortens a file that holds data */
     char path[PATH_MAX];
+};
+
+struct held_vfs {
+    struct vfs vfs;
+    struct vfs_ops ops;
+    struct held_files *held;
 };
 
 struct held_files {
     struct services *services;
-    struct vfs vfs;
-    struct vfs_ops ops;
-    const char *data_dir; /* NULL: not open, as in a simulation */
+    struct held_vfs plain, sampling; /* the second is for files of the log */
+    const char *data_dir;            /* NULL: not open, as in a simulation */
     atomic_bool has_loss;
 
     struct mutex mu;
@@ -112,7 +127,19 @@ check_change(const struct held_files *held, const char *path, struct diag *diag)
 static struct held_files *
 held_of(struct vfs *vfs)
 {
-    return CONTAINER_OF(vfs, struct held_files, vfs);
+    return CONTAINER_OF(vfs, struct held_vfs, vfs)->held;
+}
+
+/* mu held. */
+static struct held_file *
+entry_of(struct held_files *held, const struct vfs_file *file)
+{
+    for (struct list *at = held->files.next; at != &held->files; at = at->next) {
+        if (LIST_ITEM(at, struct held_file, link)->file == file) {
+            return LIST_ITEM(at, struct held_file, link);
+        }
+    }
+    return NULL;
 }
 
 static enum status
@@ -132,7 +159,9 @@ open_file(struct vfs *vfs, const char *path, unsigned flags, struct vfs_file **f
         *entry = (struct held_file){
             .file = *file_out, .device = about.st_dev, .inode = about.st_ino};
         snprintf(entry->path, sizeof(entry->path), "%s", path);
-        entry->file->vfs = vfs; /* so that close_file() closes it */
+        const char *name = below_data(held, path);
+        bool is_log = name != NULL && strncmp(name, "wal/", 4) == 0;
+        entry->file->vfs = is_log ? &held->sampling.vfs : vfs; /* for close_file(), too */
         list_init(&entry->link);
         mutex_lock(&held->mu);
         entry->number = ++held->last_number;
@@ -146,19 +175,31 @@ static void
 close_file(struct vfs_file *file)
 {
     struct held_files *held = held_of(file->vfs);
-    struct held_file *entry = NULL;
     mutex_lock(&held->mu);
-    for (struct list *at = held->files.next; at != &held->files; at = at->next) {
-        if (LIST_ITEM(at, struct held_file, link)->file == file) {
-            entry = LIST_ITEM(at, struct held_file, link);
-            list_remove(at);
-            break;
-        }
-    }
+    struct held_file *entry = entry_of(held, file);
+    ASSERT(entry != NULL);
+    list_remove(&entry->link);
     mutex_unlock(&held->mu);
     free(entry);
     file->vfs = vfs_system();
     vfs_close(file);
+}
+
+static enum status
+write_log(struct vfs_file *file, uint64_t offset, const struct iovec *parts,
+          unsigned part_count, struct diag *diag)
+{
+    struct held_files *held = held_of(file->vfs);
+    TRY(vfs_system()->ops->write(file, offset, parts, part_count, diag));
+    struct sample sample = {.offset = offset};
+    sample.size = MIN(parts[0].iov_len, sizeof(sample.bytes));
+    memcpy(sample.bytes, parts[0].iov_base, sample.size);
+    mutex_lock(&held->mu);
+    struct held_file *entry = entry_of(held, file);
+    ASSERT(entry != NULL);
+    entry->newest = sample;
+    mutex_unlock(&held->mu);
+    return STATUS_OK;
 }
 
 /* Ends the checks of the files that are open under this name. */
@@ -187,6 +228,8 @@ end_move(struct held_files *held, const char *from, const char *now)
         if (entry->is_moving && strcmp(entry->path, from) == 0) {
             snprintf(entry->path, sizeof(entry->path), "%s", now);
             entry->is_moving = false;
+            entry->newest = entry->checked = (struct sample){0}; /* a spare is written anew */
+            entry->checked_size = 0;
             entry->number = ++held->last_number;
             list_remove(at);
             list_push_back(&held->files, at);
@@ -219,13 +262,16 @@ struct vfs *
 held_files_open(struct held_files *held)
 {
     held->data_dir = held->services->settings.paths_data_dir;
-    held->ops = *vfs_system()->ops;
-    held->ops.open = open_file;
-    held->ops.close = close_file;
-    held->ops.rename = rename_file;
-    held->ops.remove = remove_file;
-    held->vfs.ops = &held->ops;
-    return &held->vfs;
+    struct vfs_ops ops = *vfs_system()->ops;
+    ops.open = open_file;
+    ops.close = close_file;
+    ops.rename = rename_file;
+    ops.remove = remove_file;
+    held->plain = (struct held_vfs){.vfs.ops = &held->plain.ops, .ops = ops, .held = held};
+    ops.write = write_log;
+    held->sampling =
+        (struct held_vfs){.vfs.ops = &held->sampling.ops, .ops = ops, .held = held};
+    return &held->plain.vfs;
 }
 
 /* ---- the check ---- */
@@ -247,17 +293,55 @@ copy_next(struct held_files *held, uint64_t number, struct held_file *copy_out)
     return is_found;
 }
 
+/* Stores what a check has found in `copy`. Returns false if the file has lost its number. */
+static bool
+keep_check(struct held_files *held, const struct held_file *copy)
+{
+    mutex_lock(&held->mu);
+    struct held_file *entry = entry_of(held, copy->file);
+    bool counts = entry != NULL && entry->number == copy->number;
+    if (counts) {
+        entry->checked = copy->newest;
+        entry->checked_size = copy->checked_size;
+    }
+    mutex_unlock(&held->mu);
+    return counts;
+}
+
+static bool
+has_lost(const char *path, const struct sample *sample)
+{
+    struct vfs_file *file = NULL;
+    uint8_t bytes[sizeof(sample->bytes)];
+    size_t size = 0;
+    bool differs =
+        sample->size > 0 && vfs_open(vfs_system(), path, VFS_READ, &file, NULL) == STATUS_OK &&
+        vfs_read_some(file, sample->offset, bytes, sample->size, &size, NULL) == STATUS_OK &&
+        (size != sample->size || memcmp(bytes, sample->bytes, size) != 0);
+    vfs_close(file);
+    return differs;
+}
+
 /* Returns what has become of the file, or NULL if it is in place. `entry` is NULL if any file
- * of that name will do. Another error, such as a missing permission, proves no loss. */
+ * of that name will do, and else gets the file's size. Another error, such as a missing
+ * permission, proves no loss. */
 static const char *
-fate_of(const char *path, const struct held_file *entry)
+fate_of(const char *path, struct held_file *entry)
 {
     struct stat about;
     if (stat(path, &about) != 0) {
         return errno == ENOENT || errno == ENOTDIR ? "removed" : NULL;
     }
-    return entry != NULL && (about.st_dev != entry->device || about.st_ino != entry->inode)
-               ? "replaced"
+    if (entry == NULL) {
+        return NULL;
+    }
+    if (about.st_dev != entry->device || about.st_ino != entry->inode) {
+        return "replaced";
+    }
+    bool has_shrunk = about.st_size < entry->checked_size;
+    entry->checked_size = about.st_size;
+    return has_shrunk || has_lost(path, &entry->checked) || has_lost(path, &entry->newest)
+               ? "overwritten"
                : NULL;
 }
 
@@ -272,11 +356,10 @@ report_loss(const char *path, const char *fate, struct diag *diag)
 static enum status
 check_files(struct held_files *held, struct diag *diag)
 {
-    struct held_file copy = {0}, again;
+    struct held_file copy = {0};
     while (copy_next(held, copy.number, &copy)) {
         const char *fate = holds_data(held, copy.path) ? fate_of(copy.path, &copy) : NULL;
-        if (fate != NULL && copy_next(held, copy.number - 1, &again) &&
-            again.number == copy.number) {
+        if (keep_check(held, &copy) && fate != NULL) {
             return report_loss(copy.path, fate, diag);
         }
     }

@@ -3,12 +3,13 @@
  * An open file that has lost its name still takes writes and syncs, but no restart finds it. So
  * this module notes each log segment and slot file that the node opens for writing, and checks
  * in each round of the watch task that the name still leads to that file. The node's own
- * renames and removals pass through this module, and are no loss.
+ * renames and removals pass through this module, and are no loss. A copy over a file keeps its
+ * name, so the check also demands that no file shrinks, and that the log has its last writes.
  *
  * Promises: after a loss the node has TROUBLE_FILES, and changes no name in its data directory,
  *           which may be another one by then. A member hands over and ends. The only voter of a
  *           cluster refuses commits but runs on, because its open files may be the last copy.
- * Does not: notice that a file is overwritten in place; checksums do that.
+ * Does not: notice other changes within a file; checksums do that.
  * Thread:   any; held_files_watch() on the watch task.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

@@ -22,6 +22,18 @@ wait_for 30 cluster resync "$hurt" --force --wait 0
 ls "$DIR/$hurt"/data.*/wal/0000000000000001.seg >/dev/null || fail "the old log is not with the old data"
 wait_for 60 all_healthy
 expect_one_hash
+
+say "an older copy is written over the log of one node, and the pages of another are cut short"
+read -r first second < <(node_names | grep -vx "$hurt" | xargs)
+cp -r "$DIR/$first/data/wal" "$WORK/older"
+must "$P" "INSERT INTO t VALUES (2)"
+expect_one_hash
+for file in "$WORK"/older/*.seg; do dd if="$file" of="$DIR/$first/data/wal/${file##*/}" bs=1M conv=notrunc status=none; done
+truncate -s 4096 "$DIR/$second/data/pages/slots.0000"
+wait_for 30 logged "$first" 'seg" was overwritten'
+wait_for 30 logged "$second" 'slots.0000" was overwritten'
+wait_for 30 stopped "$first"
+wait_for 30 stopped "$second"
 cluster local down >/dev/null || fail "local down"
 
 say "the data directory of a node alone is removed"
