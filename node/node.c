@@ -408,7 +408,8 @@ open_parts(struct node *node, struct diag *diag)
     login_history_open(node->login_history);
     backup_records_open(node->backup_records);
     TRY(archiver_open(node->archiver, diag));
-    overrides_open(node->overrides, repair_is_pending(node->integrity));
+    overrides_open(node->overrides, frontend_usage(node->frontend).client_count_max,
+                   repair_is_pending(node->integrity));
     TRY(archiver_start(node->archiver, diag));
     jobs_open(node->jobs, node->checkpointer, node->tablespaces);
     TRY(node__start_tasks(node, diag));

@@ -28,8 +28,9 @@ struct services;
 struct overrides *overrides_new(struct services *services, struct logins *logins,
                                 struct archiver *archiver);
 void overrides_delete(struct overrides *overrides);
-/* Tells the archiver what the catalog has. The engine is open, and no task runs yet. */
-void overrides_open(struct overrides *overrides, bool is_repairing);
+/* Tells the archiver what the catalog has. The engine is open, and no task runs yet.
+ * `max_connections` is how many the node really admits. */
+void overrides_open(struct overrides *overrides, unsigned max_connections, bool is_repairing);
 
 /* sql_host.alter_node_key; a session's thread. */
 MUST_CHECK enum status overrides_alter(struct overrides *overrides, struct waiter *waiter,
@@ -39,7 +40,7 @@ MUST_CHECK enum status overrides_alter(struct overrides *overrides, struct waite
 void overrides_begin_reload(struct overrides *overrides);
 void overrides_end_reload(struct overrides *overrides);
 
-/* The node's settings, with the login rules and the archive command that are in force. */
+/* The node's settings, with the login rules, archive command and limit of connections in force. */
 struct settings overrides_in_force(struct overrides *overrides, struct arena *arena);
 /* Returns rustydb.auto.toml for a new member, or NULL if the cluster has set no key. In
  * `own_out` those keys have the values that RESET would bring back on this node. */

@@ -21,6 +21,7 @@ struct overrides {
     struct services *services;
     struct logins *logins;
     struct archiver *archiver;
+    unsigned max_connections;    /* the setting, or what the limit of open files allows */
     atomic_bool is_asking;       /* a session of this node runs the statement */
     atomic_bool is_taken;        /* a thread has the turn, which guards the rest */
     _Atomic(uint64_t) archivers; /* see overrides_archivers.c; it needs no turn */

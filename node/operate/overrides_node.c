@@ -445,8 +445,9 @@ overrides__follow(struct overrides *overrides, struct waiter *waiter, bool mends
 
 /* A repair begins no transaction, so that run of the node goes by its files. */
 void
-overrides_open(struct overrides *overrides, bool is_repairing)
+overrides_open(struct overrides *overrides, unsigned max_connections, bool is_repairing)
 {
+    overrides->max_connections = max_connections;
     if (is_repairing) {
         return;
     }
@@ -501,6 +502,7 @@ overrides_in_force(struct overrides *overrides, struct arena *arena)
 {
     struct settings settings = logins_settings(overrides->logins, arena);
     settings.wal_archive_command = archiver_command(overrides->archiver, arena);
+    settings.server_max_connections = overrides->max_connections;
     return settings;
 }
 

@@ -47,7 +47,13 @@ overrides__note_on(const struct overrides *overrides, int no, struct arena *aren
     if (variable != NULL) {
         return arena_printf(arena, "%s or an option overrides the cluster's value", variable);
     }
-    return overrides->awaits_restart[no] ? "a restart is needed for the new value" : "";
+    if (overrides->awaits_restart[no]) {
+        return "a restart is needed for the new value";
+    }
+    bool is_cut =
+        no == KEY_server_max_connections &&
+        overrides->max_connections < overrides->services->settings.server_max_connections;
+    return is_set && is_cut ? "raise the limit of open files, which allows no more" : "";
 }
 
 void

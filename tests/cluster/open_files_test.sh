@@ -5,11 +5,15 @@
 source "$(dirname "$0")/lib.sh"
 ulimit -n 512
 up 1
+must "$P" "ALTER SYSTEM SET max_connections = 400" 2>/dev/null
 restart_with n1 wal 'max_segment_mb = 8' 'keep_mb = 64'
 grep -q 'the limit of open files allows' "$DIR/n1/logs/rustydb.log" || fail "the low limit is not in the log"
 limit=$(must "$P" "SHOW max_connections")
 [ "$limit" -lt 128 ] || fail "max_connections is shown as $limit"
 equal "the metric" "$limit" "$(must "$P" "SELECT value FROM v_metrics WHERE name = 'max_connections'")"
+equal "the key in force" "$limit" "$(must "$P" "SELECT value FROM v_configuration WHERE name = 'max_connections'")"
+names_limit() { [[ $(cluster status) == *"max_connections is $limit on n1; raise the limit of open files"* ]]; }
+wait_for 30 names_limit
 python3 - "$P" "$limit" "$BIN/rusty-db-cluster" <<'PY' || fail "a node that is full"
 import socket, struct, subprocess, sys, time
 port, limit, program = sys.argv[1:]
