@@ -4,14 +4,19 @@
 
 #include <string.h>
 
-/* The view is read once, because each reading asks all nodes. */
+/* The view is read once, because each reading asks all nodes. The second column names the
+ * nodes that run and have not answered, as those of release 0.6.0 never do. */
 #define SETTINGS                                                                               \
+    "WITH told AS MATERIALIZED (SELECT * FROM v$node_settings) "                               \
     "SELECT coalesce(json_agg(json_build_object('name', name, 'nodes', nodes, 'value', "       \
-    "value, 'differs', differs, 'note', note) ORDER BY name, first), '[]') FROM ("             \
+    "value, 'differs', differs, 'note', note) ORDER BY name, first), '[]'), "                  \
+    "(SELECT 'no answer came from ' || string_agg(node_name, ', ' ORDER BY node_name) "        \
+    "FROM v$cluster_nodes WHERE status <> 'unhealthy' AND membership <> 'invited' "            \
+    "AND node_name NOT IN (SELECT node_name FROM told)) FROM ("                                \
     "SELECT name, value, note, json_agg(node_name ORDER BY node_name) AS nodes, "              \
     "min(node_name) AS first, "                                                                \
     "min(value) OVER (PARTITION BY name) <> max(value) OVER (PARTITION BY name) AS differs "   \
-    "FROM v$node_settings WHERE NOT is_per_node GROUP BY name, value, note) s "                \
+    "FROM told WHERE NOT is_per_node GROUP BY name, value, note) s "                           \
     "WHERE differs OR note IS NOT NULL"
 
 bool
@@ -38,6 +43,8 @@ status_add_settings(PGconn *connection, json_t *status)
                             json_string(lacks_view    ? "release 0.6.0 does not report them"
                                         : why != NULL ? why
                                                       : "the connection was lost"));
+    } else if (!PQgetisnull(result, 0, 1)) {
+        json_object_set_new(status, "settings_error", json_string(PQgetvalue(result, 0, 1)));
     }
     PQclear(result);
 }
@@ -65,7 +72,7 @@ status_print_settings(const json_t *status)
         print_row(json_array_get(rows, i));
     }
     if (error[0] != '\0') {
-        printf("The settings of the nodes were not compared: %s.\n", error);
+        printf("The settings of some nodes were not compared: %s.\n", error);
     }
     if (error[0] != '\0' || json_array_size(rows) > 0) {
         printf("\n");

@@ -7,7 +7,7 @@
 
 /* Did a query of `status` fail because the node is of release 0.6.0, which lacks the view? */
 bool status_lacks_view(const PGresult *result);
-/* Adds "settings" to `status`, which may be NULL. If the nodes cannot be compared, the list is
- * empty and "settings_error" says why. */
+/* Adds "settings" to `status`, which may be NULL. If not all nodes that run were compared,
+ * "settings_error" says why. */
 void status_add_settings(PGconn *connection, json_t *status);
 void status_print_settings(const json_t *status);

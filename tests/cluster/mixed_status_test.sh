@@ -11,6 +11,7 @@ stop_node n1
 launch n1
 status_says() { cluster status --host 127.0.0.1 --port "$1" >"$WORK/status" 2>&1 && grep -q "$2" "$WORK/status" && ! grep ERROR "$WORK/status"; }
 for port in $(all_ports); do wait_for 30 status_says "$port" 'survives the loss of any 1 .*nothing needs to be done'; done
+status_says "$P" 'not compared: no answer came from n2, n3' || fail "status hides whose settings it lacks"
 kill_node n3
 wait_for 30 status_says "$P" '^n3: not reached: start n3'
 wait_for 30 status_says "$(port_of n2)" 'does not survive'
