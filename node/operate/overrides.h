@@ -40,7 +40,7 @@ MUST_CHECK enum status overrides_alter(struct overrides *overrides, struct waite
 void overrides_begin_reload(struct overrides *overrides);
 void overrides_end_reload(struct overrides *overrides);
 
-/* The node's settings, with the login rules, archive command and limit of connections in force. */
+/* The node's settings, with the rules, archive command and limit of connections in force. */
 struct settings overrides_in_force(struct overrides *overrides, struct arena *arena);
 /* Returns rustydb.auto.toml for a new member, or NULL if the cluster has set no key. In
  * `own_out` those keys have the values that RESET would bring back on this node. */

@@ -22,7 +22,7 @@
 #define TELL_NS (INT64_C(500) * 1000 * 1000) /* heartbeats carry the trouble to the others */
 #define HAND_OVER_NS (INT64_C(2500) * 1000 * 1000)
 
-/* The first bytes of a write to a log segment. The log only appends, so they must stay. */
+/* The first bytes of the last write to a segment. The log only appends, so they must stay. */
 struct sample {
     uint64_t offset;
     size_t size; /* 0: none */
@@ -36,11 +36,13 @@ struct held_file {
     bool is_moving;
     dev_t device;
     ino_t inode;
-    /* A write that follows a foreign one is intact, so a check also reads the former sample. */
-    struct sample newest, checked;
+    struct sample sample;
     off_t checked_size; /* the node never shortens a file that holds data */
     char path[PATH_MAX];
 };
+
+/* These files of raft/ are not kept open, and no start succeeds after one of them is gone. */
+static const char *const needed_names[] = {"identity", "state", "log"};
 
 struct held_vfs {
     struct vfs vfs;
@@ -59,6 +61,7 @@ struct held_files {
     uint64_t last_number;
 
     /* the watch task's */
+    bool has_seen[ARRAY_SIZE(needed_names)]; /* a node that joins has no state at first */
     struct diag loss;
     int64_t loss_ns;
 };
@@ -185,20 +188,36 @@ close_file(struct vfs_file *file)
     vfs_close(file);
 }
 
+/* A file that cannot be read proves no loss. */
+static bool
+has_lost(struct vfs_file *file, const struct sample *sample)
+{
+    uint8_t bytes[sizeof(sample->bytes)];
+    size_t size = 0;
+    return vfs_read_some(file, sample->offset, bytes, sample->size, &size, NULL) == STATUS_OK &&
+           (size != sample->size || memcmp(bytes, sample->bytes, size) != 0);
+}
+
+/* A write that follows a foreign one is intact. So a lost sample stays for the check. */
 static enum status
 write_log(struct vfs_file *file, uint64_t offset, const struct iovec *parts,
           unsigned part_count, struct diag *diag)
 {
     struct held_files *held = held_of(file->vfs);
-    TRY(vfs_system()->ops->write(file, offset, parts, part_count, diag));
-    struct sample sample = {.offset = offset};
-    sample.size = MIN(parts[0].iov_len, sizeof(sample.bytes));
-    memcpy(sample.bytes, parts[0].iov_base, sample.size);
     mutex_lock(&held->mu);
     struct held_file *entry = entry_of(held, file);
     ASSERT(entry != NULL);
-    entry->newest = sample;
+    struct sample sample = entry->sample;
     mutex_unlock(&held->mu);
+    TRY(vfs_system()->ops->write(file, offset, parts, part_count, diag));
+    if (offset <= sample.offset || !has_lost(file, &sample)) {
+        sample.offset = offset;
+        sample.size = MIN(parts[0].iov_len, sizeof(sample.bytes));
+        memcpy(sample.bytes, parts[0].iov_base, sample.size);
+        mutex_lock(&held->mu);
+        entry->sample = sample;
+        mutex_unlock(&held->mu);
+    }
     return STATUS_OK;
 }
 
@@ -228,7 +247,7 @@ end_move(struct held_files *held, const char *from, const char *now)
         if (entry->is_moving && strcmp(entry->path, from) == 0) {
             snprintf(entry->path, sizeof(entry->path), "%s", now);
             entry->is_moving = false;
-            entry->newest = entry->checked = (struct sample){0}; /* a spare is written anew */
+            entry->sample = (struct sample){0}; /* a spare is written anew */
             entry->checked_size = 0;
             entry->number = ++held->last_number;
             list_remove(at);
@@ -262,6 +281,7 @@ struct vfs *
 held_files_open(struct held_files *held)
 {
     held->data_dir = held->services->settings.paths_data_dir;
+    held->has_seen[0] = true; /* the identity is written before any task runs */
     struct vfs_ops ops = *vfs_system()->ops;
     ops.open = open_file;
     ops.close = close_file;
@@ -293,7 +313,7 @@ copy_next(struct held_files *held, uint64_t number, struct held_file *copy_out)
     return is_found;
 }
 
-/* Stores what a check has found in `copy`. Returns false if the file has lost its number. */
+/* Stores the size that a check has found. Returns false if the file has lost its number. */
 static bool
 keep_check(struct held_files *held, const struct held_file *copy)
 {
@@ -301,7 +321,6 @@ keep_check(struct held_files *held, const struct held_file *copy)
     struct held_file *entry = entry_of(held, copy->file);
     bool counts = entry != NULL && entry->number == copy->number;
     if (counts) {
-        entry->checked = copy->newest;
         entry->checked_size = copy->checked_size;
     }
     mutex_unlock(&held->mu);
@@ -309,17 +328,14 @@ keep_check(struct held_files *held, const struct held_file *copy)
 }
 
 static bool
-has_lost(const char *path, const struct sample *sample)
+has_lost_at(const char *path, const struct sample *sample)
 {
     struct vfs_file *file = NULL;
-    uint8_t bytes[sizeof(sample->bytes)];
-    size_t size = 0;
-    bool differs =
-        sample->size > 0 && vfs_open(vfs_system(), path, VFS_READ, &file, NULL) == STATUS_OK &&
-        vfs_read_some(file, sample->offset, bytes, sample->size, &size, NULL) == STATUS_OK &&
-        (size != sample->size || memcmp(bytes, sample->bytes, size) != 0);
+    bool is_lost = sample->size > 0 &&
+                   vfs_open(vfs_system(), path, VFS_READ, &file, NULL) == STATUS_OK &&
+                   has_lost(file, sample);
     vfs_close(file);
-    return differs;
+    return is_lost;
 }
 
 /* Returns what has become of the file, or NULL if it is in place. `entry` is NULL if any file
@@ -340,9 +356,7 @@ fate_of(const char *path, struct held_file *entry)
     }
     bool has_shrunk = about.st_size < entry->checked_size;
     entry->checked_size = about.st_size;
-    return has_shrunk || has_lost(path, &entry->checked) || has_lost(path, &entry->newest)
-               ? "overwritten"
-               : NULL;
+    return has_shrunk || has_lost_at(path, &entry->sample) ? "overwritten" : NULL;
 }
 
 static enum status
@@ -363,10 +377,16 @@ check_files(struct held_files *held, struct diag *diag)
             return report_loss(copy.path, fate, diag);
         }
     }
-    char identity[PATH_MAX]; /* it is not kept open, and no start succeeds without it */
-    snprintf(identity, sizeof(identity), "%s/raft/identity", held->data_dir);
-    const char *fate = fate_of(identity, NULL);
-    return fate == NULL ? STATUS_OK : report_loss(identity, fate, diag);
+    for (size_t i = 0; i < ARRAY_SIZE(needed_names); i++) {
+        char path[PATH_MAX];
+        snprintf(path, sizeof(path), "%s/raft/%s", held->data_dir, needed_names[i]);
+        const char *fate = fate_of(path, NULL);
+        if (fate != NULL && held->has_seen[i]) {
+            return report_loss(path, fate, diag);
+        }
+        held->has_seen[i] = fate == NULL;
+    }
+    return STATUS_OK;
 }
 
 /* A follower would go on acknowledging entries that no restart finds, so it must end. */

@@ -34,6 +34,10 @@ wait_for 30 logged "$first" 'seg" was overwritten'
 wait_for 30 logged "$second" 'slots.0000" was overwritten'
 wait_for 30 stopped "$first"
 wait_for 30 stopped "$second"
+
+say "the vote of the third node is removed"
+notices_vote() { rm -f "$DIR/$hurt/data/raft/state" && logged "$hurt" 'raft/state" was removed'; } # an election writes it anew
+wait_for 30 notices_vote
 cluster local down >/dev/null || fail "local down"
 
 say "the data directory of a node alone is removed"
