@@ -25,6 +25,7 @@
 #define RETRY_MS 1000
 #define RETRY_TIMES_MAX 30 /* of RETRY_MS */
 #define LASTING_MS 3000    /* a failure that lasts so long is an error and a trouble */
+#define HANG_MS 20000      /* so is an attempt that takes so long */
 #define STOP_MS 5000
 #define COMMAND_MS (5 * 60 * 1000) /* a command that hangs would keep the log without a word */
 #define FILE_BYTES ((size_t)16 << 20)
@@ -41,6 +42,9 @@ struct archiver {
     struct thread thread;
     struct waiter waiter; /* cancelled when the node stops */
     atomic_bool is_stopping;
+    atomic_bool must_end;      /* the node stops, or the command that runs has been replaced */
+    _Atomic(int64_t) alarm_ns; /* from when on the archive is a trouble; monotonic */
+    bool has_alarm;            /* the watch task's */
     _Atomic(uint64_t) position;
     _Atomic(uint64_t)
         told_position;              /* the cluster's command is at least as new; see is_due() */
@@ -203,7 +207,7 @@ run_command(struct archiver *archiver, struct diag *diag)
                           .dir = archiver->services->settings.paths_data_dir,
                           .error_fd = memfd_create("archive_command", MFD_CLOEXEC),
                           .timeout_ms = COMMAND_MS,
-                          .hurry = &archiver->is_stopping,
+                          .hurry = &archiver->must_end,
                           .hurry_ms = STOP_MS};
     const char *why = child_run(shell, NULL);
     buf_deinit(&text);
@@ -279,7 +283,7 @@ switch_off(struct archiver *archiver)
     atomic_store(&archiver->is_on, false);
     atomic_store(&archiver->position, UINT64_MAX);
     atomic_store(&archiver->failure_count, 0);
-    cluster_note_trouble(archiver->services->cluster, TROUBLE_ARCHIVE, false);
+    atomic_store(&archiver->alarm_ns, INT64_MAX);
     archiver->name[0] = '\0';
     buf_deinit(&archiver->entries);
     STATUS_IGNORED(vfs_remove(archiver->services->env.vfs, archiver->spool_path, NULL));
@@ -291,6 +295,10 @@ static bool
 take_command(struct archiver *archiver)
 {
     uint64_t told_position = atomic_load(&archiver->told_position);
+    atomic_store(&archiver->must_end, false);
+    if (atomic_load(&archiver->is_stopping)) { /* read after the store, so no stop is missed */
+        atomic_store(&archiver->must_end, true);
+    }
     arena_reset(&archiver->turn_arena);
     archiver->command = archiver_command(archiver, &archiver->turn_arena);
     bool is_wanted = archiver->command[0] != '\0';
@@ -315,13 +323,17 @@ take_turn(struct archiver *archiver)
     if (atomic_load(&archiver->failure_count) == 0) {
         archiver->failing_ns = clock_monotonic_ns(clock);
     }
+    int64_t alarm_ns = atomic_load(&archiver->alarm_ns);
+    int64_t hangs_ns = clock_monotonic_ns(clock) + HANG_MS * NS_PER_MS;
+    atomic_store(&archiver->alarm_ns, MIN(alarm_ns, hangs_ns));
     enum status status = archive_file(archiver, &diag);
     if (status == STATUS_AGAIN) {
+        atomic_store(&archiver->alarm_ns, alarm_ns);
         return TURN_MS;
     }
     bool lasts = status != STATUS_OK &&
                  clock_monotonic_ns(clock) - archiver->failing_ns >= LASTING_MS * NS_PER_MS;
-    cluster_note_trouble(archiver->services->cluster, TROUBLE_ARCHIVE, lasts);
+    atomic_store(&archiver->alarm_ns, lasts ? INT64_MIN : INT64_MAX);
     if (status == STATUS_OK) {
         atomic_store(&archiver->success_us, clock_wall_us(clock));
         atomic_store(&archiver->failure_count, 0);
@@ -352,6 +364,24 @@ run(void *arg)
     buf_deinit(&archiver->entries);
 }
 
+void
+archiver_watch(struct archiver *archiver)
+{
+    struct services *services = archiver->services;
+    int64_t alarm_ns = atomic_load(&archiver->alarm_ns);
+    bool has_alarm = clock_monotonic_ns(services->env.clock) >= alarm_ns;
+    if (has_alarm && !archiver->has_alarm && alarm_ns != INT64_MIN) {
+        log_error(
+            &services->log, "backup",
+            "the log is kept until it can be archived: [wal] archive_command has run for %d s",
+            HANG_MS / 1000);
+    }
+    if (has_alarm != archiver->has_alarm) {
+        cluster_note_trouble(services->cluster, TROUBLE_ARCHIVE, has_alarm);
+    }
+    archiver->has_alarm = has_alarm;
+}
+
 enum status
 archiver_check_settings(const struct settings *settings, struct diag *diag)
 {
@@ -380,6 +410,10 @@ set_command(struct archiver *archiver, char **field, const char *command)
     bool has_changed =
         former == NULL || command == NULL ? former != command : strcmp(former, command) != 0;
     free(former);
+    if (has_changed &&
+        (field == &archiver->cluster_command || !archiver_has_cluster_command(archiver))) {
+        atomic_store(&archiver->must_end, true);
+    }
     return has_changed;
 }
 
@@ -418,6 +452,7 @@ archiver_new(struct services *services)
     struct archiver *archiver = arena_new(&services->arena, struct archiver);
     archiver->services = services;
     atomic_init(&archiver->told_position, UINT64_MAX);
+    atomic_init(&archiver->alarm_ns, INT64_MAX);
     arena_init(&archiver->turn_arena);
     waiter_init(&archiver->waiter);
     mutex_init(&archiver->mu, LOCK_RANK_LEAF);
@@ -479,6 +514,7 @@ archiver_stop(struct archiver *archiver)
 {
     if (archiver->runs) {
         atomic_store(&archiver->is_stopping, true);
+        atomic_store(&archiver->must_end, true);
         waiter_cancel(&archiver->waiter);
         thread_join(&archiver->thread);
     }

@@ -37,6 +37,8 @@ void archiver_reload(struct archiver *archiver, struct settings *fresh);
 const char *archiver_command(struct archiver *archiver, struct arena *arena);
 /* Does the cluster's command, which may be empty, take the place of the node's own? */
 bool archiver_has_cluster_command(struct archiver *archiver);
+/* Notes TROUBLE_ARCHIVE while the command keeps failing or hangs. The watch task calls it. */
+void archiver_watch(struct archiver *archiver);
 /* What is applied now does not wait for archive_timeout_ms. */
 void archiver_hurry(struct archiver *archiver);
 /* How often the command has failed since its last success. */

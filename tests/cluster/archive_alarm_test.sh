@@ -49,3 +49,10 @@ wait_for 30 status_says "$P" '^The cluster survives.*is not in force on n1'
 status_says "$P" 'max_connections is 500 on n1, n2, n3; a restart is needed' || fail "$(cat "$WORK/status")"
 must "$P" "ALTER SYSTEM RESET max_connections" 2>/dev/null
 wait_for 30 troubles_are "$P" ''
+
+say "a command that hangs is told, and gives way to a new one"
+must "$P" "ALTER SYSTEM SET archive_timeout_ms = 100" 2>/dev/null
+must "$P" "ALTER SYSTEM SET archive_command = 'sleep 290 # %p %f'" 2>/dev/null
+wait_for 40 status_says "$(port_of n3)" 'n2 cannot archive its log'
+must "$P" "ALTER SYSTEM SET archive_command = 'cp %p $B/%f'" 2>/dev/null
+wait_for 30 compgen -G "$B/*.wal"
