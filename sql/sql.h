@@ -343,7 +343,7 @@ void sql_prepared_each_part(const struct sql_prepared *prepared, sql_part_fn eac
 const char *sql_script_text(const struct sql_script *script);
 /* ---- an implicit transaction that has only read goes on in another session: handover.c
  * ---- */
-/* It has read nothing yet, and the session has not asked to read on this node alone. */
+/* It has no snapshot yet, and the session has not asked to read on this node alone. */
 bool sql_may_change_node(const struct sql_session *session);
 /* Of the transaction under way, or else of the next one. */
 bool sql_is_repeatable_read(const struct sql_session *session);

@@ -79,7 +79,9 @@ read_parameters(struct slice body, struct startup *startup, struct diag *diag)
             startup->user = value;
         } else if (strcmp(name, "database") == 0) {
             startup->database = value;
-        } else if (strcmp(name, "rustydb.relay") == 0) {
+        } else if (relay_is_option(name) && startup->tls != NULL && startup->router_id != 0) {
+            continue; /* a router of 0.6.0 passes on its client's settings of these names */
+        } else if (strcmp(name, ROUTER_OPTION) == 0) {
             char *end = NULL;
             startup->router_id = strtoull(value, &end, 10);
             startup->role_id = (uint32_t)strtoul(end, &end, 10);
@@ -339,8 +341,7 @@ negotiate(struct client *client, uint32_t code, struct slice body)
     uint32_t count = 0;
     for (const char *name; (name = read_cstring(&reader)) != NULL && name[0] != '\0';) {
         UNUSED(read_cstring(&reader));
-        if (is_protocol_option(name) && strcmp(name, ROUTER_TLS_OPTION) != 0 &&
-            strcmp(name, ROUTER_REPEATS_OPTION) != 0) {
+        if (is_protocol_option(name) && !relay_is_option(name)) {
             wire_cstring(&names, name);
             count++;
         }

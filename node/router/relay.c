@@ -486,11 +486,18 @@ struct startup_packet {
     struct buf *bytes;
 };
 
+bool
+relay_is_option(const char *name)
+{
+    return strcmp(name, ROUTER_OPTION) == 0 || strcmp(name, ROUTER_REPEATS_OPTION) == 0 ||
+           strcmp(name, ROUTER_TLS_OPTION) == 0;
+}
+
 static void
 startup_setting(void *arg, const char *name, const char *value)
 {
     const struct startup_packet *packet = arg;
-    if (relay__shares_setting(packet->relay, name)) {
+    if (relay__shares_setting(packet->relay, name) && !relay_is_option(name)) {
         wire_cstring(packet->bytes, name);
         wire_cstring(packet->bytes, value);
     }
@@ -508,14 +515,14 @@ send_startup(struct relay *relay)
     wire_cstring(&packet, client->user);
     wire_cstring(&packet, "database");
     wire_cstring(&packet, client->database);
-    wire_cstring(&packet, "rustydb.relay");
+    wire_cstring(&packet, ROUTER_OPTION);
     snprintf(id, sizeof(id), "%llu %u %u %s", (unsigned long long)client->services->identity.id,
              client->role_id, client->pid, client->peer);
     wire_cstring(&packet, id);
-    wire_cstring(&packet, ROUTER_TLS_OPTION); /* an older node ignores names with _pq_. */
-    wire_cstring(&packet, client->tls);
-    wire_cstring(&packet, ROUTER_REPEATS_OPTION);
+    wire_cstring(&packet, ROUTER_REPEATS_OPTION); /* an older node ignores names with _pq_. */
     wire_cstring(&packet, "on");
+    wire_cstring(&packet, ROUTER_TLS_OPTION);
+    wire_cstring(&packet, client->tls);
     sql_each_startup_setting(client->session, startup_setting,
                              &(struct startup_packet){relay, &packet});
     buf_u8(&packet, 0);

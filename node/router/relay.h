@@ -18,10 +18,13 @@
 
 #include "node/client/wire.h"
 
-/* Options of a router's StartupMessage. With the second one it promises that the bytes behind
- * the name in a Close are its own. A router of 0.6.0 passes on those of its client. */
-#define ROUTER_TLS_OPTION "_pq_.rustydb.tls"
+/* Options of a router's StartupMessage, in the order in which it sends them before its client's
+ * settings. With the second one it promises that the bytes behind the name in a Close are its
+ * own. A router of 0.6.0 passes on those of its client. */
+#define ROUTER_OPTION "rustydb.relay"
 #define ROUTER_REPEATS_OPTION "_pq_.rustydb.repeats"
+#define ROUTER_TLS_OPTION "_pq_.rustydb.tls"
+bool relay_is_option(const char *name);
 
 struct client;
 struct relay;

@@ -49,6 +49,10 @@ MUST_CHECK enum status foreign_keys_check_deferred(struct sql_session *session,
 MUST_CHECK enum status foreign_keys_check_idle(struct sql_session *session,
                                                const struct table_def *table, const char *verb);
 
+/* What SET CONSTRAINTS has said, for a transaction that goes on in another session. */
+void foreign_keys_write_timing(struct sql_session *session, struct buf *out);
+void foreign_keys_read_timing(struct sql_session *session, struct reader *in);
+
 struct foreign_keys_mark foreign_keys_mark(const struct foreign_keys *keys);
 /* Forgets what came after the mark of a savepoint. Checks that ran since are due again. */
 void foreign_keys_rollback_to(struct foreign_keys *keys, struct foreign_keys_mark mark,

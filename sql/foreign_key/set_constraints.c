@@ -9,6 +9,27 @@ say(struct sql_session *session, uint32_t constraint, bool deferred)
     buf_append(&session_foreign_keys(session)->timing, &timing, sizeof(timing));
 }
 
+void
+foreign_keys_write_timing(struct sql_session *session, struct buf *out)
+{
+    const struct buf *said = &session_foreign_keys(session)->timing;
+    struct key_timing timing;
+    for (size_t at = 0; at < said->size; at += sizeof(timing)) {
+        memcpy(&timing, said->data + at, sizeof(timing));
+        buf_be32(out, timing.constraint);
+        buf_u8(out, timing.deferred);
+    }
+}
+
+void
+foreign_keys_read_timing(struct sql_session *session, struct reader *in)
+{
+    while (reader_left(in) > sizeof(uint32_t)) {
+        uint32_t constraint = read_be32(in);
+        say(session, constraint, read_u8(in) != 0);
+    }
+}
+
 /* Along the search path, until a schema has some of that name. */
 static enum status
 find_named(struct sql_context *cx, const struct ast_relation *name, struct buf *found)

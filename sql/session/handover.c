@@ -1,7 +1,8 @@
 /* handover.c: what a transaction that has only read consists of, as records that another
  * session applies to continue it.
  *
- *   'T'  start time (8 bytes), snapshot (8 bytes), enum mode_flag (1 byte)
+ *   'T'  start time (8 bytes), snapshot (8 bytes), enum mode_flag (1 byte), and for each
+ *        SET CONSTRAINTS its constraint (4 bytes) and whether that is deferred (1 byte)
  *   'V'  enum value_flag (1 byte), name, value; both end with a zero byte
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/route/statement_route.h"
@@ -21,7 +22,7 @@ enum value_flag { VALUE_IS_LOCAL = 1, VALUE_IS_DEFAULT = 2, VALUE_IS_CONFIGURED 
 bool
 sql_may_change_node(const struct sql_session *session)
 {
-    return !session->transaction.has_read &&
+    return !session->transaction.snapshot_taken &&
            !(session->settings.read_only && session->settings.reads == SETTINGS_READS_LOCAL);
 }
 
@@ -53,6 +54,7 @@ sql_describe_transaction(struct sql_session *session, struct buf *record)
                        (transaction->says_uncommitted ? MODE_SAYS_UNCOMMITTED : 0) |
                        (txn_read_only(transaction->txn) ? MODE_READ_ONLY : 0) |
                        (keeps_snapshot ? MODE_KEEPS_SNAPSHOT : 0));
+    foreign_keys_write_timing(session, record);
     return true;
 }
 
@@ -85,13 +87,14 @@ apply_transaction(struct sql_session *session, struct reader *record, struct dia
     int64_t start_us = (int64_t)read_be64(record);
     uint64_t snapshot = read_be64(record);
     unsigned modes = read_u8(record);
-    if (!reader_done(record) || session->transaction.block != BLOCK_NONE) {
+    if (record->failed || session->transaction.block != BLOCK_NONE) {
         return refuse_record(diag);
     }
     TRY(session__begin_at(session, BLOCK_IMPLICIT, start_us, diag));
     session__set_repeatable_read(session, (modes & MODE_REPEATABLE_READ) != 0);
     session->transaction.says_uncommitted = (modes & MODE_SAYS_UNCOMMITTED) != 0;
     txn_set_read_only(session->transaction.txn, (modes & MODE_READ_ONLY) != 0);
+    foreign_keys_read_timing(session, record);
     if ((modes & MODE_KEEPS_SNAPSHOT) == 0) {
         return STATUS_OK;
     }

@@ -683,12 +683,11 @@ run_statement(struct sql_session *session, struct portal *portal, uint64_t row_l
     }
 }
 
-/* DISCARD ALL has nothing that a later statement could undo. */
+/* As in PostgreSQL, its Execute commits, so that nothing behind it can undo it. */
 static bool
-begins_pipeline(const struct ast_statement *ast)
+is_discard_all(const struct ast_statement *ast)
 {
-    return ast->kind != AST_TRANSACTION &&
-           !(ast->kind == AST_DISCARD && ast->discard.target == AST_DISCARD_ALL);
+    return ast->kind == AST_DISCARD && ast->discard.target == AST_DISCARD_ALL;
 }
 
 struct sql_prepared *
@@ -777,9 +776,13 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
     portal->run.start_us = session__now_us(session);
     activity_begin_prepared(&session->activity, portal->run.prepared,
                             portal->run.start_us + EPOCH_2000_US);
-    bool begins = begins_pipeline(portal->run.compiled->ast); /* VACUUM ends the portal */
+    bool discards = is_discard_all(portal->run.compiled->ast); /* VACUUM ends the portal */
+    bool begins = portal->run.compiled->ast->kind != AST_TRANSACTION && !discards;
     session->query = portal->run.prepared->text;
     run_statement(session, portal, row_limit, sink, result);
+    if (discards && result->state == SQL_DONE) {
+        result->state = session__commit(session, result->tag, &result->diag);
+    }
     session->query = NULL;
     session->read_gate = READ_GATE_SHUT;
     session->transaction.in_pipeline = begins && result->state != SQL_READING;

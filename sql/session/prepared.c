@@ -8,6 +8,7 @@
 #include "base/memory.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/parse/long_names.h"
+#include "sql/session/literals.h"
 #include "sql/session/monitor/crash_scope.h"
 #include "sql/session/notice.h"
 #include "sql/session/route/statement_route.h"
@@ -406,57 +407,11 @@ describe_unit(struct plan_unit *unit)
     }
 }
 
-struct table_check {
-    struct sql_context *cx;
-    enum status status;
-    bool all_stand;
-};
-
-/* query_visit_fn */
-static void
-check_tables(void *arg, struct query *query)
-{
-    struct table_check *check = arg;
-    for (unsigned i = 0; i < query->range_count; i++) {
-        const struct table_def *table = query->ranges[i].table;
-        if (table != NULL && table->id.v >= CATALOG_OBJECT_ID_END && check->all_stand &&
-            check->status == STATUS_OK) {
-            check->status = catalog_table_stands(check->cx, table, &check->all_stand);
-        }
-    }
-    query_each_child(query, check_tables, check);
-}
-
-/* As in PostgreSQL, a statement that is planned anew keeps the values of its literals, unless
- * search_path or one of its tables has changed. */
-static enum status
-choose_literals(struct sql_context *cx, const struct sql_prepared *prepared,
-                const struct plan_unit *old, struct literal_basis *basis_out)
-{
-    const struct settings *settings = &cx->session->settings;
-    if (prepared->first_literals != NULL) {
-        *basis_out = *prepared->first_literals;
-        return STATUS_OK;
-    }
-    bool keeps = old != NULL && prepared->count == 1 &&
-                 old->literals.path_changes == settings->path_changes &&
-                 (old->now_was_read || old->literals.style_changes != settings->style_changes);
-    struct table_check check = {.cx = cx, .all_stand = keeps};
-    if (keeps) {
-        check_tables(&check, old->query);
-    }
-    *basis_out = check.all_stand
-                     ? old->literals
-                     : (struct literal_basis){settings->style, cx->txn_start_us,
-                                              settings->style_changes, settings->path_changes};
-    return check.status;
-}
-
 static enum status
 bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
           const struct compiled *compiled, struct bind_params *params, struct plan_unit *unit)
 {
-    TRY(choose_literals(cx, prepared, compiled->unit, &unit->literals));
+    TRY(literals_choose(cx, prepared, compiled->unit, &unit->literals));
     struct sql_context first = *cx;
     first.style = cx->style != NULL ? &unit->literals.style : NULL;
     first.txn_start_us = unit->literals.now_us;
@@ -852,6 +807,19 @@ prepared__copy_with_types(struct sql_session *session, const struct sql_prepared
     return STATUS_OK;
 }
 
+/* A table that took the place of one of these would be empty for the snapshot. */
+static enum status
+keep_for_snapshot(struct sql_session *session, const struct sql_prepared *prepared,
+                  struct diag *diag)
+{
+    const struct plan_unit *unit = prepared->statements[0].unit;
+    session->cx.diag = diag;
+    return unit != NULL && session->transaction.txn != NULL &&
+                   session->transaction.repeatable_read && session->transaction.snapshot_taken
+               ? prepared__hold_tables(&session->cx, unit->plan)
+               : STATUS_OK;
+}
+
 /* `signature` is NULL for a client's own Parse. */
 static enum status
 prepare(struct sql_session *session, const char *name, const char *text,
@@ -874,6 +842,7 @@ prepare(struct sql_session *session, const char *name, const char *text,
     }
     if (status == STATUS_OK && prepared->count == 1 && !is_repeated) {
         status = compile_admitted(session, prepared, diag);
+        status = status == STATUS_OK ? keep_for_snapshot(session, prepared, diag) : status;
     }
     if (status == STATUS_OK && name[0] != 0 && prepared__find(session, name) != NULL) {
         status = diag_fail(diag, STATUS_INVALID, SQLSTATE_DUPLICATE_PREPARED_STATEMENT,

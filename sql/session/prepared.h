@@ -19,7 +19,7 @@
 struct literal_basis {
     struct text_style style;
     int64_t now_us;
-    uint64_t style_changes, path_changes; /* of the settings at that time */
+    uint64_t style_changes, path_hash; /* of the settings at that time */
 };
 
 /* A bound and planned query. It belongs to one session, and runs share it by reference. */
@@ -108,7 +108,7 @@ struct sql_prepared {
         uint64_t version; /* sql_routing_version(); 0: not asked yet */
     } calls;              /* what route_calls.c found out about the functions that it calls */
     struct sql_prepared *owner; /* of PREPARE: the text whose tree it borrows; a reference */
-    const struct literal_basis *first_literals; /* lent for its first plan, or NULL */
+    const struct literal_basis *first_literals; /* lent for its next plan, or NULL */
     struct repetition *repetition; /* in `arena`, or NULL; such a text is not in the cache */
 };
 

@@ -102,6 +102,8 @@ void utility__run(struct sql_session *session, struct run *run, struct sql_sink 
 MUST_CHECK enum status prepared__declared_types(struct sql_session *session,
                                                 const struct ast_prepare *prepare,
                                                 uint32_t *types_out, struct diag *diag);
+/* As in PostgreSQL, the tables that a statement names stay until the transaction ends. */
+MUST_CHECK enum status prepared__hold_tables(struct sql_context *cx, const struct plan *plan);
 /* Columns of SHOW, EXPLAIN and EXECUTE. */
 MUST_CHECK enum status utility__describe(struct sql_session *session,
                                          struct sql_prepared *prepared,

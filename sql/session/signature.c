@@ -6,18 +6,16 @@
  * SIGNATURE_TENTATIVE before it lets this node infer the types anew. SIGNATURE_WITHIN says that
  * the text of a Parse is a PREPARE, and stands for the statement within it.
  *
- * Behind an '@' follows how its literals were read, in the same form: a hash of search_path,
- * the time that 'now' meant, DateStyle's two parts, IntervalStyle, and the zone's name by
- * bytes.
+ * Behind an '@' follows how its literals were read: literals_write().
  *
  * A statement that is invalid here keeps its name, and is analysed again at each use. One that
  * has other columns or parameter types runs all the same, as it did in 0.6.0, unless the client
  * would misread its rows or the server its parameters.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
+#include "sql/session/literals.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
-#include "sql/types/zone.h"
 
 #include <stdlib.h>
 
@@ -76,63 +74,19 @@ append_signature(struct sql_prepared *prepared, struct buf *out)
     }
 }
 
-static uint64_t
-hash_path(const struct sql_session *session)
+static struct plan_unit *
+unit_of(const struct sql_prepared *prepared)
 {
-    return hash64(slice_from_text(session->settings.search_path), 0);
+    return prepared->count == 1 ? prepared->statements[0].unit : NULL;
 }
 
-/* After a change of search_path the literals are read anew, so nothing is appended. */
 static void
-append_literals(const struct sql_session *session, const struct sql_prepared *prepared,
-                struct buf *out)
+append_literals(const struct sql_prepared *prepared, struct buf *out)
 {
-    const struct plan_unit *unit = prepared->count == 1 ? prepared->statements[0].unit : NULL;
-    if (unit == NULL || unit->literals.path_changes != session->settings.path_changes) {
-        return;
+    if (unit_of(prepared) != NULL) {
+        buf_u8(out, '@');
+        literals_write(unit_of(prepared), out);
     }
-    const struct text_style *style = &unit->literals.style;
-    buf_printf(out, "@%llx %llx %x %x %x", (unsigned long long)hash_path(session),
-               (unsigned long long)unit->literals.now_us, style->date_style, style->date_order,
-               style->interval_style);
-    for (const char *at = style->zone != NULL ? zone_name(style->zone) : ""; *at != '\0';
-         at++) {
-        buf_printf(out, " %x", (unsigned char)*at);
-    }
-}
-
-/* False: the signature does not tell, or search_path is another one by now. */
-static bool
-read_literals(struct sql_session *session, const char *signature, struct literal_basis *out)
-{
-    const struct settings *settings = &session->settings;
-    char *rest = strchr(signature, '@'), zone[ZONE_NAME_MAX] = "";
-    if (rest == NULL || strtoull(rest + 1, &rest, 16) != hash_path(session)) {
-        return false;
-    }
-    *out = (struct literal_basis){settings->style, (int64_t)strtoull(rest, &rest, 16),
-                                  settings->style_changes, settings->path_changes};
-    struct text_style *style = &out->style;
-    style->date_style = (enum date_style)strtoul(rest, &rest, 16);
-    style->date_order = (enum date_order)strtoul(rest, &rest, 16);
-    style->interval_style = (enum interval_style)strtoul(rest, &rest, 16);
-    for (size_t i = 0; *rest == ' ' && i + 1 < sizeof(zone); i++) {
-        zone[i] = (char)strtoul(rest, &rest, 16);
-    }
-    struct diag ignored = {0};
-    style->zone = NULL;
-    if (zone[0] != '\0' &&
-        zones_find(style->zones, zone, &style->zone, &ignored) != STATUS_OK) {
-        return false;
-    }
-    if (style->zone != settings->style.zone ||
-        style->date_style != settings->style.date_style ||
-        style->date_order != settings->style.date_order ||
-        style->interval_style != settings->style.interval_style) {
-        style->differs = true;
-        out->style_changes = UINT64_MAX; /* this session has never had that style */
-    }
-    return true;
 }
 
 void
@@ -144,7 +98,7 @@ sql_prepared_signature(struct sql_session *session, const char *name, struct buf
             buf_u8(out, SIGNATURE_TENTATIVE);
         }
         append_signature(named->prepared, out);
-        append_literals(session, named->prepared, out);
+        append_literals(named->prepared, out);
     }
     buf_u8(out, 0);
 }
@@ -160,7 +114,7 @@ sql_prepared_as_parse(struct sql_session *session, const char *name, struct slic
     *text_out = prepared__statement_text(named->prepared, &named->prepared->statements[0]);
     buf_u8(signature_out, SIGNATURE_WITHIN);
     append_signature(named->prepared, signature_out);
-    append_literals(session, named->prepared, signature_out);
+    append_literals(named->prepared, signature_out);
     buf_u8(signature_out, 0);
     return true;
 }
@@ -336,10 +290,15 @@ prepared__add_repeated(struct sql_session *session, const char *name,
     }
     TRY(prepared__add_name(session, name, prepared, diag));
     struct named_prepared *named = prepared__find(session, name);
-    struct literal_basis literals;
-    prepared->first_literals = read_literals(session, signature, &literals) ? &literals : NULL;
+    struct told_literals told;
+    const char *mark = strchr(signature, '@');
+    bool is_told = mark != NULL && literals_read(session, mark + 1, &told);
+    prepared->first_literals = is_told ? &told.basis : NULL;
     enum status status = prepared__settle(session, named, diag);
     named->prepared->first_literals = NULL;
+    if (is_told && unit_of(named->prepared) != NULL) {
+        literals_check_told(session, &told, unit_of(named->prepared));
+    }
     if (status == STATUS_CANCELLED) {
         prepared__remove_name(session, named);
         return STATUS_CANCELLED;

@@ -249,9 +249,8 @@ statement_show(struct sql_session *session, struct run *run, struct sql_sink *si
 }
 
 /* ---- PREPARE, EXECUTE, DEALLOCATE, DISCARD ---- */
-/* As in PostgreSQL, the tables that the statement names stay until the block ends. */
-static enum status
-hold_named_tables(struct sql_context *cx, const struct plan *plan)
+enum status
+prepared__hold_tables(struct sql_context *cx, const struct plan *plan)
 {
     for (unsigned i = 0; plan_locked_object(plan, i).v != 0; i++) {
         const struct table_def *table;
@@ -315,7 +314,7 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
     enum status status =
         prepared_compile(session, prepared, &prepared->statements[0], cx->diag);
     if (status == STATUS_OK && session->transaction.block == BLOCK_OPEN) {
-        status = hold_named_tables(cx, prepared->statements[0].unit->plan);
+        status = prepared__hold_tables(cx, prepared->statements[0].unit->plan);
     }
     if (status != STATUS_OK) {
         prepared_unref(prepared);
@@ -451,9 +450,7 @@ statement_discard(struct sql_session *session, struct run *run, struct sql_sink 
         advisory_release_session(session);
         session->sequence_count = 0;
         session->last_sequence = 0;
-        TRY(ddl_discard_temporary(session));
-        settings_commit(&session->settings); /* as in PostgreSQL, no later error undoes it */
-        return STATUS_OK;
+        return ddl_discard_temporary(session);
     case AST_DISCARD_SEQUENCES:
         session->sequence_count = 0;
         session->last_sequence = 0;

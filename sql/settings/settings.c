@@ -295,7 +295,6 @@ static void
 replace_value(struct settings *settings, size_t slot, char *value)
 {
     settings->style_changes += holds_style(slot);
-    settings->path_changes += slot == SETTING_SEARCH_PATH;
     settings->meaning_changes += gives_meaning(slot);
     settings->role_changes += holds_role(slot) && value != settings->slots[slot].value;
     memory_free(settings->slots[slot].value);

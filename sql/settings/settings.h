@@ -67,7 +67,6 @@ struct settings {
      * of texts, and `disabled`. A plan made before such a change is made anew. */
     uint64_t meaning_changes;
     uint64_t style_changes; /* those of them that only change how a literal is read */
-    uint64_t path_changes;  /* those of search_path */
     uint64_t role_changes;
     uint64_t change_count; /* rises when any value may have changed */
     /* read on every statement */

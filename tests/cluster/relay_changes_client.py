@@ -93,4 +93,17 @@ for begin, settings, change, end in (
     must(other, change)
     equal("REPEATABLE READ, %s, %s" % (settings, change), end,
           talk(client, "P SELECT FROM retyped FOR UPDATE", "R", "S").replace("D[] ", ""))
+
+# A REPEATABLE READ block at the standby keeps a table whose schema is dropped. At the primary, a Parse holds the table.
+must(other, "CREATE SCHEMA gone; CREATE TABLE gone.kept AS SELECT 1 AS a; SET lock_timeout = 50")
+parser, client = Client(primary_port), at_level("strong")
+must(parser, "SET default_transaction_isolation = 'repeatable read'")
+talk(parser, "P TABLE gone.kept", "H", until="1")
+equal("DROP behind a Parse", "E[55P03] Z[I]", talk(other, "Q DROP TABLE gone.kept"))
+talk(parser, "S")
+must(client, "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; TABLE gone.kept")
+for change in "DROP SCHEMA gone CASCADE", "CREATE SCHEMA gone; CREATE TABLE gone.kept (a int)":
+    must(other, "RESET lock_timeout; " + change)
+    must(strong, "TABLE written")
+    equal(change, "T D[1] C[SELECT 1] Z[T]", talk(client, "Q TABLE gone.kept"))
 sys.exit(bool(failures))

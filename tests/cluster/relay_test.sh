@@ -93,6 +93,8 @@ moved "a deferred constraint" "C[CREATE TABLE] Z[I] 1 2 C[SET CONSTRAINTS] 1 2 C
     "P INSERT INTO tree VALUES (1, 2)" R "P INSERT INTO tree VALUES (2, 2)" R S
 moved "DISCARD ALL" "C[PREPARE] C[SET] Z[I] 1 2 C[DISCARD ALL] 1 2 E[26000] Z[I] T D[none] C[SHOW] Z[I]" \
     "Q PREPARE q AS DELETE FROM counter; SET ROLE guest" "P DISCARD ALL" R H "W C" "P EXECUTE q" R S "Q SHOW role"
+moved "DISCARD ALL commits" "C[SET] Z[I] 1 2 C[DISCARD ALL] 1 2 C[DELETE 0] Z[I]" \
+    "Q SET default_transaction_read_only = on" "P DISCARD ALL" R H "W C" "P DELETE FROM hidden" R S
 # The literals of a statement keep their values on the node that first needs it under other settings.
 literals="SELECT to_char('01/02/2020 9:00'::timestamptz AT TIME ZONE 'UTC', 'MM HH24')"
 styles="Q SET datestyle = dmy; SET timezone = '<+09>-09:00'"
@@ -100,6 +102,14 @@ moved "literals" "C[SET] C[SET] Z[I] 1 Z[I] C[PREPARE] C[RESET] Z[I] C[BEGIN] T 
     "$styles" "P:s $literals" S "Q PREPARE q AS $literals; RESET ALL" "Q BEGIN; EXECUTE q" R:s S
 moved "literals that the primary has read" "C[SET] C[SET] Z[I] C[BEGIN] C[PREPARE] C[RESET] C[COMMIT] Z[I] T D[02 00] C[SELECT 1] Z[I]" \
     "$styles" "Q BEGIN; PREPARE q AS $literals; RESET ALL; COMMIT" "Q EXECUTE q"
+moved "literals behind a change of their table" "C[SET] C[SET] Z[I] C[PREPARE] C[RESET] Z[I] C[ALTER TABLE] T D[01 09] C[SELECT 1] Z[I]" \
+    "$styles" "Q PREPARE q AS $literals FROM counter; RESET ALL" "Q ALTER TABLE counter ADD m int; EXECUTE q"
+moved "the same from the primary" "C[SET] C[SET] Z[I] C[BEGIN] C[PREPARE] Z[T] C[ALTER TABLE] C[COMMIT] Z[I] C[RESET] T D[01 09] C[SELECT 1] Z[I]" \
+    "$styles" "Q BEGIN; PREPARE q AS $literals FROM counter" "Q ALTER TABLE counter DROP m; COMMIT" "Q RESET ALL; EXECUTE q"
+moved "literals in CREATE TABLE AS" "C[SET] C[SET] Z[I] C[PREPARE] C[RESET] Z[I] C[SELECT 1] T D[02 00] C[SELECT 1] Z[I]" \
+    "$styles" "Q PREPARE q AS $literals; RESET ALL" "Q CREATE TABLE made AS EXECUTE q; TABLE made"
+equal "a client's setting with the name of a router's option" f "$(PGOPTIONS='-c _pq_.rustydb.tls=on' must "$(port_of "$standby")" \
+    "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid() AND EXISTS (SELECT $there)")"
 moved "a Parse alone stays under REPEATABLE READ" "C[SET] Z[I] 1 2 D[t] C[SELECT 1] Z[I]" \
     "Q SET default_transaction_isolation = 'repeatable read'" "P SELECT pg_is_in_recovery()" H "W 1" R S
 moved "a strong read between a Bind and its Execute" "C[SET] Z[I] 1 2 D[1] C[SELECT 1] 1 2 D[1] C[SELECT 1] Z[I]" \

@@ -29,5 +29,7 @@ equal "a PREPARE behind a SET" "1 2 C[SET] 1 2 C[PREPARE] 1 2 C[DELETE 0] 1 2 C[
 old=$(primary_name)
 cluster --switchover --from "$old" --to "$replica" --dir "$DIR" >/dev/null || fail "switchover to $replica"
 replica=$old
+equal "the option of a router from its client" f "$(PGOPTIONS='-c _pq_.rustydb.tls=on' must "$(port_of "$replica")" \
+    "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid() AND EXISTS (SELECT FOR UPDATE)")"
 equal "bytes behind a Close" "C[BEGIN] Z[T] E[22012] Z[E] 3 E[25P02] Z[E]" \
     "$(converse "Q BEGIN" "Q SELECT 1 / 0" "C:a P" "P:a SELECT 1" S)"

@@ -386,9 +386,9 @@ catalog_find_table_in(struct sql_context *cx, uint32_t schema, const char *name,
     return find_in_schema(cx, schema, NULL, name, table_out);
 }
 
-enum status
-catalog_find_table(struct sql_context *cx, const char *schema, const char *name,
-                   const struct table_def **table_out)
+static enum status
+find_by_name(struct sql_context *cx, const char *schema, const char *name,
+             const struct table_def **table_out)
 {
     *table_out = NULL;
     if (schema != NULL) {
@@ -407,6 +407,36 @@ catalog_find_table(struct sql_context *cx, const char *schema, const char *name,
         TRY(search_path_next(cx, &walk));
     }
     return STATUS_OK;
+}
+
+/* The table that the name meant in the snapshot, if its schema has lost its name since. */
+static enum status
+find_in_former_schema(struct sql_context *cx, const char *schema, const char *name,
+                      const struct table_def **table_out)
+{
+    struct diag ignored = {0};
+    struct sql_context behind = catalog__behind(cx);
+    const struct table_def *former = NULL;
+    uint32_t schema_now = 0;
+    behind.diag = &ignored;
+    *table_out = NULL;
+    if (find_by_name(&behind, schema, name, &former) != STATUS_OK || former == NULL ||
+        former->id.v < CATALOG_OBJECT_ID_END) {
+        return STATUS_OK;
+    }
+    TRY(catalog_schema_id(cx, former->schema_name, &schema_now));
+    return schema_now == former->schema ? STATUS_OK
+                                        : catalog_find_table_by_id(cx, former->id, table_out);
+}
+
+enum status
+catalog_find_table(struct sql_context *cx, const char *schema, const char *name,
+                   const struct table_def **table_out)
+{
+    *table_out = NULL;
+    TRY(catalog__keeps_tables(cx) ? find_in_former_schema(cx, schema, name, table_out)
+                                  : STATUS_OK);
+    return *table_out != NULL ? STATUS_OK : find_by_name(cx, schema, name, table_out);
 }
 
 /* v$ views that are not built. */

@@ -7,6 +7,7 @@
 #include "sql/define/tablespace.h"
 #include "sql/define/view.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/literals.h"
 #include "sql/session/routine/nested.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
@@ -148,6 +149,21 @@ create_from(struct sql_session *session, const struct ast_create_as *ast,
     return STATUS_OK;
 }
 
+/* The query is bound anew, and its literals keep the values that EXECUTE would give them. */
+static enum status
+create_from_prepared(struct sql_session *session, const struct ast_create_as *ast,
+                     struct run *named, struct sql_sink *sink, struct sql_result *result)
+{
+    struct literal_basis literals;
+    TRY(literals_choose(session_context(session), named->prepared, named->compiled->unit,
+                        &literals));
+    named->prepared->first_literals = &literals;
+    enum status status = create_from(
+        session, ast, &(struct row_source){named->compiled->ast, named}, sink, result);
+    named->prepared->first_literals = NULL;
+    return status;
+}
+
 enum status
 statement_create_as(struct sql_session *session, struct run *run, struct sql_sink *sink,
                     struct sql_result *result)
@@ -160,8 +176,7 @@ statement_create_as(struct sql_session *session, struct run *run, struct sql_sin
     TRY(run_init_execute(session, &ast->query->execute, &named));
     enum status status =
         named.compiled != NULL && named.compiled->ast->kind == AST_SELECT
-            ? create_from(session, ast, &(struct row_source){named.compiled->ast, &named}, sink,
-                          result)
+            ? create_from_prepared(session, ast, &named, sink, result)
             : diag_fail(session_context(session)->diag, STATUS_INVALID,
                         SQLSTATE_WRONG_OBJECT_TYPE, "prepared statement is not a SELECT");
     run_close(&named);

@@ -178,8 +178,6 @@ route__needs_primary(struct route_walk *walk, const struct ast_statement *statem
     case AST_TRANSACTION:
         return ast_opens_block(&statement->transaction) &&
                statement->transaction.modes.read_only != AST_CHOICE_YES;
-    case AST_SET_CONSTRAINTS: /* it is for the writes that follow */
-        return true;
     case AST_COPY:
         return statement->copy.from || (statement->copy.query != NULL &&
                                         route__needs_primary(walk, statement->copy.query));

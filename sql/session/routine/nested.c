@@ -85,6 +85,7 @@ nested__run_tree(struct sql_session *session, struct sql_prepared *owner,
     }
     struct sql_prepared *prepared =
         prepared__within(session, owner, statement, oids, with->param_count);
+    prepared->first_literals = owner->first_literals;
     if (with->named_as != NULL) {
         prepared->statements[0].params.routine = with->named_as->routine;
         prepared->statements[0].params.variables = with->named_as->variables;
