@@ -21,8 +21,10 @@
 #include <inttypes.h>
 #include <libgen.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -208,14 +210,16 @@ note_release(void *arg, const char *name)
     }
 }
 
-/* Returns the exit status of `program`. */
+/* Returns the exit status of `program`, which gets SIGTERM if this process ends first. */
 static int
 run_program(const char *program, char **argv)
 {
     int status = 0;
-    pid_t child = fork();
+    pid_t parent = getpid(), child = fork();
     if (child == 0) {
-        (void)execv(program, argv);
+        if (prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && getppid() == parent) {
+            (void)execv(program, argv);
+        }
         fprintf(stderr, "rusty-db-upgrade: cannot run %s: %s\n", program, strerror(errno));
         _exit(EXIT_REFUSED);
     }

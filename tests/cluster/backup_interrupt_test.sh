@@ -30,3 +30,12 @@ equal "the files of the restore" "" "$(find "$WORK/data" -mindepth 1)"
 signal_at "$WORK/data/pages" INT "${restore[@]}" || fail "$(cat "$WORK/said")"
 said "goes on"
 [ -f "$WORK/data/pages/root" ] && [ ! -e "$WORK/data/restoring" ] || fail "the restore has not finished"
+
+say "the conversion by a later release ends with the command that has started it"
+mkdir -p "$WORK"/opt/{old,1.0.0}/bin && cp "$BIN/rusty-db-upgrade" "$WORK/opt/old/bin" && ln -s old "$WORK/opt/current"
+printf '#!/bin/sh\necho $$ >"%s"\nexec sleep 30\n' "$WORK/pid" | install /dev/stdin "$WORK/opt/1.0.0/bin/rusty-db-upgrade"
+"$WORK/opt/current/bin/rusty-db-upgrade" --from 0.6 --to 1.0 --data-dir "$WORK/data" --config "$DIR/n1/conf/rustydb.toml" &
+HELPERS+=($!)
+wait_for 30 test -s "$WORK/pid"
+kill "${HELPERS[-1]}"
+wait_for 10 process_is_gone "$(cat "$WORK/pid")"
