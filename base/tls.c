@@ -308,6 +308,13 @@ context_new(bool only_1_3)
 /* ---- the public certificate ---- */
 
 static bool
+is_absent(const char *path)
+{
+    struct stat about;
+    return lstat(path, &about) != 0 && errno == ENOENT;
+}
+
+static bool
 is_same_file(const char *path, const char *other_path)
 {
     struct stat one, other;
@@ -316,17 +323,16 @@ is_same_file(const char *path, const char *other_path)
 }
 
 /* Clients judge its authority and its dates: members never see it, so the node need not trust
- * that authority, and an expired one does not keep the node from starting. Gives NULL if there
- * is no such file, or if the options name it for another use. The caller frees the context,
- * also after a failure. */
+ * that authority, and an expired one does not keep the node from starting. Gives NULL if it
+ * or its key is absent, or if the options name it for another use. The caller frees the
+ * context, also after a failure. */
 static enum status
 load_public(struct tls *tls, SSL_CTX **context_out, int64_t *expiry_s_io, struct diag *diag)
 {
-    struct stat about;
     struct tls_options files = {.cert_path = tls->public_cert_path,
                                 .key_path = tls->public_key_path,
                                 .ca_path = tls->options.ca_path};
-    if ((lstat(files.cert_path, &about) != 0 && errno == ENOENT) ||
+    if (is_absent(files.cert_path) || is_absent(files.key_path) ||
         is_same_file(files.cert_path, tls->options.cert_path) ||
         is_same_file(files.cert_path, tls->options.ca_path)) {
         return STATUS_OK;

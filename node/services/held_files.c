@@ -37,7 +37,8 @@ struct held_file {
     dev_t device;
     ino_t inode;
     struct sample sample;
-    off_t checked_size; /* the node never shortens a file that holds data */
+    uint64_t rewrite_count; /* of writes that may have covered the sample */
+    off_t checked_size;     /* the node never shortens a file that holds data */
     char path[PATH_MAX];
 };
 
@@ -207,10 +208,14 @@ write_log(struct vfs_file *file, uint64_t offset, const struct iovec *parts,
     mutex_lock(&held->mu);
     struct held_file *entry = entry_of(held, file);
     ASSERT(entry != NULL);
+    if (offset < entry->sample.offset + entry->sample.size) { /* as after a write of zeros */
+        entry->sample = (struct sample){0};
+        entry->rewrite_count++;
+    }
     struct sample sample = entry->sample;
     mutex_unlock(&held->mu);
     TRY(vfs_system()->ops->write(file, offset, parts, part_count, diag));
-    if (offset <= sample.offset || !has_lost(file, &sample)) {
+    if (sample.size == 0 || !has_lost(file, &sample)) {
         sample.offset = offset;
         sample.size = MIN(parts[0].iov_len, sizeof(sample.bytes));
         memcpy(sample.bytes, parts[0].iov_base, sample.size);
@@ -313,13 +318,15 @@ copy_next(struct held_files *held, uint64_t number, struct held_file *copy_out)
     return is_found;
 }
 
-/* Stores the size that a check has found. Returns false if the file has lost its number. */
+/* Stores the size that a check has found. Returns false if the node itself has changed the
+ * file's name or its sample meanwhile. */
 static bool
 keep_check(struct held_files *held, const struct held_file *copy)
 {
     mutex_lock(&held->mu);
     struct held_file *entry = entry_of(held, copy->file);
-    bool counts = entry != NULL && entry->number == copy->number;
+    bool counts = entry != NULL && entry->number == copy->number &&
+                  entry->rewrite_count == copy->rewrite_count;
     if (counts) {
         entry->checked_size = copy->checked_size;
     }
