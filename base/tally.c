@@ -86,7 +86,7 @@ merged(unsigned rule, uint64_t a, uint64_t b)
     if (a == 0 || b == 0) {
         return a | b;
     }
-    switch (rule & ~(unsigned)TALLY_LOCAL) {
+    switch (rule & ~(unsigned)(TALLY_LOCAL | TALLY_TIME)) {
     case TALLY_MAX:
         return MAX(a, b);
     case TALLY_MIN:

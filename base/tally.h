@@ -21,6 +21,7 @@ enum tally_rule {
     TALLY_MIN = 2,      /* of those that are not zero */
     TALLY_REAL_SUM = 3, /* of doubles: tally_real() */
     TALLY_LOCAL = 4,    /* added to a rule: the counter describes one node only */
+    TALLY_TIME = 8,     /* added to a rule: see tally_book_forget_times() */
 };
 
 struct tally {

@@ -207,6 +207,37 @@ tally_book_remove(struct tally_book *book, bool (*goes)(void *arg, const struct 
     tally_set_clear(&totals);
 }
 
+static void
+forget_time(struct tally_book *book, unsigned counter, uint64_t limit_us)
+{
+    for (unsigned i = 0; i < book->set.count; i++) {
+        uint64_t *value = &book->set.items[i].values[counter];
+        *value = *value > limit_us ? 0 : *value;
+    }
+    LIST_EACH(it, &book->writers)
+    {
+        struct tally_writer *writer = LIST_ITEM(it, struct tally_writer, link);
+        for (uint64_t i = 0; i <= writer->mask; i++) {
+            uint64_t value = tally_get(&writer->slots[i], counter);
+            if (value > limit_us) { /* if its writer stores another one meanwhile, that stays */
+                atomic_compare_exchange_strong(&writer->slots[i].values[counter], &value, 0);
+            }
+        }
+    }
+}
+
+void
+tally_book_forget_times(struct tally_book *book, uint64_t limit_us)
+{
+    mutex_lock(&book->mu);
+    for (unsigned i = 0; i < TALLY_COUNTERS_MAX; i++) {
+        if ((book->layout->rules[i] & TALLY_TIME) != 0) {
+            forget_time(book, i, limit_us);
+        }
+    }
+    mutex_unlock(&book->mu);
+}
+
 uint64_t
 tally_book_drop_count(struct tally_book *book)
 {

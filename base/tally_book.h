@@ -27,7 +27,7 @@ struct tally_book {
     uint64_t drop_count; /* times that a limit of the layout made it drop tallies */
 };
 
-/* Only its writer stores values. The key changes under the book's lock; 0 marks a free slot.
+/* Only its writer counts. The key changes under the book's lock; 0 marks a free slot.
  * All accesses are relaxed, because that lock orders the changes of keys. */
 struct tally_slot {
     _Atomic(uint64_t) key;
@@ -51,6 +51,9 @@ void tally_book_read(struct tally_book *book, uint64_t key, struct tally_set *su
  * Their counters are merged into the tally `heir`, unless that is 0. */
 void tally_book_remove(struct tally_book *book, bool (*goes)(void *arg, const struct tally *),
                        void *arg, uint64_t heir);
+/* Clears each TALLY_TIME that lies after `limit_us`. A clock that was ahead has left it, and it
+ * would hide all later times. */
+void tally_book_forget_times(struct tally_book *book, uint64_t limit_us);
 uint64_t tally_book_drop_count(struct tally_book *book);
 unsigned tally_book_writer_count(struct tally_book *book);
 

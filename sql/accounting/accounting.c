@@ -7,6 +7,9 @@
 
 #include <stdlib.h>
 
+/* A transaction may have begun on another node, whose clock differs a little. */
+#define CLOCK_SLACK_US (INT64_C(60) * 1000 * 1000)
+
 struct accounting *
 accounting_new(struct clock *clock, uint64_t origin)
 {
@@ -54,13 +57,21 @@ accounting_book(struct accounting *accounting, enum book book)
 
 /* ---- reading ---- */
 
+void
+accounting__read_own(struct accounting *accounting, enum book book, struct tally_set *sum_io)
+{
+    struct tally_book *own = &accounting->books[book].own;
+    tally_book_forget_times(own, (uint64_t)(clock_wall_us(accounting->clock) + CLOCK_SLACK_US));
+    tally_book_read(own, 0, sum_io);
+}
+
 struct tally_set
 accounting_read(struct accounting *accounting, enum book book, enum accounting_scope scope)
 {
     struct shared_book *shared = &accounting->books[book];
     struct tally_set sum = {.layout = shared->own.layout};
     mutex_lock(&accounting->mu);
-    tally_book_read(&shared->own, 0, &sum);
+    accounting__read_own(accounting, book, &sum);
     for (unsigned s = 0; scope == ACCOUNTING_OF_CLUSTER && s < shared->share_count; s++) {
         const struct tally_set *set = &shared->shares[s].set;
         for (unsigned i = 0; i < set->count; i++) {

@@ -17,7 +17,7 @@ const struct tally_layout statement_layout = {
     .rules = {[STATEMENT_SQUARES] = TALLY_REAL_SUM,
               [STATEMENT_MIN_NS] = TALLY_MIN,
               [STATEMENT_MAX_NS] = TALLY_MAX,
-              [STATEMENT_LAST_US] = TALLY_MAX,
+              [STATEMENT_LAST_US] = TALLY_MAX | TALLY_TIME,
               [STATEMENT_FINGERPRINT] = TALLY_MAX,
               [STATEMENT_ROLE] = TALLY_MAX},
     .slot_count = 64,
@@ -34,7 +34,7 @@ function_worth(const struct tally *function)
 }
 
 const struct tally_layout function_layout = {
-    .rules = {[FUNCTION_LAST_US] = TALLY_MAX},
+    .rules = {[FUNCTION_LAST_US] = TALLY_MAX | TALLY_TIME},
     .slot_count = 16,
     .count_max = 5000,
     .worth = function_worth,

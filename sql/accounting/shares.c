@@ -67,7 +67,7 @@ encode_book(struct accounting *accounting, enum book book, uint64_t to_origin,
                         .taken_us = clock_wall_us(accounting->clock),
                         .set.layout = shared->own.layout};
     buf_u64(out, (uint64_t)shared->reset_us);
-    tally_book_read(&shared->own, 0, &own.set);
+    accounting__read_own(accounting, book, &own.set);
     uint64_t hash = (uint64_t)shared->reset_us + encode_share(book, &own, out);
     tally_set_clear(&own.set);
     for (unsigned i = 0; i < shared->share_count; i++) {

@@ -20,7 +20,7 @@ worth(const struct tally *advice)
 const struct tally_layout advice_layout = {
     .rules = {[ADVICE_TABLE] = TALLY_MAX,
               [ADVICE_COLUMNS] = TALLY_MAX,
-              [ADVICE_LAST_US] = TALLY_MAX},
+              [ADVICE_LAST_US] = TALLY_MAX | TALLY_TIME},
     .slot_count = 8,
     .count_max = 1000,
     .worth = worth,

@@ -11,15 +11,15 @@
 
 /* Each node vacuums for itself, so those counters are not added up over a cluster. */
 const struct tally_layout usage_layout = {
-    .rules = {[USAGE_LAST_SCAN_US] = TALLY_MAX,
+    .rules = {[USAGE_LAST_SCAN_US] = TALLY_MAX | TALLY_TIME,
               [USAGE_COUNTED_SINCE_US] = TALLY_MIN,
               [USAGE_VACUUMS] = TALLY_SUM | TALLY_LOCAL,
-              [USAGE_LAST_VACUUM_US] = TALLY_MAX | TALLY_LOCAL,
+              [USAGE_LAST_VACUUM_US] = TALLY_MAX | TALLY_TIME | TALLY_LOCAL,
               [USAGE_AUTOVACUUMS] = TALLY_SUM | TALLY_LOCAL,
-              [USAGE_LAST_AUTOVACUUM_US] = TALLY_MAX | TALLY_LOCAL,
+              [USAGE_LAST_AUTOVACUUM_US] = TALLY_MAX | TALLY_TIME | TALLY_LOCAL,
               [USAGE_INSERTED_AT_VACUUM] = TALLY_MAX | TALLY_LOCAL,
-              [USAGE_LAST_ANALYZE_US] = TALLY_MAX,
-              [USAGE_LAST_AUTOANALYZE_US] = TALLY_MAX,
+              [USAGE_LAST_ANALYZE_US] = TALLY_MAX | TALLY_TIME,
+              [USAGE_LAST_AUTOANALYZE_US] = TALLY_MAX | TALLY_TIME,
               [USAGE_CHANGED_AT_ANALYZE] = TALLY_MAX},
     .slot_count = 64,
 };

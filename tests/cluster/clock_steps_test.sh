@@ -49,6 +49,7 @@ say "the clocks are ahead, and are put right"
 on_day 30
 commit ahead
 backup full ahead
+must "$P" "VACUUM ANALYZE t"
 must "$P" "SELECT count(*) FROM v_capacity_days" >/dev/null
 wait_for 30 test -s "$DIR/n1/logs/rustydb.log.1"
 ok rusty-db-cluster scrub n1 --wait
@@ -63,6 +64,10 @@ backup incremental first
 backup incremental second
 equal "the base of an incremental backup" "$(info "$B/first" backup_id)" "$(info "$B/second" base_backup_id)"
 wait_for 30 log_began_today
+is_maintained_now() {
+    [ "$(sql "$P" "VACUUM ANALYZE t" >/dev/null; sql "$P" "SELECT greatest(last_vacuum, last_analyze) <= now() FROM pg_stat_user_tables")" = t ]
+}
+wait_for 30 is_maintained_now
 equal "the last login" t "$(must "$P" "SELECT last_login <= now() FROM v_users WHERE username = 'postgres'")"
 equal "backups and days of the future" "0|0" "$(must "$P" "SELECT (SELECT count(*) FROM v_backup_history WHERE end_time > now() + '1 day'),
     (SELECT count(*) FROM v_capacity_days WHERE metric_date > current_date + 1)")"
