@@ -353,6 +353,9 @@ bool sql_describe_transaction(struct sql_session *session, struct buf *record);
 size_t sql_setting_changes(const struct sql_session *session);
 /* Undoes the newest of them, and appends the record that makes it again. */
 void sql_take_setting_change(struct sql_session *session, struct buf *record);
+/* Appends the two records that give the session's roles to another one of the same login. */
+void sql_describe_roles(const struct sql_session *session, struct buf *first,
+                        struct buf *second);
 /* Applies one record, outside a block. An error ends the transaction: 40001 if REPEATABLE READ
  * cannot have its snapshot here, or what SET would answer. */
 MUST_CHECK enum status sql_apply_record(struct sql_session *session, struct slice record,

@@ -650,8 +650,15 @@ tell_roles(struct relay *relay, struct diag *diag)
         return STATUS_OK;
     }
     relay->own_error[0] = '\0';
-    relay__note_own_query(relay, true);
-    send_query(relay, text);
+    if (relay->primary_release > RELEASE_FIRST) {
+        struct buf unit = BUF_EMPTY;
+        relay__write_roles(relay, &unit);
+        relay_send(relay, buf_slice(&unit));
+        buf_deinit(&unit);
+    } else {
+        relay__note_own_query(relay, true);
+        send_query(relay, text);
+    }
     TRY(skip_to_ready(relay, diag));
     if (strcmp(relay->own_error, SQLSTATE_INSUFFICIENT_PRIVILEGE) == 0 ||
         strcmp(relay->own_error, SQLSTATE_INVALID_PARAMETER_VALUE) == 0) {

@@ -225,6 +225,9 @@ MUST_CHECK enum status relay__resume_here(struct relay *relay, struct diag *diag
 /* The unit has been answered: forgets the steps. */
 void relay__end_move(struct relay *relay);
 void relay__forget_portals(struct relay *relay);
+/* A unit that gives the session there the roles of this one, whatever their names are by
+ * now. */
+void relay__write_roles(struct relay *relay, struct buf *out);
 /* With a `snapshot`, the Close spares a portal that has this snapshot. */
 void relay__write_portal_close(struct buf *out, const char *name, const uint64_t *snapshot);
 

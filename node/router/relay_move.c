@@ -122,6 +122,18 @@ write_record(struct buf *out, struct slice record)
     wire_end(out, start);
 }
 
+void
+relay__write_roles(struct relay *relay, struct buf *out)
+{
+    struct buf first = BUF_EMPTY, second = BUF_EMPTY;
+    sql_describe_roles(relay->client->session, &first, &second);
+    write_record(out, buf_slice(&first));
+    write_record(out, buf_slice(&second));
+    wire_empty(out, 'S');
+    buf_deinit(&first);
+    buf_deinit(&second);
+}
+
 /* The messages that make the unnamed statement a copy of what `name` stands for now. */
 static bool
 write_statement(struct relay *relay, const char *name, struct buf *out)

@@ -3,7 +3,8 @@
  *
  *   'T'  start time (8 bytes), snapshot (8 bytes), enum mode_flag (1 byte), and for each
  *        SET CONSTRAINTS its constraint (4 bytes) and whether that is deferred (1 byte)
- *   'V'  enum value_flag (1 byte), name, value; both end with a zero byte
+ *   'V'  enum value_flag (1 byte), name and value, each with a zero byte, and the id of the
+ *        role that the value names, or 0 (4 bytes)
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
@@ -58,11 +59,10 @@ sql_describe_transaction(struct sql_session *session, struct buf *record)
     return true;
 }
 
-void
-sql_take_setting_change(struct sql_session *session, struct buf *record)
+static void
+write_change(const struct sql_session *session, struct setting_change change,
+             struct buf *record)
 {
-    struct settings *settings = &session->settings;
-    struct setting_change change = settings_newest_change(settings);
     const char *value = change.value != NULL ? change.value : "";
     buf_u8(record, 'V');
     buf_u8(record,
@@ -71,7 +71,23 @@ sql_take_setting_change(struct sql_session *session, struct buf *record)
                (session__is_configured(session, change.name) ? VALUE_IS_CONFIGURED : 0));
     buf_append(record, change.name, strlen(change.name) + 1);
     buf_append(record, value, strlen(value) + 1);
+    buf_be32(record, change.role_id);
+}
+
+void
+sql_take_setting_change(struct sql_session *session, struct buf *record)
+{
+    struct settings *settings = &session->settings;
+    write_change(session, settings_newest_change(settings), record);
     settings_rollback(settings, settings_mark(settings) - 1);
+}
+
+void
+sql_describe_roles(const struct sql_session *session, struct buf *first, struct buf *second)
+{
+    const struct settings *settings = &session->settings;
+    write_change(session, settings_as_change(settings, SETTING_SESSION_AUTHORIZATION), first);
+    write_change(session, settings_as_change(settings, SETTING_ROLE), second);
 }
 
 static enum status
@@ -109,18 +125,37 @@ apply_transaction(struct sql_session *session, struct reader *record, struct dia
     return STATUS_CONFLICT;
 }
 
+/* The role may have been renamed, and another one may have its former name. */
+static enum status
+follow_role(struct sql_context *cx, struct setting_change *change)
+{
+    struct role role;
+    TRY(catalog_role_by_id(cx, change->role_id, &role));
+    if (role.id == 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "role \"%s\" was concurrently dropped", change->value);
+    }
+    change->value = role.name;
+    return STATUS_OK;
+}
+
 /* The right to set a value is checked again, because a replica may not have seen a REVOKE. A
  * return to the default needs no right: it may come from RESET ALL. */
 static enum status
-set_value(struct sql_session *session, const char *name, const char *value, bool is_local)
+make_change(struct sql_session *session, struct setting_change change)
 {
     struct sql_context *cx = &session->cx;
-    bool is_first = false;
-    if (value == NULL && settings_role_id(name) == SETTING_COUNT) {
-        return settings_set(&session->settings, name, NULL, is_local, true, cx->diag);
+    bool is_first = false, is_role = settings_role_id(change.name) != SETTING_COUNT;
+    if (change.value == NULL && !is_role) {
+        return settings_set(&session->settings, change.name, NULL, change.is_local, true,
+                            cx->diag);
     }
-    TRY(session__guards_setting(name) ? session_begin_lookup(session, &is_first) : STATUS_OK);
-    TRY(session__set(cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION));
+    TRY(session__guards_setting(change.name) ? session_begin_lookup(session, &is_first)
+                                             : STATUS_OK);
+    TRY(is_role && change.value != NULL && change.role_id != 0 ? follow_role(cx, &change)
+                                                               : STATUS_OK);
+    TRY(session__set(cx, change.name, change.value,
+                     change.is_local ? SCOPE_LOCAL : SCOPE_SESSION));
     session_end_lookup(session, is_first);
     return STATUS_OK;
 }
@@ -130,14 +165,16 @@ apply_value(struct sql_session *session, struct reader *record, struct diag *dia
 {
     unsigned flags = read_u8(record);
     const char *name = read_cstring(record), *value = read_cstring(record);
+    uint32_t role_id = read_be32(record);
     if (!reader_done(record) || session->transaction.block > BLOCK_IMPLICIT) {
         return refuse_record(diag);
     }
     if (session->transaction.block == BLOCK_NONE) {
         TRY(session__begin(session, BLOCK_IMPLICIT, diag));
     }
-    TRY(set_value(session, name, (flags & VALUE_IS_DEFAULT) != 0 ? NULL : value,
-                  (flags & VALUE_IS_LOCAL) != 0));
+    TRY(make_change(
+        session, (struct setting_change){name, (flags & VALUE_IS_DEFAULT) != 0 ? NULL : value,
+                                         role_id, (flags & VALUE_IS_LOCAL) != 0}));
     if ((flags & VALUE_IS_CONFIGURED) != 0) {
         session__note_configured(session, name);
     }

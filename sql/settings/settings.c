@@ -524,14 +524,22 @@ settings_rollback(struct settings *settings, size_t mark)
 }
 
 struct setting_change
+settings_as_change(const struct settings *settings, size_t slot)
+{
+    const char *value = settings->slots[slot].value;
+    return (struct setting_change){.name = name_of(settings, slot),
+                                   .value = value == NULL ? NULL : value_of(settings, slot),
+                                   .role_id = holds_role(slot) ? role_in(value).id : 0};
+}
+
+struct setting_change
 settings_newest_change(const struct settings *settings)
 {
     ASSERT(settings->undo_count > 0);
     const struct setting_undo *undo = &settings->undo[settings->undo_count - 1];
-    bool is_default = settings->slots[undo->slot].value == NULL;
-    return (struct setting_change){.name = name_of(settings, undo->slot),
-                                   .value = is_default ? NULL : value_of(settings, undo->slot),
-                                   .is_local = undo->is_local};
+    struct setting_change change = settings_as_change(settings, undo->slot);
+    change.is_local = undo->is_local;
+    return change;
 }
 
 void

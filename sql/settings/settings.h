@@ -110,11 +110,14 @@ void settings_reset_all(struct settings *settings, bool in_transaction);
 size_t settings_mark(const struct settings *settings);
 void settings_rollback(struct settings *settings, size_t mark);
 void settings_commit(struct settings *settings);
-/* The last change of the transaction, which must have one. Its texts are borrowed. */
+/* What gives a setting its present value. The texts are borrowed. */
 struct setting_change {
     const char *name, *value; /* `value` NULL: the default */
+    uint32_t role_id;         /* of the role that `value` names; else 0 */
     bool is_local;
 };
+struct setting_change settings_as_change(const struct settings *settings, size_t slot);
+/* Of the transaction, which must have made one. */
 struct setting_change settings_newest_change(const struct settings *settings);
 /* Only members of pg_read_all_settings may see its value. */
 bool settings_is_restricted(const char *name);

@@ -79,6 +79,16 @@ talk(client, "P SET LOCAL ROLE binder", "R", "H", until="C")
 must(other, "REVOKE binder FROM member")
 equal("a revoked role", "E[42501] Z[I]", talk(client, "P DELETE FROM written", "R", "S"))
 
+# A session keeps its role when another one takes the name, between two units or within one.
+for no, (end, until) in enumerate((("S", "Z"), ("H", "C"))):
+    must(other, "CREATE ROLE renamed")
+    client = at_level("strong")
+    talk(client, "P SET ROLE renamed", "R", end, until=until)
+    must(other, "ALTER ROLE renamed RENAME TO former%d; CREATE ROLE renamed SUPERUSER" % no)
+    equal("a renamed role", "1 2 D[former%d] C[SELECT 1] Z[I]" % no,
+          talk(client, "P SELECT current_user FOR UPDATE", "R", "S"))
+    must(other, "DROP ROLE renamed")
+
 # REPEATABLE READ has one snapshot for a unit. Only a session that has asked to stay here fails for any commit.
 for begin, settings, change, end in (
         ((), "", "UPDATE retyped SET a = a", "1 2 E[40001] Z[I]"),
