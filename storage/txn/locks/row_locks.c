@@ -105,6 +105,28 @@ must_wait(const struct row_request *request, struct lock_entry *entry)
     return locks__is_blocked(&probe) || is_overtaken(request, entry);
 }
 
+/* A waiting delete gives up its place when it finds a new version locked. The KEY SHARE of
+ * `request` keeps it from waking and finding that out. So the KEY SHARE waiters that stand
+ * behind such deletes alone are moved to the front here. */
+static void
+pass_blocked_changes(const struct row_request *request, struct lock_entry *entry)
+{
+    struct list *first_blocked = NULL;
+    LIST_EACH(it, &entry->queue)
+    {
+        const struct lock_request *waiter = LIST_ITEM(it, struct lock_request, link);
+        if (waiter->mode == ROW_LOCK_UPDATE && !waiter->only_locks && waiter->held == 0 &&
+            waiter->queued_at < request->newest.v) {
+            first_blocked = first_blocked != NULL ? first_blocked : it;
+        } else if (waiter->mode != ROW_LOCK_KEY_SHARE) {
+            return;
+        } else if (first_blocked != NULL) {
+            list_remove(it);
+            list_push_back(first_blocked, it);
+        }
+    }
+}
+
 /* A writer that had to wait keeps a lock too, so that the next waiter sleeps on until the
  * writer's transaction has ended. */
 static enum status
@@ -130,6 +152,10 @@ take(struct row_request *request, struct lock_entry *entry, bool keeps, struct d
         holder->modes |= 1U << request->mode;
         request->held = request->added = request->mode;
         txn->locking_command = txn->command;
+    }
+    if (request->has_turn && request->mode == ROW_LOCK_KEY_SHARE &&
+        row_lock_has_changed(request)) {
+        pass_blocked_changes(request, entry);
     }
     if (request->has_turn) {
         request->has_turn = false;
