@@ -106,20 +106,31 @@ follow_transaction(void *arg, const struct sql_part *part)
     open->reads |= part->takes_snapshot;
 }
 
-/* A later part may need the primary, which could not give it the snapshot of this one. */
+/* A later part may need the primary, which could not give it the snapshot of this one.
+ * A Bind counts as a read at once, but begins or ends a block only with its Execute. */
 static bool
 leaves_repeatable_read_open(struct client *client, struct slice part)
 {
     struct open_transaction open = {.may_be_repeatable =
                                         sql_is_repeatable_read(client->session)};
+    struct open_transaction once_run = open; /* behind the Execute of `bound` */
+    const char *bound = NULL;
     struct unit_walk walk;
     for (relay__walk_init(&walk, client->relay, part); relay__walk_next(&walk);) {
+        const char *portal = relay__portal_named(&walk.message);
         if (walk.message.type == 'B' && walk.text != NULL) {
             struct sql_text text = {.session = client->session, .chars = walk.text};
             struct part_expansion expansion = {client->relay, &walk, .each = follow_transaction,
-                                               .arg = &open};
+                                               .arg = &once_run};
+            once_run = open;
             sql_text_each_part(&text, relay__expand_part, &expansion);
             sql_text_deinit(&text);
+            open.may_be_repeatable = once_run.may_be_repeatable;
+            open.reads |= once_run.reads;
+            bound = portal;
+        } else if (walk.message.type == 'E' && bound != NULL && portal != NULL &&
+                   strcmp(portal, bound) == 0) {
+            open = once_run;
         }
     }
     relay__walk_deinit(&walk);

@@ -125,18 +125,20 @@ apply_transaction(struct sql_session *session, struct reader *record, struct dia
     return STATUS_CONFLICT;
 }
 
-/* The role may have been renamed, and another one may have its former name. */
+/* The role may have been renamed, and another one may have its former name. A role that has
+ * been dropped is taken on all the same, as a session keeps a role that is dropped under it. It
+ * has only the rights of PUBLIC. */
 static enum status
-follow_role(struct sql_context *cx, struct setting_change *change)
+assume_role(struct sql_context *cx, struct setting_change change, enum setting_scope scope)
 {
     struct role role;
-    TRY(catalog_role_by_id(cx, change->role_id, &role));
-    if (role.id == 0) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                         "role \"%s\" was concurrently dropped", change->value);
+    TRY(catalog_role_by_id(cx, change.role_id, &role));
+    if (role.id != 0) {
+        return session__set(cx, change.name, role.name, scope);
     }
-    change->value = role.name;
-    return STATUS_OK;
+    role = (struct role){.id = change.role_id, .name = change.value};
+    return settings_set_role(&cx->session->settings, settings_role_id(change.name), &role,
+                             scope, cx->diag);
 }
 
 /* The right to set a value is checked again, because a replica may not have seen a REVOKE. A
@@ -152,10 +154,10 @@ make_change(struct sql_session *session, struct setting_change change)
     }
     TRY(session__guards_setting(change.name) ? session_begin_lookup(session, &is_first)
                                              : STATUS_OK);
-    TRY(is_role && change.value != NULL && change.role_id != 0 ? follow_role(cx, &change)
-                                                               : STATUS_OK);
-    TRY(session__set(cx, change.name, change.value,
-                     change.is_local ? SCOPE_LOCAL : SCOPE_SESSION));
+    enum setting_scope scope = change.is_local ? SCOPE_LOCAL : SCOPE_SESSION;
+    TRY(is_role && change.value != NULL && change.role_id != 0
+            ? assume_role(cx, change, scope)
+            : session__set(cx, change.name, change.value, scope));
     session_end_lookup(session, is_first);
     return STATUS_OK;
 }

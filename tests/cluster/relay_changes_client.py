@@ -89,6 +89,26 @@ for no, (end, until) in enumerate((("S", "Z"), ("H", "C"))):
           talk(client, "P SELECT current_user FOR UPDATE", "R", "S"))
     must(other, "DROP ROLE renamed")
 
+# A role that is dropped within a unit costs only its rights.
+for reset, end in ((("P RESET ROLE", "R", "H"), "1 2 C[DELETE 0] Z[I]"), ((), "1 E[42501] Z[I]")):
+    must(other, "CREATE ROLE dropped SUPERUSER")
+    client = at_level("strong")
+    talk(client, "P SET ROLE dropped", "R", "H", until="C")
+    if reset:
+        talk(client, *reset, until="C")
+    must(other, "DROP ROLE dropped")
+    equal("a dropped role", end, talk(client, "P DELETE FROM written WHERE false", "R", "S").replace("2 E", "E"))
+
+# The router foresees a read under REPEATABLE READ that leaves its transaction open.
+for part in (("P SELECT set_config('default_transaction_isolation', 'repeatable read', false)", "R", "P COMMIT", "R"),
+             ("P SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", "R", "P BEGIN READ ONLY", "B@unrun")):
+    must(other, "INSERT INTO written VALUES (1)")
+    client = at_level("strong")
+    talk(client, *part, "P TABLE retyped", "B@p", "D@p", "H", until="T")
+    must(other, "DELETE FROM written")
+    equal("REPEATABLE READ behind " + part[-2], "1 2 C[SELECT 1] Z[I]",
+          talk(client, "P SELECT FROM retyped FOR UPDATE", "R", "S").replace("D[] ", ""))
+
 # REPEATABLE READ has one snapshot for a unit. Only a session that has asked to stay here fails for any commit.
 for begin, settings, change, end in (
         ((), "", "UPDATE retyped SET a = a", "1 2 E[40001] Z[I]"),
