@@ -189,6 +189,8 @@ void sql_repeat_prepare(struct sql_session *session, const char *signature);
 /* Appends a text and a zero byte that stand for the types of a statement's parameters and the
  * columns of its result. The text is empty if there is no such statement. */
 void sql_prepared_signature(struct sql_session *session, const char *name, struct buf *out);
+/* Does to the statement that will be repeated with this signature what DISCARD PLANS does. */
+void sql_signature_discard_plan(struct buf *signature);
 /* Gives the text (lent) and the signature with which sql_prepare_again() repeats a statement
  * that PREPARE has made, under any name. False: there is no such statement. */
 bool sql_prepared_as_parse(struct sql_session *session, const char *name,
@@ -314,6 +316,7 @@ enum sql_own {
     SQL_OWN_SETTING,  /* SET, RESET */
     SQL_OWN_ROLE,     /* SET ROLE, SET SESSION AUTHORIZATION: RESET ALL leaves them */
     SQL_OWN_PREPARED, /* PREPARE, DEALLOCATE */
+    SQL_OWN_PLANS,    /* DISCARD PLANS */
     SQL_OWN_ALL       /* DISCARD ALL */
 };
 enum sql_savepoint {

@@ -206,6 +206,8 @@ void relay__note_message(struct relay *relay, const struct wire_message *message
 bool relay__note_deallocate(struct relay *relay, const struct sql_part *part, bool ran_there);
 /* A Query of the router has dropped the unnamed statement of one session. */
 void relay__note_own_query(struct relay *relay, bool ran_there);
+/* DISCARD PLANS also holds for the statements that a session has yet to repeat. */
+void relay__discard_plans(struct relay *relay);
 /* The session there is gone, and its statements with it. */
 void relay__unsend_statements(struct relay *relay);
 /* Sends a unit with the statements that the session there lacks, and fills relay->sent_own. */

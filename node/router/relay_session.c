@@ -2,7 +2,7 @@
  * texts, to be told to the session that it has, or will have, on the primary.
  *
  *   ran, here or there --> block_notes --its transaction commits--> notes, told later
- *                                      \--rolls back--> forgotten, except PREPARE, DEALLOCATE
+ *                                      \--rolls back--> forgotten, unless outlasts_rollback()
  *
  * What ran there is told already, and is run here, too. A later statement takes the place of an
  * earlier one about the same thing, and one that only undoes (RESET, DEALLOCATE) is kept until
@@ -72,6 +72,12 @@ forget_executed(struct relay *relay)
 {
     memory_free(relay->executed);
     relay->executed = NULL;
+}
+
+static bool
+outlasts_rollback(const struct relay_note *note)
+{
+    return note->own == SQL_OWN_PREPARED || note->own == SQL_OWN_PLANS;
 }
 
 /* A PREPARE does not replace a DEALLOCATE: the session there needs both, or it would refuse the
@@ -206,7 +212,7 @@ relay__keep_suspended_prepares(struct relay *relay)
     LIST_EACH(link, &relay->suspended_notes)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        if (note->own == SQL_OWN_PREPARED) {
+        if (outlasts_rollback(note)) {
             keep(relay, note);
             has_kept = true;
         }
@@ -343,8 +349,7 @@ relay_block_ended(struct client *client, bool committed)
     LIST_EACH(link, &relay->block_notes)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        bool survives_rollback = note->own == SQL_OWN_PREPARED;
-        if (note->own == SQL_OWN_NOT || !(committed || survives_rollback)) {
+        if (note->own == SQL_OWN_NOT || !(committed || outlasts_rollback(note))) {
             note_delete(note);
             continue;
         }
@@ -392,7 +397,7 @@ note_savepoint(struct list *notes, const struct sql_part *part)
         link = link->prev;
         bool is_mark = note->own == SQL_OWN_NOT;
         found = is_mark && slice_equal(slice_make(note->name, note->name_size), part->name);
-        if (undoes ? !found && note->own != SQL_OWN_PREPARED : is_mark) {
+        if (undoes ? !found && !outlasts_rollback(note) : is_mark) {
             note_delete(note);
         }
     }
@@ -501,7 +506,9 @@ note_effect(void *arg, const struct sql_part *part)
             }
             list_push_back(&relay->block_notes, &note->link);
         }
-        if (part->own == SQL_OWN_ALL) {
+        if (part->own == SQL_OWN_PLANS) {
+            relay__discard_plans(relay);
+        } else if (part->own == SQL_OWN_ALL) {
             relay_block_ended(noting->client, true); /* no later error undoes it */
         }
     } else if (part->savepoint != SQL_SAVEPOINT_NOT) {

@@ -253,6 +253,15 @@ relay__note_deallocate(struct relay *relay, const struct sql_part *part, bool ra
 }
 
 void
+relay__discard_plans(struct relay *relay)
+{
+    for (struct named *named = NULL; (named = names_next(&relay->statements, named)) != NULL;) {
+        sql_signature_discard_plan(
+            &CONTAINER_OF(named, struct relay_statement, named)->signature);
+    }
+}
+
+void
 relay__note_own_query(struct relay *relay, bool ran_there)
 {
     struct relay_statement *unnamed = relay__find_statement(relay, "");

@@ -5,6 +5,7 @@
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 #include "sql/types/zone.h"
+#include "storage/heap/table.h"
 
 #include <stdlib.h>
 
@@ -29,6 +30,59 @@ check_tables(void *arg, struct query *query)
     query_each_child(query, check_tables, check);
 }
 
+struct generations {
+    struct txn *txn;
+    uint64_t hash;
+};
+
+/* query_visit_fn */
+static void
+hash_generations(void *arg, struct query *query)
+{
+    struct generations *generations = arg;
+    for (unsigned i = 0; i < query->range_count; i++) {
+        const struct table_def *table = query->ranges[i].table;
+        if (table != NULL && table->id.v >= CATALOG_OBJECT_ID_END) {
+            generations->hash =
+                hash_word(generations->hash ^ table_generation_no(generations->txn, table->id));
+        }
+    }
+    query_each_child(query, hash_generations, generations);
+}
+
+static uint64_t
+generations_of(struct sql_context *cx, const struct plan_unit *unit)
+{
+    struct generations generations = {.txn = cx->txn};
+    hash_generations(&generations, unit->query);
+    return generations.hash;
+}
+
+static bool
+may_differ_now(const struct settings *settings, const struct plan_unit *unit)
+{
+    return unit->now_was_read || unit->literals.style_changes != settings->style_changes;
+}
+
+void
+literals_note_tables(struct sql_context *cx, struct plan_unit *unit)
+{
+    unit->directory_version = store_directory_version(cx->store);
+    unit->generations = generations_of(cx, unit);
+}
+
+bool
+literals_stand(struct sql_context *cx, struct plan_unit *unit)
+{
+    if (unit->directory_version != store_directory_version(cx->store)) {
+        uint64_t before = unit->generations;
+        literals_note_tables(cx, unit);
+        unit->is_discarded |=
+            unit->generations != before && may_differ_now(&cx->session->settings, unit);
+    }
+    return !unit->is_discarded;
+}
+
 static uint64_t
 hash_path(const struct settings *settings)
 {
@@ -44,9 +98,9 @@ literals_choose(struct sql_context *cx, const struct sql_prepared *prepared,
         *basis_out = *prepared->first_literals;
         return STATUS_OK;
     }
-    bool keeps = old != NULL && prepared->count == 1 &&
+    bool keeps = old != NULL && prepared->count == 1 && !old->is_discarded &&
                  old->literals.path_hash == hash_path(settings) &&
-                 (old->now_was_read || old->literals.style_changes != settings->style_changes);
+                 may_differ_now(settings, old) && old->generations == generations_of(cx, old);
     struct table_check check = {.cx = cx, .all_stand = keeps};
     if (keeps) {
         check_tables(&check, old->query);
@@ -73,6 +127,7 @@ hash_tables(void *arg, struct query *query)
         }
         *hash = hash64(slice_from_text(table->name), hash_word(*hash ^ table->id.v));
         *hash = hash_word(*hash ^ table->index_count ^ (uint64_t)table->constraint_count << 32);
+        *hash = hash_word(*hash ^ (uint64_t)(int64_t)table->row_count);
         for (unsigned no = 0; no < table->column_count; no++) {
             const struct column_def *column = &table->columns[no];
             *hash = hash64(slice_from_text(column->dropped ? "" : column->name), *hash);
@@ -85,7 +140,7 @@ hash_tables(void *arg, struct query *query)
 static uint64_t
 tables_of(const struct plan_unit *unit)
 {
-    uint64_t hash = 0;
+    uint64_t hash = unit->generations;
     hash_tables(&hash, unit->query);
     return hash;
 }
@@ -141,10 +196,6 @@ void
 literals_check_told(const struct sql_session *session, const struct told_literals *told,
                     struct plan_unit *unit)
 {
-    if (tables_of(unit) != told->tables) {
-        unit->literals.path_hash = 0; /* literals_choose() will not keep them */
-    }
-    if (unit->literals.path_hash != hash_path(&session->settings)) {
-        unit->meaning_changes--; /* the plan does not stand */
-    }
+    unit->is_discarded = tables_of(unit) != told->tables ||
+                         unit->literals.path_hash != hash_path(&session->settings);
 }

@@ -91,7 +91,7 @@ unit_stands(const struct sql_session *session, const struct plan_unit *unit,
 {
     uint64_t ignored =
         unit->keeps_literals ? session->settings.style_changes - unit->style_changes : 0;
-    return catalog_number(unit->catalog) == catalog_number(catalog) &&
+    return !unit->is_discarded && catalog_number(unit->catalog) == catalog_number(catalog) &&
            is_for_role(unit, &session->cx) &&
            unit->index_changes == store_index_changes(session->cx.store) &&
            unit->meaning_changes + ignored == session->settings.meaning_changes;
@@ -175,7 +175,7 @@ prepared__is_current(const struct sql_session *session, const struct sql_prepare
         current &=
             unit == NULL || unit->literals.style_changes == session->settings.style_changes;
         current &= unit == NULL || is_for_role(unit, &session->cx);
-        if (!current || (unit != NULL && unit->now_was_read)) {
+        if (!current || (unit != NULL && (unit->now_was_read || unit->is_discarded))) {
             return false;
         }
     }
@@ -417,6 +417,7 @@ bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
     first.txn_start_us = unit->literals.now_us;
     TRY(bind_query(&first, statement_planned_query(compiled->ast), params, &unit->query));
     cx->now_was_read = first.now_was_read;
+    literals_note_tables(cx, unit);
     if (compiled->ast->kind == AST_CALL) {
         bind_as_call(cx, unit->query);
     }
@@ -531,7 +532,8 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
         return check_declared(compiled, diag);
     }
     struct plan_unit *old = compiled->unit;
-    if (old != NULL && unit_stands(session, old, session->cx.catalog)) {
+    if (old != NULL && unit_stands(session, old, session->cx.catalog) &&
+        literals_stand(&session->cx, old)) {
         return STATUS_OK;
     }
     struct plan_unit *unit = NULL;
@@ -597,6 +599,20 @@ prepared__close_all(struct sql_session *session)
         next = names_next(&session->cache.names, named);
         if (named->name[0] != 0) { /* DEALLOCATE ALL spares the unnamed statement */
             prepared__remove_name(session, CONTAINER_OF(named, struct named_prepared, named));
+        }
+    }
+}
+
+void
+prepared__discard_plans(struct sql_session *session)
+{
+    prepared__drop_texts(session);
+    for (struct named *named = NULL;
+         (named = names_next(&session->cache.names, named)) != NULL;) {
+        struct sql_prepared *prepared =
+            CONTAINER_OF(named, struct named_prepared, named)->prepared;
+        if (prepared->count == 1 && prepared->statements[0].unit != NULL) {
+            prepared->statements[0].unit->is_discarded = true;
         }
     }
 }

@@ -25,6 +25,7 @@ struct literal_basis {
 /* A bound and planned query. It belongs to one session, and runs share it by reference. */
 struct plan_unit {
     bool now_was_read;    /* it has a constant such as 'today', whose value changes later */
+    bool is_discarded;    /* its next use plans anew, and reads the literals anew */
     bool inherits_params; /* their types are those of an earlier plan */
     unsigned reference_count;
     struct arena arena;
@@ -33,8 +34,10 @@ struct plan_unit {
     uint64_t meaning_changes; /* settings.meaning_changes when it was planned */
     uint64_t style_changes;
     struct literal_basis literals;
-    bool keeps_literals;  /* as they were read, when TimeZone or DateStyle changes */
-    struct acting acting; /* the role that it was planned for */
+    uint64_t generations;       /* a hash of those of its tables, when the literals were read */
+    uint64_t directory_version; /* store_directory_version() when that hash was last true */
+    bool keeps_literals;        /* as they were read, when TimeZone or DateStyle changes */
+    struct acting acting;       /* the role that it was planned for */
     struct query *query;
     struct plan *plan;
     const struct plan *paced; /* plan_paced() of `plan`; NULL until a run asks for it */

@@ -135,6 +135,7 @@ MUST_CHECK enum status prepared__copy_with_types(struct sql_session *session,
                                                  struct sql_prepared **copy_out,
                                                  struct diag *diag);
 void prepared__drop_texts(struct sql_session *session);
+void prepared__discard_plans(struct sql_session *session);
 /* At Bind: plans the statement again if definitions have changed, and takes the snapshot of a
  * REPEATABLE READ transaction. */
 MUST_CHECK enum status prepared__renew(struct sql_session *session,

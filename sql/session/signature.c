@@ -83,7 +83,7 @@ unit_of(const struct sql_prepared *prepared)
 static void
 append_literals(const struct sql_prepared *prepared, struct buf *out)
 {
-    if (unit_of(prepared) != NULL) {
+    if (unit_of(prepared) != NULL && !unit_of(prepared)->is_discarded) {
         buf_u8(out, '@');
         literals_write(unit_of(prepared), out);
     }
@@ -101,6 +101,17 @@ sql_prepared_signature(struct sql_session *session, const char *name, struct buf
         append_literals(named->prepared, out);
     }
     buf_u8(out, 0);
+}
+
+void
+sql_signature_discard_plan(struct buf *signature)
+{
+    const uint8_t *mark =
+        signature->size == 0 ? NULL : memchr(signature->data, '@', signature->size);
+    if (mark != NULL) {
+        signature->size = (size_t)(mark - signature->data);
+        buf_u8(signature, 0);
+    }
 }
 
 bool

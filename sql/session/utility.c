@@ -455,8 +455,8 @@ statement_discard(struct sql_session *session, struct run *run, struct sql_sink 
         session->sequence_count = 0;
         session->last_sequence = 0;
         return STATUS_OK;
-    case AST_DISCARD_PLANS: /* the texts' plans; those with a name are made anew by version */
-        prepared__drop_texts(session);
+    case AST_DISCARD_PLANS:
+        prepared__discard_plans(session);
         return STATUS_OK;
     case AST_DISCARD_TEMP:
         return ddl_discard_temporary(session);

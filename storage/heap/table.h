@@ -276,6 +276,12 @@ MUST_CHECK enum status table_create(struct txn *txn, struct object_id table,
 /* A new empty generation of the table and its indexes. The caller holds ACCESS EXCLUSIVE. */
 MUST_CHECK enum status table_truncate(struct txn *txn, struct object_id table,
                                       struct diag *diag);
+/* A number for the table's newest generation that is committed or the transaction's own; 0: it
+ * has none. Generations of one xid share a number. The commit gives them another one, which is
+ * the same on every node. */
+uint64_t table_generation_no(struct txn *txn, struct object_id table);
+/* table_generation_no() of no table changes while this number stays. */
+uint64_t store_directory_version(struct store *store);
 MUST_CHECK enum status object_drop(struct txn *txn, struct object_id object, struct diag *diag);
 /* Builds from the rows that the transaction sees; on followers at apply. The caller holds
  * SHARE. */

@@ -10,6 +10,7 @@
 #include "storage/page/tablespaces.h"
 #include "storage/store_room.h"
 #include "storage/store_shared.h"
+#include "storage/txn/objects/directory.h"
 #include "storage/txn/usage.h"
 
 /* Inside the gate; leaves it when the writer is refused. */
@@ -63,6 +64,28 @@ table_truncate(struct txn *txn, struct object_id table, struct diag *diag)
     }
     gate_leave(store->pages);
     return status;
+}
+
+uint64_t
+table_generation_no(struct txn *txn, struct object_id table)
+{
+    struct store *store = txn_store(txn);
+    mutex_lock(&store->objects.mu);
+    const struct generation *g = objects_find(store, txn, (struct xid){0}, VIEW_WRITE, table);
+    uint64_t number = g == NULL              ? 0
+                      : g->created_by.v == 0 ? XID_VALUE_COMMITTED(g->created_csn.v)
+                                             : xids_get(&store->xids, g->created_by);
+    if (g != NULL && number <= XID_VALUE_ABORTED) { /* it has no commit yet */
+        number = hash_word(g->created_by.v);
+    }
+    mutex_unlock(&store->objects.mu);
+    return number;
+}
+
+uint64_t
+store_directory_version(struct store *store)
+{
+    return atomic_load_explicit(&store->objects.version, memory_order_acquire);
 }
 
 static enum status

@@ -111,7 +111,8 @@ MUST_CHECK enum status catalog_key_stands(struct sql_context *cx,
  * statement runs. Its indexes may have changed, for storage keeps up those that there are. */
 MUST_CHECK enum status catalog_check_rules_unchanged(struct sql_context *cx,
                                                      const struct table_def *table);
-/* Is `seen`, which an older catalog has given, still the definition in the catalog of `cx`? */
+/* Is `seen`, which an older catalog has given, still the definition in the catalog of `cx`,
+ * with the same estimate of rows? */
 MUST_CHECK enum status catalog_table_stands(struct sql_context *cx,
                                             const struct table_def *seen, bool *stands_out);
 

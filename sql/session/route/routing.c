@@ -164,14 +164,19 @@ sql_script_says(const struct sql_script *script)
 }
 
 static bool
+holds_isolation(const char *setting)
+{
+    return strcasecmp(setting, "transaction_isolation") == 0 ||
+           strcasecmp(setting, "default_transaction_isolation") == 0;
+}
+
+static bool
 sets_isolation(const struct ast_set *set)
 {
     if (set->kind == AST_SET_TRANSACTION || set->kind == AST_SET_SESSION_CHARACTERISTICS) {
         return set->modes.isolation == AST_ISOLATION_REPEATABLE_READ;
     }
-    return set->kind == AST_SET_VALUE &&
-           (strcasecmp(set->name, "transaction_isolation") == 0 ||
-            strcasecmp(set->name, "default_transaction_isolation") == 0);
+    return set->kind == AST_SET_VALUE && holds_isolation(set->name);
 }
 
 /* What a statement makes of the session, in `part`. */
@@ -204,9 +209,9 @@ tell_own(const struct ast_statement *ast, struct sql_part *part)
         name = ast->deallocate.name == NULL ? "" : ast->deallocate.name;
         break;
     case AST_DISCARD:
-        part->own = SQL_OWN_ALL;
+        part->own = ast->discard.target == AST_DISCARD_PLANS ? SQL_OWN_PLANS : SQL_OWN_ALL;
         part->undoes = true;
-        if (ast->discard.target != AST_DISCARD_ALL) {
+        if (ast->discard.target != AST_DISCARD_ALL && part->own != SQL_OWN_PLANS) {
             part->own = SQL_OWN_SETTING; /* of no name that there is */
             part->name = part->text;
             return;
@@ -218,6 +223,7 @@ tell_own(const struct ast_statement *ast, struct sql_part *part)
             return;
         }
         part->own = SQL_OWN_SETTING;
+        part->sets_isolation = holds_isolation(name);
         break;
     default:
         return;

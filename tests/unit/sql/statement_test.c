@@ -534,6 +534,7 @@ write_part(void *arg, const struct sql_part *part)
     static const char *const kinds[] = {[SQL_OWN_NOT] = "-",
                                         [SQL_OWN_SETTING] = "setting",
                                         [SQL_OWN_PREPARED] = "prepared",
+                                        [SQL_OWN_PLANS] = "plans",
                                         [SQL_OWN_ALL] = "all"};
     char *out = arg;
     size_t used = strlen(out);
