@@ -410,7 +410,7 @@ open_parts(struct node *node, struct diag *diag)
     TRY(archiver_open(node->archiver, diag));
     overrides_open(node->overrides, frontend_usage(node->frontend).client_count_max,
                    repair_is_pending(node->integrity));
-    TRY(archiver_start(node->archiver, diag));
+    archiver_start(node->archiver);
     jobs_open(node->jobs, node->checkpointer, node->tablespaces);
     TRY(node__start_tasks(node, diag));
     TRY(dispatcher_start(node->dispatcher, diag));
@@ -511,7 +511,8 @@ end_work(struct node *node)
         cluster_stop(services->cluster);
     }
     backup_sources_stop(node->backup_sources);
-    archiver_stop(node->archiver);
+    archiver_begin_stop(node->archiver);
+    scheduler_stop_last(services->scheduler);
     if (node->cluster_runs && !lifecycle_has_reason(services->lifecycle, NODE_DAMAGED) &&
         !lifecycle_has_reason(services->lifecycle, NODE_RENEWED) &&
         !repair_is_pending(node->integrity)) {

@@ -22,6 +22,7 @@
 
 #define NS_PER_MS ((int64_t)1000000)
 #define TURN_MS 200
+#define IDLE_MS (60 * 60 * 1000) /* before the first command, which wakes the task */
 #define RETRY_MS 1000
 #define RETRY_TIMES_MAX 30 /* of RETRY_MS */
 #define LASTING_MS 3000    /* a failure that lasts so long is an error and a trouble */
@@ -36,11 +37,9 @@
 
 struct archiver {
     struct services *services;
-    bool runs;         /* there has been a command, and the thread was started */
+    atomic_bool runs;  /* there has been a command; the task does nothing before */
     atomic_bool is_on; /* there is a command now */
     const char *raft_dir, *spool_path;
-    struct thread thread;
-    struct waiter waiter; /* cancelled when the node stops */
     atomic_bool is_stopping;
     atomic_bool must_end;      /* the node stops, or the command that runs has been replaced */
     _Atomic(int64_t) alarm_ns; /* from when on the archive is a trouble; monotonic */
@@ -348,15 +347,16 @@ take_turn(struct archiver *archiver)
     return (int64_t)MIN(count, (uint64_t)RETRY_TIMES_MAX) * RETRY_MS;
 }
 
-static void
-run(void *arg)
+void
+archiver_run(struct archiver *archiver)
 {
-    struct archiver *archiver = arg;
     struct clock *clock = archiver->services->env.clock;
-    while (!atomic_load(&archiver->is_stopping)) {
-        int64_t pause_ms = take_turn(archiver);
-        STATUS_IGNORED(waiter_wait(&archiver->waiter, /* any end of the pause is fine */
-                                   clock_monotonic_ns(clock) + pause_ms * NS_PER_MS));
+    int64_t pause_ms = 0;
+    while (scheduler_sleep(archiver->services->scheduler, TASK_ARCHIVE, pause_ms * NS_PER_MS)) {
+        pause_ms = atomic_load(&archiver->runs) ? take_turn(archiver) : IDLE_MS;
+    }
+    if (!atomic_load(&archiver->runs)) {
+        return;
     }
     int64_t end_ns = clock_monotonic_ns(clock) + STOP_MS * NS_PER_MS;
     while (take_turn(archiver) == 0 && clock_monotonic_ns(clock) < end_ns) {
@@ -454,7 +454,6 @@ archiver_new(struct services *services)
     atomic_init(&archiver->told_position, UINT64_MAX);
     atomic_init(&archiver->alarm_ns, INT64_MAX);
     arena_init(&archiver->turn_arena);
-    waiter_init(&archiver->waiter);
     mutex_init(&archiver->mu, LOCK_RANK_LEAF);
     return archiver;
 }
@@ -463,7 +462,6 @@ void
 archiver_delete(struct archiver *archiver)
 {
     arena_deinit(&archiver->turn_arena);
-    waiter_deinit(&archiver->waiter);
     mutex_deinit(&archiver->mu);
     free(archiver->own_command);
     free(archiver->cluster_command);
@@ -482,42 +480,36 @@ archiver_open(struct archiver *archiver, struct diag *diag)
     return STATUS_OK;
 }
 
-enum status
-archiver_start(struct archiver *archiver, struct diag *diag)
+void
+archiver_start(struct archiver *archiver)
 {
-    if (archiver->runs || command_in_force(archiver)[0] == '\0') {
-        return STATUS_OK;
+    if (atomic_load(&archiver->runs) || command_in_force(archiver)[0] == '\0') {
+        return;
     }
     switch_on(archiver);
-    TRY(thread_start(&archiver->thread, THREAD_BACKGROUND, "archiver", run, archiver, diag));
-    archiver->runs = true;
-    return STATUS_OK;
+    atomic_store(&archiver->runs, true);
+    scheduler_wake(archiver->services->scheduler, TASK_ARCHIVE);
 }
 
-enum status
-archiver_set_cluster_command(struct archiver *archiver, const char *command, uint64_t position,
-                             struct diag *diag)
+void
+archiver_set_cluster_command(struct archiver *archiver, const char *command, uint64_t position)
 {
     bool has_changed = set_command(archiver, &archiver->cluster_command, command);
     atomic_store(&archiver->told_position, position);
     if (has_changed) { /* the former command may have earned a long pause */
-        waiter_wake(&archiver->waiter);
+        scheduler_wake(archiver->services->scheduler, TASK_ARCHIVE);
     }
-    if (!archiver->runs && command_in_force(archiver)[0] == '\0') {
+    if (!atomic_load(&archiver->runs) && command_in_force(archiver)[0] == '\0') {
         atomic_store(&archiver->position, UINT64_MAX);
     }
-    return archiver_start(archiver, diag);
+    archiver_start(archiver);
 }
 
 void
-archiver_stop(struct archiver *archiver)
+archiver_begin_stop(struct archiver *archiver)
 {
-    if (archiver->runs) {
-        atomic_store(&archiver->is_stopping, true);
-        atomic_store(&archiver->must_end, true);
-        waiter_cancel(&archiver->waiter);
-        thread_join(&archiver->thread);
-    }
+    atomic_store(&archiver->is_stopping, true);
+    atomic_store(&archiver->must_end, true);
 }
 
 void

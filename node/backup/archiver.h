@@ -2,7 +2,7 @@
  *
  * Promises: the log keeps each entry until the command has succeeded for it. An entry may be
  *           archived twice, but a name is never used for two different files.
- * Owns:     a thread, data/raft/archived, and the file that is being archived.
+ * Owns:     the task ARCHIVE, data/raft/archived, and the file that is being archived.
  * Thread:   one at a time for what starts it, stops it or sets a command; any for the rest.
  * See:      docs/ops/backup.md, docs/format/backup.md.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -22,13 +22,13 @@ MUST_CHECK enum status archiver_check_settings(const struct settings *settings,
 MUST_CHECK enum status archiver_open(struct archiver *archiver, struct diag *diag);
 /* Unless `command` is NULL it takes the place of the node's own, and "" ends archiving. The
  * catalog had it at `position` or later. Calls archiver_start(). */
-MUST_CHECK enum status archiver_set_cluster_command(struct archiver *archiver,
-                                                    const char *command, uint64_t position,
-                                                    struct diag *diag);
-/* Starts the thread, if there is a command and it does not run yet. */
-MUST_CHECK enum status archiver_start(struct archiver *archiver, struct diag *diag);
-/* Archives what is left, for a few seconds at most. The cluster has stopped. */
-void archiver_stop(struct archiver *archiver);
+void archiver_set_cluster_command(struct archiver *archiver, const char *command,
+                                  uint64_t position);
+/* Lets the task begin to archive, if there is a command and it has not begun yet. */
+void archiver_start(struct archiver *archiver);
+/* The cluster has stopped, and scheduler_stop_last() follows. The task then archives what is
+ * left, for a few seconds at most. */
+void archiver_begin_stop(struct archiver *archiver);
 /* Takes the node's own command from `fresh`, which has passed the check; `fresh` then has the
  * command of the node's start, so that it counts as unchanged. An own command is added or
  * removed only by a start of the node. */

@@ -309,11 +309,8 @@ follow_archive(struct overrides *overrides, struct waiter *waiter, struct arena 
     const char *command = overrides->archive_command;
     bool is_ours = cluster_id == overrides->archive_cluster_id;
     bool counts = is_ours && override_key_variable(KEY_wal_archive_command, arena) == NULL;
-    struct diag failure = {0};
-    if (archiver_set_cluster_command(overrides->archiver, counts ? command : NULL, position,
-                                     &failure) != STATUS_OK) {
-        note_problem(overrides, KEY_wal_archive_command, failure.message);
-    } else if (!is_ours && cluster_id != 0 && command != NULL && command[0] != '\0') {
+    archiver_set_cluster_command(overrides->archiver, counts ? command : NULL, position);
+    if (!is_ours && cluster_id != 0 && command != NULL && command[0] != '\0') {
         note_problem(overrides, KEY_wal_archive_command,
                      "it is that of the cluster whose backup was restored; SET or RESET it "
                      "with ALTER SYSTEM");

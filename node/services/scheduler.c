@@ -7,7 +7,13 @@
 #define BUSY_ROUND_NS (ROUND_NS / 10)
 #define BUSY_PAGES 1024 /* written during a round */
 
-enum { RUNS_SERVING = 1, RUNS_REPAIRING = 2, RUNS_ALWAYS = RUNS_SERVING | RUNS_REPAIRING };
+enum {
+    RUNS_SERVING = 1,
+    RUNS_REPAIRING = 2,
+    STOPS_LAST = 4,
+    RUNS_ALWAYS = RUNS_SERVING | RUNS_REPAIRING,
+    RUNS_TO_THE_END = RUNS_ALWAYS | STOPS_LAST
+};
 
 static const struct {
     const char *thread_name;
@@ -26,14 +32,13 @@ struct task_thread {
     bool is_started;
     struct waiter waiter;
     struct cond changed;
-    bool is_woken; /* guarded by the scheduler's mutex */
+    bool is_woken, is_stopping; /* guarded by the scheduler's mutex */
 };
 
 struct scheduler {
     struct services *services;
     struct scheduler_options options;
     struct mutex mu;
-    bool is_stopping; /* guarded by mu */
     struct task_thread tasks[TASK_COUNT];
 };
 
@@ -86,22 +91,44 @@ scheduler_start(struct scheduler *scheduler, const struct scheduler_options *opt
     return STATUS_OK;
 }
 
-void
-scheduler_stop(struct scheduler *scheduler)
+static bool
+stops_last(unsigned task)
+{
+    return (kinds[task].runs & STOPS_LAST) != 0;
+}
+
+static void
+stop_tasks(struct scheduler *scheduler, bool are_last)
 {
     mutex_lock(&scheduler->mu);
-    scheduler->is_stopping = true;
+    for (unsigned i = 0; i < TASK_COUNT; i++) {
+        scheduler->tasks[i].is_stopping |= stops_last(i) == are_last;
+    }
     mutex_unlock(&scheduler->mu);
     for (unsigned i = 0; i < TASK_COUNT; i++) {
-        waiter_cancel(&scheduler->tasks[i].waiter);
-        scheduler_wake(scheduler, (enum task_kind)i);
+        if (stops_last(i) == are_last) {
+            waiter_cancel(&scheduler->tasks[i].waiter);
+            scheduler_wake(scheduler, (enum task_kind)i);
+        }
     }
     for (unsigned i = 0; i < TASK_COUNT; i++) {
-        if (scheduler->tasks[i].is_started) {
+        if (stops_last(i) == are_last && scheduler->tasks[i].is_started) {
             thread_join(&scheduler->tasks[i].thread);
             scheduler->tasks[i].is_started = false;
         }
     }
+}
+
+void
+scheduler_stop(struct scheduler *scheduler)
+{
+    stop_tasks(scheduler, false);
+}
+
+void
+scheduler_stop_last(struct scheduler *scheduler)
+{
+    stop_tasks(scheduler, true);
 }
 
 bool
@@ -109,12 +136,12 @@ scheduler_sleep(struct scheduler *scheduler, enum task_kind task, int64_t wait_n
 {
     struct task_thread *thread = &scheduler->tasks[task];
     mutex_lock(&scheduler->mu);
-    if (!scheduler->is_stopping && !thread->is_woken) {
+    if (!thread->is_stopping && !thread->is_woken) {
         UNUSED(cond_wait_until(&thread->changed, &scheduler->mu,
                                clock_monotonic_ns(scheduler->services->env.clock) + wait_ns));
     }
     thread->is_woken = false;
-    bool goes_on = !scheduler->is_stopping;
+    bool goes_on = !thread->is_stopping;
     mutex_unlock(&scheduler->mu);
     return goes_on;
 }

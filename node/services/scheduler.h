@@ -40,12 +40,14 @@ struct scheduler_options {
 
 struct scheduler *scheduler_new(struct services *services);
 void scheduler_delete(struct scheduler *scheduler);
-/* scheduler_stop() is due also after a failure. */
+/* Both stops are due also after a failure. */
 MUST_CHECK enum status scheduler_start(struct scheduler *scheduler,
                                        const struct scheduler_options *options,
                                        struct diag *diag);
-/* Returns when all tasks have ended. Fine if they were not started. */
+/* Ends all tasks but those that run TO_THE_END, and waits for them if they were started. */
 void scheduler_stop(struct scheduler *scheduler);
+/* Does the same for the tasks that run TO_THE_END. The cluster has stopped. */
+void scheduler_stop_last(struct scheduler *scheduler);
 
 /* ---- on the task's thread ---- */
 /* Sleeps until the task is woken, for `wait_ns` at most. False: the node stops. */
