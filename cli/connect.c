@@ -97,12 +97,22 @@ static const struct {
     [ATTEMPT_PASSWORD] = {.is_served = true,
                           .hint = "Give the role's password in PGPASSWORD or in ~/.pgpass."},
     [ATTEMPT_ROLE] = {.is_served = true,
-                      .hint = "Give --user a role that exists and may log in. With TLS, check "
-                              "PGSSLCERT and PGSSLKEY; see docs/ops/security.md."},
+                      .hint = "Give --user a role that exists and may log in."},
+    [ATTEMPT_CERTIFICATE] = {.is_served = true,
+                             .hint = "Check PGSSLROOTCERT, PGSSLCERT and PGSSLKEY; see "
+                                     "docs/ops/security.md."},
+    [ATTEMPT_NOT_ADMITTED] =
+        {.is_served = true,
+         .hint = "Give --user a role that exists and may log in. With TLS, check "
+                 "PGSSLCERT and PGSSLKEY; see docs/ops/security.md."},
     [ATTEMPT_DATABASE] = {.is_served = true,
                           .hint = "Leave --database out: a cluster has the one database "
                                   "postgres."},
     [ATTEMPT_FULL] = {.hint = "Close other connections, or raise [server] max_connections."},
+    [ATTEMPT_CONNECTION_LIMIT] = {.is_served = true,
+                                  .hint = "Close other connections, or raise the CONNECTION "
+                                          "LIMIT of the role or the database."},
+    [ATTEMPT_OUT_OF_SERVICE] = {.hint = "Connect to another node."},
     [ATTEMPT_NOT_READY] = {.may_come_up = true,
                            .hint = "The node waits for a primary: start a majority of the "
                                    "voters."},
@@ -129,7 +139,6 @@ connect_is_served(const char *port, const struct connect_options *options)
     return is_served;
 }
 
-/* A server that gives a hint of its own names a better step than waiting. */
 static PGconn *
 open_patiently(const char *host, const char *port, const struct connect_options *options)
 {
@@ -139,8 +148,7 @@ open_patiently(const char *host, const char *port, const struct connect_options 
         if (connection != NULL) {
             return connection;
         }
-        if (waited_ms >= CONNECT_PATIENCE_MS || !causes[failure.cause].may_come_up ||
-            failure.has_hint) {
+        if (waited_ms >= CONNECT_PATIENCE_MS || !causes[failure.cause].may_come_up) {
             break;
         }
         usleep(RETRY_US);

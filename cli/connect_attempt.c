@@ -4,6 +4,7 @@
  * messages, which can be chosen only for a connection that the caller drives.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "cli/connect_attempt.h"
+#include "base/error_routines.h"
 #include "base/errors.h"
 #include "base/macros.h"
 
@@ -14,25 +15,42 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <time.h>
+#include <unistd.h>
 
 #define CODE_SIZE 5
+#define REDIAL_MS 1000
+#define LOCATION "LOCATION:  "
 
+/* The first row that fits decides. A row without a routine fits any, and also the errors of
+ * release 0.6.0, which name none. */
 static const struct {
     const char *sqlstate;
+    const char *routine;
     enum attempt_cause cause;
-} causes[] = {{SQLSTATE_INVALID_PASSWORD, ATTEMPT_PASSWORD},
-              {SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION, ATTEMPT_ROLE},
-              {SQLSTATE_INVALID_CATALOG_NAME, ATTEMPT_DATABASE},
-              {SQLSTATE_INSUFFICIENT_PRIVILEGE, ATTEMPT_ROLE},
-              {SQLSTATE_TOO_MANY_CONNECTIONS, ATTEMPT_FULL},
-              {SQLSTATE_CANNOT_CONNECT_NOW, ATTEMPT_NOT_READY}};
+} causes[] = {
+    {SQLSTATE_INVALID_PASSWORD, "", ATTEMPT_PASSWORD},
+    {SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION, ERROR_ROUTINE_ROLE_LOGIN, ATTEMPT_ROLE},
+    {SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION, ERROR_ROUTINE_AUTHENTICATION,
+     ATTEMPT_CERTIFICATE},
+    {SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION, "", ATTEMPT_NOT_ADMITTED},
+    {SQLSTATE_INVALID_CATALOG_NAME, "", ATTEMPT_DATABASE},
+    {SQLSTATE_INSUFFICIENT_PRIVILEGE, "", ATTEMPT_ROLE},
+    {SQLSTATE_TOO_MANY_CONNECTIONS, ERROR_ROUTINE_ROLE_LOGIN, ATTEMPT_CONNECTION_LIMIT},
+    {SQLSTATE_TOO_MANY_CONNECTIONS, ERROR_ROUTINE_DATABASE_LOGIN, ATTEMPT_CONNECTION_LIMIT},
+    {SQLSTATE_TOO_MANY_CONNECTIONS, "", ATTEMPT_FULL},
+    {SQLSTATE_CANNOT_CONNECT_NOW, ERROR_ROUTINE_STARTUP, ATTEMPT_NOT_READY},
+    {SQLSTATE_CANNOT_CONNECT_NOW, "", ATTEMPT_NOT_READY}};
 
+/* Both arguments point into libpq's message, so more text follows them. */
 static enum attempt_cause
-cause_of(const char *code)
+cause_of(const char *code, const char *routine, bool has_hint)
 {
     for (size_t i = 0; i < ARRAY_SIZE(causes); i++) {
-        if (strncmp(code, causes[i].sqlstate, CODE_SIZE) == 0) {
-            return causes[i].cause;
+        if (strncmp(code, causes[i].sqlstate, CODE_SIZE) == 0 &&
+            strncmp(routine, causes[i].routine, strlen(causes[i].routine)) == 0) {
+            bool is_out_of_service = causes[i].cause == ATTEMPT_NOT_READY &&
+                                     causes[i].routine[0] == '\0' && has_hint;
+            return is_out_of_service ? ATTEMPT_OUT_OF_SERVICE : causes[i].cause;
         }
     }
     return ATTEMPT_OTHER_ERROR;
@@ -57,25 +75,34 @@ append(struct attempt_failure *failure, const char *from, const char *to)
              from);
 }
 
-/* Splits libpq's verbose message into its fields, from `offset` on. The last SQLSTATE
+/* Splits libpq's verbose message into its fields, from `offset` on. The last error
  * decides the cause. */
 static void
 read_fields(const PGconn *connection, size_t offset, struct attempt_failure *failure)
 {
     const char *verbose = PQerrorMessage(connection);
     verbose += MIN(offset, strlen(verbose));
+    const char *last_code = NULL, *routine = "";
+    bool has_hint = false; /* the last error has one */
     for (const char *line = verbose, *end; *line != '\0'; line = end) {
         end = strchrnul(line, '\n');
         end += *end == '\n';
         const char *code = code_in(line, (size_t)(end - line));
-        failure->has_hint |= strncmp(line, "HINT:", 5) == 0;
+        has_hint = code == NULL && (has_hint || strncmp(line, "HINT:", 5) == 0);
+        failure->has_hint |= has_hint;
         if (code != NULL) {
-            failure->cause = cause_of(code);
+            last_code = code;
+            routine = "";
             append(failure, line, code);
             append(failure, code + CODE_SIZE + 2, end);
-        } else if (strncmp(line, "LOCATION:", 9) != 0) {
+        } else if (strncmp(line, LOCATION, strlen(LOCATION)) == 0) {
+            routine = line + strlen(LOCATION);
+        } else {
             append(failure, line, end);
         }
+    }
+    if (last_code != NULL) {
+        failure->cause = cause_of(last_code, routine, has_hint);
     }
 }
 
@@ -118,12 +145,38 @@ answers_tls_request(int fd)
            (answer == 'S' || answer == 'N');
 }
 
+/* Tells a machine that refuses the connection from one that is out of reach. To read the error
+ * of libpq's socket would clear it, so this function dials the same address again. */
+static bool
+is_in_reach(const PGconn *connection)
+{
+    const struct addrinfo wanted = {.ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_STREAM};
+    struct addrinfo *found = NULL;
+    if (getaddrinfo(PQhostaddr(connection), PQport(connection), &wanted, &found) != 0) {
+        return false;
+    }
+    int fd = socket(found->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    int error = fd >= 0 && connect(fd, found->ai_addr, found->ai_addrlen) == 0 ? 0 : errno;
+    socklen_t size = sizeof(error);
+    if (error == EINPROGRESS && await_socket(fd, POLLOUT, now_ms() + REDIAL_MS) != 0) {
+        getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size);
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    freeaddrinfo(found);
+    return error == 0 || error == ECONNREFUSED;
+}
+
 /* What a failure of the next step means, if the server sends no error. */
 static enum attempt_cause
 cause_at_step(PGconn *connection, int events, enum attempt_cause before)
 {
     if (PQstatus(connection) == CONNECTION_STARTED) {
-        return (events & POLLERR) != 0 ? ATTEMPT_REFUSED : ATTEMPT_NO_SERVER;
+        /* One address of a list that refuses is a reason to wait, whatever the others do. */
+        bool is_refused =
+            (events & POLLERR) != 0 && (before == ATTEMPT_REFUSED || is_in_reach(connection));
+        return is_refused ? ATTEMPT_REFUSED : ATTEMPT_NO_SERVER;
     }
     if (PQstatus(connection) == CONNECTION_SSL_STARTUP) {
         return answers_tls_request(PQsocket(connection)) ? ATTEMPT_TLS : before;

@@ -1,7 +1,8 @@
 /* connect_attempt.h: one attempt to log in through libpq, and why it failed.
  *
- * Promises: the cause follows from the server's SQLSTATE and from how far the attempt came, and
- *           never from the words of a message. Each address and host has ATTEMPT_TIMEOUT_MS.
+ * Promises: the cause follows from the SQLSTATE and the routine of the server's error and from
+ *           how far the attempt came, and never from the words of a message. Each address and
+ *           host has ATTEMPT_TIMEOUT_MS.
  * Thread:   any; it blocks.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -17,9 +18,13 @@ enum attempt_cause {
     ATTEMPT_TLS,
     ATTEMPT_PASSWORD,
     ATTEMPT_ROLE,
+    ATTEMPT_CERTIFICATE,
+    ATTEMPT_NOT_ADMITTED, /* the server does not say whether for the role or the certificate */
     ATTEMPT_DATABASE,
     ATTEMPT_FULL,
+    ATTEMPT_CONNECTION_LIMIT, /* of the role or the database */
     ATTEMPT_NOT_READY,
+    ATTEMPT_OUT_OF_SERVICE, /* the node names a better step than waiting */
     ATTEMPT_OTHER_ERROR
 };
 

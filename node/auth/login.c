@@ -1,5 +1,6 @@
 /* login.c: see login.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/auth/login.h"
+#include "base/error_routines.h"
 #include "base/errors.h"
 #include "node/auth/login_history.h"
 #include "node/auth/scram.h"
@@ -191,8 +192,10 @@ apply_rule(struct login *login, const struct auth_rule *rule, struct diag *diag)
     }
     if ((rule->needs_certificate && !login->has_certificate) ||
         (rule->needs_any_certificate && !login->has_any_certificate)) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
-                         "certificate authentication failed for user \"%s\"", login->user);
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                  "certificate authentication failed for user \"%s\"", login->user);
+        diag_routine(diag, ERROR_ROUTINE_AUTHENTICATION);
+        return STATUS_INVALID;
     }
     login->method = rule->method;
     login->allows_md5 = rule->allows_md5;

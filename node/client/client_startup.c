@@ -1,5 +1,6 @@
 /* client_startup.c: from the first bytes of a connection to its session.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/error_routines.h"
 #include "base/errors.h"
 #include "base/tls.h"
 #include "node/client/client_login.h"
@@ -243,6 +244,7 @@ check_serving(const struct client *client, struct diag *diag)
         !log_waits_has_caught_up(frontend->services->log_waits)) {
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "the database system is starting up"));
+        diag_routine(diag, ERROR_ROUTINE_STARTUP);
         certificate_explain_isolation(frontend->services, diag);
         diag_detail(diag, "%s",
                     cluster_leader_id(frontend->services->cluster) != 0

@@ -1,5 +1,6 @@
 /* clients.c: see clients.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/clients.h"
+#include "base/error_routines.h"
 #include "base/errors.h"
 #include "cluster/cluster.h"
 #include "node/client/client.h"
@@ -139,14 +140,18 @@ check_limits(const struct clients *clients, const struct client *client,
         }
     }
     if (admission->role_count_max >= 0 && of_role >= admission->role_count_max) {
-        return diag_fail(diag, STATUS_LIMIT, sqlstate, "too many connections for role \"%s\"",
-                         client->user);
+        diag_fail(diag, STATUS_LIMIT, sqlstate, "too many connections for role \"%s\"",
+                  client->user);
+        diag_routine(diag, ERROR_ROUTINE_ROLE_LOGIN);
+        return STATUS_LIMIT;
     }
     /* All sessions count, because the names of databases stand for the same tables. */
     if (admission->database_count_max >= 0 &&
         count >= (unsigned)admission->database_count_max) {
-        return diag_fail(diag, STATUS_LIMIT, sqlstate,
-                         "too many connections for database \"%s\"", client->database);
+        diag_fail(diag, STATUS_LIMIT, sqlstate, "too many connections for database \"%s\"",
+                  client->database);
+        diag_routine(diag, ERROR_ROUTINE_DATABASE_LOGIN);
+        return STATUS_LIMIT;
     }
     return STATUS_OK;
 }

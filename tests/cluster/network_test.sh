@@ -75,6 +75,7 @@ for name in n1 n2 n3; do
     equal "the address that was called" "${HOST[$name]/third.test/10.77.0.3}" "$(at $name "SELECT host(inet_server_addr())")"
 done
 equal "a node's name is looked up at PGHOST" fd77::2 "$(PGHOST=10.77.0.1 "$BIN/rusty-db-cli" --host n2 -t -c "SELECT host(inet_server_addr())" | xargs)"
+refused "HINT: Check --host" "$BIN/rusty-db-cli" --host 10.77.0.77 -c "SELECT 1" # no host of the bridge has that address
 refused "is no host name" cluster init --out "$CA" --cluster-name far --node 'n9=[fd77::9]'
 python3 "$ROOT/tests/cluster/login_client.py" third.test 5432 tls || fail "login_client.py"
 rules n1 'hostssl all all samenet scram-sha-256 clientcert=verify-ca'

@@ -33,6 +33,7 @@ PGSSLMODE=disable refused "no encryption" sql "$P" "SELECT 1"
 for certificate in "$WORK/none" "$CA/user-alice/postgresql" "$CA/node-postgres/server"; do
     refused "certificate authentication failed" as "$certificate"
 done
+PGSSLCERT=$WORK/none refused "HINT: Check PGSSLROOTCERT" "$BIN/rusty-db-cli" --port "$P" -c "SELECT 1"
 refused "SSL|closed" as "$WORK/foreign/user-postgres/postgresql"
 logged n1 'login failed service=sql address=127.0.0.1 .*TLS with .*\(issuer\|self-signed\|signature\)'
 issue "$CA" --user bob --days 29

@@ -1,6 +1,7 @@
 /* names.c: look-ups by name beside tables: schemas, indexes, roles, databases; and
  * lists.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/error_routines.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
@@ -104,11 +105,12 @@ catalog_check_login(struct sql_context *cx, const char *name, const char *databa
     struct role role;
     TRY(catalog_role_by_name(cx, name, &role));
     if (!role.flags[ROLE_LOGIN]) {
-        return diag_fail(cx->diag, STATUS_NOT_FOUND,
-                         SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
-                         role.id == 0 ? "role \"%s\" does not exist"
-                                      : "role \"%s\" is not permitted to log in",
-                         name);
+        diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                  role.id == 0 ? "role \"%s\" does not exist"
+                               : "role \"%s\" is not permitted to log in",
+                  name);
+        diag_routine(cx->diag, ERROR_ROUTINE_ROLE_LOGIN);
+        return STATUS_NOT_FOUND;
     }
     *role_out = role;
     struct database_access access;
