@@ -25,6 +25,7 @@ struct log_history {
     size_t ranked_count;
     const struct branch *last, *current;
     struct log_archive *log; /* of `current` */
+    int64_t before_backup_us;
 };
 
 /* ---- the clusters of an archive ---- */
@@ -98,6 +99,21 @@ warn_of_other_log(const struct log_history *history, const struct listing *files
     }
 }
 
+static int64_t
+find_time_before_backup(const struct log_history_options *options, const struct listing *files)
+{
+    int64_t latest_us = 0;
+    for (size_t i = 0; i < files->count; i++) {
+        const struct backup_head *head = &files->files[i].head;
+        if (head->lineage.cluster_id == options->backup->lineage.cluster_id &&
+            head->position <= options->backup->position &&
+            head->created_us <= options->time_us) {
+            latest_us = MAX(latest_us, head->created_us);
+        }
+    }
+    return latest_us;
+}
+
 static int
 newest_first(const void *a, const void *b)
 {
@@ -140,6 +156,7 @@ log_history_open(struct tool *tool, const struct log_history_options *options,
     if (options->cluster_id == HISTORY_LATEST) {
         warn_of_other_log(history, &files);
     }
+    history->before_backup_us = find_time_before_backup(options, &files);
     free(files.files);
     rank_branches(history);
     if (history->ranked_count > 0) {
@@ -164,6 +181,12 @@ size_t
 log_history_count(const struct log_history *history)
 {
     return history->ranked_count;
+}
+
+int64_t
+log_history_time_before_backup(const struct log_history *history)
+{
+    return history->before_backup_us;
 }
 
 void

@@ -35,6 +35,9 @@ MUST_CHECK enum status log_history_open(struct tool *tool,
                                         struct log_history **history_out, struct diag *diag);
 void log_history_close(struct log_history *history);         /* takes history; NULL is fine */
 size_t log_history_count(const struct log_history *history); /* 1 at least */
+/* The latest date, up to options.time_us, of a file that holds only log from before the backup;
+ * 0: the archive has no such file. */
+int64_t log_history_time_before_backup(const struct log_history *history);
 /* Begins to read the history of that rank, behind the backup. */
 MUST_CHECK enum status log_history_select(struct log_history *history, size_t rank,
                                           struct diag *diag);

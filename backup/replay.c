@@ -72,14 +72,17 @@ replay_check_target(const struct backup_head *backup, struct replay_target targe
                     struct diag *diag)
 {
     if ((target.position == 0 || target.position >= backup->position) &&
-        (target.time_us == 0 || target.time_us >= backup->commit_time_us)) {
+        (target.time_us == 0 || target.time_us >= backup->commit_time_us ||
+         target.misdated_until >= backup->position)) {
         return STATUS_OK;
     }
     diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
               "the target lies before the backup, which ends at position %" PRIu64
               " with a commit at %s",
               backup->position, replay_time_text(backup->commit_time_us).text);
-    diag_hint(diag, "Use an older backup; `rusty-db-backup --list FOLDER` shows them.");
+    diag_hint(diag, "Use an older backup; `rusty-db-backup --list FOLDER` shows them.%s",
+              target.time_us != 0 ? " If that date is wrong, use --recovery-target-position."
+                                  : "");
     return STATUS_INVALID;
 }
 
@@ -284,18 +287,47 @@ rank_of_transaction(struct log_history *history, struct replay_target target,
     return 0;
 }
 
+static void
+warn_of_clock_ahead(const struct replay_end *before, const struct replay_end *last,
+                    bool holds_backup)
+{
+    if (holds_backup) {
+        fprintf(stderr,
+                "WARNING: the backup is used, although it is dated after the target: a clock "
+                "was set back from %s after position %" PRIu64
+                ", and later commits lie before the target\n"
+                "HINT: If the backup's date is right, use an older backup.\n",
+                replay_time_text(last->commit_time_us).text, last->point.position);
+        return;
+    }
+    fprintf(stderr,
+            "WARNING: the commits after position %" PRIu64 " up to %" PRIu64
+            " are restored, although they are dated after the target: a clock was set "
+            "back from %s, and later commits lie before the target\n"
+            "HINT: To stop before them, use --recovery-target-position %" PRIu64 ".\n",
+            before->point.position, last->point.position,
+            replay_time_text(last->commit_time_us).text, before->point.position);
+}
+
 /* Reads the history to its end, or to its first fault, which the replay reports if it gets
  * there. It looks for a step of the clock from after the target to before it. If the commits
  * then go on from where they were before the target, the clock was ahead and was put right: the
  * commits between belong to the restore. If the commits go further back, the clock became
- * wrong after the target. The dates alone prove neither, so both get a warning. */
+ * wrong after the target. The dates alone prove neither, so both get a warning.
+ *
+ * The backup itself may be dated after the target. Then the archive's files from before the
+ * backup tell where the clock was before the target. */
 static void
 find_clock_steps(struct log_history *history, struct replay_target *target_io,
                  struct replay_end end)
 {
     struct diag ignored = {0};
     struct replay_end before = end; /* the last entry at which the restore could stop */
-    bool is_past_target = false;
+    bool holds_backup = end.commit_time_us > target_io->time_us; /* the span past the target */
+    bool is_past_target = holds_backup;
+    if (holds_backup) {
+        before.commit_time_us = log_history_time_before_backup(history);
+    }
     for (;;) {
         struct replay_end last = end;
         struct replay_target next = {.position = end.point.position + 1};
@@ -311,16 +343,12 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
         } else if (!is_past_target) {
             before = end;
         } else if (end.commit_time_us >= before.commit_time_us - CLOCK_SKEW_MAX_US) {
-            fprintf(stderr,
-                    "WARNING: the commits after position %" PRIu64 " up to %" PRIu64
-                    " are restored, although they are dated after the target: a clock was set "
-                    "back from %s, and later commits lie before the target\n"
-                    "HINT: To stop before them, use --recovery-target-position %" PRIu64 ".\n",
-                    before.point.position, last.point.position,
-                    replay_time_text(last.commit_time_us).text, before.point.position);
+            warn_of_clock_ahead(&before, &last, holds_backup);
             target_io->misdated_until = last.point.position;
             before = end;
-            is_past_target = false;
+            is_past_target = holds_backup = false;
+        } else if (holds_backup) {
+            return; /* replay_check_target() refuses the target */
         } else {
             fprintf(stderr,
                     "WARNING: the commits from position %" PRIu64

@@ -24,7 +24,8 @@ struct replay_target {
 bool replay_parse_time(const char *text, int64_t *time_us_out);
 /* The time of a commit with its microseconds, so that it includes that commit as a target. */
 struct time_text replay_time_text(int64_t time_us);
-/* Refuses a target that lies before the backup. */
+/* Refuses a target that lies before the backup. A time must come from replay_select(), which
+ * finds out whether the backup has its date from a clock that was ahead. */
 MUST_CHECK enum status replay_check_target(const struct backup_head *backup,
                                            struct replay_target target, struct diag *diag);
 

@@ -94,7 +94,8 @@ open_archive(struct restoring *r, struct diag *diag)
     }
     TRY(log_history_open(r->tool, &wanted, &r->history, diag));
     r->target = options->target;
-    return replay_select(r->history, &r->target, replay_start(head), diag);
+    TRY(replay_select(r->history, &r->target, replay_start(head), diag));
+    return replay_check_target(head, r->target, diag);
 }
 
 /* The backups and --key-file are opened first, so they may be readable by root alone. */
@@ -114,7 +115,6 @@ open_inputs(struct restoring *r, struct diag *diag)
         diag_hint(diag, "Leave out --incremental.");
         return STATUS_INVALID;
     }
-    TRY(replay_check_target(head, options->target, diag));
     if (options->masters != NULL) {
         r->masters = *options->masters;
     } else {
