@@ -37,16 +37,24 @@ known_backups_delete(struct known_backups *known)
 
 /* ---- merging ---- */
 
-/* Of two records of one backup, the later state comes first. */
+/* Of two records of one backup, the later state comes first. A correction of the dates moves
+ * them forward. */
 static int
-newest_first(const void *a, const void *b)
+by_id(const void *a, const void *b)
 {
     const struct backup_record *left = &((const struct known_backup *)a)->record,
                                *right = &((const struct known_backup *)b)->record;
-    return left->start_us != right->start_us ? ORDER(right->start_us, left->start_us)
-           : left->id != right->id           ? ORDER(right->id, left->id)
-           : left->end_us != right->end_us   ? ORDER(right->end_us, left->end_us)
-                                             : ORDER(right->replaced_by, left->replaced_by);
+    return left->id != right->id           ? ORDER(right->id, left->id)
+           : left->end_us != right->end_us ? ORDER(right->end_us, left->end_us)
+                                           : ORDER(right->replaced_by, left->replaced_by);
+}
+
+static int
+newest_first(const void *a, const void *b)
+{
+    int64_t left_us = ((const struct known_backup *)a)->record.start_us,
+            right_us = ((const struct known_backup *)b)->record.start_us;
+    return left_us != right_us ? ORDER(right_us, left_us) : by_id(a, b);
 }
 
 /* Sorts the list, and drops what is there twice or is too old. mu held. */
@@ -54,20 +62,23 @@ static void
 tidy(struct known_backups *known)
 {
     unsigned kept = 0;
-    known->digest = 0;
-    qsort(known->list, known->count, sizeof(known->list[0]), newest_first);
-    for (unsigned i = 0; i < known->count && kept < BACKUP_RECORDS_MAX; i++) {
-        const struct backup_record *record = &known->list[i].record;
-        if (kept == 0 || record->id != known->list[kept - 1].record.id) {
-            uint8_t state[3 * sizeof(uint64_t)];
-            put_u64(state, record->id);
-            put_u64(state + 8, (uint64_t)record->end_us);
-            put_u64(state + 16, record->replaced_by);
-            known->digest = crc32c(known->digest, state, sizeof(state));
+    qsort(known->list, known->count, sizeof(known->list[0]), by_id);
+    for (unsigned i = 0; i < known->count; i++) {
+        if (kept == 0 || known->list[i].record.id != known->list[kept - 1].record.id) {
             known->list[kept++] = known->list[i];
         }
     }
-    known->count = kept;
+    qsort(known->list, kept, sizeof(known->list[0]), newest_first);
+    known->count = MIN(kept, BACKUP_RECORDS_MAX);
+    known->digest = 0;
+    for (unsigned i = 0; i < known->count; i++) {
+        const struct backup_record *record = &known->list[i].record;
+        uint8_t state[3 * sizeof(uint64_t)];
+        put_u64(state, record->id);
+        put_u64(state + 8, (uint64_t)record->end_us);
+        put_u64(state + 16, record->replaced_by);
+        known->digest = crc32c(known->digest, state, sizeof(state));
+    }
 }
 
 /* Reads the next record of this node, or, if `own_name` is NULL, one that names its node. */

@@ -4,6 +4,7 @@
 #include "base/durable_file.h"
 #include "base/errors.h"
 #include "base/record_file.h"
+#include "node/backup/clock_steps.h"
 #include "node/backup/known.h"
 #include "node/rpc/peer_calls.h"
 #include "node/views/views.h"
@@ -16,6 +17,7 @@
 #define RECORDS_MAGIC "RDBBKHS1"
 #define HEARD_NAME "newest-backup"
 #define HEARD_MAGIC "RDBBKNW1"
+#define LOOK_SAVED_EVERY_US (INT64_C(600) * 1000000)
 #define PAGES_ID_NAME "id"
 #define PAGES_ID_MAGIC "RDBPGID1"
 
@@ -27,7 +29,11 @@ struct backup_records {
     struct backup_record *list; /* oldest first */
     unsigned count;
     _Atomic(int64_t) heard_us; /* the newest end of a backup that another member announced */
-    int64_t saved_heard_us;    /* as its file has it; the caller of backup_records_share() */
+
+    /* guarded by write_mu */
+    int64_t saved_heard_us; /* as its file has it, like saved_steps */
+    struct clock_steps steps, saved_steps;
+    uint64_t last_dated_id; /* the newest backup before the clock was set back; 0: none */
 };
 
 static void announce(struct backup_records *records);
@@ -166,6 +172,42 @@ save(struct backup_records *records, struct diag *diag)
     return status;
 }
 
+/* Moves the dates of the backups that began after `last_dated_id`. write_mu is held. */
+static void
+redate(struct backup_records *records, int64_t by_us)
+{
+    unsigned count = 0;
+    mutex_lock(&records->mu);
+    for (unsigned i = records->count;
+         i > 0 && records->list[i - 1].id != records->last_dated_id; i--, count++) {
+        struct backup_record *record = &records->list[i - 1];
+        record->start_us += by_us;
+        record->end_us += record->end_us != 0 ? by_us : 0;
+    }
+    mutex_unlock(&records->mu);
+    if (count > 0) {
+        STATUS_IGNORED(save(records, NULL)); /* the next backup saves them again */
+        log_info(
+            &records->services->log, "backup",
+            "the clock was behind and is put right: the dates of %u backups move by %lld s",
+            count, (long long)(by_us / 1000000));
+    }
+}
+
+/* Comes before each use of the clock for a record. write_mu is held. */
+static void
+follow_clock(struct backup_records *records)
+{
+    struct clock *clock = records->services->env.clock;
+    struct clock_step step =
+        clock_steps_look(&records->steps, clock_wall_us(clock), clock_monotonic_ns(clock));
+    if (step.is_set_back) {
+        records->last_dated_id = records->count > 0 ? records->list[records->count - 1].id : 0;
+    } else if (step.was_behind_us > 0) {
+        redate(records, step.was_behind_us);
+    }
+}
+
 /* An older copy of pages/ has the same id, and its epochs are about to come a second time. */
 static void
 disown_later_backups(struct backup_records *records)
@@ -217,6 +259,11 @@ load_heard(struct backup_records *records)
     if (file_record_next(&in, &fields)) {
         records->saved_heard_us = read_time(&fields);
         atomic_store(&records->heard_us, records->saved_heard_us);
+        records->steps.wall_us = read_time(&fields);
+        records->steps.left_us = read_time(&fields);
+        records->steps.back_us = read_time(&fields);
+        records->last_dated_id = read_u64(&fields);
+        records->saved_steps = records->steps;
     }
     buf_deinit(&bytes);
 }
@@ -245,6 +292,9 @@ backup_records_open(struct backup_records *records)
     buf_deinit(&bytes);
     disown_later_backups(records);
     load_heard(records);
+    mutex_lock(&records->write_mu);
+    follow_clock(records);
+    mutex_unlock(&records->write_mu);
     known_backups_open(records->known);
 }
 
@@ -333,6 +383,7 @@ backup_records_add(struct backup_records *records, struct backup_record *record,
                    uint64_t replaces_id, struct diag *diag)
 {
     mutex_lock(&records->write_mu);
+    follow_clock(records);
     enum status status = find_pages_id(records, &record->pages_id, diag);
     status = status == STATUS_OK ? check_base_stays(records, record->base_id, diag) : status;
     if (status == STATUS_OK && replaces_id != 0) {
@@ -355,6 +406,7 @@ backup_records_end(struct backup_records *records, uint64_t id,
                    const struct backup_outcome *outcome, struct diag *diag)
 {
     mutex_lock(&records->write_mu);
+    follow_clock(records);
     struct backup_record *record = find(records, id);
     if (record != NULL) {
         mutex_lock(&records->mu);
@@ -457,24 +509,45 @@ announce(struct backup_records *records)
     buf_deinit(&own);
 }
 
-enum status
-backup_records_share(struct backup_records *records, struct diag *diag)
+/* The time of the last look lets the next start see a step. After a crash it is some minutes
+ * old, which only makes a step back seem shorter. write_mu is held. */
+static enum status
+save_heard(struct backup_records *records, bool is_last, struct diag *diag)
 {
-    announce(records);
-    TRY(known_backups_save(records->known, diag));
+    const struct clock_steps *steps = &records->steps, *saved = &records->saved_steps;
     int64_t heard_us = atomic_load(&records->heard_us);
-    if (heard_us == records->saved_heard_us) {
+    if (!is_last && heard_us == records->saved_heard_us && steps->left_us == saved->left_us &&
+        llabs(steps->wall_us - saved->wall_us) < LOOK_SAVED_EVERY_US) {
         return STATUS_OK;
     }
     const struct record_file file = heard_file(records);
     struct buf bytes = BUF_EMPTY;
     size_t start = file_record_begin(&bytes);
     buf_u64(&bytes, (uint64_t)heard_us);
+    buf_u64(&bytes, (uint64_t)steps->wall_us);
+    buf_u64(&bytes, (uint64_t)steps->left_us);
+    buf_u64(&bytes, (uint64_t)steps->back_us);
+    buf_u64(&bytes, records->last_dated_id);
     file_record_end(&bytes, start);
     enum status status = record_file_write(&file, buf_slice(&bytes), diag);
     buf_deinit(&bytes);
-    records->saved_heard_us = status == STATUS_OK ? heard_us : records->saved_heard_us;
+    if (status == STATUS_OK) {
+        records->saved_heard_us = heard_us;
+        records->saved_steps = *steps;
+    }
     return status;
+}
+
+enum status
+backup_records_share(struct backup_records *records, bool is_last, struct diag *diag)
+{
+    mutex_lock(&records->write_mu);
+    follow_clock(records);
+    enum status status = save_heard(records, is_last, diag);
+    mutex_unlock(&records->write_mu);
+    announce(records);
+    TRY(status);
+    return known_backups_save(records->known, diag);
 }
 
 void

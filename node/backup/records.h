@@ -3,7 +3,8 @@
  * Promises: BACKUP_RECORDS_MAX records outlive restarts and restores: the last completed full
  *           backup, those that the newest one builds on and replaces, and else the newest. A
  *           backup that was running when the node stopped counts as failed. No backup is both a
- *           base and replaced (ADR 0089).
+ *           base and replaced (ADR 0089). Dates from a clock that was set back are corrected
+ *           when the clock is (clock_steps.h).
  * Thread:   any that may block.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -53,8 +54,9 @@ void backup_records_open(struct backup_records *records);
 int64_t backup_records_newest_us(struct backup_records *records);
 /* Tells that time and the known backups to the other members, and stores what they have told.
  * So the knowledge outlives restarts, and the node that took the backup. One thread calls this
- * periodically. */
-MUST_CHECK enum status backup_records_share(struct backup_records *records, struct diag *diag);
+ * periodically, and with `is_last` when the node stops. */
+MUST_CHECK enum status backup_records_share(struct backup_records *records, bool is_last,
+                                            struct diag *diag);
 
 /* Sets record->pages_id. `replaces_id`, unless 0, is the backup whose file the new one will
  * take: from now on it is no base, whatever becomes of the new one. STATUS_CONFLICT: that one

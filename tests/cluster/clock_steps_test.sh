@@ -44,6 +44,8 @@ wait_for 60 all_healthy
 must "$P" "CREATE TABLE t (what text)"
 backup full base
 commit before
+wait_for 60 is_archived
+early=$(must "$P" "SELECT now()")
 
 say "the clocks are ahead, and are put right"
 on_day 30
@@ -75,17 +77,23 @@ on_day 3
 wait_for 30 was_scrubbed_on_day 3
 for name in n1 n2; do wait_for 30 backup_is_days_old $name 3; done
 
-say "the clocks are behind"
+say "the clocks are behind, and are put right"
+backup incremental third
 on_day -30
 commit behind
+backup incremental behind
 wait_for 60 is_archived
 on_day 3
+dated_today() { says "$1" "SELECT count(*) FROM v_backup_history WHERE location LIKE '%/behind' AND start_time > now() - interval '1 day'" 1; }
+wait_for 30 dated_today "$P"
+on_day 5
+wait_for 30 backup_is_days_old n2 2
 
 say "a node knows of the backup without the node that took it"
 stop_node n2
 stop_node n1
 start_with_clock n2
-wait_for 30 backup_is_days_old n2 3
+wait_for 30 backup_is_days_old n2 2
 stop_node n2
 
 say "a restore to a time"
@@ -95,5 +103,14 @@ stop_all
 ok rusty-db-restore --input "$B/base" --data-dir "$DIR/n1/data" --force --archive-dir "$B/log" --recovery-target-time "$target"
 said "are restored, although they are dated after the target"
 said "are not restored, although they are dated before the target"
+up_again
+equal "the rows" "ahead,before,right" "$(must "$P" "SELECT string_agg(what, ',' ORDER BY what) FROM t")"
+
+say "a restore from the backup that is dated ahead"
+restore_ahead=(rusty-db-restore --input "$B/ahead" --data-dir "$DIR/n1/data" --force --archive-dir "$B/log" --recovery-target-time)
+stop_all
+refused "lies before the backup" "${restore_ahead[@]}" "$early"
+ok "${restore_ahead[@]}" "$target"
+said "the backup is used, although it is dated after the target"
 up_again
 equal "the rows" "ahead,before,right" "$(must "$P" "SELECT string_agg(what, ',' ORDER BY what) FROM t")"
