@@ -10,7 +10,6 @@
 #include <stdlib.h>
 
 #define NAME_MAX_BYTES 128
-#define SECTIONS_MAX 64
 
 struct cursor {
     const char *at, *end;
@@ -18,8 +17,6 @@ struct cursor {
     struct arena *arena;
     struct toml_document *document;
     const char *section;
-    const char *sections[SECTIONS_MAX];
-    unsigned section_count;
     struct diag *diag;
 };
 
@@ -392,22 +389,13 @@ add_value(struct cursor *c)
     return &document->values[document->count++];
 }
 
-/* Makes the key a table, to which the pairs that follow belong. */
+/* Makes the key a table, to which the pairs that follow belong. TOML forbids to open a table
+ * twice, but operators append snippets, and two of the maintenance guide's have one table. */
 static enum status
 open_table(struct cursor *c, struct toml_value *name)
 {
     TRY(descend(c, name));
-    for (unsigned i = 0; i < c->section_count; i++) {
-        if (strcmp(c->sections[i], name->section) == 0) {
-            return diag_fail(c->diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
-                             "line %d: table [%s] is opened twice: merge the two", c->line,
-                             name->section);
-        }
-    }
-    if (c->section_count == SECTIONS_MAX) {
-        return refuse(c, "too many tables");
-    }
-    c->section = c->sections[c->section_count++] = name->section;
+    c->section = name->section;
     return STATUS_OK;
 }
 

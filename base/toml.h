@@ -2,8 +2,8 @@
  *
  * Promises: all forms of tables, keys, strings, integers and booleans are read, and arrays of
  *           strings. Floats, dates, other arrays, empty inline tables and a zero in a string
- *           are refused by name and with their line, as are duplicate keys and tables. Any
- *           bytes are safe to feed.
+ *           are refused by name and with their line, as are duplicate keys. Unlike in TOML, a
+ *           table may be opened again. Any bytes are safe to feed.
  * Owns:     the document's values lie in `arena`.
  * Fails:    STATUS_INVALID, F0000, "line N: ...".
  * SPDX-License-Identifier: Apache-2.0 */

@@ -36,7 +36,7 @@ configuration_blocks() {
     openssl rand -hex 16 | install -o rustydb -m 600 /dev/stdin "$INSTANCE/secret"
     printf '%s\n' '[clustering]' 'secret_file = "secret"' '[auth]' 'failure_delay_ms = 0' \
         'rules = ["host all guessed all scram-sha-256", "host all all all trust"]' >"$INSTANCE/conf/overrides.d/auth.toml"
-    for number in 16 19 24 32; do cp "$ROOT"/tests/guide/$number-*.toml "$INSTANCE/conf/overrides.d"; done
+    for number in 16 19 24 32; do cat "$ROOT"/tests/guide/$number-*.toml >>"$INSTANCE/conf/rustydb.toml"; done
     systemctl start rustydb
     rusty-db-server --show-config >"$WORK/block.out"
     block_shows auto_vacuum=true vacuum_threshold_percent=20 auto_statistics_gather=true 'statistics_gather_interval=86400' \

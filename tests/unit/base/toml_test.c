@@ -65,6 +65,7 @@ toml_parse__other_spellings__same_keys_and_values(void **state)
         int64_t integer;
     } cases[] = {
         {"[ 'a' . \"b\" ]\n\"\\u0078\" = 0xf_E", "a.b", "x", NULL, 254},
+        {"[a]\ny = 1\n[b]\n[a]\nx = 2", "a", "x", NULL, 2},
         {"['a.b']\n'' = 0o17", "\"a.b\"", "", NULL, 15},
         {"a = { y = 1, b = {c.x = 0b101} }", "a.b.c", "x", NULL, 5},
         {"[a]\nb = {y = 1}\nx = -9223372036854775808", "a", "x", NULL, INT64_MIN},
@@ -106,7 +107,7 @@ toml_parse__bad_line__refused_with_its_line(void **state)
         {"a.x = 1\n[a]\nx = 2", "line 3: key \"x\" is set twice, first on line 1"},
         {"a. = 1", "line 1: a name of letters, digits, _ and - is expected"},
         {"x = 1\nx = 2", "line 2: key \"x\" is set twice, first on line 1"},
-        {"[a]\n[a]", "line 2: table [a] is opened twice: merge the two"},
+        {"[a]\nx = 1\n[a]\nx = 2", "line 4: key \"x\" is set twice, first on line 2"},
         {"x = 1\r\rx = 2\r", "line 3: key \"x\" is set twice, first on line 1"},
         {"# a\rb\r\nx 1", "line 2: '=' is expected after the key"},
         {"x = 1 y = 2", "line 1: the line should end here"},
@@ -115,7 +116,6 @@ toml_parse__bad_line__refused_with_its_line(void **state)
         {"x = 127.0.0.1", "line 1: the line should end here"},
         {"x = {}", "line 1: an empty inline table sets no key"},
         {"x = {y = 1\n}", "line 1: ',' or '}' is expected on an inline table's line"},
-        {"x = {y = 1}\n[x]", "line 2: table [x] is opened twice: merge the two"},
         {"x = 1\n'x' = 2", "line 2: key \"x\" is set twice, first on line 1"},
         {"x = 1_0.5", "line 1: no key takes a floating-point number"},
         {"x = 1e3", "line 1: no key takes a floating-point number"},
