@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "node/background/checkpointer_internal.h"
+#include "node/services/held_files.h"
 
 /* On the stack of the thread that waits; guarded by the lists' mutex. */
 struct request {
@@ -93,6 +94,7 @@ checkpoint_wait_watching(struct checkpointer *checkpointer, struct waiter *waite
         return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "the node is being repaired");
     }
+    TRY(held_files_refuse_checkpoint(checkpointer->services, diag));
     TRY(waiter_leave_lane(waiter, diag));
     list_init(&request.link);
     waiter_arm(waiter);

@@ -8,6 +8,7 @@
 #include "base/errors.h"
 #include "base/folder_link.h"
 #include "base/list.h"
+#include "node/services/page_samples.h"
 #include "node/services/services.h"
 
 #include <errno.h>
@@ -22,39 +23,35 @@
 #define TELL_NS (INT64_C(500) * 1000 * 1000) /* heartbeats carry the trouble to the others */
 #define HAND_OVER_NS (INT64_C(2500) * 1000 * 1000)
 
-/* The first bytes of the last write to a segment. The log only appends, so they must stay. */
-struct sample {
-    uint64_t offset;
-    size_t size; /* 0: none */
-    uint8_t bytes[32];
+struct held_vfs {
+    struct vfs vfs;
+    struct held_files *held;
 };
 
 struct held_file {
+    struct held_vfs own; /* the file's `vfs`, by which a call finds this entry */
     struct list link;
     struct vfs_file *file;
     uint64_t number; /* 0 while the node renames the file, and after it has removed it */
     bool is_moving;
     dev_t device;
     ino_t inode;
-    struct sample sample;
-    uint64_t rewrite_count; /* of writes that may have covered the sample */
-    off_t checked_size;     /* the node never shortens a file that holds data */
+    /* The first bytes of the last write to the log. The log only appends, so they must stay. */
+    struct file_sample sample;
+    struct page_samples pages; /* of a slot file */
+    uint64_t rewrite_count;    /* of writes that may have covered a sample */
+    off_t checked_size;        /* the node never shortens a file that holds data */
     char path[PATH_MAX];
 };
 
 /* These files of raft/ are not kept open, and no start succeeds after one of them is gone. */
 static const char *const needed_names[] = {"identity", "state", "log"};
 
-struct held_vfs {
-    struct vfs vfs;
-    struct vfs_ops ops;
-    struct held_files *held;
-};
-
 struct held_files {
     struct services *services;
-    struct held_vfs plain, sampling; /* the second is for files of the log */
-    const char *data_dir;            /* NULL: not open, as in a simulation */
+    struct held_vfs plain;
+    struct vfs_ops plain_ops, log_ops, slots_ops;
+    const char *data_dir; /* NULL: not open, as in a simulation */
     atomic_bool has_loss;
 
     struct mutex mu;
@@ -95,11 +92,17 @@ below_data(const struct held_files *held, const char *path)
 }
 
 static bool
+is_slot_file(const char *path)
+{
+    return fnmatch("*/slots.+([0-9])", path, FNM_EXTMATCH) == 0;
+}
+
+static bool
 holds_data(const struct held_files *held, const char *path)
 {
     const char *name = below_data(held, path);
     if (folder_link_has(path)) {
-        return fnmatch("*/slots.+([0-9])", path, FNM_EXTMATCH) == 0;
+        return is_slot_file(path);
     }
     return name != NULL &&
            fnmatch("@(wal/*.seg|pages/root|pages/slots.+([0-9]))", name, FNM_EXTMATCH) == 0;
@@ -134,9 +137,21 @@ held_of(struct vfs *vfs)
     return CONTAINER_OF(vfs, struct held_vfs, vfs)->held;
 }
 
-/* mu held. */
 static struct held_file *
-entry_of(struct held_files *held, const struct vfs_file *file)
+entry_of(const struct vfs_file *file)
+{
+    return CONTAINER_OF(file->vfs, struct held_file, own.vfs);
+}
+
+static size_t
+page_size_of(const struct held_files *held)
+{
+    return (size_t)held->services->settings.storage_page_size;
+}
+
+/* Returns NULL if the file has been closed. mu held. */
+static struct held_file *
+find_entry(struct held_files *held, const struct vfs_file *file)
 {
     for (struct list *at = held->files.next; at != &held->files; at = at->next) {
         if (LIST_ITEM(at, struct held_file, link)->file == file) {
@@ -165,7 +180,13 @@ open_file(struct vfs *vfs, const char *path, unsigned flags, struct vfs_file **f
         snprintf(entry->path, sizeof(entry->path), "%s", path);
         const char *name = below_data(held, path);
         bool is_log = name != NULL && strncmp(name, "wal/", 4) == 0;
-        entry->file->vfs = is_log ? &held->sampling.vfs : vfs; /* for close_file(), too */
+        entry->own = (struct held_vfs){.vfs.ops = is_log ? &held->log_ops : &held->plain_ops,
+                                       .held = held};
+        if (is_slot_file(path)) {
+            entry->own.vfs.ops = &held->slots_ops;
+            page_samples_init(&entry->pages, entry->file, page_size_of(held));
+        }
+        entry->file->vfs = &entry->own.vfs;
         list_init(&entry->link);
         mutex_lock(&held->mu);
         entry->number = ++held->last_number;
@@ -179,24 +200,13 @@ static void
 close_file(struct vfs_file *file)
 {
     struct held_files *held = held_of(file->vfs);
+    struct held_file *entry = entry_of(file);
     mutex_lock(&held->mu);
-    struct held_file *entry = entry_of(held, file);
-    ASSERT(entry != NULL);
     list_remove(&entry->link);
     mutex_unlock(&held->mu);
     free(entry);
     file->vfs = vfs_system();
     vfs_close(file);
-}
-
-/* A file that cannot be read proves no loss. */
-static bool
-has_lost(struct vfs_file *file, const struct sample *sample)
-{
-    uint8_t bytes[sizeof(sample->bytes)];
-    size_t size = 0;
-    return vfs_read_some(file, sample->offset, bytes, sample->size, &size, NULL) == STATUS_OK &&
-           (size != sample->size || memcmp(bytes, sample->bytes, size) != 0);
 }
 
 /* A write that follows a foreign one is intact. So a lost sample stays for the check. */
@@ -205,17 +215,16 @@ write_log(struct vfs_file *file, uint64_t offset, const struct iovec *parts,
           unsigned part_count, struct diag *diag)
 {
     struct held_files *held = held_of(file->vfs);
+    struct held_file *entry = entry_of(file);
     mutex_lock(&held->mu);
-    struct held_file *entry = entry_of(held, file);
-    ASSERT(entry != NULL);
     if (offset < entry->sample.offset + entry->sample.size) { /* as after a write of zeros */
-        entry->sample = (struct sample){0};
+        entry->sample = (struct file_sample){0};
         entry->rewrite_count++;
     }
-    struct sample sample = entry->sample;
+    struct file_sample sample = entry->sample;
     mutex_unlock(&held->mu);
     TRY(vfs_system()->ops->write(file, offset, parts, part_count, diag));
-    if (sample.size == 0 || !has_lost(file, &sample)) {
+    if (!file_sample_is_lost(&sample, file)) {
         sample.offset = offset;
         sample.size = MIN(parts[0].iov_len, sizeof(sample.bytes));
         memcpy(sample.bytes, parts[0].iov_base, sample.size);
@@ -224,6 +233,47 @@ write_log(struct vfs_file *file, uint64_t offset, const struct iovec *parts,
         mutex_unlock(&held->mu);
     }
     return STATUS_OK;
+}
+
+static void
+forget_pages(struct vfs_file *file, uint64_t offset, uint64_t size)
+{
+    struct held_files *held = held_of(file->vfs);
+    struct held_file *entry = entry_of(file);
+    mutex_lock(&held->mu);
+    entry->rewrite_count += page_samples_forget(&entry->pages, offset, size);
+    mutex_unlock(&held->mu);
+}
+
+static enum status
+write_slots(struct vfs_file *file, uint64_t offset, const struct iovec *parts,
+            unsigned part_count, struct diag *diag)
+{
+    struct held_files *held = held_of(file->vfs);
+    uint64_t size = 0;
+    for (unsigned i = 0; i < part_count; i++) {
+        size += parts[i].iov_len;
+    }
+    forget_pages(file, offset, size);
+    TRY(vfs_system()->ops->write(file, offset, parts, part_count, diag));
+    mutex_lock(&held->mu);
+    page_samples_note(&entry_of(file)->pages, offset, parts, part_count, page_size_of(held));
+    mutex_unlock(&held->mu);
+    return STATUS_OK;
+}
+
+static enum status
+punch_slots(struct vfs_file *file, uint64_t offset, uint64_t size, struct diag *diag)
+{
+    forget_pages(file, offset, size);
+    return vfs_system()->ops->punch(file, offset, size, diag);
+}
+
+static enum status
+truncate_slots(struct vfs_file *file, uint64_t size, struct diag *diag)
+{
+    forget_pages(file, size, UINT64_MAX - size);
+    return vfs_system()->ops->truncate(file, size, diag);
 }
 
 /* Ends the checks of the files that are open under this name. */
@@ -252,7 +302,7 @@ end_move(struct held_files *held, const char *from, const char *now)
         if (entry->is_moving && strcmp(entry->path, from) == 0) {
             snprintf(entry->path, sizeof(entry->path), "%s", now);
             entry->is_moving = false;
-            entry->sample = (struct sample){0}; /* a spare is written anew */
+            entry->sample = (struct file_sample){0}; /* a spare is written anew */
             entry->checked_size = 0;
             entry->number = ++held->last_number;
             list_remove(at);
@@ -292,25 +342,29 @@ held_files_open(struct held_files *held)
     ops.close = close_file;
     ops.rename = rename_file;
     ops.remove = remove_file;
-    held->plain = (struct held_vfs){.vfs.ops = &held->plain.ops, .ops = ops, .held = held};
-    ops.write = write_log;
-    held->sampling =
-        (struct held_vfs){.vfs.ops = &held->sampling.ops, .ops = ops, .held = held};
+    held->plain_ops = held->log_ops = held->slots_ops = ops;
+    held->log_ops.write = write_log;
+    held->slots_ops.write = write_slots;
+    held->slots_ops.punch = punch_slots;
+    held->slots_ops.truncate = truncate_slots;
+    held->plain = (struct held_vfs){.vfs.ops = &held->plain_ops, .held = held};
     return &held->plain.vfs;
 }
 
 /* ---- the check ---- */
 
-/* Copies the file with the lowest number above `number`. Returns false if there is none. */
+/* Begins the check of the file with the lowest number above `number`, and copies its entry.
+ * Returns false if there is none. */
 static bool
-copy_next(struct held_files *held, uint64_t number, struct held_file *copy_out)
+begin_check(struct held_files *held, uint64_t number, struct held_file *copy_out)
 {
     bool is_found = false;
     mutex_lock(&held->mu);
     for (struct list *at = held->files.next; at != &held->files && !is_found; at = at->next) {
-        const struct held_file *entry = LIST_ITEM(at, struct held_file, link);
+        struct held_file *entry = LIST_ITEM(at, struct held_file, link);
         is_found = entry->number > number;
         if (is_found) {
+            page_samples_watch_recent(&entry->pages);
             *copy_out = *entry;
         }
     }
@@ -319,12 +373,12 @@ copy_next(struct held_files *held, uint64_t number, struct held_file *copy_out)
 }
 
 /* Stores the size that a check has found. Returns false if the node itself has changed the
- * file's name or its sample meanwhile. */
+ * file's name or a sample meanwhile. */
 static bool
 keep_check(struct held_files *held, const struct held_file *copy)
 {
     mutex_lock(&held->mu);
-    struct held_file *entry = entry_of(held, copy->file);
+    struct held_file *entry = find_entry(held, copy->file);
     bool counts = entry != NULL && entry->number == copy->number &&
                   entry->rewrite_count == copy->rewrite_count;
     if (counts) {
@@ -335,12 +389,12 @@ keep_check(struct held_files *held, const struct held_file *copy)
 }
 
 static bool
-has_lost_at(const char *path, const struct sample *sample)
+has_lost_samples(const struct held_file *entry)
 {
     struct vfs_file *file = NULL;
-    bool is_lost = sample->size > 0 &&
-                   vfs_open(vfs_system(), path, VFS_READ, &file, NULL) == STATUS_OK &&
-                   has_lost(file, sample);
+    bool is_lost = vfs_open(vfs_system(), entry->path, VFS_READ, &file, NULL) == STATUS_OK &&
+                   (file_sample_is_lost(&entry->sample, file) ||
+                    page_samples_are_lost(&entry->pages, file));
     vfs_close(file);
     return is_lost;
 }
@@ -363,7 +417,7 @@ fate_of(const char *path, struct held_file *entry)
     }
     bool has_shrunk = about.st_size < entry->checked_size;
     entry->checked_size = about.st_size;
-    return has_shrunk || has_lost_at(path, &entry->sample) ? "overwritten" : NULL;
+    return has_shrunk || has_lost_samples(entry) ? "overwritten" : NULL;
 }
 
 static enum status
@@ -378,7 +432,7 @@ static enum status
 check_files(struct held_files *held, struct diag *diag)
 {
     struct held_file copy = {0};
-    while (copy_next(held, copy.number, &copy)) {
+    while (begin_check(held, copy.number, &copy)) {
         const char *fate = holds_data(held, copy.path) ? fate_of(copy.path, &copy) : NULL;
         if (keep_check(held, &copy) && fate != NULL) {
             return report_loss(copy.path, fate, diag);
@@ -426,4 +480,44 @@ held_files_watch(struct held_files *held)
         log_error(&services->log, "node", "%s: this node stops acknowledging commits",
                   held->loss.message);
     }
+}
+
+/* ---- for clients ---- */
+
+/* Returns the number of members if this node has lost files, and else 0. */
+static unsigned
+members_at_loss(const struct services *services)
+{
+    struct cluster_state state;
+    cluster_state(services->cluster, &state);
+    const struct member_state *self = cluster_find(&state, services->settings.instance_name);
+    return self != NULL && (self->trouble & TROUBLE_FILES) != 0 ? state.member_count : 0;
+}
+
+void
+held_files_explain_loss(const struct services *services, struct diag *diag)
+{
+    unsigned member_count = members_at_loss(services);
+    if (member_count == 0) {
+        return;
+    }
+    diag_detail(
+        diag,
+        "Files of node \"%s\" were removed or replaced while it ran; its log names the first.",
+        services->settings.instance_name);
+    diag_hint(diag, "%s",
+              member_count > 1 ? "Connect to another node, and run `rusty-db-cluster status`."
+                               : "Save the rows with rustydb.read_consistency = local before "
+                                 "you stop the node, or restore a backup.");
+}
+
+enum status
+held_files_refuse_checkpoint(const struct services *services, struct diag *diag)
+{
+    if (members_at_loss(services) == 0) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_LIMIT, SQLSTATE_IO_ERROR, "no restart would find this checkpoint");
+    held_files_explain_loss(services, diag);
+    return STATUS_LIMIT;
 }

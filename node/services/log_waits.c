@@ -1,6 +1,7 @@
 /* log_waits.c: see log_waits.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/services/log_waits.h"
 #include "base/errors.h"
+#include "node/services/held_files.h"
 #include "node/services/services.h"
 
 #include <stdatomic.h>
@@ -75,8 +76,8 @@ wake(void *arg)
 }
 
 static enum status
-wait_failed(enum status status, const struct waiter *waiter, const char *what,
-            struct diag *diag)
+wait_failed(const struct log_waits *waits, enum status status, const struct waiter *waiter,
+            const char *what, struct diag *diag)
 {
     if (status == STATUS_CANCELLED) {
         return waiter_report_cancel(waiter, diag);
@@ -86,6 +87,7 @@ wait_failed(enum status status, const struct waiter *waiter, const char *what,
     }
     enum status reported =
         diag_fail(diag, status, SQLSTATE_CANNOT_CONNECT_NOW, "timed out while %s", what);
+    held_files_explain_loss(waits->services, diag);
     diag_hint(diag, "A majority of the voters may be out of reach; see v_cluster_nodes.");
     return reported;
 }
@@ -107,7 +109,7 @@ log_waits_await(struct log_waits *waits, uint64_t index, struct waiter *waiter,
     remove_wait(waits, &wait);
     return status == STATUS_OK
                ? STATUS_OK
-               : wait_failed(status, waiter, "waiting for the log to be applied", diag);
+               : wait_failed(waits, status, waiter, "waiting for the log to be applied", diag);
 }
 
 /* The end of the leader's log, as it has told since this node came up; 0: none yet. What it has
@@ -249,7 +251,8 @@ log_waits_read_barrier(struct log_waits *waits, struct waiter *waiter, struct di
                          "this node is not the primary any more");
     }
     if (status != STATUS_OK) {
-        return wait_failed(status, waiter, "asking the voters for a read position", diag);
+        return wait_failed(waits, status, waiter, "asking the voters for a read position",
+                           diag);
     }
     return log_waits_await(waits, index, waiter, deadline_ns, diag);
 }
@@ -310,7 +313,7 @@ log_waits_await_read(struct log_waits *waits, struct waiter *waiter, int64_t max
     if (status != STATUS_OK) {
         return status == STATUS_TIMEOUT
                    ? report_stale(waits, false, diag)
-                   : wait_failed(status, waiter, "asking for a read position", diag);
+                   : wait_failed(waits, status, waiter, "asking for a read position", diag);
     }
     status = log_waits_await(waits, MAX(index, seen), waiter, deadline_ns, diag);
     return status == STATUS_TIMEOUT ? report_stale(waits, true, diag) : status;
@@ -356,8 +359,9 @@ propose(struct log_waits *waits, uint64_t term, enum entry_kind kind, struct sli
         return diag_fail(diag, status, SQLSTATE_SERIALIZATION_FAILURE,
                          "this node is not the primary any more");
     }
-    return status == STATUS_OK ? STATUS_OK
-                               : wait_failed(status, waiter, "waiting for the log", diag);
+    return status == STATUS_OK
+               ? STATUS_OK
+               : wait_failed(waits, status, waiter, "waiting for the log", diag);
 }
 
 enum status

@@ -57,3 +57,22 @@ equal "the node" "unhealthy|t" "$(sql "$P" "SELECT status, alarm IS NOT NULL FRO
 equal "the rows" 1 "$(sql "$P" "SELECT n FROM t")"
 said=$(cluster status)
 [[ $said != *recover* ]] || fail "status advises a forced recovery: $said"
+for statement in CHECKPOINT "INSERT INTO t VALUES (3)"; do
+    said=$(sql "$P" "$statement" 2>&1) && fail "$statement succeeds"
+    [[ $said == *"Save the rows"* ]] || fail "$statement does not name the way out: $said"
+done
+PGOPTIONS=''
+kill_node n1
+
+say "an older copy of the same size is written over the pages"
+rm -r "$DIR"
+up 1
+slots=$DIR/n1/data/pages/slots.0000
+must "$P" "CREATE TABLE t AS SELECT 1 AS n"
+must "$P" CHECKPOINT
+cp "$slots" "$WORK/slots"
+must "$P" "UPDATE t SET n = 2"
+must "$P" CHECKPOINT
+truncate -r "$slots" "$WORK/slots"
+dd if="$WORK/slots" of="$slots" bs=1M conv=notrunc status=none
+wait_for 30 logged n1 'slots.0000" was overwritten'
