@@ -22,6 +22,7 @@
 #define LEFTOVER_LOOKS_MIN 2U   /* so silent, a connection may be replaced by a newer one */
 #define COPY_CALLS_UNLOGGED 20U /* a caller tries 10 to 20 times a second */
 #define COPY_CALLS_PER_LINE 1000U
+#define UNREACHED_LOOKS_UNLOGGED 20U
 
 static void
 caller_free(struct caller *caller)
@@ -364,10 +365,32 @@ caller_ready(void *arg, struct stream *stream, unsigned ready)
     }
 }
 
+/* Such a caller stays, because it may be the member itself behind a firewall or on its way to a
+ * new address. */
+static void
+log_unreached(struct caller *caller)
+{
+    const struct transport_options *options = &caller->transport->options;
+    if (caller->id == 0 || transport_connected(caller->transport, caller->id)) {
+        caller->unreached_looks = 0;
+    } else if (++caller->unreached_looks == UNREACHED_LOOKS_UNLOGGED) {
+        const struct member *member = options->ops->member(options->arg, caller->id);
+        if (member != NULL) {
+            log_warning(
+                options->env->log, "cluster",
+                "node=%s calls from=%s, but is not reached at its address %s:%u: it has "
+                "moved, or it is a copy, or the link is cut",
+                member->name, stream_peer_name(caller->stream), member->host,
+                member->peer_port);
+        }
+    }
+}
+
 void
 transport__caller_look(struct caller *caller)
 {
     static const uint8_t sign_of_life = 0;
+    log_unreached(caller);
     bool silent = ++caller->silent_looks > SILENT_LOOKS_MAX;
     if (silent || (caller->id != 0 && !answer(caller, &sign_of_life, 1, NULL))) {
         transport__caller_close(caller);

@@ -50,9 +50,10 @@ struct caller {
     struct transport *transport;
     struct stream *stream;
     struct address machine;
-    uint64_t id;         /* 0 until its hello */
-    uint64_t process;    /* see transport__number() */
-    unsigned copy_count; /* hellos of another process with this id that were turned away */
+    uint64_t id;              /* 0 until its hello */
+    uint64_t process;         /* see transport__number() */
+    unsigned copy_count;      /* hellos of another process with this id that were turned away */
+    unsigned unreached_looks; /* in a row, at which nothing answered at the member's address */
     uint8_t challenge[PROOF_BYTES];
     struct buf input;
     size_t used;           /* bytes of input that are done with */

@@ -105,6 +105,20 @@ names_of_seats(const struct cluster_state *cluster, uint32_t seats, struct arena
     return names;
 }
 
+/* Returns a member among `seats` that is heard here but hears nobody, or NULL. */
+static const struct member *
+unreached_caller(const struct cluster_state *cluster, uint32_t seats)
+{
+    for (unsigned i = 0; i < cluster->member_count; i++) {
+        const struct member_state *state = &cluster->members[i];
+        uint32_t bit = member_seat_bit(&state->member);
+        if ((seats & bit) != 0 && state->heard_seats == bit) {
+            return &state->member;
+        }
+    }
+    return NULL;
+}
+
 const char *
 member_advice(struct services *services, const struct cluster_state *cluster,
               unsigned member_no, unsigned troubles, struct arena *arena)
@@ -125,6 +139,15 @@ member_advice(struct services *services, const struct cluster_state *cluster,
         advice = troubles_advice(TROUBLE_DISK); /* the log waits for room */
     } else if (trouble == TROUBLE_BAD_PAGES && cluster->member_count == 1) {
         advice = "{} has bad pages, which v$scrub_status names, so restore a backup";
+    }
+    /* Without its original, a copy cannot be told from a member that has moved. */
+    const struct member *caller = unreached_caller(cluster, row->cut_seats);
+    if (trouble == TROUBLE_CUT && caller != NULL) {
+        advice = arena_printf(
+            arena,
+            "%s; %s runs, but no member reaches it at %s:%u, so run `rusty-db-cluster "
+            "move-node %s` if it has moved, or stop it if it is a copy",
+            advice, caller->name, caller->host, caller->peer_port, caller->name);
     }
     const char *detail = trouble == TROUBLE_COPY
                              ? row->copy_address
