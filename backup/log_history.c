@@ -114,6 +114,28 @@ find_time_before_backup(const struct log_history_options *options, const struct 
     return latest_us;
 }
 
+/* A backup from a clock that was behind passes for an earlier one. A clock that was ahead
+ * before it, or an archive that came late, leaves the same dates, so the restore goes on. */
+static void
+warn_of_early_date(const struct log_history_options *options, const struct listing *files)
+{
+    const struct backup_head *backup = options->backup;
+    for (size_t i = 0; i < files->count && options->time_us >= backup->commit_time_us; i++) {
+        const struct backup_head *head = &files->files[i].head;
+        if (head->lineage.cluster_id == backup->lineage.cluster_id &&
+            head->position < backup->position && head->created_us > options->time_us &&
+            head->created_us > backup->created_us + CLOCK_SKEW_MAX_US) {
+            fprintf(stderr,
+                    "WARNING: the backup may have commits from after the target: \"%s\" comes "
+                    "before it in the log, but is dated %s\n"
+                    "HINT: If the backup was taken under a clock that was behind, use an older "
+                    "one.\n",
+                    files->files[i].path, wall_time_text(head->created_us).text);
+            return;
+        }
+    }
+}
+
 static int
 newest_first(const void *a, const void *b)
 {
@@ -156,7 +178,10 @@ log_history_open(struct tool *tool, const struct log_history_options *options,
     if (options->cluster_id == HISTORY_LATEST) {
         warn_of_other_log(history, &files);
     }
-    history->before_backup_us = find_time_before_backup(options, &files);
+    if (options->time_us != 0) {
+        warn_of_early_date(options, &files);
+        history->before_backup_us = find_time_before_backup(options, &files);
+    }
     free(files.files);
     rank_branches(history);
     if (history->ranked_count > 0) {

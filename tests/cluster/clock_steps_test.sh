@@ -114,3 +114,8 @@ ok "${restore_ahead[@]}" "$target"
 said "the backup is used, although it is dated after the target"
 up_again
 equal "the rows" "ahead,before,right" "$(must "$P" "SELECT string_agg(what, ',' ORDER BY what) FROM t")"
+
+say "a restore from the backup that is dated behind"
+rusty-db-restore --input "$B/behind" --data-dir "$WORK/unused" --dry-run --archive-dir "$B/log" --recovery-target-time "$target" \
+    >"$WORK/said" 2>&1 || said "the archive ends before the target" # unless a background task has committed since
+said "the backup may have commits from after the target"
