@@ -222,8 +222,10 @@ check_serving(const struct client *client, struct diag *diag)
 {
     struct frontend *frontend = client->frontend;
     if (atomic_load(&client->lane->stopping)) {
-        return diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
-                         "the database system is shutting down");
+        UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
+                         "the database system is shutting down"));
+        diag_routine(diag, ERROR_ROUTINE_SHUTDOWN);
+        return STATUS_AGAIN;
     }
     if (repair_is_pending(frontend->integrity)) {
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,

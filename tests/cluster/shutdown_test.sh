@@ -25,7 +25,7 @@ pause_pids "${pids[@]}"
 send 4 "INSERT INTO t VALUES (2)"
 wait_for 30 sessions_are "$port" 2 "wait_event = 'SyncRep' OR query LIKE '%(1, 100000000000);'"
 kill -TERM "$primary_pid"
-is_late() { [[ $(timeout 10 psql -XAtq -p "$port" -c 'SELECT 1' 2>&1) == *"the database system is shutting down"* ]]; }
+is_late() { [[ $(timeout 10 "$BIN/rusty-db-cli" --port "$port" -c 'SELECT 1' 2>&1) == *"the database system is shutting down"*"HINT: logs/"* ]]; }
 wait_for 30 is_late
 kill -CONT "${pids[@]}"
 for number in 1 2 3; do
