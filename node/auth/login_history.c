@@ -11,7 +11,7 @@
 #include <stdlib.h>
 
 #define MINUTE_US (INT64_C(60) * 1000000)
-#define FAILURES_KEPT_US (MINUTE_US * 60 * 24 * 31)
+#define FAILURES_SHOWN_US (MINUTE_US * 60 * 24 * 31)
 #define LAST_LOGIN_SLACK_US (10 * MINUTE_US)
 #define LAST_LOGINS_MAX 16384U
 #define TEXT_BYTES_MAX 63U
@@ -161,13 +161,12 @@ kept_failures(const struct login_history *history)
                             history->failures.size - history->failures_start);
 }
 
-/* mu is held. Drops the failures that are too old or too many. */
+/* mu is held. Only the count drops a failure: one that seems old may be so by a wrong clock. */
 static void
-drop_failures(struct login_history *history, int64_t now_us)
+drop_failures(struct login_history *history)
 {
     struct reader in = reader_make(kept_failures(history)), fields;
-    while (file_record_next(&in, &fields) && (history->failure_count > FAILED_LOGINS_MAX ||
-                                              read_time(&fields) < now_us - FAILURES_KEPT_US)) {
+    while (history->failure_count > FAILED_LOGINS_MAX && file_record_next(&in, &fields)) {
         history->failures_start = history->failures.size - reader_left(&in);
         history->failure_count--;
         history->failures_changed = true;
@@ -195,17 +194,23 @@ login_history_note_failure(struct login_history *history, const struct failed_lo
     file_record_end(&history->failures, start);
     history->failure_count++;
     history->failures_changed = true;
-    drop_failures(history, now_us);
+    drop_failures(history);
     mutex_unlock(&history->mu);
     UNUSED(memory_swap_account(client));
 }
 
 static void
-copy_failures(struct login_history *history, struct buf *out)
+copy_failures(struct login_history *history, int64_t since_us, struct buf *out)
 {
     mutex_lock(&history->mu);
     struct slice kept = kept_failures(history);
-    buf_append(out, kept.data, kept.size);
+    struct reader in = reader_make(kept), fields;
+    for (size_t start = 0, end = 0; file_record_next(&in, &fields); start = end) {
+        end = kept.size - reader_left(&in);
+        if (read_time(&fields) >= since_us) {
+            buf_append(out, (const uint8_t *)kept.data + start, end - start);
+        }
+    }
     mutex_unlock(&history->mu);
 }
 
@@ -214,14 +219,13 @@ save_failures(struct login_history *history, struct diag *diag)
 {
     struct buf records = BUF_EMPTY;
     mutex_lock(&history->mu);
-    drop_failures(history, clock_wall_us(history->services->env.clock));
     bool is_due = history->failures_changed;
     history->failures_changed = false;
     mutex_unlock(&history->mu);
     if (!is_due) {
         return STATUS_OK;
     }
-    copy_failures(history, &records);
+    copy_failures(history, 0, &records);
     enum status status = record_file_write(&history->failures_file, buf_slice(&records), diag);
     buf_deinit(&records);
     return status;
@@ -233,7 +237,8 @@ login_history_answer_failures(struct login_history *history, struct peer_caller 
 {
     struct buf records = BUF_EMPTY;
     UNUSED(body);
-    copy_failures(history, &records);
+    int64_t now_us = clock_wall_us(history->services->env.clock);
+    copy_failures(history, now_us - FAILURES_SHOWN_US, &records);
     peer_reply(history->services, caller, buf_slice(&records));
     buf_deinit(&records);
 }
@@ -277,7 +282,7 @@ login_history_open(struct login_history *history)
          file_record_next(&in, &fields);) {
         history->failure_count++;
     }
-    drop_failures(history, clock_wall_us(history->services->env.clock));
+    drop_failures(history);
 }
 
 void

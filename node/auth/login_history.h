@@ -1,8 +1,8 @@
 /* login_history.h: when each role last logged in, and the logins that failed.
  *
- * Promises: a node keeps its newest FAILED_LOGINS_MAX failures for 31 days, and the last login
- *           of each role on any member. A crash loses the failures of ten seconds at most, and
- *           may set a last login back by ten minutes.
+ * Promises: a node keeps its newest FAILED_LOGINS_MAX failures, and shows those of the last 31
+ *           days. It keeps the last login of each role on any member. A crash loses the
+ *           failures of ten seconds at most, and may set a last login back by ten minutes.
  * Thread:   login_history_save() on the thread of samples_run(); the others on any. Only that
  *           one waits for the disk, so a flood of attempts causes no flood of writes.
  * See:      docs/format/records.md.

@@ -92,6 +92,12 @@ PYTHON
 on_day 102
 equal "the newest are kept" "5000|stranger10" "$(must "$P" "SELECT count(*), (array_agg(username ORDER BY timestamp))[1] FROM v_failed_logins")"
 
+say "a clock that is ahead hides failed logins only for as long as it is"
+on_day 140
+equal "failed logins" 0 "$(must "$P" "SELECT count(*) FROM v_failed_logins")"
+on_day 102
+equal "failed logins" 5000 "$(must "$P" "SELECT count(*) FROM v_failed_logins")"
+
 say "the interval of auto-analyze counts on over a restart, and follows a clock that is set back"
 set_clock() { echo "$1" >"$WORK/clock.new" && mv "$WORK/clock.new" "$WORK/clock"; }
 restart_with_clock() {
