@@ -8,15 +8,18 @@
 #include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define DROPPED_MAGIC "RDBDROP1"
 #define HEAD_BYTES 20U
+#define NUMBER_STEP 1000000U /* more than a file has units, so no tweak is used twice */
 
 struct census {
     const char *kind;
     unsigned count;
     char oldest[NAME_MAX + 1];
+    uint64_t newest_number;
 };
 
 /* Names come sorted, and their numbers have one width. */
@@ -24,10 +27,14 @@ static void
 note_name(void *arg, const char *name)
 {
     struct census *census = arg;
-    if (strncmp(name, census->kind, strlen(census->kind)) == 0 && data_dir_owns(".", name) &&
-        census->count++ == 0) {
+    if (strncmp(name, census->kind, strlen(census->kind)) != 0 || !data_dir_owns(".", name)) {
+        return;
+    }
+    if (census->count++ == 0) {
         snprintf(census->oldest, sizeof(census->oldest), "%s", name);
     }
+    const char *dot = strchr(name, '.');
+    census->newest_number = dot != NULL ? strtoull(dot + 1, NULL, 10) : 0;
 }
 
 bool
@@ -35,6 +42,15 @@ dropped_file_exists(struct env *env, const char *dir, const char *kind)
 {
     struct census census = {.kind = kind};
     return vfs_list(env->vfs, dir, note_name, &census, NULL) == STATUS_OK && census.count > 0;
+}
+
+uint64_t
+dropped_file_next_number(struct env *env, struct dropped_name name)
+{
+    struct census census = {.kind = name.kind};
+    STATUS_IGNORED(vfs_list(env->vfs, name.dir, note_name, &census, NULL)); /* a write tells */
+    return census.newest_number < name.number ? name.number
+                                              : census.newest_number + NUMBER_STEP;
 }
 
 static void

@@ -18,6 +18,9 @@ struct dropped_name {
     uint64_t number;
 };
 
+/* Returns name.number, or a higher one if a file of that kind has reached it. A clock that was
+ * set back must not make a new file the first to be removed. */
+uint64_t dropped_file_next_number(struct env *env, struct dropped_name name);
 /* Keeps the first entries, up to WAL_CACHE_BYTES_DEFAULT of them. */
 MUST_CHECK enum status dropped_file_write(struct env *env, struct dropped_name name,
                                           struct wal_item *const *items, size_t count,

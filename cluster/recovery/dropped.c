@@ -37,6 +37,21 @@ list_doubtful(struct log_recovery *recovery, struct wal_item *const *items, size
     return commit_count;
 }
 
+/* The files of one drop share their number, and change their kind. So all kinds count. */
+static uint64_t
+next_number(struct log_recovery *recovery)
+{
+    static const char *const kinds[] = {DROPPED_LOG, DOUBTFUL_LOG, DOUBTFUL_COMMITS};
+    struct env *env = recovery->options.env;
+    struct dropped_name name = {.dir = recovery->options.data_dir,
+                                .number = (uint64_t)clock_wall_us(env->clock)};
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+        name.kind = kinds[i];
+        name.number = dropped_file_next_number(env, name);
+    }
+    return name.number;
+}
+
 /* A file that cannot be written does not hold the cluster up. */
 void
 log_recovery_keep_dropped(struct log_recovery *recovery, struct wal_item *const *items,
@@ -48,7 +63,7 @@ log_recovery_keep_dropped(struct log_recovery *recovery, struct wal_item *const 
     uint64_t commit_count = list_doubtful(recovery, items, count, &lines);
     struct dropped_name name = {.dir = recovery->options.data_dir,
                                 .kind = commit_count > 0 ? DOUBTFUL_LOG : DROPPED_LOG,
-                                .number = (uint64_t)clock_wall_us(env->clock)};
+                                .number = next_number(recovery)};
     enum status status = dropped_file_write(env, name, items, count, &diag);
     if (status == STATUS_OK) {
         log_info(env->log, "cluster",

@@ -117,6 +117,42 @@ failover__a_witness_is_heard_late__the_alarm_ends(void **state)
     assert_false(look.has_alarm || look.has_list);
 }
 
+static void
+write_file_of_the_future(void *arg)
+{
+    struct look *look = arg;
+    struct dropped_name name = {
+        .dir = "srv/data", .kind = "dropped-log", .number = UINT64_C(8000000000000000)};
+    look->is_done = dropped_file_write_text(&look->member->env, name, slice_from_text("x"),
+                                            NULL) == STATUS_OK;
+}
+
+static void
+look_for_later_file(void *arg)
+{
+    struct look *look = arg;
+    look->has_entries =
+        dropped_file_exists(&look->member->env, "srv/data", "dropped-log.8000000001");
+    look->is_done = true;
+}
+
+static void
+failover__the_clock_was_ahead__the_new_file_is_the_newest(void **state)
+{
+    UNUSED(state);
+    struct operated *cluster = fail_over();
+    struct look look = {.member = &cluster->members[0]};
+    come_back(cluster);
+    sim_member_run(look.member, write_file_of_the_future, &look);
+    OPERATED_WAIT(cluster, look.is_done);
+    operated_cut(cluster, 0, false);
+    operated_run_for(cluster, 10 * OPERATED_S);
+    look.is_done = false;
+    sim_member_run(look.member, look_for_later_file, &look);
+    OPERATED_WAIT(cluster, look.is_done);
+    assert_true(look.has_entries);
+}
+
 /* The others write more than the log keeps, so machine 0 never truncates its own. */
 static struct look
 come_back_by_checkpoint(struct operated *cluster)
@@ -155,6 +191,7 @@ main(void)
         cmocka_unit_test(failover__the_others_kept_running__no_alarm),
         cmocka_unit_test(failover__another_voter_restarted__alarm),
         cmocka_unit_test(failover__a_witness_is_heard_late__the_alarm_ends),
+        cmocka_unit_test(failover__the_clock_was_ahead__the_new_file_is_the_newest),
         cmocka_unit_test(checkpoint__replaces_the_commits__alarm_only_without_witnesses),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
