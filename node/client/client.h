@@ -154,6 +154,9 @@ bool client_step(struct client *client);
 bool client_step_startup(struct client *client);
 /* The connection has ended before it had a session. Records a failed TLS handshake. */
 void client_startup_broken(struct client *client);
+/* For an error that says that no primary is reached. If the cause lies with this node, detail
+ * and hint of `diag` name it, unless they are set already. */
+void client_explain_no_primary(const struct client *client, struct diag *diag);
 bool client_step_message(struct client *client, const struct wire_message *message);
 /* Answers the message that was refused, at its place among the others: 53200. */
 void client_step_refused(struct client *client);

@@ -8,6 +8,7 @@
 #include "node/integrity/integrity.h"
 #include "node/router/relay.h"
 #include "node/security/certificate.h"
+#include "node/services/held_files.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -217,6 +218,13 @@ take_place(struct client *client, const struct startup *startup, struct diag *di
     return clients_admit(&client->frontend->clients, client, &admission, diag);
 }
 
+void
+client_explain_no_primary(const struct client *client, struct diag *diag)
+{
+    held_files_explain_loss(client->services, diag);
+    certificate_explain_objection(client->services, diag);
+}
+
 static enum status
 check_serving(const struct client *client, struct diag *diag)
 {
@@ -247,7 +255,7 @@ check_serving(const struct client *client, struct diag *diag)
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "the database system is starting up"));
         diag_routine(diag, ERROR_ROUTINE_STARTUP);
-        certificate_explain_isolation(frontend->services, diag);
+        client_explain_no_primary(client, diag);
         diag_detail(diag, "%s",
                     cluster_leader_id(frontend->services->cluster) != 0
                         ? "This node is catching up with the log."

@@ -326,7 +326,7 @@ patience_ended(struct relay *relay, enum status status, struct diag *diag)
     }
     enum status reported =
         diag_fail(diag, status, SQLSTATE_CANNOT_CONNECT_NOW, "no primary could be reached");
-    certificate_explain_isolation(relay->client->services, diag);
+    client_explain_no_primary(relay->client, diag);
     mutex_lock(&relay->mu);
     if (relay->tls_failure != NULL) {
         diag_detail(diag, "TLS with node \"%s\" failed: %s.", relay->callee.name,

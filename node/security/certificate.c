@@ -1,7 +1,6 @@
 /* certificate.c: see certificate.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/security/certificate.h"
 #include "base/errors.h"
-#include "node/services/held_files.h"
 #include "node/services/services.h"
 
 #include <stdio.h>
@@ -70,9 +69,8 @@ certificate_objection(const struct services *services)
 }
 
 void
-certificate_explain_isolation(const struct services *services, struct diag *diag)
+certificate_explain_objection(const struct services *services, struct diag *diag)
 {
-    held_files_explain_loss(services, diag);
     const char *why = certificate_objection(services);
     if (why != NULL) {
         diag_detail(diag, "Other members refuse the certificate of node \"%s\": %s.",

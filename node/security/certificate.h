@@ -22,6 +22,5 @@ bool certificate_warns_user(const struct services *services, struct stream *stre
 /* Why other members would refuse the node's certificate now; NULL: they would not. */
 const char *certificate_objection(const struct services *services);
 /* For an error of a node that reaches no primary. If its own certificate has expired or is
- * revoked, or if it has lost files, detail and hint of `diag` say so, unless they are set
- * already. */
-void certificate_explain_isolation(const struct services *services, struct diag *diag);
+ * revoked, detail and hint of `diag` say so, unless they are set already. */
+void certificate_explain_objection(const struct services *services, struct diag *diag);
