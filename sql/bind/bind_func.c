@@ -189,7 +189,7 @@ refuse_aggregate_syntax(struct binder *b, const struct ast_expr *ast)
 void
 bind__note_call(struct binder *b, const struct func *func)
 {
-    if (func->effect == EFFECT_WRITES) {
+    if ((func->flags & FUNC_WRITES) != 0) {
         b->effect_count++;
         b->effect = b->effect != NULL ? b->effect : arena_printf(b->arena, "%s()", func->name);
     }

@@ -454,7 +454,7 @@ note_unsupported(void *arg, struct expr *expr, unsigned depth)
 {
     UNUSED(depth);
     *(bool *)arg |= expr->kind == EXPR_FUNC &&
-                    (expr->op.func->effect == EFFECT_WRITES || expr->op.user_call != NULL ||
+                    ((expr->op.func->flags & FUNC_WRITES) != 0 || expr->op.user_call != NULL ||
                      expr_calls(expr, "record_field"));
 }
 

@@ -45,16 +45,22 @@ typedef enum status (*func_fn)(struct func_call *call, const struct vector *args
 
 enum volatility { VOLATILITY_IMMUTABLE, VOLATILITY_STABLE, VOLATILITY_VOLATILE };
 
-/* A statement that calls a function with any effect runs on the primary. */
-enum func_effect {
-    EFFECT_NONE,
-    EFFECT_WRITES,
-    EFFECT_READS_SEQUENCE, /* the value that the session has drawn last */
+/* Only volatile functions have flags. One without any is restricted and ordered. */
+enum func_flag {
+    FUNC_WRITES = 1 << 0,
+    FUNC_READS_SEQUENCE = 1 << 1, /* the value that the session has drawn last */
     /* It needs what only the primary has: advisory locks, the session's settings there, or the
-     * fate of a transaction, because a rollback writes no log entry. Unlocking needs no effect:
+     * fate of a transaction, because a rollback writes no log entry. Unlocking needs no flag:
      * a session that holds a lock is served by the primary. */
-    EFFECT_ON_PRIMARY,
+    FUNC_ON_PRIMARY = 1 << 2,
+    FUNC_SETS_CONFIG = 1 << 3, /* it acts as SET; its arguments are name, value and is_local */
+    /* It knows nothing of other rows, so its statement keeps its batches (plan/call_order.c).
+     * Calls that use one sequence are still ordered, by plan/sequence_order.c. */
+    FUNC_UNORDERED = 1 << 4,
+    FUNC_ANY_ROLE = 1 << 5, /* it is harmless, or checks privileges itself */
 };
+/* A statement that calls a function with one of these runs on the primary. */
+#define FUNC_NEEDS_PRIMARY (FUNC_WRITES | FUNC_READS_SEQUENCE | FUNC_ON_PRIMARY)
 
 struct func {
     uint32_t
@@ -65,8 +71,8 @@ struct func {
     const struct type *args[FUNC_ARGS_DECLARED_MAX];
     bool strict, variadic; /* variadic: the last type repeats */
     enum volatility volatility;
-    enum func_effect effect;
-    func_fn run; /* NULL for a set-returning one */
+    unsigned flags; /* enum func_flag */
+    func_fn run;    /* NULL for a set-returning one */
 };
 
 /* A function in FROM: generate_series. Rows come in batches. */
@@ -224,12 +230,13 @@ struct cast_entry {
     enum cast_method method;
     struct func func; /* of CAST_FUNC */
 };
-/* May only superusers call it? */
+/* Has PUBLIC no EXECUTE on this built-in function until it is granted? pg_init_privs
+ * (system_views.def) names the restricted ones for pg_dump. */
 bool func_is_restricted(const struct func *func);
 /* A function behind syntax, which has the oid 0. It must exist. */
 const struct func *func_behind_syntax(const char *name);
-/* Has a built-in function of this name an effect? For texts that are not bound yet. */
-bool func_name_has_effect(const char *name);
+/* Has a built-in function of this name one of the flags? For texts that are not bound yet. */
+bool func_name_has_flag(const char *name, unsigned flags);
 const struct func *func_by_oid(uint32_t oid); /* of functions.def; NULL: none */
 
 /* All of them, for pg_proc and friends. */

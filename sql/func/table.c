@@ -29,7 +29,18 @@ static const struct operator_entry operators[] = {
 #undef OPERATOR
 #undef PREFIX_OPERATOR
 
-#define FUNCTION_AS(variadic_, oid_, name_, result_, run_, volatility_, strict_, effects_,     \
+/* The flags as the rows spell them. */
+enum {
+    NONE = 0,
+    WRITES = FUNC_WRITES,
+    READS_SEQUENCE = FUNC_READS_SEQUENCE,
+    ON_PRIMARY = FUNC_ON_PRIMARY,
+    SETS_CONFIG = FUNC_SETS_CONFIG,
+    UNORDERED = FUNC_UNORDERED,
+    ANY_ROLE = FUNC_ANY_ROLE,
+};
+
+#define FUNCTION_AS(variadic_, oid_, name_, result_, run_, volatility_, strict_, flags_,       \
                     arg_count_, ...)                                                           \
     {.oid = oid_,                                                                              \
      .name = name_,                                                                            \
@@ -39,7 +50,7 @@ static const struct operator_entry operators[] = {
      .strict = strict_,                                                                        \
      .variadic = variadic_,                                                                    \
      .volatility = VOLATILITY_##volatility_,                                                   \
-     .effect = EFFECT_##effects_,                                                              \
+     .flags = (flags_),                                                                        \
      .run = run_},
 #define FUNCTION(...) FUNCTION_AS(false, __VA_ARGS__)
 #define VARIADIC_FUNCTION(...) FUNCTION_AS(true, __VA_ARGS__)
@@ -49,28 +60,39 @@ static const struct func functions[] = {
 #undef FUNCTION
 #undef VARIADIC_FUNCTION
 
-/* The router asks for each call, so these few names have a list of their own. */
-#define NAME_IF_NONE(name)
-#define NAME_IF_WRITES(name) name,
-#define NAME_IF_READS_SEQUENCE(name) name,
-#define NAME_IF_ON_PRIMARY(name) name,
-#define FUNCTION(oid, name, result, run, volatility, strict, effect, ...) NAME_IF_##effect(name)
+/* The router asks for each call, so the few volatile rows have a list of their own. */
+#define ROW_IF_IMMUTABLE(name, flags)
+#define ROW_IF_STABLE(name, flags)
+#define ROW_IF_VOLATILE(name, flags) {(name), (flags)},
+#define FUNCTION(oid, name, result, run, volatility, strict, flags, ...)                       \
+    ROW_IF_##volatility(name, flags)
 #define VARIADIC_FUNCTION FUNCTION
-static const char *const names_with_effects[] = {
+static const struct {
+    const char *name;
+    unsigned flags;
+} volatile_rows[] = {
 #include "sql/func/functions.def"
 };
 #undef FUNCTION
 #undef VARIADIC_FUNCTION
 
 bool
-func_name_has_effect(const char *name)
+func_name_has_flag(const char *name, unsigned flags)
 {
-    for (size_t i = 0; i < ARRAY_SIZE(names_with_effects); i++) {
-        if (strcmp(names_with_effects[i], name) == 0) {
+    for (size_t i = 0; i < ARRAY_SIZE(volatile_rows); i++) {
+        if ((volatile_rows[i].flags & flags) != 0 && strcmp(volatile_rows[i].name, name) == 0) {
             return true;
         }
     }
     return false;
+}
+
+/* A function that acts on the server is volatile, so a new one is restricted by default. */
+bool
+func_is_restricted(const struct func *func)
+{
+    return func->volatility == VOLATILITY_VOLATILE && func->oid != 0 &&
+           (func->flags & FUNC_ANY_ROLE) == 0;
 }
 
 #define CAST_AS(from_, to_, context_, oid_, name_, run_, volatility_)                          \

@@ -8,19 +8,11 @@
 #include "sql/plan/planner.h"
 #include "sql/plan/prune.h"
 
-/* These are common in bulk loads, and know nothing of other rows. sequence_order.c orders the
- * calls that use one sequence. */
-static const char *const unordered[] = {"check_policy",    "clock_timestamp", "currval",
-                                        "gen_random_uuid", "lastval",         "next_identity",
-                                        "nextval",         "random",          "setval"};
-
 bool
 plan__note_call(struct planner *pl, const struct func *func)
 {
-    bool is_ordered = func != NULL && func->volatility == VOLATILITY_VOLATILE;
-    for (unsigned i = 0; is_ordered && i < ARRAY_SIZE(unordered); i++) {
-        is_ordered = strcmp(func->name, unordered[i]) != 0;
-    }
+    bool is_ordered = func != NULL && func->volatility == VOLATILITY_VOLATILE &&
+                      (func->flags & FUNC_UNORDERED) == 0;
     pl->plan->ordered_count += is_ordered;
     return is_ordered;
 }

@@ -28,15 +28,14 @@ use_of_call(const struct px *px)
     if (px->subplan != NULL) {
         return (struct sequence_use){.used = ANY_SEQUENCE, .moved = ANY_SEQUENCE};
     }
-    if (px->kind != EXPR_FUNC ||
-        !(px->func->effect == EFFECT_WRITES || px->func->effect == EFFECT_READS_SEQUENCE)) {
+    if (px->kind != EXPR_FUNC || (px->func->flags & (FUNC_WRITES | FUNC_READS_SEQUENCE)) == 0) {
         return (struct sequence_use){0};
     }
     const struct px *first = px->arg_count > 0 ? px->args[0] : NULL;
     bool is_named = first != NULL && first->kind == EXPR_CONST && !first->constant.is_null;
     uint64_t used = is_named ? UINT64_C(1) << first->constant.u32 % 64 : ANY_SEQUENCE;
     return (struct sequence_use){.used = used,
-                                 .moved = px->func->effect == EFFECT_WRITES ? used : 0};
+                                 .moved = (px->func->flags & FUNC_WRITES) != 0 ? used : 0};
 }
 
 static void

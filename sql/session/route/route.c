@@ -37,7 +37,7 @@ expr_needs(struct route_walk *walk, const struct ast_expr *expr)
     }
     switch (expr->kind) {
     case AST_FUNC:
-        if (func_name_has_effect(expr->op.name) ||
+        if (func_name_has_flag(expr->op.name, FUNC_NEEDS_PRIMARY) ||
             (walk != NULL && walk->call_needs(walk, expr)) ||
             expr_needs(walk, expr->op.filter) || order_needs(walk, &expr->op.order_by) ||
             (expr->op.over != NULL && window_needs(walk, expr->op.over))) {
@@ -134,7 +134,8 @@ set_config_call(const struct ast_statement *statement)
         return NULL;
     }
     const struct ast_expr *call = statement->select.targets.items[0].expr;
-    return call->kind == AST_FUNC && strcmp(call->op.name, "set_config") == 0 ? call : NULL;
+    bool sets = call->kind == AST_FUNC && func_name_has_flag(call->op.name, FUNC_SETS_CONFIG);
+    return sets ? call : NULL;
 }
 
 bool

@@ -191,12 +191,39 @@ func__extreme_arguments__answer_or_fail(void **state)
     arena_deinit(&arena);
 }
 
+/* The router looks a call up by its name, and only among the volatile rows. */
+static void
+func__flags_of_a_row__are_found_by_its_name(void **state)
+{
+    (void)state;
+    unsigned count = 0;
+    const struct func *funcs = func_table(&count);
+    for (unsigned i = 0; i < count; i++) {
+        for (unsigned flag = 1; flag <= FUNC_ANY_ROLE; flag <<= 1) {
+            assert_int_equal(func_name_has_flag(funcs[i].name, flag),
+                             (funcs[i].flags & flag) != 0);
+        }
+    }
+}
+
+static void
+func__volatile_without_flags__is_restricted_whatever_its_name(void **state)
+{
+    (void)state;
+    struct func func = {.oid = 1, .name = "random", .volatility = VOLATILITY_VOLATILE};
+    assert_true(func_is_restricted(&func));
+    func.flags = FUNC_ANY_ROLE;
+    assert_false(func_is_restricted(&func));
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(func__recorded_cases__same_as_postgresql),
         cmocka_unit_test(func__extreme_arguments__answer_or_fail),
+        cmocka_unit_test(func__flags_of_a_row__are_found_by_its_name),
+        cmocka_unit_test(func__volatile_without_flags__is_restricted_whatever_its_name),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
