@@ -58,9 +58,13 @@ rest_if_busy(struct job *job)
         job->seen_index = index;
         job->busy_ns = now_ns + BUSY_NS;
     }
-    int64_t rest_ns = now_ns < job->busy_ns ? worked_ns * rests_per_work(job) : 0;
-    if (rest_ns > 0) {
-        thread_sleep_us(MIN(rest_ns, REST_NS_MAX) / 1000);
+    int64_t rests = now_ns < job->busy_ns ? rests_per_work(job) : 0;
+    if (rests > 0) {
+        const struct time_charge charge = {.worked_ns = worked_ns,
+                                           .rests_per_work = rests,
+                                           .rest_ns_max = REST_NS_MAX,
+                                           .now_ns = now_ns};
+        rate_limiter_rest(&job->limiter, charge, job->waiter);
     }
     if (job->turn != NULL) {
         turn__give_way(job->turn);

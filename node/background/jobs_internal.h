@@ -9,6 +9,7 @@
 
 #include "base/errors.h"
 #include "base/progress.h"
+#include "base/rate_limiter.h"
 #include "node/background/jobs.h"
 #include "node/background/turn_protocol.h"
 #include "node/background/turns.h"
@@ -71,6 +72,7 @@ struct job {
     struct turn routine_turn;   /* see turn__stop_for_primary() */
     bool keeps_up;              /* with the writers, so it never rests */
     int64_t rested_ns, busy_ns; /* see rest_if_busy() */
+    struct rate_limiter limiter;
     uint64_t seen_index;
     uint64_t yield_count; /* see work__keep_room() */
 };
