@@ -695,6 +695,13 @@ core_change(struct core *core, const struct members *members)
     if (core->raft.configuration_uncommitted_index != 0 || raft_transferee(&core->raft) != 0) {
         return STATUS_CONFLICT;
     }
+    core->demoted_id = 0;
+    for (unsigned i = 0; i < members->count; i++) {
+        const struct member *before = members_find(&core->members, members->list[i].id);
+        if (before != NULL && before->voter && !members->list[i].voter) {
+            core->demoted_id = before->id;
+        }
+    }
     core_encode_members(members, &bytes);
     struct wal_item *item = wal_item_take(CORE_CHANGE, raft_current_term(&core->raft), &bytes);
     uint64_t index = 0;

@@ -30,6 +30,7 @@ struct core {
     struct sender *sender;
     struct members members;
     struct sent_log sent[CLUSTER_MEMBERS_MAX]; /* by the place in `members` */
+    uint64_t demoted_id; /* who loses the vote by this member's last core_change(), or 0 */
     struct rng rng;
     enum core_role role;
     uint64_t term, leader_id, commit_index; /* as last told */

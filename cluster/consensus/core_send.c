@@ -49,11 +49,24 @@ skip_sent(struct core *core, uint64_t to_id, struct peer_message *append, unsign
     return (unsigned)(end - append->prev_index);
 }
 
+/* A member must not have its own demotion before the leader's disk has it. After a power loss
+ * it would not stand for election, and its longer log would keep it from voting for the leader,
+ * who would still need that vote. */
+static bool
+is_demotion_unwritten(const struct core *core, uint64_t to_id)
+{
+    return to_id == core->demoted_id &&
+           core->raft.last_stored < core->raft.configuration_uncommitted_index;
+}
+
 static void
 send_append(struct core *core, const struct raft_message *raft)
 {
     if (!core->options.ops->reaches(core->options.arg, raft->server_id)) {
         return; /* else the log that a dead member lacks is read again with each heartbeat */
+    }
+    if (is_demotion_unwritten(core, raft->server_id)) {
+        return; /* the member refuses a later heartbeat, and gets the entries then */
     }
     const struct raft_append_entries *args = &raft->append_entries;
     struct peer_message message = {.kind = PEER_APPEND,

@@ -549,13 +549,38 @@ counting_aligned_free(void *data, size_t alignment, void *block)
 }
 
 static void
-make_durable(struct fixture *f)
+persist(struct fixture *f)
 {
     while (wal_durable_index(f->wal) < wal_last_index(f->wal)) {
         thread_sleep_us(1000);
     }
     core_persisted(f->core);
+}
+
+static void
+make_durable(struct fixture *f)
+{
+    persist(f);
     confirm_all(f, FOLLOWER);
+}
+
+/* Goal: no power loss leaves the demoted one of two voters with the longer log. It would
+ * neither stand for election nor vote for the other. */
+static void
+core_change__demotes__tells_that_member_after_own_write(void **state)
+{
+    UNUSED(state);
+    struct fixture *f = leader_new(ELECTION_TIMEOUT_MS);
+    make_durable(f);
+    struct members members = f->membership.members;
+    members.list[FOLLOWER - 1].voter = false;
+    assert_int_equal(core_change(f->core, &members), STATUS_OK);
+    assert_int_equal(f->entries, 0);
+    persist(f);
+    pass_heartbeat(f);
+    refuse_last(f);
+    assert_int_equal(f->entries, 1);
+    fixture_delete(f);
 }
 
 /* Goal: the core frees all that libraft leaves to it, and nothing else. A build of the library
@@ -616,6 +641,7 @@ main(void)
         cmocka_unit_test(core_leader__follower_is_long_silent__repeats_only_what_it_refuses),
         cmocka_unit_test(core_leader__nobody_answers__steps_down_after_election_timeout),
         cmocka_unit_test(core_leader__member_is_cut_off__gets_entries_when_it_is_back),
+        cmocka_unit_test(core_change__demotes__tells_that_member_after_own_write),
         cmocka_unit_test(core__each_kind_of_event__leaks_nothing),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
