@@ -77,6 +77,14 @@ if(RUSTYDB_LTO AND CMAKE_C_COMPILER_ID STREQUAL "GNU")
     target_compile_options(rustydb_options INTERFACE -flto -ffat-lto-objects)
     target_link_options(rustydb_options INTERFACE
         $<IF:$<STREQUAL:$<TARGET_PROPERTY:NAME>,rusty-db-server>,-flto=auto,-fno-lto>)
+    # The server's link compiles each such object a second time. That does not pay for code outside of queries and commits.
+    foreach(folder backup cli cluster/membership cluster/recovery cluster/resync node/accounting node/auth node/background
+            node/backup node/config node/integrity node/operate node/rest node/security node/views sql/catalog/objects
+            sql/catalog/text sql/catalog/views sql/define sql/func/system sql/roles sql/session/maintenance storage/repair
+            storage/snapshot storage/verify)
+        file(GLOB_RECURSE sources ${CMAKE_SOURCE_DIR}/${folder}/*.c)
+        set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS -fno-lto)
+    endforeach()
 endif()
 if(RUSTYDB_COVERAGE)
     target_compile_options(rustydb_options INTERFACE --coverage)
