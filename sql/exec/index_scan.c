@@ -10,11 +10,11 @@
 
 struct index_scan_node {
     struct node node;
-    struct index_scan *scan;
+    struct index_scan *scan; /* kept for the next run, or NULL */
     struct decoder decoder;
     struct row_view *views;
     unsigned view_capacity, view_count, next_view;
-    bool started, ended;
+    bool is_open, started, ended;
     struct buf low, high;
     /* IN (..): keys of that column in order, each once; a restart frees them */
     struct scratch key_room;
@@ -36,14 +36,15 @@ static void
 index_scan_node_stop(struct node *node)
 {
     struct index_scan_node *scan = (struct index_scan_node *)node;
-    index_scan_close(scan->scan);
-    scan->scan = NULL;
+    index_scan_stop(scan->scan);
+    scan->is_open = false;
 }
 
 static void
 index_scan_node_close(struct node *node)
 {
     struct index_scan_node *scan = (struct index_scan_node *)node;
+    index_scan_close(scan->scan);
     buf_deinit(&scan->low);
     buf_deinit(&scan->high);
     scratch__deinit(&scan->key_room);
@@ -186,11 +187,13 @@ static enum status
 seek(struct index_scan_node *scan, const struct index_range *range)
 {
     struct execution *ex = scan->node.ex;
-    if (scan->scan != NULL) {
+    if (scan->is_open) {
         return index_scan_restart(scan->scan, range, ex->cx->diag);
     }
-    return index_scan_open(ex->cx->txn, scan->node.plan->scan.index->id, range, &scan->scan,
-                           ex->cx->diag);
+    TRY(index_scan_reopen(ex->cx->txn, scan->node.plan->scan.index->id, range, &scan->scan,
+                          ex->cx->diag));
+    scan->is_open = true;
+    return STATUS_OK;
 }
 
 /* ---- a list of keys ---- */

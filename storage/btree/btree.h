@@ -125,6 +125,13 @@ void btree_cursor_start(struct btree_cursor *cursor, const struct btree *tree,
 /* Copies the entries within the bounds of the next leaf that has some; count 0: the end. */
 MUST_CHECK enum status btree_cursor_next(struct btree_cursor *cursor, struct diag *diag);
 
+static inline size_t
+btree_cursor_bytes(const struct btree_cursor *cursor)
+{
+    return cursor->from.capacity + cursor->to.capacity + cursor->upper.capacity +
+           cursor->bytes.capacity + cursor->capacity * sizeof(*cursor->entries);
+}
+
 static inline struct btree_entry
 btree_cursor_entry(const struct btree_cursor *cursor, unsigned i)
 {

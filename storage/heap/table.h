@@ -167,6 +167,12 @@ MUST_CHECK enum status index_scan_next(struct index_scan *scan, struct row_view 
 /* Starts over with another range, keeping memory: for nested loops and prepared look-ups. */
 MUST_CHECK enum status index_scan_restart(struct index_scan *scan,
                                           const struct index_range *range, struct diag *diag);
+/* Gives up the transaction and the pins, but keeps small buffers. NULL is fine. */
+void index_scan_stop(struct index_scan *scan);
+/* As index_scan_open(), in the memory of a stopped scan if *scan_io is one. */
+MUST_CHECK enum status index_scan_reopen(struct txn *txn, struct object_id index,
+                                         const struct index_range *range,
+                                         struct index_scan **scan_io, struct diag *diag);
 void index_scan_close(struct index_scan *scan);
 
 /* The version of one row that the snapshot sees. *found_out false: none. The tuple is copied to

@@ -23,8 +23,10 @@ struct remembered {
     struct version_at at;
 };
 
+#define KEPT_BYTES_MAX 4096U /* of a stopped scan's buffers: enough for a look-up by key */
+
 struct index_scan {
-    struct txn *txn;
+    struct txn *txn;                  /* NULL: it is stopped */
     struct generation *index, *table; /* pinned */
     struct heap heap;
     struct btree tree;
@@ -120,6 +122,13 @@ index_scan_open(struct txn *txn, struct object_id index, const struct index_rang
                 struct index_scan **scan_out, struct diag *diag)
 {
     *scan_out = NULL;
+    return index_scan_reopen(txn, index, range, scan_out, diag);
+}
+
+enum status
+index_scan_reopen(struct txn *txn, struct object_id index, const struct index_range *range,
+                  struct index_scan **scan_io, struct diag *diag)
+{
     struct generation *found = NULL;
     TRY(index_pin_usable(txn, index, &found, diag));
     const struct table_view *view = objects_table_read(txn, found->table);
@@ -128,17 +137,16 @@ index_scan_open(struct txn *txn, struct object_id index, const struct index_rang
         return diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_TABLE,
                          "the table of index %u does not exist for this snapshot", index.v);
     }
-    struct index_scan *scan = calloc(1, sizeof(*scan));
-    ASSERT(scan != NULL);
+    struct index_scan *scan = *scan_io != NULL ? *scan_io : calloc(1, sizeof(*scan));
+    ASSERT(scan != NULL && scan->txn == NULL);
     scan->txn = txn;
     scan->index = found;
     scan->table = with_newest_columns(txn, view->table);
     generation_pin(scan->table);
     scan->heap = heap_of(txn_store(txn), scan->table);
     scan->usage = usage_begin_scan(txn);
-    btree_cursor_init(&scan->cursor);
     start(scan, range);
-    *scan_out = scan;
+    *scan_io = scan;
     return STATUS_OK;
 }
 
@@ -315,18 +323,41 @@ count_usage(const struct index_scan *scan)
                                          .reads = all.reads - MIN(all.reads, own.reads)});
 }
 
+static void
+free_buffers(struct index_scan *scan)
+{
+    btree_cursor_deinit(&scan->cursor);
+    buf_deinit(&scan->tuples);
+    buf_deinit(&scan->key);
+}
+
+void
+index_scan_stop(struct index_scan *scan)
+{
+    if (scan == NULL || scan->txn == NULL) {
+        return;
+    }
+    count_usage(scan);
+    key_source_deinit(&scan->key_source);
+    free(scan->remembered);
+    generation_unpin(scan->index);
+    generation_unpin(scan->table);
+    if (btree_cursor_bytes(&scan->cursor) + scan->tuples.capacity + scan->key.capacity >
+        KEPT_BYTES_MAX) {
+        free_buffers(scan);
+    }
+    scan->txn = NULL;
+    scan->remembered = NULL;
+    scan->remembered_for = (struct snapshot){0};
+    scan->all_pages = (struct page_counts){0};
+}
+
 void
 index_scan_close(struct index_scan *scan)
 {
     if (scan != NULL) {
-        count_usage(scan);
-        btree_cursor_deinit(&scan->cursor);
-        buf_deinit(&scan->tuples);
-        buf_deinit(&scan->key);
-        key_source_deinit(&scan->key_source);
-        free(scan->remembered);
-        generation_unpin(scan->index);
-        generation_unpin(scan->table);
+        index_scan_stop(scan);
+        free_buffers(scan);
         free(scan);
     }
 }
