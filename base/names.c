@@ -30,6 +30,17 @@ names_deinit(struct names *names)
     }
 }
 
+/* FNV-1a. Names are short and looked up for each message, so library calls would cost more. */
+static uint64_t
+hash_name(const char *name)
+{
+    uint64_t hash = 0xcbf29ce484222325;
+    for (; *name != '\0'; name++) {
+        hash = (hash ^ (uint8_t)*name) * 0x100000001b3;
+    }
+    return hash_word(hash);
+}
+
 static struct list *
 head_of(const struct names *names, uint64_t hash)
 {
@@ -67,7 +78,7 @@ names_add(struct names *names, struct named *named)
     if (names->count >= names->head_count * 2) {
         grow(names);
     }
-    named->hash = hash64(slice_from_text(named->name), 0);
+    named->hash = hash_name(named->name);
     list_push_front(head_of(names, named->hash), &named->link);
     names->count++;
 }
@@ -82,7 +93,7 @@ names_remove(struct names *names, struct named *named)
 struct named *
 names_find(const struct names *names, const char *name)
 {
-    uint64_t hash = hash64(slice_from_text(name), 0);
+    uint64_t hash = hash_name(name);
     LIST_EACH(it, head_of(names, hash))
     {
         struct named *named = LIST_ITEM(it, struct named, link);

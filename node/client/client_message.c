@@ -443,10 +443,9 @@ bind_portal(struct client *client, struct reader *body, struct diag *diag)
     if (portal == NULL || prepared == NULL) {
         return message_short(diag, "Bind");
     }
-    struct arena_mark mark = arena_mark(&client->message_arena);
     enum status status =
         bind_params(client, body, portal, prepared, &client->message_arena, diag);
-    arena_rewind(&client->message_arena, mark);
+    arena_reset(&client->message_arena);
     if (status == STATUS_OK) {
         wire_empty(&client->out, '2');
     }
@@ -572,9 +571,8 @@ function_call(struct client *client, struct reader *body)
 {
     struct diag diag = {0};
     struct buf text = BUF_EMPTY;
-    struct arena_mark mark = arena_mark(&client->message_arena);
     enum status status = read_function_call(client, body, &text, &diag);
-    arena_rewind(&client->message_arena, mark);
+    arena_reset(&client->message_arena);
     if (status == STATUS_OK) {
         open_script(client, (const char *)text.data);
         client->calls_function = client->script != NULL;
