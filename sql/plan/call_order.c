@@ -1,9 +1,12 @@
 /* call_order.c: a statement with an ordered call runs row by row.
  *
  * A call is ordered if it may read or change what the statement does to other rows: a VOLATILE
- * function of a user, set_config(), a lock. An operator that makes such a call takes its rows
- * one at a time. The operators above it then get single rows, too, so an INSERT has written a
- * row before the call runs for the next one. A plan without such a call keeps its batches.
+ * function of a user, set_config(), a lock. So is a sub-query that locks rows for each outer
+ * row, because what it finds may change while an earlier row waits.
+ *
+ * An operator that makes such a call takes its rows one at a time. The operators above it then
+ * get single rows, too, so an INSERT has written a row before the call runs for the next one.
+ * A plan without such a call keeps its batches.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
 #include "sql/plan/prune.h"
@@ -117,7 +120,8 @@ order(struct planner *pl, struct plan_node **link)
     if (consumes) {
         plan__pace_rows(pl, &node->left);
     }
-    bool repeats = in_right && node->kind == PLAN_NEST_LOOP && node->join.depends;
+    bool repeats = node->kind == PLAN_NEST_LOOP && node->join.depends &&
+                   (in_right || plan__locks_rows(node->right));
     bool streams = repeats || any_ordered(&node->filter, 1) || stream_is_ordered(node);
     if (streams) {
         plan__pace_calls(pl, link);
@@ -128,5 +132,5 @@ order(struct planner *pl, struct plan_node **link)
 bool
 plan__order_calls(struct planner *pl, struct plan_node **root)
 {
-    return pl->plan->ordered_count > 0 && order(pl, root);
+    return pl->plan->ordered_count + pl->plan->row_lock_count > 0 && order(pl, root);
 }

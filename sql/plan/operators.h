@@ -388,6 +388,7 @@ struct plan {
     unsigned round_scan_count; /* scans whose rows change with each round of a recursion */
     unsigned tested_count;     /* sub-queries that were planned as a join, too */
     unsigned range_count;      /* of all its queries */
+    unsigned row_lock_count;   /* operators PLAN_LOCK_ROWS */
     unsigned ordered_count;    /* calls that must run row by row */
     unsigned lock_count;
     struct plan_lock *locks;

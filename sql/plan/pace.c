@@ -22,6 +22,13 @@ has_volatile(struct px *const *exprs, unsigned count)
     return found;
 }
 
+bool
+plan__locks_rows(const struct plan_node *node)
+{
+    return node != NULL && (node->kind == PLAN_LOCK_ROWS || plan__locks_rows(node->left) ||
+                            plan__locks_rows(node->right));
+}
+
 static bool runs_volatile(const struct plan_node *node);
 
 /* Does the operator make volatile calls for its left input's rows, apart from its filter? */
@@ -47,7 +54,8 @@ computes_volatile(const struct plan_node *node)
     case PLAN_HASH_JOIN:
         return has_volatile(&node->join.on, 1) ||
                has_volatile(node->join.left_keys, node->join.key_count) ||
-               (node->join.depends && runs_volatile(node->right));
+               (node->join.depends &&
+                (runs_volatile(node->right) || plan__locks_rows(node->right)));
     default:
         return false;
     }

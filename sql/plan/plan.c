@@ -662,6 +662,7 @@ plan_select(struct planner *pl, struct plan_node **node_out)
     if (pl->query->lock_mode != 0) {
         TRY(sort_rows(pl, &rel));
         rel.node = above(pl, PLAN_LOCK_ROWS, rel.node);
+        pl->plan->row_lock_count++;
         TRY(plan__row_locks(pl, &rel));
     } else if (is_distinct_before_sets(pl->query)) {
         TRY(distinct_rows(pl, &rel));

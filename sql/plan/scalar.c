@@ -200,7 +200,7 @@ struct planned_subquery {
     const struct expr *expr;
     struct subplan subplan; /* without its sets, which depend on the layout */
     struct outer_refs outer;
-    bool is_volatile, is_ordered, reads_round;
+    bool is_volatile, is_ordered, locks_rows, reads_round;
 };
 
 static enum status
@@ -213,6 +213,7 @@ plan_subquery(struct planner *pl, const struct expr *expr, struct planned_subque
         query = query__drop_targets(pl->cx->arena, query, NULL);
     }
     unsigned round_scans_before = pl->plan->round_scan_count;
+    unsigned row_locks_before = pl->plan->row_lock_count;
     TRY(plan__child(pl, query, false, &child, &subplan->root));
     if (expr->kind == EXPR_EXISTS) {
         plan__pace(pl, &subplan->root);
@@ -229,6 +230,7 @@ plan_subquery(struct planner *pl, const struct expr *expr, struct planned_subque
     planned->is_ordered = plan__order_calls(pl, &subplan->root) && !subplan->is_constant;
     planned->is_volatile =
         planned->is_ordered || (!subplan->is_constant && query__is_volatile(query));
+    planned->locks_rows = pl->plan->row_lock_count > row_locks_before && !subplan->is_constant;
     planned->reads_round = pl->plan->round_scan_count > round_scans_before;
     return STATUS_OK;
 }
@@ -253,8 +255,8 @@ compile_subquery(struct planner *pl, const struct expr *expr, const struct layou
     *subplan = planned->subplan;
     TRY(plan__param_sets(pl, &planned->outer, layout, &subplan->set_count, &subplan->sets));
     px->is_safe = false;
-    px->is_volatile |= planned->is_volatile;
-    px->is_ordered |= planned->is_ordered;
+    px->is_volatile |= planned->is_volatile || planned->locks_rows;
+    px->is_ordered |= planned->is_ordered || planned->locks_rows;
     subplan->is_reusable =
         subplan->is_constant ||
         (subplan->set_count == 0 && !planned->is_volatile && !planned->reads_round);
