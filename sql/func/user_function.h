@@ -56,6 +56,8 @@ struct operator_parts {
     uint32_t restriction, join; /* estimators, kept and shown; 0: none */
 };
 
+#define USER_FUNCTION_COST 100 /* without a COST clause */
+
 struct user_function {
     struct user_function *next; /* of the same look-up */
     struct func func;           /* without `run` */
@@ -75,7 +77,7 @@ struct user_function {
     enum aggregate_kind aggregate_kind; /* of a built-in aggregate */
     const char *body;
     bool is_plpgsql;
-    float cost, rows; /* kept and shown; 0: the default */
+    float cost, rows; /* 0: the default; ROWS is only kept and shown */
     char parallel;    /* pg_proc.proparallel: kept and shown */
     bool security_definer;
     const char *search_path; /* NULL: the caller's */

@@ -347,7 +347,9 @@ plan_groups(struct planner *pl, struct rel *rel)
     plan__order_sequences(pl, node);
     *rel = (struct rel){.node = node, .layout = parts.layout};
     if (query->having != NULL) {
-        return plan__scalar(pl, query->having, &rel->layout, &node->filter);
+        const struct expr *all = expr__flatten(pl->cx->arena, query->having, EXPR_AND);
+        return plan__conjunction(pl, (const struct expr *const *)all->args, all->arg_count,
+                                 &rel->layout, &node->filter);
     }
     return STATUS_OK;
 }

@@ -373,6 +373,8 @@ void plan__pace(struct planner *pl, struct plan_node **root);
 void plan__pace_volatile(struct planner *pl, struct plan_node *limit);
 /* As plan__pace(), and changes in WITH go only as far as their rows are read. */
 void plan__pace_calls(struct planner *pl, struct plan_node **root);
+/* Sorts the terms of a condition into the order in which they are tested. */
+void plan__order_terms(struct planner *pl, struct px **terms, unsigned count);
 bool plan__locks_rows(const struct plan_node *node); /* it or an operator below it */
 /* The same, and *root gives single rows. */
 void plan__pace_rows(struct planner *pl, struct plan_node **root);

@@ -1,6 +1,7 @@
 /* scalar.c: bound expressions to scalars over slots (scalar.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_catalog.h"
+#include "sql/func/user_function.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -340,6 +341,10 @@ take_operation(struct planner *pl, const struct expr *expr, struct px *px)
     if (uses_func(expr->kind)) {
         px->func = expr->op.func;
         px->is_ascii = expr->op.is_ascii;
+        if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
+            float cost = expr->op.user_call->function->cost;
+            px->declared_cost = cost > 0 ? cost : USER_FUNCTION_COST;
+        }
         px->is_volatile = px->func != NULL && px->func->volatility == VOLATILITY_VOLATILE;
         px->is_ordered = plan__note_call(pl, px->func);
         px->is_safe = px->func != NULL && func_operator_name(px->func) != NULL;
@@ -513,15 +518,7 @@ plan__conjunction(struct planner *pl, const struct expr *const *exprs, unsigned 
         TRY(plan__scalar(pl, exprs[i], layout, &px->args[i]));
     }
     px->arg_count = count;
-    /* conditions that cannot fail first: the others see fewer rows */
-    unsigned safe = 0;
-    for (unsigned i = 0; i < count; i++) {
-        if (px->args[i]->is_safe) {
-            struct px *arg = px->args[i];
-            memmove(&px->args[safe + 1], &px->args[safe], (i - safe) * sizeof(*px->args));
-            px->args[safe++] = arg;
-        }
-    }
+    plan__order_terms(pl, px->args, count);
     px_note_slots(pl->cx->arena, px);
     *px_out = px;
     return STATUS_OK;

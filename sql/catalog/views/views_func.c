@@ -131,7 +131,7 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
         v[COL_PG_PROC_PROLANG] = value_oid(catalog_language_of(one));
         v[COL_PG_PROC_PROCOST].f32 = one->cost > 0                    ? one->cost
                                      : one->kind == ROUTINE_AGGREGATE ? 1
-                                                                      : 100;
+                                                                      : USER_FUNCTION_COST;
         if (one->rows > 0) {
             v[COL_PG_PROC_PROROWS].f32 = one->rows;
         }
