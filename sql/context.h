@@ -62,6 +62,7 @@ struct sql_context {
     int64_t txn_start_us; /* now(): microseconds since 2000-01-01 UTC */
     int64_t statement_start_us;
     bool now_was_read;          /* by a text such as 'today' */
+    bool style_was_read;        /* by the text of a date, a time or an interval */
     const struct value *params; /* $1 .. ; values of a bound portal */
     const struct type *const *param_types;
     unsigned param_count;
@@ -75,7 +76,8 @@ struct sql_context {
     uint64_t work_bytes;       /* of one operator, before it uses files; 0: it never does */
     struct temp_use *temp_use; /* what its session has in files */
     struct temporary
-        *temporary; /* its temporary objects: sql/catalog/rows/temporary.h; or NULL */
+        *temporary;      /* its temporary objects: sql/catalog/rows/temporary.h; or NULL */
+    struct buf *changed; /* ids of objects: sql/catalog/objects/stamp.h; or NULL */
     struct object_id off_path;     /* a new table that must not hide its source; 0: none */
     struct object_id refilled;     /* a table whose rows the statement writes anew; 0: none */
     struct tally_writer *advice;   /* sql/exec/advice.h; NULL: scans are not counted */

@@ -189,8 +189,17 @@ void sql_repeat_prepare(struct sql_session *session, const char *signature);
 /* Appends a text and a zero byte that stand for the types of a statement's parameters and the
  * columns of its result. The text is empty if there is no such statement. */
 void sql_prepared_signature(struct sql_session *session, const char *name, struct buf *out);
-/* Does to the statement that will be repeated with this signature what DISCARD PLANS does. */
-void sql_signature_discard_plan(struct buf *signature);
+/* Two copies of a statement read their literals alike: sql/session/literals.h. `literals` is
+ * the end of a signature, and is empty if the next use reads them anew. */
+typedef void (*sql_literals_fn)(void *arg, const char *name, const char *literals);
+/* Reports the statements whose `literals` have changed since the last call. */
+void sql_each_changed_literals(struct sql_session *session, sql_literals_fn each, void *arg);
+void sql_hear_literals(struct sql_session *session, const char *name, const char *literals);
+void sql_signature_set_literals(struct buf *signature, const char *literals);
+/* Appends a text and a zero byte that name the objects which the session has changed since the
+ * last call. False: there are none. */
+bool sql_take_changed_objects(struct sql_session *session, struct buf *text_out);
+void sql_hear_changed_objects(struct sql_session *session, const char *text);
 /* Gives the text (lent) and the signature with which sql_prepare_again() repeats a statement
  * that PREPARE has made, under any name. False: there is no such statement. */
 bool sql_prepared_as_parse(struct sql_session *session, const char *name,

@@ -299,6 +299,7 @@ relay_delete(struct relay *relay)
     buf_deinit(&relay->sent_own);
     buf_deinit(&relay->copy_query);
     buf_deinit(&relay->prepared);
+    buf_deinit(&relay->literals);
     buf_deinit(&relay->signatures);
     relay__forget_session(relay);
     buf_deinit(&relay->in);
@@ -687,6 +688,7 @@ tell_custom_settings(struct relay *relay, struct diag *diag)
 static enum status
 prime(struct relay *relay, struct diag *diag)
 {
+    relay__note_literals(relay);
     if (relay->closes.size > 0) {
         wire_empty(&relay->closes, 'S');
         relay_send(relay, buf_slice(&relay->closes));

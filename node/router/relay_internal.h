@@ -61,6 +61,7 @@ struct relay {
     bool lacks_role;           /* the session here could not take the role that is set there */
     bool keeps;                /* it has what lives only there: everything goes there */
     bool lost_kept;            /* that is gone: the client's session ends, too */
+    struct buf literals;       /* the values of rustydb.literals in the answers to the unit */
     struct buf prepared;       /* the values of rustydb.prepared in the answers to the unit */
     struct buf copy_query;     /* the text of that unit, if it is a Query */
     unsigned copy_done_count;  /* its statements that have succeeded so far */
@@ -282,6 +283,11 @@ void relay__apply_configured(struct client *client);
  * NULL: it knows all. The text is lent until the next note. What must be sent before it is
  * appended to `before`. */
 const char *relay__untold(struct relay *relay, struct buf *before);
+/* For the statement that PREPARE has given this name: it is told again; it will be repeated
+ * here with these literals. */
+void relay__untell_prepare(struct relay *relay, const char *name);
+void relay__set_literals_of_prepare(struct relay *relay, const char *name,
+                                    const char *literals);
 /* Notes miss what set_config() sets, which must not happen to a role.
  * So both sessions compare their roles between transactions. The first function gives the
  * statements that the session there needs, or NULL; the second follows that session. */
@@ -301,3 +307,8 @@ void relay__forget_session(struct relay *relay);
 void relay__note_parameter(struct relay *relay, struct slice body);
 /* Returns false for a setting that is neither sent at start-up nor taken from the primary. */
 bool relay__shares_setting(const struct relay *relay, const char *name);
+
+/* ---- relay_literals.c ---- */
+void relay__tell_literals(struct client *client); /* on the primary, before ReadyForQuery */
+void relay__adopt_literals(struct relay *relay);  /* when a unit that ran there is noted */
+void relay__note_literals(struct relay *relay);   /* before a unit is sent there */

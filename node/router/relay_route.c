@@ -646,6 +646,9 @@ relay_tell_position(struct client *client)
         sql_role_statements(client->session, roles);
         wire_parameter(&client->out, "rustydb.roles", roles);
     }
+    if (client->router_repeats) {
+        relay__tell_literals(client);
+    }
     bool keeps = sql_session_keeps(client->session);
     if (keeps != client->keeps_told) {
         client->keeps_told = keeps;

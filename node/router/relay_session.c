@@ -114,14 +114,20 @@ keep(struct relay *relay, struct relay_note *note)
 }
 
 static bool
-forget_prepare_in(struct list *notes, struct slice name)
+prepares(const struct relay_note *note, const char *name)
+{
+    return note->own == SQL_OWN_PREPARED && !note->undoes &&
+           slice_equal(slice_make(note->name, note->name_size), slice_from_text(name));
+}
+
+static bool
+forget_prepare_in(struct list *notes, const char *name)
 {
     bool was_told = false;
     LIST_EACH(link, notes)
     {
         struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
-        if (note->own == SQL_OWN_PREPARED && !note->undoes &&
-            slice_equal(slice_make(note->name, note->name_size), name)) {
+        if (prepares(note, name)) {
             was_told = was_told || note->told;
             note_delete(note);
         }
@@ -129,11 +135,36 @@ forget_prepare_in(struct list *notes, struct slice name)
     return was_told;
 }
 
+void
+relay__untell_prepare(struct relay *relay, const char *name)
+{
+    LIST_EACH(link, &relay->notes)
+    {
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        if (prepares(note, name) && note->told) {
+            note->told = false;
+            relay__write_close(&relay->closes, name, NULL);
+        }
+    }
+}
+
+void
+relay__set_literals_of_prepare(struct relay *relay, const char *name, const char *literals)
+{
+    LIST_EACH(link, &relay->block_notes)
+    {
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        if (prepares(note, name)) {
+            sql_signature_set_literals(&note->signature, literals);
+        }
+    }
+}
+
 bool
 relay__forget_prepare(struct relay *relay, const char *name)
 {
-    bool was_told = forget_prepare_in(&relay->notes, slice_from_text(name));
-    return forget_prepare_in(&relay->block_notes, slice_from_text(name)) || was_told;
+    bool was_told = forget_prepare_in(&relay->notes, name);
+    return forget_prepare_in(&relay->block_notes, name) || was_told;
 }
 
 /* Settings go first, because a PREPARE needs the present search_path to find its tables. */
@@ -499,6 +530,10 @@ note_effect(void *arg, const struct sql_part *part)
     }
     if (part->own != SQL_OWN_NOT) {
         struct relay *relay = relay_of(noting->client);
+        if (part->own == SQL_OWN_PLANS && noting->there &&
+            relay->primary_release != RELEASE_FIRST) {
+            return; /* rustydb.changed has told it */
+        }
         if (!relay__note_deallocate(relay, part, noting->there)) {
             struct relay_note *note = note_new(part, noting->there);
             if (noting->there && is_prepare(part)) {

@@ -256,8 +256,8 @@ void
 relay__discard_plans(struct relay *relay)
 {
     for (struct named *named = NULL; (named = names_next(&relay->statements, named)) != NULL;) {
-        sql_signature_discard_plan(
-            &CONTAINER_OF(named, struct relay_statement, named)->signature);
+        sql_signature_set_literals(
+            &CONTAINER_OF(named, struct relay_statement, named)->signature, "");
     }
 }
 
@@ -486,6 +486,7 @@ relay__send_unit(struct relay *relay, struct slice unit)
     buf_clear(&relay->sent_own);
     buf_clear(&relay->signatures);
     buf_clear(&relay->prepared);
+    buf_clear(&relay->literals);
     relay->signatures_noted = 0;
     add_placeholders(&sending, unit);
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {

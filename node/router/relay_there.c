@@ -195,6 +195,10 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         wire_cstring(&relay->signatures, value);
     } else if (message_is(message, "rustydb.prepared")) {
         wire_cstring(&relay->prepared, value);
+    } else if (message_is(message, "rustydb.changed")) {
+        sql_hear_changed_objects(relay->client->session, value);
+    } else if (message_is(message, "rustydb.literals")) {
+        wire_cstring(&relay->literals, value);
     } else if (message_is(message, "rustydb.roles")) {
         snprintf(relay->roles, sizeof(relay->roles), "%s", value);
     } else if (message_is(message, "rustydb.keeps")) {
@@ -425,6 +429,7 @@ note_unit(struct client *client, const struct attempt *attempt)
         relay__apply_configured(client);
         relay__adopt_roles(client->relay);
     }
+    relay__adopt_literals(client->relay);
 }
 
 /* The client relies on the answers that it gets, although the session there is gone. */

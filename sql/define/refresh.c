@@ -2,6 +2,7 @@
  * makes the new ones. CONCURRENTLY deletes the rows instead of truncating the table, so that
  * readers go on meanwhile.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/stamp.h"
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/session/routine/nested.h"
@@ -66,7 +67,7 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
         TRY(check_concurrently(cx, ast, view));
         TRY(nested__run_tree(session, run->prepared, &empty, NULL, &count));
     } else {
-        TRY(table_truncate(cx->txn, view->id, cx->diag));
+        TRY(catalog_truncate(cx, view->id));
         if (view->is_unpopulated != ast->without_data) { /* else ANALYZE could conflict */
             TRY(catalog_set_populated(cx, view->id, !ast->without_data));
         }

@@ -266,6 +266,7 @@ value_read(struct sql_context *cx, const struct value_source *source, struct are
         if (cx != NULL && cx->style != NULL) {
             style = *cx->style;
             style.now_was_read = &cx->now_was_read;
+            style.was_read = &cx->style_was_read;
             style.now_us = cx->txn_start_us;
         }
         const struct styled_text styled = {type, source->typmod, name, &style};

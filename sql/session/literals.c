@@ -2,6 +2,10 @@
 #include "sql/session/literals.h"
 #include "base/hash.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/catalog/objects/stamp.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/func/user_function.h"
+#include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 #include "sql/types/zone.h"
@@ -9,150 +13,253 @@
 
 #include <stdlib.h>
 
-struct table_check {
-    struct sql_context *cx;
-    enum status status;
-    bool all_stand;
-};
+#define UNTOLD_BYTES_MAX 4096 /* of ids; CHANGED_ALL stands for a longer list */
+
+static uint32_t
+id_at(struct slice ids, size_t offset)
+{
+    uint32_t id;
+    memcpy(&id, ids.data + offset, sizeof(id));
+    return id;
+}
+
+/* NULL unless the statement is planned and has a literal that depends on the settings. */
+static struct plan_unit *
+styled_unit(const struct sql_prepared *prepared)
+{
+    struct plan_unit *unit = prepared->count == 1 ? prepared->statements[0].unit : NULL;
+    return unit != NULL && unit->style_was_read ? unit : NULL;
+}
+
+/* ---- what a statement depends on ---- */
+
+static void
+add_object(struct buf *ids, uint32_t id)
+{
+    if (id >= CATALOG_OBJECT_ID_END &&
+        (ids->size == 0 || id != id_at(buf_slice(ids), ids->size - sizeof(id)))) {
+        buf_append(ids, &id, sizeof(id));
+    }
+}
 
 /* query_visit_fn */
 static void
-check_tables(void *arg, struct query *query)
+add_relations(void *arg, struct query *query)
 {
-    struct table_check *check = arg;
     for (unsigned i = 0; i < query->range_count; i++) {
-        const struct table_def *table = query->ranges[i].table;
-        if (table != NULL && table->id.v >= CATALOG_OBJECT_ID_END && check->all_stand &&
-            check->status == STATUS_OK) {
-            check->status = catalog_table_stands(check->cx, table, &check->all_stand);
-        }
+        add_object(arg, query->ranges[i].table == NULL ? 0 : query->ranges[i].table->id.v);
     }
-    query_each_child(query, check_tables, check);
+    query_each_child(query, add_relations, arg);
 }
 
-struct generations {
-    struct txn *txn;
-    uint64_t hash;
-};
-
-/* query_visit_fn */
+/* expr_visit_fn */
 static void
-hash_generations(void *arg, struct query *query)
+add_named_by(void *arg, struct expr *expr, unsigned depth)
 {
-    struct generations *generations = arg;
-    for (unsigned i = 0; i < query->range_count; i++) {
-        const struct table_def *table = query->ranges[i].table;
-        if (table != NULL && table->id.v >= CATALOG_OBJECT_ID_END) {
-            generations->hash =
-                hash_word(generations->hash ^ table_generation_no(generations->txn, table->id));
-        }
+    UNUSED(depth);
+    if (expr->kind == EXPR_CONST && expr->type == TYPE_REGCLASS && !expr->constant.is_null) {
+        add_object(arg, expr->constant.u32);
+    } else if ((expr->kind == EXPR_FUNC || expr->kind == EXPR_SET_CALL) &&
+               expr->op.user_call != NULL) {
+        add_object(arg, expr->op.user_call->function->func.oid);
     }
-    query_each_child(query, hash_generations, generations);
 }
 
-static uint64_t
-generations_of(struct sql_context *cx, const struct plan_unit *unit)
+static enum status
+stamp_exactly(struct sql_context *cx, uint32_t id, uint64_t *stamp_io)
 {
-    struct generations generations = {.txn = cx->txn};
-    hash_generations(&generations, unit->query);
-    return generations.hash;
-}
-
-static bool
-may_differ_now(const struct settings *settings, const struct plan_unit *unit)
-{
-    return unit->now_was_read || unit->literals.style_changes != settings->style_changes;
-}
-
-void
-literals_note_tables(struct sql_context *cx, struct plan_unit *unit)
-{
-    unit->directory_version = store_directory_version(cx->store);
-    unit->generations = generations_of(cx, unit);
-}
-
-bool
-literals_stand(struct sql_context *cx, struct plan_unit *unit)
-{
-    if (unit->directory_version != store_directory_version(cx->store)) {
-        uint64_t before = unit->generations;
-        literals_note_tables(cx, unit);
-        unit->is_discarded |=
-            unit->generations != before && may_differ_now(&cx->session->settings, unit);
+    const struct table_def *table = NULL;
+    TRY(catalog_find_table_by_id(cx, (struct object_id){id}, &table));
+    if (table != NULL && table->row_security) { /* the role chooses the policies */
+        *stamp_io = hash_word(*stamp_io ^ sql_role(cx));
     }
-    return !unit->is_discarded;
+    return catalog_stamp_object(cx, id, stamp_io);
 }
 
-static uint64_t
-hash_path(const struct settings *settings)
+/* A stamp that is not exact reads no catalog rows. It changes with any definition. */
+static enum status
+stamp_of(struct sql_context *cx, const struct plan_unit *unit, uint64_t *stamp_out)
 {
-    return hash64(slice_from_text(settings->search_path), 0);
+    bool is_exact = unit->literals.is_exact;
+    *stamp_out = is_exact ? 0
+                          : hash64(slice_from_text(cx->session->settings.search_path),
+                                   catalog_seen_csn(cx).v);
+    for (size_t at = 0; at < unit->objects.size; at += sizeof(uint32_t)) {
+        struct object_id id = {id_at(unit->objects, at)};
+        *stamp_out = hash_word(*stamp_out ^ table_generation_no(cx->txn, id));
+        TRY(is_exact ? stamp_exactly(cx, id.v, stamp_out) : STATUS_OK);
+    }
+    return is_exact ? catalog_stamp_schemas(cx, stamp_out) : STATUS_OK;
 }
+
+/* ---- planning ---- */
 
 enum status
 literals_choose(struct sql_context *cx, const struct sql_prepared *prepared,
-                const struct plan_unit *old, struct literal_basis *basis_out)
+                const struct plan_unit *old, struct literal_basis *basis_out, bool *keeps_out)
 {
     const struct settings *settings = &cx->session->settings;
-    if (prepared->first_literals != NULL) {
-        *basis_out = *prepared->first_literals;
+    const struct literal_basis *kept = prepared->first_literals;
+    if (kept == NULL && old != NULL && old == styled_unit(prepared) && !old->is_discarded) {
+        uint64_t stamp = 0;
+        TRY(stamp_of(cx, old, &stamp));
+        kept = stamp == old->literals.stamp ? &old->literals : NULL;
+    }
+    *keeps_out = kept != NULL;
+    *basis_out = kept != NULL ? *kept
+                              : (struct literal_basis){.style = settings->style,
+                                                       .now_us = cx->txn_start_us,
+                                                       .style_changes = settings->style_changes,
+                                                       .is_exact = prepared->is_named};
+    return STATUS_OK;
+}
+
+enum status
+literals_note_bound(struct sql_context *cx, const struct plan_unit *old, bool keeps,
+                    struct plan_unit *unit)
+{
+    if (!unit->style_was_read) {
         return STATUS_OK;
     }
-    bool keeps = old != NULL && prepared->count == 1 && !old->is_discarded &&
-                 old->literals.path_hash == hash_path(settings) &&
-                 may_differ_now(settings, old) && old->generations == generations_of(cx, old);
-    struct table_check check = {.cx = cx, .all_stand = keeps};
-    if (keeps) {
-        check_tables(&check, old->query);
-    }
-    *basis_out = check.all_stand
-                     ? old->literals
-                     : (struct literal_basis){settings->style, cx->txn_start_us,
-                                              settings->style_changes, hash_path(settings)};
-    return check.status;
+    struct buf ids = BUF_EMPTY;
+    add_relations(&ids, unit->query);
+    query_walk(unit->query, 0, add_named_by, &ids);
+    unit->objects = arena_copy(&unit->arena, buf_slice(&ids));
+    buf_deinit(&ids);
+    unit->literals_untold = old != NULL && (old->literals_untold || !keeps);
+    cx->session->changes.has_untold_literals |= unit->literals_untold;
+    return keeps ? STATUS_OK : stamp_of(cx, unit, &unit->literals.stamp);
 }
 
-/* ---- on another node ---- */
+bool
+literals_stand(const struct sql_context *cx, const struct plan_unit *unit)
+{
+    return !unit->style_was_read ||
+           unit->directory_version == store_directory_version(cx->store);
+}
 
-/* query_visit_fn. Nodes share no version of a table's definition, so its shape stands for
- * it. */
+/* ---- the session's own changes ---- */
+
+static bool
+depends_on(const struct plan_unit *unit, struct slice ids)
+{
+    bool found = false;
+    for (size_t at = 0; !found && at < ids.size; at += sizeof(uint32_t)) {
+        uint32_t id = id_at(ids, at);
+        found = id == CHANGED_ALL;
+        for (size_t own = 0; !found && own < unit->objects.size; own += sizeof(uint32_t)) {
+            found = id == id_at(unit->objects, own);
+        }
+    }
+    return found;
+}
+
 static void
-hash_tables(void *arg, struct query *query)
+discard_dependents(struct sql_session *session, struct slice ids)
 {
-    uint64_t *hash = arg;
-    for (unsigned i = 0; i < query->range_count; i++) {
-        const struct table_def *table = query->ranges[i].table;
-        if (table == NULL || table->id.v < CATALOG_OBJECT_ID_END) {
-            continue;
-        }
-        *hash = hash64(slice_from_text(table->name), hash_word(*hash ^ table->id.v));
-        *hash = hash_word(*hash ^ table->index_count ^ (uint64_t)table->constraint_count << 32);
-        *hash = hash_word(*hash ^ (uint64_t)(int64_t)table->row_count);
-        for (unsigned no = 0; no < table->column_count; no++) {
-            const struct column_def *column = &table->columns[no];
-            *hash = hash64(slice_from_text(column->dropped ? "" : column->name), *hash);
-            *hash ^= column->dropped ? 0 : hash_word(column->type->oid);
+    for (struct named *named = NULL;
+         (named = names_next(&session->cache.names, named)) != NULL;) {
+        struct plan_unit *unit =
+            styled_unit(CONTAINER_OF(named, struct named_prepared, named)->prepared);
+        if (unit != NULL && !unit->is_discarded && depends_on(unit, ids)) {
+            unit->is_discarded = unit->literals_untold = true;
+            session->changes.has_untold_literals = true;
         }
     }
-    query_each_child(query, hash_tables, hash);
 }
 
-static uint64_t
-tables_of(const struct plan_unit *unit)
+static void
+apply(struct sql_session *session, struct slice ids)
 {
-    uint64_t hash = unit->generations;
-    hash_tables(&hash, unit->query);
-    return hash;
+    static const uint32_t all = CHANGED_ALL;
+    struct buf *untold = &session->changes.untold;
+    discard_dependents(session, ids);
+    if (untold->size + ids.size > UNTOLD_BYTES_MAX) {
+        buf_clear(untold);
+        ids = slice_make(&all, sizeof(all));
+    }
+    buf_append(untold, ids.data, ids.size);
 }
 
 void
-literals_write(const struct plan_unit *unit, struct buf *out)
+literals_apply_changes(struct sql_session *session)
 {
+    struct own_changes *changes = &session->changes;
+    if (changes->applied_bytes < changes->ids.size) {
+        apply(session, slice_make(changes->ids.data + changes->applied_bytes,
+                                  changes->ids.size - changes->applied_bytes));
+        changes->applied_bytes = changes->ids.size;
+    }
+}
+
+void
+literals_end_transaction(struct sql_session *session)
+{
+    if (session->changes.ids.size > 0) {
+        apply(session, buf_slice(&session->changes.ids));
+        buf_deinit(&session->changes.ids);
+        session->changes.applied_bytes = 0;
+    }
+}
+
+void
+prepared__discard_plans(struct sql_session *session)
+{
+    static const uint32_t all = CHANGED_ALL;
+    prepared__drop_texts(session);
+    apply(session, slice_make(&all, sizeof(all)));
+    for (struct named *named = NULL;
+         (named = names_next(&session->cache.names, named)) != NULL;) {
+        struct sql_prepared *prepared =
+            CONTAINER_OF(named, struct named_prepared, named)->prepared;
+        if (prepared->count == 1 && prepared->statements[0].unit != NULL) {
+            prepared->statements[0].unit->is_discarded = true;
+        }
+    }
+}
+
+/* ---- between the sessions of a router ---- */
+
+bool
+sql_take_changed_objects(struct sql_session *session, struct buf *text_out)
+{
+    struct buf *untold = &session->changes.untold;
+    literals_apply_changes(session);
+    if (untold->size == 0) {
+        return false;
+    }
+    for (size_t at = 0; at < untold->size; at += sizeof(uint32_t)) {
+        buf_printf(text_out, " %x", id_at(buf_slice(untold), at));
+    }
+    buf_u8(text_out, 0);
+    buf_clear(untold);
+    return true;
+}
+
+void
+sql_hear_changed_objects(struct sql_session *session, const char *text)
+{
+    struct buf ids = BUF_EMPTY;
+    for (char *rest = NULL; *text == ' '; text = rest) {
+        uint32_t id = (uint32_t)strtoul(text + 1, &rest, 16);
+        buf_append(&ids, &id, sizeof(id));
+    }
+    discard_dependents(session, buf_slice(&ids));
+    buf_deinit(&ids);
+}
+
+void
+literals_write(const struct sql_prepared *prepared, struct buf *out)
+{
+    const struct plan_unit *unit = styled_unit(prepared);
+    if (unit == NULL || unit->is_discarded) {
+        return;
+    }
     const struct literal_basis *basis = &unit->literals;
     const struct text_style *style = &basis->style;
-    buf_printf(out, "%llx %llx %llx %x %x %x", (unsigned long long)tables_of(unit),
-               (unsigned long long)basis->path_hash, (unsigned long long)basis->now_us,
-               style->date_style, style->date_order, style->interval_style);
+    buf_printf(out, "@%llx %x %llx %x %x %x", (unsigned long long)basis->stamp, basis->is_exact,
+               (unsigned long long)basis->now_us, style->date_style, style->date_order,
+               style->interval_style);
     for (const char *at = style->zone != NULL ? zone_name(style->zone) : ""; *at != '\0';
          at++) {
         buf_printf(out, " %x", (unsigned char)*at);
@@ -160,16 +267,20 @@ literals_write(const struct plan_unit *unit, struct buf *out)
 }
 
 bool
-literals_read(const struct sql_session *session, const char *text, struct told_literals *out)
+literals_read(const struct sql_session *session, const char *text,
+              struct literal_basis *basis_out)
 {
     const struct settings *settings = &session->settings;
-    struct literal_basis *basis = &out->basis;
-    struct text_style *style = &basis->style;
-    char *rest = NULL, zone[ZONE_NAME_MAX] = "";
-    *basis = (struct literal_basis){settings->style, .style_changes = settings->style_changes};
-    out->tables = strtoull(text, &rest, 16);
-    basis->path_hash = strtoull(rest, &rest, 16);
-    basis->now_us = (int64_t)strtoull(rest, &rest, 16);
+    struct text_style *style = &basis_out->style;
+    char *rest = strchr(text, '@'), zone[ZONE_NAME_MAX] = "";
+    if (rest == NULL) {
+        return false;
+    }
+    *basis_out = (struct literal_basis){settings->style, .style_changes = UINT64_MAX};
+    basis_out->stamp = strtoull(rest + 1, &rest, 16);
+    basis_out->is_exact = strtoul(rest, &rest, 16) != 0;
+    basis_out->now_us = (int64_t)strtoull(rest, &rest, 16);
+    style->differs = true;
     style->date_style = (enum date_style)strtoul(rest, &rest, 16);
     style->date_order = (enum date_order)strtoul(rest, &rest, 16);
     style->interval_style = (enum interval_style)strtoul(rest, &rest, 16);
@@ -178,24 +289,61 @@ literals_read(const struct sql_session *session, const char *text, struct told_l
     }
     struct diag ignored = {0};
     style->zone = NULL;
-    if (zone[0] != '\0' &&
-        zones_find(style->zones, zone, &style->zone, &ignored) != STATUS_OK) {
-        return false;
-    }
-    if (style->zone != settings->style.zone ||
-        style->date_style != settings->style.date_style ||
-        style->date_order != settings->style.date_order ||
-        style->interval_style != settings->style.interval_style) {
-        style->differs = true;
-        basis->style_changes = UINT64_MAX; /* this session has never had that style */
-    }
-    return true;
+    return zone[0] == '\0' ||
+           zones_find(style->zones, zone, &style->zone, &ignored) == STATUS_OK;
 }
 
 void
-literals_check_told(const struct sql_session *session, const struct told_literals *told,
-                    struct plan_unit *unit)
+literals_adopt(struct sql_prepared *prepared, const struct literal_basis *told)
 {
-    unit->is_discarded = tables_of(unit) != told->tables ||
-                         unit->literals.path_hash != hash_path(&session->settings);
+    struct plan_unit *unit = styled_unit(prepared);
+    if (unit == NULL) {
+        return;
+    }
+    unit->literals_untold = false;
+    unit->is_discarded = told == NULL;
+    if (told != NULL) {
+        unit->literals = *told;
+        unit->directory_version = UINT64_MAX; /* the next use compares the stamp */
+    }
+}
+
+void
+sql_each_changed_literals(struct sql_session *session, sql_literals_fn each, void *arg)
+{
+    if (!session->changes.has_untold_literals) {
+        return;
+    }
+    session->changes.has_untold_literals = false;
+    for (struct named *named = NULL;
+         (named = names_next(&session->cache.names, named)) != NULL;) {
+        const struct sql_prepared *prepared =
+            CONTAINER_OF(named, struct named_prepared, named)->prepared;
+        struct plan_unit *unit = styled_unit(prepared);
+        if (unit != NULL && unit->literals_untold) {
+            struct buf text = BUF_EMPTY;
+            unit->literals_untold = false;
+            literals_write(prepared, &text);
+            buf_u8(&text, 0);
+            each(arg, named->name, (const char *)text.data);
+            buf_deinit(&text);
+        }
+    }
+}
+
+void
+sql_hear_literals(struct sql_session *session, const char *name, const char *literals)
+{
+    struct named_prepared *named = prepared__find(session, name);
+    struct literal_basis told;
+    if (named != NULL) {
+        literals_adopt(named->prepared, literals_read(session, literals, &told) ? &told : NULL);
+    }
+}
+
+void
+sql_signature_set_literals(struct buf *signature, const char *literals)
+{
+    signature->size = signature->size == 0 ? 0 : strcspn((const char *)signature->data, "@");
+    buf_append(signature, literals, strlen(literals) + 1);
 }

@@ -1,38 +1,42 @@
 /* literals.h: the settings under which a prepared statement's literals are read.
  *
- * Promises: a statement that is planned anew keeps the values of its literals, also when a
- *           router repeats it on another node. As in PostgreSQL, they are read anew after
- *           DISCARD PLANS, a change of search_path, and a change of one of its tables: of the
- *           definition, by TRUNCATE, or by an ANALYZE that counts other rows.
+ * Promises: a statement that is planned anew keeps the values of its dates, times and
+ *           intervals. As in PostgreSQL, they are read anew at the first use after DISCARD
+ *           PLANS, or after a change of a schema, of the schemas in the search path, or of a
+ *           relation or function that the statement names. TRUNCATE is such a change, and so is
+ *           an ANALYZE that counts other rows. The session's own changes count once more when
+ *           their transaction ends, also by a rollback.
+ *           A router passes both the changes and the new readings between its two sessions.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "sql/session/prepared.h"
 
-/* For the next plan of a statement whose last plan was `old` (NULL: none). */
+/* For the next plan of a statement whose last plan was `old` (NULL: none).
+ * *keeps_out: the literals keep their values. */
 MUST_CHECK enum status literals_choose(struct sql_context *cx,
                                        const struct sql_prepared *prepared,
                                        const struct plan_unit *old,
-                                       struct literal_basis *basis_out);
+                                       struct literal_basis *basis_out, bool *keeps_out);
+/* Call it when the unit's query is bound, with what literals_choose() has answered. */
+MUST_CHECK enum status literals_note_bound(struct sql_context *cx, const struct plan_unit *old,
+                                           bool keeps, struct plan_unit *unit);
+/* False: the statement must be planned anew, to see whether its literals are read anew. */
+bool literals_stand(const struct sql_context *cx, const struct plan_unit *unit);
 
-/* Call it when the unit's query is bound. */
-void literals_note_tables(struct sql_context *cx, struct plan_unit *unit);
-/* False: a table has a new generation, and the literals may have other values if read now. */
-bool literals_stand(struct sql_context *cx, struct plan_unit *unit);
+/* Discards the plans that depend on what the session has changed since the last call. */
+void literals_apply_changes(struct sql_session *session);
+void literals_end_transaction(struct sql_session *session);
 
-/* Appends hexadecimal numbers with blanks between them: hashes of the tables and of
- * search_path, the time that 'now' meant, DateStyle's two parts, IntervalStyle, and the zone's
- * name by bytes. */
-void literals_write(const struct plan_unit *unit, struct buf *out);
-struct told_literals {
-    struct literal_basis basis;
-    uint64_t tables;
-};
-/* False: this node does not know the zone. */
+/* Appends '@' and hexadecimal numbers with blanks between them: the stamp, whether that is
+ * exact, the time that 'now' meant, DateStyle's two parts, IntervalStyle, and the zone's name
+ * by bytes. Appends nothing if the next use reads the literals anew. */
+void literals_write(const struct sql_prepared *prepared, struct buf *out);
+/* `text` may have other characters before the '@'. False: there is no '@', or this node does
+ * not know the zone. */
 bool literals_read(const struct sql_session *session, const char *text,
-                   struct told_literals *out);
-/* `unit` was made with `told`. If the tables or search_path differ here, its next use plans
+                   struct literal_basis *basis_out);
+/* The other session has read the statement's literals under `told`; NULL: it will read them
  * anew. */
-void literals_check_told(const struct sql_session *session, const struct told_literals *told,
-                         struct plan_unit *unit);
+void literals_adopt(struct sql_prepared *prepared, const struct literal_basis *told);

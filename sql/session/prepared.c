@@ -199,6 +199,7 @@ static void
 forget_text(struct sql_session *session, struct sql_prepared *prepared)
 {
     list_remove(&prepared->link);
+    prepared->is_cached = false;
     prepared_unref(prepared);
     session->cache.text_count--;
 }
@@ -210,7 +211,7 @@ keep_text(struct sql_session *session, struct sql_prepared *prepared)
         forget_text(session, LIST_ITEM(session->cache.texts.prev, struct sql_prepared, link));
     }
     list_push_front(&session->cache.texts, &prepared->link);
-    prepared_ref(prepared);
+    prepared_ref(prepared)->is_cached = true;
     session->cache.text_count++;
 }
 
@@ -219,10 +220,8 @@ prepared__drop_texts(struct sql_session *session)
 {
     LIST_EACH(it, &session->cache.texts)
     {
-        list_remove(it);
-        prepared_unref(LIST_ITEM(it, struct sql_prepared, link));
+        forget_text(session, LIST_ITEM(it, struct sql_prepared, link));
     }
-    session->cache.text_count = 0;
 }
 
 /* 42704 for a type that is not here; 0 (unspecified) is inferred. */
@@ -411,13 +410,16 @@ static enum status
 bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
           const struct compiled *compiled, struct bind_params *params, struct plan_unit *unit)
 {
-    TRY(literals_choose(cx, prepared, compiled->unit, &unit->literals));
+    bool keeps = false;
+    TRY(literals_choose(cx, prepared, compiled->unit, &unit->literals, &keeps));
     struct sql_context first = *cx;
     first.style = cx->style != NULL ? &unit->literals.style : NULL;
+    first.style_was_read = false;
     first.txn_start_us = unit->literals.now_us;
     TRY(bind_query(&first, statement_planned_query(compiled->ast), params, &unit->query));
     cx->now_was_read = first.now_was_read;
-    literals_note_tables(cx, unit);
+    unit->style_was_read = first.style_was_read;
+    TRY(literals_note_bound(cx, compiled->unit, keeps, unit));
     if (compiled->ast->kind == AST_CALL) {
         bind_as_call(cx, unit->query);
     }
@@ -439,6 +441,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     unit->reference_count = 1;
     unit->catalog = catalog_ref(session->cx.catalog);
     unit->index_changes = store_index_changes(session->cx.store); /* before it looks at them */
+    unit->directory_version = store_directory_version(session->cx.store);
     unit->meaning_changes = session->settings.meaning_changes;
     unit->style_changes = session->settings.style_changes;
     unit->acting = session->cx.acting;
@@ -520,6 +523,7 @@ enum status
 prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
                  struct compiled *compiled, struct diag *diag)
 {
+    literals_apply_changes(session);
     if (compiled->ast->kind == AST_UNSUPPORTED) {
         *diag = *compiled->ast->unsupported;
         return diag->status;
@@ -599,20 +603,6 @@ prepared__close_all(struct sql_session *session)
         next = names_next(&session->cache.names, named);
         if (named->name[0] != 0) { /* DEALLOCATE ALL spares the unnamed statement */
             prepared__remove_name(session, CONTAINER_OF(named, struct named_prepared, named));
-        }
-    }
-}
-
-void
-prepared__discard_plans(struct sql_session *session)
-{
-    prepared__drop_texts(session);
-    for (struct named *named = NULL;
-         (named = names_next(&session->cache.names, named)) != NULL;) {
-        struct sql_prepared *prepared =
-            CONTAINER_OF(named, struct named_prepared, named)->prepared;
-        if (prepared->count == 1 && prepared->statements[0].unit != NULL) {
-            prepared->statements[0].unit->is_discarded = true;
         }
     }
 }
@@ -812,6 +802,7 @@ prepared__copy_with_types(struct sql_session *session, const struct sql_prepared
         TRY(check_types(session, types, count, diag));
         copy = prepared__within(session, prepared->owner, ast, types, count);
     }
+    copy->is_named = prepared->is_named;
     copy->first_literals = prepared->first_literals;
     enum status status = compile_admitted(session, copy, diag);
     copy->first_literals = NULL;
@@ -836,6 +827,29 @@ keep_for_snapshot(struct sql_session *session, const struct sql_prepared *prepar
                : STATUS_OK;
 }
 
+/* A named statement keeps its own reading of its literals, so it shares no such plan. */
+static enum status
+compile_for_name(struct sql_session *session, struct sql_prepared **prepared_io,
+                 const uint32_t *param_types, unsigned param_count, struct diag *diag)
+{
+    struct sql_prepared *shared = *prepared_io;
+    const struct compiled *compiled = &shared->statements[0];
+    if (compiled->unit != NULL && compiled->unit->style_was_read) {
+        enum status status =
+            prepared_read(session, shared->text, param_types, param_count, prepared_io, diag);
+        prepared_unref(shared);
+        TRY(status);
+    }
+    struct sql_prepared *prepared = *prepared_io;
+    prepared->is_named = true;
+    TRY(compile_admitted(session, prepared, diag));
+    const struct plan_unit *unit = prepared->statements[0].unit;
+    if (unit != NULL && unit->style_was_read && prepared->is_cached) {
+        forget_text(session, prepared);
+    }
+    return STATUS_OK;
+}
+
 /* `signature` is NULL for a client's own Parse. */
 static enum status
 prepare(struct sql_session *session, const char *name, const char *text,
@@ -857,7 +871,9 @@ prepare(struct sql_session *session, const char *name, const char *text,
                            "cannot insert multiple commands into a prepared statement");
     }
     if (status == STATUS_OK && prepared->count == 1 && !is_repeated) {
-        status = compile_admitted(session, prepared, diag);
+        status = name[0] == 0
+                     ? compile_admitted(session, prepared, diag)
+                     : compile_for_name(session, &prepared, param_types, param_count, diag);
         status = status == STATUS_OK ? keep_for_snapshot(session, prepared, diag) : status;
     }
     if (status == STATUS_OK && name[0] != 0 && prepared__find(session, name) != NULL) {

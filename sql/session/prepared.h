@@ -19,12 +19,16 @@
 struct literal_basis {
     struct text_style style;
     int64_t now_us;
-    uint64_t style_changes, path_hash; /* of the settings at that time */
+    uint64_t style_changes; /* of the settings at that time */
+    uint64_t stamp;         /* of the definitions at that time */
+    bool is_exact;          /* the stamp covers only what the statement depends on */
 };
 
 /* A bound and planned query. It belongs to one session, and runs share it by reference. */
 struct plan_unit {
     bool now_was_read;    /* it has a constant such as 'today', whose value changes later */
+    bool style_was_read;  /* it has a literal whose value may depend on the settings */
+    bool literals_untold; /* a router has yet to hear that they were discarded or read anew */
     bool is_discarded;    /* its next use plans anew, and reads the literals anew */
     bool inherits_params; /* their types are those of an earlier plan */
     unsigned reference_count;
@@ -34,8 +38,8 @@ struct plan_unit {
     uint64_t meaning_changes; /* settings.meaning_changes when it was planned */
     uint64_t style_changes;
     struct literal_basis literals;
-    uint64_t generations;       /* a hash of those of its tables, when the literals were read */
-    uint64_t directory_version; /* store_directory_version() when that hash was last true */
+    struct slice objects;       /* ids of its relations and functions, if `style_was_read` */
+    uint64_t directory_version; /* store_directory_version() when the stamp was compared */
     bool keeps_literals;        /* as they were read, when TimeZone or DateStyle changes */
     struct acting acting;       /* the role that it was planned for */
     struct query *query;
@@ -92,7 +96,8 @@ struct repetition {
 
 /* A parsed text: of Parse, PREPARE or the simple protocol. */
 struct sql_prepared {
-    struct list link;         /* in the statement cache, if it is cached */
+    struct list link; /* in the statement cache, if it is cached */
+    bool is_cached;
     unsigned reference_count; /* names, portals, scripts, the list */
     struct arena arena;       /* text and tree */
     const char *text;
@@ -103,6 +108,7 @@ struct sql_prepared {
     const struct type **given;
     unsigned count;
     struct compiled *statements;
+    bool is_named;      /* it may be used long after it was parsed */
     bool needs_primary; /* as far as the text alone tells */
     /* PREPARE may have inferred them from old definitions, and no Describe has told them. */
     bool has_tentative_types;

@@ -71,6 +71,7 @@ fill_context(struct sql_session *session)
         .rng = &session->rng,
         .key_events = &session->foreign_keys.events,
         .temporary = &session->temporary,
+        .changed = &session->changes.ids,
         .roles = &session->settings.roles,
         .access_cache = &session->access_cache,
         .advice = &session->accounts.writers[BOOK_ADVICE],
@@ -180,6 +181,8 @@ sql_session_close(struct sql_session *session)
     temporary_close(&session->temporary, session->cx.store);
     accounted_session_close(session);
     buf_deinit(&session->on_commit);
+    buf_deinit(&session->changes.ids);
+    buf_deinit(&session->changes.untold);
     buf_deinit(&session->transaction.configured);
     arena_deinit(&session->routines.raised);
     zones_close(session->settings.facts.zones);

@@ -154,6 +154,14 @@ struct statement_cache {
     struct names names;             /* struct named_prepared, including the unnamed statement */
 };
 
+/* What the session has changed, for its prepared statements: literals.c. */
+struct own_changes {
+    struct buf ids;       /* of the objects that its transaction has changed */
+    size_t applied_bytes; /* of `ids` */
+    struct buf untold;    /* ids that a router has yet to hear */
+    bool has_untold_literals;
+};
+
 struct sql_session {
     struct sql_engine *engine;
     struct list link;       /* in engine->sessions */
@@ -190,6 +198,7 @@ struct sql_session {
     struct settings settings;
     struct temp_use temp_use;
     struct temporary temporary;
+    struct own_changes changes;
     struct buf on_commit; /* define/table/temporary.c */
 
     struct advisory_owner advisory;

@@ -6,7 +6,7 @@
  * SIGNATURE_TENTATIVE before it lets this node infer the types anew. SIGNATURE_WITHIN says that
  * the text of a Parse is a PREPARE, and stands for the statement within it.
  *
- * Behind an '@' follows how its literals were read: literals_write().
+ * Behind an '@' follows how its dates and times were read: literals_write().
  *
  * A statement that is invalid here keeps its name, and is analysed again at each use. One that
  * has other columns or parameter types runs all the same, as it did in 0.6.0, unless the client
@@ -74,21 +74,6 @@ append_signature(struct sql_prepared *prepared, struct buf *out)
     }
 }
 
-static struct plan_unit *
-unit_of(const struct sql_prepared *prepared)
-{
-    return prepared->count == 1 ? prepared->statements[0].unit : NULL;
-}
-
-static void
-append_literals(const struct sql_prepared *prepared, struct buf *out)
-{
-    if (unit_of(prepared) != NULL && !unit_of(prepared)->is_discarded) {
-        buf_u8(out, '@');
-        literals_write(unit_of(prepared), out);
-    }
-}
-
 void
 sql_prepared_signature(struct sql_session *session, const char *name, struct buf *out)
 {
@@ -98,20 +83,9 @@ sql_prepared_signature(struct sql_session *session, const char *name, struct buf
             buf_u8(out, SIGNATURE_TENTATIVE);
         }
         append_signature(named->prepared, out);
-        append_literals(named->prepared, out);
+        literals_write(named->prepared, out);
     }
     buf_u8(out, 0);
-}
-
-void
-sql_signature_discard_plan(struct buf *signature)
-{
-    const uint8_t *mark =
-        signature->size == 0 ? NULL : memchr(signature->data, '@', signature->size);
-    if (mark != NULL) {
-        signature->size = (size_t)(mark - signature->data);
-        buf_u8(signature, 0);
-    }
 }
 
 bool
@@ -125,7 +99,7 @@ sql_prepared_as_parse(struct sql_session *session, const char *name, struct slic
     *text_out = prepared__statement_text(named->prepared, &named->prepared->statements[0]);
     buf_u8(signature_out, SIGNATURE_WITHIN);
     append_signature(named->prepared, signature_out);
-    append_literals(named->prepared, signature_out);
+    literals_write(named->prepared, signature_out);
     buf_u8(signature_out, 0);
     return true;
 }
@@ -301,15 +275,14 @@ prepared__add_repeated(struct sql_session *session, const char *name,
     }
     TRY(prepared__add_name(session, name, prepared, diag));
     struct named_prepared *named = prepared__find(session, name);
-    struct told_literals told;
-    const char *mark = strchr(signature, '@');
-    bool is_told = mark != NULL && literals_read(session, mark + 1, &told);
-    prepared->first_literals = is_told ? &told.basis : NULL;
+    struct literal_basis basis;
+    const struct literal_basis *told =
+        literals_read(session, signature, &basis) ? &basis : NULL;
+    prepared->is_named = name[0] != '\0';
+    prepared->first_literals = told;
     enum status status = prepared__settle(session, named, diag);
     named->prepared->first_literals = NULL;
-    if (is_told && unit_of(named->prepared) != NULL) {
-        literals_check_told(session, &told, unit_of(named->prepared));
-    }
+    literals_adopt(named->prepared, told);
     if (status == STATUS_CANCELLED) {
         prepared__remove_name(session, named);
         return STATUS_CANCELLED;

@@ -17,6 +17,7 @@
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/commit.h"
 #include "sql/session/large_objects.h"
+#include "sql/session/literals.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/audited.h"
@@ -269,6 +270,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     buf_deinit(&session->transaction.follow_ups);
     session->temporary.others_changed = session->temporary.discarded = false;
     foreign_keys_forget(&session->foreign_keys);
+    literals_end_transaction(session);
     advisory_release_since(session, 0);
     arena_reset(&session->transaction.arena);
     forget_catalog_ahead(session);

@@ -311,6 +311,7 @@ statement_prepare(struct sql_session *session, struct run *run, struct sql_sink 
     TRY(prepared__declared_types(session, prepare, types, cx->diag));
     struct sql_prepared *prepared = prepared__within(session, run->prepared, prepare->statement,
                                                      types, prepare->type_count);
+    prepared->is_named = true;
     enum status status =
         prepared_compile(session, prepared, &prepared->statements[0], cx->diag);
     if (status == STATUS_OK && session->transaction.block == BLOCK_OPEN) {

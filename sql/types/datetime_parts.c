@@ -400,6 +400,7 @@ datetime__parts(struct slice text, const struct text_style *style, bool only_tim
     struct decoder d = {
         .out = out, .style = style != NULL ? style : &stored, .only_time = only_time};
     struct datetime_tokens tokens;
+    text_style_note_read(style);
     *out = (struct datetime_parts){.clock.zone = d.style->zone};
     if (!datetime__tokens(number_text_trim(text), &tokens)) {
         return DATETIME_SYNTAX;

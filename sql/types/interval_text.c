@@ -328,6 +328,7 @@ interval_from_text(struct slice whole, int32_t typmod, const struct text_style *
 {
     struct slice text = number_text_trim(whole);
     struct sums sums = {0};
+    text_style_note_read(style);
     bool is_sql = style != NULL && style->interval_style == INTERVAL_STYLE_SQL;
     bool ok = text.size > 1 && text.data[0] == 'P'
                   ? parse_iso(text, &sums)

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 struct zone; /* sql/types/zone.h */
@@ -28,10 +29,19 @@ struct text_style {
     bool bytea_escape;
     int float_digits_cut;    /* 1 - extra_float_digits; 0 or less: the shortest exact text */
     bool *now_was_read;      /* set when a text reads `now_us`; NULL: such texts are 0A000 */
+    bool *was_read;          /* set when a date, a time or an interval is read; or NULL */
     int64_t now_us;          /* what 'now' and 'today' mean */
     const struct zone *zone; /* NULL: UTC; borrowed from `zones` */
     struct zones *zones;     /* for zones that a text names; NULL: they are 0A000 */
 };
+
+static inline void
+text_style_note_read(const struct text_style *style)
+{
+    if (style != NULL && style->was_read != NULL) {
+        *style->was_read = true;
+    }
+}
 
 #define DATE_STYLE_TEXT_MAX 16u
 

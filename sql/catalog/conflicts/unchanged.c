@@ -364,14 +364,3 @@ catalog_check_rules_unchanged(struct sql_context *cx, const struct table_def *ta
 {
     return check_unchanged(cx, table, true);
 }
-
-enum status
-catalog_table_stands(struct sql_context *cx, const struct table_def *seen, bool *stands_out)
-{
-    const struct table_def *now = NULL;
-    TRY(find_table(cx, seen->id, &now));
-    *stands_out = now != NULL && rules_stand(seen, now) && same_indexes(seen, now) &&
-                  same_properties(seen, now) &&
-                  (int64_t)seen->row_count == (int64_t)now->row_count;
-    return STATUS_OK;
-}

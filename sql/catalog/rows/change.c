@@ -828,6 +828,12 @@ catalog_set_counts(struct sql_context *cx, struct object_id table, double rows, 
 {
     struct counts counts = {rows, pages};
     struct value key = value_oid(table.v);
-    TRY(catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_counts, &counts));
+    const struct table_def *before = NULL;
+    struct sql_context writer = *cx;
+    TRY(catalog_find_table_by_id(cx, table, &before));
+    if (before != NULL && (float)before->row_count == (float)rows) {
+        writer.changed = NULL; /* the same count is no change for prepared statements */
+    }
+    TRY(catalog__edit_row(&writer, CLASS_OID_INDEX, &key, 1, edit_counts, &counts));
     return catalog__finish_change(cx);
 }

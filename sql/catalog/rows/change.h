@@ -111,10 +111,6 @@ MUST_CHECK enum status catalog_key_stands(struct sql_context *cx,
  * statement runs. Its indexes may have changed, for storage keeps up those that there are. */
 MUST_CHECK enum status catalog_check_rules_unchanged(struct sql_context *cx,
                                                      const struct table_def *table);
-/* Is `seen`, which an older catalog has given, still the definition in the catalog of `cx`,
- * with the same estimate of rows? */
-MUST_CHECK enum status catalog_table_stands(struct sql_context *cx,
-                                            const struct table_def *seen, bool *stands_out);
 
 /* ---- look-ups beside catalog.h ---- */
 /* The domains of the table's columns, and their count. A writer locks them in ROW SHARE mode

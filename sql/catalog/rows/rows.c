@@ -4,6 +4,7 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/stamp.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/catalog/rows/temporary.h"
 #include "storage/txn/snapshot.h"
@@ -319,6 +320,7 @@ catalog__insert(struct sql_context *cx, uint32_t table_id, const struct value *v
     const struct table_def *table = builtin_table(cx, table_id);
     struct object_id place = table->id;
     TRY(references_hold(cx, table_id, values, NULL));
+    catalog__note_changed_row(cx, table_id, values);
     if (is_temporary_row(table, values)) {
         const struct temporary_copy *copy = NULL;
         TRY(temporary__make(cx, table, &copy));
@@ -427,6 +429,7 @@ catalog__update(struct sql_context *cx, uint32_t table_id, struct row_id row,
     struct slice newest = {0};
     enum row_outcome outcome;
     struct row_version read = row_in_snapshot(row);
+    catalog__note_changed_row(cx, table_id, values);
     TRY(update_row(cx, table, &read, values, &outcome, &newest));
     if (outcome == ROW_CHANGED && table_id == PG_CLASS_OID) { /* the row is locked now */
         TRY(decode_row(cx, table, table->id, newest, merged));
@@ -464,6 +467,7 @@ catalog__delete_where(struct sql_context *cx, uint32_t index_id, const struct va
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
         if (status == STATUS_OK && found) {
+            catalog__note_changed_row(cx, scan.table->id.v, scan.values);
             buf_append(&rows, &scan.row, sizeof(scan.row));
         }
     }

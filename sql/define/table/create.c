@@ -2,6 +2,7 @@
 #include "base/thread.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/objects/stamp.h"
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
@@ -615,7 +616,7 @@ statement_truncate(struct sql_session *session, struct run *run, struct sql_sink
         TRY(add_referring(&emptied, emptied.tables[i]));
     }
     for (unsigned i = 0; i < emptied.count; i++) {
-        TRY(table_truncate(cx->txn, emptied.tables[i], cx->diag));
+        TRY(catalog_truncate(cx, emptied.tables[i]));
         if (statement->restart_identity) {
             TRY(catalog_each_table(cx, restart_sequence, &emptied.tables[i]));
         }

@@ -155,8 +155,9 @@ create_from_prepared(struct sql_session *session, const struct ast_create_as *as
                      struct run *named, struct sql_sink *sink, struct sql_result *result)
 {
     struct literal_basis literals;
+    bool keeps = false;
     TRY(literals_choose(session_context(session), named->prepared, named->compiled->unit,
-                        &literals));
+                        &literals, &keeps));
     named->prepared->first_literals = &literals;
     enum status status = create_from(
         session, ast, &(struct row_source){named->compiled->ast, named}, sink, result);

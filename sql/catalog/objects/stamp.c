@@ -1,0 +1,112 @@
+/* stamp.c: see stamp.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/stamp.h"
+#include "base/hash.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/rows/rows.h"
+#include "sql/func/user_function.h"
+#include "storage/heap/table.h"
+
+/* The columns that name the object which their row helps to define. */
+static const struct {
+    uint32_t table;
+    unsigned column_no;
+    uint32_t index; /* it begins with that column; 0: there is none */
+} defining[] = {
+    {PG_CLASS_OID, COL_PG_CLASS_OID, CLASS_OID_INDEX},
+    {PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTRELID, ATTRIBUTE_INDEX},
+    {PG_ATTRDEF_OID, COL_PG_ATTRDEF_ADRELID, ATTRDEF_INDEX},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONRELID, CONSTRAINT_TABLE_INDEX},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONFRELID, 0},
+    {PG_INDEX_OID, COL_PG_INDEX_INDRELID, INDEX_TABLE_INDEX},
+    {PG_REWRITE_OID, COL_PG_REWRITE_EV_CLASS, REWRITE_RELATION_INDEX},
+    {PG_SEQUENCE_OID, COL_PG_SEQUENCE_SEQRELID, SEQUENCE_INDEX},
+    {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLRELID, POLICY_TABLE_INDEX},
+    {INHERIT_OID, COL_RUSTYDB_INHERIT_INHPARENT, INHERIT_PARENT_INDEX},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_OID, FUNCTION_OID_INDEX},
+    {RUSTYDB_ACL_OID, COL_RUSTYDB_ACL_OBJOID, ACL_INDEX},
+};
+
+/* Mixes in the rows of an index whose keys begin with `key`; all rows if that is NULL. */
+static enum status
+stamp_rows(struct sql_context *cx, uint32_t index, const struct value *key, uint64_t *stamp_io)
+{
+    struct catalog_scan scan;
+    struct arena_mark mark = arena_mark(cx->arena);
+    bool found = false;
+    TRY(catalog__scan(cx, index, key, key != NULL, &scan));
+    enum status status;
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        *stamp_io = hash_word(*stamp_io ^ catalog__hash_definition(scan.table, scan.values));
+    }
+    catalog__scan_close(&scan);
+    arena_rewind(cx->arena, mark);
+    return status;
+}
+
+enum status
+catalog_stamp_object(struct sql_context *cx, uint32_t id, uint64_t *stamp_io)
+{
+    const struct value key = value_oid(id);
+    for (unsigned i = 0; i < ARRAY_SIZE(defining); i++) {
+        bool exists = false;
+        TRY(defining[i].index == 0 ? STATUS_OK
+                                   : catalog__has_table(cx, defining[i].table, &exists));
+        TRY(exists ? stamp_rows(cx, defining[i].index, &key, stamp_io) : STATUS_OK);
+    }
+    const struct table_def *table = NULL;
+    TRY(catalog_find_table_by_id(cx, (struct object_id){id}, &table));
+    if (table != NULL) {
+        *stamp_io = hash_word(*stamp_io ^ (uint64_t)(int64_t)table->row_count);
+        *stamp_io = hash_word(*stamp_io ^ table->reference_count);
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_stamp_schemas(struct sql_context *cx, uint64_t *stamp_io)
+{
+    struct search_path_walk walk;
+    TRY(stamp_rows(cx, NAMESPACE_OID_INDEX, NULL, stamp_io));
+    TRY(search_path_first(cx, &walk));
+    while (walk.schema != 0) {
+        *stamp_io = hash_word(*stamp_io ^ walk.schema);
+        TRY(search_path_next(cx, &walk));
+    }
+    return STATUS_OK;
+}
+
+static void
+note_changed(const struct sql_context *cx, uint32_t id)
+{
+    if (cx->changed != NULL) {
+        buf_append(cx->changed, &id, sizeof(id));
+    }
+}
+
+enum status
+catalog_truncate(struct sql_context *cx, struct object_id table)
+{
+    uint64_t before = table_generation_no(cx->txn, table);
+    TRY(table_truncate(cx->txn, table, cx->diag));
+    if (table_generation_no(cx->txn, table) != before) {
+        note_changed(cx, table.v);
+    }
+    return STATUS_OK;
+}
+
+void
+catalog__note_changed_row(const struct sql_context *cx, uint32_t table_id,
+                          const struct value *values)
+{
+    if (table_id == PG_NAMESPACE_OID ||
+        (table_id == RUSTYDB_FUNCTION_OID && !values[COL_RUSTYDB_FUNCTION_PROKIND].is_null &&
+         values[COL_RUSTYDB_FUNCTION_PROKIND].b == ROUTINE_OPERATOR)) {
+        note_changed(cx, CHANGED_ALL);
+    }
+    for (unsigned i = 0; i < ARRAY_SIZE(defining); i++) {
+        if (defining[i].table == table_id && values[defining[i].column_no].u32 != 0) {
+            note_changed(cx, values[defining[i].column_no].u32);
+        }
+    }
+}
