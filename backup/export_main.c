@@ -1,4 +1,4 @@
-/* export_main.c: rusty-db-export: definitions and rows of a running cluster as SQL.
+/* export_main.c: rusty-db-export: definitions and rows of a database as SQL.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "backup/dump.h"
 
@@ -7,7 +7,7 @@
 static const char usage[] =
     "Usage: rusty-db-export [--all | --schema-only | --data-only] [--table T] [--output "
     "FILE]\n\n"
-    "Writes SQL that RustyDB and PostgreSQL load. It needs pg_dump.\n"
+    "Writes one database as SQL that RustyDB and PostgreSQL load. It needs pg_dump.\n"
     "The SQL contains the passwords of user mappings.\n"
     "      --all                   roles, definitions and rows (the default)\n"
     "      --table T               only the tables that match, as in psql's \\d; may be "
@@ -30,6 +30,19 @@ choose_settings(struct tool *tool, bool is_local)
                         given != NULL ? given : "",
                         is_local ? "local -c default_transaction_read_only=on" : "strong"),
            1);
+}
+
+/* An export has one database. That of the default one may be taken for the whole cluster. */
+static void
+warn_of_others(PGconn *node)
+{
+    PGresult *others = PQexec(node, "SELECT datname FROM pg_catalog.pg_database WHERE oid "
+                                    "OPERATOR(pg_catalog.>=) 16384::pg_catalog.oid ORDER BY 1");
+    for (int i = 0; i < PQntuples(others); i++) {
+        fprintf(stderr, "warning: database \"%s\" is left out; export it with --database\n",
+                PQgetvalue(others, i, 0));
+    }
+    PQclear(others);
 }
 
 int
@@ -68,6 +81,9 @@ main(int argc, char **argv)
     PGconn *node = NULL;               /* it resolves --dir and the names of nodes */
     enum status status = tool_connect(&tool, &node, &diag);
     if (status == STATUS_OK) {
+        if (o.tables.count == 0 && strcmp(PQdb(node), "postgres") == 0) {
+            warn_of_others(node);
+        }
         o.host = PQhost(node);
         o.port = PQport(node);
         o.user = PQuser(node);

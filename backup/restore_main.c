@@ -1,4 +1,4 @@
-/* restore_main.c: rusty-db-restore: a data directory, or one table, from a backup.
+/* restore_main.c: rusty-db-restore: a data directory, a database or tables, from a backup.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "backup/table.h"
 
@@ -6,7 +6,8 @@
 
 static const char usage[] =
     "Usage: rusty-db-restore --input FILE --data-dir DIR [--force] [options]\n"
-    "       rusty-db-restore --input FILE --table T --output FILE.sql [options]\n\n"
+    "       rusty-db-restore --input FILE --table T --output FILE.sql [options]\n"
+    "       rusty-db-restore --input FILE --database NAME --output FILE.sql [options]\n\n"
     "      --force                 replace the database that DIR holds\n"
     "      --incremental           replace an earlier restore on which no server has run\n"
     "      --dry-run               check the files, the keys and the target; write nothing\n"
@@ -27,6 +28,7 @@ static const char usage[] =
     "      --recovery-target-history latest|current|CLUSTER_ID\n"
     "                              which log to follow behind an earlier restore (latest)\n"
     "      --table T               write the tables that match as SQL; may be repeated\n"
+    "      --database NAME         that has them (postgres); without --table, all of it\n"
     "      --role NAME             of the backup, which reads them (postgres)\n"
     "      --scratch-dir DIR       where the backup is unpacked for that (beside the output)\n";
 
@@ -41,6 +43,12 @@ struct arguments {
     uint64_t threads;
     bool never_starts;
 };
+
+static bool
+writes_sql(const struct arguments *a)
+{
+    return a->table.tables.count > 0 || a->table.database != NULL;
+}
 
 static void
 read_target(struct tool *tool, struct arguments *a)
@@ -80,14 +88,15 @@ static void
 check_arguments(struct tool *tool, struct arguments *a)
 {
     const struct restore_options *o = &a->restore;
-    bool is_table = a->table.tables.count > 0;
+    bool is_table = writes_sql(a);
     if (tool->argument != NULL) {
         tool_misused(tool, "unexpected argument \"%s\"", tool->argument);
     }
     if (o->input == NULL || (o->data_dir != NULL) == is_table ||
         is_table != (a->table.output != NULL)) {
         tool_misused(tool,
-                     "give --input FILE, and either --data-dir DIR or --table T --output FILE");
+                     "give --input FILE, and either --data-dir DIR or --table T --output FILE"
+                     " or --database NAME --output FILE");
     }
     if (is_table) {
         tool_check_mode(tool, TABLES, "--table");
@@ -105,7 +114,7 @@ check_arguments(struct tool *tool, struct arguments *a)
 static void
 report(const struct arguments *a, const struct restore_result *result)
 {
-    bool is_table = a->table.tables.count > 0;
+    bool is_table = writes_sql(a);
     struct time_text commit = replay_time_text(result->end.commit_time_us);
     if (a->restore.is_dry_run) {
         printf("would restore into %s: log position %" PRIu64 ", last commit at %s\n"
@@ -117,6 +126,10 @@ report(const struct arguments *a, const struct restore_result *result)
            is_table ? a->table.output : a->restore.data_dir,
            result->is_encrypted && !is_table ? " (encrypted)" : "", result->end.point.position,
            backup_hash_text(result->end.point.state_hash).text, commit.text);
+    if (is_table && a->table.tables.count == 0) {
+        puts("Load it into an empty database with `rusty-db-cli --database NAME --file`.");
+        return;
+    }
     puts(is_table ? "Load it with `rusty-db-cli --file`, after dropping the present table or "
                     "moving it to another schema, with its partitions. Load a single partition "
                     "with `psql -f`, which goes on where the parent has made an index already."
@@ -128,7 +141,7 @@ run(struct tool *tool, struct arguments *a, struct diag *diag)
 {
     struct restore_result result;
     a->restore.thread_count = (unsigned)a->threads;
-    if (a->table.tables.count > 0) {
+    if (writes_sql(a)) {
         a->table.scratch = scratch_name(tool, a->scratch_dir, a->table.output);
         TRY(restore_table(tool, a->restore, &a->table, &result, diag));
     } else {
@@ -166,6 +179,7 @@ main(int argc, char **argv)
         {"recovery-target-txid", .text = &a.transaction},
         {"recovery-target-history", .text = &o->history},
         {"table", .list = &a.table.tables},
+        {"database", .text = &a.table.database},
         {"output", .text = &a.table.output},
         {"role", .text = &a.table.user, .modes = TABLES},
         {"scratch-dir", .text = &a.scratch_dir, .path = TOOL_FOLDER, .modes = TABLES},

@@ -106,6 +106,8 @@ restore_in_scratch(struct tool *tool, struct restore_options from,
     from.data_dir = tool_join(tool, options->scratch, "data");
     scratch_clear_environment(&tool->arena);
     connect_options_init(&tool->connect);
+    tool->connect.database =
+        options->database != NULL ? options->database : tool->connect.database;
     signal(SIGPIPE, SIG_IGN); /* for the node's connections */
     TRY(scratch_open(tool->cleanup, options->scratch, &lock, diag));
     enum status status = make_home(tool, from.input, options, ports, diag);

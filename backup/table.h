@@ -1,4 +1,4 @@
-/* table.h: single tables of a backup, as SQL.
+/* table.h: single tables or one database of a backup, as SQL.
  *
  * Promises: the backup is restored into a scratch folder and served by a node inside this
  *           process. That node's data is encrypted with a key that is never stored, and it
@@ -9,7 +9,8 @@
 #include "backup/restore.h"
 
 struct table_options {
-    struct text_list tables; /* as in dump.h */
+    struct text_list tables; /* as in dump.h; none: the whole database */
+    const char *database;    /* NULL: postgres */
     const char *output;
     const char *user; /* a role of the backup that may read the table */
     const char *scratch;

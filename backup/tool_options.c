@@ -43,7 +43,7 @@ print_help(const struct tool *tool)
                : "  -h, --host H, -p, --port P  the node (127.0.0.1, 5432)\n"
                  "  -U, --user NAME             (postgres); password and certificates as for "
                  "psql\n"
-                 "  -d, --database NAME         (postgres, the one database of a cluster)\n"
+                 "  -d, --database NAME         (postgres)\n"
                  "      --dir DIR               a local cluster's directory ($RUSTYDB_DIR)\n");
     exit(EXIT_DONE);
 }

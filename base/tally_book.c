@@ -247,19 +247,6 @@ tally_book_drop_count(struct tally_book *book)
     return count;
 }
 
-unsigned
-tally_book_writer_count(struct tally_book *book)
-{
-    unsigned count = 0;
-    mutex_lock(&book->mu);
-    LIST_EACH(it, &book->writers)
-    {
-        count++;
-    }
-    mutex_unlock(&book->mu);
-    return count;
-}
-
 /* ---- writers ---- */
 
 void

@@ -55,7 +55,6 @@ void tally_book_remove(struct tally_book *book, bool (*goes)(void *arg, const st
  * would hide all later times. */
 void tally_book_forget_times(struct tally_book *book, uint64_t limit_us);
 uint64_t tally_book_drop_count(struct tally_book *book);
-unsigned tally_book_writer_count(struct tally_book *book);
 
 void tally_writer_init(struct tally_writer *writer, struct tally_book *book);
 void tally_writer_deinit(struct tally_writer *writer); /* the book keeps what it counted */

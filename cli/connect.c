@@ -106,8 +106,7 @@ static const struct {
          .hint = "Give --user a role that exists and may log in. With TLS, check "
                  "PGSSLCERT and PGSSLKEY; see docs/ops/security.md."},
     [ATTEMPT_DATABASE] = {.is_served = true,
-                          .hint = "Leave --database out: a cluster has the one database "
-                                  "postgres."},
+                          .hint = "Leave --database out, and list the databases with \\l."},
     [ATTEMPT_FULL] = {.hint = "Close other connections, or raise [server] max_connections."},
     [ATTEMPT_CONNECTION_LIMIT] = {.is_served = true,
                                   .hint = "Close other connections, or raise the CONNECTION "

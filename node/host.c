@@ -319,6 +319,14 @@ signal_elsewhere(void *host_arg, struct waiter *waiter, struct session_signal *s
     return signals_send(node->frontend, waiter, signal_io, diag);
 }
 
+static enum status
+clients_elsewhere(void *host_arg, struct waiter *waiter, uint32_t database, struct buf *clients,
+                  struct diag *diag)
+{
+    struct node *node = host_arg;
+    return signals_list_clients(node->frontend, waiter, database, clients, diag);
+}
+
 static void
 terminate_relayed(void *host_arg, uint64_t router_id, uint64_t session_no)
 {
@@ -381,6 +389,7 @@ node__init_host(struct node *node)
                           .txn_outcome = txn_outcome,
                           .terminate_relayed = terminate_relayed,
                           .signal_elsewhere = signal_elsewhere,
+                          .clients_elsewhere = clients_elsewhere,
                           .slow_statement = slow_statement,
                           .audit = node->services->audit != NULL ? audit_statement : NULL,
                           .server_version = server_version};

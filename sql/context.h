@@ -28,6 +28,11 @@ struct func_catalog_hooks; /* sql/func/func_catalog.h */
 #define BOOTSTRAP_ROLE 10u
 #define BOOTSTRAP_ROLE_NAME "postgres"
 
+/* The database that every cluster keeps, with this name. */
+#define DATABASE_POSTGRES_OID 5u
+#define DATABASE_POSTGRES_NAME "postgres"
+#define DATABASE_ALL 0u /* of what they have in common; a context in it reads all of them */
+
 struct session_roles {
     uint32_t session, current; /* by SET SESSION AUTHORIZATION, and by SET ROLE */
 };
@@ -66,7 +71,8 @@ struct sql_context {
     const struct value *params; /* $1 .. ; values of a bound portal */
     const struct type *const *param_types;
     unsigned param_count;
-    const char *database;
+    const char *database;              /* the name of the session's */
+    uint32_t database_id;              /* whose definitions it reads and writes */
     const struct session_roles *roles; /* as they are now; NULL: the engine's own work */
     struct acting acting;
     struct access_cache *access_cache; /* sql/catalog/access/access.h; or NULL */

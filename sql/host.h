@@ -24,6 +24,11 @@ struct session_signal {
 /* Returns the role for the answer. Any thread; never blocks. */
 uint32_t sql_engine_signal(struct sql_engine *engine, const struct session_signal *signal);
 
+/* Appends a struct session_signal, with number and role, for each client of this node that is
+ * in the database. Any thread; never blocks. */
+void sql_engine_database_clients(struct sql_engine *engine, uint32_t database,
+                                 struct buf *clients);
+
 /* A view that node defines, either by a function or by a query. */
 struct view_definition {
     const char *columns; /* "node_name text, lag_seconds float8" */
@@ -141,6 +146,9 @@ struct sql_host {
     /* Asks sql_engine_signal() of the other nodes. NULL is fine. */
     enum status (*signal_elsewhere)(void *host_arg, struct waiter *waiter,
                                     struct session_signal *signal_io, struct diag *diag);
+    /* Asks sql_engine_database_clients() of the other nodes that answer. NULL is fine. */
+    enum status (*clients_elsewhere)(void *host_arg, struct waiter *waiter, uint32_t database,
+                                     struct buf *clients, struct diag *diag);
     void (*slow_statement)(void *host_arg,
                            const struct slow_statement *slow); /* NULL is fine */
     /* NULL: nothing is audited. */

@@ -67,7 +67,7 @@ struct copy_report {
 
 struct session_report {
     uint64_t session_no;
-    uint32_t role_id;
+    uint32_t role_id, database_id;
     char user[ACTIVITY_NAME_BYTES], database[ACTIVITY_NAME_BYTES];
     char application[ACTIVITY_NAME_BYTES];
     struct sql_end client;

@@ -39,6 +39,11 @@ MUST_CHECK enum status sql_engine_bootstrap(struct sql_engine *engine, struct wa
                                             struct diag *diag);
 /* The catalogs are there: clients may be let in. */
 bool sql_engine_ready(struct sql_engine *engine);
+/* `postgres`, and the other databases that have relations, in `arena`. */
+struct database_list;
+MUST_CHECK enum status sql_engine_databases(struct sql_engine *engine, struct waiter *waiter,
+                                            struct arena *arena, struct database_list *list_out,
+                                            struct diag *diag);
 /* The tablespaces that are committed now, in `arena` (sql/catalog/objects/tablespaces.h). */
 struct tablespace_list;
 MUST_CHECK enum status sql_engine_tablespaces(struct sql_engine *engine, struct waiter *waiter,
@@ -55,14 +60,18 @@ MUST_CHECK enum status sql_engine_put_node_keys(struct sql_engine *engine,
                                                 struct waiter *waiter,
                                                 const struct node_key *rows, struct diag *diag);
 
-/* Appends the qualified name of a committed index with a key program, as SQL text, and sets its
- * staleness if only its definition shows that (sql/bind/stored_index.h). STATUS_NOT_FOUND,
- * without a diag: it has been dropped. */
+struct index_name {
+    struct buf text; /* with its schema, as SQL */
+    char database[DIAG_NAME_MAX];
+};
+/* Gives the name of a committed index with a key program, and sets its staleness if only its
+ * definition shows that (sql/bind/stored_index.h). STATUS_NOT_FOUND, without a diag: it has
+ * been dropped. */
 struct computed_index;
 MUST_CHECK enum status sql_engine_examine_index(struct sql_engine *engine,
                                                 struct waiter *waiter,
                                                 struct computed_index *index_io,
-                                                struct buf *name_out, struct diag *diag);
+                                                struct index_name *name_out, struct diag *diag);
 
 /* This node is not the primary any more: sessions that have temporary tables or advisory locks
  * end, for their next statements would run elsewhere, without them. Any thread. */

@@ -16,7 +16,9 @@ The fields of a GET or DELETE stand in its query string. POST and PUT take a JSO
 `Content-Type: application/json`. An [error](#errors) is a JSON object. An unknown field is refused, but the probes and
 the other calls that need no login ignore unknown parameters in the query string.
 
-A call that runs SQL has a session of its own, as the role that has logged in. The statement is cancelled when the caller hangs up.
+A call that runs SQL has a session of its own, as the role that has logged in.
+Its database is `postgres`, unless the header `RustyDB-Database` names another.
+The statement is cancelled when the caller hangs up.
 A result may have 16 MiB, where each value counts with 64 bytes more than its text; a larger one fails and commits nothing.
 Booleans, numbers and `json` are JSON's own values. `POST /api/v1/query` gives all their digits, and the other calls 15. Other types are strings. So are NaN, the infinities, and a `numeric` with more than 15 digits.
 """

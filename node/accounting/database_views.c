@@ -5,40 +5,57 @@
 #include "node/accounting/listing.h"
 #include "sql/accounting/counters.h"
 #include "sql/catalog/access/access.h"
+#include "sql/catalog/objects/database.h"
+#include "sql/monitor.h"
 #include "storage/txn/usage.h"
 
-static void
-put_tuples(struct view_writer *out, struct accounting *accounting)
+static const enum usage_counter tuple_counters[] = {
+    USAGE_TUPLES_READ, USAGE_TUPLES_FETCHED, USAGE_INSERTED, USAGE_UPDATED, USAGE_DELETED};
+
+/* Adds the counts of each relation to the tally of its database. Those of catalog tables, and
+ * of temporary and dropped ones, go to `postgres`. */
+static enum status
+sum_tuples(struct sql_context *cx, struct accounting *accounting, struct tally_set *sums)
 {
-    static const enum usage_counter shown[] = {USAGE_TUPLES_READ, USAGE_TUPLES_FETCHED,
-                                               USAGE_INSERTED, USAGE_UPDATED, USAGE_DELETED};
     struct tally_set relations =
         accounting_read(accounting, BOOK_RELATIONS, ACCOUNTING_OF_NODE);
-    for (unsigned k = 0; k < ARRAY_SIZE(shown); k++) {
-        uint64_t sum = 0;
-        for (unsigned i = 0; i < relations.count; i++) {
-            sum += relations.items[i].values[shown[k]];
+    enum status status = STATUS_OK;
+    for (unsigned i = 0; status == STATUS_OK && i < relations.count; i++) {
+        const struct tally *relation = &relations.items[i];
+        uint32_t database;
+        status = catalog_database_of_relation(cx, (struct object_id){(uint32_t)relation->key},
+                                              &database);
+        for (unsigned k = 0; k < ARRAY_SIZE(tuple_counters); k++) {
+            tally_set_add(sums, database != DATABASE_ALL ? database : DATABASE_POSTGRES_OID, k,
+                          relation->values[tuple_counters[k]]);
         }
-        view_put_count(out, sum);
     }
     tally_set_clear(&relations);
+    return status;
 }
 
-static enum status
-database_rows(void *arg, struct view_writer *out)
+static int64_t
+count_sessions(const struct buf *list, uint32_t database)
 {
-    struct keeper *keeper = arg;
-    struct accounting *accounting = sql_engine_accounting(keeper->services->engine);
-    struct tally_set set = accounting_read(accounting, BOOK_DATABASE, ACCOUNTING_OF_NODE);
-    const uint64_t *counts = tally_set_get(&set, DATABASE_KEY)->values;
-    view_put_int(out, DATABASE_POSTGRES_OID);
-    view_put_text(out, "postgres");
-    view_put_int(out, tally_book_writer_count(accounting_book(accounting, BOOK_DATABASE)));
+    const struct session_report *sessions = (const void *)list->data;
+    int64_t count = 0;
+    for (size_t i = 0; i < list->size / sizeof(*sessions); i++) {
+        count += sessions[i].database_id == database;
+    }
+    return count;
+}
+
+/* The columns from xact_commit to sessions_killed. */
+static void
+put_counts(struct view_writer *out, const uint64_t *counts, const uint64_t *tuples)
+{
     view_put_count(out, counts[DATABASE_COMMITS]);
     view_put_count(out, counts[DATABASE_ROLLBACKS]);
     view_put_count(out, counts[DATABASE_PAGES_READ]);
     view_put_count(out, counts[DATABASE_PAGES_HIT]);
-    put_tuples(out, accounting);
+    for (unsigned k = 0; k < ARRAY_SIZE(tuple_counters); k++) {
+        view_put_count(out, tuples[k]);
+    }
     view_put_count(out, 0); /* a replica never cancels a query for what it applies */
     view_put_nulls(out, 2); /* temporary files */
     view_put_count(out, counts[DATABASE_DEADLOCKS]);
@@ -49,9 +66,34 @@ database_rows(void *arg, struct view_writer *out)
     view_put_nulls(out, 1);
     view_put_count(out, counts[DATABASE_SESSIONS]);
     view_put_nulls(out, 3);
-    view_put_time(out, accounting_reset_us(accounting, BOOK_DATABASE));
+}
+
+static enum status
+database_rows(void *arg, struct view_writer *out)
+{
+    static const struct tally_layout sums_only = {0};
+    struct keeper *keeper = arg;
+    struct accounting *accounting = sql_engine_accounting(keeper->services->engine);
+    struct database_list all;
+    TRY(catalog_databases(out->cx, &all));
+    struct tally_set set = accounting_read(accounting, BOOK_DATABASE, ACCOUNTING_OF_NODE),
+                     tuples = {.layout = &sums_only};
+    struct buf sessions = BUF_EMPTY;
+    sql_list_sessions(keeper->services->engine, &sessions);
+    enum status status = sum_tuples(out->cx, accounting, &tuples);
+    for (unsigned i = 0; status == STATUS_OK && i < all.count; i++) {
+        uint32_t id = all.items[i].id;
+        view_put_int(out, id);
+        view_put_text(out, all.items[i].name);
+        view_put_int(out, count_sessions(&sessions, id));
+        put_counts(out, tally_set_get(&set, database_tally_key(id))->values,
+                   tally_set_get(&tuples, id)->values);
+        view_put_time(out, accounting_reset_us(accounting, BOOK_DATABASE));
+    }
+    buf_deinit(&sessions);
+    tally_set_clear(&tuples);
     tally_set_clear(&set);
-    return STATUS_OK;
+    return status;
 }
 
 const struct view_definition stat_database_view = {

@@ -5,6 +5,7 @@
 #include "node/accounting/listing.h"
 #include "sql/accounting/counters.h"
 #include "sql/catalog/access/access.h"
+#include "sql/catalog/objects/database.h"
 
 #include <math.h>
 
@@ -48,7 +49,11 @@ put_statement(struct view_writer *out, const struct tally *statement, bool reads
     uint32_t role_id = (uint32_t)counts[STATEMENT_ROLE];
     bool is_shown = reads_all || role_id == sql_role(out->cx);
     struct role role;
+    struct database database;
+    uint32_t database_id = (uint32_t)counts[STATEMENT_DATABASE];
+    database_id = database_id != 0 ? database_id : DATABASE_POSTGRES_OID;
     TRY(catalog_role_by_id(out->cx, role_id, &role));
+    TRY(catalog_database_by_id(out->cx, database_id, &database));
     view_put(out, (struct value){.is_null = !is_shown,
                                  .i64 = (int64_t)counts[STATEMENT_FINGERPRINT]});
     view_put_text(out, is_shown ? statement->label : "<insufficient privilege>");
@@ -62,6 +67,8 @@ put_statement(struct view_writer *out, const struct tally *statement, bool reads
     view_put_count(out, counts[STATEMENT_SLOW_CALLS]);
     view_put_counted_time(out, counts[STATEMENT_LAST_US]);
     view_put_text(out, is_shown ? statement->detail : NULL);
+    view_put_int(out, database_id);
+    view_put_text(out, database.name);
     return STATUS_OK;
 }
 
@@ -90,7 +97,8 @@ const struct view_definition query_profile_view = {
         "query_id int8, query_text text, user_id oid, username text, calls int8, "
         "total_time float8, mean_time float8, min_time float8, max_time float8, "
         "stddev_time float8, cpu_time float8, rows int8, pages_hit int8, pages_read int8, "
-        "slow_calls int8, last_execution timestamptz, plan text",
+        "slow_calls int8, last_execution timestamptz, plan text, database_id oid, "
+        "database_name text",
     .rows = profile_rows,
 };
 
@@ -133,11 +141,11 @@ const struct view_definition stat_statements_view = {
         "jit_optimization_count int8, jit_optimization_time float8, jit_emission_count int8, "
         "jit_emission_time float8",
     .query =
-        "SELECT user_id, d.oid, true, query_id, query_text, 0, 0, 0, 0, 0, 0, calls, "
+        "SELECT user_id, database_id, true, query_id, query_text, 0, 0, 0, 0, 0, 0, calls, "
         "total_time, min_time, max_time, mean_time, stddev_time, rows, pages_hit, pages_read, "
         "NULL, NULL, 0, 0, 0, 0, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, "
         "0, 0, 0, 0, 0, 0, 0, 0 "
-        "FROM v$query_profile, pg_database d WHERE datname = 'postgres'",
+        "FROM v$query_profile",
 };
 
 static enum status

@@ -5,7 +5,9 @@
 #include "node/auth/login_history.h"
 #include "node/auth/scram.h"
 #include "node/services/services.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/types/utf8.h"
+#include "storage/page/pages_versions.h"
 
 #include <stdio.h>
 
@@ -131,11 +133,15 @@ logins_have_rules(struct logins *logins)
 
 /* ---- which rule ---- */
 
-/* template1 is another name of the same tables, and must not lead around a rule. */
+/* Until finalize the primary may be of a release in which template1 is another name of
+ * `postgres`. That name must not lead around a rule. */
 static const char *
-content_of(const char *database)
+content_of(const struct login *login, const char *database)
 {
-    return strcmp(database, "template1") == 0 ? "postgres" : database;
+    struct pages *pages = store_pages(login->logins->services->store);
+    return strcmp(database, "template1") == 0 && pages_versions(pages).cluster < DATABASES_SINCE
+               ? DATABASE_POSTGRES_NAME
+               : database;
 }
 
 /* `subject` is the login's user or database. */
@@ -149,9 +155,10 @@ match_names(const struct login *login, const struct auth_name *name, const char 
             *matches_out = true;
             break;
         case AUTH_NAME_EXACT:
-            *matches_out = subject == login->database
-                               ? strcmp(content_of(subject), content_of(name->text)) == 0
-                               : strcmp(subject, name->text) == 0;
+            *matches_out =
+                subject == login->database
+                    ? strcmp(content_of(login, subject), content_of(login, name->text)) == 0
+                    : strcmp(subject, name->text) == 0;
             break;
         case AUTH_NAME_SAME_USER:
             *matches_out = strcmp(subject, login->user) == 0;

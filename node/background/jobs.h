@@ -46,6 +46,7 @@ void jobs_note_checkpoint_end(struct jobs *jobs, bool ran, const char *failure);
 struct job_order {
     const char *operation, *target; /* as in struct job_request */
     const char *user;               /* who runs the statements */
+    const char *database;           /* and where */
     struct slice statements;        /* maintenance statements, each with a final zero byte */
 };
 /* Queues the job on the primary. 57P03 if there is none, 53000 if its queue is full. */

@@ -65,7 +65,8 @@ struct job {
     unsigned part_count;
     struct job_part parts[CLUSTER_MEMBERS_MAX];
     /* of a job for the runner; set before it is queued */
-    char user[DIAG_NAME_MAX]; /* "": the node itself */
+    char user[DIAG_NAME_MAX];     /* "": the node itself */
+    char database[DIAG_NAME_MAX]; /* "": `postgres` */
     struct buf statements;
     /* its own thread */
     struct turn *turn;          /* that it holds; NULL: none */
@@ -217,6 +218,8 @@ void workers__stop(struct jobs *jobs);
 /* ---- runner.c ---- */
 /* Runs a queued job on the runner's thread. Takes job. `sink` gets the statements' notices. */
 MUST_CHECK enum status runner__run(struct job *job, struct sql_sink *sink, struct diag *diag);
+/* Chooses the database of its statements, which its target then names. Under jobs.mu. */
+void runner__set_database(struct job *job, const char *database);
 
 /* ---- stale_indexes.c ---- */
 /* On the runner's thread: rebuilds one index, if one needs that. False: none was tried. */

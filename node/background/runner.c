@@ -2,14 +2,26 @@
  * their statements in a session of its own.
  *
  * Request: operation, target and user, each with a zero byte | the statements.
+ *          JOB_SUBMIT_IN has the database, with a zero byte, in front.
  * Reply:   u64 the job's id; 0: the queue is full. Empty: this node is not the primary.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/background/jobs_internal.h"
 #include "node/rpc/peer_calls.h"
+#include "sql/context.h"
 
 #include <stdio.h>
 
 #define QUEUED_MAX 32U
+
+void
+runner__set_database(struct job *job, const char *database)
+{
+    if (strcmp(database, DATABASE_POSTGRES_NAME) != 0) {
+        size_t size = strlen(job->target);
+        snprintf(job->database, sizeof(job->database), "%s", database);
+        snprintf(job->target + size, sizeof(job->target) - size, " in database %s", database);
+    }
+}
 
 /* ---- the queue ---- */
 
@@ -28,10 +40,10 @@ count_queued(struct jobs *jobs, struct job **first_out)
     return count;
 }
 
-void
-jobs_answer_submit(struct jobs *jobs, struct peer_caller caller, struct slice body)
+static void
+answer_submit(struct jobs *jobs, struct peer_caller caller, const char *database,
+              struct reader in)
 {
-    struct reader in = reader_make(body);
     const char *operation = read_cstring(&in), *target = read_cstring(&in);
     const char *user = read_cstring(&in);
     struct slice statements = read_slice(&in, reader_left(&in));
@@ -47,6 +59,7 @@ jobs_answer_submit(struct jobs *jobs, struct peer_caller caller, struct slice bo
     if (is_taken) {
         job = job__add(jobs, JOB_OF_USER, operation, target);
         snprintf(job->user, sizeof(job->user), "%s", user);
+        runner__set_database(job, database);
         buf_append(&job->statements, statements.data, statements.size);
         job->parts[0].status = JOB_QUEUED;
         put_u64(reply, job->id);
@@ -56,15 +69,33 @@ jobs_answer_submit(struct jobs *jobs, struct peer_caller caller, struct slice bo
     peer_reply(jobs->services, caller, slice_make(reply, sizeof(reply)));
 }
 
+void
+jobs_answer_submit(struct jobs *jobs, struct peer_caller caller, struct slice body)
+{
+    answer_submit(jobs, caller, DATABASE_POSTGRES_NAME, reader_make(body));
+}
+
+void
+jobs_answer_submit_in(struct jobs *jobs, struct peer_caller caller, struct slice body)
+{
+    struct reader in = reader_make(body);
+    const char *database = read_cstring(&in);
+    answer_submit(jobs, caller, database, in);
+}
+
 enum status
 jobs_submit(struct jobs *jobs, const struct job_order *order, struct waiter *waiter,
             uint64_t *id_out, struct diag *diag)
 {
     struct buf body = BUF_EMPTY, reply = BUF_EMPTY;
+    bool is_elsewhere = strcmp(order->database, DATABASE_POSTGRES_NAME) != 0;
+    buf_append(&body, order->database, is_elsewhere ? strlen(order->database) + 1 : 0);
     buf_printf(&body, "%s%c%s%c%s%c", order->operation, 0, order->target, 0, order->user, 0);
     buf_append(&body, order->statements.data, order->statements.size);
-    const struct peer_call call = {
-        .kind = PEER_CALL_JOB_SUBMIT, .body = buf_slice(&body), .waiter = waiter};
+    const struct peer_call call = {.kind = is_elsewhere ? PEER_CALL_JOB_SUBMIT_IN
+                                                        : PEER_CALL_JOB_SUBMIT,
+                                   .body = buf_slice(&body),
+                                   .waiter = waiter};
     enum status status = peer_call(jobs->services, cluster_leader_id(jobs->services->cluster),
                                    &call, &reply, diag);
     bool answered = status == STATUS_OK && reply.size >= 8;
@@ -115,8 +146,9 @@ note_statement(struct job *job, struct job_step statement)
 static enum status
 run_statements(struct job *job, struct sql_sink *sink, struct diag *diag)
 {
+    const char *database = job->database[0] != '\0' ? job->database : DATABASE_POSTGRES_NAME;
     const struct sql_session_options options = {.user = job->user,
-                                                .database = "postgres",
+                                                .database = database,
                                                 .waiter = job->waiter,
                                                 .is_of_node = job->user[0] == '\0'};
     const char *text = (const char *)job->statements.data;

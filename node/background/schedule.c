@@ -7,6 +7,7 @@
 #include "base/record_file.h"
 #include "node/background/jobs_internal.h"
 #include "node/views/views.h"
+#include "sql/catalog/objects/database.h"
 
 #include <inttypes.h>
 
@@ -163,21 +164,56 @@ note_skip(struct sql_sink *sink, const char *severity, const struct diag *diag)
     }
 }
 
-/* It waits for no lock, because the other tables and the queued jobs would wait with it.
+static bool
+is_stopping(struct jobs *jobs)
+{
+    mutex_lock(&jobs->mu);
+    bool is = jobs->stopping;
+    mutex_unlock(&jobs->mu);
+    return is;
+}
+
+static enum status
+analyze_database(struct jobs *jobs, const struct database *database, struct skip_watch *skips,
+                 struct diag *diag)
+{
+    static const char statement[] = "ANALYZE (SKIP_LOCKED)";
+    mutex_lock(&jobs->mu);
+    struct job *job = job__add(jobs, JOB_OF_USER, "AUTO ANALYZE", "all tables");
+    runner__set_database(job, database->name);
+    buf_append(&job->statements, statement, sizeof(statement));
+    mutex_unlock(&jobs->mu);
+    enum status status = runner__run(job, &skips->sink, diag);
+    bool is_dropped = strcmp(diag->sqlstate, SQLSTATE_INVALID_CATALOG_NAME) == 0;
+    return is_dropped ? STATUS_OK : status;
+}
+
+/* It waits for no lock, because the other tables and the queued jobs would wait with it. Each
+ * database has a job, and the failure of one does not stop the others.
  * Returns false if the run should be repeated soon. A cancelled one should not. */
 static bool
 analyze_all(struct jobs *jobs)
 {
-    static const char statement[] = "ANALYZE (SKIP_LOCKED)";
+    struct waiter *waiter = scheduler_waiter(jobs->services->scheduler, TASK_JOBS);
     struct skip_watch skips = {.sink.notice = note_skip};
-    struct diag diag = {0};
-    mutex_lock(&jobs->mu);
-    struct job *job = job__add(jobs, JOB_OF_USER, "AUTO ANALYZE", "all tables");
-    buf_append(&job->statements, statement, sizeof(statement));
-    mutex_unlock(&jobs->mu);
+    struct database_list all = {0};
+    struct diag failed = {0};
+    struct arena arena;
+    arena_init(&arena);
     schedule__note_begin(jobs, ROUTINE_ANALYZE);
-    enum status status = runner__run(job, &skips.sink, &diag);
-    const char *failure = status == STATUS_OK ? skips.warning : diag.message;
+    waiter_reset_cancel(waiter);
+    enum status status =
+        sql_engine_databases(jobs->services->engine, waiter, &arena, &all, &failed);
+    for (unsigned i = 0; i < all.count && !is_stopping(jobs); i++) {
+        struct diag diag = {0};
+        enum status one = analyze_database(jobs, &all.items[i], &skips, &diag);
+        if (one != STATUS_OK && (status == STATUS_OK || status == STATUS_CANCELLED)) {
+            status = one;
+            failed = diag;
+        }
+    }
+    arena_deinit(&arena);
+    const char *failure = status == STATUS_OK ? skips.warning : failed.message;
     schedule__note_end(jobs, ROUTINE_ANALYZE, true, failure);
     return failure[0] == '\0' || status == STATUS_CANCELLED;
 }

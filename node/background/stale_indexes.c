@@ -9,6 +9,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 #include "node/background/jobs_internal.h"
+#include "sql/context.h"
 #include "storage/page/pages_versions.h"
 
 #include <stdio.h>
@@ -105,23 +106,26 @@ runner_waiter(struct jobs *jobs)
 }
 
 static enum status
-reindex_all_nodes(struct jobs *jobs, const char *name, struct diag *diag)
+reindex_all_nodes(struct jobs *jobs, const struct index_name *index, struct diag *diag)
 {
+    const char *name = (const char *)index->text.data;
     mutex_lock(&jobs->mu);
     struct job *job = job__add(jobs, JOB_OF_USER, "AUTO REINDEX", name);
+    runner__set_database(job, index->database);
     buf_printf(&job->statements, "%s%cREINDEX INDEX %s%c", LOCK_TIMEOUT_STATEMENT, 0, name, 0);
     mutex_unlock(&jobs->mu);
     return runner__run(job, &(struct sql_sink){0}, diag);
 }
 
 static void
-rebuild(struct jobs *jobs, struct known_index *index, const char *name)
+rebuild(struct jobs *jobs, struct known_index *index, const struct index_name *named,
+        const char *name)
 {
     struct diag diag = {0};
     enum status status = index->reason == STALE_INVALID
                              ? store_rebuild_index(jobs->services->store, index->listed.index,
                                                    runner_waiter(jobs), &diag)
-                             : reindex_all_nodes(jobs, name, &diag);
+                             : reindex_all_nodes(jobs, named, &diag);
     bool is_of_rows = strncmp(diag.sqlstate, "22", 2) == 0 ||
                       strncmp(diag.sqlstate, "23", 2) == 0 ||
                       strncmp(diag.sqlstate, "54", 2) == 0;
@@ -185,24 +189,28 @@ look_after(struct jobs *jobs, struct known_index *index)
         return false;
     }
     struct computed_index examined = index->listed;
-    struct buf name = BUF_EMPTY;
+    struct index_name name = {0};
     waiter_reset_cancel(runner_waiter(jobs));
     if (sql_engine_examine_index(jobs->services->engine, runner_waiter(jobs), &examined, &name,
                                  &(struct diag){0}) != STATUS_OK) {
         index->retry_ns = now_ns + RETRY_SOON_NS;
         return false;
     }
-    buf_u8(&name, 0);
+    char shown[JOB_TEXT_BYTES];
+    bool is_elsewhere = strcmp(name.database, DATABASE_POSTGRES_NAME) != 0;
+    buf_u8(&name.text, 0);
+    snprintf(shown, sizeof(shown), "%s%s%s", (const char *)name.text.data,
+             is_elsewhere ? " in database " : "", is_elsewhere ? name.database : "");
     index->reason = examined.staleness;
     if (!index->is_examined) {
         index->is_examined = true;
-        announce(jobs, index, (const char *)name.data);
+        announce(jobs, index, shown);
     }
     bool rebuilds = can_rebuild(jobs, index);
     if (rebuilds) {
-        rebuild(jobs, index, (const char *)name.data);
+        rebuild(jobs, index, &name, shown);
     }
-    buf_deinit(&name);
+    buf_deinit(&name.text);
     return rebuilds;
 }
 

@@ -6,6 +6,7 @@
 #include "node/views/views.h"
 #include "node/background/jobs_internal.h"
 #include "node/rpc/peer_calls.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/monitor.h"
 
 /* ---- v$maintenance_jobs ---- */
@@ -106,17 +107,24 @@ struct work_in_hand {
     struct work work;
     enum progress_phase phase;
     bool is_of_vacuum_full, is_shown;
+    struct database database;
 };
 
 /* As in PostgreSQL, only members of the session's role or of pg_read_all_stats see the work. */
 static enum status
-decide_shown(struct sql_context *cx, const struct buf *list, struct work_in_hand *hand)
+complete_hand(struct sql_context *cx, const struct buf *list, struct work_in_hand *hand)
 {
     const struct session_report *sessions = (const void *)list->data;
-    uint32_t role_id = 0;
+    uint32_t role_id = 0, of_session = DATABASE_POSTGRES_OID, of_table;
     for (size_t i = 0; i < list->size / sizeof(*sessions); i++) {
-        role_id = sessions[i].session_no == hand->session_no ? sessions[i].role_id : role_id;
+        if (sessions[i].session_no == hand->session_no) {
+            role_id = sessions[i].role_id;
+            of_session = sessions[i].database_id;
+        }
     }
+    TRY(catalog_database_of_relation(cx, hand->work.table, &of_table));
+    TRY(catalog_database_by_id(cx, of_table != DATABASE_ALL ? of_table : of_session,
+                               &hand->database));
     return view_shows_role(cx, role_id, &hand->is_shown);
 }
 
@@ -136,7 +144,8 @@ each_work(struct jobs *jobs, struct view_writer *out,
                                     job->work,
                                     (enum progress_phase)atomic_load(&job->progress.phase),
                                     job->is_vacuum_full,
-                                    false};
+                                    false,
+                                    {0}};
         if (hand.work.table.v == 0) {
             hand.work.table.v = atomic_load(&job->progress.table_id);
         }
@@ -147,7 +156,7 @@ each_work(struct jobs *jobs, struct view_writer *out,
     for (size_t at = 0; status == STATUS_OK && at < hands.size;
          at += sizeof(struct work_in_hand)) {
         struct work_in_hand *hand = (struct work_in_hand *)(hands.data + at);
-        status = decide_shown(out->cx, &sessions, hand);
+        status = complete_hand(out->cx, &sessions, hand);
         if (status == STATUS_OK) {
             put(out, hand);
         }
@@ -173,7 +182,7 @@ put_unless_zero(struct view_writer *out, uint64_t value)
 static bool
 put_head(struct view_writer *out, const struct work_in_hand *hand)
 {
-    view_put_progress_head(out, hand->session_no);
+    view_put_progress_head(out, hand->session_no, hand->database.id, hand->database.name);
     if (hand->is_shown) {
         put_unless_zero(out, hand->work.table.v);
     } else {

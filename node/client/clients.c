@@ -132,11 +132,13 @@ check_limits(const struct clients *clients, const struct client *client,
                              : "remaining connection slots are reserved for non-replication "
                                "superuser connections");
     }
-    int32_t of_role = 0;
-    for (unsigned i = 0; admission->role_count_max >= 0 && i < clients->slot_count; i++) {
+    int32_t of_role = 0, of_database = 0;
+    bool has_limit = admission->role_count_max >= 0 || admission->database_count_max >= 0;
+    for (unsigned i = 0; has_limit && i < clients->slot_count; i++) {
         const struct client *other = clients->slots[i];
         if (other != NULL && other->place == admission->place) {
             of_role += other->role_id == client->role_id;
+            of_database += strcmp(other->database, client->database) == 0;
         }
     }
     if (admission->role_count_max >= 0 && of_role >= admission->role_count_max) {
@@ -145,9 +147,7 @@ check_limits(const struct clients *clients, const struct client *client,
         diag_routine(diag, ERROR_ROUTINE_ROLE_LOGIN);
         return STATUS_LIMIT;
     }
-    /* All sessions count, because the names of databases stand for the same tables. */
-    if (admission->database_count_max >= 0 &&
-        count >= (unsigned)admission->database_count_max) {
+    if (admission->database_count_max >= 0 && of_database >= admission->database_count_max) {
         diag_fail(diag, STATUS_LIMIT, sqlstate, "too many connections for database \"%s\"",
                   client->database);
         diag_routine(diag, ERROR_ROUTINE_DATABASE_LOGIN);

@@ -52,6 +52,10 @@ void relayed_terminate(struct frontend *frontend, uint64_t router_id, uint64_t s
 /* sql_host.signal_elsewhere */
 MUST_CHECK enum status signals_send(struct frontend *frontend, struct waiter *waiter,
                                     struct session_signal *signal_io, struct diag *diag);
+/* sql_host.clients_elsewhere */
+MUST_CHECK enum status signals_list_clients(struct frontend *frontend, struct waiter *waiter,
+                                            uint32_t database, struct buf *clients,
+                                            struct diag *diag);
 
 /* ---- keeping new transactions back while the primary changes ---- */
 /* Until hold_release(), a session outside a transaction starts no statement. */

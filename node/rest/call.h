@@ -20,6 +20,7 @@ struct rest_call {
     struct rest *rest;
     struct services *services;
     const struct rest_route *route;
+    char database[DIAG_NAME_MAX]; /* of the login */
     char user[DIAG_NAME_MAX];     /* empty without a login */
     uint32_t role_id;             /* 0 without a login */
     int64_t certificate_expiry_s; /* of the one that the caller has shown; 0: none */

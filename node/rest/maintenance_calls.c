@@ -122,15 +122,17 @@ rest__maintenance(struct rest_call *call, struct diag *diag)
     enum status status = make_texts(call, operation, &texts, diag);
     if (status == STATUS_OK) {
         const struct job_order order = {operation->title, (const char *)texts.target.data,
-                                        call->user, buf_slice(&texts.statements)};
+                                        call->user, call->database,
+                                        buf_slice(&texts.statements)};
         status = jobs_submit(call->rest->of.jobs, &order, &call->waiter, &id, diag);
     }
     buf_deinit(&texts.statements);
     buf_deinit(&texts.target);
     TRY(status);
     call->code = MHD_HTTP_ACCEPTED;
-    call->answer = json_pack("{s:I, s:s, s:s}", "job_id", (json_int_t)id, "operation",
-                             operation->name, "status", "queued");
+    call->answer = json_pack("{s:I, s:s, s:o, s:s}", "job_id", (json_int_t)id, "operation",
+                             operation->name, "database", rest__string(call->database),
+                             "status", "queued");
     return STATUS_OK;
 }
 

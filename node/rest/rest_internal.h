@@ -115,9 +115,9 @@ void rest__refuse_plain(const struct visitor *visitor);
 ssize_t rest__discard_plain(const struct visitor *visitor);
 
 /* ---- rest_login.c ---- */
-#define REST_DATABASE "postgres" /* for the rules, and of the session */
+#define REST_DATABASE_HEADER "RustyDB-Database" /* for the rules, and of the session */
 struct address rest__address(struct MHD_Connection *connection);
-/* Logs in, and sets the user and role_id of the call. MHD_HTTP_OK if the role has
+/* Logs in, and sets the user, database and role_id of the call. MHD_HTTP_OK if the role has
  * this access; else the status to answer, and `diag`.
  * An HTTP thread passes `place_out`. It gets MHD_HTTP_CONTINUE if the check would be slow:
  * then a thread with that kind of place must call again, without `place_out`. */

@@ -4,6 +4,7 @@
 #include "base/wait.h"
 #include "node/auth/login.h"
 #include "node/rest/rest_internal.h"
+#include "sql/context.h"
 
 #include <stdio.h>
 
@@ -101,6 +102,10 @@ rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
         return MHD_HTTP_UNAUTHORIZED; /* its sender does not mean to act as DEFAULT_USER */
     }
     snprintf(call->user, sizeof(call->user), "%s", named != NULL ? named : DEFAULT_USER);
+    const char *database =
+        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, REST_DATABASE_HEADER);
+    snprintf(call->database, sizeof(call->database), "%s",
+             database != NULL && database[0] != '\0' ? database : DATABASE_POSTGRES_NAME);
     struct waiter waiter;
     waiter_init(&waiter);
     struct tls *tls = rest->services->env.tls;
@@ -108,7 +113,7 @@ rest__log_in(struct rest_call *call, struct MHD_Connection *connection,
                           .waiter = &waiter,
                           .service = "rest",
                           .user = call->user,
-                          .database = REST_DATABASE,
+                          .database = call->database,
                           .address = rest__address(connection),
                           .encrypted = tls != NULL};
     if (tls != NULL) {

@@ -147,8 +147,8 @@ write_escaped(struct buf *out, const char *text)
 static void
 write_startup(struct buf *out, const struct rest_call *call)
 {
-    const char *const texts[] = {"user",        call->user,         "database",
-                                 REST_DATABASE, "application_name", "rusty-db-rest",
+    const char *const texts[] = {"user",         call->user,         "database",
+                                 call->database, "application_name", "rusty-db-rest",
                                  "options"};
     buf_be32(out, 0);
     buf_be32(out, WIRE_PROTOCOL_3);

@@ -170,11 +170,12 @@ const struct view_definition stat_gssapi_view = {
 /* ---- COPY ---- */
 
 void
-view_put_progress_head(struct view_writer *out, uint64_t session_no)
+view_put_progress_head(struct view_writer *out, uint64_t session_no, uint32_t database_id,
+                       const char *database)
 {
     put_nonzero(out, session_no);
-    view_put_int(out, DATABASE_POSTGRES_OID);
-    view_put_text(out, "postgres");
+    view_put_int(out, database_id);
+    view_put_text(out, database);
 }
 
 static void
@@ -184,7 +185,8 @@ put_copy(struct view_writer *out, const struct listed_session *listed)
     if (copy->direction == COPIES_NOTHING) {
         return;
     }
-    view_put_progress_head(out, listed->report->session_no);
+    view_put_progress_head(out, listed->report->session_no, listed->report->database_id,
+                           listed->report->database);
     if (!listed->is_shown) {
         view_end_row(out);
         return;

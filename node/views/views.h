@@ -14,7 +14,8 @@
 MUST_CHECK enum status view_shows_role(struct sql_context *cx, uint32_t role_id,
                                        bool *shows_out);
 /* The columns pid, datid and datname of a progress view. A `session_no` of 0 is NULL. */
-void view_put_progress_head(struct view_writer *out, uint64_t session_no);
+void view_put_progress_head(struct view_writer *out, uint64_t session_no, uint32_t database_id,
+                            const char *database);
 
 /* In a query over v$metrics, the value of one measurement. */
 #define VALUE_OF(name) "sum(value) FILTER (WHERE name = '" name "')"

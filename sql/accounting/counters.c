@@ -19,7 +19,8 @@ const struct tally_layout statement_layout = {
               [STATEMENT_MAX_NS] = TALLY_MAX,
               [STATEMENT_LAST_US] = TALLY_MAX | TALLY_TIME,
               [STATEMENT_FINGERPRINT] = TALLY_MAX,
-              [STATEMENT_ROLE] = TALLY_MAX},
+              [STATEMENT_ROLE] = TALLY_MAX,
+              [STATEMENT_DATABASE] = TALLY_MAX},
     .slot_count = 64,
     .count_max = 5000,
     .text_bytes_max = (size_t)2 << 20,
@@ -40,4 +41,12 @@ const struct tally_layout function_layout = {
     .worth = function_worth,
 };
 
-const struct tally_layout database_layout = {.slot_count = 1};
+/* The tally of a dropped database stays until it is among the least used. */
+static uint64_t
+database_worth(const struct tally *database)
+{
+    return database->values[DATABASE_COMMITS];
+}
+
+const struct tally_layout database_layout = {
+    .slot_count = 1, .count_max = 20000, .worth = database_worth};

@@ -1,12 +1,13 @@
-/* counters.h: what is counted of statements and functions, and of a node's sessions together.
+/* counters.h: what is counted of statements and functions, and of the sessions of a database.
  * Numbers are stored. Points in time are microseconds since 1970.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "base/tally.h"
+#include "sql/context.h"
 
-/* A tally for each fingerprint and role. Its label is the normalized text; its detail is the
- * plan of the slowest slow execution. */
+/* A tally for each fingerprint, role and database. Its label is the normalized text; its detail
+ * is the plan of the slowest slow execution. */
 enum statement_counter {
     STATEMENT_CALLS,
     STATEMENT_TOTAL_NS,
@@ -25,6 +26,7 @@ enum statement_counter {
     STATEMENT_LONG_NS, /* the duration of the long executions, whose CPU time is always taken */
     STATEMENT_LONG_CPU_NS,
     STATEMENT_LACKS_CPU, /* executions whose CPU time is unknown */
+    STATEMENT_DATABASE,  /* 0 in tallies of release 0.6.0, which are of `postgres` */
 };
 extern const struct tally_layout statement_layout;
 
@@ -40,7 +42,12 @@ enum function_counter {
 };
 extern const struct tally_layout function_layout;
 
-#define DATABASE_KEY 1U /* of the only tally */
+/* A tally for each database. That of `postgres` has the key 1, as in release 0.6.0. */
+static inline uint64_t
+database_tally_key(uint32_t database)
+{
+    return database == DATABASE_POSTGRES_OID ? 1 : (uint64_t)database << 32;
+}
 enum database_counter {
     DATABASE_COMMITS,
     DATABASE_ROLLBACKS,

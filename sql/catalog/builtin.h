@@ -33,7 +33,6 @@ struct table_def;
 #define PG_DEPEND_OID 2608u
 #define PG_INDEX_OID 2610u
 #define PG_NAMESPACE_OID 2615u
-#define DATABASE_SHARED_OID 0u /* of schemas that every database has in common */
 #define PG_SEQUENCE_OID 2224u
 #define PG_STATISTIC_OID 2619u
 #define PG_REWRITE_OID 2618u

@@ -29,8 +29,18 @@ enum relation_kind { /* pg_class.relkind */
 };
 
 #define SCHEMA_PG_CATALOG 11
-#define SCHEMA_PUBLIC 2200
+#define SCHEMA_PUBLIC 2200 /* of the database `postgres` */
+#define SCHEMA_PUBLIC_OF_TEMPLATE0 16310
+#define SCHEMA_PUBLIC_OF_TEMPLATE1 16311
 #define SCHEMA_INFORMATION 13000
+
+/* Is it a schema `public` that came with the cluster? Users may change these as their own. */
+static inline bool
+schema_is_first_public(uint32_t id)
+{
+    return id == SCHEMA_PUBLIC || id == SCHEMA_PUBLIC_OF_TEMPLATE0 ||
+           id == SCHEMA_PUBLIC_OF_TEMPLATE1;
+}
 
 struct column_stats; /* sql/catalog/objects/statistics.h */
 struct partitioning; /* sql/catalog/partition/partition.h */

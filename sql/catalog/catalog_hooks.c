@@ -6,6 +6,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/partition/partition_rows.h"
@@ -686,18 +687,29 @@ add_size(void *arg, struct sql_context *cx, const struct table_def *table)
 }
 
 static enum status
-database_size(struct sql_context *cx, int64_t *bytes_out)
+database_size(struct sql_context *cx, const char *name, uint32_t id, int64_t *bytes_out,
+              bool *found_out)
 {
     struct size_sum sum = {0};
+    struct database database;
     bool is_monitor;
+    TRY(name != NULL ? catalog_require_database(cx, name, &database)
+                     : catalog_database_by_id(cx, id, &database));
+    *found_out = database.id != 0;
+    if (database.id == 0) {
+        return STATUS_OK;
+    }
     TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, ROLE_READ_ALL_STATS_OID,
                          &is_monitor));
-    TRY(is_monitor ? STATUS_OK
-                   : access_require(cx, ACL_DATABASE, DATABASE_POSTGRES_OID, RIGHT_CONNECT));
-    TRY(catalog_each_builtin(cx, add_size, &sum));
-    TRY(catalog_each_table(cx, add_size, &sum));
+    TRY(is_monitor ? STATUS_OK : access_require(cx, ACL_DATABASE, database.id, RIGHT_CONNECT));
+    /* The catalog tables count once, so that the sizes add up. */
+    TRY(database.id == DATABASE_POSTGRES_OID ? catalog_each_builtin(cx, add_size, &sum)
+                                             : STATUS_OK);
+    struct sql_context in = catalog_context_in(cx, database.id);
+    enum status status = catalog_each_table(&in, add_size, &sum);
+    catalog_unref(in.catalog);
     *bytes_out = sum.bytes;
-    return STATUS_OK;
+    return status;
 }
 
 const struct func_catalog_hooks *

@@ -90,9 +90,14 @@ find_place(struct sql_session *session, const struct ast_comment *ast,
 {
     struct sql_context *cx = session_context(session);
     const struct type *type;
+    struct database database;
     switch (ast->kind) {
     case AST_COMMENT_ROLE:
         return find_role(cx, ast->name, place);
+    case AST_COMMENT_DATABASE:
+        TRY(ddl_lock_own_database(session, ast->name, TABLE_LOCK_ACCESS_SHARE, &database));
+        *place = (struct comment_place){database.id, COMMENT_ON_DATABASE, 0};
+        return catalog_require_databases(cx, "COMMENT ON DATABASE");
     case AST_COMMENT_SCHEMA:
         place->class_id = COMMENT_ON_SCHEMA;
         TRY(securable_find(cx, ACL_SCHEMA, ast->name, &place->object));

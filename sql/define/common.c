@@ -25,8 +25,8 @@ static enum status
 check_creation(struct sql_context *cx, uint32_t schema, int position)
 {
     uint32_t rights;
-    TRY(access_rights(cx, sql_role(cx),
-                      (struct object_ref){ACL_DATABASE, DATABASE_POSTGRES_OID, 0}, &rights));
+    TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_DATABASE, cx->database_id, 0},
+                      &rights));
     enum status status =
         schema_is_temporary(schema) && (rights & RIGHT_TEMPORARY) == 0
             ? access_deny(cx, "permission denied to create temporary tables in database \"%s\"",
@@ -65,7 +65,7 @@ ddl__schema(struct sql_session *session, const struct ast_relation *relation,
         return STATUS_INVALID;
     }
     TRY(check_creation(cx, *schema_out, relation->position));
-    if (*schema_out != SCHEMA_PUBLIC && *schema_out < CATALOG_OBJECT_ID_END) {
+    if (!schema_is_first_public(*schema_out) && *schema_out < CATALOG_OBJECT_ID_END) {
         struct value id = {.u32 = *schema_out};
         struct buf name = BUF_EMPTY;
         TRY(value_show(cx, TYPE_REGNAMESPACE, &id, &name));

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "sql/catalog/access/access.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/parse/parse.h"
 #include "sql/sql.h"
 
@@ -36,6 +37,14 @@ MUST_CHECK enum status ddl_lock_object(struct sql_session *session, uint32_t obj
                                        enum table_lock_mode mode);
 /* Under REPEATABLE READ, fails with 40001 if any definition has changed since the snapshot. */
 MUST_CHECK enum status ddl_require_newest_catalog(struct sql_session *session);
+/* Locks the database that has the name when the lock is granted. Its id is 0 if none has. */
+MUST_CHECK enum status ddl_lock_database(struct sql_session *session, const char *name,
+                                         enum table_lock_mode mode,
+                                         struct database *database_out);
+/* The same for a database that must exist, and that the current role must own. */
+MUST_CHECK enum status ddl_lock_own_database(struct sql_session *session, const char *name,
+                                             enum table_lock_mode mode,
+                                             struct database *database_out);
 
 /* ---- changing ---- */
 /* Runs OWNER TO for an object in `schema` (0: in none). `role` is as in ast_role.h. */

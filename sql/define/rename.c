@@ -127,7 +127,7 @@ rename_schema(struct sql_context *cx, const struct ast_rename *ast)
                          "schema \"%s\" already exists", ast->new_name);
     }
     TRY(access_require(cx, ACL_SCHEMA, id, RIGHT_OWNER));
-    TRY(access_require(cx, ACL_DATABASE, DATABASE_POSTGRES_OID, RIGHT_CREATE));
+    TRY(access_require(cx, ACL_DATABASE, cx->database_id, RIGHT_CREATE));
     if (id < CATALOG_OBJECT_ID_END) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "another name for the schema \"%s\" is not supported", ast->name);

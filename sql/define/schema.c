@@ -55,7 +55,7 @@ statement_create_schema(struct sql_session *session, struct run *run, struct sql
     uint32_t id = 0;
     struct role owner;
     TRY(catalog_named_role(cx, ast->owner, &owner));
-    TRY(access_require(cx, ACL_DATABASE, DATABASE_POSTGRES_OID, RIGHT_CREATE));
+    TRY(access_require(cx, ACL_DATABASE, cx->database_id, RIGHT_CREATE));
     TRY(access_require_member(cx, &owner));
     const char *name = ast->name != NULL ? ast->name : owner.name;
     if (strncmp(name, "pg_", 3) == 0) {
@@ -191,7 +191,7 @@ ddl_drop_schemas(struct sql_session *session, const struct ast_drop *statement,
             return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
                              "schema \"%s\" does not exist", name);
         }
-        if (id < CATALOG_OBJECT_ID_END && id != SCHEMA_PUBLIC) {
+        if (id < CATALOG_OBJECT_ID_END && !schema_is_first_public(id)) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
                              "cannot drop schema %s because it is required by the database "
                              "system",

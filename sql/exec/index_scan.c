@@ -1,6 +1,7 @@
 /* index_scan.c: rows by an index: one key, a range, or a list of keys. The look-up of a single
  * row is the short path of every prepared statement: no allocation once it has run.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/exec/scan.h"
 #include "sql/types/cross_type.h"
 
@@ -299,6 +300,11 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
     *any_out = scan->view_count > 0;
     if (*any_out) {
         scan->ended = bounds->is_single && !txn_may_see_key_twice(node->ex->cx->txn);
+        if (UNLIKELY(scan->decoder.source.v < CATALOG_OBJECT_ID_END)) {
+            scan->view_count = catalog_keep_own_rows(node->ex->cx, node->plan->scan.table,
+                                                     scan->views, scan->view_count);
+            *any_out = scan->view_count > 0;
+        }
         return STATUS_OK;
     }
     if (bounds->list_no >= 0) {

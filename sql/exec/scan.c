@@ -4,6 +4,7 @@
 #include "sql/exec/scan.h"
 #include "sql/catalog/cache/as_of.h"
 #include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/exec/advice.h"
 
@@ -273,6 +274,23 @@ open_copy(struct seq_scan_node *scan)
     return STATUS_OK;
 }
 
+/* The rows of the next page that has any for this session. */
+static enum status
+next_views(struct seq_scan_node *scan)
+{
+    struct sql_context *cx = scan->node.ex->cx;
+    unsigned count;
+    do {
+        TRY(table_scan_next(scan->scan, scan->views, PAGE_ROWS_MAX, &count, cx->diag));
+        scan->view_count =
+            LIKELY(scan->decoder.source.v >= CATALOG_OBJECT_ID_END)
+                ? count
+                : catalog_keep_own_rows(cx, scan->node.plan->scan.table, scan->views, count);
+    } while (scan->view_count == 0 && count > 0);
+    scan->next_view = 0;
+    return STATUS_OK;
+}
+
 /* The rows of the last page borrow their bytes from it; those of the pages before are copied.
  * Whole tuples and long values are not: a page with such ends the batch. */
 static enum status
@@ -287,9 +305,7 @@ seq_scan_fill(struct seq_scan_node *scan)
     decoder__begin(&scan->decoder, node->plan, capacity, out->columns, arena);
     for (;;) {
         if (scan->next_view == scan->view_count) {
-            scan->next_view = 0;
-            TRY(table_scan_next(scan->scan, scan->views, PAGE_ROWS_MAX, &scan->view_count,
-                                node->ex->cx->diag));
+            TRY(next_views(scan));
         }
         if (scan->view_count == 0) { /* nothing of its last page is in the batch */
             TRY(open_copy(scan));

@@ -144,7 +144,9 @@ struct func_catalog_hooks {
     /* pg_relation_size() and its like. */
     enum status (*relation_size)(struct sql_context *cx, uint32_t oid, enum size_part part,
                                  int64_t *bytes_out, bool *found_out);
-    enum status (*database_size)(struct sql_context *cx, int64_t *bytes_out);
+    enum status (*database_size)(struct sql_context *cx, const char *name, uint32_t id,
+                                 int64_t *bytes_out,
+                                 bool *found_out); /* by `name` unless it is NULL */
     /* By its name, or with `name` NULL by `oid`. */
     enum status (*tablespace_size)(struct sql_context *cx, const char *name, uint32_t oid,
                                    int64_t *bytes_out, bool *found_out);

@@ -8,8 +8,10 @@
 #pragma once
 
 #include "base/status.h"
+#include "sql/parse/ast_database.h"
 #include "sql/parse/ast_foreign.h"
 #include "sql/parse/ast_role.h"
+#include "sql/parse/ast_snapshot.h"
 #include "sql/parse/ast_tablespace.h"
 #include <stdint.h>
 
@@ -551,7 +553,6 @@ enum ast_object_kind {
 /* How the names of another kind of object are looked up. */
 enum ast_drop_form {
     AST_DROP_NAME, /* it has no schema */
-    AST_DROP_DATABASE,
     AST_DROP_LANGUAGE,
     AST_DROP_METHOD,
     AST_DROP_IN_SCHEMA,
@@ -732,6 +733,7 @@ enum ast_comment_kind {
     AST_COMMENT_CONSTRAINT,
     AST_COMMENT_SCHEMA,
     AST_COMMENT_ROLE,
+    AST_COMMENT_DATABASE,
     AST_COMMENT_POLICY,
     AST_COMMENT_TYPE
 };
@@ -929,11 +931,6 @@ struct statement_kind {
 };
 const struct statement_kind *statement_kind(enum ast_statement_kind kind);
 
-struct ast_snapshot {
-    const char *name;
-    bool is_conditional; /* IF NOT EXISTS, IF EXISTS */
-};
-
 struct ast_statement {
     enum ast_statement_kind kind;
     const char *tag;                 /* a constant: "DROP TABLE" */
@@ -968,6 +965,7 @@ struct ast_statement {
         struct ast_policy policy;
         struct ast_foreign foreign;
         struct ast_tablespace tablespace;
+        struct ast_database database;
         struct ast_owned_by owned_by;
         struct ast_set_schema set_schema;
         struct ast_create_schema create_schema;

@@ -136,7 +136,6 @@ static const struct unsupported_statement {
     {PG_QUERY__NODE__NODE_LISTEN_STMT, "LISTEN"},
     {PG_QUERY__NODE__NODE_VIEW_STMT, "CREATE VIEW"},
     {PG_QUERY__NODE__NODE_LOAD_STMT, "LOAD"},
-    {PG_QUERY__NODE__NODE_CREATEDB_STMT, "CREATE DATABASE"},
     {PG_QUERY__NODE__NODE_ALTER_SEQ_STMT, "ALTER SEQUENCE"},
     {PG_QUERY__NODE__NODE_CREATE_TRIG_STMT, "CREATE TRIGGER"},
     {PG_QUERY__NODE__NODE_ALTER_TABLE_SPACE_OPTIONS_STMT, "ALTER TABLESPACE with options"},
@@ -272,6 +271,9 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
         break;
     }
     status = parse__session(reader, node, statement);
+    if (status == STATUS_NOT_FOUND) {
+        status = parse__database_statement(reader, node, statement);
+    }
     if (status == STATUS_NOT_FOUND) {
         status = parse__role_statement(reader, node, statement);
     }

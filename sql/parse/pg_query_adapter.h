@@ -103,6 +103,10 @@ MUST_CHECK enum status parse__foreign_statement(struct reader *reader,
                                                 const PgQuery__Node *node,
                                                 struct ast_statement *statement);
 
+/* pg_query_database.c; STATUS_NOT_FOUND: the statement is none of its kinds. */
+MUST_CHECK enum status parse__database_statement(struct reader *reader,
+                                                 const PgQuery__Node *node,
+                                                 struct ast_statement *statement);
 /* pg_query_tablespace.c; STATUS_NOT_FOUND: the statement is not about a tablespace. */
 MUST_CHECK enum status parse__tablespace_statement(struct reader *reader,
                                                    const PgQuery__Node *node,

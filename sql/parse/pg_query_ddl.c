@@ -326,7 +326,6 @@ other_kind(PgQuery__ObjectType type)
         KIND(PUBLICATION, "publication", NAME),
         KIND(SUBSCRIPTION, "subscription", NAME),
         KIND(CONVERSION, "conversion", IN_SCHEMA),
-        KIND(DATABASE, "database", DATABASE),
         KIND(LANGUAGE, "language", LANGUAGE),
         TAGGED(ACCESS_METHOD, "ACCESS METHOD", "access method", METHOD),
         TAGGED(EVENT_TRIGGER, "EVENT TRIGGER", "event trigger", NAME),
@@ -477,23 +476,16 @@ read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast
     return STATUS_OK;
 }
 
-/* The kinds for which the grammar has statements of their own, with one name. */
+/* The grammar has a statement of its own for it, with one name. */
 static enum status
-read_drop_of_one(struct reader *reader, const PgQuery__Node *node,
-                 struct ast_statement *statement)
+read_drop_subscription(struct reader *reader, const PgQuery__DropSubscriptionStmt *node,
+                       struct ast_statement *statement)
 {
-    PgQuery__String name = {0};
+    PgQuery__String name = {.sval = node->subname};
     PgQuery__Node object = {.node_case = PG_QUERY__NODE__NODE_STRING, .string = &name};
     PgQuery__DropStmt drop = {.n_objects = 1, .objects = (PgQuery__Node *[]){&object}};
-    if (node->node_case == PG_QUERY__NODE__NODE_DROPDB_STMT) {
-        drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_DATABASE;
-        drop.missing_ok = node->dropdb_stmt->missing_ok;
-        name.sval = node->dropdb_stmt->dbname;
-    } else {
-        drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_SUBSCRIPTION;
-        drop.missing_ok = node->drop_subscription_stmt->missing_ok;
-        name.sval = node->drop_subscription_stmt->subname;
-    }
+    drop.remove_type = PG_QUERY__OBJECT_TYPE__OBJECT_SUBSCRIPTION;
+    drop.missing_ok = node->missing_ok;
     statement->kind = AST_DROP;
     TRY(read_other_drop(reader, &drop, &statement->drop));
     statement->tag = statement->drop.other->tag;
@@ -751,6 +743,7 @@ read_comment(struct reader *reader, const PgQuery__CommentStmt *node,
         {PG_QUERY__OBJECT_TYPE__OBJECT_TABCONSTRAINT, AST_COMMENT_CONSTRAINT, AST_OBJECT_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA, AST_COMMENT_SCHEMA, AST_OBJECT_SCHEMA},
         {PG_QUERY__OBJECT_TYPE__OBJECT_ROLE, AST_COMMENT_ROLE, AST_OBJECT_OTHER},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_DATABASE, AST_COMMENT_DATABASE, AST_OBJECT_OTHER},
         {PG_QUERY__OBJECT_TYPE__OBJECT_POLICY, AST_COMMENT_POLICY, AST_OBJECT_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_TYPE, AST_COMMENT_TYPE, AST_OBJECT_OTHER},
         {PG_QUERY__OBJECT_TYPE__OBJECT_DOMAIN, AST_COMMENT_TYPE, AST_OBJECT_OTHER},
@@ -765,7 +758,8 @@ read_comment(struct reader *reader, const PgQuery__CommentStmt *node,
     comment->kind = kinds[i].kind;
     comment->object = kinds[i].object;
     comment->text = parse__text(reader, node->comment);
-    if (comment->kind == AST_COMMENT_SCHEMA || comment->kind == AST_COMMENT_ROLE) {
+    if (comment->kind == AST_COMMENT_SCHEMA || comment->kind == AST_COMMENT_ROLE ||
+        comment->kind == AST_COMMENT_DATABASE) {
         comment->name = parse__string(reader, node->object);
         return STATUS_OK;
     }
@@ -912,9 +906,8 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
     case PG_QUERY__NODE__NODE_INDEX_STMT:
         statement->kind = AST_CREATE_INDEX;
         return read_create_index(reader, node->index_stmt, &statement->create_index);
-    case PG_QUERY__NODE__NODE_DROPDB_STMT:
     case PG_QUERY__NODE__NODE_DROP_SUBSCRIPTION_STMT:
-        return read_drop_of_one(reader, node, statement);
+        return read_drop_subscription(reader, node->drop_subscription_stmt, statement);
     case PG_QUERY__NODE__NODE_DROP_STMT:
         statement->kind = AST_DROP;
         return read_drop(reader, node->drop_stmt, statement);

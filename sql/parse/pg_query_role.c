@@ -90,24 +90,6 @@ read_setting(struct reader *reader, const PgQuery__AlterRoleSetStmt *node,
     return parse__set(reader, node->setstmt, statement->role_setting.set);
 }
 
-static void
-read_database(struct reader *reader, const PgQuery__AlterDatabaseStmt *node,
-              struct ast_statement *statement)
-{
-    struct ast_role *database = &statement->role;
-    statement->kind = AST_ALTER_DATABASE;
-    database->name = parse__text(reader, node->dbname);
-    read_options(reader, node->n_options, node->options, database);
-    for (size_t i = 0; i < node->n_options; i++) {
-        const PgQuery__Node *value = node->options[i]->def_elem->arg;
-        if (value == NULL) { /* DEFAULT */
-            database->options[i].number = -1;
-        } else if (value->node_case == PG_QUERY__NODE__NODE_FLOAT) {
-            database->options[i].text = parse__text(reader, value->float_->fval);
-        }
-    }
-}
-
 enum status
 parse__role_statement(struct reader *reader, const PgQuery__Node *node,
                       struct ast_statement *statement)
@@ -138,9 +120,6 @@ parse__role_statement(struct reader *reader, const PgQuery__Node *node,
             &(PgQuery__AlterRoleSetStmt){.database = node->alter_database_set_stmt->dbname,
                                          .setstmt = node->alter_database_set_stmt->setstmt},
             statement);
-    case PG_QUERY__NODE__NODE_ALTER_DATABASE_STMT:
-        read_database(reader, node->alter_database_stmt, statement);
-        return STATUS_OK;
     case PG_QUERY__NODE__NODE_RENAME_STMT:
         if (node->rename_stmt->rename_type != PG_QUERY__OBJECT_TYPE__OBJECT_ROLE) {
             return STATUS_NOT_FOUND;

@@ -3,6 +3,7 @@
 #include "sql/login.h"
 
 #include "base/env.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/roles/roles_internal.h"
 #include "sql/session/engine.h"
 
@@ -52,15 +53,9 @@ read_login(struct sql_context *cx, const char *name, const char *database,
            struct sql_login *login_out)
 {
     struct role role;
-    struct database_access access, shared;
+    struct database access;
     TRY(catalog_role_by_name(cx, name, &role));
-    TRY(catalog_database_access(cx, database, &access));
-    /* A session in a template sees the tables of `postgres`, so both limits bind it. */
-    TRY(catalog_database_access(cx, "postgres", &shared));
-    if (shared.connection_limit >= 0 &&
-        (access.connection_limit < 0 || shared.connection_limit < access.connection_limit)) {
-        access.connection_limit = shared.connection_limit;
-    }
+    TRY(catalog_database_by_name(cx, database, &access));
     int64_t now_us = clock_wall_us(engine_options(cx->engine)->env->clock) - EPOCH_2000_US;
     *login_out = (struct sql_login){
         .role_exists = role.id != 0,
@@ -69,7 +64,7 @@ read_login(struct sql_context *cx, const char *name, const char *database,
         .password_expired = !role.valid_until.is_null && role.valid_until.i64 < now_us,
         .role_id = role.id,
         .role_connection_limit = role.connection_limit,
-        .database_exists = access.exists,
+        .database_exists = access.id != 0,
         .database_connection_limit = access.connection_limit,
     };
     if (role.verifier != NULL) {

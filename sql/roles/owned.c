@@ -8,14 +8,56 @@
 
 #define DETAIL_BYTES_MAX 8192U /* about the hundred lines that PostgreSQL shows */
 
+static enum status
+lock_role(struct sql_session *session, uint32_t role)
+{
+    TRY(ddl_lock_object(session, role, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    return ddl_require_newest_catalog(session);
+}
+
+/* Those of the session's database, and databases and tablespaces. */
+static enum status
+lock_objects(struct sql_session *session, uint32_t role, struct securable_list *list_out)
+{
+    *list_out = (struct securable_list){0};
+    TRY(lock_role(session, role));
+    return securables_of_role(session_context(session), role, list_out);
+}
+
+static enum status
+find_use(struct sql_context *cx, uint32_t role, bool with_shared, struct role_use *use)
+{
+    struct securable_list *list = &use->objects;
+    size_t kept = 0;
+    TRY(securables_of_role(cx, role, list));
+    for (size_t i = 0; i < list->count; i++) {
+        if (with_shared || !securable_is_shared(list->items[i].ref)) {
+            list->items[kept++] = list->items[i];
+        }
+    }
+    list->count = kept;
+    return catalog_policies_of_role(cx, role, &use->policies);
+}
+
 enum status
-roles__lock_objects(struct sql_session *session, uint32_t role, struct securable_list *list_out)
+roles__lock_uses(struct sql_session *session, uint32_t role, struct role_uses *uses_out)
 {
     struct sql_context *cx = session_context(session);
-    *list_out = (struct securable_list){0};
-    TRY(ddl_lock_object(session, role, TABLE_LOCK_ACCESS_EXCLUSIVE));
-    TRY(ddl_require_newest_catalog(session));
-    return securables_of_role(cx, role, list_out);
+    struct database_list all;
+    *uses_out = (struct role_uses){0};
+    TRY(lock_role(session, role));
+    TRY(catalog_databases(cx, &all));
+    *uses_out =
+        (struct role_uses){all.count, arena_array(cx->arena, struct role_use, all.count)};
+    for (unsigned i = 0; i < all.count; i++) {
+        struct sql_context other = catalog_context_in(cx, all.items[i].id);
+        bool is_own = all.items[i].id == cx->database_id;
+        uses_out->items[i].database = all.items[i];
+        enum status status = find_use(is_own ? cx : &other, role, is_own, &uses_out->items[i]);
+        catalog_unref(other.catalog);
+        TRY(status);
+    }
+    return STATUS_OK;
 }
 
 /* Columns and the row type of a relation are owned through it. */
@@ -27,28 +69,65 @@ is_owned(const struct securable *object, uint32_t role)
     return object->owner == role && !is_part;
 }
 
+static bool
+is_reported(const struct securable *object, uint32_t role)
+{
+    return object->owner != role || is_owned(object, role);
+}
+
+static enum status
+describe_use(struct sql_context *cx, const struct role_use *use, uint32_t role,
+             const char **lines_io)
+{
+    const char *text;
+    for (size_t i = 0; i < use->objects.count && strlen(*lines_io) < DETAIL_BYTES_MAX; i++) {
+        const struct securable *object = &use->objects.items[i];
+        if (is_reported(object, role)) {
+            TRY(securable_describe(cx, object, &text));
+            *lines_io =
+                arena_printf(cx->arena, "%s\n%s %s", *lines_io,
+                             object->owner == role ? "owner of" : "privileges for", text);
+        }
+    }
+    for (struct policy_def *policy = use->policies;
+         policy != NULL && strlen(*lines_io) < DETAIL_BYTES_MAX; policy = policy->next) {
+        TRY(dependents__policy_name(cx, policy, &text));
+        *lines_io = arena_printf(cx->arena, "%s\ntarget of %s", *lines_io, text);
+    }
+    return STATUS_OK;
+}
+
+static size_t
+count_use(const struct role_use *use, uint32_t role)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < use->objects.count; i++) {
+        count += is_reported(&use->objects.items[i], role);
+    }
+    for (const struct policy_def *policy = use->policies; policy != NULL;
+         policy = policy->next) {
+        count++;
+    }
+    return count;
+}
+
 enum status
 roles__check_unused(struct sql_session *session, const struct role *role)
 {
     struct sql_context *cx = session_context(session);
-    struct securable_list list;
-    const char *lines = "", *text;
-    TRY(roles__lock_objects(session, role->id, &list));
-    for (size_t i = 0; i < list.count && strlen(lines) < DETAIL_BYTES_MAX; i++) {
-        const struct securable *object = &list.items[i];
-        if (object->owner != role->id || is_owned(object, role->id)) {
-            TRY(securable_describe(cx, object, &text));
-            lines =
-                arena_printf(cx->arena, "%s\n%s %s", lines,
-                             object->owner == role->id ? "owner of" : "privileges for", text);
+    struct role_uses uses;
+    const char *lines = "", *elsewhere = "";
+    TRY(roles__lock_uses(session, role->id, &uses));
+    for (const struct role_use *use = uses.items; use < uses.items + uses.count; use++) {
+        size_t count = count_use(use, role->id);
+        if (use->database.id == cx->database_id) {
+            TRY(describe_use(cx, use, role->id, &lines));
+        } else if (count > 0 && strlen(elsewhere) < DETAIL_BYTES_MAX) {
+            elsewhere = arena_printf(cx->arena, "%s\n%zu object%s in database %s", elsewhere,
+                                     count, count == 1 ? "" : "s", use->database.name);
         }
     }
-    struct policy_def *policy;
-    TRY(catalog_policies_of_role(cx, role->id, &policy));
-    for (; policy != NULL && strlen(lines) < DETAIL_BYTES_MAX; policy = policy->next) {
-        TRY(dependents__policy_name(cx, policy, &text));
-        lines = arena_printf(cx->arena, "%s\ntarget of %s", lines, text);
-    }
+    lines = arena_printf(cx->arena, "%s%s", lines, elsewhere);
     if (lines[0] == '\0') {
         return STATUS_OK;
     }
@@ -157,7 +236,7 @@ statement_reassign_owned(struct sql_session *session, struct run *run, struct sq
     TRY(require_privileges_of(cx, owner.id, "reassign"));
     for (unsigned i = 0; i < roles.count; i++) {
         struct securable_list list;
-        TRY(roles__lock_objects(session, roles.ids[i], &list));
+        TRY(lock_objects(session, roles.ids[i], &list));
         for (size_t k = 0; k < list.count; k++) {
             struct securable *object = &list.items[k];
             TRY(is_owned(object, roles.ids[i]) ? lock_listed(session, object) : STATUS_OK);
@@ -208,7 +287,7 @@ collect_owned(struct sql_session *session, uint32_t role, struct buf *owned)
 {
     struct sql_context *cx = session_context(session);
     struct securable_list list;
-    TRY(roles__lock_objects(session, role, &list));
+    TRY(lock_objects(session, role, &list));
     TRY(roles__leave_policies(cx, role));
     for (size_t i = 0; i < list.count; i++) {
         TRY(list.items[i].owner == role ? STATUS_OK : revoke_all(cx, list.items[i].ref, role));

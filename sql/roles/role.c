@@ -177,6 +177,20 @@ statement_alter_role(struct sql_session *session, struct run *run, struct sql_si
     return change_memberships(session, ast, role.name, sink);
 }
 
+static enum status
+store_acls(struct sql_context *cx, const struct role_use *use)
+{
+    struct sql_context other = catalog_context_in(cx, use->database.id);
+    struct sql_context *in = use->database.id == cx->database_id ? cx : &other;
+    enum status status = STATUS_OK;
+    for (size_t i = 0; status == STATUS_OK && i < use->objects.count; i++) {
+        const struct securable *object = &use->objects.items[i];
+        status = object->has_acl ? securable_store(in, object) : STATUS_OK;
+    }
+    catalog_unref(other.catalog);
+    return status;
+}
+
 enum status
 statement_rename_role(struct sql_session *session, struct run *run, struct sql_sink *sink,
                       struct sql_result *result)
@@ -203,8 +217,9 @@ statement_rename_role(struct sql_session *session, struct run *run, struct sql_s
             : access_require_attribute(cx, ROLE_CREATEROLE,
                                        "permission denied to rename role"));
     /* ACLs hold names: they are read under the old one and written under the new one. */
-    struct securable_list objects;
-    TRY(roles__lock_objects(session, role.id, &objects));
+    struct role_uses uses;
+    TRY(ddl_lock_object(session, DATABASE_LIST_LOCK_ID, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(roles__lock_uses(session, role.id, &uses));
     role.name = ast->new_name;
     if (role.verifier != NULL && md5_password_is(role.verifier)) { /* the name is its salt */
         role.verifier = NULL;
@@ -212,8 +227,8 @@ statement_rename_role(struct sql_session *session, struct run *run, struct sql_s
                        "MD5 password cleared because of role rename");
     }
     TRY(catalog_update_role(cx, &role));
-    for (size_t i = 0; i < objects.count; i++) {
-        TRY(objects.items[i].has_acl ? securable_store(cx, &objects.items[i]) : STATUS_OK);
+    for (unsigned i = 0; i < uses.count; i++) {
+        TRY(store_acls(cx, &uses.items[i]));
     }
     return STATUS_OK;
 }

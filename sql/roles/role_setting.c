@@ -88,6 +88,10 @@ roles_store_setting(struct sql_session *session, const struct ast_role_setting *
     struct role_setting setting = {.name = ast->set->name};
     bool may;
     TRY(find_target(cx, ast, &setting));
+    if (ast->database != NULL) { /* so that DROP DATABASE finds the setting */
+        TRY(ddl_lock_object(session, setting.database, TABLE_LOCK_ACCESS_SHARE));
+        TRY(find_target(cx, ast, &setting));
+    }
     if (ast->set->kind == AST_SET_RESET_ALL) {
         return reset_all(cx, &setting);
     }

@@ -47,9 +47,19 @@ MUST_CHECK enum status roles__read_change(struct sql_context *cx, const struct a
                                           uint32_t valid, struct acl_change *change_out);
 
 /* ---- owned.c ---- */
-/* Keeps others from naming the role in an object, and lists the objects that name it. */
-MUST_CHECK enum status roles__lock_objects(struct sql_session *session, uint32_t role,
-                                           struct securable_list *list_out);
+/* What names a role in one database. */
+struct role_use {
+    struct database database;
+    struct securable_list objects; /* databases and tablespaces count to the session's */
+    struct policy_def *policies;
+};
+struct role_uses {
+    unsigned count;
+    struct role_use *items;
+};
+/* Keeps others from naming the role in an object, and lists its uses in all databases. */
+MUST_CHECK enum status roles__lock_uses(struct sql_session *session, uint32_t role,
+                                        struct role_uses *uses_out);
 /* 2BP01 if an object names the role. */
 MUST_CHECK enum status roles__check_unused(struct sql_session *session,
                                            const struct role *role);

@@ -11,7 +11,7 @@
 #include <stdio.h>
 
 #define HOLDS_MAX 16384U /* of one session */
-#define KEY_TEXT_BYTES 24
+#define KEY_TEXT_BYTES 32
 #define DEADLOCK_CHECK_NS INT64_C(1000000000)
 
 struct advisory_lock {
@@ -168,10 +168,12 @@ let_one_pass(struct advisory_locks *locks, struct store *store)
 
 /* ---- locks and holds; the mutex is held ---- */
 static struct advisory_lock *
-find_or_add_lock(struct advisory_locks *locks, const struct advisory_request *request)
+find_or_add_lock(struct advisory_locks *locks, uint32_t database,
+                 const struct advisory_request *request)
 {
     char key[KEY_TEXT_BYTES];
-    snprintf(key, sizeof(key), "%d:%llx", request->is_pair, (unsigned long long)request->key);
+    snprintf(key, sizeof(key), "%x:%d:%llx", database, request->is_pair,
+             (unsigned long long)request->key);
     struct named *named = names_find(&locks->locks, key);
     if (named != NULL) {
         return CONTAINER_OF(named, struct advisory_lock, named);
@@ -287,7 +289,8 @@ acquire(struct sql_context *cx, const struct advisory_request *request, bool *do
                               : clock_monotonic_ns(cx->engine->options.env->clock) + timeout_ns;
     enum status status = STATUS_OK;
     mutex_lock(&locks->mu);
-    struct advisory_lock *lock = owner->wanted = find_or_add_lock(locks, request);
+    struct advisory_lock *lock = owner->wanted =
+        find_or_add_lock(locks, cx->database_id, request);
     owner->wants_shared = request->shared;
     owner->wanted_since_us = clock_wall_us(cx->engine->options.env->clock);
     list_push_back(&lock->queue, &owner->queue_link);
@@ -325,7 +328,7 @@ release(struct sql_session *session, const struct advisory_request *request)
 {
     struct advisory_locks *locks = &session->engine->advisory;
     mutex_lock(&locks->mu);
-    struct advisory_lock *lock = find_or_add_lock(locks, request);
+    struct advisory_lock *lock = find_or_add_lock(locks, session->cx.database_id, request);
     struct advisory_hold *hold = find_hold(lock, &session->advisory, request);
     bool was_held = hold != NULL;
     if (was_held && --hold->count == 0) {

@@ -6,6 +6,7 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/cursor/cursor.h"
@@ -16,6 +17,7 @@
 #include "sql/types/identifier.h"
 #include "sql/types/zone.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #define PG_CLASS_ID 1259 /* builtin.def */
@@ -177,7 +179,8 @@ open_context(struct sql_engine *engine, struct waiter *waiter, struct arena *are
         .txn = txn,
         .arena = arena,
         .diag = diag,
-        .database = "postgres",
+        .database = DATABASE_POSTGRES_NAME,
+        .database_id = DATABASE_POSTGRES_OID,
     };
     return STATUS_OK;
 }
@@ -189,6 +192,18 @@ sql_engine_tablespaces(struct sql_engine *engine, struct waiter *waiter, struct 
     struct sql_context cx;
     TRY(open_context(engine, waiter, arena, &cx, diag));
     enum status status = catalog_tablespaces(&cx, list_out);
+    catalog_unref(cx.catalog);
+    txn_abort(cx.txn);
+    return status;
+}
+
+enum status
+sql_engine_databases(struct sql_engine *engine, struct waiter *waiter, struct arena *arena,
+                     struct database_list *list_out, struct diag *diag)
+{
+    struct sql_context cx;
+    TRY(open_context(engine, waiter, arena, &cx, diag));
+    enum status status = catalog_used_databases(&cx, list_out);
     catalog_unref(cx.catalog);
     txn_abort(cx.txn);
     return status;
@@ -227,9 +242,17 @@ sql_engine_put_node_keys(struct sql_engine *engine, struct waiter *waiter,
 }
 
 static enum status
-examine_index(struct sql_context *cx, struct computed_index *computed, struct buf *name_out)
+examine_index(struct sql_context *cx, struct computed_index *computed,
+              struct index_name *name_out)
 {
     const struct table_def *table;
+    struct database database;
+    TRY(catalog_database_of_relation(cx, computed->table, &cx->database_id));
+    TRY(catalog_database_by_id(cx, cx->database_id, &database));
+    if (database.id == 0) {
+        return STATUS_NOT_FOUND;
+    }
+    snprintf(name_out->database, sizeof(name_out->database), "%s", database.name);
     TRY(catalog_find_table_by_id(cx, computed->table, &table));
     for (unsigned i = 0; table != NULL && i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
@@ -241,9 +264,9 @@ examine_index(struct sql_context *cx, struct computed_index *computed, struct bu
             TRY(stored_bind_index(cx, table, index, &exprs));
             computed->staleness = stored_index_staleness(cx, index, &exprs);
         }
-        identifier_quote(slice_from_text(table->schema_name), name_out);
-        buf_append_text(name_out, ".");
-        identifier_quote(slice_from_text(index->name), name_out);
+        identifier_quote(slice_from_text(table->schema_name), &name_out->text);
+        buf_append_text(&name_out->text, ".");
+        identifier_quote(slice_from_text(index->name), &name_out->text);
         return STATUS_OK;
     }
     return STATUS_NOT_FOUND;
@@ -251,7 +274,7 @@ examine_index(struct sql_context *cx, struct computed_index *computed, struct bu
 
 enum status
 sql_engine_examine_index(struct sql_engine *engine, struct waiter *waiter,
-                         struct computed_index *index_io, struct buf *name_out,
+                         struct computed_index *index_io, struct index_name *name_out,
                          struct diag *diag)
 {
     struct arena arena;

@@ -185,8 +185,7 @@ enum status
 session__apply_role_settings(struct sql_session *session)
 {
     struct sql_context *cx = &session->cx;
-    uint32_t role = session->login_role, database;
-    TRY(securable_find(cx, ACL_DATABASE, session->database, &database));
+    uint32_t role = session->login_role, database = cx->database_id;
     const uint32_t keys[][2] = {{0, 0}, {0, database}, {role, 0}, {role, database}};
     for (unsigned i = 0; i < ARRAY_SIZE(keys); i++) { /* a later one wins */
         struct role_setting *one;

@@ -3,6 +3,7 @@
 #include "sql/session/session.h"
 #include "base/env.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/cursor/cursor.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/func/func_catalog.h"
@@ -39,17 +40,55 @@ end_startup(struct sql_session *session, enum status status)
     return status;
 }
 
+/* The session is in `postgres` so far, and stays there if the name is unknown: the role is
+ * checked first. A client may come at once after CREATE DATABASE, so a replica catches up. */
+static enum status
+enter_database(struct sql_session *session, struct diag *diag)
+{
+    struct sql_context *cx = &session->cx;
+    struct database database;
+    const bool is_replica = session__in_recovery(cx);
+    if (is_replica && cx->host->catch_up != NULL) {
+        (void)cx->host->catch_up(cx->host_arg, session->waiter);
+    }
+    TRY(begin_startup(session, diag));
+    TRY(end_startup(session, catalog_database_by_name(cx, session->database, &database)));
+    if (database.id == 0) {
+        return begin_startup(session, diag);
+    }
+    cx->database_id = database.id;
+    catalog_unref(cx->catalog);
+    cx->catalog = NULL;
+    TRY(begin_startup(session, diag));
+    TRY(is_replica ? STATUS_OK
+                   : table_lock(cx->txn, (struct object_id){database.id},
+                                TABLE_LOCK_ROW_EXCLUSIVE, LOCK_WAIT, diag));
+    session__forget_snapshot(session);
+    return session_snapshot(session, diag);
+}
+
+/* The node works in a database also if it takes no connections. */
+static enum status
+check_node_login(struct sql_session *session, struct role *role_out)
+{
+    struct database database;
+    TRY(catalog_require_database(&session->cx, session->database, &database));
+    return catalog_role_by_id(&session->cx, BOOTSTRAP_ROLE, role_out);
+}
+
 static enum status
 log_in(struct sql_session *session, struct diag *diag)
 {
     struct role role;
-    TRY(begin_startup(session, diag));
+    TRY(strcmp(session->database, DATABASE_POSTGRES_NAME) == 0 ? begin_startup(session, diag)
+                                                               : enter_database(session, diag));
     TRY(session->is_of_node
-            ? catalog_role_by_id(&session->cx, BOOTSTRAP_ROLE, &role)
+            ? check_node_login(session, &role)
             : catalog_check_login(&session->cx, session->user, session->database, &role));
     mutex_lock(&session->engine->sessions_mu);
     session->login_role = role.id;
     mutex_unlock(&session->engine->sessions_mu);
+    accounted_login(session);
     TRY(settings_set_role(&session->settings, SETTING_SESSION_AUTHORIZATION, &role,
                           SCOPE_STARTUP, diag));
     return session->is_of_node ? STATUS_OK : session__apply_role_settings(session);
@@ -76,6 +115,7 @@ fill_context(struct sql_session *session)
         .access_cache = &session->access_cache,
         .advice = &session->accounts.writers[BOOK_ADVICE],
         .database = session->database,
+        .database_id = DATABASE_POSTGRES_OID,
         .search_path = &session->settings.search_path,
         .disabled = &session->settings.disabled,
         .style = &session->settings.style,
@@ -505,8 +545,8 @@ find_session(struct sql_engine *engine, uint64_t session_no)
     return NULL;
 }
 
-static enum status
-check_interrupt(struct sql_context *cx, uint32_t role, bool terminates)
+enum status
+session__check_interrupt(struct sql_context *cx, uint32_t role, bool terminates)
 {
     bool is_superuser, inherits, signals;
     TRY(access_has_attribute(cx, role, ROLE_SUPERUSER, &is_superuser));
@@ -553,14 +593,15 @@ interrupt_elsewhere(struct sql_context *cx, struct session_signal signal, bool *
     if (signal.role == 0) {
         return STATUS_OK;
     }
-    TRY(check_interrupt(cx, signal.role, signal.terminates));
+    TRY(session__check_interrupt(cx, signal.role, signal.terminates));
     TRY(cx->host->signal_elsewhere(cx->host_arg, cx->session->waiter, &signal, cx->diag));
     *found_out = signal.role != 0;
     return STATUS_OK;
 }
 
-static enum status
-hook_interrupt(struct sql_context *cx, uint64_t session_no, bool terminates, bool *found_out)
+enum status
+session__interrupt(struct sql_context *cx, uint64_t session_no, bool terminates,
+                   bool *found_out)
 {
     struct sql_engine *engine = cx->engine;
     mutex_lock(&engine->sessions_mu);
@@ -572,7 +613,7 @@ hook_interrupt(struct sql_context *cx, uint64_t session_no, bool terminates, boo
                                               .terminates = terminates};
         return interrupt_elsewhere(cx, signal, found_out);
     }
-    TRY(check_interrupt(cx, role, terminates)); /* it may wait for pages */
+    TRY(session__check_interrupt(cx, role, terminates)); /* it may wait for pages */
     mutex_lock(&engine->sessions_mu);
     session = find_session(engine, session_no);
     *found_out = session != NULL && session->login_role == role;
@@ -644,7 +685,7 @@ session__hooks(void)
         .setting = session__read_setting,
         .set_setting = hook_set_setting,
         .in_recovery = session__in_recovery,
-        .interrupt = hook_interrupt,
+        .interrupt = session__interrupt,
         .audit = audited_call,
         .list_locks = sql_list_locks,
         .table_count = monitored_table_count,

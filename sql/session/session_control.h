@@ -13,6 +13,13 @@ struct sql_text;
 MUST_CHECK enum status session__set(struct sql_context *cx, const char *name, const char *value,
                                     enum setting_scope scope);
 
+/* 42501 unless the current role may cancel, or end, a session of `role`. */
+MUST_CHECK enum status session__check_interrupt(struct sql_context *cx, uint32_t role,
+                                                bool terminates);
+/* pg_cancel_backend() or pg_terminate_backend() of a session on any node. */
+MUST_CHECK enum status session__interrupt(struct sql_context *cx, uint64_t session_no,
+                                          bool terminates, bool *found_out);
+
 /* ---- reads.c ---- */
 bool run__reads_for_client(const struct ast_statement *ast);
 /* Tries to bring a replica up to date. False: its definitions may be behind the primary's. */

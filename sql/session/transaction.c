@@ -16,6 +16,7 @@
 #include "sql/define/define.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/commit.h"
+#include "sql/session/database_sessions.h"
 #include "sql/session/large_objects.h"
 #include "sql/session/literals.h"
 #include "sql/session/maintenance/maintenance.h"
@@ -112,8 +113,9 @@ session_drop_catalogs(struct sql_session *session)
 
 /* Definitions as the snapshot sees them. A snapshot taken between the two publications (above)
  * has not seen the newest change: what is loaded by it must not pass for the definitions of
- * that catalog CSN, neither in the shared cache nor at the session's next statement. */
-static void
+ * that catalog CSN, neither in the shared cache nor at the session's next statement.
+ * Returns whether the session has taken another generation. */
+static bool
 choose_catalog(struct sql_session *session)
 {
     uint64_t newest = store_catalog_csn(session->cx.store);
@@ -131,10 +133,12 @@ choose_catalog(struct sql_session *session)
     } else if (catalog == NULL || catalog_is_private(catalog) ||
                catalog_csn(catalog).v != newest ||
                catalog_has_temporary(catalog) != temporary_used(&session->cx)) {
-        struct catalog *(*at)(struct catalogs *, struct csn) =
+        struct catalog *(*at)(struct catalogs *, uint32_t, struct csn) =
             temporary_used(&session->cx) ? catalogs_with_temporary : catalogs_at;
-        set_catalog(session, at(session->engine->catalogs, (struct csn){newest}));
+        set_catalog(session, at(session->engine->catalogs, session->cx.database_id,
+                                (struct csn){newest}));
     }
+    return session->cx.catalog != catalog;
 }
 
 /* What open runs will look through again stays, whatever vacuum does meanwhile. */
@@ -162,7 +166,6 @@ keep_open_snapshots(struct sql_session *session)
 enum status
 session_refresh_latest(struct sql_session *session, struct diag *diag)
 {
-    UNUSED(diag);
     ASSERT(session->transaction.txn != NULL);
     saved_context__look_ahead(session);
     keep_open_snapshots(session);
@@ -183,8 +186,7 @@ session_refresh_latest(struct sql_session *session, struct diag *diag)
                  store_catalog_csn(session->cx.store) &&
              --attempts_left > 0);
     session->transaction.snapshot_taken = true;
-    choose_catalog(session);
-    return STATUS_OK;
+    return choose_catalog(session) ? database_check_own(session, diag) : STATUS_OK;
 }
 
 static void

@@ -5,9 +5,8 @@ up 1
 must "$P" "CREATE ROLE ann LOGIN CONNECTION LIMIT 0; CREATE ROLE boss LOGIN SUPERUSER CONNECTION LIMIT 0"
 PGUSER=ann refused 'too many connections for role "ann"' sql "$P" "SELECT 1"
 must "$P" "CREATE ROLE bob LOGIN; ALTER DATABASE postgres CONNECTION LIMIT 0"
-for name in postgres template1; do
-    PGUSER=bob PGDATABASE=$name refused "too many connections for database" sql "$P" "SELECT 1"
-done
+PGUSER=bob refused "too many connections for database" sql "$P" "SELECT 1"
+PGUSER=bob PGDATABASE=template1 must "$P" "SELECT"
 must "$P" "ALTER DATABASE postgres CONNECTION LIMIT -1"
 PGUSER=bob must "$P" "SELECT"
 must "$P" "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC; GRANT CONNECT ON DATABASE postgres TO ann"

@@ -18,6 +18,8 @@ WAITING=(
     "ALTER SYSTEM SET wal.mark_sync_interval_ms = 20"
     "ALTER SYSTEM SET archive_command = 'true %p %f'"
     "ALTER SYSTEM RESET auth.rules"
+    "CREATE DATABASE shop"
+    "COMMENT ON DATABASE postgres IS 'first'"
 )
 # Release 0.6.0 accepts these patterns in a definition, and fails when it runs them.
 ACCEPTED=(
@@ -57,6 +59,7 @@ say "before finalize"
 for statement in "${WAITING[@]}" "INSERT INTO patterns VALUES ('(?b)a')" "ALTER TABLE w DROP a" "ALTER TABLE w ALTER a TYPE text"; do
     waits "$statement"
 done
+PGDATABASE=template1 waits "CREATE SCHEMA s"
 new_views=$(must "$P" "SELECT oid::regclass FROM pg_class WHERE relkind = 'v' AND oid <> ALL ('$old_views')")
 [ -n "$new_views" ] || fail "no new views"
 for view in $new_views; do
@@ -105,3 +108,5 @@ must "$P" "CREATE OR REPLACE VIEW whole AS SELECT count(w) FROM w; ALTER TABLE w
 wait_for 60 sql "$P" "INSERT INTO t VALUES ('a'); INSERT INTO parts VALUES ('a')" 2>/dev/null
 must "$P" "RESTORE SNAPSHOT early" 2>/dev/null
 equal "keys after the restore of a snapshot that lacks their table" "16 77|1" "$(own_keys)"
+must "$P" "CREATE DATABASE shop"
+equal "tables of a new database" 0 "$(PGDATABASE=shop must "$P" "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'")"

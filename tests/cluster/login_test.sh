@@ -26,7 +26,7 @@ equal "a member of the group" ann "$(as ann -)"
 refused "rejects connection" as bob bean
 PGDATABASE=ann refused "rejects connection" as ann -
 PGDATABASE=staff refused "rejects connection" as ann -
-equal "the other name of the database" ann "$(PGDATABASE=template1 as ann -)"
+PGDATABASE=template1 refused "no pg_hba.conf entry" as ann -
 PGDATABASE=other refused "no pg_hba.conf entry" as ann -
 rules n1 'host all all all trust' 'host all all all ident'
 refused "rejects connection" as bob bean

@@ -3,13 +3,15 @@
 const PATIENCE_MS = 15000;
 let authorization = null;
 
-// What /api/v1/auth/login said: username, superuser, node_name.
+// What /api/v1/auth/login said: username, superuser, node_name. `database` is the chosen one, if any.
 export const session = {};
 
 // Resolves to the answer. Rejects with the JSON error and its HTTP `status`, which is 0 without an answer.
 export async function call(path, body = {}, signal = undefined) {
   const headers = {"Content-Type": "application/json", "X-Requested-With": "console"};
   if (authorization) headers.Authorization = authorization;
+  // A header holds bytes, and the server reads them as UTF-8.
+  if (session.database) headers["RustyDB-Database"] = String.fromCharCode(...new TextEncoder().encode(session.database));
   let response, answer;
   try {
     response = await fetch(`api/v1/${path}`, {method: "POST", headers, body: JSON.stringify(body), signal});
@@ -33,5 +35,6 @@ export async function query(sql, params = []) {
 export async function logIn(role, password) {
   const bytes = new TextEncoder().encode(`${role}:${password}`);
   authorization = role === undefined ? null : `Basic ${btoa(String.fromCharCode(...bytes))}`;
+  session.database = undefined;
   Object.assign(session, await call("auth/login"));
 }

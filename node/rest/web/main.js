@@ -145,6 +145,19 @@ async function enter(role, password) {
   $("#console").hidden = false;
   $("#logout").hidden = role === undefined;
   openPage();
+  offerDatabases().catch(() => {}); // the page shows why the node does not answer
+}
+
+async function offerDatabases() {
+  const rows = await query(`SELECT datname FROM pg_database WHERE datallowconn AND datname <> 'template1'
+    AND has_database_privilege(oid, 'CONNECT') ORDER BY datname <> 'postgres', datname`);
+  $("#database").replaceChildren(...rows.map(({datname}) => el("option", {value: datname}, datname)));
+  $("#database").hidden = rows.length < 2;
+}
+
+function onDatabase(event) {
+  session.database = event.target.value;
+  openPage();
 }
 
 function onLogin(event) {
@@ -158,6 +171,7 @@ function onLogin(event) {
 
 $("nav").append(...PAGES.map(({id, title}, i) => el("a", {href: `#${id}`}, title, el("kbd", {"aria-hidden": "true"}, i + 1))));
 $("#login").addEventListener("submit", onLogin);
+$("#database").addEventListener("change", onDatabase);
 $("#skip").addEventListener("click", () => $("main").focus());
 $("#pause").addEventListener("click", togglePause);
 $("#theme").addEventListener("click", toggleTheme);

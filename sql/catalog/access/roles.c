@@ -228,7 +228,7 @@ enum status
 catalog_roles_of(struct sql_context *cx, uint32_t member, bool inherited,
                  struct role_set *set_out)
 {
-    struct value key = value_oid(DATABASE_POSTGRES_OID), *database;
+    struct value key = value_oid(cx->database_id), *database;
     bool has_members;
     *set_out = (struct role_set){0};
     add_to_set(cx->arena, set_out, member);
@@ -255,31 +255,6 @@ catalog_is_member(struct sql_context *cx, uint32_t role, uint32_t member, bool *
     enum status status = catalog_roles_of(cx, member, false, &roles);
     *is_member_out = status == STATUS_OK && role_set_has(&roles, role);
     return status;
-}
-
-enum status
-catalog_database_access(struct sql_context *cx, const char *name,
-                        struct database_access *access_out)
-{
-    *access_out = (struct database_access){.connection_limit = -1};
-    struct value key = value_text(name);
-    struct catalog_scan scan;
-    TRY(catalog__scan(cx, DATABASE_NAME_INDEX, &key, 1, &scan));
-    enum status status = catalog__scan_next(cx, &scan, &access_out->exists);
-    if (status == STATUS_OK && access_out->exists) {
-        access_out->allows_connections = scan.values[COL_PG_DATABASE_DATALLOWCONN].b != 0;
-        access_out->connection_limit = scan.values[COL_PG_DATABASE_DATCONNLIMIT].i32;
-    }
-    catalog__scan_close(&scan);
-    return status;
-}
-
-enum status
-catalog_limit_database(struct sql_context *cx, uint32_t id, int32_t connection_limit)
-{
-    struct value key = value_oid(id);
-    return catalog__set_field(cx, DATABASE_OID_INDEX, &key, 1, COL_PG_DATABASE_DATCONNLIMIT,
-                              value_i32(connection_limit));
 }
 
 enum status

@@ -48,11 +48,6 @@ struct role_set {
     uint32_t *ids;
 };
 
-struct database_access {
-    bool exists, allows_connections;
-    int32_t connection_limit;
-};
-
 MUST_CHECK enum status catalog_role_by_name(struct sql_context *cx, const char *name,
                                             struct role *role_out);
 MUST_CHECK enum status catalog_role_by_id(struct sql_context *cx, uint32_t id,
@@ -88,11 +83,6 @@ bool role_set_has(const struct role_set *set, uint32_t role);
 /* Is `member` the role itself, or a direct or indirect member of it? */
 MUST_CHECK enum status catalog_is_member(struct sql_context *cx, uint32_t role, uint32_t member,
                                          bool *is_member_out);
-
-MUST_CHECK enum status catalog_database_access(struct sql_context *cx, const char *name,
-                                               struct database_access *access_out);
-MUST_CHECK enum status catalog_limit_database(struct sql_context *cx, uint32_t id,
-                                              int32_t connection_limit);
 
 /* What ALTER ROLE .. SET has stored. Role or database 0: for all. */
 struct role_setting {

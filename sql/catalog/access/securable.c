@@ -5,6 +5,7 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/objects/object_rows.h"
@@ -58,6 +59,21 @@ place_of(struct object_ref ref, struct value keys_out[2])
         }
     }
     return &places[0];
+}
+
+bool
+securable_is_shared(struct object_ref ref)
+{
+    return ref.kind == ACL_DATABASE || ref.kind == ACL_TABLESPACE;
+}
+
+/* Its privileges hold in all databases, and belong to the database `postgres`. */
+static bool
+is_built_in(struct object_ref ref)
+{
+    return ref.id < CATALOG_OBJECT_ID_END && !securable_is_shared(ref) &&
+           ref.kind != ACL_LARGE_OBJECT &&
+           (ref.kind != ACL_SCHEMA || !schema_is_first_public(ref.id));
 }
 
 /* The built-in relations with passwords or users' values. Everybody may read the others. */
@@ -206,6 +222,9 @@ securable_store(struct sql_context *cx, const struct securable *object)
     struct value keys[2];
     struct acl_edit edit = {
         place_of(object->ref, keys), value_oid(object->owner), {.is_null = true}};
+    TRY(is_built_in(object->ref)
+            ? catalog_require_postgres(cx, "a change of privileges on a built-in object")
+            : STATUS_OK);
     TRY(catalog_hold_role(cx, object->owner));
     if (object->has_acl && (object->acl.count > 0 || object->ref.kind != ACL_COLUMN)) {
         TRY(catalog__acl_value(cx, &object->acl, &edit.acl));
@@ -322,6 +341,9 @@ collect(struct sql_context *cx, const struct acl_place *place, uint32_t role, st
             place->kind != 0 ? place->kind : (enum acl_kind)v[COL_RUSTYDB_ACL_KIND].b, v[0].u32,
             place->kind == ACL_COLUMN ? (unsigned)v[COL_PG_ATTRIBUTE_ATTNUM].i16 : 0};
         bool is_mirror = place->kind == ACL_RELATION && ref.id < CATALOG_OBJECT_ID_END;
+        if (is_built_in(ref) && cx->database_id != DATABASE_POSTGRES_OID) {
+            continue;
+        }
         if ((!v[place->acl_no].is_null && !is_mirror) || v[place->owner_no].u32 == role) {
             buf_append(refs, &ref, sizeof(ref));
         }

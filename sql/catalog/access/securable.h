@@ -9,7 +9,6 @@
 #include "sql/catalog/catalog.h"
 #include "sql/func/system/acl.h"
 
-#define DATABASE_POSTGRES_OID 5u /* as PostgreSQL's */
 #define LANGUAGE_INTERNAL_OID 12u
 #define LANGUAGE_SQL_OID 14u
 #define LANGUAGE_PLPGSQL_OID 16300u
@@ -39,6 +38,9 @@ type_securable_id(const struct type *type)
 {
     return type_owner(type_named(type))->oid;
 }
+
+/* Is it a database or a tablespace, which belong to no database? */
+bool securable_is_shared(struct object_ref ref);
 
 /* An object that does not exist reads as one of the first role. */
 MUST_CHECK enum status securable_load(struct sql_context *cx, struct object_ref ref,

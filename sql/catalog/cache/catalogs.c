@@ -73,13 +73,23 @@ catalogs_set_views(struct catalogs *catalogs, catalog_view_fn show,
     catalogs->show_view = show;
 }
 
+static void
+release_current(struct catalog *list)
+{
+    while (list != NULL) {
+        struct catalog *next = list->next_current;
+        catalog_unref(list);
+        list = next;
+    }
+}
+
 void
 catalogs_close(struct catalogs *catalogs)
 {
     if (catalogs == NULL) {
         return;
     }
-    catalog_unref(catalogs->current);
+    release_current(catalogs->current);
     mutex_deinit(&catalogs->mu);
     arena_deinit(&catalogs->arena);
     arena_deinit(&catalogs->type_arena);
@@ -98,24 +108,33 @@ catalog_new(struct catalogs *catalogs)
 }
 
 struct catalog *
-catalogs_at(struct catalogs *catalogs, struct csn csn)
+catalogs_at(struct catalogs *catalogs, uint32_t database, struct csn csn)
 {
     struct catalog *replaced = NULL;
     mutex_lock(&catalogs->mu);
-    struct catalog *catalog = catalogs->current;
-    if (catalog == NULL || catalog->csn.v != csn.v) {
+    if (catalogs->current != NULL && catalogs->current->csn.v < csn.v) {
+        replaced = catalogs->current;
+        catalogs->current = NULL;
+    }
+    /* A session that looked earlier must not bring an older generation back. */
+    bool is_current = catalogs->current == NULL || catalogs->current->csn.v == csn.v;
+    struct catalog *catalog = is_current ? catalogs->current : NULL;
+    while (catalog != NULL && catalog->database != database) {
+        catalog = catalog->next_current;
+    }
+    if (catalog == NULL) {
         catalog = catalog_new(catalogs);
         catalog->csn = csn;
-        /* A session that looked earlier must not bring an older generation back. */
-        if (catalogs->current == NULL || catalogs->current->csn.v < csn.v) {
-            replaced = catalogs->current;
+        catalog->database = database;
+        if (is_current) {
+            catalog->next_current = catalogs->current;
             catalogs->current = catalog_ref(catalog);
         }
     } else {
         catalog_ref(catalog);
     }
     mutex_unlock(&catalogs->mu);
-    catalog_unref(replaced);
+    release_current(replaced);
     return catalog;
 }
 
@@ -187,11 +206,11 @@ catalog_view_rows(struct sql_context *cx, const struct table_def *view,
 }
 
 struct catalog *
-catalogs_with_temporary(struct catalogs *catalogs, struct csn csn)
+catalogs_with_temporary(struct catalogs *catalogs, uint32_t database, struct csn csn)
 {
     struct catalog *catalog = catalog_new(catalogs);
     catalog->csn = csn;
-    catalog->shared = catalogs_at(catalogs, csn);
+    catalog->shared = catalogs_at(catalogs, database, csn);
     return catalog;
 }
 

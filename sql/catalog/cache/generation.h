@@ -26,11 +26,13 @@ struct catalog {
     struct catalogs *catalogs;
     _Atomic(unsigned) reference_count;
     uint64_t version;
-    struct csn csn;           /* shared ones: the catalog CSN it holds for */
-    struct csn ahead_csn;     /* private: see catalogs_ahead(); else 0 */
-    bool is_private;          /* of one transaction; not in catalogs->current */
-    bool is_past;             /* private: of a named snapshot */
-    bool has_changes;         /* private: the transaction has changed definitions */
+    struct csn csn;               /* shared ones: the catalog CSN it holds for */
+    uint32_t database;            /* shared ones: whose definitions they are */
+    struct catalog *next_current; /* guarded by catalogs->mu */
+    struct csn ahead_csn;         /* private: see catalogs_ahead(); else 0 */
+    bool is_private;              /* of one transaction; not in catalogs->current */
+    bool is_past;                 /* private: of a named snapshot */
+    bool has_changes;             /* private: the transaction has changed definitions */
     struct catalog *previous; /* private: what the transaction used before it; a reference */
     /* Where a session with temporary objects has all other definitions; a reference. NULL: they
      * are here. */
@@ -60,8 +62,8 @@ struct catalogs {
     catalog_partition_fn show_partition;
     catalog_updatable_fn view_is_updatable;
     _Atomic(uint64_t) next_version;
-    struct mutex mu; /* rank LEAF; below it: all that follows */
-    struct catalog *current;
+    struct mutex mu;         /* rank LEAF; below it: all that follows */
+    struct catalog *current; /* a list: one for each database in use, all of one CSN */
     struct known_type *types[CATALOG_BUCKETS]; /* known_types.c; by oid */
     struct arena type_arena;
     struct list referring; /* struct temporary of sessions; references.c */

@@ -6,6 +6,7 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/temporary.h"
@@ -29,14 +30,20 @@ find_oid(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     return status;
 }
 
+static enum status
+find_schema(struct sql_context *cx, const char *name, uint32_t *id_out)
+{
+    const struct value keys[] = {value_text(name), value_oid(cx->database_id)};
+    return find_oid(cx, NAMESPACE_NAME_INDEX, keys, 2, id_out);
+}
+
 /* Nearly every statement asks for it: a generation of the catalog looks it up once. */
 static enum status
 find_public(struct sql_context *cx, uint32_t *id_out)
 {
     *id_out = atomic_load(&cx->catalog->public_schema);
     if (*id_out == 0) {
-        struct value key = value_text("public");
-        TRY(find_oid(cx, NAMESPACE_NAME_INDEX, &key, 1, id_out));
+        TRY(find_schema(cx, "public", id_out));
         atomic_store(&cx->catalog->public_schema, *id_out);
     }
     return STATUS_OK;
@@ -60,8 +67,7 @@ catalog_schema_id(struct sql_context *cx, const char *name, uint32_t *id_out)
         *id_out = temporary_schema(cx);
         return STATUS_OK;
     }
-    struct value key = value_text(name); /* of the one database that has tables */
-    return find_oid(cx, NAMESPACE_NAME_INDEX, &key, 1, id_out);
+    return find_schema(cx, name, id_out);
 }
 
 enum status
@@ -80,20 +86,15 @@ catalog_role_id(struct sql_context *cx, const char *name, uint32_t *id_out)
     return find_oid(cx, AUTHID_NAME_INDEX, &key, 1, id_out);
 }
 
-/* A session in a template sees the tables of `postgres`, so it needs CONNECT on both. */
 static enum status
-check_connect(struct sql_context *cx, uint32_t role, const char *database)
+check_connect(struct sql_context *cx, uint32_t role, const struct database *database)
 {
-    struct object_ref named = {.kind = ACL_DATABASE},
-                      shared = {ACL_DATABASE, DATABASE_POSTGRES_OID, 0};
-    uint32_t on_named, on_shared;
-    TRY(securable_find(cx, ACL_DATABASE, database, &named.id));
-    TRY(access_rights(cx, role, named, &on_named));
-    TRY(access_rights(cx, role, shared, &on_shared));
-    if ((on_named & on_shared & RIGHT_CONNECT) != 0) {
+    uint32_t rights;
+    TRY(access_rights(cx, role, (struct object_ref){ACL_DATABASE, database->id, 0}, &rights));
+    if ((rights & RIGHT_CONNECT) != 0) {
         return STATUS_OK;
     }
-    access_deny(cx, "permission denied for database \"%s\"", database);
+    access_deny(cx, "permission denied for database \"%s\"", database->name);
     diag_detail(cx->diag, "User does not have CONNECT privilege.");
     return STATUS_INVALID;
 }
@@ -113,9 +114,10 @@ catalog_check_login(struct sql_context *cx, const char *name, const char *databa
         return STATUS_NOT_FOUND;
     }
     *role_out = role;
-    struct database_access access;
-    TRY(catalog_database_access(cx, database, &access));
-    if (!access.exists) {
+    struct database access;
+    TRY(catalog_database_by_name(cx, database, &access));
+    /* A session has chosen its database by the name, which may mean another one now. */
+    if (access.id == 0 || (cx->database_id != DATABASE_ALL && access.id != cx->database_id)) {
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_CATALOG_NAME,
                          "database \"%s\" does not exist", database);
     }
@@ -123,7 +125,7 @@ catalog_check_login(struct sql_context *cx, const char *name, const char *databa
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "database \"%s\" is not currently accepting connections", database);
     }
-    return check_connect(cx, role.id, database);
+    return check_connect(cx, role.id, &access);
 }
 
 enum status

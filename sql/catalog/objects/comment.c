@@ -4,6 +4,7 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
@@ -21,6 +22,10 @@ catalog_set_comment(struct sql_context *cx, const struct comment_place *place, c
 {
     struct value keys[3];
     key_of(place, keys);
+    if (place->object < CATALOG_OBJECT_ID_END && !comment_is_shared(place->class_id) &&
+        !schema_is_first_public(place->object)) {
+        TRY(catalog_require_postgres(cx, "COMMENT on a built-in object"));
+    }
     TRY(references_hold_commented(cx, place->class_id, place->object));
     TRY(catalog__delete_where(cx, COMMENT_INDEX, keys, 3));
     if (text != NULL && text[0] != '\0') {
@@ -69,7 +74,7 @@ catalog__add_comment_rows(struct sql_context *cx, bool of_shared, struct view_ro
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
         if (status == STATUS_OK && found &&
-            (scan.values[COL_RUSTYDB_COMMENT_CLASSOID].u32 == COMMENT_ON_ROLE) == of_shared) {
+            comment_is_shared(scan.values[COL_RUSTYDB_COMMENT_CLASSOID].u32) == of_shared) {
             struct value *v = view_rows_add(rows);
             memcpy(v, scan.values, 3 * sizeof(*v));
             v[rows->column_count - 1] = (struct value){

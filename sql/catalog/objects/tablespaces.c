@@ -100,8 +100,10 @@ measure(struct sql_context *cx, uint32_t id, unsigned *count_out, uint64_t *byte
     enum status status;
     *count_out = 0;
     *bytes_out = 0;
-    TRY(catalog__scan_all(cx, PG_CLASS_OID, &scan));
-    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+    struct sql_context all = *cx;
+    all.database_id = DATABASE_ALL;
+    TRY(catalog__scan_all(&all, PG_CLASS_OID, &scan));
+    while ((status = catalog__scan_next(&all, &scan, &found)) == STATUS_OK && found) {
         const struct value *v = scan.values;
         if (v[COL_PG_CLASS_RELTABLESPACE].u32 == id) {
             ++*count_out;

@@ -5,7 +5,7 @@
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
-#include "sql/catalog/objects/tablespaces.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/rows/rows.h"
 
 static enum status
@@ -19,29 +19,42 @@ add_namespace(struct sql_context *cx, uint32_t id, const char *name, uint32_t ow
     row.values[COL_PG_NAMESPACE_NSPOWNER] = value_oid(owner);
     row.values[COL_PG_NAMESPACE_NSPACL] = value_array(cx->arena, TYPE_TEXT_ARRAY, acl);
     row.values[COL_PG_NAMESPACE_NSPDATABASE] = value_oid(database);
-    return catalog__insert(cx, PG_NAMESPACE_OID, row.values);
+    return catalog__insert_unheld(cx, row.table, row.values);
 }
 
 static enum status
 add_database(struct sql_context *cx, uint32_t id, const char *name, bool is_template,
              bool allows_connections)
 {
-    struct catalog_row row;
-    catalog__row_init(cx->catalog->catalogs, &row, PG_DATABASE_OID);
-    struct value *v = row.values;
-    v[COL_PG_DATABASE_OID] = value_oid(id);
-    v[COL_PG_DATABASE_DATNAME] = value_text(name);
-    v[COL_PG_DATABASE_DATDBA] = value_oid(OWNER_OID);
-    v[COL_PG_DATABASE_ENCODING] = value_i32(6); /* UTF8 */
-    v[COL_PG_DATABASE_DATLOCPROVIDER] = value_char('c');
-    v[COL_PG_DATABASE_DATISTEMPLATE] = value_bool(is_template);
-    v[COL_PG_DATABASE_DATALLOWCONN] = value_bool(allows_connections);
-    v[COL_PG_DATABASE_DATCONNLIMIT] = value_i32(-1);
-    v[COL_PG_DATABASE_DATTABLESPACE] = value_oid(TABLESPACE_DEFAULT_OID);
-    v[COL_PG_DATABASE_DATCOLLATE] = v[COL_PG_DATABASE_DATCTYPE] = value_text("C.UTF-8");
-    v[COL_PG_DATABASE_DATACL] =
-        value_array(cx->arena, TYPE_TEXT_ARRAY, is_template ? TEMPLATE_ACL : NULL);
-    return catalog__insert(cx, PG_DATABASE_OID, row.values);
+    const struct database database = {.id = id,
+                                      .owner = OWNER_OID,
+                                      .name = name,
+                                      .collate = DATABASE_LOCALE,
+                                      .ctype = DATABASE_LOCALE,
+                                      .is_template = is_template,
+                                      .allows_connections = allows_connections,
+                                      .connection_limit = -1};
+    return catalog__add_database_row(cx, &database, is_template ? TEMPLATE_ACL : NULL);
+}
+
+static enum status
+add_public_schema(const struct sql_context *cx, uint32_t database, uint32_t schema)
+{
+    struct sql_context in = *cx;
+    const struct value comment[] = {value_oid(schema), value_oid(COMMENT_ON_SCHEMA),
+                                    value_i32(0), value_text("standard public schema")};
+    in.database_id = database;
+    TRY(add_namespace(&in, schema, "public", ROLE_DATABASE_OWNER_OID, PUBLIC_SCHEMA_ACL,
+                      database));
+    return catalog__insert_unheld(
+        &in, catalog__builtin_by_id(cx->catalog->catalogs, RUSTYDB_COMMENT_OID), comment);
+}
+
+enum status
+catalog__add_templates(struct sql_context *cx)
+{
+    TRY(add_public_schema(cx, DATABASE_TEMPLATE0_OID, SCHEMA_PUBLIC_OF_TEMPLATE0));
+    return add_public_schema(cx, DATABASE_TEMPLATE1_OID, SCHEMA_PUBLIC_OF_TEMPLATE1);
 }
 
 static enum status
@@ -109,17 +122,18 @@ catalog_bootstrap(struct sql_context *cx)
     }
     TRY(catalog__describe_keys(cx, &(unsigned){0}));
     TRY(add_namespace(cx, SCHEMA_PG_CATALOG, "pg_catalog", OWNER_OID, SYSTEM_SCHEMA_ACL,
-                      DATABASE_SHARED_OID));
+                      DATABASE_ALL));
     TRY(add_namespace(cx, SCHEMA_PUBLIC, "public", ROLE_DATABASE_OWNER_OID, PUBLIC_SCHEMA_ACL,
                       DATABASE_POSTGRES_OID));
     TRY(add_namespace(cx, SCHEMA_INFORMATION, "information_schema", OWNER_OID,
-                      SYSTEM_SCHEMA_ACL, DATABASE_SHARED_OID));
+                      SYSTEM_SCHEMA_ACL, DATABASE_ALL));
     TRY(add_role(cx, OWNER_OID, BOOTSTRAP_ROLE_NAME, true));
     unsigned added = 0;
     TRY(catalog__add_predefined_roles(cx, &added));
-    TRY(add_database(cx, 1, "template1", true, true));
-    TRY(add_database(cx, 4, "template0", true, false));
-    TRY(add_database(cx, DATABASE_POSTGRES_OID, "postgres", false, true));
+    TRY(add_database(cx, DATABASE_TEMPLATE1_OID, "template1", true, true));
+    TRY(add_database(cx, DATABASE_TEMPLATE0_OID, "template0", true, false));
+    TRY(add_database(cx, DATABASE_POSTGRES_OID, DATABASE_POSTGRES_NAME, false, true));
+    TRY(catalog__add_templates(cx));
     txn_next_command(cx->txn);
     return STATUS_OK;
 }

@@ -34,7 +34,7 @@ catalog_add_schema(struct sql_context *cx, const char *name)
     row.values[COL_PG_NAMESPACE_NSPNAME] = value_text(name);
     row.values[COL_PG_NAMESPACE_NSPOWNER] = value_oid(sql_role(cx));
     TRY(catalog__new_acl(cx, ACL_SCHEMA, 0, &row.values[COL_PG_NAMESPACE_NSPACL]));
-    row.values[COL_PG_NAMESPACE_NSPDATABASE] = value_oid(DATABASE_POSTGRES_OID);
+    row.values[COL_PG_NAMESPACE_NSPDATABASE] = value_oid(cx->database_id);
     TRY(catalog__insert(cx, PG_NAMESPACE_OID, row.values));
     return catalog__finish_change(cx);
 }

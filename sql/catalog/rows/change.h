@@ -70,8 +70,8 @@ void catalogs_set_views(struct catalogs *catalogs, catalog_view_fn show,
 /* What functions ask of the catalog: for sql_context.catalog_hooks. */
 const struct func_catalog_hooks *catalog_func_hooks(void);
 void catalogs_close(struct catalogs *catalogs); /* no reference may be left */
-/* The shared generation of a catalog CSN, with a reference. */
-struct catalog *catalogs_at(struct catalogs *catalogs, struct csn csn);
+/* The shared generation of a database at a catalog CSN, with a reference. */
+struct catalog *catalogs_at(struct catalogs *catalogs, uint32_t database, struct csn csn);
 /* One of nobody else's: for a snapshot older than the newest catalog, and after DDL. Takes the
  * reference to `previous` (NULL is fine). */
 struct catalog *catalogs_private(struct catalogs *catalogs, struct catalog *previous);
@@ -86,7 +86,8 @@ bool catalog_has_changes(const struct catalog *catalog); /* by its own transacti
 MUST_CHECK enum status catalog_view_rows(struct sql_context *cx, const struct table_def *view,
                                          struct value **values_out, unsigned *row_count_out);
 /* One for a session that has temporary objects: theirs are its own, the others shared. */
-struct catalog *catalogs_with_temporary(struct catalogs *catalogs, struct csn csn);
+struct catalog *catalogs_with_temporary(struct catalogs *catalogs, uint32_t database,
+                                        struct csn csn);
 bool catalog_has_temporary(const struct catalog *catalog);
 struct catalog *catalog_ref(struct catalog *catalog);
 void catalog_unref(struct catalog *catalog); /* NULL is fine */
@@ -406,10 +407,17 @@ enum comment_class { /* the catalog that the object is in, as pg_description.cla
                      COMMENT_ON_TYPE = 1247,
                      COMMENT_ON_RELATION = 1259,
                      COMMENT_ON_ROLE = 1260,
+                     COMMENT_ON_DATABASE = 1262,
                      COMMENT_ON_CONSTRAINT = 2606,
                      COMMENT_ON_SCHEMA = 2615,
                      COMMENT_ON_POLICY = 3256,
 };
+/* Do all databases show the comments of that class? */
+static inline bool
+comment_is_shared(uint32_t class_id)
+{
+    return class_id == COMMENT_ON_ROLE || class_id == COMMENT_ON_DATABASE;
+}
 struct comment_place {
     uint32_t object, class_id;
     unsigned attribute_no; /* 0: the object itself */

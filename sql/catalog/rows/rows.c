@@ -4,7 +4,9 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/stamp.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/catalog/rows/temporary.h"
 #include "storage/txn/snapshot.h"
@@ -141,10 +143,14 @@ fetch_rows(struct sql_context *cx, struct catalog_scan *scan)
             TRY(table_scan_next(heap, scan->rows, ARRAY_SIZE(scan->rows), &scan->row_count,
                                 cx->diag));
         }
-        if (scan->row_count > 0 || scan->in_copy) {
+        if (scan->in_copy) {
             return STATUS_OK;
         }
-        scan->in_copy = true;
+        scan->in_copy = scan->row_count == 0;
+        scan->row_count = catalog_keep_own_rows(cx, scan->table, scan->rows, scan->row_count);
+        if (scan->row_count > 0) {
+            return STATUS_OK;
+        }
     }
 }
 
@@ -205,6 +211,25 @@ catalog__scan_close(struct catalog_scan *scan)
     scan->heap = scan->copy_heap = NULL;
 }
 
+uint32_t
+catalog__scan_database(const struct catalog_scan *scan)
+{
+    return catalog_database_of_row(scan->table, scan->rows[scan->next_row - 1].tuple);
+}
+
+struct value *
+catalog__scan_copy(struct sql_context *cx, const struct catalog_scan *scan)
+{
+    struct value *row = arena_array(cx->arena, struct value, scan->table->column_count);
+    for (unsigned i = 0; i < scan->table->column_count; i++) {
+        row[i] = scan->values[i];
+        if (!row[i].is_null && scan->table->columns[i].type->physical == PHYSICAL_BYTES) {
+            row[i].bytes = arena_copy(cx->arena, row[i].bytes);
+        }
+    }
+    return row;
+}
+
 enum status
 catalog__read_row(struct sql_context *cx, uint32_t index_id, const struct value *keys,
                   unsigned key_count, struct value **row_out)
@@ -215,14 +240,7 @@ catalog__read_row(struct sql_context *cx, uint32_t index_id, const struct value 
     TRY(catalog__scan(cx, index_id, keys, key_count, &scan));
     enum status status = catalog__scan_next(cx, &scan, &found);
     if (found) {
-        struct value *row = *row_out =
-            arena_array(cx->arena, struct value, scan.table->column_count);
-        for (unsigned i = 0; i < scan.table->column_count; i++) {
-            row[i] = scan.values[i];
-            if (!row[i].is_null && scan.table->columns[i].type->physical == PHYSICAL_BYTES) {
-                row[i].bytes = arena_copy(cx->arena, row[i].bytes);
-            }
-        }
+        *row_out = catalog__scan_copy(cx, &scan);
     }
     catalog__scan_close(&scan);
     return status;
@@ -240,7 +258,8 @@ catalog__has_table(struct sql_context *cx, uint32_t table_id, bool *has_out)
 }
 
 static void
-encode_row(const struct table_def *table, const struct value *values, struct buf *out)
+encode_row(const struct table_def *table, const struct value *values, uint32_t database,
+           struct buf *out)
 {
     struct column_value columns[CATALOG_COLUMNS_MAX];
     uint8_t scratch[CATALOG_COLUMNS_MAX][FIXED_BYTES];
@@ -250,7 +269,7 @@ encode_row(const struct table_def *table, const struct value *values, struct buf
             value_to_column(table->columns[i].type, &values[i], scratch[i], &columns[i]);
         }
     }
-    tuple_encode(out, table->storage.kinds, columns, table->column_count);
+    catalog_encode_row(table, columns, database, out);
 }
 
 /* Names the index that a change to a catalog table ran into. */
@@ -314,13 +333,32 @@ place_of(struct sql_context *cx, struct object_id table, struct row_id *row)
     return temporary_copy_of(cx, table);
 }
 
+/* The session's copies of catalog tables need no marks. */
+static uint32_t
+database_at(const struct sql_context *cx, struct object_id place)
+{
+    return object_is_temporary(place) ? DATABASE_ALL : cx->database_id;
+}
+
 enum status
 catalog__insert(struct sql_context *cx, uint32_t table_id, const struct value *values)
 {
     const struct table_def *table = builtin_table(cx, table_id);
-    struct object_id place = table->id;
     TRY(references_hold(cx, table_id, values, NULL));
     catalog__note_changed_row(cx, table_id, values);
+    /* Until finalize, only template1 has sessions beside `postgres`. */
+    if (cx->database_id == DATABASE_TEMPLATE1_OID && catalog_table_has_databases(table->id) &&
+        !is_temporary_row(table, values)) {
+        TRY(catalog_require_databases(cx, "a change of the database \"template1\""));
+    }
+    return catalog__insert_unheld(cx, table, values);
+}
+
+enum status
+catalog__insert_unheld(struct sql_context *cx, const struct table_def *table,
+                       const struct value *values)
+{
+    struct object_id place = table->id;
     if (is_temporary_row(table, values)) {
         const struct temporary_copy *copy = NULL;
         TRY(temporary__make(cx, table, &copy));
@@ -329,7 +367,7 @@ catalog__insert(struct sql_context *cx, uint32_t table_id, const struct value *v
         note_change_for_others(cx);
     }
     struct buf tuple = BUF_EMPTY;
-    encode_row(table, values, &tuple);
+    encode_row(table, values, database_at(cx, place), &tuple);
     struct change_result result = {0};
     enum status status = table_insert(cx->txn, place, buf_slice(&tuple), &result, cx->diag);
     buf_deinit(&tuple);
@@ -346,10 +384,10 @@ update_row(struct sql_context *cx, const struct table_def *table, struct row_ver
            const struct value *values, enum row_outcome *outcome_out, struct slice *newest_out)
 {
     struct buf tuple = BUF_EMPTY, newest = BUF_EMPTY;
-    encode_row(table, values, &tuple);
     struct change_result result = {0};
     struct row_version read = *read_io;
     struct object_id place = place_of(cx, table->id, &read.row);
+    encode_row(table, values, database_at(cx, place), &tuple);
     const struct snapshot own = look_ahead(cx, table->id.v);
     enum status status =
         table_update(cx->txn, place, read, buf_slice(&tuple), &newest, &result, cx->diag);
@@ -396,7 +434,7 @@ catalog__hash_definition(const struct table_def *table, const struct value *valu
         defining[i] = values[i];
         defining[i].is_null |= table->id.v == PG_CLASS_OID && is_class_fact(i);
     }
-    encode_row(table, defining, &tuple);
+    encode_row(table, defining, DATABASE_ALL, &tuple);
     uint64_t hash = hash64(buf_slice(&tuple), table->id.v);
     buf_deinit(&tuple);
     return hash;

@@ -5,6 +5,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/columns.h"
 
+struct database;
 struct new_column;
 struct new_index;
 struct temporary_copy;
@@ -120,6 +121,30 @@ catalog__kind_of(const struct value *class_row)
                                                : (enum relation_kind)kind;
 }
 
+/* Of a row of pg_class: has storage a table or a sequence with its id? */
+static inline bool
+catalog__has_storage(const struct value *class_row)
+{
+    enum relation_kind kind = catalog__kind_of(class_row);
+    return kind == RELATION_TABLE || kind == RELATION_MATERIALIZED || kind == RELATION_SEQUENCE;
+}
+
+/* What rustydb_default_acl has in the place of a schema in an entry for all schemas. It keeps
+ * the entries of different databases apart in the table's unique index. */
+static inline uint32_t
+catalog__all_schemas(const struct sql_context *cx)
+{
+    return cx->database_id == DATABASE_POSTGRES_OID ? 0 : cx->database_id;
+}
+
+/* ---- database.c ---- */
+/* `acl` may be NULL. */
+MUST_CHECK enum status catalog__add_database_row(struct sql_context *cx,
+                                                 const struct database *database,
+                                                 const char *acl);
+/* Has catalog__add_templates() run? */
+MUST_CHECK enum status catalog__has_databases(struct sql_context *cx, bool *has_out);
+
 /* ---- upgrade.c ---- */
 /* Adds the missing rows of pg_constraint about these indexes, and counts them. */
 MUST_CHECK enum status catalog__describe_keys(struct sql_context *cx, unsigned *changed_io);
@@ -140,6 +165,10 @@ MUST_CHECK enum status catalog__scan_all(struct sql_context *cx, uint32_t table_
 MUST_CHECK enum status catalog__scan_next(struct sql_context *cx, struct catalog_scan *scan,
                                           bool *found_out);
 void catalog__scan_close(struct catalog_scan *scan);
+/* Of the row at hand, in a table that has databases: its database, or DATABASE_ALL. */
+uint32_t catalog__scan_database(const struct catalog_scan *scan);
+/* The values of the row at hand, in cx->arena. */
+struct value *catalog__scan_copy(struct sql_context *cx, const struct catalog_scan *scan);
 /* The first row that the key finds, in cx->arena; NULL: none. */
 MUST_CHECK enum status catalog__read_row(struct sql_context *cx, uint32_t index_id,
                                          const struct value *keys, unsigned key_count,
@@ -149,6 +178,10 @@ MUST_CHECK enum status catalog__has_table(struct sql_context *cx, uint32_t table
                                           bool *has_out);
 MUST_CHECK enum status catalog__insert(struct sql_context *cx, uint32_t table_id,
                                        const struct value *values);
+/* The same without locks on the objects that the row names. */
+MUST_CHECK enum status catalog__insert_unheld(struct sql_context *cx,
+                                              const struct table_def *table,
+                                              const struct value *values);
 /* XX000 if another transaction has changed the row meanwhile, unless the two changes get along.
  * Only pg_class has such changes, and needs `old`, the row as it was read. */
 MUST_CHECK enum status catalog__update(struct sql_context *cx, uint32_t table_id,
@@ -199,6 +232,9 @@ uint8_t catalog__storage_flags(const struct type *type, char storage);
 /* ---- bootstrap.c ---- */
 MUST_CHECK enum status catalog__add_predefined_roles(struct sql_context *cx,
                                                      unsigned *changed_io);
+
+/* Gives template0 and template1 their schemas. The catalog tables have room for marks. */
+MUST_CHECK enum status catalog__add_templates(struct sql_context *cx);
 
 /* ---- temporary.c ---- */
 const struct temporary_copy *temporary__find(const struct sql_context *cx,

@@ -119,7 +119,7 @@ describe_schema(struct sql_context *cx)
     row.values[COL_PG_NAMESPACE_OID] = key;
     row.values[COL_PG_NAMESPACE_NSPNAME] = value_text(cx->temporary->schema_name);
     row.values[COL_PG_NAMESPACE_NSPOWNER] = value_oid(OWNER_OID);
-    row.values[COL_PG_NAMESPACE_NSPDATABASE] = value_oid(DATABASE_POSTGRES_OID);
+    row.values[COL_PG_NAMESPACE_NSPDATABASE] = value_oid(cx->database_id);
     TRY(catalog__insert(cx, PG_NAMESPACE_OID, row.values));
     txn_next_command(cx->txn);
     return STATUS_OK;

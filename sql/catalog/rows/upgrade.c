@@ -9,6 +9,8 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/database.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "storage/page/pages_versions.h"
 
@@ -44,7 +46,8 @@ catalog__create_builtin(struct sql_context *cx, const struct table_def *table)
     if (table->kind != RELATION_TABLE) {
         return STATUS_OK;
     }
-    TRY(table_create(cx->txn, table->id, &table->storage, cx->diag));
+    TRY(table_create(cx->txn, table->id, catalog_stored_definition(cx->arena, table),
+                     cx->diag));
     for (unsigned i = 0; i < table->index_count; i++) {
         struct change_result result = {0};
         TRY(index_create(cx->txn, &table->indexes[i].storage, &result, cx->diag));
@@ -240,7 +243,8 @@ upgrade_relation(struct sql_context *cx, const struct table_def *table, unsigned
         /* Rows are there: columns can only be added, and a later version's stay. */
         same = same || alike != stored;
         if (!same) {
-            TRY(table_alter(cx->txn, table->id, &table->storage, cx->diag));
+            TRY(table_alter(cx->txn, table->id, catalog_stored_definition(cx->arena, table),
+                            cx->diag));
         }
     }
     if (!same) {
@@ -267,6 +271,27 @@ catalog__describe_keys(struct sql_context *cx, unsigned *changed_io)
     return STATUS_OK;
 }
 
+static enum status
+allow_databases(struct sql_context *cx, unsigned *changed_io)
+{
+    bool has;
+    TRY(catalog__has_databases(cx, &has));
+    if (has || pages_versions(store_pages(cx->store)).cluster < DATABASES_SINCE) {
+        return STATUS_OK;
+    }
+    unsigned count;
+    const uint32_t *tables = catalog_database_tables(&count);
+    for (unsigned i = 0; i < count; i++) {
+        const struct table_def *table =
+            catalog__builtin_by_id(cx->catalog->catalogs, tables[i]);
+        TRY(table_alter(cx->txn, table->id, catalog_stored_definition(cx->arena, table),
+                        cx->diag));
+    }
+    (*changed_io)++;
+    txn_next_command(cx->txn);
+    return catalog__add_templates(cx);
+}
+
 enum status
 catalog_upgrade(struct sql_context *cx, unsigned *changed_out)
 {
@@ -280,5 +305,6 @@ catalog_upgrade(struct sql_context *cx, unsigned *changed_out)
     }
     TRY(catalog__describe_keys(cx, changed_out));
     txn_next_command(cx->txn);
-    return catalog__add_predefined_roles(cx, changed_out);
+    TRY(catalog__add_predefined_roles(cx, changed_out));
+    return allow_databases(cx, changed_out);
 }

@@ -63,8 +63,6 @@ other_exists(struct sql_context *cx, const struct ast_drop_kind *kind,
     case AST_DROP_FUNCTION:
         *exists_out = ddl__is_builtin_function(name->name);
         return STATUS_OK;
-    case AST_DROP_DATABASE:
-        return securable_exists(cx, ACL_DATABASE, name->name, exists_out);
     case AST_DROP_LANGUAGE:
         return securable_exists(cx, ACL_LANGUAGE, name->name, exists_out);
     case AST_DROP_METHOD:

@@ -264,7 +264,7 @@ check_database(struct reindexing *r, const char *command)
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "can only reindex the currently open database");
     }
-    return access_require(cx, ACL_DATABASE, DATABASE_POSTGRES_OID, RIGHT_OWNER);
+    return access_require(cx, ACL_DATABASE, cx->database_id, RIGHT_OWNER);
 }
 
 static enum status

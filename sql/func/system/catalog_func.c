@@ -512,12 +512,25 @@ DEFINE_ROWS(relation_size_total, 1)
 {
     return relation_size(call, v[0].u32, SIZE_TOTAL, out);
 }
-DEFINE_ROWS(database_size, 1)
+
+static enum status
+database_size(struct func_call *call, const char *name, uint32_t id, struct value *out)
 {
     const struct func_catalog_hooks *hooks = hooks_of(call);
-    UNUSED(v);
+    bool found = false;
     if (hooks->database_size == NULL) {
         return func__unsupported(call, "the size of a database");
     }
-    return hooks->database_size(call->cx, &out->i64);
+    TRY(hooks->database_size(call->cx, name, id, &out->i64, &found));
+    out->is_null = !found;
+    return STATUS_OK;
+}
+DEFINE_ROWS(database_size_by_name, 1)
+{
+    return database_size(call, arena_strndup(call->cx->arena, v[0].bytes.data, v[0].bytes.size),
+                         0, out);
+}
+DEFINE_ROWS(database_size_by_oid, 1)
+{
+    return database_size(call, NULL, v[0].u32, out);
 }

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/as_of.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
@@ -180,5 +181,7 @@ statement_restore_snapshot(struct sql_session *session, struct run *run, struct 
     const struct ast_statement *ast = run->compiled->ast;
     struct maintenance m = {.session = session};
     TRY(session_forbid_block(session, ast->tag, session->cx.diag));
+    TRY(catalog_require_postgres(&session->cx,
+                                 "RESTORE SNAPSHOT, which restores all databases,"));
     return maintenance_end(&m, restore_and_await(&m, ast));
 }

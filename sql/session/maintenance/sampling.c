@@ -7,6 +7,7 @@
 #include "base/progress.h"
 #include "sql/catalog/objects/statistics.h"
 #include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/func/func.h"
 #include "sql/session/session_state.h"
 
@@ -91,7 +92,8 @@ take_rows(struct sql_context *cx, const struct table_def *table, struct sample *
     enum status status = STATUS_OK;
     do {
         status = table_scan_next(scan, rows, ARRAY_SIZE(rows), &count, cx->diag);
-        for (unsigned i = 0; status == STATUS_OK && i < count; i++, sample->seen++) {
+        unsigned own = status == STATUS_OK ? catalog_keep_own_rows(cx, table, rows, count) : 0;
+        for (unsigned i = 0; i < own; i++, sample->seen++) {
             if ((double)sample->seen >= next && sample->row_count < sample->capacity) {
                 add_row(sample, table, rows[i].tuple, values);
                 next += sample->distance <= 1 ? 1

@@ -132,8 +132,7 @@ may_maintain(struct sql_context *cx, const struct table_def *table, const char *
     uint32_t on_table, on_database;
     TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_RELATION, table->id.v, 0},
                       &on_table));
-    TRY(access_rights(cx, sql_role(cx),
-                      (struct object_ref){ACL_DATABASE, DATABASE_POSTGRES_OID, 0},
+    TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_DATABASE, cx->database_id, 0},
                       &on_database));
     *may_out = ((on_table | on_database) & RIGHT_OWNER) != 0;
     if (!*may_out) {
@@ -319,7 +318,11 @@ analyze_tables(const struct analyzing *a, const struct buf *tasks)
         const struct task task = task_at(tasks, i);
         maintenance_begin_work(a->maintenance,
                                (struct work){.kind = WORK_ANALYZE, .table = task.table});
-        TRY(analyze_table(a, &task));
+        /* Statistics of a catalog table have one place, which `postgres` has. No plan uses
+         * them. */
+        bool is_kept = task.table.v >= CATALOG_OBJECT_ID_END ||
+                       a->maintenance->session->cx.database_id == DATABASE_POSTGRES_OID;
+        TRY(is_kept ? analyze_table(a, &task) : STATUS_OK);
         bool is_last = i + 1 == task_count(tasks);
         if (a->commits && (is_last || task.table.v >= CATALOG_OBJECT_ID_END)) {
             TRY(maintenance_commit(a->maintenance));

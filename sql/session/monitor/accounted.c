@@ -24,7 +24,8 @@ clock_of(const struct sql_session *session)
 static struct tally_slot *
 database_slot(struct sql_session *session)
 {
-    return tally_slot(&session->accounts.writers[BOOK_DATABASE], DATABASE_KEY);
+    return tally_slot(&session->accounts.writers[BOOK_DATABASE],
+                      session->accounts.database_key);
 }
 
 /* ---- sessions and transactions ---- */
@@ -39,6 +40,13 @@ accounted_session_open(struct sql_session *session)
     usage_init(&session->accounts.usage, &session->accounts.writers[BOOK_RELATIONS]);
     session->accounts.calls.layout = &function_layout;
     session->accounts.opened_us = clock_wall_us(clock_of(session));
+    session->accounts.database_key = database_tally_key(DATABASE_POSTGRES_OID);
+}
+
+void
+accounted_login(struct sql_session *session)
+{
+    session->accounts.database_key = database_tally_key(session->cx.database_id);
     tally_add(database_slot(session), DATABASE_SESSIONS, 1);
 }
 
@@ -110,6 +118,7 @@ identify(struct sql_session *session, struct run *run, struct accounted_step *st
                                         .prepared = run->prepared,
                                         .compiled = compiled,
                                         .role = session->settings.roles.current,
+                                        .database = session->cx.database_id,
                                         .earlier_ns = run->spent_ns,
                                         .pages_before = pages_counts_of_thread()};
     if (compiled->fingerprint == 0) {
@@ -119,7 +128,9 @@ identify(struct sql_session *session, struct run *run, struct accounted_step *st
         struct normalizing statement = statement_of(step_out);
         compiled->fingerprint = normalize_fingerprint(&statement);
     }
-    step_out->key = tally_key(compiled->fingerprint, step_out->role);
+    /* The statements of `postgres` keep the keys that release 0.6.0 has stored. */
+    step_out->key =
+        tally_key(compiled->fingerprint + (session->accounts.database_key - 1), step_out->role);
 }
 
 void
@@ -144,7 +155,8 @@ describe(const struct accounted_step *step, struct buf *text)
     return (struct tally){.key = step->key,
                           .label = (const char *)text->data,
                           .values = {[STATEMENT_FINGERPRINT] = step->compiled->fingerprint,
-                                     [STATEMENT_ROLE] = step->role}};
+                                     [STATEMENT_ROLE] = step->role,
+                                     [STATEMENT_DATABASE] = step->database}};
 }
 
 static NOINLINE struct tally_slot *

@@ -23,9 +23,11 @@ struct session_accounts {
     struct tally_set calls; /* of functions, in the newest transaction */
     int64_t in_calls_ns;    /* the sum of FUNCTION_SELF_NS */
     int64_t opened_us;
+    uint64_t database_key;             /* database_tally_key() */
     double sampled_ns, sampled_cpu_ns; /* of its short steps whose CPU time was taken */
 };
 void accounted_session_open(struct sql_session *session);
+void accounted_login(struct sql_session *session); /* it is in its database */
 void accounted_session_close(struct sql_session *session);
 void accounted_transaction_begin(struct sql_session *session,
                                  int64_t start_us); /* since 1970 */
@@ -38,7 +40,7 @@ struct accounted_step {
     const struct sql_prepared *prepared;
     const struct compiled *compiled;
     uint64_t key; /* of its tally; 0: it is not counted */
-    uint32_t role;
+    uint32_t role, database;
     int64_t earlier_ns; /* of the run's earlier steps */
     struct cpu_mark cpu_mark;
     bool is_sampled; /* the mark was taken for this step */

@@ -298,6 +298,7 @@ report_session(const struct sql_session *session, struct session_report *report)
     report->copy.rows = READ(activity->copy.rows);
     report->copy.excluded_rows = READ(activity->copy.excluded_rows);
     snprintf(report->user, sizeof(report->user), "%s", session->user);
+    report->database_id = session->cx.database_id;
     snprintf(report->database, sizeof(report->database), "%s", session->database);
     snprintf(report->tls, sizeof(report->tls), "%s", report->has_client ? activity->tls : "");
     read_text(activity, activity->application, report->application,

@@ -70,8 +70,6 @@ login__plain_role__is_described_and_needs_connect(void **state)
         .user = "ann", .database = "postgres", .waiter = &s.waiter};
     struct sql_session *session;
     assert_int_equal(sql_session_open(lab.engine, &options, &session, &diag), STATUS_INVALID);
-    options.database = "template1";
-    assert_int_equal(sql_session_open(lab.engine, &options, &session, &diag), STATUS_INVALID);
     assert_string_equal(diag.sqlstate, "42501");
     lab_disconnect(&s);
     lab_close(&lab);

@@ -1,0 +1,149 @@
+/* contents.c: copies the tables, indexes and sequences of a template.
+ *
+ * The catalog copies the definitions first. Storage gets its objects from the copies, so key
+ * programs are made anew with the new ids.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/stored_index.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/stored_value.h"
+#include "sql/define/database/database.h"
+#include "sql/define/index/index.h"
+
+struct table_copy {
+    struct sql_context *from, *to;
+    const struct table_def *old, *table;
+    struct column_value *values;
+    bool *was_checked; /* by column */
+    struct arena long_values;
+    struct buf tuple;
+};
+
+static enum status
+copy_sequence(struct sql_context *cx, const struct copied_relation *sequence)
+{
+    struct sequence_definition definition;
+    int64_t last_value;
+    bool is_called;
+    TRY(sequence_describe(cx->txn, sequence->from, &definition, cx->diag));
+    TRY(sequence_read(cx->txn, sequence->from, &last_value, &is_called, cx->diag));
+    TRY(sequence_create(cx->txn, sequence->to, &definition, cx->diag));
+    return !is_called && last_value == definition.start
+               ? STATUS_OK
+               : sequence_set(cx->txn, sequence->to, last_value, is_called, cx->diag);
+}
+
+static enum status
+copy_row(struct table_copy *c, struct slice tuple)
+{
+    const unsigned count = c->old->column_count;
+    struct change_result result = {0};
+    table_decode_row(&c->old->storage, tuple, count, c->values);
+    for (unsigned i = 0; i < count; i++) {
+        if (c->old->columns[i].dropped) {
+            c->values[i] = (struct column_value){.is_null = true};
+        } else if (!c->values[i].is_null && !c->was_checked[i]) {
+            TRY(catalog_check_copyable(c->from, c->old->columns[i].type));
+            c->was_checked[i] = true;
+        }
+    }
+    arena_reset(&c->long_values);
+    TRY(stored_values_load(c->from, c->old->id, c->values, count, &c->long_values));
+    buf_clear(&c->tuple);
+    tuple_encode(&c->tuple, c->table->storage.kinds, c->values, count);
+    return table_insert(c->to->txn, c->table->id, buf_slice(&c->tuple), &result, c->to->diag);
+}
+
+static enum status
+copy_rows(struct table_copy *c)
+{
+    struct sql_context *cx = c->from;
+    struct table_scan *scan = NULL;
+    struct row_view rows[64];
+    unsigned count = 0;
+    enum status status = STATUS_OK;
+    c->values = arena_array(cx->arena, struct column_value, c->old->column_count + 1);
+    c->was_checked = arena_array(cx->arena, bool, c->old->column_count + 1);
+    TRY(table_scan_open(cx->txn, c->old->id, &scan, cx->diag));
+    arena_init(&c->long_values);
+    do {
+        status = table_scan_next(scan, rows, ARRAY_SIZE(rows), &count, cx->diag);
+        for (unsigned i = 0; status == STATUS_OK && i < count; i++) {
+            status = copy_row(c, rows[i].tuple);
+        }
+        status = status == STATUS_OK ? txn_check(cx->txn, cx->diag) : status;
+    } while (status == STATUS_OK && count > 0);
+    table_scan_close(scan);
+    arena_deinit(&c->long_values);
+    buf_deinit(&c->tuple);
+    return status;
+}
+
+static enum status
+build_index(struct sql_context *cx, const struct table_def *table,
+            const struct index_def *index)
+{
+    struct index_definition definition = index->storage;
+    struct change_result result = {0};
+    if (!index_is_plain(index)) {
+        struct index_exprs exprs;
+        TRY(stored_bind_index(cx, table, index, &exprs));
+        TRY(ddl__compile_index(cx, table, &exprs, &definition.program));
+        definition.read_count = exprs.read_count;
+        for (unsigned i = 0; i < exprs.read_count; i++) {
+            definition.reads[i] = exprs.reads[i];
+        }
+    }
+    return index_create(cx->txn, &definition, &result, cx->diag);
+}
+
+/* Bounds of partitions, and the values that added columns have in older rows, are bytes too. */
+static enum status
+check_stored_values(struct sql_context *cx, const struct table_def *table)
+{
+    for (unsigned i = 0; i < table->column_count; i++) {
+        const struct column_def *column = &table->columns[i];
+        if (!column->dropped && (table->partitioning != NULL || column->missing.data != NULL)) {
+            TRY(catalog_check_copyable(cx, column->type));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+copy_relation(struct sql_context *from, struct sql_context *to,
+              const struct copied_relation *relation)
+{
+    struct table_copy c = {.from = from, .to = to};
+    TRY(table_lock(from->txn, relation->from, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, from->diag));
+    TRY(catalog_table_by_id(from, relation->from, &c.old));
+    if (c.old->kind == RELATION_SEQUENCE) {
+        return copy_sequence(to, relation);
+    }
+    TRY(check_stored_values(from, c.old));
+    TRY(catalog_table_by_id(to, relation->to, &c.table));
+    TRY(table_create(to->txn, relation->to, &c.table->storage, to->diag));
+    TRY(copy_rows(&c));
+    txn_next_command(to->txn);
+    for (unsigned i = 0; i < c.table->index_count; i++) {
+        TRY(build_index(to, c.table, &c.table->indexes[i]));
+    }
+    return STATUS_OK;
+}
+
+enum status
+database__copy(struct sql_context *cx, uint32_t from, uint32_t to)
+{
+    struct sql_context source = catalog_context_in(cx, from),
+                       target = catalog_context_in(cx, to);
+    struct buf copied = BUF_EMPTY;
+    source.roles = target.roles = NULL; /* the creator needs no privilege on what is copied */
+    enum status status = catalog_copy_definitions(&source, &target, &copied);
+    const struct copied_relation *relations = (const void *)copied.data;
+    for (size_t i = 0; status == STATUS_OK && i < copied.size / sizeof(*relations); i++) {
+        status = copy_relation(&source, &target, &relations[i]);
+    }
+    buf_deinit(&copied);
+    catalog_unref(source.catalog);
+    catalog_unref(target.catalog);
+    return status;
+}

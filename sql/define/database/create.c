@@ -1,0 +1,182 @@
+/* create.c: CREATE DATABASE. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/access/roles.h"
+#include "sql/define/database/database.h"
+#include "sql/session/database_sessions.h"
+#include "sql/session/statements.h"
+
+#include <ctype.h>
+#include <strings.h>
+
+static enum status
+refuse(struct sql_context *cx, const char *option, const char *value, const char *hint)
+{
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "a database with %s \"%s\" is not supported", option, value);
+    diag_hint(cx->diag, "%s", hint);
+    return STATUS_UNSUPPORTED;
+}
+
+/* Names of encodings and locales are compared without case and punctuation. */
+static bool
+is_spelling_of(const char *given, const char *plain)
+{
+    for (; *given != '\0'; given++) {
+        if (isalnum((unsigned char)*given) && tolower((unsigned char)*given) != *plain++) {
+            return false;
+        }
+    }
+    return *plain == '\0';
+}
+
+static bool
+is_utf8_locale(const char *name)
+{
+    return strncmp(name, "C.", 2) == 0 && is_spelling_of(name, "cutf8");
+}
+
+static enum status
+check_fixed_options(struct sql_context *cx, const struct ast_database *ast)
+{
+    static const char *const absent[] = {"icu_locale", "collation_version", "oid", "location"};
+    const char *encoding = database__option(ast, "encoding"),
+               *provider = database__option(ast, "locale_provider"),
+               *strategy = database__option(ast, "strategy");
+    if (encoding != NULL && !is_spelling_of(encoding, "utf8") &&
+        !is_spelling_of(encoding, "unicode") && strcmp(encoding, "6") != 0) {
+        return refuse(cx, "encoding", encoding, "Use UTF8.");
+    }
+    if (provider != NULL && strcasecmp(provider, "libc") != 0) {
+        return strcasecmp(provider, "icu") == 0
+                   ? refuse(cx, "locale_provider", provider, "Use libc.")
+                   : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
+                               "unrecognized locale provider: %s", provider);
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(absent); i++) {
+        const char *value = database__option(ast, absent[i]);
+        TRY(value == NULL ? STATUS_OK : refuse(cx, absent[i], value, "Leave the option out."));
+    }
+    /* Both give the same database. Here every copy goes through the log. */
+    if (strategy != NULL && strcasecmp(strategy, "wal_log") != 0 &&
+        strcasecmp(strategy, "file_copy") != 0) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                  "invalid create database strategy \"%s\"", strategy);
+        diag_hint(cx->diag, "Valid strategies are \"wal_log\" and \"file_copy\".");
+        return STATUS_INVALID;
+    }
+    return database__check_tablespace(cx, database__option(ast, "tablespace"));
+}
+
+static enum status
+check_like_template(struct sql_context *cx, const char *what, const char *own,
+                    const char *of_template)
+{
+    if (strcmp(own, of_template) == 0) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+              "new %s (%s) is incompatible with the %s of the template database (%s)", what,
+              own, what, of_template);
+    diag_hint(cx->diag,
+              "Use the same %s as in the template database, or use template0 as template.",
+              what);
+    return STATUS_INVALID;
+}
+
+static const char *
+locale_of(const struct ast_database *ast, const char *category, const char *of_template)
+{
+    const char *name = database__option(ast, category);
+    name = name != NULL ? name : database__option(ast, "locale");
+    return name == NULL ? of_template : strcmp(name, "POSIX") == 0 ? "C" : name;
+}
+
+/* Text is sorted by code points, and all letters have their case. */
+static enum status
+choose_locale(struct sql_context *cx, const struct ast_database *ast,
+              const struct database *template, struct database *database)
+{
+    database->collate = locale_of(ast, "lc_collate", template->collate);
+    database->ctype = locale_of(ast, "lc_ctype", template->ctype);
+    if (!is_utf8_locale(database->collate) && strcmp(database->collate, "C") != 0) {
+        return refuse(cx, "lc_collate", database->collate, "Use C or " DATABASE_LOCALE ".");
+    }
+    if (!is_utf8_locale(database->ctype)) {
+        return refuse(cx, "lc_ctype", database->ctype, "Use " DATABASE_LOCALE ".");
+    }
+    if (template->id == DATABASE_TEMPLATE0_OID) {
+        return STATUS_OK;
+    }
+    TRY(check_like_template(cx, "collation", database->collate, template->collate));
+    return check_like_template(cx, "LC_CTYPE", database->ctype, template->ctype);
+}
+
+static enum status
+choose_owner(struct sql_context *cx, const char *name, struct database *database)
+{
+    struct role owner;
+    TRY(name != NULL ? catalog_require_role(cx, name, &owner)
+                     : catalog_role_by_id(cx, sql_role(cx), &owner));
+    database->owner = owner.id;
+    TRY(access_require_attribute(cx, ROLE_CREATEDB, "permission denied to create database"));
+    return access_require_member(cx, &owner);
+}
+
+static enum status
+lock_template(struct sql_session *session, const char *name, struct database *template_out)
+{
+    struct sql_context *cx = session_context(session);
+    uint32_t rights;
+    TRY(ddl_lock_database(session, name, TABLE_LOCK_SHARE, template_out));
+    if (template_out->id == 0) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_CATALOG_NAME,
+                         "template database \"%s\" does not exist", name);
+    }
+    TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_DATABASE, template_out->id, 0},
+                      &rights));
+    return template_out->is_template || (rights & RIGHT_OWNER) != 0
+               ? STATUS_OK
+               : access_deny(cx, "permission denied to copy database \"%s\"", name);
+}
+
+enum status
+statement_create_database(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                          struct sql_result *result)
+{
+    static const char *const known[] = {"allow_connections",
+                                        "collation_version",
+                                        "connection_limit",
+                                        "encoding",
+                                        "icu_locale",
+                                        "is_template",
+                                        "lc_collate",
+                                        "lc_ctype",
+                                        "locale",
+                                        "locale_provider",
+                                        "location",
+                                        "oid",
+                                        "owner",
+                                        "strategy",
+                                        "tablespace",
+                                        "template",
+                                        NULL};
+    const struct ast_database *ast = &run->compiled->ast->database;
+    const char *template_name = database__option(ast, "template");
+    struct sql_context *cx = session_context(session);
+    struct database template,
+        database = {.name = ast->name, .allows_connections = true, .connection_limit = -1};
+    UNUSED(sink);
+    UNUSED(result);
+    TRY(session_forbid_block(session, "CREATE DATABASE", cx->diag));
+    TRY(database__check_options(cx, ast, known));
+    TRY(database__read_limits(cx, ast, &database));
+    TRY(choose_owner(cx, database__option(ast, "owner"), &database));
+    TRY(catalog_require_databases(cx, "CREATE DATABASE"));
+    TRY(check_fixed_options(cx, ast));
+    TRY(lock_template(session, template_name != NULL ? template_name : "template1", &template));
+    TRY(choose_locale(cx, ast, &template, &database));
+    TRY(database__check_free_name(cx, ast->name));
+    TRY(database_require_unused(session, &template, "source database"));
+    TRY(ddl_lock_object(session, DATABASE_LIST_LOCK_ID, TABLE_LOCK_ACCESS_SHARE));
+    TRY(catalog_add_database(cx, &database));
+    return database__copy(cx, template.id, database.id);
+}

@@ -1,0 +1,111 @@
+#!/usr/bin/env bash
+# databases_test.sh: databases through any node, with PostgreSQL's tools, and under maintenance, REST, snapshots and backups.
+source "$(dirname "$0")/backup_lib.sh"
+in_db() { PGDATABASE=$1 must "$2" "$3"; }
+fails_with() { equal "$3" "$1" "$(sqlstate_of "$2" "$3")"; }
+rest() { curl -s --noproxy '*' -m 60 -H 'Content-Type: application/json' -H "RustyDB-Database: $1" -d "$3" "http://127.0.0.1:$((R + 1000))/api/v1/$2"; }
+is_true() { [ "$(PGDATABASE=$1 sql "$R" "$2")" = t ]; }
+dump_of() { pg_dump -p "$R" "$1" | grep -v -e '^\\' -e setval; } # a restored sequence skips values
+same_dumps() { diff <(dump_of "$1") <(dump_of "$2") >&2 || fail "the dumps of $1 and $2 differ"; }
+up 3
+wait_for 30 all_healthy
+PRIMARY=$(port_of "$(primary_name)")
+read -r R OTHER <<<"$(all_ports | grep -vx "$PRIMARY" | xargs)"
+
+say "a new database can be used at once through another replica"
+must "$R" "CREATE ROLE ann LOGIN; CREATE TABLE t AS SELECT 'of postgres' AS words"
+for _ in 1 2 3; do
+    ok dropdb -p "$R" --if-exists shop
+    ok createdb -p "$R" --owner ann shop
+    PGUSER=ann PGDATABASE=shop fill "$OTHER" 100
+done
+equal "rows" "100 1" "$(in_db shop "$R" "SELECT count(*) FROM t") $(must "$R" "SELECT count(*) FROM t")"
+equal "statements" "postgres shop" "$(must "$R" "SELECT datname FROM pg_stat_statements JOIN pg_database d ON d.oid = dbid
+    WHERE query = 'SELECT count(*) FROM t' ORDER BY 1" | xargs)"
+equal "sizes" "t|t" "$(must "$R" "SELECT pg_database_size('shop') > 100000, pg_database_size('template1') = 0")"
+
+say "limits and advisory locks are those of one database"
+PGUSER=ann PGDATABASE=shop open_session 1 "$R"
+expect 1 "SELECT pg_try_advisory_lock(1)" "pg_try_advisory_lock; t"
+equal "the lock" "t f" "$(must "$R" "SELECT pg_try_advisory_lock(1)") $(in_db shop "$R" "SELECT pg_try_advisory_lock(1)")"
+must "$R" "ALTER DATABASE shop CONNECTION LIMIT 1"
+PGUSER=ann PGDATABASE=shop sql "$R" "SELECT" 2>"$WORK/said"
+said 'too many connections for database "shop"'
+PGUSER=ann must "$R" "SELECT"
+must "$R" "ALTER DATABASE shop CONNECTION LIMIT -1"
+close_session 1
+
+say "what is not built"
+in_db shop "$R" "SELECT lo_create(4711)" >/dev/null
+for statement in "SELECT lo_create(4711)" "CREATE DATABASE x TEMPLATE shop" "CREATE DATABASE x ENCODING 'LATIN1' TEMPLATE template0" \
+    "CREATE DATABASE x LOCALE 'en_US.UTF-8' TEMPLATE template0" "ALTER DATABASE template0 ALLOW_CONNECTIONS true"; do
+    fails_with 0A000 "$R" "$statement"
+done
+in_db shop "$R" "SELECT lo_unlink(4711); CREATE TABLE names AS SELECT 't'::regclass" >/dev/null
+fails_with 0A000 "$R" "CREATE DATABASE x TEMPLATE shop"
+in_db shop "$R" "DROP TABLE names"
+for statement in "DROP DATABASE postgres" "GRANT SELECT ON pg_authid TO ann" "COMMENT ON SCHEMA pg_catalog IS 'x'" "RESTORE SNAPSHOT s"; do
+    PGDATABASE=shop fails_with 0A000 "$R" "$statement"
+done
+
+say "a session that only a replica knows of keeps its database, until FORCE ends it"
+ok createdb -p "$R" --template shop copy
+same_dumps shop copy
+PGDATABASE=copy open_session 2 "$OTHER"
+expect 2 "SELECT 1" "?column?; 1"
+fails_with 55006 "$R" "DROP DATABASE copy"
+must "$R" "ALTER DATABASE copy OWNER TO ann"
+PGUSER=ann fails_with 42501 "$R" "DROP DATABASE copy WITH (FORCE)"
+ok dropdb -p "$R" --force copy
+send 2 "SELECT 1"
+last_words 2
+[[ $GOT == *57P01* ]] || fail "the session was not ended: $GOT"
+
+say "pg_restore -C and pg_dumpall"
+must "$R" "COMMENT ON DATABASE shop IS 'sells'; ALTER DATABASE shop SET work_mem = '9MB'; REVOKE TEMP ON DATABASE shop FROM PUBLIC"
+all=$(pg_dumpall -p "$R" | grep -v '^\\[ur]')
+[[ $all == *"CREATE DATABASE shop"*confidential* ]] || fail "pg_dumpall lacks the database"
+ok pg_dump -p "$R" -Fc -f "$WORK/shop.dump" shop
+ok pg_restore -p "$OTHER" -d postgres --create --clean --exit-on-error "$WORK/shop.dump"
+equal "after pg_restore" "$all" "$(pg_dumpall -p "$R" | grep -v '^\\[ur]')"
+
+say "REST and maintenance"
+[[ $(rest shop query '{"sql": "SELECT count(*) FROM v_table_bloat"}') == *'"rows":[[2]]'* ]] || fail "REST is in another database"
+[[ $(rest nowhere query '{"sql": "SELECT 1"}') == *3D000* ]] || fail "REST has found a database that does not exist"
+rest shop admin/maintenance '{"operation": "analyze"}' >/dev/null
+wait_for 30 is_true shop "SELECT reltuples = 100 FROM pg_class WHERE relname = 't'"
+in_db shop "$R" "INSERT INTO t (words) VALUES ('one more')"
+must "$R" "ALTER SYSTEM SET statistics_gather_interval = 1" 2>/dev/null
+wait_for 30 is_true shop "SELECT reltuples = 101 FROM pg_class WHERE relname = 't'"
+must "$R" "ALTER SYSTEM RESET statistics_gather_interval" 2>/dev/null
+
+say "one database of a backup, and of an export"
+ok rusty-db-backup --type full --output "$B/full" -p "$PRIMARY"
+ok rusty-db-restore --input "$B/full" --database shop --output "$WORK/shop.sql"
+ok createdb -p "$R" again
+ok psql -X -v ON_ERROR_STOP=1 -p "$R" -f "$WORK/shop.sql" again
+same_dumps shop again
+ok rusty-db-export -p "$R" --output "$WORK/postgres.sql"
+said 'database "shop" is left out'
+
+say "a snapshot has all databases"
+must "$R" "CREATE SNAPSHOT s" 2>/dev/null
+ok dropdb -p "$R" shop
+ok createdb -p "$R" later
+PGDATABASE=later open_session 3 "$OTHER"
+expect 3 "SELECT 1" "?column?; 1"
+must "$R" "RESTORE SNAPSHOT s" 2>/dev/null
+send 3 "SELECT count(*) FROM pg_class"
+last_words 3
+[[ $GOT == *57P04* ]] || fail "a session has outlived its database: $GOT"
+same_dumps again shop
+
+say "a failover"
+dead=$(primary_name)
+kill_node "$dead"
+wait_for 30 a_primary_that_is_not "$dead"
+wait_for 30 is_true shop "INSERT INTO t (words) VALUES ('after') RETURNING id > 101"
+ok dropdb -p "$R" again
+up_again
+wait_for 30 all_healthy
+expect_one_hash
