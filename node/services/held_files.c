@@ -10,6 +10,7 @@
 #include "base/list.h"
 #include "node/services/page_samples.h"
 #include "node/services/services.h"
+#include "node/services/whole_files.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -20,6 +21,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#define ROOT_BLOCK_BYTES 4096U               /* each block of pages/root begins with a record */
 #define TELL_NS (INT64_C(500) * 1000 * 1000) /* heartbeats carry the trouble to the others */
 #define HAND_OVER_NS (INT64_C(2500) * 1000 * 1000)
 
@@ -38,14 +40,12 @@ struct held_file {
     ino_t inode;
     /* The first bytes of the last write to the log. The log only appends, so they must stay. */
     struct file_sample sample;
-    struct page_samples pages; /* of a slot file */
-    uint64_t rewrite_count;    /* of writes that may have covered a sample */
-    off_t checked_size;        /* the node never shortens a file that holds data */
+    struct page_samples pages;   /* of a slot file, or of the root */
+    atomic_uint reads_to_sample; /* changes under the mutex */
+    uint64_t rewrite_count;      /* of writes that may have covered a sample */
+    off_t checked_size;          /* the node never shortens a file that holds data */
     char path[PATH_MAX];
 };
-
-/* These files of raft/ are not kept open, and no start succeeds after one of them is gone. */
-static const char *const needed_names[] = {"identity", "state", "log"};
 
 struct held_files {
     struct services *services;
@@ -53,13 +53,13 @@ struct held_files {
     struct vfs_ops plain_ops, log_ops, slots_ops;
     const char *data_dir; /* NULL: not open, as in a simulation */
     atomic_bool has_loss;
+    struct whole_files whole;
 
     struct mutex mu;
     struct list files; /* guarded by mu, as the next; the numbers other than 0 ascend */
     uint64_t last_number;
 
     /* the watch task's */
-    bool has_seen[ARRAY_SIZE(needed_names)]; /* a node that joins has no state at first */
     struct diag loss;
     int64_t loss_ns;
 };
@@ -71,12 +71,14 @@ held_files_new(struct services *services)
     held->services = services;
     mutex_init(&held->mu, LOCK_RANK_LEAF);
     list_init(&held->files);
+    whole_files_init(&held->whole);
     return held;
 }
 
 void
 held_files_delete(struct held_files *held)
 {
+    whole_files_deinit(&held->whole);
     mutex_deinit(&held->mu);
 }
 
@@ -161,6 +163,25 @@ find_entry(struct held_files *held, const struct vfs_file *file)
     return NULL;
 }
 
+/* Returns the operations that keep the samples up to date. */
+static const struct vfs_ops *
+take_first_samples(struct held_files *held, struct held_file *entry)
+{
+    if (is_slot_file(entry->path)) {
+        page_samples_init(&entry->pages, entry->file, page_size_of(held));
+        atomic_store(&entry->reads_to_sample, PAGE_SAMPLES_RECENT);
+        return &held->slots_ops;
+    }
+    if (strcmp(below_data(held, entry->path), "pages/root") == 0) {
+        page_samples_init(&entry->pages, entry->file, ROOT_BLOCK_BYTES);
+        return &held->slots_ops;
+    }
+    if (holds_data(held, entry->path)) {
+        entry->sample = file_sample_of_end(entry->file);
+    }
+    return &held->log_ops;
+}
+
 static enum status
 open_file(struct vfs *vfs, const char *path, unsigned flags, struct vfs_file **file_out,
           struct diag *diag)
@@ -178,14 +199,8 @@ open_file(struct vfs *vfs, const char *path, unsigned flags, struct vfs_file **f
         *entry = (struct held_file){
             .file = *file_out, .device = about.st_dev, .inode = about.st_ino};
         snprintf(entry->path, sizeof(entry->path), "%s", path);
-        const char *name = below_data(held, path);
-        bool is_log = name != NULL && strncmp(name, "wal/", 4) == 0;
-        entry->own = (struct held_vfs){.vfs.ops = is_log ? &held->log_ops : &held->plain_ops,
-                                       .held = held};
-        if (is_slot_file(path)) {
-            entry->own.vfs.ops = &held->slots_ops;
-            page_samples_init(&entry->pages, entry->file, page_size_of(held));
-        }
+        entry->own =
+            (struct held_vfs){.vfs.ops = take_first_samples(held, entry), .held = held};
         entry->file->vfs = &entry->own.vfs;
         list_init(&entry->link);
         mutex_lock(&held->mu);
@@ -241,8 +256,31 @@ forget_pages(struct vfs_file *file, uint64_t offset, uint64_t size)
     struct held_files *held = held_of(file->vfs);
     struct held_file *entry = entry_of(file);
     mutex_lock(&held->mu);
+    atomic_store(&entry->reads_to_sample, 0);
     entry->rewrite_count += page_samples_forget(&entry->pages, offset, size);
     mutex_unlock(&held->mu);
+}
+
+/* A start first reads the pages that the last checkpoint wrote last. They stand in for the last
+ * writes until this run has its own. */
+static enum status
+read_slots(struct vfs_file *file, uint64_t offset, void *data, size_t size, size_t *size_out,
+           struct diag *diag)
+{
+    struct held_files *held = held_of(file->vfs);
+    struct held_file *entry = entry_of(file);
+    TRY(vfs_system()->ops->read(file, offset, data, size, size_out, diag));
+    if (atomic_load(&entry->reads_to_sample) > 0 && *size_out >= page_size_of(held)) {
+        mutex_lock(&held->mu);
+        if (atomic_load(&entry->reads_to_sample) > 0) {
+            atomic_fetch_sub(&entry->reads_to_sample, 1);
+            page_samples_forget(&entry->pages, offset, 1); /* no page counts twice */
+            page_samples_note(&entry->pages, offset, &(struct iovec){data, page_size_of(held)},
+                              1, page_size_of(held));
+        }
+        mutex_unlock(&held->mu);
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -312,6 +350,22 @@ end_move(struct held_files *held, const char *from, const char *now)
     mutex_unlock(&held->mu);
 }
 
+static void
+begin_change(struct held_files *held, const char *path)
+{
+    if (whole_files_cover(below_data(held, path))) {
+        whole_files_begin_change(&held->whole);
+    }
+}
+
+static void
+end_change(struct held_files *held, const char *path, uint64_t hash)
+{
+    if (whole_files_cover(below_data(held, path))) {
+        whole_files_end_change(&held->whole, below_data(held, path), hash);
+    }
+}
+
 static enum status
 rename_file(struct vfs *vfs, const char *from, const char *to, struct diag *diag)
 {
@@ -319,7 +373,12 @@ rename_file(struct vfs *vfs, const char *from, const char *to, struct diag *diag
     TRY(check_change(held, from, diag));
     give_name_up(held, to, false);
     give_name_up(held, from, true);
+    uint64_t hash = whole_files_cover(below_data(held, to)) ? whole_file_hash(from) : 0;
+    begin_change(held, from);
+    begin_change(held, to);
     enum status status = vfs_rename(vfs_system(), from, to, diag);
+    end_change(held, from, 0);
+    end_change(held, to, status == STATUS_OK ? hash : 0);
     end_move(held, from, status == STATUS_OK ? to : from);
     return status;
 }
@@ -327,16 +386,19 @@ rename_file(struct vfs *vfs, const char *from, const char *to, struct diag *diag
 static enum status
 remove_file(struct vfs *vfs, const char *path, struct diag *diag)
 {
-    TRY(check_change(held_of(vfs), path, diag));
-    give_name_up(held_of(vfs), path, false);
-    return vfs_remove(vfs_system(), path, diag);
+    struct held_files *held = held_of(vfs);
+    TRY(check_change(held, path, diag));
+    give_name_up(held, path, false);
+    begin_change(held, path);
+    enum status status = vfs_remove(vfs_system(), path, diag);
+    end_change(held, path, 0);
+    return status;
 }
 
 struct vfs *
 held_files_open(struct held_files *held)
 {
     held->data_dir = held->services->settings.paths_data_dir;
-    held->has_seen[0] = true; /* the identity is written before any task runs */
     struct vfs_ops ops = *vfs_system()->ops;
     ops.open = open_file;
     ops.close = close_file;
@@ -344,6 +406,7 @@ held_files_open(struct held_files *held)
     ops.remove = remove_file;
     held->plain_ops = held->log_ops = held->slots_ops = ops;
     held->log_ops.write = write_log;
+    held->slots_ops.read = read_slots;
     held->slots_ops.write = write_slots;
     held->slots_ops.punch = punch_slots;
     held->slots_ops.truncate = truncate_slots;
@@ -399,18 +462,14 @@ has_lost_samples(const struct held_file *entry)
     return is_lost;
 }
 
-/* Returns what has become of the file, or NULL if it is in place. `entry` is NULL if any file
- * of that name will do, and else gets the file's size. Another error, such as a missing
- * permission, proves no loss. */
+/* Returns what has become of the file, or NULL if it is in place. `entry` gets the file's
+ * size. Another error, such as a missing permission, proves no loss. */
 static const char *
-fate_of(const char *path, struct held_file *entry)
+fate_of(struct held_file *entry)
 {
     struct stat about;
-    if (stat(path, &about) != 0) {
+    if (stat(entry->path, &about) != 0) {
         return errno == ENOENT || errno == ENOTDIR ? "removed" : NULL;
-    }
-    if (entry == NULL) {
-        return NULL;
     }
     if (about.st_dev != entry->device || about.st_ino != entry->inode) {
         return "replaced";
@@ -433,19 +492,16 @@ check_files(struct held_files *held, struct diag *diag)
 {
     struct held_file copy = {0};
     while (begin_check(held, copy.number, &copy)) {
-        const char *fate = holds_data(held, copy.path) ? fate_of(copy.path, &copy) : NULL;
+        const char *fate = holds_data(held, copy.path) ? fate_of(&copy) : NULL;
         if (keep_check(held, &copy) && fate != NULL) {
             return report_loss(copy.path, fate, diag);
         }
     }
-    for (size_t i = 0; i < ARRAY_SIZE(needed_names); i++) {
-        char path[PATH_MAX];
-        snprintf(path, sizeof(path), "%s/raft/%s", held->data_dir, needed_names[i]);
-        const char *fate = fate_of(path, NULL);
-        if (fate != NULL && held->has_seen[i]) {
-            return report_loss(path, fate, diag);
-        }
-        held->has_seen[i] = fate == NULL;
+    struct whole_file lost;
+    const char *fate = whole_files_check(&held->whole, held->data_dir, &lost);
+    if (fate != NULL) {
+        snprintf(copy.path, sizeof(copy.path), "%s/%s", held->data_dir, lost.name);
+        return report_loss(copy.path, fate, diag);
     }
     return STATUS_OK;
 }

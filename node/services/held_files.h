@@ -4,8 +4,8 @@
  * this module notes each log segment and slot file that the node opens for writing, and checks
  * in each round of the watch task that the name still leads to that file. The node's own
  * renames and removals pass through this module, and are no loss. A copy over a file keeps its
- * name, so the check also demands that no file shrinks, and that the log and the slot files
- * have their last writes (page_samples.h).
+ * name, so the check also demands that no file shrinks, and that the log, the root and the slot
+ * files have their last writes (page_samples.h). The small files are in whole_files.h.
  *
  * Promises: after a loss the node has TROUBLE_FILES, and changes no name in its data directory,
  *           which may be another one by then. A member hands over and ends. The only voter of a

@@ -4,6 +4,47 @@
 
 #include <string.h>
 
+#define BLOCK_BYTES 4096U
+
+/* Of the last bytes in that block that are not zero; of size 0 if there are none. */
+static struct file_sample
+sample_of_block(struct vfs_file *file, uint64_t block_no)
+{
+    struct file_sample sample = {0};
+    uint8_t block[BLOCK_BYTES];
+    size_t end = 0;
+    if (vfs_read_some(file, block_no * BLOCK_BYTES, block, BLOCK_BYTES, &end, NULL) ==
+        STATUS_OK) {
+        while (end > 0 && block[end - 1] == 0) {
+            end--;
+        }
+        sample.size = MIN(end, sizeof(sample.bytes));
+        sample.offset = block_no * BLOCK_BYTES + end - sample.size;
+        memcpy(sample.bytes, block + end - sample.size, sample.size);
+    }
+    return sample;
+}
+
+/* A binary search. A block of zeros in the middle may lead it to earlier bytes. */
+struct file_sample
+file_sample_of_end(struct vfs_file *file)
+{
+    struct file_sample last = {0};
+    uint64_t size = 0, low = 0;
+    uint64_t high = vfs_size(file, &size, NULL) == STATUS_OK ? size / BLOCK_BYTES + 1 : 0;
+    while (low < high) {
+        uint64_t middle = low + (high - low) / 2;
+        struct file_sample sample = sample_of_block(file, middle);
+        if (sample.size > 0) {
+            last = sample;
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return last;
+}
+
 bool
 file_sample_is_lost(const struct file_sample *sample, struct vfs_file *file)
 {
@@ -55,7 +96,8 @@ page_samples_note(struct page_samples *samples, uint64_t offset, const struct io
                   unsigned part_count, size_t page_size)
 {
     for (unsigned i = 0; i < part_count; offset += parts[i++].iov_len) {
-        for (size_t at = 0; at + page_size <= parts[i].iov_len; at += page_size) {
+        for (size_t at = 0; at + sizeof(samples->recent[0].bytes) <= parts[i].iov_len;
+             at += page_size) {
             struct file_sample *sample =
                 &samples->recent[samples->recent_count++ % ARRAY_SIZE(samples->recent)];
             sample->offset = offset + at;

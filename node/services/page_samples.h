@@ -1,4 +1,4 @@
-/* page_samples.h: the headers of a few pages of a slot file, which show that another program
+/* page_samples.h: the headers of a few pages of a slot file or of the root, which show that another program
  * has written over the file. Only the node's own writes may change them.
  *
  * The samples are those of the last writes, because an older copy of the file differs there.
@@ -20,6 +20,8 @@ struct file_sample {
     uint8_t bytes[32];
 };
 
+/* The last bytes of a file that is filled from its start, and has zeros behind them. */
+struct file_sample file_sample_of_end(struct vfs_file *file);
 /* A file that cannot be read proves no loss. */
 bool file_sample_is_lost(const struct file_sample *sample, struct vfs_file *file);
 
@@ -34,7 +36,7 @@ struct page_samples {
 void page_samples_init(struct page_samples *samples, struct vfs_file *file, size_t page_size);
 /* Before the node changes these bytes. Returns true if a watched sample was among them. */
 bool page_samples_forget(struct page_samples *samples, uint64_t offset, uint64_t size);
-/* After the node has written whole pages. */
+/* After the node has written whole pages, or one record of the root. */
 void page_samples_note(struct page_samples *samples, uint64_t offset, const struct iovec *parts,
                        unsigned part_count, size_t page_size);
 /* Before each check. */

@@ -64,15 +64,35 @@ done
 PGOPTIONS=''
 kill_node n1
 
-say "an older copy of the same size is written over the pages"
+# older_copy_is_noticed FILE [restart]: the copy keeps the inode and the size.
+older_copy_is_noticed() {
+    say "an older copy is written over $*"
+    rm -r "$DIR"
+    up 1
+    local file
+    file=$(compgen -G "$DIR/n1/data/$1" | head -1)
+    must "$P" "CREATE TABLE t AS SELECT 1 AS n"
+    must "$P" CHECKPOINT
+    cp "$file" "$WORK/copy"
+    must "$P" "UPDATE t SET n = 2"
+    must "$P" CHECKPOINT
+    if [ $# = 2 ]; then
+        kill_node n1
+        up_again
+    fi
+    truncate -r "$file" "$WORK/copy"
+    dd if="$WORK/copy" of="$file" bs=1M conv=notrunc status=none
+    wait_for 30 logged n1 "$file\" was overwritten"
+    kill_node n1
+}
+older_copy_is_noticed pages/slots.0000
+older_copy_is_noticed pages/slots.0000 restart
+older_copy_is_noticed pages/root
+older_copy_is_noticed 'wal/*.seg' restart
+older_copy_is_noticed raft/identity restart
+
+say "the list of members is cut short"
 rm -r "$DIR"
 up 1
-slots=$DIR/n1/data/pages/slots.0000
-must "$P" "CREATE TABLE t AS SELECT 1 AS n"
-must "$P" CHECKPOINT
-cp "$slots" "$WORK/slots"
-must "$P" "UPDATE t SET n = 2"
-must "$P" CHECKPOINT
-truncate -r "$slots" "$WORK/slots"
-dd if="$WORK/slots" of="$slots" bs=1M conv=notrunc status=none
-wait_for 30 logged n1 'slots.0000" was overwritten'
+: >"$DIR/n1/data/raft/members"
+wait_for 30 logged n1 'members" was overwritten'
