@@ -33,6 +33,7 @@ struct invitation {
     char key[INVITATION_TEXT_SIZE];    /* random; tells a node from the one that it replaced */
     char digest[INVITATION_TEXT_SIZE]; /* of the join token's secret */
     int64_t expires_s;                 /* wall clock; 0: the token is redeemed */
+    int64_t issued_s;                  /* wall clock; 0: not known, or the token is redeemed */
 };
 
 struct member {

@@ -1,5 +1,6 @@
 /* change.c: see change.h. SPDX-License-Identifier: Apache-2.0 */
 #include "cluster/membership/change.h"
+#include "base/clock.h"
 #include "base/errors.h"
 
 #include <stdio.h>
@@ -90,6 +91,19 @@ take_seat(struct members *members, const struct member *wanted,
     return STATUS_OK;
 }
 
+bool
+change_void_token(struct invitation *invitation, int64_t now_s, int64_t known_for_s)
+{
+    const int64_t skew_s = CLOCK_SKEW_MAX_US / 1000000;
+    if (invitation->issued_s == 0 || invitation->expires_s <= now_s ||
+        now_s >= invitation->issued_s + known_for_s - skew_s) {
+        return false;
+    }
+    invitation->expires_s = 1;
+    invitation->issued_s = 0;
+    return true;
+}
+
 /* Who does not know the secret learns nothing, not even whether the name is a member's. */
 static enum status
 check_token(const struct member *member, const struct member *holder, int64_t now_s,
@@ -104,7 +118,8 @@ check_token(const struct member *member, const struct member *holder, int64_t no
             "`rusty-db-cluster add-node` and `replace` make one, and void the former one.");
         return STATUS_INVALID;
     }
-    if (member->invitation.expires_s <= now_s) {
+    struct invitation invitation = member->invitation;
+    if (invitation.expires_s <= now_s || change_void_token(&invitation, now_s, 0)) {
         return refuse(diag, member,
                       member_is_invited(member) ? "has a join token that has expired"
                                                 : "has used its join token already",
@@ -126,7 +141,7 @@ edit(const struct member_change *change, const struct change_scene *scene,
     case CHANGE_MOVE:
         return move(members, member, &change->member, diag);
     case CHANGE_REDEEM:
-        member->invitation.expires_s = 0;
+        member->invitation.expires_s = member->invitation.issued_s = 0;
         return STATUS_OK;
     case CHANGE_PROMOTE:
         if (!member->voter && (member_is_vacant(member) || !scene->caught_up[member->seat])) {
@@ -265,6 +280,9 @@ difference(const struct member *before, const struct member *after,
     }
     if (member_is_invited(before) != member_is_invited(after)) {
         return "has redeemed its join token";
+    }
+    if (before->invitation.expires_s != after->invitation.expires_s) {
+        return "has lost its join token, because a clock was wrong";
     }
     if (before->peer_port != after->peer_port || strcmp(before->host, after->host) != 0) {
         return "has a new address";

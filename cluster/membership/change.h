@@ -17,6 +17,10 @@ struct change_scene {
 MUST_CHECK enum status change_plan(const struct member_change *change,
                                    const struct change_scene *scene, struct members *members,
                                    struct change_outcome *result_out, struct diag *diag);
+/* Lets a token expire, and returns true, if the clock shows less than its time of issue plus
+ * the seconds for which it has been known. A clock was ahead then or is behind now, and the
+ * token would live too long. */
+bool change_void_token(struct invitation *invitation, int64_t now_s, int64_t known_for_s);
 /* Says what tells two successive lists apart. The texts are borrowed from the lists or
  * constant. */
 void change_describe(const struct members *before, const struct members *after,

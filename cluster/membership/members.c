@@ -177,6 +177,9 @@ member_address_format(const struct members *members, unsigned i, char text[MEMBE
         buf_printf(&out, " invitation=%s,%s,%" PRId64, invitation->key, invitation->digest,
                    invitation->expires_s);
     }
+    if (invitation->issued_s != 0) {
+        buf_printf(&out, " issued=%" PRId64, invitation->issued_s);
+    }
     if (i == 0 && line->count != 0) {
         buf_printf(&out, TIMELINE_FORMAT, line->count, line->term, line->parent_term,
                    line->fork_index, line->fork_term, line->agreed_index);
@@ -193,6 +196,7 @@ parse_attributes(const char *text, struct member *member, struct timeline *line)
     struct invitation *invitation = &member->invitation;
     const char *seat = strstr(text, " seat="), *site = strstr(text, " site=");
     const char *invited = strstr(text, " invitation="), *timeline = strstr(text, " timeline=");
+    const char *issued = strstr(text, " issued=");
     static_assert(SITE_NAME_MAX == 32 && INVITATION_TEXT_SIZE == 33, "widths below");
     member->stays_learner = strstr(text, " vote=no") != NULL;
     return (seat == NULL || sscanf(seat, " seat=%2" SCNu8, &member->seat) == 1) &&
@@ -201,6 +205,8 @@ parse_attributes(const char *text, struct member *member, struct timeline *line)
            (invited == NULL ||
             sscanf(invited, " invitation=%32[0-9a-f],%32[0-9a-f],%18" SCNd64, invitation->key,
                    invitation->digest, &invitation->expires_s) == 3) &&
+           (issued == NULL ||
+            sscanf(issued, " issued=%18" SCNd64, &invitation->issued_s) == 1) &&
            (timeline == NULL ||
             sscanf(timeline, TIMELINE_FORMAT, &line->count, &line->term, &line->parent_term,
                    &line->fork_index, &line->fork_term, &line->agreed_index) == 6);

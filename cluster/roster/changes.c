@@ -81,6 +81,19 @@ next_step(struct roster *roster, unsigned i, struct members *members)
     return has_caught_up(roster, i);
 }
 
+static bool
+voids_token(const struct roster *roster, unsigned i, struct members *members)
+{
+    struct clock *clock = roster->options.env->clock;
+    const struct contact *contact = &roster->contacts[i];
+    struct member *member = members_edit(members, contact->address.name);
+    return member != NULL &&
+           strcmp(member->invitation.key, contact->address.invitation.key) == 0 &&
+           change_void_token(&member->invitation, clock_wall_us(clock) / 1000000,
+                             (clock_monotonic_ns(clock) - contact->listed_ns) / NS_PER_MS /
+                                 1000);
+}
+
 /* The canary of rule 13: all silent voters lose their votes in one step. */
 static void
 drop_silent_voters(struct roster *roster)
@@ -109,7 +122,7 @@ roster_admit(struct roster *roster)
     }
     for (unsigned i = 0; i < roster->member_count; i++) {
         struct members members = *core_members(roster->parts.core);
-        if (next_step(roster, i, &members)) {
+        if (voids_token(roster, i, &members) || next_step(roster, i, &members)) {
             STATUS_IGNORED(core_change(roster->parts.core, &members)); /* tried at each tick */
             return;
         }

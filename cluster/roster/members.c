@@ -97,7 +97,8 @@ add_row(struct roster *roster, const struct member *member)
     unsigned i = roster->member_count++;
     roster->members[i] = (struct member_state){.member = *member};
     roster->members[i].self = strcmp(member->name, roster->options.node_name) == 0;
-    roster->contacts[i] = (struct contact){.address = *member};
+    roster->contacts[i] = (struct contact){
+        .address = *member, .listed_ns = clock_monotonic_ns(roster->options.env->clock)};
     roster->contacts[i].address.id = member_key(roster->options.cluster_name, member->name);
     for (unsigned k = 0; k < CLUSTER_MEMBERS_MAX; k++) {
         if (roster->hung_up[k].key == roster->contacts[i].address.id) {

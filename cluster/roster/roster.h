@@ -30,6 +30,7 @@ struct change_job;
 /* The node behind a row, whichever data directory it has. Only the cluster loop reads it. */
 struct contact {
     struct member address; /* its id is the node's key */
+    int64_t listed_ns;     /* when this node learnt of it; a new join token makes a new row */
     uint64_t told_id;      /* the Raft id in its last hello; 0: it has sent none */
     uint64_t cluster_id;   /* in that hello; 0: its directory belongs to no cluster yet */
     bool linked;           /* its connection to this node is up */

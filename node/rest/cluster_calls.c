@@ -214,8 +214,9 @@ invite(struct rest_call *call, enum change_kind kind, struct diag *diag)
     invite_draw(secret);
     invite_draw(invitation->key);
     invite_digest(secret, invitation->digest);
-    invitation->expires_s = clock_wall_us(rest->services->env.clock) / 1000000 +
-                            (int64_t)rest_number(call, "token_seconds", TOKEN_SECONDS);
+    invitation->issued_s = clock_wall_us(rest->services->env.clock) / 1000000;
+    invitation->expires_s =
+        invitation->issued_s + (int64_t)rest_number(call, "token_seconds", TOKEN_SECONDS);
     TRY(answer_change(call, change, kind == CHANGE_ADD ? "invited" : "open for its replacement",
                       diag));
     cluster_state(rest->services->cluster, &state);

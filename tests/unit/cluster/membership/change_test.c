@@ -123,6 +123,14 @@ redeem__only_once_in_time_and_with_the_secret(void **state)
     f->scene.now_s = NOW_S + 1;
     refuse(f, change_of(CHANGE_REDEEM, "d"), "has expired", "replace d");
     f->scene.now_s = NOW_S;
+    struct invitation *token = &members_edit(&f->members, "d")->invitation;
+    token->issued_s = NOW_S + 100;
+    refuse(f, change_of(CHANGE_REDEEM, "d"), "has expired", "replace d");
+    token = &members_edit(&f->members, "d")->invitation;
+    token->issued_s = NOW_S - 100;
+    struct invitation copy = *token;
+    assert_false(change_void_token(&copy, NOW_S, 100));
+    assert_true(change_void_token(&copy, NOW_S, 200)); /* the clock was set back by 100 s */
     make(f, change_of(CHANGE_REDEEM, "d"), "has redeemed its join token");
     refuse(f, change_of(CHANGE_REDEEM, "d"), "already", "replace d");
 }

@@ -107,8 +107,8 @@ member_address__formatted__parses_back(void **state)
     char text[MEMBER_ADDRESS_MAX];
     member_address_format(&list, 0, text);
     assert_string_equal(text, "node1 ::1 7000");
-    const char *full =
-        "node1 ::1 7000 vote=no seat=3 site=dr invitation=ab,cd,99 timeline=1,2,3,4,5,f";
+    const char *full = "node1 ::1 7000 vote=no seat=3 site=dr invitation=ab,cd,99 issued=9 "
+                       "timeline=1,2,3,4,5,f";
     assert_int_equal(member_address_parse(full, &back, 0, NULL), STATUS_OK);
     member_address_format(&back, 0, text);
     assert_string_equal(text, full);
