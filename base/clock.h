@@ -32,17 +32,25 @@ clock_wall_us(struct clock *clock)
 /* Is a stored time so far ahead that a clock was set back since, or is wrong? Whatever goes by
  * a stored time must not wait for such a one. */
 static inline bool
-clock_is_future(struct clock *clock, int64_t wall_us)
+wall_time_is_future(int64_t wall_us, int64_t now_us)
 {
-    return wall_us > clock_wall_us(clock) + CLOCK_SKEW_MAX_US;
+    return wall_us > now_us + CLOCK_SKEW_MAX_US;
 }
 
-/* The later of two stored times, where one in the future counts as 0. */
-static inline int64_t
-clock_later_past(struct clock *clock, int64_t a_us, int64_t b_us)
+static inline bool
+clock_is_future(struct clock *clock, int64_t wall_us)
 {
-    a_us = clock_is_future(clock, a_us) ? 0 : a_us;
-    return b_us > a_us && !clock_is_future(clock, b_us) ? b_us : a_us;
+    return wall_time_is_future(wall_us, clock_wall_us(clock));
+}
+
+/* Is `new_us` to replace the latest time so far? A time in the future gives way to any
+ * other. */
+static inline bool
+wall_time_replaces(int64_t new_us, int64_t so_far_us, int64_t now_us)
+{
+    bool is_future = wall_time_is_future(new_us, now_us);
+    return is_future == wall_time_is_future(so_far_us, now_us) ? new_us > so_far_us
+                                                               : !is_future;
 }
 
 /* The processor time that the calling thread has used; 0: unknown. This is a system call. */

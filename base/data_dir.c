@@ -83,7 +83,7 @@ static const char *const own_files[] = {
     "./@(key|restored-from|log-to-archive|backup-history|lost-commits." NUMBER ")?(.new)",
     "./@(dropped-log|doubtful-log|doubtful-commits)." NUMBER "?(.new)",
     "./@(capacity|schedule|last-logins|failed-logins|crashed-statements|last-crash)?(.new)",
-    "./@(newest-backup|known-backups|archivers)?(.new)",
+    "./@(clock-steps|newest-backup|known-backups|archivers)?(.new)",
     "./counts-@(relations|statements|advice|database|functions)?(.new)",
 };
 

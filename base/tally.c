@@ -30,7 +30,7 @@ tally_set_clear(struct tally_set *set)
     }
     free(set->items);
     free(set->places);
-    *set = (struct tally_set){.layout = set->layout};
+    *set = (struct tally_set){.layout = set->layout, .clock = set->clock};
 }
 
 /* The place that has the key, or the free one where it belongs. */
@@ -80,11 +80,20 @@ find_or_add(struct tally_set *set, uint64_t key)
     return &set->items[*place - 1];
 }
 
+static int64_t
+now_us(const struct tally_set *set)
+{
+    return clock_wall_us(set->clock) - set->layout->time_origin_us;
+}
+
 static uint64_t
-merged(unsigned rule, uint64_t a, uint64_t b)
+merged(const struct tally_set *set, unsigned rule, uint64_t a, uint64_t b)
 {
     if (a == 0 || b == 0) {
         return a | b;
+    }
+    if ((rule & TALLY_TIME) != 0 && set->clock != NULL) {
+        return wall_time_replaces((int64_t)b, (int64_t)a, now_us(set)) ? b : a;
     }
     switch (rule & ~(unsigned)(TALLY_LOCAL | TALLY_TIME)) {
     case TALLY_MAX:
@@ -109,7 +118,7 @@ tally_set_merge(struct tally_set *set, const struct tally *tally)
 {
     struct tally *own = find_or_add(set, tally->key);
     for (unsigned i = 0; i < TALLY_COUNTERS_MAX; i++) {
-        own->values[i] = merged(set->layout->rules[i], own->values[i], tally->values[i]);
+        own->values[i] = merged(set, set->layout->rules[i], own->values[i], tally->values[i]);
     }
     if (own->label == NULL) {
         replace_text(set, &own->label, tally->label);
@@ -130,6 +139,18 @@ tally_set_merge_foreign(struct tally_set *set, const struct tally *tally)
         }
     }
     tally_set_merge(set, &shared);
+}
+
+void
+tally_set_hide_future(struct tally_set *set)
+{
+    int64_t time_us = now_us(set);
+    for (unsigned i = 0; i < TALLY_COUNTERS_MAX; i++) {
+        for (unsigned k = 0; (set->layout->rules[i] & TALLY_TIME) != 0 && k < set->count; k++) {
+            uint64_t *value = &set->items[k].values[i];
+            *value = wall_time_is_future((int64_t)*value, time_us) ? 0 : *value;
+        }
+    }
 }
 
 /* ---- bytes ---- */

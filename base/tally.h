@@ -9,6 +9,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/clock.h"
 #include "base/codec.h"
 #include "base/hash.h"
 
@@ -21,7 +22,7 @@ enum tally_rule {
     TALLY_MIN = 2,      /* of those that are not zero */
     TALLY_REAL_SUM = 3, /* of doubles: tally_real() */
     TALLY_LOCAL = 4,    /* added to a rule: the counter describes one node only */
-    TALLY_TIME = 8,     /* added to a rule: see tally_book_forget_times() */
+    TALLY_TIME = 8,     /* added to TALLY_MAX: a time in the future gives way to any other */
 };
 
 struct tally {
@@ -35,6 +36,7 @@ struct tally {
 /* What the tallies of one kind count. */
 struct tally_layout {
     uint8_t rules[TALLY_COUNTERS_MAX]; /* enum tally_rule */
+    int64_t time_origin_us;            /* from which a TALLY_TIME counts, since 1970 */
     unsigned slot_count;               /* of each writer (tally_book.h); a power of two */
     /* Beyond one of these limits a book drops the tallies that are worth least. Without
      * `worth` there are no limits. */
@@ -45,6 +47,7 @@ struct tally_layout {
 
 struct tally_set {
     const struct tally_layout *layout;
+    struct clock *clock; /* for TALLY_TIME; NULL: no time is in the future */
     struct tally *items;
     unsigned count, capacity;
     unsigned *places; /* hash table of 2 * capacity: index into items + 1; 0: free */
@@ -60,6 +63,9 @@ void tally_set_add(struct tally_set *set, uint64_t key, unsigned counter, uint64
 void tally_set_merge(struct tally_set *set, const struct tally *tally); /* copies its texts */
 /* Merges a tally of another node: without the counters that are TALLY_LOCAL. */
 void tally_set_merge_foreign(struct tally_set *set, const struct tally *tally);
+/* Clears each TALLY_TIME in the future. That is for a copy which is shown: the clock may be the
+ * wrong one. */
+void tally_set_hide_future(struct tally_set *set);
 
 void tally_encode(const struct tally *tally, struct buf *out);
 /* The texts borrow the reader's bytes. False: the bytes are no tally. */

@@ -79,7 +79,7 @@ struct removal {
 static void
 remove_locked(struct tally_book *book, const struct removal *removal)
 {
-    struct tally_set kept = {.layout = book->set.layout};
+    struct tally_set kept = {.layout = book->layout, .clock = book->set.clock};
     for (unsigned i = 0; removal->goes != NULL && i < book->set.count; i++) {
         struct tally total = *tally_set_get(removal->totals, book->set.items[i].key);
         if (!removal->goes(removal->arg, &total)) {
@@ -122,7 +122,7 @@ is_below_cutoff(void *arg, const struct tally *total)
 static void
 drop_least_worth(struct tally_book *book)
 {
-    struct tally_set totals = {.layout = book->set.layout};
+    struct tally_set totals = {.layout = book->layout, .clock = book->set.clock};
     read_locked(book, 0, &totals);
     uint64_t *worths = malloc(totals.count * sizeof(worths[0]));
     ASSERT(worths != NULL);
@@ -164,9 +164,9 @@ merge_locked(struct tally_book *book, const struct tally *tally)
 /* ---- books ---- */
 
 void
-tally_book_init(struct tally_book *book, const struct tally_layout *layout)
+tally_book_init(struct tally_book *book, const struct tally_layout *layout, struct clock *clock)
 {
-    *book = (struct tally_book){.layout = layout, .set.layout = layout};
+    *book = (struct tally_book){.layout = layout, .set = {.layout = layout, .clock = clock}};
     mutex_init(&book->mu, LOCK_RANK_TALLY_BOOK);
     list_init(&book->writers);
 }
@@ -200,42 +200,11 @@ tally_book_remove(struct tally_book *book, bool (*goes)(void *arg, const struct 
                   void *arg, uint64_t heir)
 {
     mutex_lock(&book->mu);
-    struct tally_set totals = {.layout = book->set.layout};
+    struct tally_set totals = {.layout = book->layout, .clock = book->set.clock};
     read_locked(book, 0, &totals);
     remove_locked(book, &(struct removal){&totals, goes, arg, heir});
     mutex_unlock(&book->mu);
     tally_set_clear(&totals);
-}
-
-static void
-forget_time(struct tally_book *book, unsigned counter, uint64_t limit_us)
-{
-    for (unsigned i = 0; i < book->set.count; i++) {
-        uint64_t *value = &book->set.items[i].values[counter];
-        *value = *value > limit_us ? 0 : *value;
-    }
-    LIST_EACH(it, &book->writers)
-    {
-        struct tally_writer *writer = LIST_ITEM(it, struct tally_writer, link);
-        for (uint64_t i = 0; i <= writer->mask; i++) {
-            uint64_t value = tally_get(&writer->slots[i], counter);
-            if (value > limit_us) { /* if its writer stores another one meanwhile, that stays */
-                atomic_compare_exchange_strong(&writer->slots[i].values[counter], &value, 0);
-            }
-        }
-    }
-}
-
-void
-tally_book_forget_times(struct tally_book *book, uint64_t limit_us)
-{
-    mutex_lock(&book->mu);
-    for (unsigned i = 0; i < TALLY_COUNTERS_MAX; i++) {
-        if ((book->layout->rules[i] & TALLY_TIME) != 0) {
-            forget_time(book, i, limit_us);
-        }
-    }
-    mutex_unlock(&book->mu);
 }
 
 uint64_t

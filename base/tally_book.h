@@ -42,7 +42,8 @@ struct tally_writer {
     struct list link; /* in book->writers */
 };
 
-void tally_book_init(struct tally_book *book, const struct tally_layout *layout);
+void tally_book_init(struct tally_book *book, const struct tally_layout *layout,
+                     struct clock *clock);       /* as in a set */
 void tally_book_deinit(struct tally_book *book); /* it has no writers any more */
 void tally_book_merge(struct tally_book *book, const struct tally *tally);
 /* Merges all tallies into `sum_io`; or only that of `key`, unless it is 0. */
@@ -51,9 +52,6 @@ void tally_book_read(struct tally_book *book, uint64_t key, struct tally_set *su
  * Their counters are merged into the tally `heir`, unless that is 0. */
 void tally_book_remove(struct tally_book *book, bool (*goes)(void *arg, const struct tally *),
                        void *arg, uint64_t heir);
-/* Clears each TALLY_TIME that lies after `limit_us`. A clock that was ahead has left it, and it
- * would hide all later times. */
-void tally_book_forget_times(struct tally_book *book, uint64_t limit_us);
 uint64_t tally_book_drop_count(struct tally_book *book);
 
 void tally_writer_init(struct tally_writer *writer, struct tally_book *book);

@@ -153,6 +153,7 @@ make_independent_modules(struct node *node)
     services->log_waits = log_waits_new(services);
     services->scheduler = scheduler_new(services);
     services->disk = node->disk = disk_new(services);
+    services->calendar = node->calendar = calendar_new(services);
     node->archiver = archiver_new(services);
     node->certificate = certificate_new(services);
     node->crash_loop = crash_loop_new(services);

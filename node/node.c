@@ -403,6 +403,7 @@ open_parts(struct node *node, struct diag *diag)
     TRY(open_cluster(node, diag));
     crash_loop_open(node->crash_loop);
     TRY(open_engine(node, diag));
+    calendar_open(node->calendar);
     keeper_open(node->keeper);
     capacity_open(node->measurements);
     login_history_open(node->login_history);
@@ -549,6 +550,7 @@ node_free(struct node *node)
     }
     logger_deinit(&services->log);
     log_files_delete(node->log_files);
+    calendar_delete(node->calendar);
     held_files_delete(node->held_files);
     arena_deinit(&services->arena);
     free(services);

@@ -23,6 +23,7 @@ struct node {
     struct disk *disk;
     struct dispatcher *dispatcher;
     struct frontend *frontend;
+    struct calendar *calendar;
     struct held_files *held_files;
     struct history *history;
     struct integrity *integrity;

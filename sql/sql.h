@@ -37,6 +37,9 @@ void sql_engine_close(struct sql_engine *engine);
  * admitted, on a thread that may block. */
 MUST_CHECK enum status sql_engine_bootstrap(struct sql_engine *engine, struct waiter *waiter,
                                             struct diag *diag);
+/* Commits a transaction without changes, which gives the log the time of day. As above. */
+MUST_CHECK enum status sql_engine_commit_empty(struct sql_engine *engine, struct waiter *waiter,
+                                               struct diag *diag);
 /* The catalogs are there: clients may be let in. */
 bool sql_engine_ready(struct sql_engine *engine);
 /* `postgres`, and the other databases that have relations, in `arena`. */

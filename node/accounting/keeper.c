@@ -82,9 +82,11 @@ keeper_save(struct keeper *keeper)
     mutex_lock(&keeper->save_mu);
     /* Until the log is replayed that far, a table of the files may not be there yet. */
     if (store_applied_index(keeper->services->store) >= keeper->saved_index) {
-        usage_follow_objects(keeper->services->store,
-                             accounting_book(keeper->accounting, BOOK_RELATIONS),
-                             RELATIONS_DROPPED_KEY, clock_wall_us(keeper->services->env.clock));
+        /* The earliest time counts, so one from a clock that is behind would stay for ever. */
+        const struct clock_steps steps = calendar_look(keeper->services->calendar);
+        usage_follow_objects(
+            keeper->services->store, accounting_book(keeper->accounting, BOOK_RELATIONS),
+            RELATIONS_DROPPED_KEY, clock_steps_may_be_behind(&steps) ? 0 : steps.now_us);
         for (unsigned book = 0; book < BOOK_COUNT && status == STATUS_OK; book++) {
             status = save_book(keeper, (enum book)book, &diag);
         }

@@ -15,10 +15,12 @@
 #define LAST_LOGIN_SLACK_US (10 * MINUTE_US)
 #define LAST_LOGINS_MAX 16384U
 #define TEXT_BYTES_MAX 63U
+#define FAILURE_TEXT_COUNT 4U
 
 struct last_login {
     uint32_t role_id;
     int64_t time_us, saved_us;
+    uint64_t era; /* clock_steps.h */
 };
 
 struct login_history {
@@ -44,35 +46,36 @@ read_time(struct reader *in)
 
 /* ---- last logins ---- */
 
-/* mu is held. A time in the future gives way to any other. Beyond the limit, a new role
- * replaces the one that has been away longest. */
+/* mu is held. Beyond the limit, a new role replaces the one that has been away longest. */
 static void
-raise_last_login(struct login_history *history, uint32_t role_id, int64_t time_us)
+raise_last_login(struct login_history *history, const struct clock_steps *steps,
+                 struct last_login login)
 {
-    struct clock *clock = history->services->env.clock;
     struct last_login *oldest = history->last;
     for (struct last_login *it = history->last; it < history->last + history->last_count;
          it++) {
-        if (it->role_id == role_id) {
-            it->time_us = clock_is_future(clock, it->time_us) ||
-                                  (time_us > it->time_us && !clock_is_future(clock, time_us))
-                              ? time_us
-                              : it->time_us;
+        if (it->role_id == login.role_id) {
+            if (wall_time_replaces(login.time_us, clock_steps_date(steps, it->time_us, it->era),
+                                   steps->now_us)) {
+                it->time_us = login.time_us;
+                it->era = login.era;
+            }
             return;
         }
         oldest = it->time_us < oldest->time_us ? it : oldest;
     }
     struct last_login *place =
         history->last_count < LAST_LOGINS_MAX ? &history->last[history->last_count++] : oldest;
-    *place = (struct last_login){.role_id = role_id, .time_us = time_us};
+    *place = login;
 }
 
 void
 login_history_note_success(struct login_history *history, uint32_t role_id)
 {
-    int64_t now_us = clock_wall_us(history->services->env.clock);
+    const struct clock_steps steps = calendar_look(history->services->calendar);
     mutex_lock(&history->mu);
-    raise_last_login(history, role_id, now_us);
+    raise_last_login(history, &steps,
+                     (struct last_login){role_id, .time_us = steps.now_us, .era = steps.era});
     history->has_own_news = true;
     mutex_unlock(&history->mu);
 }
@@ -80,23 +83,34 @@ login_history_note_success(struct login_history *history, uint32_t role_id)
 static void
 merge_last_logins(struct login_history *history, struct slice records)
 {
+    const struct clock_steps steps = calendar_look(history->services->calendar);
     struct reader fields;
     for (struct reader in = reader_make(records); file_record_next(&in, &fields);) {
-        uint32_t role_id = read_u32(&fields);
+        struct last_login login = {.role_id = read_u32(&fields)};
+        login.time_us = read_time(&fields);
+        login.era = reader_left(&fields) > 0 ? read_u64(&fields) : CLOCK_ERA_NONE;
         mutex_lock(&history->mu);
-        raise_last_login(history, role_id, read_time(&fields));
+        raise_last_login(history, &steps, login);
         mutex_unlock(&history->mu);
     }
 }
 
+/* The file has the times as they were taken, and their eras. All others get today's dates. */
 static void
-encode_last_logins(struct login_history *history, struct buf *out)
+encode_last_logins(struct login_history *history, bool is_for_file, struct buf *out)
 {
+    const struct clock_steps steps = calendar_look(history->services->calendar);
     mutex_lock(&history->mu);
     for (unsigned i = 0; i < history->last_count; i++) {
+        const struct last_login *login = &history->last[i];
         size_t start = file_record_begin(out);
-        buf_u32(out, history->last[i].role_id);
-        buf_u64(out, (uint64_t)history->last[i].time_us);
+        buf_u32(out, login->role_id);
+        if (is_for_file) {
+            buf_u64(out, (uint64_t)login->time_us);
+            buf_u64(out, login->era);
+        } else {
+            buf_u64(out, (uint64_t)clock_steps_date(&steps, login->time_us, login->era));
+        }
         file_record_end(out, start);
     }
     mutex_unlock(&history->mu);
@@ -127,10 +141,12 @@ save_last_logins(struct login_history *history, int64_t slack_us, struct diag *d
     if (!is_due) {
         return STATUS_OK;
     }
-    encode_last_logins(history, &records);
     if (tells) {
+        encode_last_logins(history, false, &records);
         peer_tell_all(history->services, PEER_CALL_LAST_LOGINS, buf_slice(&records));
+        buf_clear(&records);
     }
+    encode_last_logins(history, true, &records);
     enum status status = record_file_write(&history->last_file, buf_slice(&records), diag);
     buf_deinit(&records);
     return status;
@@ -144,7 +160,7 @@ login_history_answer_last(struct login_history *history, struct peer_caller call
     struct buf records = BUF_EMPTY;
     merge_last_logins(history, body);
     if (body.size == 0) {
-        encode_last_logins(history, &records);
+        encode_last_logins(history, false, &records);
         peer_reply(history->services, caller, buf_slice(&records));
     }
     buf_deinit(&records);
@@ -180,17 +196,18 @@ drop_failures(struct login_history *history)
 void
 login_history_note_failure(struct login_history *history, const struct failed_login *failure)
 {
-    const char *texts[] = {failure->user, failure->address, failure->sqlstate,
-                           failure->service};
-    int64_t now_us = clock_wall_us(history->services->env.clock);
+    const char *texts[FAILURE_TEXT_COUNT] = {failure->user, failure->address, failure->sqlstate,
+                                             failure->service};
+    const struct clock_steps steps = calendar_look(history->services->calendar);
     struct memory_account *client = memory_swap_account(NULL); /* the history is the node's */
     mutex_lock(&history->mu);
     size_t start = file_record_begin(&history->failures);
-    buf_u64(&history->failures, (uint64_t)now_us);
+    buf_u64(&history->failures, (uint64_t)steps.now_us);
     for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
         buf_append(&history->failures, texts[i], strnlen(texts[i], TEXT_BYTES_MAX));
         buf_u8(&history->failures, 0);
     }
+    buf_u64(&history->failures, steps.era);
     file_record_end(&history->failures, start);
     history->failure_count++;
     history->failures_changed = true;
@@ -199,16 +216,26 @@ login_history_note_failure(struct login_history *history, const struct failed_lo
     UNUSED(memory_swap_account(client));
 }
 
+/* The failures that are shown, with today's dates and without eras. */
 static void
-copy_failures(struct login_history *history, int64_t since_us, struct buf *out)
+encode_recent_failures(struct login_history *history, struct buf *out)
 {
+    const struct clock_steps steps = calendar_look(history->services->calendar);
     mutex_lock(&history->mu);
-    struct slice kept = kept_failures(history);
-    struct reader in = reader_make(kept), fields;
-    for (size_t start = 0, end = 0; file_record_next(&in, &fields); start = end) {
-        end = kept.size - reader_left(&in);
-        if (read_time(&fields) >= since_us) {
-            buf_append(out, (const uint8_t *)kept.data + start, end - start);
+    struct reader in = reader_make(kept_failures(history)), fields;
+    while (file_record_next(&in, &fields)) {
+        int64_t time_us = read_time(&fields);
+        struct reader texts = fields;
+        for (unsigned i = 0; i < FAILURE_TEXT_COUNT; i++) {
+            (void)read_cstring(&fields);
+        }
+        size_t size = reader_left(&texts) - reader_left(&fields);
+        time_us = clock_steps_date(&steps, time_us, read_u64(&fields));
+        if (time_us >= steps.now_us - FAILURES_SHOWN_US) {
+            size_t start = file_record_begin(out);
+            buf_u64(out, (uint64_t)time_us);
+            buf_append(out, texts.next, size);
+            file_record_end(out, start);
         }
     }
     mutex_unlock(&history->mu);
@@ -221,11 +248,14 @@ save_failures(struct login_history *history, struct diag *diag)
     mutex_lock(&history->mu);
     bool is_due = history->failures_changed;
     history->failures_changed = false;
+    if (is_due) {
+        struct slice kept = kept_failures(history);
+        buf_append(&records, kept.data, kept.size);
+    }
     mutex_unlock(&history->mu);
     if (!is_due) {
         return STATUS_OK;
     }
-    copy_failures(history, 0, &records);
     enum status status = record_file_write(&history->failures_file, buf_slice(&records), diag);
     buf_deinit(&records);
     return status;
@@ -237,8 +267,7 @@ login_history_answer_failures(struct login_history *history, struct peer_caller 
 {
     struct buf records = BUF_EMPTY;
     UNUSED(body);
-    int64_t now_us = clock_wall_us(history->services->env.clock);
-    copy_failures(history, now_us - FAILURES_SHOWN_US, &records);
+    encode_recent_failures(history, &records);
     peer_reply(history->services, caller, buf_slice(&records));
     buf_deinit(&records);
 }
@@ -317,7 +346,7 @@ last_login_rows(void *arg, struct view_writer *out)
         merge_last_logins(history, buf_slice(&replies.of[i].bytes));
     }
     peer_replies_deinit(&replies);
-    encode_last_logins(history, &records);
+    encode_last_logins(history, false, &records);
     for (struct reader in = reader_make(buf_slice(&records)); file_record_next(&in, &fields);) {
         view_put_int(out, read_u32(&fields));
         view_put_time(out, read_time(&fields));

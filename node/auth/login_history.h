@@ -3,6 +3,7 @@
  * Promises: a node keeps its newest FAILED_LOGINS_MAX failures, and shows those of the last 31
  *           days. It keeps the last login of each role on any member. A crash loses the
  *           failures of ten seconds at most, and may set a last login back by ten minutes.
+ *           Dates follow the steps of the clock (calendar.h).
  * Thread:   login_history_save() on the thread of samples_run(); the others on any. Only that
  *           one waits for the disk, so a flood of attempts causes no flood of writes.
  * See:      docs/format/records.md.

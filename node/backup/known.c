@@ -37,14 +37,15 @@ known_backups_delete(struct known_backups *known)
 
 /* ---- merging ---- */
 
-/* Of two records of one backup, the later state comes first. A correction of the dates moves
- * them forward. */
+/* Of two records of one backup, the later state comes first. A later era has the corrected
+ * dates. */
 static int
 by_id(const void *a, const void *b)
 {
     const struct backup_record *left = &((const struct known_backup *)a)->record,
                                *right = &((const struct known_backup *)b)->record;
     return left->id != right->id           ? ORDER(right->id, left->id)
+           : left->era != right->era       ? ORDER(right->era, left->era)
            : left->end_us != right->end_us ? ORDER(right->end_us, left->end_us)
                                            : ORDER(right->replaced_by, left->replaced_by);
 }

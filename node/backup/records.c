@@ -4,12 +4,12 @@
 #include "base/durable_file.h"
 #include "base/errors.h"
 #include "base/record_file.h"
-#include "node/backup/clock_steps.h"
 #include "node/backup/known.h"
 #include "node/rpc/peer_calls.h"
 #include "node/views/views.h"
 #include "storage/buffer/changed_pages.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -17,7 +17,6 @@
 #define RECORDS_MAGIC "RDBBKHS1"
 #define HEARD_NAME "newest-backup"
 #define HEARD_MAGIC "RDBBKNW1"
-#define LOOK_SAVED_EVERY_US (INT64_C(600) * 1000000)
 #define PAGES_ID_NAME "id"
 #define PAGES_ID_MAGIC "RDBPGID1"
 
@@ -28,12 +27,12 @@ struct backup_records {
     struct mutex mu;       /* the fields below change under both, and are read under either */
     struct backup_record *list; /* oldest first */
     unsigned count;
-    _Atomic(int64_t) heard_us; /* the newest end of a backup that another member announced */
 
-    /* guarded by write_mu */
-    int64_t saved_heard_us; /* as its file has it, like saved_steps */
-    struct clock_steps steps, saved_steps;
-    uint64_t last_dated_id; /* the newest backup before the clock was set back; 0: none */
+    /* The newest end of a backup that another member announced, and the era in which it did.
+     * Guarded by mu alone. */
+    int64_t heard_us;
+    uint64_t heard_era;
+    int64_t saved_heard_us; /* as its file has it; guarded by write_mu */
 };
 
 static void announce(struct backup_records *records);
@@ -60,6 +59,7 @@ backup_record_encode(const struct backup_record *record, struct buf *out)
     buf_append(out, record->outcome.location, strlen(record->outcome.location) + 1);
     buf_append(out, record->outcome.failure, strlen(record->outcome.failure) + 1);
     buf_u64(out, record->replaced_by);
+    buf_u64(out, record->era);
     file_record_end(out, start);
 }
 
@@ -97,15 +97,32 @@ backup_record_decode(struct reader *records, struct backup_record *out)
     snprintf(out->outcome.location, BACKUP_TEXT_BYTES, "%s", location);
     snprintf(out->outcome.failure, BACKUP_TEXT_BYTES, "%s", failure);
     out->replaced_by = reader_left(&in) > 0 ? read_u64(&in) : 0;
+    out->era = reader_left(&in) > 0 ? read_u64(&in) : 0;
     return true;
 }
 
-static void
-encode_all(struct backup_records *records, struct buf *out)
+/* The record as it would be if it had been made in today's era. */
+static struct backup_record
+dated(const struct backup_record *record, const struct clock_steps *steps)
 {
+    struct backup_record copy = *record;
+    int64_t last_us = record->end_us != 0 ? record->end_us : record->start_us;
+    int64_t by_us = clock_steps_date(steps, last_us, record->era) - last_us;
+    copy.start_us = MAX(copy.start_us + by_us, 1);
+    copy.end_us += copy.end_us != 0 ? by_us : 0;
+    copy.era = steps->era;
+    return copy;
+}
+
+/* For other members and for the view. */
+static void
+encode_dated(struct backup_records *records, struct buf *out)
+{
+    const struct clock_steps steps = calendar_look(records->services->calendar);
     mutex_lock(&records->mu);
     for (unsigned i = 0; i < records->count; i++) {
-        backup_record_encode(&records->list[i], out);
+        const struct backup_record record = dated(&records->list[i], &steps);
+        backup_record_encode(&record, out);
     }
     mutex_unlock(&records->mu);
 }
@@ -164,48 +181,14 @@ static enum status
 save(struct backup_records *records, struct diag *diag)
 {
     struct buf bytes = BUF_EMPTY;
-    encode_all(records, &bytes);
+    for (unsigned i = 0; i < records->count; i++) {
+        backup_record_encode(&records->list[i], &bytes);
+    }
     enum status status = durable_file_write(
         records->services->env.vfs, records->services->settings.paths_data_dir, RECORDS_NAME,
         RECORDS_MAGIC, buf_slice(&bytes), diag);
     buf_deinit(&bytes);
     return status;
-}
-
-/* Moves the dates of the backups that began after `last_dated_id`. write_mu is held. */
-static void
-redate(struct backup_records *records, int64_t by_us)
-{
-    unsigned count = 0;
-    mutex_lock(&records->mu);
-    for (unsigned i = records->count;
-         i > 0 && records->list[i - 1].id != records->last_dated_id; i--, count++) {
-        struct backup_record *record = &records->list[i - 1];
-        record->start_us += by_us;
-        record->end_us += record->end_us != 0 ? by_us : 0;
-    }
-    mutex_unlock(&records->mu);
-    if (count > 0) {
-        STATUS_IGNORED(save(records, NULL)); /* the next backup saves them again */
-        log_info(
-            &records->services->log, "backup",
-            "the clock was behind and is put right: the dates of %u backups move by %lld s",
-            count, (long long)(by_us / 1000000));
-    }
-}
-
-/* Comes before each use of the clock for a record. write_mu is held. */
-static void
-follow_clock(struct backup_records *records)
-{
-    struct clock *clock = records->services->env.clock;
-    struct clock_step step =
-        clock_steps_look(&records->steps, clock_wall_us(clock), clock_monotonic_ns(clock));
-    if (step.is_set_back) {
-        records->last_dated_id = records->count > 0 ? records->list[records->count - 1].id : 0;
-    } else if (step.was_behind_us > 0) {
-        redate(records, step.was_behind_us);
-    }
 }
 
 /* An older copy of pages/ has the same id, and its epochs are about to come a second time. */
@@ -257,13 +240,8 @@ load_heard(struct backup_records *records)
     record_file_read(&file, &bytes);
     struct reader in = reader_make(buf_slice(&bytes)), fields;
     if (file_record_next(&in, &fields)) {
-        records->saved_heard_us = read_time(&fields);
-        atomic_store(&records->heard_us, records->saved_heard_us);
-        records->steps.wall_us = read_time(&fields);
-        records->steps.left_us = read_time(&fields);
-        records->steps.back_us = read_time(&fields);
-        records->last_dated_id = read_u64(&fields);
-        records->saved_steps = records->steps;
+        records->heard_us = records->saved_heard_us = read_time(&fields);
+        records->heard_era = read_u64(&fields);
     }
     buf_deinit(&bytes);
 }
@@ -292,9 +270,6 @@ backup_records_open(struct backup_records *records)
     buf_deinit(&bytes);
     disown_later_backups(records);
     load_heard(records);
-    mutex_lock(&records->write_mu);
-    follow_clock(records);
-    mutex_unlock(&records->write_mu);
     known_backups_open(records->known);
 }
 
@@ -383,7 +358,8 @@ backup_records_add(struct backup_records *records, struct backup_record *record,
                    uint64_t replaces_id, struct diag *diag)
 {
     mutex_lock(&records->write_mu);
-    follow_clock(records);
+    record->start_us += calendar_offset_us(records->services->calendar);
+    record->era = calendar_look(records->services->calendar).era;
     enum status status = find_pages_id(records, &record->pages_id, diag);
     status = status == STATUS_OK ? check_base_stays(records, record->base_id, diag) : status;
     if (status == STATUS_OK && replaces_id != 0) {
@@ -406,12 +382,13 @@ backup_records_end(struct backup_records *records, uint64_t id,
                    const struct backup_outcome *outcome, struct diag *diag)
 {
     mutex_lock(&records->write_mu);
-    follow_clock(records);
+    const struct clock_steps steps = calendar_look(records->services->calendar);
     struct backup_record *record = find(records, id);
     if (record != NULL) {
         mutex_lock(&records->mu);
+        *record = dated(record, &steps);
         record->outcome = *outcome;
-        record->end_us = clock_wall_us(records->services->env.clock);
+        record->end_us = steps.now_us;
         mutex_unlock(&records->mu);
     }
     enum status status =
@@ -475,17 +452,28 @@ backup_records_find_base(struct backup_records *records, enum backup_type type, 
 
 /* ---- the newest backup of the cluster ---- */
 
-int64_t
-backup_records_newest_us(struct backup_records *records)
+/* The other clock need not have been behind with this one, so the time never moves forward.
+ * mu is held. */
+static int64_t
+heard_us(const struct backup_records *records, const struct clock_steps *steps)
 {
-    struct clock *clock = records->services->env.clock;
-    int64_t end_us = clock_later_past(clock, 0, atomic_load(&records->heard_us));
+    return MIN(records->heard_us,
+               clock_steps_date(steps, records->heard_us, records->heard_era));
+}
+
+/* Returns 0 if no backup is known. */
+static int64_t
+newest_us(struct backup_records *records, const struct clock_steps *steps)
+{
     mutex_lock(&records->mu);
+    int64_t end_us = heard_us(records, steps);
+    end_us = wall_time_is_future(end_us, steps->now_us) ? 0 : end_us;
     for (unsigned i = records->count; i > 0; i--) {
         const struct backup_record *record = &records->list[i - 1];
+        int64_t own_us = clock_steps_date(steps, record->end_us, record->era);
         if (record->outcome.status == BACKUP_COMPLETED &&
-            !clock_is_future(clock, record->end_us)) {
-            end_us = MAX(end_us, record->end_us);
+            !wall_time_is_future(own_us, steps->now_us)) {
+            end_us = MAX(end_us, own_us);
             break; /* an earlier backup with a later date was taken under a wrong clock */
         }
     }
@@ -493,57 +481,61 @@ backup_records_newest_us(struct backup_records *records)
     return end_us;
 }
 
+double
+backup_records_age_seconds(struct backup_records *records)
+{
+    const struct clock_steps steps = calendar_look(records->services->calendar);
+    int64_t end_us = newest_us(records, &steps);
+    return end_us == 0 ? NAN : (double)(steps.now_us - end_us) / 1e6;
+}
+
 static void
 announce(struct backup_records *records)
 {
     uint8_t body[8];
-    int64_t end_us = backup_records_newest_us(records);
+    const struct clock_steps steps = calendar_look(records->services->calendar);
+    int64_t end_us = newest_us(records, &steps);
     if (end_us != 0) {
         put_u64(body, (uint64_t)end_us);
         peer_tell_all(records->services, PEER_CALL_BACKUP_ENDED,
                       slice_make(body, sizeof(body)));
     }
     struct buf own = BUF_EMPTY;
-    encode_all(records, &own);
+    encode_dated(records, &own);
     known_backups_share(records->known, buf_slice(&own));
     buf_deinit(&own);
 }
 
-/* The time of the last look lets the next start see a step. After a crash it is some minutes
- * old, which only makes a step back seem shorter. write_mu is held. */
+/* write_mu is held. */
 static enum status
-save_heard(struct backup_records *records, bool is_last, struct diag *diag)
+save_heard(struct backup_records *records, struct diag *diag)
 {
-    const struct clock_steps *steps = &records->steps, *saved = &records->saved_steps;
-    int64_t heard_us = atomic_load(&records->heard_us);
-    if (!is_last && heard_us == records->saved_heard_us && steps->left_us == saved->left_us &&
-        llabs(steps->wall_us - saved->wall_us) < LOOK_SAVED_EVERY_US) {
+    mutex_lock(&records->mu);
+    int64_t end_us = records->heard_us;
+    uint64_t era = records->heard_era;
+    mutex_unlock(&records->mu);
+    if (end_us == records->saved_heard_us) {
         return STATUS_OK;
     }
     const struct record_file file = heard_file(records);
     struct buf bytes = BUF_EMPTY;
     size_t start = file_record_begin(&bytes);
-    buf_u64(&bytes, (uint64_t)heard_us);
-    buf_u64(&bytes, (uint64_t)steps->wall_us);
-    buf_u64(&bytes, (uint64_t)steps->left_us);
-    buf_u64(&bytes, (uint64_t)steps->back_us);
-    buf_u64(&bytes, records->last_dated_id);
+    buf_u64(&bytes, (uint64_t)end_us);
+    buf_u64(&bytes, era);
     file_record_end(&bytes, start);
     enum status status = record_file_write(&file, buf_slice(&bytes), diag);
     buf_deinit(&bytes);
     if (status == STATUS_OK) {
-        records->saved_heard_us = heard_us;
-        records->saved_steps = *steps;
+        records->saved_heard_us = end_us;
     }
     return status;
 }
 
 enum status
-backup_records_share(struct backup_records *records, bool is_last, struct diag *diag)
+backup_records_share(struct backup_records *records, struct diag *diag)
 {
     mutex_lock(&records->write_mu);
-    follow_clock(records);
-    enum status status = save_heard(records, is_last, diag);
+    enum status status = save_heard(records, diag);
     mutex_unlock(&records->write_mu);
     announce(records);
     TRY(status);
@@ -557,11 +549,13 @@ backup_records_hear(struct backup_records *records, struct peer_caller caller,
     struct reader in = reader_make(body);
     int64_t end_us = read_time(&in);
     UNUSED(caller);
-    if (!in.failed) {
-        atomic_store(&records->heard_us,
-                     clock_later_past(records->services->env.clock,
-                                      atomic_load(&records->heard_us), end_us));
+    const struct clock_steps steps = calendar_look(records->services->calendar);
+    mutex_lock(&records->mu);
+    if (!in.failed && wall_time_replaces(end_us, heard_us(records, &steps), steps.now_us)) {
+        records->heard_us = end_us;
+        records->heard_era = steps.era;
     }
+    mutex_unlock(&records->mu);
 }
 
 /* ---- v$backup_history ---- */
@@ -572,20 +566,20 @@ backup_records_answer(struct backup_records *records, struct peer_caller caller,
 {
     struct buf bytes = BUF_EMPTY;
     UNUSED(body);
-    encode_all(records, &bytes);
+    encode_dated(records, &bytes);
     peer_reply(records->services, caller, buf_slice(&bytes));
     buf_deinit(&bytes);
 }
 
 /* A date in the future would pass every check for a recent backup. */
 static void
-put_past_time(struct view_writer *out, struct clock *clock, int64_t time_us)
+put_past_time(struct view_writer *out, int64_t now_us, int64_t time_us)
 {
-    view_put_time(out, clock_is_future(clock, time_us) ? 0 : time_us);
+    view_put_time(out, wall_time_is_future(time_us, now_us) ? 0 : time_us);
 }
 
 static void
-put_record(struct view_writer *out, struct clock *clock, const char *node_name,
+put_record(struct view_writer *out, int64_t now_us, const char *node_name,
            const struct backup_record *record)
 {
     static const char *const statuses[] = {"in_progress", "completed", "failed"};
@@ -594,8 +588,8 @@ put_record(struct view_writer *out, struct clock *clock, const char *node_name,
     view_put_text(out, backup_id_text(record->id).text);
     view_put_text(out, backup_type_name(record->type));
     view_put_text(out, statuses[outcome->status]);
-    put_past_time(out, clock, record->start_us);
-    put_past_time(out, clock, record->end_us);
+    put_past_time(out, now_us, record->start_us);
+    put_past_time(out, now_us, record->end_us);
     view_put_text(out, node_name);
     view_put_text(out, is_completed ? outcome->location : NULL);
     view_put(out,
@@ -617,7 +611,7 @@ struct copies_left {
 /* A member's own records replace the copies of them. One whose history is full has dropped the
  * rest on purpose. */
 static void
-put_records_of(struct view_writer *out, struct clock *clock, const char *node_name,
+put_records_of(struct view_writer *out, int64_t now_us, const char *node_name,
                struct slice bytes, struct copies_left *copies)
 {
     uint64_t ids[BACKUP_RECORDS_MAX];
@@ -625,7 +619,7 @@ put_records_of(struct view_writer *out, struct clock *clock, const char *node_na
     struct backup_record record;
     for (struct reader in = reader_make(bytes);
          id_count < BACKUP_RECORDS_MAX && backup_record_decode(&in, &record);) {
-        put_record(out, clock, node_name, &record);
+        put_record(out, now_us, node_name, &record);
         ids[id_count++] = record.id;
     }
     for (unsigned k = 0; k < copies->count; k++) {
@@ -645,20 +639,20 @@ static enum status
 history_rows(void *arg, struct view_writer *out)
 {
     struct backup_records *records = arg;
-    struct clock *clock = records->services->env.clock;
     struct cluster_state state;
     struct peer_replies replies;
     struct copies_left copies;
     struct peer_call call = {.kind = PEER_CALL_BACKUPS, .waiter = txn_waiter(out->cx->txn)};
     cluster_state(records->services->cluster, &state);
     TRY(peer_call_all(records->services, &state, &call, &replies, out->cx->diag));
+    int64_t now_us = calendar_look(records->services->calendar).now_us;
     copies.list = known_backups_copy(records->known, out->cx->arena, &copies.count);
     for (unsigned i = 0; i < state.member_count; i++) {
-        put_records_of(out, clock, state.members[i].member.name,
+        put_records_of(out, now_us, state.members[i].member.name,
                        buf_slice(&replies.of[i].bytes), &copies);
     }
     for (unsigned k = 0; k < copies.count; k++) {
-        put_record(out, clock, copies.list[k].node_name, &copies.list[k].record);
+        put_record(out, now_us, copies.list[k].node_name, &copies.list[k].record);
     }
     peer_replies_deinit(&replies);
     return STATUS_OK;

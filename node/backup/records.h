@@ -3,8 +3,7 @@
  * Promises: BACKUP_RECORDS_MAX records outlive restarts and restores: the last completed full
  *           backup, those that the newest one builds on and replaces, and else the newest. A
  *           backup that was running when the node stopped counts as failed. No backup is both a
- *           base and replaced (ADR 0089). Dates from a clock that was set back are corrected
- *           when the clock is (clock_steps.h).
+ *           base and replaced (ADR 0089). Dates follow the steps of the clock (calendar.h).
  * Thread:   any that may block.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -33,6 +32,7 @@ struct backup_record {
     uint64_t replaced_by; /* the last backup that was begun to take its file; 0: none */
     enum backup_type type;
     int64_t start_us, end_us;
+    uint64_t era; /* of these times (clock_steps.h) */
     uint64_t position;
     struct hash128 state_hash;
     uint64_t pages_id, epoch; /* which page files it was read from, and which of their roots */
@@ -49,18 +49,18 @@ void backup_records_delete(struct backup_records *records);
 /* Before the first checkpoint of this start. */
 void backup_records_open(struct backup_records *records);
 
-/* When the newest completed backup of the cluster ended, as far as this node has heard; 0: it
- * knows of none. Backups with a date in the future do not count. Never blocks. */
-int64_t backup_records_newest_us(struct backup_records *records);
-/* Tells that time and the known backups to the other members, and stores what they have told.
+/* The time since the newest completed backup of the cluster ended, as far as this node has
+ * heard; NAN: it knows of none. Backups with a date in the future do not count. Never
+ * blocks. */
+double backup_records_age_seconds(struct backup_records *records);
+/* Tells that end and the known backups to the other members, and stores what they have told.
  * So the knowledge outlives restarts, and the node that took the backup. One thread calls this
- * periodically, and with `is_last` when the node stops. */
-MUST_CHECK enum status backup_records_share(struct backup_records *records, bool is_last,
-                                            struct diag *diag);
+ * periodically, and when the node stops. */
+MUST_CHECK enum status backup_records_share(struct backup_records *records, struct diag *diag);
 
-/* Sets record->pages_id. `replaces_id`, unless 0, is the backup whose file the new one will
- * take: from now on it is no base, whatever becomes of the new one. STATUS_CONFLICT: that one
- * must stay, or the base is being replaced. */
+/* Sets record->pages_id and its era. `replaces_id`, unless 0, is the backup whose file the new
+ * one will take: from now on it is no base, whatever becomes of the new one. STATUS_CONFLICT:
+ * that one must stay, or the base is being replaced. */
 MUST_CHECK enum status backup_records_add(struct backup_records *records,
                                           struct backup_record *record, uint64_t replaces_id,
                                           struct diag *diag);

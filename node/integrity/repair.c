@@ -25,6 +25,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #define NOTE_NAME "repair"
 #define NOTE_MAGIC "RDBREPR1"
@@ -99,7 +100,7 @@ repair_request(struct integrity *integrity, const char *reason)
     }
     note.pending = true;
     note.noted_us = clock_wall_us(integrity->services->env.clock);
-    if (note.noted_us - note.recent_us > RECENT_US) {
+    if (llabs(note.noted_us - note.recent_us) > RECENT_US) {
         note.recent_us = note.noted_us;
         note.recent_count = 0;
     }

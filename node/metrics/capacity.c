@@ -8,6 +8,7 @@
 #include <math.h>
 
 #define DAY_US (INT64_C(86400) * 1000000)
+#define RECORDS_MAX (CAPACITY_DAYS_MAX + 2 * CLOCK_STEPS_MAX) /* each era begins a record */
 #define SAVE_SECONDS 600.0
 #define GIB (1024.0 * 1024.0 * 1024.0)
 
@@ -30,37 +31,41 @@ enum figure {
 struct day {
     int32_t number; /* since 1970-01-01 */
     double figures[FIGURES];
+    int64_t noted_us; /* the time of day of the last sample */
+    uint64_t era;     /* clock_steps.h */
 };
 
 struct capacity {
     struct record_file file;
-    struct mutex mu;                    /* LEAF; guards all below */
-    struct day days[CAPACITY_DAYS_MAX]; /* oldest first */
+    struct mutex mu;              /* LEAF; guards all below */
+    struct day days[RECORDS_MAX]; /* in the order in which they were made */
     unsigned count;
     double noted_uptime, noted_transactions; /* of the newest sample */
     double saved_uptime;                     /* of the newest sample in the file; 0: none */
     bool has_new_day;                        /* that the file lacks */
 };
 
-/* The clock may have been set back, so a new day need not be the last. */
 static struct day *
-find_or_add(struct capacity *capacity, int32_t number)
+append(struct capacity *capacity, int32_t number, uint64_t era)
 {
-    unsigned at = capacity->count;
-    while (at > 0 && capacity->days[at - 1].number > number) {
-        at--;
-    }
-    if (at > 0 && capacity->days[at - 1].number == number) {
-        return &capacity->days[at - 1];
-    }
-    if (capacity->count == CAPACITY_DAYS_MAX) {
+    if (capacity->count == RECORDS_MAX) {
         memmove(capacity->days, capacity->days + 1, --capacity->count * sizeof(struct day));
-        at -= at > 0;
     }
-    struct day *day = &capacity->days[at];
-    memmove(day + 1, day, (capacity->count++ - at) * sizeof(*day));
-    *day = (struct day){.number = number};
-    capacity->has_new_day = true;
+    capacity->days[capacity->count] = (struct day){.number = number, .era = era};
+    return &capacity->days[capacity->count++];
+}
+
+/* Only the last record ever changes, so no clock can overwrite a past day. */
+static struct day *
+record_of_now(struct capacity *capacity, const struct clock_steps *steps)
+{
+    int32_t number = (int32_t)(steps->now_us / DAY_US);
+    struct day *day = capacity->count > 0 ? &capacity->days[capacity->count - 1] : NULL;
+    if (day == NULL || day->number != number || day->era != steps->era) {
+        day = append(capacity, number, steps->era);
+        capacity->has_new_day = true;
+    }
+    day->noted_us = steps->now_us % DAY_US;
     return day;
 }
 
@@ -72,9 +77,10 @@ capacity_note(struct measurements *measurements, const struct metrics *sample)
         !log_waits_has_caught_up(measurements->services->log_waits)) {
         return; /* the sizes would be those of an older checkpoint */
     }
+    const struct clock_steps steps = calendar_look(measurements->services->calendar);
     mutex_lock(&capacity->mu);
     if (sample->uptime_seconds > capacity->noted_uptime) { /* else a newer one came first */
-        double *figures = find_or_add(capacity, (int32_t)(sample->time_us / DAY_US))->figures;
+        double *figures = record_of_now(capacity, &steps)->figures;
         figures[DATA_BYTES] = sample->data_bytes;
         figures[INDEX_BYTES] = sample->index_bytes;
         figures[LOG_BYTES] = sample->wal_size_bytes;
@@ -105,6 +111,8 @@ encode(const struct day *day, struct buf *out)
         memcpy(&bits, &day->figures[i], sizeof(bits));
         buf_u64(out, bits);
     }
+    buf_u64(out, (uint64_t)day->noted_us);
+    buf_u64(out, day->era);
     file_record_end(out, start);
 }
 
@@ -143,13 +151,14 @@ capacity_open(struct measurements *measurements)
     mutex_init(&capacity->mu, LOCK_RANK_LEAF);
     record_file_read(&capacity->file, &records);
     for (struct reader in = reader_make(buf_slice(&records)); file_record_next(&in, &fields);) {
-        struct day *day = find_or_add(capacity, (int32_t)read_u32(&fields));
+        struct day *day = append(capacity, (int32_t)read_u32(&fields), 0);
         for (unsigned i = 0; i < FIGURES; i++) {
             uint64_t bits = read_u64(&fields);
             memcpy(&day->figures[i], &bits, sizeof(bits));
         }
+        day->noted_us = (int64_t)(read_u64(&fields) % DAY_US);
+        day->era = read_u64(&fields);
     }
-    capacity->has_new_day = false;
     buf_deinit(&records);
     measurements->capacity = capacity;
 }
@@ -181,23 +190,59 @@ put_day(struct view_writer *out, const struct day *day)
     view_put_float(out, figures[MEMORY_BYTES] / GIB);
 }
 
+/* Makes `later` stand for both. */
+static void
+merge_days(const struct day *earlier, struct day *later)
+{
+    const double *from = earlier->figures;
+    double *into = later->figures;
+    into[PEAK_CONNECTIONS] = fmax(into[PEAK_CONNECTIONS], from[PEAK_CONNECTIONS]);
+    into[PEAK_MEMORY_BYTES] = fmax(into[PEAK_MEMORY_BYTES], from[PEAK_MEMORY_BYTES]);
+    into[TRANSACTIONS] += from[TRANSACTIONS];
+    into[SECONDS] += from[SECONDS];
+}
+
+/* Adds a later record to days that are sorted. It continues the last day, but if it has the
+ * date of an earlier one, it comes from a wrong clock. */
+static void
+add_record(struct day *days, unsigned *count_io, struct day record)
+{
+    unsigned at = *count_io;
+    while (at > 0 && days[at - 1].number > record.number) {
+        at--;
+    }
+    if (at == 0 || days[at - 1].number != record.number) {
+        memmove(days + at + 1, days + at, ((*count_io)++ - at) * sizeof(*days));
+        days[at] = record;
+    } else if (at == *count_io) {
+        merge_days(&days[at - 1], &record);
+        days[at - 1] = record;
+    }
+}
+
 /* Gives the days up to this moment, the oldest first. */
 static struct day *
 read_days(struct measurements *measurements, struct arena *arena, unsigned *count_out)
 {
     struct capacity *capacity = measurements->capacity;
-    struct day *days = arena_array(arena, struct day, CAPACITY_DAYS_MAX);
+    struct day *days = arena_array(arena, struct day, RECORDS_MAX);
+    unsigned count = 0;
     struct metrics now;
     metrics_read(measurements, &now);
     capacity_note(measurements, &now);
+    const struct clock_steps steps = calendar_look(measurements->services->calendar);
     mutex_lock(&capacity->mu);
-    *count_out = capacity->count;
-    memcpy(days, capacity->days, *count_out * sizeof(*days));
-    mutex_unlock(&capacity->mu);
-    while (*count_out > 0 && days[*count_out - 1].number > now.time_us / DAY_US) {
-        (*count_out)--; /* the clock was ahead then; or it is behind now, so the day is kept */
+    for (unsigned i = 0; i < capacity->count; i++) {
+        struct day day = capacity->days[i];
+        int64_t time_us = clock_steps_date(&steps, day.number * DAY_US + day.noted_us, day.era);
+        day.number = (int32_t)(time_us / DAY_US);
+        if (day.number <= steps.now_us / DAY_US) {
+            add_record(days, &count, day);
+        }
     }
-    return days;
+    mutex_unlock(&capacity->mu);
+    *count_out = MIN(count, CAPACITY_DAYS_MAX);
+    return days + (count - *count_out);
 }
 
 static enum status
@@ -209,18 +254,6 @@ day_rows(void *measurements, struct view_writer *out)
         put_day(out, &days[i]);
     }
     return STATUS_OK;
-}
-
-/* Makes `later` stand for both. */
-static void
-merge_days(const struct day *earlier, struct day *later)
-{
-    const double *from = earlier->figures;
-    double *into = later->figures;
-    into[PEAK_CONNECTIONS] = fmax(into[PEAK_CONNECTIONS], from[PEAK_CONNECTIONS]);
-    into[PEAK_MEMORY_BYTES] = fmax(into[PEAK_MEMORY_BYTES], from[PEAK_MEMORY_BYTES]);
-    into[TRANSACTIONS] += from[TRANSACTIONS];
-    into[SECONDS] += from[SECONDS];
 }
 
 static double
@@ -235,7 +268,7 @@ week_rows(void *arg, struct view_writer *out)
     struct measurements *measurements = arg;
     unsigned count = 0;
     struct day *days = read_days(measurements, out->cx->arena, &count);
-    int64_t today = clock_wall_us(measurements->services->env.clock) / DAY_US;
+    int64_t today = calendar_look(measurements->services->calendar).now_us / DAY_US;
     for (unsigned i = 0; i < count; i++) {
         if (i > 0 && i + 1 < count &&
             weeks_ago(&days[i], today) == weeks_ago(&days[i + 1], today)) {

@@ -75,9 +75,10 @@ static void
 save_histories(struct measurements *measurements, bool is_last, bool *fails_io)
 {
     struct diag diag = {0};
-    bool fails = capacity_save(measurements, is_last, &diag) != STATUS_OK;
+    bool fails = calendar_save(measurements->services->calendar, is_last, &diag) != STATUS_OK;
+    fails |= capacity_save(measurements, is_last, &diag) != STATUS_OK;
     fails |= login_history_save(measurements->of.login_history, is_last, &diag) != STATUS_OK;
-    fails |= backup_records_share(measurements->of.backup_records, is_last, &diag) != STATUS_OK;
+    fails |= backup_records_share(measurements->of.backup_records, &diag) != STATUS_OK;
     if (fails && !*fails_io) {
         log_warning(&measurements->services->log, "node",
                     "the history of capacity, logins or backups was not saved: %s",

@@ -1,5 +1,5 @@
-/* page_samples.h: the headers of a few pages of a slot file or of the root, which show that another program
- * has written over the file. Only the node's own writes may change them.
+/* page_samples.h: the headers of a few pages of a slot file or of the root, which show that
+ * another program has written over the file. Only the node's own writes may change them.
  *
  * The samples are those of the last writes, because an older copy of the file differs there.
  *

@@ -18,6 +18,7 @@
 #include "cluster/cluster.h"
 #include "node/config/settings.h"
 #include "node/services/audit.h"
+#include "node/services/calendar.h"
 #include "node/services/disk.h"
 #include "node/services/lifecycle.h"
 #include "node/services/log_waits.h"
@@ -47,6 +48,7 @@ struct services {
     struct log_waits *log_waits;
     struct scheduler *scheduler;
     struct disk *disk;
+    struct calendar *calendar;
 };
 
 /* False: the store or the log is damaged. */

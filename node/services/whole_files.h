@@ -1,5 +1,6 @@
 /* whole_files.h: the small files of the data directory that a start needs, such as the vote and
- * the data key. The node replaces each one whole, so any other change of its content is foreign.
+ * the data key. The node replaces each one whole, so any other change of its content is
+ * foreign.
  *
  * Does not: notice a change of a file that the node has not written, before the first check.
  * Thread:   any; whole_files_check() on one thread.

@@ -6,8 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CLOCKS_APART_US 5000000 /* far more than a ping is under way */
-
 /* Is it silent here only because of a cut? */
 static bool
 runs_behind_cut(const struct cluster_state *cluster, const struct member_state *member)
@@ -18,28 +16,6 @@ runs_behind_cut(const struct cluster_state *cluster, const struct member_state *
         }
     }
     return false;
-}
-
-static bool
-tells_time(const struct member_state *member, int64_t now_ns)
-{
-    return member->self || (member->tells_time && member_is_reached(member, now_ns));
-}
-
-/* A clock is right if more than half of the known clocks agree with it, itself included. */
-static bool
-clock_differs(const struct cluster_state *cluster, const struct member_state *member,
-              int64_t now_ns)
-{
-    unsigned known = 0, agreeing = 0;
-    for (unsigned i = 0; i < cluster->member_count; i++) {
-        const struct member_state *other = &cluster->members[i];
-        if (tells_time(other, now_ns)) {
-            known++;
-            agreeing += llabs(other->clock_ahead_us - member->clock_ahead_us) < CLOCKS_APART_US;
-        }
-    }
-    return tells_time(member, now_ns) && agreeing <= known / 2;
 }
 
 unsigned
@@ -60,7 +36,7 @@ member_troubles(struct services *services, const struct cluster_state *cluster,
            (member->dropped_commits ? TROUBLE_DROPPED : 0U) |
            (member->cut_seats != 0 ? TROUBLE_CUT : 0U) |
            (member->copy_address[0] != '\0' ? TROUBLE_COPY : 0U) |
-           (clock_differs(cluster, member, now_ns) ? TROUBLE_CLOCK : 0U);
+           (member_clock_differs(cluster, member, now_ns) ? TROUBLE_CLOCK : 0U);
 }
 
 bool

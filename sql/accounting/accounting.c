@@ -7,9 +7,6 @@
 
 #include <stdlib.h>
 
-/* A transaction may have begun on another node, whose clock differs a little. */
-#define CLOCK_SLACK_US (INT64_C(60) * 1000 * 1000)
-
 struct accounting *
 accounting_new(struct clock *clock, uint64_t origin)
 {
@@ -25,7 +22,7 @@ accounting_new(struct clock *clock, uint64_t origin)
     accounting->origin = origin;
     mutex_init(&accounting->mu, LOCK_RANK_ACCOUNTING);
     for (unsigned i = 0; i < BOOK_COUNT; i++) {
-        tally_book_init(&accounting->books[i].own, layouts[i]);
+        tally_book_init(&accounting->books[i].own, layouts[i], clock);
     }
     return accounting;
 }
@@ -57,21 +54,13 @@ accounting_book(struct accounting *accounting, enum book book)
 
 /* ---- reading ---- */
 
-void
-accounting__read_own(struct accounting *accounting, enum book book, struct tally_set *sum_io)
-{
-    struct tally_book *own = &accounting->books[book].own;
-    tally_book_forget_times(own, (uint64_t)(clock_wall_us(accounting->clock) + CLOCK_SLACK_US));
-    tally_book_read(own, 0, sum_io);
-}
-
 struct tally_set
 accounting_read(struct accounting *accounting, enum book book, enum accounting_scope scope)
 {
     struct shared_book *shared = &accounting->books[book];
-    struct tally_set sum = {.layout = shared->own.layout};
+    struct tally_set sum = {.layout = shared->own.layout, .clock = accounting->clock};
     mutex_lock(&accounting->mu);
-    accounting__read_own(accounting, book, &sum);
+    tally_book_read(&shared->own, 0, &sum);
     for (unsigned s = 0; scope == ACCOUNTING_OF_CLUSTER && s < shared->share_count; s++) {
         const struct tally_set *set = &shared->shares[s].set;
         for (unsigned i = 0; i < set->count; i++) {
@@ -79,6 +68,7 @@ accounting_read(struct accounting *accounting, enum book book, enum accounting_s
         }
     }
     mutex_unlock(&accounting->mu);
+    tally_set_hide_future(&sum);
     return sum;
 }
 
@@ -87,7 +77,7 @@ struct tally
 accounting_read_table(struct accounting *accounting, struct object_id table)
 {
     struct shared_book *shared = &accounting->books[BOOK_RELATIONS];
-    struct tally_set sum = {.layout = &usage_layout};
+    struct tally_set sum = {.layout = &usage_layout, .clock = accounting->clock};
     mutex_lock(&accounting->mu);
     tally_book_read(&shared->own, table.v, &sum);
     for (unsigned s = 0; s < shared->share_count; s++) {
@@ -97,6 +87,7 @@ accounting_read_table(struct accounting *accounting, struct object_id table)
         }
     }
     mutex_unlock(&accounting->mu);
+    tally_set_hide_future(&sum);
     struct tally total = *tally_set_get(&sum, table.v);
     tally_set_clear(&sum);
     return total;

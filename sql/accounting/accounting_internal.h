@@ -27,6 +27,3 @@ struct accounting {
 
 /* Under mu. Forgets all counts if that reset is later than the book's. */
 void accounting__follow_reset(struct shared_book *book, int64_t reset_us);
-/* Under mu. Merges this node's tallies into `sum_io`, without times of the future. */
-void accounting__read_own(struct accounting *accounting, enum book book,
-                          struct tally_set *sum_io);

@@ -65,9 +65,9 @@ encode_book(struct accounting *accounting, enum book book, uint64_t to_origin,
     struct shared_book *shared = &accounting->books[book];
     struct share own = {.origin = accounting->origin,
                         .taken_us = clock_wall_us(accounting->clock),
-                        .set.layout = shared->own.layout};
+                        .set = {.layout = shared->own.layout, .clock = accounting->clock}};
     buf_u64(out, (uint64_t)shared->reset_us);
-    accounting__read_own(accounting, book, &own.set);
+    tally_book_read(&shared->own, 0, &own.set);
     uint64_t hash = (uint64_t)shared->reset_us + encode_share(book, &own, out);
     tally_set_clear(&own.set);
     for (unsigned i = 0; i < shared->share_count; i++) {

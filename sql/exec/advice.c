@@ -1,5 +1,6 @@
 /* advice.c: see advice.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/advice.h"
+#include "sql/host.h"
 #include "sql/plan/access.h"
 
 #include <assert.h>
@@ -21,6 +22,7 @@ const struct tally_layout advice_layout = {
     .rules = {[ADVICE_TABLE] = TALLY_MAX,
               [ADVICE_COLUMNS] = TALLY_MAX,
               [ADVICE_LAST_US] = TALLY_MAX | TALLY_TIME},
+    .time_origin_us = EPOCH_2000_US,
     .slot_count = 8,
     .count_max = 1000,
     .worth = worth,

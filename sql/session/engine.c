@@ -160,6 +160,20 @@ commit_and_wait(struct sql_engine *engine, struct txn *txn, struct waiter *waite
                            "the transaction was not committed: the primary changed");
 }
 
+enum status
+sql_engine_commit_empty(struct sql_engine *engine, struct waiter *waiter, struct diag *diag)
+{
+    struct txn *txn = NULL;
+    struct txn_options options = {.isolation = ISOLATION_READ_COMMITTED, .waiter = waiter};
+    TRY(txn_begin(engine->options.store, &options, &txn, diag));
+    enum status status = txn_write_nothing(txn, diag);
+    if (status != STATUS_OK) {
+        txn_abort(txn);
+        return status;
+    }
+    return commit_and_wait(engine, txn, waiter, diag);
+}
+
 /* A transaction and a catalog without a session. The caller ends the one and lets the other
  * go. */
 static enum status

@@ -410,6 +410,16 @@ txn_write_xid(struct txn *txn, struct xid *xid_out, struct diag *diag)
     return STATUS_OK;
 }
 
+enum status
+txn_write_nothing(struct txn *txn, struct diag *diag)
+{
+    struct xid xid;
+    gate_enter(txn->store->pages);
+    enum status status = txn_write_xid(txn, &xid, diag);
+    gate_leave(txn->store->pages);
+    return status;
+}
+
 uint64_t
 txn_write_count(const struct txn *txn)
 {

@@ -94,6 +94,8 @@ void txn_end_read_only(struct txn *txn);
 MUST_CHECK enum status txn_end_local(struct txn *txn, struct csn csn, struct diag *diag);
 /* Undoes: its versions become dead, locks go, waiters wake. Takes txn. RUNNING only. */
 void txn_abort(struct txn *txn);
+/* Makes the transaction a writer, so that it can be submitted without changes. */
+MUST_CHECK enum status txn_write_nothing(struct txn *txn, struct diag *diag);
 /* Point of no return: the record to propose, appended to `record_out` (txn_record_encode), and
  * `done` called once its fate is known: on the apply thread, after its effects are visible and
  * its locks gone (COMMITTED), or when a newer term dropped it (ABORTED). STATUS_NOT_LEADER with

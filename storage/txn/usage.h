@@ -100,6 +100,7 @@ void usage_resume(struct txn *txn, struct usage *usage);
 void usage_note_new_index(const struct txn *txn, struct object_id index);
 
 /* Removes the tallies of objects that the store has no more, adding them to the tally `heir`,
- * and notes `now_us` as USAGE_COUNTED_SINCE_US of each index that has none. */
+ * and notes `now_us`, unless 0, as USAGE_COUNTED_SINCE_US of each index that has no earlier
+ * one. */
 void usage_follow_objects(struct store *store, struct tally_book *book, uint64_t heir,
                           int64_t now_us);

@@ -115,8 +115,11 @@ wait_for 30 runs_on_day 113
 NEXT=$(next_run next_run)
 restart_with_clock
 equal "the next run" "$NEXT" "$(next_run next_run)"
+must "$P" "CREATE INDEX young ON grown (pad)"
 set_clock +50d
 wait_for 30 runs_on_day 51
+restart_with_clock
+equal "an index does not age by a clock that is behind" t "$(must "$P" "SELECT created_at > now() FROM v_index_usage WHERE index_name = 'young'")"
 
 say "auto-analyze passes a locked table by, and comes back after an hour"
 must "$P" "CREATE TABLE locked AS SELECT 1 AS a; CREATE TABLE unlocked AS SELECT 1 AS a"

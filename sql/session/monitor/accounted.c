@@ -39,7 +39,7 @@ accounted_session_open(struct sql_session *session)
     }
     usage_init(&session->accounts.usage, &session->accounts.writers[BOOK_RELATIONS]);
     session->accounts.calls.layout = &function_layout;
-    session->accounts.opened_us = clock_wall_us(clock_of(session));
+    session->accounts.opened_ns = clock_monotonic_ns(clock_of(session));
     session->accounts.database_key = database_tally_key(DATABASE_POSTGRES_OID);
 }
 
@@ -53,8 +53,8 @@ accounted_login(struct sql_session *session)
 void
 accounted_session_close(struct sql_session *session)
 {
-    int64_t lived_us = clock_wall_us(clock_of(session)) - session->accounts.opened_us;
-    tally_add(database_slot(session), DATABASE_SESSION_US, (uint64_t)MAX(lived_us, 0));
+    int64_t lived_ns = clock_monotonic_ns(clock_of(session)) - session->accounts.opened_ns;
+    tally_add(database_slot(session), DATABASE_SESSION_US, (uint64_t)lived_ns / 1000);
     for (unsigned i = 0; i < BOOK_COUNT; i++) {
         tally_writer_deinit(&session->accounts.writers[i]);
     }

@@ -22,7 +22,7 @@ struct session_accounts {
     struct usage usage;
     struct tally_set calls; /* of functions, in the newest transaction */
     int64_t in_calls_ns;    /* the sum of FUNCTION_SELF_NS */
-    int64_t opened_us;
+    int64_t opened_ns;
     uint64_t database_key;             /* database_tally_key() */
     double sampled_ns, sampled_cpu_ns; /* of its short steps whose CPU time was taken */
 };

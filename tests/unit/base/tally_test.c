@@ -81,7 +81,7 @@ tally_book__writers_beside_a_reader__count_exactly(void **state)
     struct thread threads[2];
     uint64_t seen = 0;
     UNUSED(state);
-    tally_book_init(&book, &unlimited);
+    tally_book_init(&book, &unlimited, NULL);
     for (unsigned i = 0; i < ARRAY_SIZE(threads); i++) {
         assert_int_equal(
             thread_start(&threads[i], THREAD_BACKGROUND, "count", count_rounds, &book, NULL),
@@ -113,7 +113,7 @@ tally_book__removal__takes_slots_along(void **state)
     struct tally_book book;
     struct tally_writer writer;
     UNUSED(state);
-    tally_book_init(&book, &unlimited);
+    tally_book_init(&book, &unlimited, NULL);
     tally_writer_init(&writer, &book);
     tally_add(tally_slot(&writer, 1), SUM, 10);
     tally_add(tally_slot(&writer, 2), SUM, 20);
@@ -138,7 +138,7 @@ tally_book__flood__keeps_limits_and_the_worthiest(void **state)
     for (unsigned round = 0; round < 2; round++) {
         struct tally_book book;
         struct tally_writer steady, flooding;
-        tally_book_init(&book, &limited);
+        tally_book_init(&book, &limited, NULL);
         tally_writer_init(&steady, &book);
         tally_writer_init(&flooding, &book);
         tally_add(tally_slot(&steady, 1), SUM, 5);
