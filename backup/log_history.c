@@ -56,6 +56,28 @@ lies_ahead(const struct backup_head *backup, const struct restore_point *point)
             is_same_hash(point->state_hash, backup->state_hash));
 }
 
+/* Whatever its clock showed, a restore came before the log of its cluster, and after the
+ * restore whose history it continues. Only the newest log proves a date wrong, because an
+ * earlier file may have its own date from a clock that was behind for a while. */
+static void
+bound_restore_time(struct branch *branch, const struct listing *files)
+{
+    const struct backup_head *newest = NULL;
+    int64_t first_us = INT64_MAX;
+    for (size_t i = 0; i < files->count; i++) {
+        const struct backup_head *head = &files->files[i].head;
+        if (head->lineage.cluster_id == branch->cluster_id) {
+            newest = newest == NULL || head->position > newest->position ? head : newest;
+            first_us = MIN(first_us, head->created_us);
+        }
+    }
+    if (newest != NULL && wall_time_is_future(branch->point.restored_us, newest->created_us)) {
+        branch->point.restored_us = first_us;
+    }
+    branch->point.restored_us =
+        MAX(branch->point.restored_us, branch->parent->point.restored_us + 1);
+}
+
 static void
 add_children(struct log_history *history, const struct branch *parent,
              const struct listing *files)
@@ -65,10 +87,11 @@ add_children(struct log_history *history, const struct branch *parent,
         if (head->restore_point.cluster_id == parent->cluster_id &&
             lies_ahead(history->options.backup, &head->restore_point) &&
             find_branch(history, head->lineage.cluster_id) == NULL) {
-            history->branches[history->branch_count++] =
-                (struct branch){.cluster_id = head->lineage.cluster_id,
-                                .point = head->restore_point,
-                                .parent = parent};
+            struct branch *branch = &history->branches[history->branch_count++];
+            *branch = (struct branch){.cluster_id = head->lineage.cluster_id,
+                                      .point = head->restore_point,
+                                      .parent = parent};
+            bound_restore_time(branch, files);
         }
     }
 }

@@ -309,6 +309,29 @@ warn_of_clock_ahead(const struct replay_end *before, const struct replay_end *la
             replay_time_text(last->commit_time_us).text, before->point.position);
 }
 
+static void
+warn_of_doubtful_backup(const struct replay_end *last, const struct replay_end *next)
+{
+    fprintf(stderr,
+            "WARNING: a clock was set back to %s after position %" PRIu64
+            ", and no file shows whether the target had passed by then\n"
+            "HINT: If the backup's date is wrong, bring the archive's files from before it.\n",
+            replay_time_text(next->commit_time_us).text, last->point.position);
+}
+
+/* The commits after `before` have their dates from a clock that was behind until `last`. */
+static void
+warn_of_clock_behind(const struct replay_end *before, const struct replay_end *last)
+{
+    fprintf(stderr,
+            "WARNING: the commits after position %" PRIu64 " up to %" PRIu64
+            " are restored, but may lie after the target: a clock was set back from %s, and "
+            "had not reached that time again\n"
+            "HINT: To stop before them, use --recovery-target-position %" PRIu64 ".\n",
+            before->point.position, last->point.position,
+            replay_time_text(before->commit_time_us).text, before->point.position);
+}
+
 /* Reads the history to its end, or to its first fault, which the replay reports if it gets
  * there. It looks for a step of the clock from after the target to before it. If the commits
  * then go on from where they were before the target, the clock was ahead and was put right: the
@@ -316,7 +339,8 @@ warn_of_clock_ahead(const struct replay_end *before, const struct replay_end *la
  * wrong after the target. The dates alone prove neither, so both get a warning.
  *
  * The backup itself may be dated after the target. Then the archive's files from before the
- * backup tell where the clock was before the target. */
+ * backup tell where the clock was before the target. Without such files, a step back may as
+ * well have come after a backup that is too late, so that backup is refused. */
 static void
 find_clock_steps(struct log_history *history, struct replay_target *target_io,
                  struct replay_end end)
@@ -325,6 +349,7 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
     struct replay_end before = end; /* the last entry at which the restore could stop */
     bool holds_backup = end.commit_time_us > target_io->time_us; /* the span past the target */
     bool is_past_target = holds_backup;
+    struct replay_end latest = end; /* of the entries up to `before`, by date */
     if (holds_backup) {
         before.commit_time_us = log_history_time_before_backup(history);
     }
@@ -339,13 +364,21 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
             return;
         }
         if (end.commit_time_us > target_io->time_us) {
+            if (!is_past_target &&
+                wall_time_is_future(latest.commit_time_us, last.commit_time_us)) {
+                warn_of_clock_behind(&latest, &last);
+            }
             is_past_target = true;
         } else if (!is_past_target) {
             before = end;
+            latest = end.commit_time_us >= latest.commit_time_us ? end : latest;
+        } else if (holds_backup && before.commit_time_us == 0) {
+            warn_of_doubtful_backup(&last, &end);
+            return; /* replay_check_target() refuses the target */
         } else if (end.commit_time_us >= before.commit_time_us - CLOCK_SKEW_MAX_US) {
             warn_of_clock_ahead(&before, &last, holds_backup);
             target_io->misdated_until = last.point.position;
-            before = end;
+            before = latest = end;
             is_past_target = holds_backup = false;
         } else if (holds_backup) {
             return; /* replay_check_target() refuses the target */

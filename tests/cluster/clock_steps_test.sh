@@ -36,6 +36,8 @@ is_archived() { [ "$(sql "$P" "SELECT archived_position = applied_position FROM 
 was_scrubbed_on_day() {
     [ "$(sql "$P" "SELECT count(*) FROM v_scrub_status WHERE round((extract(epoch FROM finished_at) - $EPOCHSECONDS) / 86400) = $1")" = 2 ]
 }
+fail_login() { ! PGUSER=$1 sql "$P" "SELECT 1" 2>/dev/null || fail "$1 logs in"; }
+failed_today() { says "$P" "SELECT count(*) FROM v_failed_logins WHERE username = '$1' AND timestamp BETWEEN now() - '1 hour'::interval AND now()" 1; }
 log_began_today() { [[ $(head -c 10 "$DIR/n1/logs/rustydb.log") < $(date -u -d +2days +%F) ]]; }
 
 echo +0 >"$WORK/clock"
@@ -51,6 +53,8 @@ say "the clocks are ahead, and are put right"
 on_day 30
 commit ahead
 backup full ahead
+fail_login early_bird
+ok rusty-db-cluster add-node n9 --address 127.0.0.1:1 --learner
 must "$P" "VACUUM ANALYZE t"
 must "$P" "SELECT count(*) FROM v_capacity_days" >/dev/null
 wait_for 30 test -s "$DIR/n1/logs/rustydb.log.1"
@@ -59,6 +63,13 @@ ok rusty-db-cluster scrub n2 --wait
 wait_for 30 was_scrubbed_on_day 30
 on_day 0
 wait_for 30 was_scrubbed_on_day 0
+has_true_commit() { says "$P" "SELECT pg_last_xact_replay_timestamp() <= now()" t; }
+P=$(port_of "$(node_names | grep -vx "$(primary_name)" | head -1)") wait_for 30 has_true_commit
+quiet=$(must "$P" "SELECT now()")
+wait_for 30 failed_today early_bird
+wait_for 30 says "$P" "SELECT count(*) FROM v_cluster_history WHERE event LIKE '%lost its join token%'" 1
+ok rusty-db-cluster remove-node n9
+expect_one_hash
 commit right
 target=$(must "$P" "SELECT now()")
 commit late
@@ -73,19 +84,36 @@ wait_for 30 is_maintained_now
 equal "the last login" t "$(must "$P" "SELECT last_login <= now() FROM v_users WHERE username = 'postgres'")"
 equal "backups and days of the future" "0|0" "$(must "$P" "SELECT (SELECT count(*) FROM v_backup_history WHERE end_time > now() + '1 day'),
     (SELECT count(*) FROM v_capacity_days WHERE metric_date > current_date + 1)")"
+on_day 2 # so the later step back to day 0 undoes no step forward
+wait_for 30 was_scrubbed_on_day 2
 on_day 3
 wait_for 30 was_scrubbed_on_day 3
 for name in n1 n2; do wait_for 30 backup_is_days_old $name 3; done
 
 say "the clocks are behind, and are put right"
 backup incremental third
+kept() {
+    must "$P" "SELECT (SELECT last_vacuum FROM pg_stat_user_tables), (SELECT min(timestamp) FROM v_failed_logins),
+        (SELECT array_agg(d) FROM v_capacity_days d WHERE metric_date < current_date - 1)"
+}
+before=$(kept)
+on_day 0
+must "$P" "CREATE TABLE grown AS SELECT generate_series(1, 10000) AS n; DROP TABLE grown"
+kept >/dev/null
 on_day -30
+kept >/dev/null
+fail_login latecomer
+doubtful=$(must "$P" "SELECT now() + '792 hours'") # this moment by the clock of day 3
 commit behind
 backup incremental behind
 wait_for 60 is_archived
 on_day 3
 dated_today() { says "$1" "SELECT count(*) FROM v_backup_history WHERE location LIKE '%/behind' AND start_time > now() - interval '1 day'" 1; }
 wait_for 30 dated_today "$P"
+failed_today latecomer || fail "the date of a failed login"
+equal "the last vacuum, a failed login and a past day" "$before" "$(kept)"
+commit after
+wait_for 60 is_archived
 on_day 5
 wait_for 30 backup_is_days_old n2 2
 
@@ -110,12 +138,34 @@ say "a restore from the backup that is dated ahead"
 restore_ahead=(rusty-db-restore --input "$B/ahead" --data-dir "$DIR/n1/data" --force --archive-dir "$B/log" --recovery-target-time)
 stop_all
 refused "lies before the backup" "${restore_ahead[@]}" "$early"
+ok "${restore_ahead[@]}" "$quiet" --dry-run
+mkdir "$B/later"
+for file in "$B"/log/*; do
+    [ "$(info "$file" log_position)" -lt "$(info "$B/ahead" log_position)" ] || cp "$file" "$B/later"
+done
+refused "no file shows whether" "${restore_ahead[@]/$B\/log/$B/later}" "$target"
 ok "${restore_ahead[@]}" "$target"
 said "the backup is used, although it is dated after the target"
 up_again
 equal "the rows" "ahead,before,right" "$(must "$P" "SELECT string_agg(what, ',' ORDER BY what) FROM t")"
 
 say "a restore from the backup that is dated behind"
-rusty-db-restore --input "$B/behind" --data-dir "$WORK/unused" --dry-run --archive-dir "$B/log" --recovery-target-time "$target" \
-    >"$WORK/said" 2>&1 || said "the archive ends before the target" # unless a background task has committed since
+dry_run() { ok rusty-db-restore --input "$B/$1" --data-dir "$WORK/unused" --dry-run --archive-dir "$B/log" --recovery-target-time "$2"; }
+dry_run behind "$target"
 said "the backup may have commits from after the target"
+dry_run third "$doubtful"
+said "are restored, but may lie after the target"
+
+say "a restore under a clock that is ahead"
+stop_all
+configure n1 wal 'archive_timeout_ms = 100' "$(archive_into "$B/log")"
+LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1) FAKETIME=+30d FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 \
+    ok rusty-db-restore --input "$B/base" --data-dir "$DIR/n1/data" --force
+up_again
+commit restored
+wait_for 60 is_archived
+target=$(must "$P" "SELECT now()")
+commit later
+wait_for 60 is_archived
+dry_run base "$target"
+grep -q 'restored at .*(followed)' "$WORK/said" || fail "the new history is not followed: $(cat "$WORK/said")"
