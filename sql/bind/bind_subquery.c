@@ -1,6 +1,7 @@
 /* bind_subquery.c: queries inside expressions: scalar, EXISTS, IN, ARRAY.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/tree_walk.h"
 
 static enum status
 fail(struct binder *b, int position, const char *sqlstate, const char *message)
@@ -318,7 +319,10 @@ bind__sublink(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         TRY(bind_scalar_subquery(b, ast, query, expr_out));
     }
     struct expr *expr = *expr_out;
-    return expr_has_query(expr) && may_be_repeated(scope)
+    /* Effects that all arms of an OR share happen once: sql/plan/common_terms.c. */
+    bool may_be_shared =
+        scope->clause == CLAUSE_WHERE && scope->query != NULL && query_has_effects(query);
+    return expr_has_query(expr) && (may_be_repeated(scope) || may_be_shared)
                ? bind__subquery_text(b, scope, expr->op.subquery, &expr->op.subquery_text)
                : STATUS_OK;
 }

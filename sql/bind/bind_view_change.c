@@ -227,7 +227,7 @@ bind__column_with_default(const struct query *change, unsigned column_no)
     return &change->table->columns[column_no];
 }
 
-/* The conditions of lower views come first. */
+/* The conditions of lower views come first, unless they have effects. */
 static void
 add_conditions(struct binder *b, struct query *change, const struct changed_view *view,
                bool is_cascaded)
@@ -239,8 +239,10 @@ add_conditions(struct binder *b, struct query *change, const struct changed_view
     }
     if (view->where != NULL && change->kind != QUERY_INSERT) {
         struct expr *where = bind__copy(b, view->where, 0);
-        change->where =
-            change->where == NULL ? where : bind__logic(b, EXPR_AND, where, change->where);
+        bool is_last = !view->def->security_barrier && expr__is_volatile(where);
+        change->where = change->where == NULL ? where
+                        : is_last             ? bind__logic(b, EXPR_AND, change->where, where)
+                                              : bind__logic(b, EXPR_AND, where, change->where);
     }
     if (view->below != NULL) {
         add_conditions(b, change, view->below, is_cascaded || option == 'c');

@@ -9,11 +9,44 @@
 
 #define TERMS_TRIED_MAX 32U /* of the first arm: each is looked for in all others */
 
+/* expr_visit_fn */
+static void
+list_node(void *arg, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    if (!expr__has_query_inside(expr)) {
+        buf_append(arg, &expr, sizeof(expr));
+    }
+}
+
+/* The text of a sub-query is from before its outer query was pulled up, so two of the same text
+ * may read different columns. */
+static bool
+is_same_term(const struct expr *a, const struct expr *b)
+{
+    bool same = expr_equal(a, b);
+    if (!same || !expr__has_query_inside(a)) {
+        return same;
+    }
+    struct buf of_a = BUF_EMPTY, of_b = BUF_EMPTY;
+    expr_walk(a, 0, list_node, &of_a);
+    expr_walk(b, 0, list_node, &of_b);
+    same = of_a.size == of_b.size;
+    for (size_t at = 0; same && at < of_a.size; at += sizeof(a)) {
+        memcpy(&a, of_a.data + at, sizeof(a));
+        memcpy(&b, of_b.data + at, sizeof(b));
+        same = expr_equal(a, b);
+    }
+    buf_deinit(&of_a);
+    buf_deinit(&of_b);
+    return same;
+}
+
 static bool
 has_term(const struct expr *all, const struct expr *term)
 {
     for (unsigned i = 0; i < all->arg_count; i++) {
-        if (expr_equal(all->args[i], term)) {
+        if (is_same_term(all->args[i], term)) {
             return true;
         }
     }
@@ -29,7 +62,7 @@ is_common(const struct expr *either, const struct expr *term)
             return false;
         }
     }
-    return !expr__has_query_inside(term);
+    return true;
 }
 
 /* Changes `arm`. NULL: no term is left. */
@@ -73,9 +106,42 @@ factor_or(struct arena *arena, struct expr *expr)
     return expr__both(arena, common, either);
 }
 
+static bool
+is_logic(const struct expr *expr)
+{
+    return expr->kind == EXPR_AND || expr->kind == EXPR_OR || expr->kind == EXPR_NOT;
+}
+
+/* De Morgan's laws, which hold for NULL, too. */
+static struct expr *
+lower_nots(struct arena *arena, const struct expr *expr, bool negates)
+{
+    if (expr->kind == EXPR_NOT) {
+        return !negates && !is_logic(expr->args[0])
+                   ? (struct expr *)expr
+                   : lower_nots(arena, expr->args[0], !negates);
+    }
+    if (!is_logic(expr) && !negates) {
+        return (struct expr *)expr;
+    }
+    struct expr *logic = arena_new(arena, struct expr);
+    *logic = (struct expr){.kind = EXPR_NOT, .type = TYPE_BOOL, .typmod = -1, .arg_count = 1};
+    if (is_logic(expr)) {
+        logic->kind = (expr->kind == EXPR_AND) != negates ? EXPR_AND : EXPR_OR;
+        logic->arg_count = expr->arg_count;
+    }
+    logic->args = arena_array(arena, struct expr *, logic->arg_count);
+    for (unsigned i = 0; i < logic->arg_count; i++) {
+        logic->args[i] =
+            is_logic(expr) ? lower_nots(arena, expr->args[i], negates) : (struct expr *)expr;
+    }
+    return logic;
+}
+
 const struct expr *
 expr__factor(struct arena *arena, const struct expr *expr)
 {
+    expr = expr == NULL ? NULL : lower_nots(arena, expr, false);
     if (expr == NULL || (expr->kind != EXPR_AND && expr->kind != EXPR_OR)) {
         return expr;
     }

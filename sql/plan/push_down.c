@@ -62,6 +62,20 @@ query__is_grouped_by(const struct query *query, unsigned target_no)
     return false;
 }
 
+static bool
+partitions_all_windows(const struct query *query, const struct expr *expr)
+{
+    bool found = true;
+    for (unsigned w = 0; found && w < query->window_count; w++) {
+        const struct window *window = query->windows[w];
+        found = false;
+        for (unsigned i = 0; !found && i < window->partition_count; i++) {
+            found = expr_equal(window->partition[i], expr);
+        }
+    }
+    return found;
+}
+
 struct question {
     const struct query *into;
     unsigned nodes_added, operation_count;
@@ -83,6 +97,7 @@ ask(void *arg, struct expr *expr, unsigned depth)
         question->nodes_added += expr__node_count(into->targets[target_no].expr) - 1;
         question->refused = question->nodes_added > NODES_ADDED_MAX ||
                             (has_groups && !query__is_grouped_by(into, target_no)) ||
+                            !partitions_all_windows(into, into->targets[target_no].expr) ||
                             expr__has_query_inside(into->targets[target_no].expr) ||
                             expr__is_volatile(into->targets[target_no].expr) ||
                             expr__has_set_call(into->targets[target_no].expr);
@@ -96,10 +111,9 @@ takes(const struct query *query, const struct expr *condition)
     bool has_groups = query->has_aggregates || query->having != NULL;
     struct question question = {.into = query};
     if (query->kind != QUERY_SELECT || query->limit != NULL || query->offset != NULL ||
-        query->window_count > 0 || query->grouping_set_count > 0 ||
-        query->distinct_on_count > 0 || query->recursion != NULL ||
-        query->set_operation == SET_EXCEPT || query->set_operation == SET_EXCEPT_ALL ||
-        (has_groups && query->group_count == 0)) {
+        query->grouping_set_count > 0 || query->distinct_on_count > 0 ||
+        query->recursion != NULL || query->set_operation == SET_EXCEPT ||
+        query->set_operation == SET_EXCEPT_ALL || (has_groups && query->group_count == 0)) {
         return false;
     }
     expr_walk(condition, 0, ask, &question);

@@ -203,6 +203,7 @@ rewrite(struct arena *arena, struct query *query)
 const struct query *
 query__rewrite(struct arena *arena, const struct query *query)
 {
+    query = query__move_having(arena, query);
     if (!has_something_to_do(query)) {
         return query__find_ends(arena, query);
     }

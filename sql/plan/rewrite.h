@@ -46,8 +46,12 @@ void query__join_row_tests(struct arena *arena, struct query *query);
 struct expr *expr__in_by_fields(struct arena *arena, const struct expr *in);
 
 /* ---- common_terms.c ---- */
-/* The condition (or NULL) with the terms that all arms of an OR share in front of that OR. */
+/* The condition (or NULL) with the terms that all arms of an OR share in front of that OR,
+ * and with no NOT over an AND or OR. */
 const struct expr *expr__factor(struct arena *arena, const struct expr *expr);
+
+/* ---- having.c ---- */
+const struct query *query__move_having(struct arena *arena, const struct query *query);
 
 /* ---- outer_join.c ---- */
 /* Outer joins whose additional rows WHERE drops become inner ones. Changes FROM. */

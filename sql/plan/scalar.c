@@ -1,7 +1,6 @@
 /* scalar.c: bound expressions to scalars over slots (scalar.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/func_catalog.h"
-#include "sql/func/user_function.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -342,8 +341,7 @@ take_operation(struct planner *pl, const struct expr *expr, struct px *px)
         px->func = expr->op.func;
         px->is_ascii = expr->op.is_ascii;
         if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
-            float cost = expr->op.user_call->function->cost;
-            px->declared_cost = cost > 0 ? cost : USER_FUNCTION_COST;
+            px->user_function = expr->op.user_call->function;
         }
         px->is_volatile = px->func != NULL && px->func->volatility == VOLATILITY_VOLATILE;
         px->is_ordered = plan__note_call(pl, px->func);
@@ -411,6 +409,7 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
         TRY(compile_subquery(pl, expr, layout, px));
     }
     px_note_slots(pl->cx->arena, px);
+    plan__order_operands(px);
     plan__fold(pl->cx, px);
     pl->plan->has_zoned_constant |= expr->kind == EXPR_CAST && px->kind == EXPR_CONST &&
                                     px->cast.method == CAST_FUNC && px->type->category == 'D';

@@ -32,9 +32,9 @@ struct px {
     unsigned operand_slot; /* the first behind those of the input */
     unsigned no;           /* slot or parameter, from 0 */
     unsigned state_no;     /* of functions: their memory between batches */
-    float declared_cost;   /* COST of a user's function; else 0 */
     struct value constant;
     const struct func *func;
+    const struct user_function *user_function; /* that `func` calls; else NULL */
     struct cast cast;
     const struct px_domain *domain; /* of CAST_DOMAIN */
     struct subplan *subplan;

@@ -4,13 +4,18 @@
  * written order, unless one of them has effects. Then the order decides which rows are locked
  * or which calls are made, and it is PostgreSQL's: the cheapest term comes first.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind.h"
+#include "sql/func/user_function.h"
+#include "sql/parse/parse.h"
 #include "sql/plan/planner.h"
+#include "sql/plan/rewrite.h"
 
 #include <stdlib.h>
 
 /* In calls of a built-in function. A sub-query costs more than any usual function. */
 #define COST_OF_SUBQUERY 1e4
 #define COST_OF_ORDERED_SUBQUERY 1e8
+#define BODIES_READ_MAX 32 /* for one term: functions may call themselves */
 
 struct term {
     struct px *px;
@@ -18,27 +23,97 @@ struct term {
     unsigned written_no;
 };
 
-static double
-cost_of(const struct px *px)
+struct costing {
+    struct sql_context *cx;
+    unsigned bodies_read;
+    double cost;
+};
+
+/* The body of an SQL function that PostgreSQL would put in the place of the call; else NULL. */
+static const struct expr *
+lone_expression(struct sql_context *cx, const struct user_function *function)
 {
-    double cost = px->declared_cost > 0 ? px->declared_cost : px->func != NULL;
+    struct parsed_script body;
+    struct diag ignored;
+    struct sql_context quiet = *cx;
+    diag_clear(&ignored);
+    quiet.diag = &ignored;
+    if (function->is_plpgsql || function->body == NULL || function->returns_set ||
+        function->security_definer || function->search_path != NULL ||
+        parse_script(function->body, cx->arena, &body, &ignored) != STATUS_OK ||
+        body.count != 1 || body.statements[0]->kind != AST_SELECT ||
+        body.statements[0]->select.from.count > 0) {
+        return NULL;
+    }
+    unsigned count = function->func.arg_count;
+    struct bind_params params = {.count = count,
+                                 .capacity = count,
+                                 .types =
+                                     arena_array(cx->arena, const struct type *, count + 1),
+                                 .routine = function,
+                                 .is_closed = true};
+    memcpy(params.types, function->func.args, count * sizeof(const struct type *));
+    struct query *query = NULL;
+    bool is_lone = bind_query(&quiet, body.statements[0], &params, &query) == STATUS_OK &&
+                   query__is_flat(query) && query->range_count == 0 && query->where == NULL &&
+                   query->target_count == 1 && !expr__has_query_inside(query->targets[0].expr);
+    return is_lone ? query->targets[0].expr : NULL;
+}
+
+static void add_function(struct costing *costing, const struct user_function *function);
+
+/* expr_visit_fn */
+static void
+add_call(void *arg, struct expr *expr, unsigned depth)
+{
+    struct costing *costing = arg;
+    UNUSED(depth);
+    if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
+        add_function(costing, expr->op.user_call->function);
+    } else {
+        costing->cost += expr->kind == EXPR_FUNC;
+    }
+}
+
+static void
+add_function(struct costing *costing, const struct user_function *function)
+{
+    const struct expr *body = costing->bodies_read++ < BODIES_READ_MAX
+                                  ? lone_expression(costing->cx, function)
+                                  : NULL;
+    if (body != NULL) {
+        expr_walk(body, 0, add_call, costing);
+    } else {
+        costing->cost += function->cost > 0 ? function->cost : USER_FUNCTION_COST;
+    }
+}
+
+static void
+add_scalar(struct costing *costing, const struct px *px)
+{
+    if (px->kind == EXPR_FUNC && px->user_function != NULL) {
+        add_function(costing, px->user_function);
+    } else if (px->kind == EXPR_CAST) {
+        costing->cost += px->cast.method != CAST_RELABEL;
+    } else {
+        costing->cost += px->kind != EXPR_CONST && px->func != NULL;
+    }
     if (px->subplan != NULL && !px->subplan->is_constant) {
-        cost += px->is_ordered ? COST_OF_ORDERED_SUBQUERY : COST_OF_SUBQUERY;
+        costing->cost += px->is_ordered ? COST_OF_ORDERED_SUBQUERY : COST_OF_SUBQUERY;
     }
     for (unsigned i = 0; i < px->arg_count; i++) {
-        cost += cost_of(px->args[i]);
+        add_scalar(costing, px->args[i]);
     }
-    return cost;
 }
 
 static int
 compare_terms(const void *left, const void *right)
 {
     const struct term *a = left, *b = right;
-    return a->cost < b->cost               ? -1
-           : a->cost > b->cost             ? 1
-           : a->written_no < b->written_no ? -1
-                                           : 1;
+    if (a->cost < b->cost || a->cost > b->cost) {
+        return a->cost < b->cost ? -1 : 1;
+    }
+    return a->written_no < b->written_no ? -1 : 1;
 }
 
 void
@@ -50,11 +125,39 @@ plan__order_terms(struct planner *pl, struct px **terms, unsigned count)
         has_effects |= terms[i]->is_volatile;
     }
     for (unsigned i = 0; i < count; i++) {
-        double cost = terms[i]->is_safe ? -1 : has_effects ? cost_of(terms[i]) : 0;
-        sorted[i] = (struct term){terms[i], cost, i};
+        struct costing costing = {.cx = pl->cx, .cost = terms[i]->is_safe ? -1 : 0};
+        if (has_effects && !terms[i]->is_safe) {
+            add_scalar(&costing, terms[i]);
+        }
+        sorted[i] = (struct term){terms[i], costing.cost, i};
     }
     qsort(sorted, count, sizeof(*sorted), compare_terms);
     for (unsigned i = 0; i < count; i++) {
         terms[i] = sorted[i].px;
+    }
+}
+
+/* Is it known before the statement reads a row? */
+static bool
+is_known_at_start(const struct px *px)
+{
+    bool is_known = px->is_safe && px->kind != EXPR_COLUMN && !px->of_executor;
+    for (unsigned i = 0; is_known && i < px->arg_count; i++) {
+        is_known = is_known_at_start(px->args[i]);
+    }
+    return is_known;
+}
+
+void
+plan__order_operands(struct px *px)
+{
+    unsigned known = 0;
+    bool is_logic = px->kind == EXPR_AND || px->kind == EXPR_OR;
+    for (unsigned i = 0; is_logic && px->is_volatile && i < px->arg_count; i++) {
+        struct px *operand = px->args[i];
+        if (is_known_at_start(operand)) {
+            memmove(&px->args[known + 1], &px->args[known], (i - known) * sizeof(*px->args));
+            px->args[known++] = operand;
+        }
     }
 }

@@ -1,0 +1,59 @@
+/* having.c: a term of HAVING that reads no aggregate is tested before the rows are grouped.
+ *
+ *   SELECT g, count(*) FROM t GROUP BY g HAVING g = 5 AND count(*) > 1
+ *   SELECT g, count(*) FROM t WHERE g = 5 GROUP BY g HAVING count(*) > 1
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/barrier.h"
+#include "sql/plan/rewrite.h"
+
+struct search {
+    const struct query *query;
+    bool needs_group;
+};
+
+/* expr_visit_fn */
+static void
+look_for_group(void *arg, struct expr *expr, unsigned depth)
+{
+    struct search *search = arg;
+    search->needs_group |=
+        depth > 0 || expr_has_query(expr) || expr->kind == EXPR_AGGREGATE ||
+        expr->kind == EXPR_GROUPING ||
+        (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
+         search->query->ranges[expr->column.range_no].kind == RANGE_AGGREGATES);
+}
+
+/* In WHERE a term also meets rows that a join drops later. So one that can fail moves only to
+ * spare those rows the effects of the query. */
+static bool
+may_move(const struct query *query, const struct expr *term)
+{
+    struct search search = {.query = query};
+    expr_walk(term, 0, look_for_group, &search);
+    return !search.needs_group && !expr__is_volatile(term) &&
+           (expr_is_leakproof(term) || query_has_effects(query));
+}
+
+const struct query *
+query__move_having(struct arena *arena, const struct query *query)
+{
+    if (query->having == NULL || query->group_count == 0 || query->grouping_set_count > 0) {
+        return query;
+    }
+    struct expr *all = expr__flatten(arena, query->having, EXPR_AND);
+    struct expr *moved = expr__flatten(arena, all, EXPR_AND);
+    unsigned count = all->arg_count;
+    all->arg_count = moved->arg_count = 0;
+    for (unsigned i = 0; i < count; i++) {
+        struct expr *term = all->args[i], *list = may_move(query, term) ? moved : all;
+        list->args[list->arg_count++] = term;
+    }
+    if (moved->arg_count == 0) {
+        return query;
+    }
+    struct query *ours = arena_new(arena, struct query);
+    *ours = *query;
+    ours->where = expr__both(arena, query->where, moved);
+    ours->having = all->arg_count > 0 ? all : NULL;
+    return ours;
+}
