@@ -181,6 +181,21 @@ uint64_t store_index_changes(struct store *store);
  * before that transaction becomes visible: definitions loaded by a snapshot at or above it, and
  * taken before it was read, are still good. A load. */
 uint64_t store_catalog_csn(struct store *store);
+/* A column of a catalog table that names the object which its row helps to define. */
+#define DEFINING_COLUMN_NO_MAX 15
+struct defining_column {
+    uint32_t table; /* 0 ends a list */
+    unsigned column_no;
+    uint32_t index;    /* it begins with that column; 0: there is none */
+    bool is_rewritten; /* the row may be written again as it is, which changes nothing */
+    bool concerns_all; /* a change counts for the object 0 */
+};
+/* From now on apply notes the objects whose rows other nodes write. `columns` is constant. */
+void store_watch_definitions(struct store *store, const struct defining_column *columns);
+/* A transaction that has changed the object is about to commit. */
+void store_note_redefined(struct store *store, uint32_t id);
+/* Snapshots below this CSN lack a noted change of the object, or of one with its hash. */
+uint64_t store_redefined_csn(struct store *store, uint32_t id);
 /* Sum over all tables at the applied index; both taken in one step. */
 void store_state_hash(struct store *store, uint64_t *index_out, struct hash128 *hash_out);
 /* The same of a pinned root (page/pins.h), with the time of its newest commit. */

@@ -76,6 +76,9 @@ apply_row(struct store *store, const struct effect *effect, struct diag *diag)
         change =
             hash128_subtract(change, row_hash(definition, effect->object, effect->row, old));
     }
+    if (body->is_catalog && effect->kind != EFFECT_DELETE) {
+        store__note_catalog_row(store, view->table, effect->bytes, old);
+    }
     int64_t rows = (effect->kind != EFFECT_DELETE) - (old.size > 0);
     add_delta(a->into, body, change, rows);
     return STATUS_OK;

@@ -31,6 +31,8 @@ struct snapshots {
 
 #define STORE_PATH_BYTES 1024u
 
+#define REDEFINED_SLOTS 4096
+
 struct store {
     struct env *env;
     struct pages *pages;
@@ -53,6 +55,9 @@ struct store {
     _Atomic(uint64_t) writer_term; /* 0: writers are refused (rules 3 and 5) */
     _Atomic(bool) damaged;
     _Atomic(int64_t) applied_commit_time_us;
+
+    _Atomic(const struct defining_column *) defining_columns; /* store_redefined.c */
+    _Atomic(uint64_t) redefined_csns[REDEFINED_SLOTS];
 
     struct mutex state_mu; /* LEAF: what moves together at the end of an entry */
     /* guarded by state_mu; written by apply */
@@ -123,3 +128,8 @@ MUST_CHECK enum status txn_ship_if_large(struct txn *txn, struct diag *diag);
 /* ---- store_room.c ---- */
 /* 53100 while growth is refused. */
 MUST_CHECK enum status store__check_growth(struct store *store, struct diag *diag);
+
+struct generation;
+/* Apply has inserted or updated a row of a catalog table. `old` is empty for an insert. */
+void store__note_catalog_row(struct store *store, const struct generation *table,
+                             struct slice tuple, struct slice old);

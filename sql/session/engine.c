@@ -8,6 +8,7 @@
 #include "sql/bind/stored_index.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/node_keys.h"
+#include "sql/catalog/objects/stamp.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/cursor/cursor.h"
 #include "sql/exec/key_text.h"
@@ -43,6 +44,7 @@ sql_engine_open(const struct sql_options *options, struct sql_engine **engine_ou
         return diag_fail(diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY, "out of memory");
     }
     engine->options = *options;
+    catalog_watch_definitions(options->store);
     enum status status =
         catalogs_open(options->host, options->host_arg, &engine->catalogs, diag);
     if (status != STATUS_OK) {

@@ -83,13 +83,23 @@ stamp_of(struct sql_context *cx, const struct plan_unit *unit, uint64_t *stamp_o
     bool is_exact = unit->literals.is_exact;
     *stamp_out = is_exact ? 0
                           : hash64(slice_from_text(cx->session->settings.search_path),
-                                   catalog_seen_csn(cx).v);
+                                   MIN(catalog_seen_csn(cx).v, store_catalog_csn(cx->store)));
     for (size_t at = 0; at < unit->objects.size; at += sizeof(uint32_t)) {
         struct object_id id = {id_at(unit->objects, at)};
         *stamp_out = hash_word(*stamp_out ^ table_generation_no(cx->txn, id));
         TRY(is_exact ? stamp_exactly(cx, id.v, stamp_out) : STATUS_OK);
     }
     return is_exact ? catalog_stamp_schemas(cx, stamp_out) : STATUS_OK;
+}
+
+static bool
+was_redefined(const struct sql_context *cx, const struct plan_unit *unit)
+{
+    uint64_t newest = store_redefined_csn(cx->store, CHANGED_ALL);
+    for (size_t at = 0; at < unit->objects.size; at += sizeof(uint32_t)) {
+        newest = MAX(newest, store_redefined_csn(cx->store, id_at(unit->objects, at)));
+    }
+    return newest > unit->literals.csn;
 }
 
 /* ---- planning ---- */
@@ -103,13 +113,14 @@ literals_choose(struct sql_context *cx, const struct sql_prepared *prepared,
     if (kept == NULL && old != NULL && old == styled_unit(prepared) && !old->is_discarded) {
         uint64_t stamp = 0;
         TRY(stamp_of(cx, old, &stamp));
-        kept = stamp == old->literals.stamp ? &old->literals : NULL;
+        kept = stamp == old->literals.stamp && !was_redefined(cx, old) ? &old->literals : NULL;
     }
     *keeps_out = kept != NULL;
     *basis_out = kept != NULL ? *kept
                               : (struct literal_basis){.style = settings->style,
                                                        .now_us = cx->txn_start_us,
                                                        .style_changes = settings->style_changes,
+                                                       .csn = catalog_seen_csn(cx).v,
                                                        .is_exact = prepared->is_named};
     return STATUS_OK;
 }
@@ -193,6 +204,17 @@ literals_apply_changes(struct sql_session *session)
 }
 
 void
+literals_before_commit(struct sql_session *session)
+{
+    struct slice ids = buf_slice(&session->changes.ids);
+    for (size_t at = 0; at < ids.size; at += sizeof(uint32_t)) {
+        if (!object_is_temporary((struct object_id){id_at(ids, at)})) {
+            store_note_redefined(session->cx.store, id_at(ids, at));
+        }
+    }
+}
+
+void
 literals_end_transaction(struct sql_session *session)
 {
     if (session->changes.ids.size > 0) {
@@ -257,7 +279,8 @@ literals_write(const struct sql_prepared *prepared, struct buf *out)
     }
     const struct literal_basis *basis = &unit->literals;
     const struct text_style *style = &basis->style;
-    buf_printf(out, "@%llx %x %llx %x %x %x", (unsigned long long)basis->stamp, basis->is_exact,
+    buf_printf(out, "@%llx %llx %x %llx %x %x %x", (unsigned long long)basis->stamp,
+               (unsigned long long)basis->csn, basis->is_exact,
                (unsigned long long)basis->now_us, style->date_style, style->date_order,
                style->interval_style);
     for (const char *at = style->zone != NULL ? zone_name(style->zone) : ""; *at != '\0';
@@ -278,6 +301,7 @@ literals_read(const struct sql_session *session, const char *text,
     }
     *basis_out = (struct literal_basis){settings->style, .style_changes = UINT64_MAX};
     basis_out->stamp = strtoull(rest + 1, &rest, 16);
+    basis_out->csn = strtoull(rest, &rest, 16);
     basis_out->is_exact = strtoul(rest, &rest, 16) != 0;
     basis_out->now_us = (int64_t)strtoull(rest, &rest, 16);
     style->differs = true;

@@ -27,11 +27,12 @@ bool literals_stand(const struct sql_context *cx, const struct plan_unit *unit);
 
 /* Discards the plans that depend on what the session has changed since the last call. */
 void literals_apply_changes(struct sql_session *session);
+void literals_before_commit(struct sql_session *session); /* tells the other sessions */
 void literals_end_transaction(struct sql_session *session);
 
-/* Appends '@' and hexadecimal numbers with blanks between them: the stamp, whether that is
- * exact, the time that 'now' meant, DateStyle's two parts, IntervalStyle, and the zone's name
- * by bytes. Appends nothing if the next use reads the literals anew. */
+/* Appends '@' and hexadecimal numbers with blanks between them: the stamp, its CSN, whether
+ * it is exact, the time that 'now' meant, DateStyle's two parts, IntervalStyle, and the zone's
+ * name by bytes. Appends nothing if the next use reads the literals anew. */
 void literals_write(const struct sql_prepared *prepared, struct buf *out);
 /* `text` may have other characters before the '@'. False: there is no '@', or this node does
  * not know the zone. */

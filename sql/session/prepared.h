@@ -21,6 +21,7 @@ struct literal_basis {
     int64_t now_us;
     uint64_t style_changes; /* of the settings at that time */
     uint64_t stamp;         /* of the definitions at that time */
+    uint64_t csn;           /* of the snapshot that saw those definitions */
     bool is_exact;          /* the stamp covers only what the statement depends on */
 };
 

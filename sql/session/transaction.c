@@ -468,6 +468,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
         forget_transaction(session, BLOCK_NONE);
         return start_next_of_chain(session, diag);
     }
+    literals_before_commit(session);
     if (session->transaction.spare_commit == NULL) {
         session->transaction.spare_commit = commit_new();
     }

@@ -108,6 +108,14 @@ moved "the same from the primary" "C[SET] C[SET] Z[I] C[BEGIN] C[PREPARE] Z[T] C
     "$styles" "Q BEGIN; PREPARE q AS $literals FROM counter" "Q ALTER TABLE counter DROP m; COMMIT" "Q RESET ALL; EXECUTE q"
 moved "literals in CREATE TABLE AS" "C[SET] C[SET] Z[I] C[PREPARE] C[RESET] Z[I] C[SELECT 1] T D[02 00] C[SELECT 1] Z[I]" \
     "$styles" "Q PREPARE q AS $literals; RESET ALL" "Q CREATE TABLE made AS EXECUTE q; TABLE made"
+for name in "$primary" "$standby"; do
+    by_another="! psql -X -h 127.0.0.1 -p $(port_of "$name") -U postgres -c"
+    for change in "CREATE INDEX passing ON counter (n); DROP INDEX passing" "CREATE SCHEMA passing; DROP SCHEMA passing"; do
+        equal "literals at $name after another session's $change" \
+            "C[SET] C[SET] Z[I] C[PREPARE] C[RESET] Z[I] T D[01 09] C[SELECT 1] Z[I]" \
+            "$(converse "$name" "$styles" "W Z" "Q PREPARE q AS $literals FROM counter; RESET ALL" "W Z" "$by_another '$change'" "Q EXECUTE q")"
+    done
+done
 equal "a client's setting with the name of a router's option" f "$(PGOPTIONS='-c _pq_.rustydb.tls=on' must "$(port_of "$standby")" \
     "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid() AND EXISTS (SELECT $there)")"
 moved "a Parse alone stays under REPEATABLE READ" "C[SET] Z[I] 1 2 D[t] C[SELECT 1] Z[I]" \

@@ -4,27 +4,26 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/func/user_function.h"
 #include "storage/heap/table.h"
+#include "storage/store.h"
 
-/* The columns that name the object which their row helps to define. */
-static const struct {
-    uint32_t table;
-    unsigned column_no;
-    uint32_t index; /* it begins with that column; 0: there is none */
-} defining[] = {
-    {PG_CLASS_OID, COL_PG_CLASS_OID, CLASS_OID_INDEX},
-    {PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTRELID, ATTRIBUTE_INDEX},
-    {PG_ATTRDEF_OID, COL_PG_ATTRDEF_ADRELID, ATTRDEF_INDEX},
-    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONRELID, CONSTRAINT_TABLE_INDEX},
-    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONFRELID, 0},
-    {PG_INDEX_OID, COL_PG_INDEX_INDRELID, INDEX_TABLE_INDEX},
-    {PG_REWRITE_OID, COL_PG_REWRITE_EV_CLASS, REWRITE_RELATION_INDEX},
-    {PG_SEQUENCE_OID, COL_PG_SEQUENCE_SEQRELID, SEQUENCE_INDEX},
-    {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLRELID, POLICY_TABLE_INDEX},
-    {INHERIT_OID, COL_RUSTYDB_INHERIT_INHPARENT, INHERIT_PARENT_INDEX},
-    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_OID, FUNCTION_OID_INDEX},
-    {RUSTYDB_ACL_OID, COL_RUSTYDB_ACL_OBJOID, ACL_INDEX},
+static const struct defining_column defining[] = {
+    {PG_NAMESPACE_OID, COL_PG_NAMESPACE_OID, .concerns_all = true},
+    {PG_CLASS_OID, COL_PG_CLASS_OID, .index = CLASS_OID_INDEX, .is_rewritten = true},
+    {PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTRELID, .index = ATTRIBUTE_INDEX},
+    {PG_ATTRDEF_OID, COL_PG_ATTRDEF_ADRELID, .index = ATTRDEF_INDEX},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONRELID, .index = CONSTRAINT_TABLE_INDEX},
+    {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONFRELID, .index = 0},
+    {PG_INDEX_OID, COL_PG_INDEX_INDRELID, .index = INDEX_TABLE_INDEX},
+    {PG_REWRITE_OID, COL_PG_REWRITE_EV_CLASS, .index = REWRITE_RELATION_INDEX},
+    {PG_SEQUENCE_OID, COL_PG_SEQUENCE_SEQRELID, .index = SEQUENCE_INDEX},
+    {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLRELID, .index = POLICY_TABLE_INDEX},
+    {INHERIT_OID, COL_RUSTYDB_INHERIT_INHPARENT, .index = INHERIT_PARENT_INDEX},
+    {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_OID, .index = FUNCTION_OID_INDEX},
+    {RUSTYDB_ACL_OID, COL_RUSTYDB_ACL_OBJOID, .index = ACL_INDEX},
+    {0},
 };
 
 /* Mixes in the rows of an index whose keys begin with `key`; all rows if that is NULL. */
@@ -70,7 +69,7 @@ catalog_stamp_schemas(struct sql_context *cx, uint64_t *stamp_io)
     TRY(stamp_rows(cx, NAMESPACE_OID_INDEX, NULL, stamp_io));
     TRY(search_path_first(cx, &walk));
     while (walk.schema != 0) {
-        *stamp_io = hash_word(*stamp_io ^ walk.schema);
+        *stamp_io = hash_word(*stamp_io ^ walk.schema ^ (uint64_t)walk.is_implicit << 32);
         TRY(search_path_next(cx, &walk));
     }
     return STATUS_OK;
@@ -99,14 +98,20 @@ void
 catalog__note_changed_row(const struct sql_context *cx, uint32_t table_id,
                           const struct value *values)
 {
-    if (table_id == PG_NAMESPACE_OID ||
-        (table_id == RUSTYDB_FUNCTION_OID && !values[COL_RUSTYDB_FUNCTION_PROKIND].is_null &&
-         values[COL_RUSTYDB_FUNCTION_PROKIND].b == ROUTINE_OPERATOR)) {
+    if (table_id == RUSTYDB_FUNCTION_OID && !values[COL_RUSTYDB_FUNCTION_PROKIND].is_null &&
+        values[COL_RUSTYDB_FUNCTION_PROKIND].b == ROUTINE_OPERATOR) {
         note_changed(cx, CHANGED_ALL);
     }
     for (unsigned i = 0; i < ARRAY_SIZE(defining); i++) {
-        if (defining[i].table == table_id && values[defining[i].column_no].u32 != 0) {
-            note_changed(cx, values[defining[i].column_no].u32);
+        uint32_t id = defining[i].table == table_id ? values[defining[i].column_no].u32 : 0;
+        if (id != 0 && !(defining[i].concerns_all && schema_is_temporary(id))) {
+            note_changed(cx, defining[i].concerns_all ? CHANGED_ALL : id);
         }
     }
+}
+
+void
+catalog_watch_definitions(struct store *store)
+{
+    store_watch_definitions(store, defining);
 }

@@ -3,6 +3,8 @@
  * Promises: a stamp is a hash of catalog rows, so it is the same on every node. It shows what
  *           any transaction has changed. A change that was undone leaves no trace in a stamp,
  *           so a session also lists the objects that it changes itself, in sql_context.changed.
+ *           store_redefined_csn() shows such changes of other sessions, but not those from
+ *           before the start of the node.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -25,3 +27,5 @@ MUST_CHECK enum status catalog_truncate(struct sql_context *cx, struct object_id
 /* Notes the objects that a written or deleted row of a catalog table defines. */
 void catalog__note_changed_row(const struct sql_context *cx, uint32_t table_id,
                                const struct value *values);
+/* Lets the store note the objects that other nodes change. */
+void catalog_watch_definitions(struct store *store);
