@@ -21,13 +21,24 @@
 /* ---- the clauses ---- */
 
 static enum status
+find_of_database(struct sql_context *cx, uint32_t *tablespace_out)
+{
+    struct database database;
+    TRY(catalog_database_by_id(cx, cx->database_id, &database));
+    *tablespace_out = database.tablespace;
+    return STATUS_OK;
+}
+
+/* That of the database needs no privilege. */
+static enum status
 find_usable(struct sql_context *cx, const char *name, uint32_t *tablespace_out)
 {
-    uint32_t id;
+    uint32_t id, of_database;
     TRY(securable_find(cx, ACL_TABLESPACE, name, &id));
+    TRY(find_of_database(cx, &of_database));
     *tablespace_out = id == TABLESPACE_DEFAULT_OID ? 0 : id;
-    TRY(*tablespace_out == 0 ? STATUS_OK
-                             : access_require(cx, ACL_TABLESPACE, id, RIGHT_CREATE));
+    TRY(*tablespace_out == of_database ? STATUS_OK
+                                       : access_require(cx, ACL_TABLESPACE, id, RIGHT_CREATE));
     return id != TABLESPACE_GLOBAL_OID
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
@@ -48,7 +59,9 @@ ddl__choose_tablespace(struct sql_session *session, const char *name, uint32_t s
         TRY(catalog_find_tablespace(cx, preferred, 0, &found));
         name = found != NULL ? found->name : NULL;
     }
-    return name == NULL ? STATUS_OK : find_usable(cx, name, tablespace_out);
+    return name != NULL                  ? find_usable(cx, name, tablespace_out)
+           : schema_is_temporary(schema) ? STATUS_OK
+                                         : find_of_database(cx, tablespace_out);
 }
 
 enum status

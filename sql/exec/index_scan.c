@@ -304,6 +304,7 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
             scan->view_count = catalog_keep_own_rows(node->ex->cx, node->plan->scan.table,
                                                      scan->views, scan->view_count);
             *any_out = scan->view_count > 0;
+            scan->ended &= *any_out; /* another database may have the same key */
         }
         return STATUS_OK;
     }

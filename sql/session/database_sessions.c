@@ -48,6 +48,20 @@ sql_engine_database_clients(struct sql_engine *engine, uint32_t database, struct
     *clients = census.clients;
 }
 
+/* A client of a replica has a session there, too, with the same number. */
+static void
+leave_out(struct buf *list, uint64_t session_no)
+{
+    struct session_signal *clients = (void *)list->data;
+    size_t kept = 0;
+    for (size_t i = 0; i < list->size / sizeof(*clients); i++) {
+        if (clients[i].session_no != session_no) {
+            clients[kept++] = clients[i];
+        }
+    }
+    list->size = kept * sizeof(*clients);
+}
+
 /* The caller frees census_out->clients, also after a failure. */
 static enum status
 take_census(struct sql_session *session, uint32_t database, struct census *census_out)
@@ -55,10 +69,12 @@ take_census(struct sql_session *session, uint32_t database, struct census *censu
     const struct sql_context *cx = &session->cx;
     *census_out = (struct census){0};
     count_here(session->engine, database, session, census_out);
-    return cx->host->clients_elsewhere == NULL
-               ? STATUS_OK
-               : cx->host->clients_elsewhere(cx->host_arg, session->waiter, database,
-                                             &census_out->clients, cx->diag);
+    if (cx->host->clients_elsewhere != NULL) {
+        TRY(cx->host->clients_elsewhere(cx->host_arg, session->waiter, database,
+                                        &census_out->clients, cx->diag));
+    }
+    leave_out(&census_out->clients, session->session_no);
+    return STATUS_OK;
 }
 
 static enum status

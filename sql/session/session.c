@@ -52,10 +52,14 @@ enter_database(struct sql_session *session, struct diag *diag)
         (void)cx->host->catch_up(cx->host_arg, session->waiter);
     }
     TRY(begin_startup(session, diag));
-    TRY(end_startup(session, catalog_database_by_name(cx, session->database, &database)));
+    TRY(catalog_database_by_name(cx, session->database, &database));
     if (database.id == 0) {
-        return begin_startup(session, diag);
+        return STATUS_OK;
     }
+    struct settings_facts *facts = &session->settings.facts;
+    snprintf(facts->collate, sizeof(facts->collate), "%s", database.collate);
+    snprintf(facts->ctype, sizeof(facts->ctype), "%s", database.ctype);
+    TRY(end_startup(session, STATUS_OK));
     cx->database_id = database.id;
     catalog_unref(cx->catalog);
     cx->catalog = NULL;

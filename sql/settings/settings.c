@@ -141,6 +141,10 @@ value_of(const struct settings *settings, size_t slot)
         return settings->reserved_connections;
     case SETTING_SSL:
         return facts->has_tls ? "on" : "off";
+    case SETTING_LC_COLLATE:
+        return facts->collate[0] != '\0' ? facts->collate : setting_table[slot].value;
+    case SETTING_LC_CTYPE:
+        return facts->ctype[0] != '\0' ? facts->ctype : setting_table[slot].value;
     case SETTING_PORT:
         return settings->port;
     case SETTING_IN_HOT_STANDBY:

@@ -35,6 +35,7 @@ struct settings_facts {
     /* 0: the setting's default */
     int64_t max_connections, reserved_connections, max_standbys, port;
     bool has_tls;
+    char collate[16], ctype[16]; /* of the database; "": the setting's default */
     struct zones *zones;
 };
 

@@ -50,6 +50,7 @@ for statement in "${ACCEPTED[@]}"; do
     must "$P" "BEGIN; $statement; ROLLBACK"
 done
 must "$P" "ALTER SYSTEM SET scrub_rate_mb = 7" 2>/dev/null
+must "$P" "SELECT lo_from_bytea(4710, 'old')" >/dev/null
 must "$P" "CREATE SNAPSHOT early" 2>/dev/null
 old_views=$(must "$P" "SELECT array_agg(oid) FROM pg_class WHERE relkind = 'v'")
 cluster upgrade --to 0.6.1 --accept-downtime >/dev/null || fail "upgrade"
@@ -110,3 +111,7 @@ must "$P" "RESTORE SNAPSHOT early" 2>/dev/null
 equal "keys after the restore of a snapshot that lacks their table" "16 77|1" "$(own_keys)"
 must "$P" "CREATE DATABASE shop"
 equal "tables of a new database" 0 "$(PGDATABASE=shop must "$P" "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'")"
+for name in postgres shop; do
+    PGDATABASE=$name must "$P" "SELECT lo_from_bytea(4711, '$name'); ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC" >/dev/null
+done
+equal "a large object from before" old "$(must "$P" "SELECT encode(lo_get(4710), 'escape')")"

@@ -36,12 +36,11 @@ must "$R" "ALTER DATABASE shop CONNECTION LIMIT -1"
 close_session 1
 
 say "what is not built"
-in_db shop "$R" "SELECT lo_create(4711)" >/dev/null
-for statement in "SELECT lo_create(4711)" "CREATE DATABASE x TEMPLATE shop" "CREATE DATABASE x ENCODING 'LATIN1' TEMPLATE template0" \
+for statement in "CREATE DATABASE x ENCODING 'LATIN1' TEMPLATE template0" \
     "CREATE DATABASE x LOCALE 'en_US.UTF-8' TEMPLATE template0" "ALTER DATABASE template0 ALLOW_CONNECTIONS true"; do
     fails_with 0A000 "$R" "$statement"
 done
-in_db shop "$R" "SELECT lo_unlink(4711); CREATE TABLE names AS SELECT 't'::regclass" >/dev/null
+in_db shop "$R" "CREATE TABLE names AS SELECT 't'::regclass" >/dev/null
 fails_with 0A000 "$R" "CREATE DATABASE x TEMPLATE shop"
 in_db shop "$R" "DROP TABLE names"
 for statement in "DROP DATABASE postgres" "GRANT SELECT ON pg_authid TO ann" "COMMENT ON SCHEMA pg_catalog IS 'x'" "RESTORE SNAPSHOT s"; do
@@ -49,7 +48,7 @@ for statement in "DROP DATABASE postgres" "GRANT SELECT ON pg_authid TO ann" "CO
 done
 
 say "a session that only a replica knows of keeps its database, until FORCE ends it"
-ok createdb -p "$R" --template shop copy
+in_db shop "$R" "CREATE DATABASE copy TEMPLATE shop" # its own session does not count
 same_dumps shop copy
 PGDATABASE=copy open_session 2 "$OTHER"
 expect 2 "SELECT 1" "?column?; 1"
@@ -60,6 +59,19 @@ ok dropdb -p "$R" --force copy
 send 2 "SELECT 1"
 last_words 2
 [[ $GOT == *57P01* ]] || fail "the session was not ended: $GOT"
+
+say "a tablespace"
+mkdir "$WORK/space"
+must "$R" "CREATE TABLESPACE space LOCATION '$WORK/space'" 2>/dev/null
+ok createdb -p "$R" --template shop --tablespace space --owner ann placed
+PGUSER=ann in_db placed "$R" "CREATE TABLE fresh (n int PRIMARY KEY)"
+equal "relations in the tablespace" "7" "$(in_db placed "$R" "SELECT count(*) FROM pg_class JOIN pg_tablespace s ON s.oid = reltablespace")"
+equal "its size from elsewhere" t "$(must "$R" "SELECT pg_tablespace_size('space') > 100000")"
+fails_with 0A000 "$R" "ALTER DATABASE placed SET TABLESPACE pg_default"
+in_db placed "$R" "DROP TABLE t, long_values, fresh"
+fails_with 55000 "$R" "DROP TABLESPACE space"
+ok dropdb -p "$R" placed
+must "$R" "DROP TABLESPACE space" 2>/dev/null
 
 say "pg_restore -C and pg_dumpall"
 must "$R" "COMMENT ON DATABASE shop IS 'sells'; ALTER DATABASE shop SET work_mem = '9MB'; REVOKE TEMP ON DATABASE shop FROM PUBLIC"

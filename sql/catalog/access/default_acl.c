@@ -38,16 +38,10 @@ make_value(struct sql_context *cx, struct default_acl *entry, struct value *valu
     return value_out->is_null ? STATUS_OK : catalog__acl_value(cx, acl, value_out);
 }
 
-static struct value
-stored_schema(const struct sql_context *cx, const struct default_acl *entry)
-{
-    return value_oid(entry->schema != 0 ? entry->schema : catalog__all_schemas(cx));
-}
-
 enum status
 default_acl_load(struct sql_context *cx, struct default_acl *entry)
 {
-    struct value keys[] = {stored_schema(cx, entry), value_oid(entry->role),
+    struct value keys[] = {value_oid(entry->schema), value_oid(entry->role),
                            value_char((char)entry->kind)};
     struct value *row = NULL;
     bool exists;
@@ -76,7 +70,7 @@ default_acl_store(struct sql_context *cx, struct default_acl *entry)
     TRY(make_value(cx, entry, &acl));
     TRY(id.v == 0 ? object_id_next(cx->txn, &id, cx->diag) : default_acl_drop(cx, id.v));
     const struct value row[] = {value_oid(id.v), value_oid(entry->role),
-                                stored_schema(cx, entry), value_char((char)entry->kind), acl};
+                                value_oid(entry->schema), value_char((char)entry->kind), acl};
     TRY(acl.is_null ? STATUS_OK : catalog__insert(cx, DEFAULT_ACL_OID, row));
     return catalog__finish_change(cx);
 }
@@ -98,12 +92,11 @@ default_acl_replace(struct sql_context *cx, uint32_t id, struct acl acl)
 {
     struct value key = value_oid(id), *row;
     TRY(catalog__read_row(cx, DEFAULT_ACL_OID_INDEX, &key, 1, &row));
-    if (row == NULL) {
-        return STATUS_OK;
-    }
-    uint32_t schema = row[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE].u32;
-    return default_acl_store(
-        cx, &(struct default_acl){row[COL_RUSTYDB_DEFAULT_ACL_DEFACLROLE].u32,
-                                  schema == catalog__all_schemas(cx) ? 0 : schema,
-                                  row[COL_RUSTYDB_DEFAULT_ACL_DEFACLOBJTYPE].b, id, acl});
+    return row == NULL
+               ? STATUS_OK
+               : default_acl_store(
+                     cx, &(struct default_acl){row[COL_RUSTYDB_DEFAULT_ACL_DEFACLROLE].u32,
+                                               row[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE].u32,
+                                               row[COL_RUSTYDB_DEFAULT_ACL_DEFACLOBJTYPE].b, id,
+                                               acl});
 }

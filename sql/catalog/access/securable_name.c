@@ -88,8 +88,7 @@ defaults_name(struct sql_context *cx, uint32_t id, const char **name_out)
         return STATUS_OK;
     }
     uint8_t kind = row[COL_RUSTYDB_DEFAULT_ACL_DEFACLOBJTYPE].b;
-    bool has_schema =
-        row[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE].u32 != catalog__all_schemas(cx);
+    bool has_schema = row[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE].u32 != 0;
     TRY(show_id(cx, TYPE_REGROLE, row[COL_RUSTYDB_DEFAULT_ACL_DEFACLROLE].u32, &role));
     TRY(show_id(cx, TYPE_REGNAMESPACE, row[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE].u32,
                 &schema));

@@ -81,7 +81,7 @@ static struct reference
 reference_to(struct sql_context *cx, uint32_t object, bool is_type)
 {
     struct reference reference = {.object = object, .is_type = is_type};
-    if (reference.object < CATALOG_OBJECT_ID_END || object == catalog__all_schemas(cx) ||
+    if (reference.object < CATALOG_OBJECT_ID_END ||
         object_is_temporary((struct object_id){reference.object})) {
         return (struct reference){0};
     }

@@ -23,8 +23,11 @@ copy_text(struct sql_context *cx, const struct value *value)
 static struct database
 database_of(struct sql_context *cx, const struct value *row)
 {
+    uint32_t tablespace = row[COL_PG_DATABASE_DATTABLESPACE].u32;
     return (struct database){.id = row[COL_PG_DATABASE_OID].u32,
                              .owner = row[COL_PG_DATABASE_DATDBA].u32,
+                             .tablespace =
+                                 tablespace == TABLESPACE_DEFAULT_OID ? 0 : tablespace,
                              .name = copy_text(cx, &row[COL_PG_DATABASE_DATNAME]),
                              .collate = copy_text(cx, &row[COL_PG_DATABASE_DATCOLLATE]),
                              .ctype = copy_text(cx, &row[COL_PG_DATABASE_DATCTYPE]),
@@ -224,7 +227,8 @@ catalog__add_database_row(struct sql_context *cx, const struct database *databas
     v[COL_PG_DATABASE_DATDBA] = value_oid(database->owner);
     v[COL_PG_DATABASE_ENCODING] = value_i32(ENCODING_UTF8);
     v[COL_PG_DATABASE_DATLOCPROVIDER] = value_char('c');
-    v[COL_PG_DATABASE_DATTABLESPACE] = value_oid(TABLESPACE_DEFAULT_OID);
+    v[COL_PG_DATABASE_DATTABLESPACE] =
+        value_oid(database->tablespace != 0 ? database->tablespace : TABLESPACE_DEFAULT_OID);
     v[COL_PG_DATABASE_DATCOLLATE] = value_text(database->collate);
     v[COL_PG_DATABASE_DATCTYPE] = value_text(database->ctype);
     v[COL_PG_DATABASE_DATACL] = value_array(cx->arena, TYPE_TEXT_ARRAY, acl);

@@ -20,6 +20,7 @@
 struct database {
     uint32_t id; /* 0: there is no such database */
     uint32_t owner;
+    uint32_t tablespace; /* of its new relations; 0: pg_default */
     const char *name, *collate, *ctype;
     bool is_template, allows_connections;
     int32_t connection_limit; /* -1: none */

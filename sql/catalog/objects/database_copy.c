@@ -20,6 +20,7 @@ struct copying {
     struct buf rows;    /* struct source_row */
     struct buf old_ids; /* uint32_t, sorted */
     uint32_t *new_ids;
+    struct database template, copy;
 };
 
 struct source_row {
@@ -31,15 +32,6 @@ struct source_row {
 static const char *const stored_columns[] = {
     "adbin",   "conbin",       "indexprs",  "indpred",       "ev_action",
     "polqual", "polwithcheck", "partexprs", "typdefaultbin", "proargdefaults"};
-
-static enum status
-refuse(struct sql_context *cx, const char *what)
-{
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "a template with %s is not supported", what);
-    diag_hint(cx->diag, "Copy the database with pg_dump.");
-    return STATUS_UNSUPPORTED;
-}
 
 /* A value of a composite type has the oid of each field's type. */
 static bool
@@ -58,9 +50,13 @@ holds_ids(const struct type *type)
 enum status
 catalog_check_copyable(struct sql_context *cx, const struct type *type)
 {
-    return holds_ids(type)
-               ? refuse(cx, arena_printf(cx->arena, "values of type %s", type->sql_name))
-               : STATUS_OK;
+    if (!holds_ids(type)) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "a template with values of type %s is not supported", type->sql_name);
+    diag_hint(cx->diag, "Copy the database with pg_dump.");
+    return STATUS_UNSUPPORTED;
 }
 
 /* ---- ids ---- */
@@ -252,12 +248,18 @@ has_ids(const struct column_def *column)
     return has;
 }
 
-/* reldisabledkeys is no id of an object but a limit to them. */
+/* reldisabledkeys is no id of an object but a limit to them. What lies in the tablespace of the
+ * template goes to that of the copy. */
 static enum status
 renumber_class_row(const struct copying *c, struct value old_limit, struct value *v)
 {
+    const enum relation_kind kind = catalog__kind_of(v);
     size_t rank = old_limit.is_null ? 0 : rank_of(c, old_limit.u32);
     v[COL_PG_CLASS_RELDISABLEDKEYS] = rank > 0 ? value_oid(c->new_ids[rank - 1]) : old_limit;
+    if (v[COL_PG_CLASS_RELTABLESPACE].u32 == c->template.tablespace &&
+        (kind == RELATION_TABLE || kind == RELATION_MATERIALIZED || kind == RELATION_INDEX)) {
+        v[COL_PG_CLASS_RELTABLESPACE] = value_oid(c->copy.tablespace);
+    }
     return v[COL_PG_CLASS_RELPARTBOUND].is_null
                ? STATUS_OK
                : renumber_text(c, true, &v[COL_PG_CLASS_RELPARTBOUND].bytes);
@@ -277,10 +279,6 @@ write_row(const struct copying *c, const struct source_row *row, struct buf *rel
     }
     if (table->id.v == PG_NAMESPACE_OID) {
         v[COL_PG_NAMESPACE_NSPDATABASE] = value_oid(c->to->database_id);
-    } else if (table->id.v == DEFAULT_ACL_OID &&
-               old[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE].u32 ==
-                   catalog__all_schemas(c->from)) {
-        v[COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE] = value_oid(catalog__all_schemas(c->to));
     } else if (table->id.v == PG_CLASS_OID) {
         const struct copied_relation relation = {{old[0].u32}, {v[0].u32}};
         TRY(renumber_class_row(c, old[COL_PG_CLASS_RELDISABLEDKEYS], v));
@@ -320,13 +318,32 @@ read_rows(struct copying *c, uint32_t table)
     enum status status;
     TRY(catalog__scan_all(c->from, table, &scan));
     while ((status = catalog__scan_next(c->from, &scan, &found)) == STATUS_OK && found) {
-        if (table == LARGE_OBJECT_OID) {
-            status = refuse(c->from, "large objects");
-            break;
-        }
         if (is_copied(c, &scan)) {
             note_row(c, &scan);
         }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+/* Large objects keep their OIDs, which the rows of users hold. They may not fit into memory, so
+ * each row is written as it is read, and the scan does not see the new ones. */
+static enum status
+copy_as_they_are(struct copying *c, uint32_t table)
+{
+    struct catalog_scan scan;
+    struct arena_mark mark = arena_mark(c->from->arena);
+    bool found = true;
+    enum status status = STATUS_OK;
+    TRY(catalog__scan_all(c->from, table, &scan));
+    while (status == STATUS_OK && found) {
+        status = catalog__scan_next(c->from, &scan, &found);
+        if (status == STATUS_OK && found) {
+            status =
+                catalog__insert_unheld(c->to, scan.table, catalog__scan_copy(c->to, &scan));
+        }
+        status = status == STATUS_OK ? txn_check(c->to->txn, c->to->diag) : status;
+        arena_rewind(c->from->arena, mark);
     }
     catalog__scan_close(&scan);
     return status;
@@ -338,7 +355,8 @@ copy_rows(struct copying *c, struct buf *relations)
     unsigned count;
     const uint32_t *tables = catalog_database_tables(&count);
     for (unsigned i = 0; i < count; i++) {
-        TRY(tables[i] == PG_LARGEOBJECT_OID ? STATUS_OK : read_rows(c, tables[i]));
+        bool is_large = tables[i] == LARGE_OBJECT_OID || tables[i] == PG_LARGEOBJECT_OID;
+        TRY(is_large ? copy_as_they_are(c, tables[i]) : read_rows(c, tables[i]));
     }
     TRY(draw_ids(c));
     const struct source_row *rows = (const void *)c->rows.data;
@@ -353,6 +371,8 @@ catalog_copy_definitions(struct sql_context *from, struct sql_context *to,
                          struct buf *relations)
 {
     struct copying c = {.from = from, .to = to};
+    TRY(catalog_database_by_id(from, from->database_id, &c.template));
+    TRY(catalog_database_by_id(to, to->database_id, &c.copy));
     enum status status = copy_rows(&c, relations);
     buf_deinit(&c.rows);
     buf_deinit(&c.old_ids);

@@ -85,29 +85,6 @@ draw_id(void)
     return DRAWN_ID_MIN + (uint32_t)(chance % (INT32_MAX - DRAWN_ID_MIN));
 }
 
-/* The unique indexes of large objects span all databases. */
-static enum status
-find_anywhere(const struct sql_context *cx, uint32_t id, bool *found_out)
-{
-    struct sql_context all = *cx;
-    all.database_id = DATABASE_ALL;
-    return find_row(&all, &(struct large_object){.id = id}, &(struct row_id){0}, found_out);
-}
-
-static enum status
-check_other_databases(struct sql_context *cx, uint32_t id)
-{
-    bool is_anywhere, is_here;
-    TRY(find_anywhere(cx, id, &is_anywhere));
-    TRY(find_row(cx, &(struct large_object){.id = id}, &(struct row_id){0}, &is_here));
-    return is_here || !is_anywhere
-               ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                           "large objects with the same OID %u in two databases are not "
-                           "supported",
-                           id);
-}
-
 enum status
 large_object_create(struct sql_context *cx, uint32_t *id_io)
 {
@@ -117,11 +94,11 @@ large_object_create(struct sql_context *cx, uint32_t *id_io)
                          "a large object with an OID as high as %u is not supported",
                          object.id);
     }
-    TRY(object.id == 0 ? STATUS_OK : check_other_databases(cx, object.id));
     for (bool is_taken = object.id == 0; is_taken;) {
+        struct row_id row;
         TRY(txn_check(cx->txn, cx->diag));
         object.id = draw_id();
-        TRY(find_anywhere(cx, object.id, &is_taken));
+        TRY(find_row(cx, &object, &row, &is_taken));
     }
     *id_io = object.id;
     const struct value row[] = {

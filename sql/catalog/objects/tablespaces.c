@@ -4,6 +4,7 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
@@ -188,7 +189,12 @@ catalog_drop_tablespace(struct sql_context *cx, const struct tablespace_def *tab
     struct value key = value_oid(tablespace->id);
     unsigned count;
     uint64_t bytes;
+    struct database_list databases;
     TRY(measure(cx, tablespace->id, &count, &bytes));
+    TRY(catalog_databases(cx, &databases));
+    for (unsigned i = 0; i < databases.count; i++) {
+        count += databases.items[i].tablespace == tablespace->id;
+    }
     if (count > 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "tablespace \"%s\" is not empty", tablespace->name);

@@ -24,3 +24,6 @@ void catalog_encode_row(const struct table_def *table, const struct column_value
 /* What storage is told of a catalog table: its columns, and room for the mark. */
 const struct table_definition *catalog_stored_definition(struct arena *arena,
                                                          const struct table_def *table);
+/* And of one of its indexes. One whose keys can be the same in several databases ends with the
+ * mark. Its scans then find a row of each database for a key. */
+struct index_definition catalog_stored_index(const struct index_def *index);

@@ -129,14 +129,6 @@ catalog__has_storage(const struct value *class_row)
     return kind == RELATION_TABLE || kind == RELATION_MATERIALIZED || kind == RELATION_SEQUENCE;
 }
 
-/* What rustydb_default_acl has in the place of a schema in an entry for all schemas. It keeps
- * the entries of different databases apart in the table's unique index. */
-static inline uint32_t
-catalog__all_schemas(const struct sql_context *cx)
-{
-    return cx->database_id == DATABASE_POSTGRES_OID ? 0 : cx->database_id;
-}
-
 /* ---- database.c ---- */
 /* `acl` may be NULL. */
 MUST_CHECK enum status catalog__add_database_row(struct sql_context *cx,

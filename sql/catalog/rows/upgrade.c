@@ -50,7 +50,8 @@ catalog__create_builtin(struct sql_context *cx, const struct table_def *table)
                      cx->diag));
     for (unsigned i = 0; i < table->index_count; i++) {
         struct change_result result = {0};
-        TRY(index_create(cx->txn, &table->indexes[i].storage, &result, cx->diag));
+        const struct index_definition definition = catalog_stored_index(&table->indexes[i]);
+        TRY(index_create(cx->txn, &definition, &result, cx->diag));
     }
     return STATUS_OK;
 }
@@ -272,6 +273,22 @@ catalog__describe_keys(struct sql_context *cx, unsigned *changed_io)
 }
 
 static enum status
+make_room_for_marks(struct sql_context *cx, const struct table_def *table)
+{
+    TRY(table_alter(cx->txn, table->id, catalog_stored_definition(cx->arena, table), cx->diag));
+    txn_next_command(cx->txn);
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_definition definition = catalog_stored_index(&table->indexes[i]);
+        struct change_result result = {0};
+        if (definition.column_count != table->indexes[i].storage.column_count) {
+            TRY(object_drop(cx->txn, definition.index, cx->diag));
+            TRY(index_create(cx->txn, &definition, &result, cx->diag));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
 allow_databases(struct sql_context *cx, unsigned *changed_io)
 {
     bool has;
@@ -282,10 +299,7 @@ allow_databases(struct sql_context *cx, unsigned *changed_io)
     unsigned count;
     const uint32_t *tables = catalog_database_tables(&count);
     for (unsigned i = 0; i < count; i++) {
-        const struct table_def *table =
-            catalog__builtin_by_id(cx->catalog->catalogs, tables[i]);
-        TRY(table_alter(cx->txn, table->id, catalog_stored_definition(cx->arena, table),
-                        cx->diag));
+        TRY(make_room_for_marks(cx, catalog__builtin_by_id(cx->catalog->catalogs, tables[i])));
     }
     (*changed_io)++;
     txn_next_command(cx->txn);

@@ -78,6 +78,23 @@ check_connections(struct sql_context *cx, const struct database *database)
                : STATUS_OK;
 }
 
+static enum status
+check_tablespace(struct sql_session *session, const struct ast_database *ast,
+                 const struct database *database)
+{
+    struct diag *diag = session_context(session)->diag;
+    struct database wanted = *database;
+    TRY(database__read_tablespace(session, ast, &wanted));
+    if (wanted.tablespace == database->tablespace) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "ALTER DATABASE .. SET TABLESPACE is not supported");
+    diag_hint(diag,
+              "Move the relations one by one, and set default_tablespace for the database.");
+    return STATUS_UNSUPPORTED;
+}
+
 enum status
 statement_alter_database(struct sql_session *session, struct run *run, struct sql_sink *sink,
                          struct sql_result *result)
@@ -95,7 +112,7 @@ statement_alter_database(struct sql_session *session, struct run *run, struct sq
     TRY(database__check_options(cx, ast, known));
     TRY(database__read_limits(cx, ast, &database)); /* its errors come first */
     TRY(ddl_lock_own_database(session, ast->name, TABLE_LOCK_ACCESS_SHARE, &database));
-    TRY(database__check_tablespace(cx, database__option(ast, "tablespace")));
+    TRY(check_tablespace(session, ast, &database));
     TRY(database__read_limits(cx, ast, &database));
     TRY(check_connections(cx, &database));
     return catalog_update_database(cx, &database);

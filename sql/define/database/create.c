@@ -16,7 +16,7 @@ refuse(struct sql_context *cx, const char *option, const char *value, const char
     return STATUS_UNSUPPORTED;
 }
 
-/* Names of encodings and locales are compared without case and punctuation. */
+/* Names of encodings are compared without case and punctuation. */
 static bool
 is_spelling_of(const char *given, const char *plain)
 {
@@ -31,7 +31,8 @@ is_spelling_of(const char *given, const char *plain)
 static bool
 is_utf8_locale(const char *name)
 {
-    return strncmp(name, "C.", 2) == 0 && is_spelling_of(name, "cutf8");
+    return strncmp(name, "C.", 2) == 0 &&
+           (strcasecmp(name + 2, "UTF-8") == 0 || strcasecmp(name + 2, "UTF8") == 0);
 }
 
 static enum status
@@ -63,7 +64,7 @@ check_fixed_options(struct sql_context *cx, const struct ast_database *ast)
         diag_hint(cx->diag, "Valid strategies are \"wal_log\" and \"file_copy\".");
         return STATUS_INVALID;
     }
-    return database__check_tablespace(cx, database__option(ast, "tablespace"));
+    return STATUS_OK;
 }
 
 static enum status
@@ -174,6 +175,8 @@ statement_create_database(struct sql_session *session, struct run *run, struct s
     TRY(check_fixed_options(cx, ast));
     TRY(lock_template(session, template_name != NULL ? template_name : "template1", &template));
     TRY(choose_locale(cx, ast, &template, &database));
+    database.tablespace = template.tablespace;
+    TRY(database__read_tablespace(session, ast, &database));
     TRY(database__check_free_name(cx, ast->name));
     TRY(database_require_unused(session, &template, "source database"));
     TRY(ddl_lock_object(session, DATABASE_LIST_LOCK_ID, TABLE_LOCK_ACCESS_SHARE));

@@ -22,8 +22,10 @@ const char *database__option(const struct ast_database *ast, const char *name);
 MUST_CHECK enum status database__read_limits(struct sql_context *cx,
                                              const struct ast_database *ast,
                                              struct database *database_io);
-/* Accepts only pg_default. `name` may be NULL. */
-MUST_CHECK enum status database__check_tablespace(struct sql_context *cx, const char *name);
+/* Applies TABLESPACE, and keeps that tablespace from being dropped. */
+MUST_CHECK enum status database__read_tablespace(struct sql_session *session,
+                                                 const struct ast_database *ast,
+                                                 struct database *database_io);
 /* 42P04 */
 MUST_CHECK enum status database__check_free_name(struct sql_context *cx, const char *name);
 

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/define/database/database.h"
+#include "sql/session/session.h"
 
 #include <strings.h>
 
@@ -91,21 +92,27 @@ database__read_limits(struct sql_context *cx, const struct ast_database *ast,
 }
 
 enum status
-database__check_tablespace(struct sql_context *cx, const char *name)
+database__read_tablespace(struct sql_session *session, const struct ast_database *ast,
+                          struct database *database_io)
 {
-    uint32_t id = TABLESPACE_DEFAULT_OID;
-    TRY(name == NULL ? STATUS_OK : securable_find(cx, ACL_TABLESPACE, name, &id));
-    if (id == TABLESPACE_DEFAULT_OID) {
+    struct sql_context *cx = session_context(session);
+    const char *name = database__option(ast, "tablespace");
+    uint32_t id, locked = 0;
+    if (name == NULL) {
         return STATUS_OK;
     }
-    if (id == TABLESPACE_GLOBAL_OID) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                         "pg_global cannot be used as default tablespace");
+    TRY(securable_find(cx, ACL_TABLESPACE, name, &id));
+    while (id != locked) {
+        locked = id;
+        TRY(ddl_lock_object(session, locked, TABLE_LOCK_ACCESS_SHARE));
+        TRY(securable_find(cx, ACL_TABLESPACE, name, &id));
     }
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "a database in another tablespace than pg_default is not supported");
-    diag_hint(cx->diag, "Use ALTER DATABASE .. SET default_tablespace.");
-    return STATUS_UNSUPPORTED;
+    TRY(access_require(cx, ACL_TABLESPACE, id, RIGHT_CREATE));
+    database_io->tablespace = id == TABLESPACE_DEFAULT_OID ? 0 : id;
+    return id != TABLESPACE_GLOBAL_OID
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                           "pg_global cannot be used as default tablespace");
 }
 
 enum status

@@ -30,6 +30,7 @@ GRANT USAGE ON SCHEMA app TO tpl_reader;
 GRANT SELECT ON app.items TO tpl_reader;
 ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO tpl_reader;
 COMMENT ON COLUMN app.items.name IS 'what it is called';
+SELECT lo_from_bytea(4712, convert_to(repeat('large', 20000), 'UTF8'));
 ANALYZE;
 
 \c postgres
@@ -50,6 +51,7 @@ SELECT id FROM app.items WHERE doc @> '{"a": 1}';
 SELECT app.is_sad(), name FROM app.first_item();
 TABLE sad;
 TABLE counted;
+SELECT md5(lo_get(4712));
 DELETE FROM app.items WHERE id = 1;
 SELECT tableoid::regclass, * FROM lines ORDER BY id;
 SELECT pg_get_expr(relpartbound, oid) FROM pg_class WHERE relname = 'lines_old';

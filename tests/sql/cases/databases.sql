@@ -23,6 +23,12 @@ SELECT (SELECT count(*) FROM pg_class WHERE relname = 't'), (SELECT count(*) FRO
        (SELECT count(*) FROM information_schema.tables WHERE table_schema = 'public'),
        (SELECT count(*) FROM pg_stat_user_tables);
 SELECT lo_get(4711);
+SELECT lo_from_bytea(4711, 'of shop');
+SELECT encode(lo_get(4711), 'escape');
+\set VERBOSITY terse
+SELECT lo_create(4711);
+\set VERBOSITY default
+SELECT lomowner::regrole FROM pg_largeobject_metadata WHERE oid = 4711;
 CREATE TABLE t (id serial PRIMARY KEY, in_shop text CHECK (in_shop <> ''));
 INSERT INTO t (in_shop) VALUES ('a') RETURNING *;
 CREATE FUNCTION f() RETURNS text LANGUAGE sql AS $$SELECT 'shop'$$;
@@ -89,13 +95,20 @@ BEGIN;
 DROP DATABASE store;
 ROLLBACK;
 DROP DATABASE sorted;
-ALTER DATABASE sorted IS_TEMPLATE false;
+ALTER DATABASE sorted IS_TEMPLATE false ALLOW_CONNECTIONS true;
+\c sorted
+SHOW lc_collate;
+\c postgres
 DROP DATABASE sorted WITH (FORCE);
 DROP DATABASE store;
 DROP DATABASE store;
 DROP DATABASE IF EXISTS store;
 DROP ROLE db_ann;
 SELECT (SELECT count(*) FROM pg_db_role_setting), (SELECT count(*) FROM pg_shdescription WHERE objoid >= 16384);
+SELECT encode(lo_get(4711), 'escape');
+\set VERBOSITY terse
+SELECT lo_create(4711);
+\set VERBOSITY default
 SELECT lo_unlink(4711);
 DROP TABLE t;
 DROP TYPE mood;
