@@ -102,6 +102,8 @@ said 'database "shop" is left out'
 
 say "a snapshot has all databases"
 must "$R" "CREATE SNAPSHOT s" 2>/dev/null
+in_db shop "$R" "DELETE FROM t"
+equal "rows of the snapshot" 101 "$(in_db shop "$R" "SELECT count(*) FROM t AS OF SNAPSHOT s")"
 ok dropdb -p "$R" shop
 ok createdb -p "$R" later
 PGDATABASE=later open_session 3 "$OTHER"

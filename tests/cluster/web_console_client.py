@@ -212,6 +212,17 @@ def check_passwords():
     equal("a switchover for a role", [True, True], page.js("return [...document.querySelectorAll('td button')].map((b) => b.disabled)"))
 
 
+def check_databases():
+    sql('CREATE DATABASE "bücher"', r'\c "bücher"', "CREATE TABLE elsewhere (n int)")
+    page.driver.refresh()
+    page.wait("the databases", lambda: page.js("return !document.querySelector('#database').hidden"))
+    go_to("Tables")
+    equal("a table of another database", False, "elsewhere" in page.text("#panels"))
+    page.js("document.querySelector('#database').focus()")
+    page.press(Keys.ARROW_DOWN)
+    page.wait("the tables of the chosen database", lambda: "elsewhere" in page.text("#panels"))
+
+
 def check_outage():
     run(f"{args.bin}/rusty-db-cluster", "local", "stop", here, "--dir", args.dir)
     page.wait("the banner", lambda: "does not answer" in page.text("#banner"), refresh=True)
@@ -222,7 +233,7 @@ def check_outage():
 page = Browser()
 try:
     for step in (check_empty_states, check_switchover, make_data, check_sessions, check_queries, check_tables, check_upkeep,
-                 check_performance, check_looks, check_dns_rebinding, check_passwords, check_outage):
+                 check_performance, check_looks, check_databases, check_dns_rebinding, check_passwords, check_outage):
         print(step.__name__, flush=True)
         step()
 finally:
