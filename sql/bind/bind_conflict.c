@@ -104,9 +104,11 @@ covers(struct binder *b, const struct table_def *table, const struct index_def *
         }
     }
     bool all = met == (uint32_t)((UINT64_C(1) << index->storage.column_count) - 1);
-    *covers_out = all && (exprs.condition == NULL ||
-                          (target->condition != NULL &&
-                           expr_is_implied(exprs.condition, &target->condition, 1)));
+    *covers_out =
+        all &&
+        (exprs.condition == NULL ||
+         (target->condition != NULL &&
+          expr_is_implied(expr_lower_nots(b->arena, exprs.condition), &target->condition, 1)));
     return STATUS_OK;
 }
 
@@ -122,7 +124,7 @@ infer_arbiters(struct binder *b, struct scope *scope, const struct ast_conflict 
         .count = ast->column_count,
         .keys = arena_array(b->arena, struct expr *, ast->column_count),
         .items = ast->columns,
-        .condition = condition};
+        .condition = expr_lower_nots(b->arena, condition)};
     for (unsigned i = 0; i < ast->column_count; i++) {
         TRY(target_key(b, scope, &ast->columns[i], &target.keys[i]));
     }

@@ -20,6 +20,8 @@ is_constant(const struct expr *expr)
 static bool
 read_comparison(const struct expr *expr, struct comparison *out)
 {
+    bool is_negated = expr->kind == EXPR_NOT;
+    expr = is_negated ? expr->args[0] : expr;
     const char *name = expr->kind == EXPR_FUNC && expr->arg_count == 2
                            ? func_comparison_name(expr->op.func)
                            : NULL;
@@ -31,8 +33,11 @@ read_comparison(const struct expr *expr, struct comparison *out)
                                .constant = expr->args[flipped ? 0 : 1],
                                .sign = strcmp(name, "<>") == 0 ? '!' : name[0],
                                .inclusive = name[0] != '=' && name[1] == '='};
-    if (flipped && (out->sign == '<' || out->sign == '>')) {
-        out->sign = out->sign == '<' ? '>' : '<';
+    if (out->sign == '<' || out->sign == '>') {
+        out->sign = (out->sign == '<') != (flipped != is_negated) ? '<' : '>';
+        out->inclusive = out->inclusive != is_negated;
+    } else if (is_negated) {
+        out->sign = out->sign == '=' ? '!' : '=';
     }
     return true;
 }
@@ -101,7 +106,15 @@ static bool
 is_same_condition(const struct expr *a, const struct expr *b)
 {
     bool of_a, of_b;
-    return expr_equal(read_truth(a, &of_a), read_truth(b, &of_b)) && of_a == of_b;
+    a = read_truth(a, &of_a);
+    b = read_truth(b, &of_b);
+    if ((a->kind == EXPR_IS_NULL && b->kind == EXPR_IS_NOT_NULL) ||
+        (a->kind == EXPR_IS_NOT_NULL && b->kind == EXPR_IS_NULL)) {
+        /* A row with some NULL fields is neither. */
+        return !type_is_row(a->args[0]->type) && expr_equal(a->args[0], b->args[0]) &&
+               of_a != of_b;
+    }
+    return expr_equal(a, b) && of_a == of_b;
 }
 
 /* ---- x IS NOT NULL ---- */
@@ -236,7 +249,8 @@ implied_by_each(const struct expr *wanted, const struct expr *alternatives)
 {
     bool is_implied = true;
     for (unsigned i = 0; is_implied && i < alternatives->arg_count; i++) {
-        is_implied = implied_by_one(wanted, alternatives->args[i]);
+        is_implied =
+            expr_is_implied(wanted, (const struct expr *const *)&alternatives->args[i], 1);
     }
     return is_implied;
 }
@@ -267,4 +281,41 @@ expr_is_implied(const struct expr *wanted, const struct expr *const *given, unsi
         }
     }
     return false;
+}
+
+/* ---- NOT ---- */
+static bool
+is_logic(const struct expr *expr)
+{
+    return expr->kind == EXPR_AND || expr->kind == EXPR_OR || expr->kind == EXPR_NOT;
+}
+
+/* De Morgan's laws, which hold for NULL, too. */
+static struct expr *
+lower_nots(struct arena *arena, const struct expr *expr, bool negates)
+{
+    if (expr->kind == EXPR_NOT) {
+        return lower_nots(arena, expr->args[0], !negates);
+    }
+    if (!is_logic(expr) && !negates) {
+        return (struct expr *)expr;
+    }
+    struct expr *logic = arena_new(arena, struct expr);
+    *logic = (struct expr){.kind = EXPR_NOT, .type = TYPE_BOOL, .typmod = -1, .arg_count = 1};
+    if (is_logic(expr)) {
+        logic->kind = (expr->kind == EXPR_AND) != negates ? EXPR_AND : EXPR_OR;
+        logic->arg_count = expr->arg_count;
+    }
+    logic->args = arena_array(arena, struct expr *, logic->arg_count);
+    for (unsigned i = 0; i < logic->arg_count; i++) {
+        logic->args[i] =
+            is_logic(expr) ? lower_nots(arena, expr->args[i], negates) : (struct expr *)expr;
+    }
+    return logic;
+}
+
+const struct expr *
+expr_lower_nots(struct arena *arena, const struct expr *condition)
+{
+    return condition == NULL ? NULL : lower_nots(arena, condition, false);
 }

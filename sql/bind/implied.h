@@ -10,3 +10,5 @@
 
 bool expr_is_implied(const struct expr *wanted, const struct expr *const *given,
                      unsigned count);
+/* The same condition (or NULL) with no NOT over an AND, an OR or another NOT. */
+const struct expr *expr_lower_nots(struct arena *arena, const struct expr *condition);

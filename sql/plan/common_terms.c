@@ -4,6 +4,7 @@
  *   (a.x = b.x AND a.k = 1) OR (a.x = b.x AND b.k = 2)
  *   a.x = b.x AND (a.k = 1 OR b.k = 2)
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/implied.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -106,42 +107,10 @@ factor_or(struct arena *arena, struct expr *expr)
     return expr__both(arena, common, either);
 }
 
-static bool
-is_logic(const struct expr *expr)
-{
-    return expr->kind == EXPR_AND || expr->kind == EXPR_OR || expr->kind == EXPR_NOT;
-}
-
-/* De Morgan's laws, which hold for NULL, too. */
-static struct expr *
-lower_nots(struct arena *arena, const struct expr *expr, bool negates)
-{
-    if (expr->kind == EXPR_NOT) {
-        return !negates && !is_logic(expr->args[0])
-                   ? (struct expr *)expr
-                   : lower_nots(arena, expr->args[0], !negates);
-    }
-    if (!is_logic(expr) && !negates) {
-        return (struct expr *)expr;
-    }
-    struct expr *logic = arena_new(arena, struct expr);
-    *logic = (struct expr){.kind = EXPR_NOT, .type = TYPE_BOOL, .typmod = -1, .arg_count = 1};
-    if (is_logic(expr)) {
-        logic->kind = (expr->kind == EXPR_AND) != negates ? EXPR_AND : EXPR_OR;
-        logic->arg_count = expr->arg_count;
-    }
-    logic->args = arena_array(arena, struct expr *, logic->arg_count);
-    for (unsigned i = 0; i < logic->arg_count; i++) {
-        logic->args[i] =
-            is_logic(expr) ? lower_nots(arena, expr->args[i], negates) : (struct expr *)expr;
-    }
-    return logic;
-}
-
 const struct expr *
 expr__factor(struct arena *arena, const struct expr *expr)
 {
-    expr = expr == NULL ? NULL : lower_nots(arena, expr, false);
+    expr = expr_lower_nots(arena, expr);
     if (expr == NULL || (expr->kind != EXPR_AND && expr->kind != EXPR_OR)) {
         return expr;
     }

@@ -375,7 +375,7 @@ void plan__pace_volatile(struct planner *pl, struct plan_node *limit);
 void plan__pace_calls(struct planner *pl, struct plan_node **root);
 /* Sorts the terms of a condition into the order in which they are tested. */
 void plan__order_terms(struct planner *pl, struct px **terms, unsigned count);
-/* In an AND or OR with effects, constants and parameters come first: they may decide it. */
+/* In an AND or OR, constants and parameters come first: they may decide it. */
 void plan__order_operands(struct px *px);
 bool plan__locks_rows(const struct plan_node *node); /* it or an operator below it */
 /* The same, and *root gives single rows. */

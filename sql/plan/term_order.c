@@ -153,7 +153,7 @@ plan__order_operands(struct px *px)
 {
     unsigned known = 0;
     bool is_logic = px->kind == EXPR_AND || px->kind == EXPR_OR;
-    for (unsigned i = 0; is_logic && px->is_volatile && i < px->arg_count; i++) {
+    for (unsigned i = 0; is_logic && !px->is_safe && i < px->arg_count; i++) {
         struct px *operand = px->args[i];
         if (is_known_at_start(operand)) {
             memmove(&px->args[known + 1], &px->args[known], (i - known) * sizeof(*px->args));
