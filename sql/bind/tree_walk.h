@@ -27,6 +27,8 @@ bool expr__has_query_inside(const struct expr *expr);
 /* Is a volatile function called anywhere inside? */
 bool expr__is_volatile(const struct expr *expr);
 bool query__is_volatile(const struct query *query);
+/* Does a sub-query inside lock or change rows? */
+bool expr__locks_rows(const struct expr *expr);
 /* Would a second run lock, change or give something else? */
 static inline bool
 query_has_effects(const struct query *query)

@@ -109,3 +109,18 @@ query__is_volatile(const struct query *query)
     query_walk(query, 0, visit_volatile, &found);
     return found;
 }
+
+static void
+visit_locking(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr_has_query(expr) && !expr->op.subquery->reads_only;
+}
+
+bool
+expr__locks_rows(const struct expr *expr)
+{
+    bool found = false;
+    expr_walk(expr, 0, visit_locking, &found);
+    return found;
+}

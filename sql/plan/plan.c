@@ -399,23 +399,30 @@ sort_rows(struct planner *pl, struct rel *rel)
     return STATUS_OK;
 }
 
-/* A target that is volatile is computed for rows in order, and for none that LIMIT drops. Not
- * if it is sorted by, or made distinct. */
+/* A volatile target is computed for rows in order, and for none that DISTINCT ON or LIMIT
+ * drops. So is one that locks rows, if some rows may never be read. Not if it is sorted by. */
 static bool
-sorts_first(const struct query *query)
+sorts_first(const struct planner *pl)
 {
-    bool is_volatile = false;
-    if (query->distinct || query->with_ties || query->has_set_calls) {
+    const struct query *query = pl->query;
+    bool may_stop = query->limit != NULL || query->is_cursor || pl->parent != NULL;
+    bool sorts_again = query->with_ties || query->distinct;
+    bool waits = false;
+    if (query->has_set_calls || query->lock_mode != 0 ||
+        query->sort_count == query->implied_sort_count ||
+        (query->distinct && query->distinct_on_count == 0)) {
         return false;
     }
     for (unsigned i = 0; i < query->target_count; i++) {
-        is_volatile = is_volatile || expr__is_volatile(query->targets[i].expr);
+        const struct expr *target = query->targets[i].expr;
+        waits = waits || expr__is_volatile(target) || (may_stop && expr__locks_rows(target));
     }
-    for (unsigned i = 0; is_volatile && i < query->sort_count; i++) {
+    for (unsigned i = 0; waits && i < query->sort_count; i++) {
         const struct target *target = &query->targets[query->sort_keys[i].target_no];
-        is_volatile = target->junk || !expr__is_volatile(target->expr);
+        waits = (target->junk && !sorts_again) ||
+                !(expr__is_volatile(target->expr) || expr__locks_rows(target->expr));
     }
-    return is_volatile;
+    return waits;
 }
 
 static enum status
@@ -547,7 +554,7 @@ plan_targets(struct planner *pl, const struct rel *rel, struct plan_node **node_
             (*node_out)->sort.keys[i].px = plan__slot(pl, slot, (*node_out)->types[slot], -1);
         }
     }
-    if (query->distinct_on_count > 0 && !is_distinct_before_sets(query)) {
+    if (query->distinct_on_count > 0 && !is_distinct_before_sets(query) && !sorts_first(pl)) {
         *node_out = distinct_on(pl, *node_out, place);
     }
     TRY(plan_limit(pl, node_out, place));
@@ -666,10 +673,8 @@ plan_select(struct planner *pl, struct plan_node **node_out)
         rel.node = above(pl, PLAN_LOCK_ROWS, rel.node);
         pl->plan->row_lock_count++;
         TRY(plan__row_locks(pl, &rel));
-    } else if (is_distinct_before_sets(pl->query)) {
-        TRY(distinct_rows(pl, &rel));
-    } else if (sorts_first(pl->query)) {
-        TRY(sort_rows(pl, &rel));
+    } else if (is_distinct_before_sets(pl->query) || sorts_first(pl)) {
+        TRY(pl->query->distinct_on_count > 0 ? distinct_rows(pl, &rel) : sort_rows(pl, &rel));
     }
     TRY(plan__set_calls(pl, false, &rel));
     return plan_targets(pl, &rel, node_out);

@@ -24,15 +24,21 @@ struct move {
 /* ---- may it? ---- */
 
 /* A sub-query among the targets is computed wherever its column is read, which may be more
- * often than once a row. That is accepted where the rows are locked: left inside, they would
- * all be locked before the outer query has joined, sorted and limited them. */
+ * often than once a row. That is accepted where the rows are locked, or where the target locks
+ * others: left inside, all would be locked before the outer query has joined, sorted and
+ * limited them. */
 static bool
 computes_only(const struct query *inner, bool is_locked)
 {
+    bool targets_lock = false;
+    for (unsigned i = 0; i < inner->target_count; i++) {
+        targets_lock = targets_lock || expr__locks_rows(inner->targets[i].expr);
+    }
     for (unsigned i = 0; i < inner->target_count; i++) {
         const struct expr *target = inner->targets[i].expr;
         if (inner->targets[i].junk ||
-            (is_locked ? expr__is_volatile(target) : expr__has_query_inside(target))) {
+            (is_locked || targets_lock ? expr__is_volatile(target)
+                                       : expr__has_query_inside(target))) {
             return false;
         }
     }

@@ -4,6 +4,7 @@
  *   SELECT n FROM (SELECT g, count(*) AS n, max(x) FROM t GROUP BY g) s WHERE g = 5
  *   SELECT n FROM (SELECT g, count(*) AS n, NULL FROM t WHERE g = 5 GROUP BY g) s
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/barrier.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -114,6 +115,10 @@ takes(const struct query *query, const struct expr *condition)
         query->grouping_set_count > 0 || query->distinct_on_count > 0 ||
         query->recursion != NULL || query->set_operation == SET_EXCEPT ||
         query->set_operation == SET_EXCEPT_ALL || (has_groups && query->group_count == 0)) {
+        return false;
+    }
+    /* Below a window the condition meets rows that another one on its result would drop. */
+    if (query->window_count > 0 && !expr_is_leakproof(condition) && !query_has_effects(query)) {
         return false;
     }
     expr_walk(condition, 0, ask, &question);

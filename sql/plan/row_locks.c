@@ -29,13 +29,6 @@ query__pass_locks(struct query *query)
     }
 }
 
-static void
-note_locking(void *found, struct expr *expr, unsigned depth)
-{
-    UNUSED(depth);
-    *(bool *)found |= expr_has_query(expr) && !expr->op.subquery->reads_only;
-}
-
 /* As in PostgreSQL, a target with effects is computed before its row is locked, and again if
  * the row has changed. So it takes its own locks first. Other targets are computed
  * afterwards. */
@@ -50,9 +43,8 @@ add_early_targets(struct planner *pl, struct rel *rel)
     node->lock.targets = arena_array(pl->cx->arena, struct px *, query->target_count + 1);
     for (unsigned i = 0; i < query->target_count; i++) {
         const struct expr *target = query->targets[i].expr;
-        bool has_effects = expr__is_volatile(target);
-        expr_walk(target, 0, note_locking, &has_effects);
-        if (has_effects && !query->targets[i].junk) {
+        if ((expr__is_volatile(target) || expr__locks_rows(target)) &&
+            !query->targets[i].junk) {
             unsigned slot = rel->layout.count;
             node->types[slot] = target->type;
             TRY(plan__scalar(pl, target, &input, &node->lock.targets[slot - input.count]));
