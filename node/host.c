@@ -305,10 +305,10 @@ allow_statement(void *host_arg, struct waiter *waiter, int64_t id, bool *was_ref
 }
 
 static enum status
-reset_counts(void *host_arg, struct waiter *waiter, bool of_statements, struct diag *diag)
+reset_counts(void *host_arg, struct sql_context *cx, bool of_statements)
 {
     struct node *node = host_arg;
-    return keeper_reset(node->keeper, waiter, of_statements, diag);
+    return keeper_reset(node->keeper, cx, of_statements);
 }
 
 static enum status

@@ -131,8 +131,7 @@ struct sql_host {
     enum status (*alter_node_key)(void *host_arg, struct waiter *waiter,
                                   const struct node_key_change *change, struct diag *diag);
     /* pg_stat_statements_reset(), or else pg_stat_reset(): on all nodes. May be NULL. */
-    enum status (*reset_counts)(void *host_arg, struct waiter *waiter, bool of_statements,
-                                struct diag *diag);
+    enum status (*reset_counts)(void *host_arg, struct sql_context *cx, bool of_statements);
     /* As SIGHUP, on this node. May be NULL. */
     enum status (*reload)(void *host_arg, struct waiter *waiter, struct diag *diag);
     /* Can every node that answers keep a tablespace there? NULL: nobody is asked. */

@@ -86,9 +86,11 @@ database_rows(void *arg, struct view_writer *out)
         view_put_int(out, id);
         view_put_text(out, all.items[i].name);
         view_put_int(out, count_sessions(&sessions, id));
-        put_counts(out, tally_set_get(&set, database_tally_key(id))->values,
-                   tally_set_get(&tuples, id)->values);
-        view_put_time(out, accounting_reset_us(accounting, BOOK_DATABASE));
+        const uint64_t *counts = tally_set_get(&set, database_tally_key(id))->values;
+        const int64_t reset_us = (int64_t)counts[DATABASE_RESET_US];
+        put_counts(out, counts, tally_set_get(&tuples, id)->values);
+        view_put_time(out, reset_us != 0 ? reset_us
+                                         : accounting_reset_us(accounting, BOOK_DATABASE));
     }
     buf_deinit(&sessions);
     tally_set_clear(&tuples);

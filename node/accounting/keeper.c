@@ -3,6 +3,7 @@
 #include "base/record_file.h"
 #include "cluster/membership/restore_mark.h"
 #include "node/accounting/keeper_internal.h"
+#include "sql/catalog/objects/database.h"
 #include "storage/txn/usage.h"
 
 #include <stdio.h>
@@ -181,18 +182,35 @@ keeper_read(struct keeper *keeper, enum book book, struct sql_context *cx,
     return STATUS_OK;
 }
 
-/* The question of an exchange carries the time of the reset. It is saved at once, so that a
- * crash does not bring the old counts back. */
-enum status
-keeper_reset(struct keeper *keeper, struct waiter *waiter, bool of_statements,
-             struct diag *diag)
+static enum status
+is_only_database(struct sql_context *cx, bool *is_only_out)
 {
-    TRY(waiter_leave_lane(waiter, diag));
+    struct database_list all, used;
+    TRY(catalog_databases(cx, &all));
+    TRY(catalog_used_databases(cx, &used));
+    *is_only_out = cx->database_id == DATABASE_POSTGRES_OID && used.count == 1 &&
+                   all.items[all.count - 1].id == DATABASE_POSTGRES_OID;
+    return STATUS_OK;
+}
+
+/* The question of an exchange carries the time at which a whole book was reset, so that reaches
+ * a member that is away now, too. It is saved at once, so that a crash does not bring the old
+ * counts back. */
+enum status
+keeper_reset(struct keeper *keeper, struct sql_context *cx, bool of_statements)
+{
+    bool is_whole = true;
+    TRY(waiter_leave_lane(txn_waiter(cx->txn), cx->diag));
+    TRY(of_statements ? STATUS_OK : is_only_database(cx, &is_whole));
     for (unsigned book = 0; book < BOOK_COUNT; book++) {
-        if ((book == BOOK_STATEMENTS) == of_statements) {
-            accounting_reset(keeper->accounting, (enum book)book);
-            TRY(keeper_exchange(keeper, (enum book)book, waiter, diag));
+        if ((book == BOOK_STATEMENTS) != of_statements) {
+            continue;
         }
+        if (is_whole) {
+            accounting_reset(keeper->accounting, (enum book)book);
+        }
+        TRY(is_whole ? keeper_exchange(keeper, (enum book)book, txn_waiter(cx->txn), cx->diag)
+                     : keeper__reset_database(keeper, cx, (enum book)book));
     }
     keeper_save(keeper);
     return STATUS_OK;

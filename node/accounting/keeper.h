@@ -27,5 +27,5 @@ MUST_CHECK enum status keeper_exchange(struct keeper *keeper, enum book book,
 MUST_CHECK enum status keeper_read(struct keeper *keeper, enum book book,
                                    struct sql_context *cx, struct tally_set *set_out);
 /* sql_host.reset_counts */
-MUST_CHECK enum status keeper_reset(struct keeper *keeper, struct waiter *waiter,
-                                    bool of_statements, struct diag *diag);
+MUST_CHECK enum status keeper_reset(struct keeper *keeper, struct sql_context *cx,
+                                    bool of_statements);

@@ -1,4 +1,4 @@
-/* keeper_internal.h: what keeper.c and exchange.c share. SPDX-License-Identifier: Apache-2.0 */
+/* keeper_internal.h: what the files of the keeper share. SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "node/accounting/keeper.h"
@@ -22,3 +22,9 @@ struct keeper {
     } answers[LONG_ANSWERS_MAX];
     uint64_t answer_count;
 };
+
+/* The connected members but this node. */
+void keeper__list_others(struct keeper *keeper, struct cluster_state *state_out);
+/* Removes the tallies of the session's database, here and on the connected members. */
+MUST_CHECK enum status keeper__reset_database(struct keeper *keeper, struct sql_context *cx,
+                                              enum book book);

@@ -159,6 +159,31 @@ accounting_reset(struct accounting *accounting, enum book book)
     mutex_unlock(&accounting->mu);
 }
 
+static bool
+is_among(void *keys, const struct tally *tally)
+{
+    return tally_set_get(keys, tally->key)->key != 0;
+}
+
+void
+accounting_remove(struct accounting *accounting, enum book book, struct tally_set *keys)
+{
+    struct shared_book *shared = &accounting->books[book];
+    mutex_lock(&accounting->mu);
+    tally_book_remove(&shared->own, is_among, keys, 0);
+    for (unsigned s = 0; s < shared->share_count; s++) {
+        struct tally_set *set = &shared->shares[s].set, kept = {.layout = set->layout};
+        for (unsigned i = 0; i < set->count; i++) {
+            if (!is_among(keys, &set->items[i])) {
+                tally_set_merge(&kept, &set->items[i]);
+            }
+        }
+        tally_set_clear(set);
+        *set = kept;
+    }
+    mutex_unlock(&accounting->mu);
+}
+
 int64_t
 accounting_reset_us(struct accounting *accounting, enum book book)
 {

@@ -58,6 +58,8 @@ struct tally accounting_read_table(struct accounting *accounting, struct object_
 int64_t accounting_reset_us(struct accounting *accounting, enum book book); /* 0: never */
 
 void accounting_reset(struct accounting *accounting, enum book book);
+/* Forgets all that this node knows of these keys. Other nodes do not hear of it. */
+void accounting_remove(struct accounting *accounting, enum book book, struct tally_set *keys);
 
 /* ---- as bytes: docs/format/records.md ---- */
 /* Says which shares this node has. */

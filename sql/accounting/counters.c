@@ -48,5 +48,7 @@ database_worth(const struct tally *database)
     return database->values[DATABASE_COMMITS];
 }
 
-const struct tally_layout database_layout = {
-    .slot_count = 1, .count_max = 20000, .worth = database_worth};
+const struct tally_layout database_layout = {.rules = {[DATABASE_RESET_US] = TALLY_MAX},
+                                             .slot_count = 1,
+                                             .count_max = 20000,
+                                             .worth = database_worth};

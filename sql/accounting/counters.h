@@ -57,5 +57,6 @@ enum database_counter {
     DATABASE_DEADLOCKS,
     DATABASE_SESSIONS,
     DATABASE_SESSION_US, /* of those that have ended */
+    DATABASE_RESET_US,   /* when this database alone was last reset */
 };
 extern const struct tally_layout database_layout;

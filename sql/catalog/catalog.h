@@ -284,9 +284,10 @@ MUST_CHECK enum status catalog_domain(struct sql_context *cx, const struct type 
 /* The schema of a type, and of arrays of it; 0: it was dropped. */
 MUST_CHECK enum status catalog_type_schema(struct sql_context *cx, const struct type *type,
                                            uint32_t *schema_out);
-/* Without a transaction: one that this node has met before. */
+/* Without a transaction: one that this node has met before in that database. */
 struct catalogs;
-const struct type *catalog_known_type(struct catalogs *catalogs, uint32_t oid);
+const struct type *catalog_known_type(struct catalogs *catalogs, uint32_t database,
+                                      uint32_t oid);
 /* The error is about this table: its schema and name for the client. */
 void catalog_name_table(struct diag *diag, const struct table_def *table);
 uint64_t catalog_version(struct sql_context *cx);

@@ -20,22 +20,13 @@
 
 /* ---- the clauses ---- */
 
-static enum status
-find_of_database(struct sql_context *cx, uint32_t *tablespace_out)
-{
-    struct database database;
-    TRY(catalog_database_by_id(cx, cx->database_id, &database));
-    *tablespace_out = database.tablespace;
-    return STATUS_OK;
-}
-
 /* That of the database needs no privilege. */
 static enum status
 find_usable(struct sql_context *cx, const char *name, uint32_t *tablespace_out)
 {
     uint32_t id, of_database;
     TRY(securable_find(cx, ACL_TABLESPACE, name, &id));
-    TRY(find_of_database(cx, &of_database));
+    TRY(catalog_database_tablespace(cx, &of_database));
     *tablespace_out = id == TABLESPACE_DEFAULT_OID ? 0 : id;
     TRY(*tablespace_out == of_database ? STATUS_OK
                                        : access_require(cx, ACL_TABLESPACE, id, RIGHT_CREATE));
@@ -59,20 +50,27 @@ ddl__choose_tablespace(struct sql_session *session, const char *name, uint32_t s
         TRY(catalog_find_tablespace(cx, preferred, 0, &found));
         name = found != NULL ? found->name : NULL;
     }
-    return name != NULL                  ? find_usable(cx, name, tablespace_out)
-           : schema_is_temporary(schema) ? STATUS_OK
-                                         : find_of_database(cx, tablespace_out);
+    return name != NULL ? find_usable(cx, name, tablespace_out)
+                        : catalog_database_tablespace(cx, tablespace_out);
+}
+
+enum status
+ddl__name_tablespace(struct sql_context *cx, uint32_t tablespace, const char **name_out)
+{
+    const struct tablespace_def *found;
+    TRY(catalog_find_tablespace(cx, NULL, tablespace, &found));
+    *name_out = found != NULL ? found->name : "pg_default";
+    return STATUS_OK;
 }
 
 enum status
 ddl__inherit_tablespace(struct sql_context *cx, uint32_t of_parent, const char **name_io)
 {
-    const struct tablespace_def *found = NULL;
-    if (*name_io == NULL && of_parent != 0) {
-        TRY(catalog_find_tablespace(cx, NULL, of_parent, &found));
-        *name_io = found != NULL ? found->name : NULL;
-    }
-    return STATUS_OK;
+    uint32_t of_database;
+    TRY(catalog_database_tablespace(cx, &of_database));
+    return *name_io == NULL && of_parent != of_database
+               ? ddl__name_tablespace(cx, of_parent, name_io)
+               : STATUS_OK;
 }
 
 enum status

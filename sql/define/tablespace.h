@@ -11,6 +11,8 @@
  * create in it. */
 MUST_CHECK enum status ddl__choose_tablespace(struct sql_session *session, const char *name,
                                               uint32_t schema, uint32_t *tablespace_out);
+MUST_CHECK enum status ddl__name_tablespace(struct sql_context *cx, uint32_t tablespace,
+                                            const char **name_out);
 /* A partition, or its index, goes to the tablespace of its parent, unless *name_io names
  * one. */
 MUST_CHECK enum status ddl__inherit_tablespace(struct sql_context *cx, uint32_t of_parent,

@@ -122,7 +122,7 @@ statement_planned_query(const struct ast_statement *statement)
 static const struct type *
 type_of(struct sql_session *session, uint32_t oid)
 {
-    return catalog_known_type(session->cx.engine->catalogs, oid);
+    return catalog_known_type(session->cx.engine->catalogs, session->cx.database_id, oid);
 }
 
 static struct sql_prepared *

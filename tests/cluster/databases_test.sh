@@ -35,6 +35,23 @@ PGUSER=ann must "$R" "SELECT"
 must "$R" "ALTER DATABASE shop CONNECTION LIMIT -1"
 close_session 1
 
+say "a type of another database is no type of a parameter"
+mood=$(in_db shop "$R" "CREATE TYPE mood AS ENUM ('secret'); SELECT pg_typeof('secret'::mood)::oid")
+can_declare() {
+    PGDATABASE=$1 PGPORT=$PRIMARY python3 -c 'import ctypes as c, sys
+pq = c.CDLL("libpq.so.5")
+pq.PQconnectdb.restype = pq.PQprepare.restype = c.c_void_p
+result = pq.PQprepare(c.c_void_p(pq.PQconnectdb(b"")), b"", b"SELECT enum_range($1)", 1, c.byref(c.c_uint(int(sys.argv[1]))))
+print(pq.PQresultStatus(c.c_void_p(result)) == 1)' "$mood"
+}
+equal "who knows the type" "True False" "$(can_declare shop) $(can_declare postgres)"
+
+say "a reset of one database reaches all nodes"
+inserted() { in_db "$1" "$OTHER" "SELECT n_tup_ins FROM pg_stat_user_tables WHERE relname = 't'"; }
+equal "inserted rows" "100 1" "$(inserted shop) $(inserted postgres)"
+in_db shop "$R" "SELECT pg_stat_reset()" >/dev/null
+equal "inserted rows after the reset" "0 1" "$(inserted shop) $(inserted postgres)"
+
 say "what is not built"
 for statement in "CREATE DATABASE x ENCODING 'LATIN1' TEMPLATE template0" \
     "CREATE DATABASE x LOCALE 'en_US.UTF-8' TEMPLATE template0" "ALTER DATABASE template0 ALLOW_CONNECTIONS true"; do
@@ -65,10 +82,14 @@ mkdir "$WORK/space"
 must "$R" "CREATE TABLESPACE space LOCATION '$WORK/space'" 2>/dev/null
 ok createdb -p "$R" --template shop --tablespace space --owner ann placed
 PGUSER=ann in_db placed "$R" "CREATE TABLE fresh (n int PRIMARY KEY)"
-equal "relations in the tablespace" "7" "$(in_db placed "$R" "SELECT count(*) FROM pg_class JOIN pg_tablespace s ON s.oid = reltablespace")"
+PGUSER=ann in_db placed "$R" "CREATE TEMP TABLE passing (LIKE fresh INCLUDING ALL); INSERT INTO passing VALUES (1);
+    CREATE TABLE parts (n int) PARTITION BY LIST (n); CREATE TABLE part PARTITION OF parts DEFAULT; CREATE INDEX ON parts (n); DROP TABLE parts"
+in_db placed "$R" "CREATE TABLE away (n int) PARTITION BY LIST (n) TABLESPACE pg_default; CREATE TABLE away_too PARTITION OF away DEFAULT"
+equal "relations elsewhere" "away|pg_default away_too|pg_default" \
+    "$(in_db placed "$R" "SELECT relname, spcname FROM pg_class JOIN pg_tablespace s ON s.oid = reltablespace ORDER BY 1" | xargs)"
 equal "its size from elsewhere" t "$(must "$R" "SELECT pg_tablespace_size('space') > 100000")"
 fails_with 0A000 "$R" "ALTER DATABASE placed SET TABLESPACE pg_default"
-in_db placed "$R" "DROP TABLE t, long_values, fresh"
+in_db placed "$R" "DROP TABLE t, long_values, fresh, away"
 fails_with 55000 "$R" "DROP TABLESPACE space"
 ok dropdb -p "$R" placed
 must "$R" "DROP TABLESPACE space" 2>/dev/null

@@ -9,6 +9,7 @@
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/func/func.h"
 
@@ -67,13 +68,14 @@ securable_is_shared(struct object_ref ref)
     return ref.kind == ACL_DATABASE || ref.kind == ACL_TABLESPACE;
 }
 
-/* Its privileges hold in all databases, and belong to the database `postgres`. */
+/* A system relation or schema. Its row is common to all databases, and has the ACL of the
+ * database `postgres`. In the others it keeps its first privileges. */
 static bool
-is_built_in(struct object_ref ref)
+has_common_row(struct object_ref ref)
 {
-    return ref.id < CATALOG_OBJECT_ID_END && !securable_is_shared(ref) &&
-           ref.kind != ACL_LARGE_OBJECT &&
-           (ref.kind != ACL_SCHEMA || !schema_is_first_public(ref.id));
+    return ref.id < CATALOG_OBJECT_ID_END &&
+           (is_relation(ref) || ref.kind == ACL_COLUMN ||
+            (ref.kind == ACL_SCHEMA && !schema_is_first_public(ref.id)));
 }
 
 /* The built-in relations with passwords or users' values. Everybody may read the others. */
@@ -143,6 +145,10 @@ securable_load(struct sql_context *cx, struct object_ref ref, struct securable *
     if (is_relation(ref) || ref.kind == ACL_COLUMN ||
         (ref.kind == ACL_TYPE && ref.id >= CATALOG_OBJECT_ID_END)) {
         TRY(load_relation(cx, out));
+    }
+    if (row != NULL && ref.kind == ACL_SCHEMA && has_common_row(ref) &&
+        catalog_is_beside_postgres(cx)) {
+        row[place->acl_no] = catalog__system_schema_acl(cx->arena);
     }
     if (row == NULL || row[place->acl_no].is_null) {
         out->acl = initial_acl(cx, out->ref, out->owner);
@@ -222,8 +228,9 @@ securable_store(struct sql_context *cx, const struct securable *object)
     struct value keys[2];
     struct acl_edit edit = {
         place_of(object->ref, keys), value_oid(object->owner), {.is_null = true}};
-    TRY(is_built_in(object->ref)
-            ? catalog_require_postgres(cx, "a change of privileges on a built-in object")
+    TRY(has_common_row(object->ref)
+            ? catalog_require_postgres(cx,
+                                       "a change of privileges on a system relation or schema")
             : STATUS_OK);
     TRY(catalog_hold_role(cx, object->owner));
     if (object->has_acl && (object->acl.count > 0 || object->ref.kind != ACL_COLUMN)) {
@@ -341,7 +348,7 @@ collect(struct sql_context *cx, const struct acl_place *place, uint32_t role, st
             place->kind != 0 ? place->kind : (enum acl_kind)v[COL_RUSTYDB_ACL_KIND].b, v[0].u32,
             place->kind == ACL_COLUMN ? (unsigned)v[COL_PG_ATTRIBUTE_ATTNUM].i16 : 0};
         bool is_mirror = place->kind == ACL_RELATION && ref.id < CATALOG_OBJECT_ID_END;
-        if (is_built_in(ref) && cx->database_id != DATABASE_POSTGRES_OID) {
+        if (has_common_row(ref) && cx->database_id != DATABASE_POSTGRES_OID) {
             continue;
         }
         if ((!v[place->acl_no].is_null && !is_mirror) || v[place->owner_no].u32 == role) {

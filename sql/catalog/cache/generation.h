@@ -65,6 +65,7 @@ struct catalogs {
     struct mutex mu;         /* rank LEAF; below it: all that follows */
     struct catalog *current; /* a list: one for each database in use, all of one CSN */
     struct known_type *types[CATALOG_BUCKETS]; /* known_types.c; by oid */
+    struct shown_row *shown_rows;              /* database_rows.c; in type_arena */
     struct arena type_arena;
     struct list referring; /* struct temporary of sessions; references.c */
 };
@@ -99,7 +100,7 @@ MUST_CHECK enum status catalog__usable_schema(struct sql_context *cx, const char
 /* ---- known_types.c ---- */
 /* The engine's object for a type. Of the names in `of` only `name` is read. `labels`: of an
  * enum, else NULL. */
-const struct type *catalog__know_type(const struct catalog *catalog,
+const struct type *catalog__know_type(const struct sql_context *cx,
                                       const struct type_description *of,
                                       const struct enum_labels *labels);
 /* An object in `arena`, to be listed and not compared. */

@@ -14,6 +14,7 @@
 
 struct known_type {
     struct known_type *next;
+    uint32_t database;
     struct type type, array;
     _Atomic(const struct enum_labels *) labels;
 };
@@ -28,7 +29,7 @@ with_oid(const struct type *type, uint32_t oid)
 }
 
 const struct type *
-catalog_known_type(struct catalogs *catalogs, uint32_t oid)
+catalog_known_type(struct catalogs *catalogs, uint32_t database, uint32_t oid)
 {
     const struct type *type = type_by_oid(oid);
     if (type != NULL || oid < CATALOG_OBJECT_ID_END) {
@@ -39,7 +40,7 @@ catalog_known_type(struct catalogs *catalogs, uint32_t oid)
          i++) { /* an array's oid is a little above its element's */
         const struct known_type *at = catalogs->types[(oid - i) % CATALOG_BUCKETS];
         for (; at != NULL && type == NULL; at = at->next) {
-            type = with_oid(&at->type, oid);
+            type = at->database == database ? with_oid(&at->type, oid) : NULL;
         }
     }
     mutex_unlock(&catalogs->mu);
@@ -137,9 +138,10 @@ is_as_described(const struct type *type, const struct type_description *of)
 
 /* What a named snapshot says of a type changes nothing for those who read the present. */
 const struct type *
-catalog__know_type(const struct catalog *catalog, const struct type_description *of,
+catalog__know_type(const struct sql_context *cx, const struct type_description *of,
                    const struct enum_labels *labels)
 {
+    const struct catalog *catalog = cx->catalog;
     struct catalogs *catalogs = catalog->catalogs;
     mutex_lock(&catalogs->mu);
     struct known_type **first = &catalogs->types[of->oid % CATALOG_BUCKETS], **at = first;
@@ -148,6 +150,7 @@ catalog__know_type(const struct catalog *catalog, const struct type_description 
     }
     struct known_type *known = *at != NULL ? *at : make_known(&catalogs->type_arena, of);
     const struct enum_labels *before = atomic_load(&known->labels);
+    known->database = cx->database_id; /* a rollback frees an oid for any database */
     if (catalog->is_past) {
         *at = known;
         labels = before == NULL ? labels : NULL;

@@ -5,6 +5,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/conflicts.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/partition/partition_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
@@ -244,6 +245,20 @@ load_computed(struct sql_context *cx, struct index_def *index)
     return status;
 }
 
+/* Until here, the table and its indexes have what pg_class says. */
+static enum status
+resolve_tablespaces(struct sql_context *cx, struct table_def *def)
+{
+    uint32_t of_database;
+    TRY(catalog_database_tablespace(cx, &of_database));
+    def->storage.tablespace = tablespace_of_class(def->storage.tablespace, of_database);
+    for (unsigned i = 0; i < def->index_count; i++) {
+        struct index_definition *index = &def->indexes[i].storage;
+        index->tablespace = tablespace_of_class(index->tablespace, of_database);
+    }
+    return STATUS_OK;
+}
+
 static enum status
 load_index_names(struct sql_context *cx, struct cached_table *table)
 {
@@ -295,7 +310,8 @@ load_indexes(struct sql_context *cx, struct cached_table *table)
     }
     catalog__scan_close(&scan);
     TRY(status);
-    return load_index_names(cx, table);
+    TRY(load_index_names(cx, table));
+    return resolve_tablespaces(cx, &table->def);
 }
 
 /* What SELECT .. FROM a sequence shows: one row, of its state. */

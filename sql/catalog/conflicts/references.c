@@ -73,7 +73,9 @@ uint32_t
 catalog__type_owner_id(struct sql_context *cx, uint32_t oid)
 {
     const struct type *type =
-        oid < CATALOG_OBJECT_ID_END ? NULL : catalog_known_type(cx->catalog->catalogs, oid);
+        oid < CATALOG_OBJECT_ID_END
+            ? NULL
+            : catalog_known_type(cx->catalog->catalogs, cx->database_id, oid);
     return type != NULL ? type_owner(type_named(type))->oid : oid;
 }
 
@@ -333,7 +335,8 @@ row_mentions(const struct catalog_scan *scan, uint32_t id)
 static enum status
 collect_mentions(struct sql_context *cx, uint32_t object, struct buf *out)
 {
-    const struct type *type = catalog_known_type(cx->catalog->catalogs, object);
+    const struct type *type =
+        catalog_known_type(cx->catalog->catalogs, cx->database_id, object);
     const struct type *multirange =
         type != NULL && type->base == NULL ? type->multirange : NULL;
     const uint32_t ids[] = {object,

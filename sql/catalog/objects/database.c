@@ -168,7 +168,7 @@ catalog_context_in(const struct sql_context *cx, uint32_t database)
 enum status
 catalog_require_postgres(struct sql_context *cx, const char *what)
 {
-    if (cx->database_id == DATABASE_POSTGRES_OID || cx->database_id == DATABASE_ALL) {
+    if (!catalog_is_beside_postgres(cx)) {
         return STATUS_OK;
     }
     diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,

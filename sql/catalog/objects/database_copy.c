@@ -8,6 +8,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
@@ -20,7 +21,7 @@ struct copying {
     struct buf rows;    /* struct source_row */
     struct buf old_ids; /* uint32_t, sorted */
     uint32_t *new_ids;
-    struct database template, copy;
+    uint32_t tablespace; /* of the copy */
 };
 
 struct source_row {
@@ -248,17 +249,15 @@ has_ids(const struct column_def *column)
     return has;
 }
 
-/* reldisabledkeys is no id of an object but a limit to them. What lies in the tablespace of the
- * template goes to that of the copy. */
+/* reldisabledkeys is no id of an object but a limit to them. */
 static enum status
 renumber_class_row(const struct copying *c, struct value old_limit, struct value *v)
 {
-    const enum relation_kind kind = catalog__kind_of(v);
     size_t rank = old_limit.is_null ? 0 : rank_of(c, old_limit.u32);
     v[COL_PG_CLASS_RELDISABLEDKEYS] = rank > 0 ? value_oid(c->new_ids[rank - 1]) : old_limit;
-    if (v[COL_PG_CLASS_RELTABLESPACE].u32 == c->template.tablespace &&
-        (kind == RELATION_TABLE || kind == RELATION_MATERIALIZED || kind == RELATION_INDEX)) {
-        v[COL_PG_CLASS_RELTABLESPACE] = value_oid(c->copy.tablespace);
+    if (tablespace_of_class(v[COL_PG_CLASS_RELTABLESPACE].u32, c->tablespace) ==
+        c->tablespace) {
+        v[COL_PG_CLASS_RELTABLESPACE] = value_oid(0);
     }
     return v[COL_PG_CLASS_RELPARTBOUND].is_null
                ? STATUS_OK
@@ -297,6 +296,29 @@ is_copied(const struct copying *c, const struct catalog_scan *scan)
             id >= CATALOG_OBJECT_ID_END || schema_is_first_public(id));
 }
 
+/* Only the database `postgres` can have other privileges on these than their first. */
+static enum status
+check_system_acl(const struct copying *c, const struct catalog_scan *scan)
+{
+    struct sql_context *cx = c->from;
+    const struct value *v = scan->values;
+    const uint32_t table = scan->table->id.v;
+    if (catalog_is_beside_postgres(cx) || catalog__scan_database(scan) != DATABASE_ALL) {
+        return STATUS_OK;
+    }
+    if ((table == PG_CLASS_OID && !v[COL_PG_CLASS_RELACL].is_null) ||
+        (table == PG_NAMESPACE_OID &&
+         !slice_equal(v[COL_PG_NAMESPACE_NSPACL].bytes,
+                      catalog__system_schema_acl(cx->arena).bytes))) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "a template with changed privileges on a system relation or schema is not "
+                  "supported");
+        diag_hint(cx->diag, "Use another template.");
+        return STATUS_UNSUPPORTED;
+    }
+    return STATUS_OK;
+}
+
 static void
 note_row(struct copying *c, const struct catalog_scan *scan)
 {
@@ -317,7 +339,8 @@ read_rows(struct copying *c, uint32_t table)
     bool found;
     enum status status;
     TRY(catalog__scan_all(c->from, table, &scan));
-    while ((status = catalog__scan_next(c->from, &scan, &found)) == STATUS_OK && found) {
+    while ((status = catalog__scan_next(c->from, &scan, &found)) == STATUS_OK && found &&
+           (status = check_system_acl(c, &scan)) == STATUS_OK) {
         if (is_copied(c, &scan)) {
             note_row(c, &scan);
         }
@@ -371,8 +394,7 @@ catalog_copy_definitions(struct sql_context *from, struct sql_context *to,
                          struct buf *relations)
 {
     struct copying c = {.from = from, .to = to};
-    TRY(catalog_database_by_id(from, from->database_id, &c.template));
-    TRY(catalog_database_by_id(to, to->database_id, &c.copy));
+    TRY(catalog_database_tablespace(to, &c.tablespace));
     enum status status = copy_rows(&c, relations);
     buf_deinit(&c.rows);
     buf_deinit(&c.old_ids);

@@ -60,7 +60,7 @@ MUST_CHECK enum status catalog__load_statistics(struct sql_context *cx,
                                                 struct cached_table *table);
 
 /* ---- tablespaces.c ---- */
-/* Writes pg_class alone: for a relation that storage has made in that tablespace. */
+/* Writes pg_class alone: for a new relation that storage has made in that tablespace. */
 MUST_CHECK enum status catalog__note_tablespace(struct sql_context *cx,
                                                 struct object_id relation, uint32_t tablespace);
 /* Hooks of sql/func/func_catalog.h. */

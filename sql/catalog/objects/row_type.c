@@ -44,7 +44,7 @@ catalog_row_type(struct sql_context *cx, const struct table_def *table)
                                     column->attribute_no, column->collation};
         }
     }
-    return catalog__know_type(cx->catalog, &of, NULL);
+    return catalog__know_type(cx, &of, NULL);
 }
 
 enum status

@@ -6,9 +6,12 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
+
 #include "storage/page/tablespaces.h"
+#include <stdlib.h>
 
 /* ---- reading ---- */
 
@@ -92,7 +95,17 @@ catalog_relation_bytes(struct sql_context *cx, struct object_id relation, bool i
                     : size.heap_bytes + size.row_map_bytes + size.long_value_bytes;
 }
 
-/* `id` as pg_class has it. */
+enum status
+catalog_database_tablespace(struct sql_context *cx, uint32_t *tablespace_out)
+{
+    struct database database = {0};
+    TRY(catalog_is_beside_postgres(cx) ? catalog_database_by_id(cx, cx->database_id, &database)
+                                       : STATUS_OK);
+    *tablespace_out = database.tablespace;
+    return STATUS_OK;
+}
+
+/* Counts databases and relations. `id` is 0 for pg_default. */
 static enum status
 measure(struct sql_context *cx, uint32_t id, unsigned *count_out, uint64_t *bytes_out)
 {
@@ -102,11 +115,20 @@ measure(struct sql_context *cx, uint32_t id, unsigned *count_out, uint64_t *byte
     *count_out = 0;
     *bytes_out = 0;
     struct sql_context all = *cx;
+    struct database_list databases;
     all.database_id = DATABASE_ALL;
+    TRY(catalog_databases(cx, &databases));
+    for (unsigned i = 0; i < databases.count; i++) {
+        *count_out += databases.items[i].tablespace == id;
+    }
     TRY(catalog__scan_all(&all, PG_CLASS_OID, &scan));
     while ((status = catalog__scan_next(&all, &scan, &found)) == STATUS_OK && found) {
         const struct value *v = scan.values;
-        if (v[COL_PG_CLASS_RELTABLESPACE].u32 == id) {
+        const uint32_t in = scan.in_copy ? cx->database_id : catalog__scan_database(&scan);
+        const struct database *database = bsearch(&in, databases.items, databases.count,
+                                                  sizeof(*database), catalog__compare_ids);
+        if (tablespace_of_class(v[COL_PG_CLASS_RELTABLESPACE].u32,
+                                database != NULL ? database->tablespace : 0) == id) {
             ++*count_out;
             *bytes_out +=
                 catalog_relation_bytes(cx, (struct object_id){v[COL_PG_CLASS_OID].u32},
@@ -132,7 +154,9 @@ catalog__tablespace_size(struct sql_context *cx, const char *name, uint32_t id,
     }
     TRY(catalog_role_by_name(cx, "pg_read_all_stats", &monitor));
     TRY(access_is_member(cx, sql_role(cx), MEMBERSHIP_INHERITED, monitor.id, &is_monitor));
-    if (id != TABLESPACE_DEFAULT_OID && !is_monitor) {
+    uint32_t of_database;
+    TRY(catalog_database_tablespace(cx, &of_database));
+    if (id != TABLESPACE_DEFAULT_OID && id != of_database && !is_monitor) {
         TRY(access_require(cx, ACL_TABLESPACE, id, RIGHT_CREATE));
     }
     unsigned count;
@@ -189,12 +213,7 @@ catalog_drop_tablespace(struct sql_context *cx, const struct tablespace_def *tab
     struct value key = value_oid(tablespace->id);
     unsigned count;
     uint64_t bytes;
-    struct database_list databases;
     TRY(measure(cx, tablespace->id, &count, &bytes));
-    TRY(catalog_databases(cx, &databases));
-    for (unsigned i = 0; i < databases.count; i++) {
-        count += databases.items[i].tablespace == tablespace->id;
-    }
     if (count > 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "tablespace \"%s\" is not empty", tablespace->name);
@@ -205,13 +224,28 @@ catalog_drop_tablespace(struct sql_context *cx, const struct tablespace_def *tab
     return catalog__finish_change(cx);
 }
 
+static enum status
+write_tablespace(struct sql_context *cx, struct object_id relation, uint32_t tablespace,
+                 bool is_new)
+{
+    struct value key = value_oid(relation.v);
+    uint32_t of_database;
+    TRY(catalog_database_tablespace(cx, &of_database));
+    if (tablespace == of_database && is_new) {
+        return STATUS_OK;
+    }
+    const uint32_t stored = tablespace == of_database ? 0
+                            : tablespace == 0         ? TABLESPACE_DEFAULT_OID
+                                                      : tablespace;
+    txn_next_command(cx->txn);
+    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELTABLESPACE,
+                              value_oid(stored));
+}
+
 enum status
 catalog__note_tablespace(struct sql_context *cx, struct object_id relation, uint32_t tablespace)
 {
-    struct value key = value_oid(relation.v);
-    txn_next_command(cx->txn);
-    return catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELTABLESPACE,
-                              value_oid(tablespace));
+    return write_tablespace(cx, relation, tablespace, true);
 }
 
 enum status
@@ -219,5 +253,5 @@ catalog_set_tablespace(struct sql_context *cx, struct object_id relation, uint32
 {
     txn_grant_reserve(cx->txn);
     TRY(object_set_tablespace(cx->txn, relation, tablespace, cx->diag));
-    return catalog__note_tablespace(cx, relation, tablespace);
+    return write_tablespace(cx, relation, tablespace, false);
 }

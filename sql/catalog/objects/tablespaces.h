@@ -8,7 +8,8 @@
 
 #include "sql/catalog/catalog.h"
 
-/* As in PostgreSQL. pg_class and storage say 0 for a relation in pg_default. */
+/* As in PostgreSQL. Storage and the definitions say 0 for pg_default, but pg_class says 0 for
+ * the tablespace of the database. */
 #define TABLESPACE_DEFAULT_OID 1663u
 #define TABLESPACE_GLOBAL_OID 1664u
 
@@ -22,6 +23,16 @@ struct tablespace_list {
     struct tablespace_def *items;
 };
 #define TABLESPACES_BUILTIN 2u
+
+/* That of the session's database; 0: pg_default. */
+MUST_CHECK enum status catalog_database_tablespace(struct sql_context *cx,
+                                                   uint32_t *tablespace_out);
+/* The tablespace that a value of pg_class.reltablespace stands for. */
+static inline uint32_t
+tablespace_of_class(uint32_t stored, uint32_t of_database)
+{
+    return stored == 0 ? of_database : stored == TABLESPACE_DEFAULT_OID ? 0 : stored;
+}
 
 /* The built-in ones come first. */
 MUST_CHECK enum status catalog_tablespaces(struct sql_context *cx,

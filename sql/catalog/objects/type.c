@@ -132,7 +132,7 @@ load_type(struct sql_context *cx, uint32_t index, const struct value *keys, unsi
     }
     if (row.base == 0 && row.subtype == 0) {
         TRY(load_labels(cx, row.of.oid, &labels));
-        *type_out = catalog__know_type(cx->catalog, &row.of, &labels);
+        *type_out = catalog__know_type(cx, &row.of, &labels);
         return STATUS_OK;
     }
     TRY(thread_check_stack(cx->diag)); /* a domain may be made of a domain */
@@ -152,7 +152,7 @@ load_type(struct sql_context *cx, uint32_t index, const struct value *keys, unsi
         *type_out = inner->multirange;
         return STATUS_OK;
     }
-    *type_out = catalog__know_type(cx->catalog, &row.of, NULL);
+    *type_out = catalog__know_type(cx, &row.of, NULL);
     return STATUS_OK;
 }
 

@@ -179,8 +179,8 @@ catalog_add_table(struct sql_context *cx, uint32_t schema, const char *name,
             TRY(add_default_row(cx, id_out->v, i + 1, &columns[i]));
         }
     }
-    return tablespace != 0 ? catalog__note_tablespace(cx, *id_out, tablespace)
-                           : catalog__finish_change(cx);
+    TRY(catalog__note_tablespace(cx, *id_out, tablespace));
+    return catalog__finish_change(cx);
 }
 
 enum status
@@ -611,9 +611,7 @@ catalog_add_index(struct sql_context *cx, const struct table_def *table,
         TRY(catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELAM,
                                value_oid(index_methods[index->method].oid)));
     }
-    if (index->tablespace != 0) {
-        TRY(catalog__note_tablespace(cx, definition.index, index->tablespace));
-    }
+    TRY(catalog__note_tablespace(cx, definition.index, index->tablespace));
     *id_out = definition.index;
     txn_next_command(cx->txn);
     TRY(securable_set_owner(cx, (struct object_ref){ACL_RELATION, id_out->v, 0}, table->owner));

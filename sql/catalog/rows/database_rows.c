@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
@@ -13,8 +14,8 @@
 #define MARK_NO 40U /* stored */
 _Static_assert(CATALOG_COLUMNS_MAX <= MARK_NO, "the mark follows all columns");
 
-/* Those that also describe built-in objects come first. */
-#define DESCRIBING_COUNT 6U
+/* Those that also describe built-in relations and schemas come first. */
+#define DESCRIBING_COUNT 5U
 static const uint32_t tables[] = {
     PG_CLASS_OID,       PG_ATTRIBUTE_OID,     PG_INDEX_OID,        PG_CONSTRAINT_OID,
     PG_NAMESPACE_OID,   RUSTYDB_ACL_OID,      RUSTYDB_COMMENT_OID, PG_ATTRDEF_OID,
@@ -46,17 +47,16 @@ catalog_table_has_databases(struct object_id table)
     return table.v < CATALOG_OBJECT_ID_END && place_of(table) < ARRAY_SIZE(tables);
 }
 
-/* Is the row about a built-in object, a role, a database or a tablespace? Its first two columns
- * tell. */
+/* Is the row about a built-in relation or schema, a role, a database or a tablespace? Its first
+ * two columns tell. */
 static bool
 is_common(const struct table_def *table, const struct column_value *columns)
 {
     if (table->id.v == RUSTYDB_COMMENT_OID) {
         return comment_is_shared(get_u32(columns[COL_RUSTYDB_COMMENT_CLASSOID].bytes.data));
     }
-    if (table->id.v == RUSTYDB_ACL_OID &&
-        columns[COL_RUSTYDB_ACL_KIND].bytes.data[0] == ACL_TABLESPACE) {
-        return true;
+    if (table->id.v == RUSTYDB_ACL_OID) {
+        return columns[COL_RUSTYDB_ACL_KIND].bytes.data[0] == ACL_TABLESPACE;
     }
     uint32_t id = get_u32(columns[0].bytes.data);
     return place_of(table->id) < DESCRIBING_COUNT && id < CATALOG_OBJECT_ID_END &&
@@ -91,8 +91,8 @@ is_visible(uint32_t database, const struct table_def *table, struct slice tuple)
 }
 
 unsigned
-catalog_keep_own_rows(const struct sql_context *cx, const struct table_def *table,
-                      struct row_view *rows, unsigned count)
+catalog__keep_own_rows(const struct sql_context *cx, const struct table_def *table,
+                       struct row_view *rows, unsigned count)
 {
     if (cx->database_id == DATABASE_ALL || !catalog_table_has_databases(table->id)) {
         return count;
@@ -104,6 +104,80 @@ catalog_keep_own_rows(const struct sql_context *cx, const struct table_def *tabl
         }
     }
     return kept;
+}
+
+/* A common row as the databases beside `postgres` read it. A cursor may keep it for any time,
+ * so it lasts until the engine ends. There is one for each form that such a row has had. */
+struct shown_row {
+    struct shown_row *next;
+    struct slice tuple;
+};
+
+static struct slice
+keep_shown(struct catalogs *catalogs, struct slice tuple)
+{
+    mutex_lock(&catalogs->mu);
+    struct shown_row *row = catalogs->shown_rows;
+    while (row != NULL && !slice_equal(row->tuple, tuple)) {
+        row = row->next;
+    }
+    if (row == NULL) {
+        row = arena_new(&catalogs->type_arena, struct shown_row);
+        *row =
+            (struct shown_row){catalogs->shown_rows, arena_copy(&catalogs->type_arena, tuple)};
+        catalogs->shown_rows = row;
+    }
+    mutex_unlock(&catalogs->mu);
+    return row->tuple;
+}
+
+/* The ACL in a common row of pg_class or pg_namespace is that of the database `postgres`. */
+static struct slice
+with_first_acl(const struct sql_context *cx, const struct table_def *table, struct slice tuple)
+{
+    struct column_value columns[CATALOG_COLUMNS_MAX];
+    const bool is_schema = table->id.v == PG_NAMESPACE_OID;
+    struct column_value *acl =
+        &columns[is_schema ? COL_PG_NAMESPACE_NSPACL : COL_PG_CLASS_RELACL];
+    tuple_decode(tuple, table->storage.kinds, table->column_count, columns);
+    if (acl->is_null) {
+        return tuple;
+    }
+    struct arena arena;
+    struct buf shown = BUF_EMPTY;
+    arena_init(&arena);
+    *acl = is_schema ? (struct column_value){.bytes = catalog__system_schema_acl(&arena).bytes}
+                     : (struct column_value){.is_null = true};
+    for (unsigned i = 0; i < table->column_count; i++) {
+        columns[i].is_null |= columns[i].bytes.data == NULL; /* a column of a later release */
+    }
+    tuple_encode_whole(&shown, table->storage.kinds, columns, table->column_count);
+    tuple = keep_shown(cx->catalog->catalogs, buf_slice(&shown));
+    buf_deinit(&shown);
+    arena_deinit(&arena);
+    return tuple;
+}
+
+struct value
+catalog__system_schema_acl(struct arena *arena)
+{
+    return value_array(arena, TYPE_TEXT_ARRAY, SYSTEM_SCHEMA_ACL);
+}
+
+unsigned
+catalog_keep_own_rows(const struct sql_context *cx, const struct table_def *table,
+                      struct row_view *rows, unsigned count)
+{
+    count = catalog__keep_own_rows(cx, table, rows, count);
+    if (catalog_is_beside_postgres(cx) &&
+        (table->id.v == PG_CLASS_OID || table->id.v == PG_NAMESPACE_OID)) {
+        for (unsigned i = 0; i < count; i++) {
+            if (!has_mark(rows[i].tuple)) {
+                rows[i].tuple = with_first_acl(cx, table, rows[i].tuple);
+            }
+        }
+    }
+    return count;
 }
 
 static void
@@ -154,7 +228,7 @@ catalog_stored_index(const struct index_def *index)
 {
     struct index_definition definition = index->storage;
     if (index->id.v == LARGE_OBJECT_INDEX || index->id.v == LARGE_PAGE_INDEX ||
-        index->id.v == DEFAULT_ACL_KEY_INDEX) {
+        index->id.v == DEFAULT_ACL_KEY_INDEX || index->id.v == ACL_INDEX) {
         definition.columns[definition.column_count++] =
             (struct index_column){.column_no = MARK_NO, .kind = COLUMN_UINT4};
         definition.nulls_not_distinct = true;

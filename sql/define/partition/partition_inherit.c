@@ -307,7 +307,7 @@ add_index(struct heir *h, const struct index_def *wanted)
     const char *text, *tablespace = NULL;
     TRY(ddl__inherit_tablespace(cx, wanted->storage.tablespace, &tablespace));
     if (tablespace == NULL && !h->is_new) { /* default_tablespace is for new partitions */
-        tablespace = "pg_default";
+        TRY(ddl__name_tablespace(cx, wanted->storage.tablespace, &tablespace));
     }
     if (wanted->constraint != CONSTRAINT_NONE) {
         struct buf key = BUF_EMPTY;

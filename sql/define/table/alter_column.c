@@ -7,13 +7,13 @@
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
 #include "sql/catalog/access/policy.h"
-#include "sql/catalog/objects/tablespaces.h"
 #include "sql/define/alter_sequence.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/index/index.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/remarks.h"
 #include "sql/define/table/table.h"
+#include "sql/define/tablespace.h"
 #include "sql/define/type/user_type.h"
 #include "sql/exec/rewrite.h"
 #include "sql/parse/parse.h"
@@ -424,8 +424,8 @@ restore_computed(struct type_change *change, const struct index_def *old, struct
     struct buf text = BUF_EMPTY;
     struct parsed_script script = {0};
     struct sql_context exact = sql_context_of_reread_text(cx);
-    const struct tablespace_def *tablespace;
-    TRY(catalog_find_tablespace(cx, NULL, old->storage.tablespace, &tablespace));
+    const char *tablespace;
+    TRY(ddl__name_tablespace(cx, old->storage.tablespace, &tablespace));
     enum status status = catalog_index_definition(&exact, change->old, old, false, &text);
     if (status == STATUS_OK) {
         status = parse_script(arena_strndup(cx->arena, text.data, text.size), cx->arena,
@@ -433,8 +433,7 @@ restore_computed(struct type_change *change, const struct index_def *old, struct
     }
     buf_deinit(&text);
     if (status == STATUS_OK) {
-        script.statements[0]->create_index.tablespace =
-            tablespace != NULL ? tablespace->name : "pg_default";
+        script.statements[0]->create_index.tablespace = tablespace;
         status = ddl__create_index(change->session, &script.statements[0]->create_index, sink);
     }
     cx->diag->position = 0; /* it is in no text of the client's */

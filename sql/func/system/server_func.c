@@ -13,7 +13,7 @@ reset_counts(struct func_call *call, bool of_statements, struct value *out)
     if (cx->host == NULL || cx->host->reset_counts == NULL) {
         return func__unsupported(call, "a reset of statistics");
     }
-    return cx->host->reset_counts(cx->host_arg, txn_waiter(cx->txn), of_statements, call->diag);
+    return cx->host->reset_counts(cx->host_arg, cx, of_statements);
 }
 
 DEFINE_ROWS(stat_reset, 0)
