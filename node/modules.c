@@ -182,8 +182,8 @@ node__make_modules(struct node *node)
     node->checkpointer = checkpointer_new(services, node->jobs);
     node->tablespaces = tablespaces_new(services, node->jobs, node->checkpointer);
     node->copies = copies_new(services, node->checkpointer, node->archiver);
-    node->integrity =
-        integrity_new(services, node->checkpointer, node->history, node->state_hashes);
+    node->integrity = integrity_new(services, node->checkpointer, node->history,
+                                    node->state_hashes, node->held_files);
     node->backup_sources =
         backup_sources_new(services, node->backup_records, node->checkpointer, node->integrity);
     node->frontend = frontend_new(services, node->logins, node->integrity, node->jobs);

@@ -4,13 +4,15 @@
 
 struct integrity *
 integrity_new(struct services *services, struct checkpointer *checkpointer,
-              struct history *history, struct state_hashes *state_hashes)
+              struct history *history, struct state_hashes *state_hashes,
+              struct held_files *held_files)
 {
     struct integrity *integrity = arena_new(&services->arena, struct integrity);
     integrity->services = services;
     integrity->checkpointer = checkpointer;
     integrity->history = history;
     integrity->state_hashes = state_hashes;
+    integrity->held_files = held_files;
     mutex_init(&integrity->mu, LOCK_RANK_LEAF);
     return integrity;
 }

@@ -14,9 +14,12 @@ struct integrity;
 struct services;
 struct state_hashes;
 
+struct held_files;
+
 /* ---- on the thread that opens and closes the node ---- */
 struct integrity *integrity_new(struct services *services, struct checkpointer *checkpointer,
-                                struct history *history, struct state_hashes *state_hashes);
+                                struct history *history, struct state_hashes *state_hashes,
+                                struct held_files *held_files);
 void integrity_delete(struct integrity *integrity);
 /* Reads what earlier runs have noted. Before the store is opened. */
 MUST_CHECK enum status integrity_load(struct integrity *integrity, struct diag *diag);
@@ -43,6 +46,8 @@ MUST_CHECK enum status repair_apply(struct integrity *integrity, uint64_t index,
 /* ---- the scrubber ---- */
 /* Starts a pass on this node. A pass that runs already goes on. */
 void scrub_request(struct integrity *integrity);
+/* Starts one when a page was overwritten, while memory may still have a good copy. */
+void scrub_watch(struct integrity *integrity);
 /* Starts a pass on the member `name`, or with NULL on all. *started_out has a bit for each
  * member of `state` that has answered. It may block. */
 MUST_CHECK enum status scrub_start(struct integrity *integrity,

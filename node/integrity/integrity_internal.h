@@ -54,6 +54,7 @@ struct integrity {
     struct checkpointer *checkpointer;
     struct history *history;
     struct state_hashes *state_hashes;
+    struct held_files *held_files;
     const char *dir;         /* data/raft */
     struct repair_note note; /* as the node found it when it was opened */
     atomic_bool noted;       /* this run has asked for a repair */

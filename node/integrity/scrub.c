@@ -11,6 +11,7 @@
 #include "node/background/checkpointer.h"
 #include "node/integrity/integrity_internal.h"
 #include "node/operate/history.h"
+#include "node/services/held_files.h"
 #include "storage/page/survey.h"
 
 #include <inttypes.h>
@@ -100,6 +101,14 @@ scrub_request(struct integrity *integrity)
     }
     mutex_unlock(&integrity->mu);
     scheduler_wake(integrity->services->scheduler, TASK_SCRUB);
+}
+
+void
+scrub_watch(struct integrity *integrity)
+{
+    if (held_files_take_bad_page(integrity->held_files)) {
+        scrub_request(integrity);
+    }
 }
 
 /* ---- reading ---- */

@@ -44,6 +44,8 @@ struct held_file {
     atomic_uint reads_to_sample; /* changes under the mutex */
     uint64_t rewrite_count;      /* of writes that may have covered a sample */
     off_t checked_size;          /* the node never shortens a file that holds data */
+    bool has_bad_page;           /* of the copy that is checked, like the next */
+    uint64_t bad_offset;
     char path[PATH_MAX];
 };
 
@@ -60,6 +62,7 @@ struct held_files {
     uint64_t last_number;
 
     /* the watch task's */
+    bool has_bad_page;
     struct diag loss;
     int64_t loss_ns;
 };
@@ -447,17 +450,24 @@ keep_check(struct held_files *held, const struct held_file *copy)
     if (counts) {
         entry->checked_size = copy->checked_size;
     }
+    if (counts && copy->has_bad_page) { /* it is reported once */
+        page_samples_forget(&entry->pages, copy->bad_offset, 1);
+    }
     mutex_unlock(&held->mu);
     return counts;
 }
 
+/* A single lost page does not count: that is a bad page, which the node repairs. */
 static bool
-has_lost_samples(const struct held_file *entry)
+has_lost_samples(struct held_file *entry)
 {
     struct vfs_file *file = NULL;
-    bool is_lost = vfs_open(vfs_system(), entry->path, VFS_READ, &file, NULL) == STATUS_OK &&
-                   (file_sample_is_lost(&entry->sample, file) ||
-                    page_samples_are_lost(&entry->pages, file));
+    if (vfs_open(vfs_system(), entry->path, VFS_READ, &file, NULL) != STATUS_OK) {
+        return false;
+    }
+    unsigned page_count = page_samples_count_lost(&entry->pages, file, &entry->bad_offset);
+    bool is_lost = page_count > 1 || file_sample_is_lost(&entry->sample, file);
+    entry->has_bad_page = page_count == 1 && is_slot_file(entry->path);
     vfs_close(file);
     return is_lost;
 }
@@ -493,8 +503,15 @@ check_files(struct held_files *held, struct diag *diag)
     struct held_file copy = {0};
     while (begin_check(held, copy.number, &copy)) {
         const char *fate = holds_data(held, copy.path) ? fate_of(&copy) : NULL;
-        if (keep_check(held, &copy) && fate != NULL) {
+        bool counts = keep_check(held, &copy);
+        if (counts && fate != NULL) {
             return report_loss(copy.path, fate, diag);
+        }
+        if (counts && copy.has_bad_page) {
+            log_warning(&held->services->log, "node",
+                        "a page of \"%s\" is not what the node wrote: a scrub begins",
+                        copy.path);
+            held->has_bad_page = true;
         }
     }
     struct whole_file lost;
@@ -536,6 +553,14 @@ held_files_watch(struct held_files *held)
         log_error(&services->log, "node", "%s: this node stops acknowledging commits",
                   held->loss.message);
     }
+}
+
+bool
+held_files_take_bad_page(struct held_files *held)
+{
+    bool has_bad_page = held->has_bad_page;
+    held->has_bad_page = false;
+    return has_bad_page;
 }
 
 /* ---- for clients ---- */

@@ -26,6 +26,8 @@ void held_files_delete(struct held_files *held); /* after all files are closed *
 /* Returns the machine's file system with these checks. The settings must be loaded. */
 struct vfs *held_files_open(struct held_files *held);
 void held_files_watch(struct held_files *held);
+/* On the watch task: has a single page been overwritten since the last call? */
+bool held_files_take_bad_page(struct held_files *held);
 
 /* For an error of a node that reaches no primary. After a loss, detail and hint of `diag` name
  * it as the cause, unless they are set already. */

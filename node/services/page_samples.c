@@ -119,12 +119,16 @@ page_samples_watch_recent(struct page_samples *samples)
     }
 }
 
-bool
-page_samples_are_lost(const struct page_samples *samples, struct vfs_file *file)
+unsigned
+page_samples_count_lost(const struct page_samples *samples, struct vfs_file *file,
+                        uint64_t *offset_out)
 {
     unsigned lost_count = 0;
     for (size_t i = 0; i < ARRAY_SIZE(samples->watched); i++) {
-        lost_count += file_sample_is_lost(&samples->watched[i], file);
+        if (file_sample_is_lost(&samples->watched[i], file)) {
+            *offset_out = samples->watched[i].offset;
+            lost_count++;
+        }
     }
-    return lost_count > 1;
+    return lost_count;
 }

@@ -41,5 +41,6 @@ void page_samples_note(struct page_samples *samples, uint64_t offset, const stru
                        unsigned part_count, size_t page_size);
 /* Before each check. */
 void page_samples_watch_recent(struct page_samples *samples);
-/* A single lost sample does not count: that is a bad page, which the node repairs. */
-bool page_samples_are_lost(const struct page_samples *samples, struct vfs_file *file);
+/* If any are lost, *offset_out is that of one of them. */
+unsigned page_samples_count_lost(const struct page_samples *samples, struct vfs_file *file,
+                                 uint64_t *offset_out);

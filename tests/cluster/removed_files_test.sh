@@ -91,6 +91,27 @@ older_copy_is_noticed pages/root
 older_copy_is_noticed 'wal/*.seg' restart
 older_copy_is_noticed raft/identity restart
 
+say "an older copy that differs in one page is put right from memory"
+rm -r "$DIR"
+up 1
+mkdir "$WORK/space"
+must "$P" "CREATE TABLESPACE space LOCATION '$WORK/space'"
+must "$P" "CREATE TABLE t TABLESPACE space AS SELECT 0 AS n"
+must "$P" CHECKPOINT
+file=$(compgen -G "$WORK/space/*/slots.*")
+for n in 1 2 3 4 5; do
+    cp "$file" "$WORK/copy"
+    must "$P" "UPDATE t SET n = $n"
+    must "$P" CHECKPOINT
+done
+dd if="$WORK/copy" of="$file" bs=1M conv=notrunc status=none
+wait_for 30 logged n1 "good copies replace them"
+must "$P" CHECKPOINT
+kill_node n1
+up_again
+equal "the row" 5 "$(must "$P" "TABLE t")"
+kill_node n1
+
 say "the list of members is cut short"
 rm -r "$DIR"
 up 1
