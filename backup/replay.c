@@ -12,6 +12,7 @@
 #define ZONE_LIMIT_S (16L * 3600) /* as in PostgreSQL */
 #define UPKEEP_ENTRIES 4096U      /* between two looks at vacuum and checkpoint */
 #define VACUUM_TABLES_MAX 16U
+#define REORDERED_US_MAX (2 * US_PER_S) /* between concurrent commits; more is a clock's step */
 
 /* ---- targets ---- */
 
@@ -102,11 +103,11 @@ newer_commit_us(int64_t so_far_us, int64_t next_us)
 
 /* An entry holds a batch of commits, of which `size_max` bytes count unless that is 0. The
  * result says whether the target lies among those. *kept_out is the size of the commits up to
- * the target, or SIZE_MAX if the entry stays whole. *time_us_io follows the commits that count.
- * An entry that cannot be read is left for store_apply() to refuse. */
+ * the target, or SIZE_MAX if the entry stays whole. The times of *end_io follow the
+ * commits that count. An entry that cannot be read is left for store_apply() to refuse. */
 static bool
 find_cut(struct slice bytes, struct replay_target target, size_t size_max, size_t *kept_out,
-         int64_t *time_us_io)
+         struct replay_end *end_io)
 {
     struct entry_view entry;
     struct txn_record record;
@@ -123,7 +124,9 @@ find_cut(struct slice bytes, struct replay_target target, size_t size_max, size_
         is_reached = target.time_us != 0 && (int64_t)record.commit_time_us > target.time_us;
         if (!is_reached) {
             kept = size - reader_left(&in);
-            *time_us_io = newer_commit_us(*time_us_io, (int64_t)record.commit_time_us);
+            end_io->last_time_us = (int64_t)record.commit_time_us;
+            end_io->commit_time_us =
+                newer_commit_us(end_io->commit_time_us, end_io->last_time_us);
             is_reached =
                 target.transaction.origin != 0 && gtid_equal(record.gtid, target.transaction);
         }
@@ -223,7 +226,7 @@ apply_entries(struct store *store, struct log_history *history, struct replay_ta
             leave != NULL && entry.index == leave->position ? leave->kept_bytes : 0;
         struct replay_target here = target;
         here.time_us = entry.index > target.misdated_until ? target.time_us : 0;
-        is_reached = find_cut(entry.bytes, here, size_max, &kept, &end->commit_time_us);
+        is_reached = find_cut(entry.bytes, here, size_max, &kept, end);
         if (kept > 0) {
             TRY(kept == SIZE_MAX ? apply(store, &entry, diag)
                                  : apply_prefix(store, entry, kept, diag));
@@ -266,7 +269,8 @@ replay_start(const struct backup_head *backup)
                                          .position = backup->position,
                                          .term = backup->term,
                                          .state_hash = backup->state_hash},
-                               .commit_time_us = backup->commit_time_us};
+                               .commit_time_us = backup->commit_time_us,
+                               .last_time_us = backup->commit_time_us};
 }
 
 /* ---- choosing the history, and the end of a wrong clock ---- */
@@ -287,17 +291,28 @@ rank_of_transaction(struct log_history *history, struct replay_target target,
     return 0;
 }
 
+/* What the search for steps of the clock knows. A span is a run of entries that begins with
+ * one dated after the target. */
+struct clock_search {
+    struct replay_target *target;
+    struct replay_end before; /* the last entry at which the restore could stop */
+    struct replay_end latest; /* of the entries up to `before`, by date */
+    bool is_in_span, span_holds_backup;
+    int64_t span_first_us, span_highest_us;
+    struct replay_end fallen; /* the span's first entry dated before the target; or zeroed */
+};
+
 static void
-warn_of_clock_ahead(const struct replay_end *before, const struct replay_end *last,
-                    bool holds_backup)
+warn_of_clock_ahead(const struct clock_search *search, const struct replay_end *last)
 {
-    if (holds_backup) {
+    const struct replay_end *before = &search->before;
+    if (search->span_holds_backup) {
         fprintf(stderr,
                 "WARNING: the backup is used, although it is dated after the target: a clock "
                 "was set back from %s after position %" PRIu64
                 ", and later commits lie before the target\n"
                 "HINT: If the backup's date is right, use an older backup.\n",
-                replay_time_text(last->commit_time_us).text, last->point.position);
+                replay_time_text(search->span_highest_us).text, last->point.position);
         return;
     }
     fprintf(stderr,
@@ -306,7 +321,7 @@ warn_of_clock_ahead(const struct replay_end *before, const struct replay_end *la
             "back from %s, and later commits lie before the target\n"
             "HINT: To stop before them, use --recovery-target-position %" PRIu64 ".\n",
             before->point.position, last->point.position,
-            replay_time_text(last->commit_time_us).text, before->point.position);
+            replay_time_text(search->span_highest_us).text, before->point.position);
 }
 
 static void
@@ -316,7 +331,7 @@ warn_of_doubtful_backup(const struct replay_end *last, const struct replay_end *
             "WARNING: a clock was set back to %s after position %" PRIu64
             ", and no file shows whether the target had passed by then\n"
             "HINT: If the backup's date is wrong, bring the archive's files from before it.\n",
-            replay_time_text(next->commit_time_us).text, last->point.position);
+            replay_time_text(next->last_time_us).text, last->point.position);
 }
 
 /* The commits after `before` have their dates from a clock that was behind until `last`. */
@@ -332,10 +347,78 @@ warn_of_clock_behind(const struct replay_end *before, const struct replay_end *l
             replay_time_text(before->commit_time_us).text, before->point.position);
 }
 
+static void
+warn_of_commits_left_out(const struct replay_end *first)
+{
+    fprintf(stderr,
+            "WARNING: the commits from position %" PRIu64
+            " on are not restored, although they are dated before the target: a clock "
+            "was set back to %s after the target had passed\n"
+            "HINT: To restore them, use --recovery-target-position.\n",
+            first->point.position, replay_time_text(first->last_time_us).text);
+}
+
+/* Does `end`, dated before the target, go on from where the dates were before the span?
+ * A clock that fell further back counts only if it had jumped ahead, and jumps to get here. */
+static bool
+ends_span(const struct clock_search *search, const struct replay_end *last,
+          const struct replay_end *end)
+{
+    int64_t before_us = search->before.commit_time_us, now_us = end->last_time_us;
+    bool has_fallen_below = wall_time_is_future(before_us, last->last_time_us);
+    return wall_time_is_future(search->span_highest_us, now_us) &&
+           !wall_time_is_future(before_us, now_us) &&
+           (!has_fallen_below || (wall_time_is_future(search->span_first_us, before_us) &&
+                                  wall_time_is_future(now_us, last->last_time_us)));
+}
+
+/* Takes the entry `end`, which follows `last`. False: the search is over. */
+static bool
+note_entry(struct clock_search *search, const struct replay_end *last, struct replay_end *end)
+{
+    int64_t target_us = search->target->time_us;
+    if (!search->is_in_span && end->commit_time_us <= target_us) {
+        search->before = *end;
+        search->latest =
+            end->commit_time_us >= search->latest.commit_time_us ? *end : search->latest;
+        return true;
+    }
+    if (!search->is_in_span) {
+        if (wall_time_is_future(search->latest.commit_time_us, last->commit_time_us)) {
+            warn_of_clock_behind(&search->latest, last);
+        }
+        search->is_in_span = true;
+        search->span_first_us = search->span_highest_us = end->commit_time_us;
+    }
+    search->span_highest_us = MAX(search->span_highest_us, end->commit_time_us);
+    if (end->last_time_us > target_us) {
+        return search->fallen.point.position == 0 ||
+               !wall_time_is_future(search->before.commit_time_us, search->fallen.last_time_us);
+    }
+    if (search->span_highest_us - end->last_time_us <= REORDERED_US_MAX) {
+        return true;
+    }
+    if (search->span_holds_backup && search->before.commit_time_us == 0) {
+        warn_of_doubtful_backup(last, end);
+        return false; /* replay_check_target() refuses the target */
+    }
+    if (ends_span(search, last, end)) {
+        warn_of_clock_ahead(search, last);
+        search->target->misdated_until = last->point.position;
+        end->commit_time_us = end->last_time_us;
+        *search = (struct clock_search){search->target, .before = *end, .latest = *end};
+        return true;
+    }
+    search->fallen = search->fallen.point.position == 0 ? *end : search->fallen;
+    /* Below the dates before the span, the clock may still jump back to them. */
+    return !wall_time_is_future(search->before.commit_time_us, search->fallen.last_time_us) ||
+           wall_time_is_future(search->before.commit_time_us, end->last_time_us);
+}
+
 /* Reads the history to its end, or to its first fault, which the replay reports if it gets
- * there. It looks for a step of the clock from after the target to before it. If the commits
+ * there. It looks for steps of the clock from after the target to before it. If the commits
  * then go on from where they were before the target, the clock was ahead and was put right: the
- * commits between belong to the restore. If the commits go further back, the clock became
+ * commits between belong to the restore. If the commits stay further back, the clock became
  * wrong after the target. The dates alone prove neither, so both get a warning.
  *
  * The backup itself may be dated after the target. Then the archive's files from before the
@@ -346,51 +429,23 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
                  struct replay_end end)
 {
     struct diag ignored = {0};
-    struct replay_end before = end; /* the last entry at which the restore could stop */
-    bool holds_backup = end.commit_time_us > target_io->time_us; /* the span past the target */
-    bool is_past_target = holds_backup;
-    struct replay_end latest = end; /* of the entries up to `before`, by date */
-    if (holds_backup) {
-        before.commit_time_us = log_history_time_before_backup(history);
+    struct clock_search search = {target_io, .before = end, .latest = end};
+    if (end.commit_time_us > target_io->time_us) {
+        search.is_in_span = search.span_holds_backup = true;
+        search.span_first_us = search.span_highest_us = end.commit_time_us;
+        search.before.commit_time_us = log_history_time_before_backup(history);
     }
-    for (;;) {
+    for (bool goes_on = true; goes_on;) {
         struct replay_end last = end;
         struct replay_target next = {.position = end.point.position + 1};
         enum status status = apply_entries(NULL, history, next, &end, &ignored);
         if (status == STATUS_AGAIN && log_history_next_point(history) != NULL) {
             status = log_history_pass_point(history, &end.point, &ignored);
         }
-        if (status != STATUS_OK) {
-            return;
-        }
-        if (end.commit_time_us > target_io->time_us) {
-            if (!is_past_target &&
-                wall_time_is_future(latest.commit_time_us, last.commit_time_us)) {
-                warn_of_clock_behind(&latest, &last);
-            }
-            is_past_target = true;
-        } else if (!is_past_target) {
-            before = end;
-            latest = end.commit_time_us >= latest.commit_time_us ? end : latest;
-        } else if (holds_backup && before.commit_time_us == 0) {
-            warn_of_doubtful_backup(&last, &end);
-            return; /* replay_check_target() refuses the target */
-        } else if (end.commit_time_us >= before.commit_time_us - CLOCK_SKEW_MAX_US) {
-            warn_of_clock_ahead(&before, &last, holds_backup);
-            target_io->misdated_until = last.point.position;
-            before = latest = end;
-            is_past_target = holds_backup = false;
-        } else if (holds_backup) {
-            return; /* replay_check_target() refuses the target */
-        } else {
-            fprintf(stderr,
-                    "WARNING: the commits from position %" PRIu64
-                    " on are not restored, although they are dated before the target: a clock "
-                    "was set back to %s after the target had passed\n"
-                    "HINT: To restore them, use --recovery-target-position.\n",
-                    end.point.position, replay_time_text(end.commit_time_us).text);
-            return;
-        }
+        goes_on = status == STATUS_OK && note_entry(&search, &last, &end);
+    }
+    if (search.fallen.point.position != 0 && !search.span_holds_backup) {
+        warn_of_commits_left_out(&search.fallen);
     }
 }
 

@@ -32,7 +32,8 @@ MUST_CHECK enum status replay_check_target(const struct backup_head *backup,
 /* How far a replay has come. */
 struct replay_end {
     struct restore_point point; /* without its time; with `store` NULL without a state hash */
-    int64_t commit_time_us;
+    int64_t commit_time_us;     /* of the newest commit since the last step back of the clock */
+    int64_t last_time_us;       /* of the last commit */
 };
 struct replay_end replay_start(const struct backup_head *backup);
 /* Selects the newest history, or the newest one that has the target's transaction. For a time,

@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# restore_clock_test.sh: a restore to a time finds its target after a clock that was ahead has been put right in several steps.
+source "$(dirname "$0")/backup_lib.sh"
+source "$(dirname "$0")/repair_lib.sh"
+mkdir "$B/log"
+up 1
+stop_all
+configure n1 wal 'archive_timeout_ms = 100' "$(archive_into "$B/log")"
+echo +0 >"$WORK/clock"
+LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1) FAKETIME_TIMESTAMP_FILE=$WORK/clock FAKETIME_CACHE_DURATION=1 \
+    FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 launch n1
+wait_for 60 all_healthy
+must "$P" "CREATE TABLE t (no serial)"
+ok rusty-db-backup --port "$P" --type full --output "$B/base"
+
+is_ahead_by() { says "$P" "SELECT abs(extract(epoch FROM now()) - $EPOCHSECONDS - ($1)) < 10" t; }
+# commit_at SECONDS...: one commit with the clock ahead by each of them.
+commit_at() {
+    local seconds
+    for seconds; do
+        printf '%+d\n' "$seconds" >"$WORK/clock.new" && mv "$WORK/clock.new" "$WORK/clock"
+        wait_for 30 is_ahead_by "$seconds"
+        must "$P" "INSERT INTO t DEFAULT VALUES"
+    done
+}
+commit_at 0 300 40 0
+stepwise=$(must "$P" "SELECT now()")
+commit_at 1000 86400 400 1000
+overshot=$(must "$P" "SELECT now()")
+commit_at 2000 2030 2000
+slight=$(must "$P" "SELECT now()")
+commit_at 3000
+wait_for 60 says "$P" "SELECT archived_position = applied_position FROM v_archive_status" t
+stop_all
+rm -r "$DIR"
+up 1
+
+# restores TIME ROWS WARNING
+restores() {
+    stop_all
+    ok rusty-db-restore --input "$B/base" --data-dir "$DIR/n1/data" --force --archive-dir "$B/log" --recovery-target-time "$1"
+    said "$3"
+    up_again
+    equal "the rows at $1" "$2" "$(must "$P" "SELECT count(*) FROM t")"
+}
+restores "$stepwise" 4 "are restored, although they are dated after the target"
+restores "$overshot" 8 "are restored, although they are dated after the target"
+restores "$slight" 9 "are not restored, although they are dated before the target"
