@@ -73,6 +73,7 @@ struct sql_context {
     unsigned param_count;
     const char *database;              /* the name of the session's */
     uint32_t database_id;              /* whose definitions it reads and writes */
+    bool knows_ascii_only;             /* the LC_CTYPE of that database is "C" */
     const struct session_roles *roles; /* as they are now; NULL: the engine's own work */
     struct acting acting;
     struct access_cache *access_cache; /* sql/catalog/access/access.h; or NULL */

@@ -157,6 +157,13 @@ query_column_is_ascii(const struct query *query, unsigned column_no)
     return knows_ascii_only(own != 0 ? own : usual_collation(query->targets[column_no].expr));
 }
 
+/* The body of a user's function is planned in the same database, and needs no flag. */
+bool
+call_is_ascii(const struct sql_context *cx, const struct expr *call)
+{
+    return call->op.is_ascii || (cx->knows_ascii_only && call->op.user_call == NULL);
+}
+
 static uint32_t
 values_collation(const struct range *range, unsigned column_no)
 {
@@ -384,6 +391,24 @@ find_named(struct binder *b, const struct expr *call, const char **named_out)
     return STATUS_OK;
 }
 
+/* A call can be marked as knowing fewer letters than its database, but not more. */
+static enum status
+check_against_database(struct binder *b, const char *named, const struct expr *call)
+{
+    if (!b->cx->knows_ascii_only) {
+        return STATUS_OK;
+    }
+    const struct collation *collation =
+        named != NULL ? collation_by_name(named) : collation_by_oid(operands_collation(call));
+    if (collation == NULL || collation->locale == NULL || knows_ascii_only(collation->oid)) {
+        return STATUS_OK;
+    }
+    return diag_fail(
+        b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+        "a call under the collation \"%s\" is not supported in a database with LC_CTYPE \"C\"",
+        collation->name);
+}
+
 enum status
 bind__merge_collations(struct binder *b, struct expr *expr)
 {
@@ -394,6 +419,7 @@ bind__merge_collations(struct binder *b, struct expr *expr)
     struct expr *call = call_in(expr) == expr ? expr : expr->args[0];
     TRY(find_named(b, call, &named));
     if (follows_collation(call)) {
+        TRY(check_against_database(b, named, call));
         apply_collation(b, named, call);
     }
     /* In a stored text, COLLATE is a mark of one call. */

@@ -16,6 +16,9 @@ uint32_t range_column_collation(const struct range *range, unsigned column_no);
 
 /* Has this output column a collation that knows only ASCII letters? */
 bool query_column_is_ascii(const struct query *query, unsigned column_no);
+/* For struct func_call. The LC_CTYPE of the database counts only here, so that it leaves no
+ * mark in stored texts. */
+bool call_is_ascii(const struct sql_context *cx, const struct expr *call);
 
 /* The COLLATE that the text of `expr` needs at argument *arg_no_out, to be read as the same
  * call again. NULL: none. */

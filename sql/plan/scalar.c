@@ -1,5 +1,6 @@
 /* scalar.c: bound expressions to scalars over slots (scalar.h).
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/collate.h"
 #include "sql/func/func_catalog.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
@@ -339,7 +340,7 @@ take_operation(struct planner *pl, const struct expr *expr, struct px *px)
     px->negated = expr->op.negated;
     if (uses_func(expr->kind)) {
         px->func = expr->op.func;
-        px->is_ascii = expr->op.is_ascii;
+        px->is_ascii = call_is_ascii(pl->cx, expr);
         if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
             px->user_function = expr->op.user_call->function;
         }

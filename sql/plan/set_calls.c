@@ -7,6 +7,7 @@
  * A call inside another call's arguments comes first, in an operator of its own. Calls in what
  * is grouped by are made below the groups.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/collate.h"
 #include "sql/parse/ast.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
@@ -32,7 +33,7 @@ compile_call(struct planner *pl, const struct expr *expr, const struct layout *l
     }
     TRY(plan__require_call(pl, expr));
     out->function = expr->op.set_func;
-    out->is_ascii = expr->op.is_ascii;
+    out->is_ascii = call_is_ascii(pl->cx, expr);
     out->column_count = MAX(out->function->column_count, 1U);
     out->is_volatile = out->function->func.volatility == VOLATILITY_VOLATILE;
     out->is_ordered = plan__note_call(pl, &out->function->func);

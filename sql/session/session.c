@@ -61,6 +61,7 @@ enter_database(struct sql_session *session, struct diag *diag)
     snprintf(facts->ctype, sizeof(facts->ctype), "%s", database.ctype);
     TRY(end_startup(session, STATUS_OK));
     cx->database_id = database.id;
+    cx->knows_ascii_only = database_knows_ascii_only(&database);
     catalog_unref(cx->catalog);
     cx->catalog = NULL;
     TRY(begin_startup(session, diag));

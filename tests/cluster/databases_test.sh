@@ -52,8 +52,19 @@ equal "inserted rows" "100 1" "$(inserted shop) $(inserted postgres)"
 in_db shop "$R" "SELECT pg_stat_reset()" >/dev/null
 equal "inserted rows after the reset" "0 1" "$(inserted shop) $(inserted postgres)"
 
+say "the letters of a locale, also in an index that a replica keeps"
+must "$R" "CREATE DATABASE english LC_COLLATE 'C' LC_CTYPE 'en_US.UTF-8' TEMPLATE template0"
+equal "English" "é" "$(in_db english "$R" "SELECT lower('É')")"
+ok createdb -p "$R" --locale C --template template0 plain
+in_db plain "$R" "CREATE TABLE t (w text); CREATE UNIQUE INDEX ON t (lower(w)); INSERT INTO t VALUES ('É'), ('é')"
+equal "ASCII" "É" "$(in_db plain "$OTHER" "SET enable_seqscan = off; SELECT w FROM t WHERE lower(w) = 'É'")"
+PGDATABASE=plain fails_with 0A000 "$R" "SELECT lower('É' COLLATE \"C.utf8\")"
+must "$R" "DROP DATABASE english"
+must "$R" "DROP DATABASE plain"
+
 say "what is not built"
 for statement in "CREATE DATABASE x ENCODING 'LATIN1' TEMPLATE template0" \
+    "CREATE DATABASE x LC_CTYPE 'tr_TR.UTF-8' TEMPLATE template0" \
     "CREATE DATABASE x LOCALE 'en_US.UTF-8' TEMPLATE template0" "ALTER DATABASE template0 ALLOW_CONNECTIONS true"; do
     fails_with 0A000 "$R" "$statement"
 done

@@ -9,6 +9,8 @@
 #include "base/release.h"
 #include "sql/catalog/catalog.h"
 
+#include <string.h>
+
 #define DATABASES_SINCE RELEASE_NUMBER(0, 6, 1) /* earlier releases would mix them up */
 #define DATABASE_TEMPLATE1_OID 1U
 #define DATABASE_TEMPLATE0_OID 4U
@@ -25,6 +27,13 @@ struct database {
     bool is_template, allows_connections;
     int32_t connection_limit; /* -1: none */
 };
+
+/* Do only ASCII letters have a case and a class there? */
+static inline bool
+database_knows_ascii_only(const struct database *database)
+{
+    return strcmp(database->ctype, "C") == 0;
+}
 
 struct database_list {
     unsigned count;
@@ -50,7 +59,8 @@ MUST_CHECK enum status catalog_database_of_relation(struct sql_context *cx,
                                                     uint32_t *database_out);
 
 /* The same transaction in another database, or in DATABASE_ALL, without the session's temporary
- * objects. The caller gives its `catalog` to catalog_unref(). */
+ * objects. It is for reading and writing rows: who plans in it sets `knows_ascii_only`. The
+ * caller gives its `catalog` to catalog_unref(). */
 struct sql_context catalog_context_in(const struct sql_context *cx, uint32_t database);
 
 /* 0A000 outside the database `postgres`. `what` is the subject of the message. */

@@ -131,11 +131,12 @@ copy_relation(struct sql_context *from, struct sql_context *to,
 }
 
 enum status
-database__copy(struct sql_context *cx, uint32_t from, uint32_t to)
+database__copy(struct sql_context *cx, uint32_t from, const struct database *to)
 {
     struct sql_context source = catalog_context_in(cx, from),
-                       target = catalog_context_in(cx, to);
+                       target = catalog_context_in(cx, to->id);
     struct buf copied = BUF_EMPTY;
+    target.knows_ascii_only = database_knows_ascii_only(to);
     source.roles = target.roles = NULL; /* the creator needs no privilege on what is copied */
     enum status status = catalog_copy_definitions(&source, &target, &copied);
     const struct copied_relation *relations = (const void *)copied.data;

@@ -29,10 +29,29 @@ is_spelling_of(const char *given, const char *plain)
 }
 
 static bool
+is_utf8_suffix(const char *text)
+{
+    return strcasecmp(text, ".UTF-8") == 0 || strcasecmp(text, ".UTF8") == 0;
+}
+
+static bool
 is_utf8_locale(const char *name)
 {
-    return strncmp(name, "C.", 2) == 0 &&
-           (strcasecmp(name + 2, "UTF-8") == 0 || strcasecmp(name + 2, "UTF8") == 0);
+    return name[0] == 'C' && is_utf8_suffix(name + 1);
+}
+
+/* A locale such as en_US.UTF-8 has the cases and classes of C.UTF-8, unless its language has a
+ * dotless i. */
+static bool
+has_usual_letters(const char *name)
+{
+    static const char *const turkic[] = {"az_", "ku_", "tr_", "tt_"};
+    bool has = strspn(name, "abcdefghijklmnopqrstuvwxyz") == 2 && name[2] == '_' &&
+               strspn(name + 3, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == 2 && is_utf8_suffix(name + 5);
+    for (size_t i = 0; i < ARRAY_SIZE(turkic); i++) {
+        has = has && strncmp(name, turkic[i], strlen(turkic[i])) != 0;
+    }
+    return has || is_utf8_locale(name);
 }
 
 static enum status
@@ -91,7 +110,7 @@ locale_of(const struct ast_database *ast, const char *category, const char *of_t
     return name == NULL ? of_template : strcmp(name, "POSIX") == 0 ? "C" : name;
 }
 
-/* Text is sorted by code points, and all letters have their case. */
+/* Text is sorted by code points. */
 static enum status
 choose_locale(struct sql_context *cx, const struct ast_database *ast,
               const struct database *template, struct database *database)
@@ -101,8 +120,8 @@ choose_locale(struct sql_context *cx, const struct ast_database *ast,
     if (!is_utf8_locale(database->collate) && strcmp(database->collate, "C") != 0) {
         return refuse(cx, "lc_collate", database->collate, "Use C or " DATABASE_LOCALE ".");
     }
-    if (!is_utf8_locale(database->ctype)) {
-        return refuse(cx, "lc_ctype", database->ctype, "Use " DATABASE_LOCALE ".");
+    if (!has_usual_letters(database->ctype) && !database_knows_ascii_only(database)) {
+        return refuse(cx, "lc_ctype", database->ctype, "Use C or " DATABASE_LOCALE ".");
     }
     if (template->id == DATABASE_TEMPLATE0_OID) {
         return STATUS_OK;
@@ -181,5 +200,5 @@ statement_create_database(struct sql_session *session, struct run *run, struct s
     TRY(database_require_unused(session, &template, "source database"));
     TRY(ddl_lock_object(session, DATABASE_LIST_LOCK_ID, TABLE_LOCK_ACCESS_SHARE));
     TRY(catalog_add_database(cx, &database));
-    return database__copy(cx, template.id, database.id);
+    return database__copy(cx, template.id, &database);
 }

@@ -31,4 +31,5 @@ MUST_CHECK enum status database__check_free_name(struct sql_context *cx, const c
 
 /* ---- contents.c ---- */
 /* Fills the new database `to` with copies of the objects and rows of `from`. */
-MUST_CHECK enum status database__copy(struct sql_context *cx, uint32_t from, uint32_t to);
+MUST_CHECK enum status database__copy(struct sql_context *cx, uint32_t from,
+                                      const struct database *to);
