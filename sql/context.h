@@ -90,7 +90,9 @@ struct sql_context {
     struct tally_writer *advice;   /* sql/exec/advice.h; NULL: scans are not counted */
     struct key_events *key_events; /* sql/exec/key_events.h; NULL: foreign keys do not count */
     const struct disabled_methods *disabled; /* as they are now; NULL: none */
-    uint32_t key_release; /* of the key that is being computed (func/key_basis.h); 0: none */
+    const bool *is_replica; /* session_replication_role, as it is now; NULL: origin */
+    unsigned trigger_depth; /* how many triggers are running */
+    uint32_t key_release;   /* of the key that is being computed (func/key_basis.h); 0: none */
 };
 
 /* The role whose privileges count: current_user. */
@@ -106,6 +108,13 @@ static inline uint32_t
 sql_session_role(const struct sql_context *cx)
 {
     return cx->roles != NULL ? cx->roles->session : BOOTSTRAP_ROLE;
+}
+
+/* Foreign keys and ordinary triggers are off then. */
+static inline bool
+sql_acts_as_replica(const struct sql_context *cx)
+{
+    return cx->is_replica != NULL && *cx->is_replica;
 }
 
 /* For texts that are stored, such as the default of a column: they must mean the same in every

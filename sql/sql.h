@@ -288,7 +288,8 @@ void sql_gtid(struct sql_session *session, char text_out[GTID_TEXT_MAX]);
 /* Of the open block, by which its commit will go. False: it has written nothing so far. */
 bool sql_block_gtid(struct sql_session *session, char text_out[GTID_TEXT_MAX]);
 /* COPY FROM STDIN: any split of the input; SQL_COPY_IN again, or SQL_FAILED. */
-void sql_copy_data(struct sql_session *session, struct slice data, struct sql_result *result);
+void sql_copy_data(struct sql_session *session, struct slice data, struct sql_sink *sink,
+                   struct sql_result *result);
 /* `failure` NULL: the end of the input; else CopyFail's message (57014). */
 void sql_copy_end(struct sql_session *session, const char *failure, struct sql_sink *sink,
                   struct sql_result *result);

@@ -593,7 +593,7 @@ copy_message(struct client *client, char type, struct reader *body)
         return;
     }
     if (type == 'd') {
-        sql_copy_data(client->session, slice_make(body->next, reader_left(body)),
+        sql_copy_data(client->session, slice_make(body->next, reader_left(body)), &client->sink,
                       &client->result);
         if (client->result.state == SQL_FAILED) {
             client_statement_ended(client);
@@ -719,7 +719,7 @@ client_step_refused(struct client *client)
     } else if (client_is(client, CLIENT_COPYING)) {
         waiter_cancel_for(&client->waiter, CANCEL_MEMORY);
         diag_clear(&client->result.diag);
-        sql_copy_data(client->session, slice_make("", 0), &client->result);
+        sql_copy_data(client->session, slice_make("", 0), &client->sink, &client->result);
         client_statement_ended(client);
     } else if ((type == 'Q' || type == 'F') && client->state != CLIENT_SKIPPING) {
         message_failed(client, &diag);

@@ -38,6 +38,6 @@ MUST_CHECK enum status query_show(struct sql_context *cx, const struct query *qu
 /* EXPR_TEXT_STORED after finalize, when a view needs only the columns that it reads. */
 MUST_CHECK enum status query_show_finalized(struct sql_context *cx, const struct query *query,
                                             struct buf *needs, struct buf *out);
-/* Only the WHERE of a query over one table. */
+/* Only the WHERE of a query. Columns have no prefix if it is over one table. */
 MUST_CHECK enum status query_show_condition(struct sql_context *cx, const struct query *query,
                                             enum expr_text form, struct buf *out);

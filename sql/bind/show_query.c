@@ -820,8 +820,8 @@ enum status
 query_show_condition(struct sql_context *cx, const struct query *query, enum expr_text form,
                      struct buf *out)
 {
-    struct shower s = {
-        .cx = cx, .out = out, .form = form, .table = query->ranges[0].table, .shown = true};
+    const struct table_def *table = query->range_count == 1 ? query->ranges[0].table : NULL;
+    struct shower s = {.cx = cx, .out = out, .form = form, .table = table, .shown = true};
     struct show_frame frame = {.query = query};
     name_ranges(&s, &frame);
     s.frames = &frame;

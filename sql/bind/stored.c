@@ -5,6 +5,7 @@
 #include "sql/bind/collate.h"
 #include "sql/bind/show.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/types/collation.h"
 
@@ -123,14 +124,14 @@ bind__policy(struct binder *b, const char *text, uint32_t role, struct query **q
 }
 
 enum status
-stored_bind_policy(struct sql_context *cx, const char *text, struct query **query_out)
+stored_bind_condition(struct sql_context *cx, const char *text, struct query **query_out)
 {
     return bind__policy(&(struct binder){.cx = cx, .arena = cx->arena}, text, 0, query_out);
 }
 
 /* pg_get_expr() takes any text, and only one of the catalog may be bound as a stored query. */
 static bool
-is_of_policy(const struct table_def *table, const char *text)
+is_stored_condition(const struct table_def *table, const char *text)
 {
     for (const struct policy_def *policy = table->policies; policy != NULL;
          policy = policy->next) {
@@ -140,6 +141,11 @@ is_of_policy(const struct table_def *table, const char *text)
             }
         }
     }
+    for (const struct trigger_def *one = table->triggers; one != NULL; one = one->next) {
+        if (one->condition != NULL && strcmp(one->condition, text) == 0) {
+            return true;
+        }
+    }
     return false;
 }
 
@@ -147,9 +153,9 @@ enum status
 stored_show(struct sql_context *cx, const struct table_def *table, const char *text,
             bool pretty, struct buf *out)
 {
-    if (table != NULL && is_of_policy(table, text)) {
+    if (table != NULL && is_stored_condition(table, text)) {
         struct query *query;
-        TRY(stored_bind_policy(cx, text, &query));
+        TRY(stored_bind_condition(cx, text, &query));
         return query_show_condition(cx, query, pretty ? EXPR_TEXT_PRETTY : EXPR_TEXT_PLAIN,
                                     out);
     }

@@ -52,8 +52,9 @@ MUST_CHECK enum status stored_bind_view(struct sql_context *cx, const struct tab
  * a whole row depends on its first column, and a function in FROM on all of its fields. */
 bool stored_view_could_spare(struct sql_context *cx, const struct table_def *view,
                              const struct table_def *table, unsigned column_no);
-MUST_CHECK enum status stored_bind_policy(struct sql_context *cx, const char *text,
-                                          struct query **query_out);
+/* The stored query whose WHERE is the condition of a policy or a trigger. */
+MUST_CHECK enum status stored_bind_condition(struct sql_context *cx, const char *text,
+                                             struct query **query_out);
 MUST_CHECK enum status stored_show_view(struct sql_context *cx, const struct table_def *view,
                                         bool pretty, struct buf *out);
 /* Values that do not come by the binder (COPY) may be none of their domains: appends what looks

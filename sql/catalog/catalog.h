@@ -164,6 +164,7 @@ struct table_def {
     struct constraint_def *references;
     bool row_security, forces_row_security;
     struct policy_def *policies;     /* sql/catalog/access/policy.h; a list, by name */
+    struct trigger_def *triggers;    /* sql/catalog/objects/trigger.h; a list, by name */
     struct table_definition storage; /* kinds of the columns */
     double row_count;                /* of the last ANALYZE; -1: never */
     /* Views only: makes all rows (host views, pg_catalog views without a table). */

@@ -746,6 +746,7 @@ catalog_func_hooks(void)
         .expression_text = expression_text,
         .view_definition = view_definition,
         .partition_key = catalog__partition_key_text,
+        .trigger_definition = catalog__trigger_text,
         .partition_constraint = catalog__partition_constraint_text,
         .partition_member = catalog__partition_member,
         .column_is_updatable = catalog__column_is_updatable,

@@ -4,6 +4,7 @@
  * `pending`. A newline after an odd number of backslashes belongs to the data.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/copy/copy_internal.h"
 #include "sql/define/locked_names.h"
 #include "sql/types/utf8.h"
@@ -473,7 +474,9 @@ say_refused(struct copy_in *copy, struct slice line, enum status status)
 {
     struct diag *diag = copy->cx->diag;
     if (strcmp(diag->sqlstate, SQLSTATE_NOT_NULL_VIOLATION) == 0 ||
-        strcmp(diag->sqlstate, SQLSTATE_CHECK_VIOLATION) == 0) {
+        strcmp(diag->sqlstate, SQLSTATE_CHECK_VIOLATION) == 0 ||
+        (line.size > 0 &&
+         table_has_trigger(copy->table, TRIGGER_ROW | TRIGGER_BEFORE | TRIGGER_INSERT))) {
         say_line(copy, line);
     } else {
         uint64_t line_no = copy->first_line + row_inserter_refused(copy->inserter);
@@ -716,7 +719,8 @@ copy_in_finish(struct copy_in *copy)
     } else if (copy->pending.size > 0) { /* a last line without its newline */
         TRY(copy__take_line(copy, buf_slice(&copy->pending), false));
     }
-    return insert_rows(copy);
+    TRY(insert_rows(copy));
+    return row_inserter_finish(copy->inserter);
 }
 
 void

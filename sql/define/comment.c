@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/session/run.h"
@@ -73,6 +74,14 @@ find_in_relation(struct sql_session *session, const struct ast_comment *ast,
             return policy_refuse_name(cx, ast->name, table);
         }
         *place = (struct comment_place){policy->id.v, COMMENT_ON_POLICY, 0};
+        return STATUS_OK;
+    }
+    if (ast->kind == AST_COMMENT_TRIGGER) {
+        const struct trigger_def *trigger = trigger_by_name(table, ast->name);
+        if (trigger == NULL) {
+            return trigger_refuse_name(cx, ast->name, table);
+        }
+        *place = (struct comment_place){trigger->id.v, COMMENT_ON_TRIGGER, 0};
         return STATUS_OK;
     }
     place->object = table->id.v;

@@ -42,8 +42,8 @@ MUST_CHECK enum status expr_evaluate(struct sql_context *cx, const struct expr *
                                      struct value *value_out);
 /* Rows into a table with their defaults, checks and conversions: COPY. Values by column_no;
  * `given[i]` false: the default. They are inserted together: a row may be refused by a later
- * call. What table_insert() reports; 23502, 23505 with detail. `where` (NULL: none) says which
- * rows are taken. */
+ * call. What table_insert() reports; 23502, 23505 with detail. `where` (NULL: none) and the
+ * triggers say which rows are taken. An inserter must be closed after a failure, too. */
 struct row_inserter;
 MUST_CHECK enum status row_inserter_open(struct sql_context *cx, const struct table_def *table,
                                          const bool *given, struct expr *where,
@@ -51,9 +51,15 @@ MUST_CHECK enum status row_inserter_open(struct sql_context *cx, const struct ta
 MUST_CHECK enum status row_inserter_insert(struct row_inserter *inserter,
                                            const struct value *values, bool *taken_out);
 MUST_CHECK enum status row_inserter_flush(struct row_inserter *inserter);
+/* After the last flush: adds the AFTER STATEMENT triggers to the statement's queue. */
+MUST_CHECK enum status row_inserter_finish(struct row_inserter *inserter);
 /* After a failure: the number of the row that it is about, from 0. */
 uint64_t row_inserter_refused(const struct row_inserter *inserter);
 void row_inserter_close(struct row_inserter *inserter);
+
+/* Calls the BEFORE or the AFTER TRUNCATE triggers of the table. */
+MUST_CHECK enum status triggers_fire_truncate(struct sql_context *cx,
+                                              const struct table_def *table, bool is_before);
 
 /* Do all rows that a partition stores, the newest ones too, lie within its bounds and those of
  * its ancestors? The caller keeps writers out. */

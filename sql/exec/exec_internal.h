@@ -369,6 +369,7 @@ struct row_writer {
     struct column_value *values; /* by column_no */
     struct buf tuple;
     struct row_checks checks;
+    struct triggers *triggers; /* triggers.h; NULL: the table has none */
 };
 void row_writer__init(struct row_writer *writer, const struct table_def *table,
                       struct arena *arena);
@@ -441,7 +442,7 @@ struct upsert {
     struct row_writer writer; /* of the row that is there */
     struct buf existing;      /* its newest version */
 };
-void upsert__init(struct upsert *upsert, struct node *node);
+MUST_CHECK enum status upsert__init(struct upsert *upsert, struct node *node);
 void upsert__deinit(struct upsert *upsert);
 /* Inserts the row that `writer` holds, or updates the one in its way. *row_out: what holds the
  * row as it is now, for RETURNING; NULL: nothing was changed. */

@@ -3,6 +3,7 @@
 #include "sql/bind/stored.h"
 #include "sql/exec/key_events.h"
 #include "sql/exec/returning.h"
+#include "sql/exec/triggers.h"
 
 #include <stdlib.h>
 
@@ -26,13 +27,12 @@ insert_open(struct node *node)
     row_writer__set_checks(&insert->writer, node->ex, node->plan->modify.checks,
                            node->plan->modify.check_count);
     row_batch__init(&insert->rows, &insert->writer);
-    if (node->plan->modify.conflict != NULL) {
-        upsert__init(&insert->upsert, node);
-    }
     returning__init(&insert->returning, node);
     insert->columns =
         arena_array(&node->ex->arena, struct vector, MAX(table->column_count, 1U));
-    return STATUS_OK;
+    TRY(node->plan->modify.conflict != NULL ? upsert__init(&insert->upsert, node) : STATUS_OK);
+    return triggers__open(node->ex->cx, table, node->plan->modify.is_assigned,
+                          &insert->writer.triggers);
 }
 
 static void
@@ -68,6 +68,29 @@ eval_columns(struct insert_node *insert, const struct batch *in)
     }
     return px__eval_all(node->ex, node->plan->modify.values, table->column_count,
                         node->plan->modify.by_row, in, &node->scratch.arena, insert->columns);
+}
+
+/* *goes_on_out false: a trigger leaves out the row that the writer holds. */
+static enum status
+fire_before(struct row_writer *writer, struct sql_context *cx, bool *goes_on_out)
+{
+    TRY(triggers__next_row(writer->triggers, cx, TRIGGER_INSERT, NULL));
+    return triggers__before_row(writer->triggers, cx, TRIGGER_INSERT, writer, goes_on_out);
+}
+
+static enum status
+fire_after(struct row_writer *writer, struct sql_context *cx)
+{
+    enum trigger_type event = writer->updates ? TRIGGER_UPDATE : TRIGGER_INSERT;
+    return writer->triggers == NULL ? STATUS_OK
+                                    : triggers__after_row(writer->triggers, cx, event, writer);
+}
+
+/* Then each row is written before the next one is made. */
+static bool
+has_row_triggers(const struct row_writer *writer)
+{
+    return writer->triggers != NULL && table_has_trigger(writer->table, TRIGGER_ROW);
 }
 
 static enum status
@@ -140,6 +163,7 @@ insert_or_update(struct insert_node *insert)
         return STATUS_OK;
     }
     node->ex->changed++;
+    TRY(fire_after(changed, node->ex->cx));
     TRY(row_writer__check_views(changed, node->ex->cx));
     return return_row(insert, changed);
 }
@@ -150,19 +174,28 @@ insert_batch(struct insert_node *insert, const struct batch *in)
     struct node *node = &insert->node;
     struct execution *ex = node->ex;
     const struct table_def *table = node->plan->modify.table;
-    bool by_row = node->plan->column_count > 0 &&
-                  (row_writer__generates(&insert->writer) || table->partitioning != NULL);
+    bool fires = has_row_triggers(&insert->writer);
+    bool by_row =
+        node->plan->column_count > 0 &&
+        (fires || row_writer__generates(&insert->writer) || table->partitioning != NULL);
     scratch__reset(&node->scratch);
     TRY(eval_columns(insert, in));
     for (unsigned row = 0; row < in->row_count; row++) {
         for (unsigned c = 0; c < table->column_count; c++) {
             row_writer__set(&insert->writer, c, &insert->columns[c], row);
         }
+        bool goes_on = true;
+        TRY(fires ? fire_before(&insert->writer, ex->cx, &goes_on) : STATUS_OK);
+        if (!goes_on) {
+            continue;
+        }
         if (node->plan->modify.conflict != NULL) {
             TRY(insert_or_update(insert));
             continue;
         }
-        TRY(in->row_count == 1 ? insert_row(&insert->writer, ex->cx) : insert_batched(insert));
+        TRY(in->row_count == 1 || fires ? insert_row(&insert->writer, ex->cx)
+                                        : insert_batched(insert));
+        TRY(fires ? fire_after(&insert->writer, ex->cx) : STATUS_OK);
         TRY(row_writer__check_views(&insert->writer, ex->cx));
         ex->changed++;
         if (by_row) {
@@ -192,11 +225,17 @@ static enum status
 insert_next(struct node *node, struct batch **batch_out)
 {
     struct insert_node *insert = (struct insert_node *)node;
+    struct triggers *triggers = insert->writer.triggers;
+    const struct plan_conflict *conflict = node->plan->modify.conflict;
+    unsigned events =
+        TRIGGER_INSERT | (conflict != NULL && conflict->updates ? TRIGGER_UPDATE : 0);
+    TRY(insert->changed ? STATUS_OK : triggers__begin(triggers, node->ex->cx, events));
     while (!insert->changed && !returning__is_due(&insert->returning, node)) {
         struct batch *in;
         TRY(exec__next(node->left, &in));
         if (in == NULL) {
             insert->changed = true;
+            TRY(triggers__end(triggers, node->ex->cx, events));
             break;
         }
         TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
@@ -324,7 +363,9 @@ row_inserter_open(struct sql_context *cx, const struct table_def *table, const b
     row_writer__set_checks(&inserter->writer, inserter->ex, inserter->checks,
                            inserter->check_count);
     *inserter_out = inserter;
-    return STATUS_OK;
+    TRY(triggers__open(cx, table, NULL, &inserter->writer.triggers));
+    inserter->by_row |= has_row_triggers(&inserter->writer);
+    return triggers__begin(inserter->writer.triggers, cx, TRIGGER_INSERT);
 }
 
 /* Rows before one that is left out are inserted first, so that a batch has consecutive rows. */
@@ -345,19 +386,30 @@ apply_where(struct row_inserter *inserter, bool *taken_out)
     return STATUS_OK;
 }
 
+/* In the row before, a trigger may have set columns that are not given and have no default. */
+static void
+set_given(struct row_inserter *inserter, const struct value *values)
+{
+    static const struct value null = {.is_null = true};
+    struct row_writer *writer = &inserter->writer;
+    for (unsigned i = 0; i < writer->table->column_count; i++) {
+        if (inserter->given[i]) {
+            row_writer__set_value(writer, i, &values[i]);
+        } else if (writer->triggers != NULL && !writer->table->columns[i].dropped) {
+            row_writer__set_value(writer, i, &null);
+        }
+    }
+}
+
 enum status
 row_inserter_insert(struct row_inserter *inserter, const struct value *values, bool *taken_out)
 {
     struct sql_context *cx = inserter->cx;
-    const struct table_def *table = inserter->writer.table;
+    bool fires = has_row_triggers(&inserter->writer);
     if (row_batch__is_full(&inserter->rows)) {
         TRY(row_inserter_flush(inserter));
     }
-    for (unsigned i = 0; i < table->column_count; i++) {
-        if (inserter->given[i]) {
-            row_writer__set_value(&inserter->writer, i, &values[i]);
-        }
-    }
+    set_given(inserter, values);
     if (inserter->default_count > 0 || inserter->where != NULL) {
         scratch__reset(&inserter->scratch);
     }
@@ -372,6 +424,10 @@ row_inserter_insert(struct row_inserter *inserter, const struct value *values, b
     if (inserter->where != NULL) {
         TRY(apply_where(inserter, taken_out));
     }
+    if (*taken_out && fires) {
+        TRY(fire_before(&inserter->writer, cx, taken_out));
+        inserter->flushed_count += !*taken_out;
+    }
     if (!*taken_out) {
         return STATUS_OK;
     }
@@ -385,7 +441,14 @@ row_inserter_insert(struct row_inserter *inserter, const struct value *values, b
     if (inserter->rows.count == 0) { /* it had long values */
         inserter->flushed_count += before + 1;
     }
-    return inserter->by_row ? row_inserter_flush(inserter) : STATUS_OK;
+    TRY(inserter->by_row ? row_inserter_flush(inserter) : STATUS_OK);
+    return fires ? fire_after(&inserter->writer, cx) : STATUS_OK;
+}
+
+enum status
+row_inserter_finish(struct row_inserter *inserter)
+{
+    return triggers__end(inserter->writer.triggers, inserter->cx, TRIGGER_INSERT);
 }
 
 enum status

@@ -3,6 +3,7 @@
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/exec_internal.h"
+#include "sql/exec/trigger_queue.h"
 
 /* The key's columns; returns how many are NULL. `columns` are attribute numbers. */
 static unsigned
@@ -50,6 +51,14 @@ same_key(unsigned count, const struct column_value *a, const struct column_value
         }
     }
     return true;
+}
+
+void
+key_events_forget_pending(struct key_events *events)
+{
+    buf_clear(&events->pending);
+    trigger_queue_delete(events->triggers);
+    events->triggers = NULL;
 }
 
 static enum status
@@ -103,16 +112,19 @@ note_removed(struct sql_context *cx, const struct table_def *table,
 }
 
 static bool
-is_enforced(const struct table_def *table, const struct constraint_def *constraint)
+is_enforced(const struct sql_context *cx, const struct table_def *table,
+            const struct constraint_def *constraint)
 {
-    return constraint->kind == CONSTRAINT_FOREIGN && constraint->id.v > table->disabled_keys;
+    return constraint->kind == CONSTRAINT_FOREIGN && constraint->id.v > table->disabled_keys &&
+           !sql_acts_as_replica(cx);
 }
 
 /* Is it a foreign key that the rows of its table are checked by? */
 static bool
-checks_rows(const struct table_def *table, const struct constraint_def *constraint)
+checks_rows(const struct sql_context *cx, const struct table_def *table,
+            const struct constraint_def *constraint)
 {
-    return constraint->derived_from.v == 0 && is_enforced(table, constraint);
+    return constraint->derived_from.v == 0 && is_enforced(cx, table, constraint);
 }
 
 static bool
@@ -180,7 +192,7 @@ key_events__inserted(struct sql_context *cx, const struct table_def *table, stru
     struct column_value key[INDEX_COLUMNS_MAX];
     for (unsigned i = 0; cx->key_events != NULL && i < table->constraint_count; i++) {
         const struct constraint_def *constraint = &table->constraints[i];
-        if (!checks_rows(table, constraint)) {
+        if (!checks_rows(cx, table, constraint)) {
             continue;
         }
         unsigned count = constraint->column_count;
@@ -197,8 +209,9 @@ note_deleted(struct sql_context *cx, const struct table_def *table,
              const struct constraint_def *constraint, struct slice old)
 {
     struct column_value key[INDEX_COLUMNS_MAX];
-    if (!is_enforced(table, constraint) || take_key(table, constraint->referenced_columns,
-                                                    constraint->column_count, old, key) > 0) {
+    if (!is_enforced(cx, table, constraint) ||
+        take_key(table, constraint->referenced_columns, constraint->column_count, old, key) >
+            0) {
         return STATUS_OK;
     }
     TRY(load_key(cx, table, key, constraint->column_count));
@@ -244,7 +257,7 @@ note_moved(struct sql_context *cx, const struct row_move *move,
     if (key == NULL || of_target == NULL) {
         return refuse_move(cx, move, of_source);
     }
-    if (!is_enforced(move->table, key) ||
+    if (!is_enforced(cx, move->table, key) ||
         take_key(move->source, of_source->referenced_columns, count, move->old, before) > 0) {
         return STATUS_OK;
     }
@@ -273,7 +286,7 @@ key_events__updated(struct sql_context *cx, const struct table_def *table, struc
     /* Actions come first: in a table that refers to itself they may repair this very row. */
     for (unsigned i = 0; cx->key_events != NULL && i < table->reference_count; i++) {
         const struct constraint_def *constraint = &table->references[i];
-        if (!is_enforced(table, constraint)) {
+        if (!is_enforced(cx, table, constraint)) {
             continue;
         }
         const uint16_t *columns = constraint->referenced_columns;
@@ -289,7 +302,7 @@ key_events__updated(struct sql_context *cx, const struct table_def *table, struc
     for (unsigned i = 0; cx->key_events != NULL && i < table->constraint_count; i++) {
         const struct constraint_def *constraint = &table->constraints[i];
         unsigned count = constraint->column_count;
-        if (!checks_rows(table, constraint)) {
+        if (!checks_rows(cx, table, constraint)) {
             continue;
         }
         (void)take_key(table, constraint->columns, count, old, before);

@@ -31,7 +31,16 @@ struct key_events {
     struct buf pending;  /* struct key_event, in the order of the changes: of this statement */
     struct buf deferred; /* struct key_event: of the transaction */
     struct buf keys;
+    struct trigger_queue *triggers; /* of this statement (trigger_queue.h), or NULL */
 };
+
+static inline bool
+key_events_are_pending(const struct key_events *events)
+{
+    return events->pending.size > 0 || events->triggers != NULL;
+}
+/* Forgets the events and the AFTER triggers of the statement. */
+void key_events_forget_pending(struct key_events *events);
 
 /* All do nothing at once where the table has no such constraint, or cx->key_events is NULL. */
 MUST_CHECK enum status key_events__inserted(struct sql_context *cx,

@@ -5,10 +5,13 @@
  * counts as not matched.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/recheck.h"
+#include "sql/exec/triggers.h"
 
 struct merge_node {
     struct node node;
-    struct node **changes; /* by action; NULL: DO NOTHING */
+    struct node **changes;     /* by action; NULL: DO NOTHING */
+    struct triggers *triggers; /* for the statement; the actions have those for rows */
+    unsigned events;           /* of the actions, as bits of enum trigger_type */
 };
 
 static enum status
@@ -21,9 +24,19 @@ merge_open(struct node *node)
         const struct plan_node *change = node->plan->modify.actions[i].change;
         if (change != NULL) {
             TRY(exec__open_node(node->ex, change, &merge->changes[i]));
+            merge->events |= change->kind == PLAN_INSERT   ? TRIGGER_INSERT
+                             : change->kind == PLAN_UPDATE ? TRIGGER_UPDATE
+                                                           : TRIGGER_DELETE;
         }
     }
-    return STATUS_OK;
+    return triggers__open(node->ex->cx, node->plan->modify.table,
+                          node->plan->modify.is_assigned, &merge->triggers);
+}
+
+static void
+merge_close(struct node *node)
+{
+    triggers__close(((struct merge_node *)node)->triggers);
 }
 
 static void
@@ -112,16 +125,18 @@ merge_row(struct merge_node *merge, const struct batch *in, uint16_t number)
 static enum status
 merge_next(struct node *node, struct batch **batch_out)
 {
+    struct merge_node *merge = (struct merge_node *)node;
     UNUSED(batch_out);
+    TRY(triggers__begin(merge->triggers, node->ex->cx, merge->events));
     for (;;) {
         struct batch *in;
         TRY(exec__next(node->left, &in));
         if (in == NULL) {
-            return STATUS_OK;
+            return triggers__end(merge->triggers, node->ex->cx, merge->events);
         }
         TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
         for (unsigned i = 0; i < in->row_count; i++) {
-            TRY(merge_row((struct merge_node *)node, in, (uint16_t)i));
+            TRY(merge_row(merge, in, (uint16_t)i));
         }
     }
 }
@@ -129,4 +144,5 @@ merge_next(struct node *node, struct batch **batch_out)
 const struct node_ops exec__merge_ops = {.size = sizeof(struct merge_node),
                                          .open = merge_open,
                                          .restart = merge_restart,
-                                         .next = merge_next};
+                                         .next = merge_next,
+                                         .close = merge_close};

@@ -7,6 +7,7 @@
 #include "sql/exec/key_events.h"
 #include "sql/exec/recheck.h"
 #include "sql/exec/returning.h"
+#include "sql/exec/triggers.h"
 
 struct change_node {
     struct node node;
@@ -15,7 +16,14 @@ struct change_node {
     bool changed;
     struct vector *values; /* UPDATE: of the assigned columns */
     struct buf newest;
+    bool is_skipped; /* a trigger has wanted the last row to be left alone */
 };
+
+static enum trigger_type
+event_of(const struct node *node)
+{
+    return node->plan->kind == PLAN_UPDATE ? TRIGGER_UPDATE : TRIGGER_DELETE;
+}
 
 static enum status
 change_open(struct node *node)
@@ -29,7 +37,8 @@ change_open(struct node *node)
     returning__init(&change->returning, node);
     change->values =
         arena_array(&node->ex->arena, struct vector, MAX(node->plan->modify.value_count, 1U));
-    return STATUS_OK;
+    return triggers__open(node->ex->cx, node->plan->modify.table,
+                          node->plan->modify.is_assigned, &change->writer.triggers);
 }
 
 static void
@@ -99,6 +108,36 @@ move_row(struct change_node *change, struct row_version read, struct slice tuple
     return status == STATUS_OK ? STATUS_OK : row_writer__refused(target, cx, result, status);
 }
 
+/* BEFORE ROW triggers see a row only once it is locked, so that they run once for it, and on
+ * the version that is changed. Without such triggers it does nothing. */
+static enum status
+lock_for_triggers(struct change_node *change, struct object_id table, struct row_version read,
+                  struct change_result *result)
+{
+    struct sql_context *cx = change->node.ex->cx;
+    unsigned type = TRIGGER_ROW | TRIGGER_BEFORE | event_of(&change->node);
+    read.precedes_change = true;
+    return triggers__fire(change->writer.triggers, cx, type)
+               ? table_lock_row(cx->txn, table, read, change->node.plan->modify.row_lock,
+                                LOCK_WAIT, &change->newest, result, cx->diag)
+               : STATUS_OK;
+}
+
+/* Notes the keys and the AFTER ROW triggers of a row that has been changed. */
+static enum status
+note_change(struct change_node *change, const struct batch *in, unsigned row,
+            const struct change_result *result)
+{
+    struct row_writer *writer = &change->writer;
+    enum trigger_type event = event_of(&change->node);
+    change->node.ex->changed++;
+    TRY(note_keys(change, in, row, result));
+    return writer->triggers == NULL
+               ? STATUS_OK
+               : triggers__after_row(writer->triggers, change->node.ex->cx, event,
+                                     event == TRIGGER_UPDATE ? writer : NULL);
+}
+
 /* One try at row `row` of `in`. */
 static enum status
 try_change(struct change_node *change, const struct batch *in, unsigned row,
@@ -111,14 +150,32 @@ try_change(struct change_node *change, const struct batch *in, unsigned row,
     struct object_id table = row_slots__table(slots, in, row);
     struct slice tuple = VECTOR_AT(&in->columns[slots->tuple_slot], struct slice, row);
     *result = (struct change_result){0};
-    if (plan->kind == PLAN_UPDATE || slots->table->partitioning != NULL) { /* sets its source */
-        TRY(row_writer__load_from(writer, table, tuple));
+    change->is_skipped = false;
+    if (plan->kind == PLAN_UPDATE || slots->table->partitioning != NULL ||
+        writer->triggers != NULL) {
+        TRY(row_writer__load_from(writer, table, tuple)); /* sets its source */
     }
-    if (plan->kind == PLAN_DELETE) {
-        return table_delete(cx->txn, table, read, &change->newest, result, cx->diag);
+    if (writer->triggers != NULL) {
+        TRY(lock_for_triggers(change, table, read, result));
+        if (result->outcome != ROW_DONE) {
+            return STATUS_OK;
+        }
+        TRY(triggers__next_row(writer->triggers, cx, event_of(&change->node), writer));
     }
     for (unsigned i = 0; i < plan->modify.value_count; i++) {
         row_writer__set(writer, plan->modify.column_nos[i], &values[i], row);
+    }
+    if (writer->triggers != NULL) {
+        bool goes_on;
+        TRY(triggers__before_row(writer->triggers, cx, event_of(&change->node),
+                                 plan->kind == PLAN_UPDATE ? writer : NULL, &goes_on));
+        change->is_skipped = !goes_on;
+        if (!goes_on) {
+            return STATUS_OK;
+        }
+    }
+    if (plan->kind == PLAN_DELETE) {
+        return table_delete(cx->txn, table, read, &change->newest, result, cx->diag);
     }
     TRY(row_writer__encode(writer, cx, &tuple));
     if (writer->target->table != writer->source) {
@@ -150,11 +207,14 @@ add_returning(struct change_node *change, const struct batch *in, unsigned row,
     }
     const struct row_slots *slots = &node->plan->modify.slots;
     bool generates = node->plan->kind == PLAN_UPDATE && row_writer__generates(&change->writer);
-    for (unsigned i = 0; generates && i < slots->column_count; i++) {
-        unsigned column_no = slots->columns[i].column_no;
-        if (slots->table->columns[column_no].generated) {
-            row_writer__lend_generated(&change->writer, column_no, arena,
-                                       &one.columns[slots->columns[i].slot]);
+    struct value *new = change->writer.triggers != NULL ? change->writer.triggers->new : NULL;
+    for (unsigned i = 0; (generates || new != NULL) && i < slots->column_count; i++) {
+        unsigned no = slots->columns[i].column_no;
+        struct vector *column = &one.columns[slots->columns[i].slot];
+        if (slots->table->columns[no].generated) {
+            row_writer__lend_generated(&change->writer, no, arena, column);
+        } else if (new != NULL) {
+            *column = vector__borrow(slots->table->columns[no].type, &new[no]);
         }
     }
     if (node->plan->kind == PLAN_UPDATE && slots->table->partitioning != NULL) {
@@ -192,12 +252,11 @@ change_row(struct change_node *change, const struct batch *in, unsigned row)
         TRY(try_change(change, in, row, read, values,
                        &result)); /* locked: no newer one comes */
     }
-    if (result.outcome != ROW_DONE) {
+    if (result.outcome != ROW_DONE || change->is_skipped) {
         return STATUS_OK;
     }
-    node->ex->changed++;
     TRY(row_writer__check_views(&change->writer, node->ex->cx));
-    TRY(note_keys(change, in, row, &result));
+    TRY(note_change(change, in, row, &result));
     return add_returning(change, in, row, values);
 }
 
@@ -210,22 +269,23 @@ change__try_row(struct node *node, const struct batch *row, struct row_version r
     TRY(eval_values(change, row, change->values));
     TRY(try_change(change, row, 0, read, change->values, result_out));
     *newest_out = buf_slice(&change->newest);
-    if (result_out->outcome != ROW_DONE) {
-        return STATUS_OK;
-    }
-    node->ex->changed++;
-    return note_keys(change, row, 0, result_out);
+    return result_out->outcome != ROW_DONE || change->is_skipped
+               ? STATUS_OK
+               : note_change(change, row, 0, result_out);
 }
 
 static enum status
 change_next(struct node *node, struct batch **batch_out)
 {
     struct change_node *change = (struct change_node *)node;
+    struct triggers *triggers = change->writer.triggers;
+    TRY(change->changed ? STATUS_OK : triggers__begin(triggers, node->ex->cx, event_of(node)));
     while (!change->changed && !returning__is_due(&change->returning, node)) {
         struct batch *in;
         TRY(exec__next(node->left, &in));
         if (in == NULL) {
             change->changed = true;
+            TRY(triggers__end(triggers, node->ex->cx, event_of(node)));
             break;
         }
         TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));

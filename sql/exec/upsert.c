@@ -20,9 +20,10 @@
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/key_events.h"
 #include "sql/exec/partition_route.h"
+#include "sql/exec/triggers.h"
 #include "storage/txn/snapshot.h"
 
-void
+enum status
 upsert__init(struct upsert *upsert, struct node *node)
 {
     upsert->plan = node->plan->modify.conflict;
@@ -31,6 +32,8 @@ upsert__init(struct upsert *upsert, struct node *node)
     upsert->writer.is_given = node->plan->modify.is_given;
     row_writer__set_checks(&upsert->writer, node->ex, node->plan->modify.checks,
                            node->plan->modify.check_count);
+    return triggers__open(node->ex->cx, node->plan->modify.table,
+                          node->plan->modify.is_assigned, &upsert->writer.triggers);
 }
 
 void
@@ -122,6 +125,28 @@ load_existing(struct upsert *upsert, struct node *node, struct object_id table,
     return status;
 }
 
+/* Makes the new version in the writer; *changed_out false: a trigger did not want it. */
+static enum status
+assign(struct upsert *upsert, struct node *node, const struct batch *both, bool *changed_out)
+{
+    const struct plan_conflict *plan = upsert->plan;
+    struct triggers *triggers = upsert->writer.triggers;
+    struct sql_context *cx = node->ex->cx;
+    struct arena *arena = &node->scratch.arena;
+    struct vector *values = arena_array(arena, struct vector, MAX(plan->value_count, 1U));
+    for (unsigned i = 0; i < plan->value_count; i++) {
+        TRY(px__eval(node->ex, plan->values[i], both, arena, &values[i]));
+    }
+    TRY(triggers == NULL ? STATUS_OK
+                         : triggers__next_row(triggers, cx, TRIGGER_UPDATE, &upsert->writer));
+    for (unsigned i = 0; i < plan->value_count; i++) {
+        row_writer__set(&upsert->writer, plan->column_nos[i], &values[i], 0);
+    }
+    return triggers == NULL ? STATUS_OK
+                            : triggers__before_row(triggers, cx, TRIGGER_UPDATE,
+                                                   &upsert->writer, changed_out);
+}
+
 /* SET over both rows; *changed_out false: WHERE did not want it. */
 static enum status
 update_existing(struct upsert *upsert, struct node *node, const struct row_writer *new,
@@ -137,15 +162,9 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
     TRY(load_existing(upsert, node, table->id, existing, rows_csn));
     join_rows(&upsert->writer, new, arena, &both);
     TRY(px__holds(ex, plan->where, &both, arena, changed_out));
+    TRY(*changed_out ? assign(upsert, node, &both, changed_out) : STATUS_OK);
     if (!*changed_out) {
         return STATUS_OK;
-    }
-    struct vector *values = arena_array(arena, struct vector, MAX(plan->value_count, 1U));
-    for (unsigned i = 0; i < plan->value_count; i++) {
-        TRY(px__eval(ex, plan->values[i], &both, arena, &values[i]));
-    }
-    for (unsigned i = 0; i < plan->value_count; i++) {
-        row_writer__set(&upsert->writer, plan->column_nos[i], &values[i], 0);
     }
     TRY(row_writer__encode(&upsert->writer, cx, &tuple));
     struct change_result result = {0};

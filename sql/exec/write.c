@@ -7,6 +7,7 @@
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/key_text.h"
 #include "sql/exec/partition_route.h"
+#include "sql/exec/triggers.h"
 
 #include <stdio.h>
 
@@ -26,6 +27,7 @@ void
 row_writer__deinit(struct row_writer *writer)
 {
     partition_router__delete(writer->router);
+    triggers__close(writer->triggers);
     buf_deinit(&writer->tuple);
     scratch__deinit(&writer->checks.scratch);
 }

@@ -10,6 +10,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/stored_value.h"
+#include "sql/exec/trigger_queue.h"
 #include "sql/foreign_key/foreign_key_internal.h"
 #include "sql/session/routine/nested.h"
 #include "sql/session/routine/saved_context.h"
@@ -25,6 +26,7 @@ struct looker {
     struct arena arena;             /* of one event */
     struct buf row, last_key;       /* the key found last of t.key, as a tuple; empty: none */
     struct buf checked;             /* struct checked_key: see check_key() */
+    bool is_nested;                 /* in a function that another check has called */
 };
 
 struct checked_key {
@@ -473,15 +475,38 @@ look_at(struct looker *l, const struct key_event *event)
                                       : check_removed(l, event);
 }
 
-/* Those of the statement, and what their actions add. */
+/* The function may change any row, and also definitions, so what was found before is void. */
+static enum status
+fire_trigger(struct looker *l)
+{
+    arena_reset(&l->arena);
+    l->cx->arena = &l->arena;
+    l->t = (struct key_tables){0};
+    l->keys->is_checking = l->is_nested;
+    enum status status = trigger_queue_fire(l->cx);
+    l->keys->is_checking = true;
+    return status;
+}
+
+/* The events and the AFTER triggers of the statement, and what the actions add. */
 static enum status
 look_at_pending(struct looker *l)
 {
     struct key_events *events = &l->keys->events;
-    for (size_t at = 0; at < events->pending.size; at += sizeof(struct key_event)) {
+    for (size_t at = 0;;) {
         struct key_event event;
+        size_t trigger_at;
         bool found;
+        TRY(trigger_queue_peek(l->cx, &trigger_at));
+        if (at >= MIN(trigger_at, events->pending.size)) {
+            if (trigger_at == TRIGGER_QUEUE_EMPTY) {
+                return STATUS_OK;
+            }
+            TRY(fire_trigger(l));
+            continue;
+        }
         memcpy(&event, events->pending.data + at, sizeof(event));
+        at += sizeof(event);
         TRY(find_tables(l, &event, &found));
         if (found && is_deferred(l, &event)) {
             buf_append(&events->deferred, &event, sizeof(event));
@@ -489,7 +514,6 @@ look_at_pending(struct looker *l)
             TRY(look_at(l, &event));
         }
     }
-    return STATUS_OK;
 }
 
 /* `all`: also of constraints that are still deferred. */
@@ -518,21 +542,34 @@ look_at_deferred(struct looker *l, bool all)
     return STATUS_OK;
 }
 
+static bool
+has_event_of(const struct buf *events, struct object_id table)
+{
+    for (size_t at = 0; at < events->size; at += sizeof(struct key_event)) {
+        struct key_event event;
+        memcpy(&event, events->data + at, sizeof(event));
+        if (event.done == 0 && event.table.v == table.v) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum status
 foreign_keys_check_idle(struct sql_session *session, const struct table_def *table,
                         const char *verb)
 {
-    const struct buf *deferred = &session_foreign_keys(session)->events.deferred;
-    for (size_t at = 0; at < deferred->size; at += sizeof(struct key_event)) {
-        struct key_event event;
-        memcpy(&event, deferred->data + at, sizeof(event));
-        if (event.done == 0 && event.table.v == table->id.v) {
-            return diag_fail(
-                session_context(session)->diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
-                "cannot %s \"%s\" because it has pending trigger events", verb, table->name);
-        }
+    bool is_busy = has_event_of(&session_foreign_keys(session)->events.deferred, table->id);
+    for (const struct saved_context *saved = saved_context_innermost(session);
+         !is_busy && saved != NULL; saved = saved->outer) {
+        is_busy = has_event_of(&saved->pending_keys, table->id) ||
+                  trigger_queue_has_table(saved->triggers, table->id);
     }
-    return STATUS_OK;
+    return is_busy ? diag_fail(session_context(session)->diag, STATUS_INVALID,
+                               SQLSTATE_OBJECT_IN_USE,
+                               "cannot %s \"%s\" because it has pending trigger events", verb,
+                               table->name)
+                   : STATUS_OK;
 }
 
 static enum status
@@ -541,17 +578,18 @@ run_looker(struct sql_session *session, struct diag *diag,
 {
     struct foreign_keys *keys = session_foreign_keys(session);
     struct key_events *events = &keys->events;
-    if (events->pending.size == 0 && events->deferred.size == 0) {
+    if (!key_events_are_pending(events) && events->deferred.size == 0) {
         return STATUS_OK;
     }
     struct sql_context *cx = session_context(session);
     struct arena *outer_arena = cx->arena;
     struct diag *outer_diag = cx->diag;
-    struct looker looker = {.session = session, .cx = cx, .keys = keys};
+    struct looker looker = {
+        .session = session, .cx = cx, .keys = keys, .is_nested = keys->is_checking};
     arena_init(&looker.arena);
     cx->diag = diag;
     cx->arena = &looker.arena;
-    bool keeps = session_keeps_catalogs(session), checked = keys->is_checking;
+    bool keeps = session_keeps_catalogs(session);
     keys->is_checking = true;
     session_keep_catalogs(session); /* it holds definitions while its statements run */
     enum status status = session_refresh_latest(session, diag);
@@ -561,11 +599,11 @@ run_looker(struct sql_session *session, struct diag *diag,
     if (!keeps) {
         session_drop_catalogs(session);
     }
-    buf_clear(&events->pending);
+    key_events_forget_pending(events);
     if (events->deferred.size == 0) { /* the keys of the statements around a routine stay */
         events->keys.size = saved_context_keys_size(session);
     }
-    keys->is_checking = checked;
+    keys->is_checking = looker.is_nested;
     cx->arena = outer_arena;
     cx->diag = outer_diag;
     buf_deinit(&looker.row);
@@ -578,7 +616,7 @@ run_looker(struct sql_session *session, struct diag *diag,
 enum status
 foreign_keys_check(struct sql_session *session, struct diag *diag)
 {
-    return session_foreign_keys(session)->events.pending.size == 0
+    return !key_events_are_pending(&session_foreign_keys(session)->events)
                ? STATUS_OK
                : run_looker(session, diag, look_at_pending);
 }
@@ -594,7 +632,7 @@ look_at_all(struct looker *l)
         before = events->deferred.size;
         TRY(look_at_deferred(l, true));
         TRY(look_at_pending(l));
-        buf_clear(&events->pending);
+        key_events_forget_pending(events);
     } while (events->deferred.size > before);
     return STATUS_OK;
 }
@@ -631,7 +669,7 @@ foreign_keys_rollback_to(struct foreign_keys *keys, struct foreign_keys_mark mar
                          uint64_t savepoint_number)
 {
     struct buf *deferred = &keys->events.deferred;
-    buf_clear(&keys->events.pending);
+    key_events_forget_pending(&keys->events);
     deferred->size = MIN(deferred->size, mark.deferred_size);
     if (keys->timing.size <= mark.timing_size) {
         return; /* no SET CONSTRAINTS has dealt with an event since */
@@ -648,7 +686,7 @@ foreign_keys_rollback_to(struct foreign_keys *keys, struct foreign_keys_mark mar
 void
 foreign_keys_forget(struct foreign_keys *keys)
 {
-    buf_clear(&keys->events.pending);
+    key_events_forget_pending(&keys->events);
     buf_clear(&keys->events.deferred);
     buf_clear(&keys->events.keys);
     buf_clear(&keys->timing);
@@ -660,6 +698,7 @@ foreign_keys_deinit(struct foreign_keys *keys)
     for (unsigned i = 0; i < KEY_STATEMENTS; i++) {
         prepared_unref(keys->statements[i].prepared);
     }
+    key_events_forget_pending(&keys->events);
     buf_deinit(&keys->events.pending);
     buf_deinit(&keys->events.deferred);
     buf_deinit(&keys->events.keys);

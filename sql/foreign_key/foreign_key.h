@@ -39,7 +39,8 @@ struct foreign_keys_mark {
     size_t deferred_size, timing_size;
 };
 
-/* After a statement has changed its rows; what is deferred waits. */
+/* After a statement has changed its rows; what is deferred waits. It fires the statement's
+ * AFTER triggers, too, each at its place among the checks. */
 MUST_CHECK enum status foreign_keys_check(struct sql_session *session, struct diag *diag);
 /* Before the transaction commits. */
 MUST_CHECK enum status foreign_keys_check_deferred(struct sql_session *session,

@@ -118,6 +118,8 @@ struct func_catalog_hooks {
     /* pg_get_constraintdef(): "PRIMARY KEY (id)". */
     enum status (*constraint_definition)(struct sql_context *cx, uint32_t oid, bool pretty,
                                          struct buf *out, bool *found_out);
+    enum status (*trigger_definition)(struct sql_context *cx, uint32_t oid, bool pretty,
+                                      struct buf *out, bool *found_out);
     /* pg_get_expr(): an expression that a definition keeps, over that relation. */
     enum status (*expression_text)(struct sql_context *cx, struct slice stored, uint32_t oid,
                                    bool pretty, struct buf *out, bool *found_out);

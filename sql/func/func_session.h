@@ -9,6 +9,8 @@
 
 #include "sql/context.h"
 
+struct trigger_call;
+
 struct func_call;
 struct table_def;
 
@@ -91,6 +93,8 @@ struct func_session_hooks {
     /* Runs the body of a user's function for one row of arguments. */
     enum status (*call_function)(struct func_call *call, uint32_t oid, const struct value *args,
                                  struct value *result_out);
+    /* Runs the function of a trigger (sql/catalog/objects/trigger.h). */
+    enum status (*call_trigger)(struct sql_context *cx, struct trigger_call *call);
     /* Gives the result of the function, which is zero at first. */
     enum status (*large_object)(struct func_call *call, const struct large_request *request,
                                 struct value *result_out);

@@ -559,7 +559,7 @@ enum ast_drop_form {
     AST_DROP_TYPE,
     AST_DROP_RELATION, /* it shares its name space with tables */
     AST_DROP_FUNCTION, /* `details`: "(pg_catalog.int4)" */
-    AST_DROP_OF_TABLE, /* of the relation named; `details`: the name of the trigger */
+    AST_DROP_OF_TABLE, /* of the relation named; `details`: the name of the rule */
     /* Those below are identified by more than a name. */
     AST_DROP_CAST,      /* `types`: source and target */
     AST_DROP_OPERATOR,  /* `types`: left and right */
@@ -573,6 +573,7 @@ struct ast_drop_kind {
 };
 
 #include "sql/parse/ast_routine.h"
+#include "sql/parse/ast_trigger.h"
 
 /* ALTER .. OWNER TO of what is no relation. */
 struct ast_set_owner {
@@ -623,7 +624,7 @@ enum ast_alter_kind {
     AST_ALTER_COMPRESSION, /* `word` */
     AST_ALTER_SET_COLUMN_OPTIONS,
     AST_ALTER_RESET_COLUMN_OPTIONS,
-    AST_ALTER_ENABLE_TRIGGER, /* `name`; NULL: USER */
+    AST_ALTER_ENABLE_TRIGGER, /* `name`; NULL: USER. `number`: pg_trigger.tgenabled */
     AST_ALTER_DISABLE_TRIGGER,
     AST_ALTER_ENABLE_ALL_TRIGGERS,
     AST_ALTER_DISABLE_ALL_TRIGGERS,
@@ -735,6 +736,7 @@ enum ast_comment_kind {
     AST_COMMENT_ROLE,
     AST_COMMENT_DATABASE,
     AST_COMMENT_POLICY,
+    AST_COMMENT_TRIGGER,
     AST_COMMENT_TYPE
 };
 struct ast_comment {
@@ -963,6 +965,7 @@ struct ast_statement {
         struct ast_grant_role grant_role;
         struct ast_grant grant;
         struct ast_policy policy;
+        struct ast_trigger trigger;
         struct ast_foreign foreign;
         struct ast_tablespace tablespace;
         struct ast_database database;

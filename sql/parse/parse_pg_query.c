@@ -137,7 +137,6 @@ static const struct unsupported_statement {
     {PG_QUERY__NODE__NODE_VIEW_STMT, "CREATE VIEW"},
     {PG_QUERY__NODE__NODE_LOAD_STMT, "LOAD"},
     {PG_QUERY__NODE__NODE_ALTER_SEQ_STMT, "ALTER SEQUENCE"},
-    {PG_QUERY__NODE__NODE_CREATE_TRIG_STMT, "CREATE TRIGGER"},
     {PG_QUERY__NODE__NODE_ALTER_TABLE_SPACE_OPTIONS_STMT, "ALTER TABLESPACE with options"},
     {PG_QUERY__NODE__NODE_ALTER_TABLE_MOVE_ALL_STMT, "ALL IN TABLESPACE"},
     {PG_QUERY__NODE__NODE_CREATE_FOREIGN_TABLE_STMT, "CREATE FOREIGN TABLE"},
@@ -270,18 +269,13 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
     default:
         break;
     }
-    status = parse__session(reader, node, statement);
-    if (status == STATUS_NOT_FOUND) {
-        status = parse__database_statement(reader, node, statement);
-    }
-    if (status == STATUS_NOT_FOUND) {
-        status = parse__role_statement(reader, node, statement);
-    }
-    if (status == STATUS_NOT_FOUND) {
-        status = parse__policy_statement(reader, node, statement);
-    }
-    if (status == STATUS_NOT_FOUND) {
-        status = parse__definition(reader, node, statement);
+    static enum status (*const readers[])(struct reader *, const PgQuery__Node *,
+                                          struct ast_statement *) = {
+        parse__session,          parse__database_statement, parse__role_statement,
+        parse__policy_statement, parse__trigger_statement,  parse__definition};
+    status = STATUS_NOT_FOUND;
+    for (size_t i = 0; status == STATUS_NOT_FOUND && i < ARRAY_SIZE(readers); i++) {
+        status = readers[i](reader, node, statement);
     }
     return status == STATUS_NOT_FOUND
                ? parse__unsupported(reader, unsupported_name(node->node_case), -1)

@@ -94,6 +94,11 @@ MUST_CHECK enum status parse__privilege_statement(struct reader *reader,
                                                   const PgQuery__Node *node,
                                                   struct ast_statement *statement);
 
+/* pg_query_trigger.c; STATUS_NOT_FOUND: the statement is not about a trigger. */
+MUST_CHECK enum status parse__trigger_statement(struct reader *reader,
+                                                const PgQuery__Node *node,
+                                                struct ast_statement *statement);
+
 /* pg_query_policy.c; STATUS_NOT_FOUND: the statement is not about a policy. */
 MUST_CHECK enum status parse__policy_statement(struct reader *reader, const PgQuery__Node *node,
                                                struct ast_statement *statement);

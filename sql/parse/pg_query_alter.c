@@ -94,6 +94,8 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetOptions, AST_ALTER_SET_COLUMN_OPTIONS},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_ResetOptions, AST_ALTER_RESET_COLUMN_OPTIONS},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableTrig, AST_ALTER_ENABLE_TRIGGER},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableAlwaysTrig, AST_ALTER_ENABLE_TRIGGER},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableReplicaTrig, AST_ALTER_ENABLE_TRIGGER},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableTrigUser, AST_ALTER_ENABLE_TRIGGER},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DisableTrig, AST_ALTER_DISABLE_TRIGGER},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DisableTrigUser, AST_ALTER_DISABLE_TRIGGER},
@@ -143,6 +145,12 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
         return read_set_identity(reader, node->def->list, &command->column);
     case AST_ALTER_COLUMN_DEFAULT:
         return parse__expr(reader, node->def, &command->expr);
+    case AST_ALTER_ENABLE_TRIGGER:
+        command->number = node->subtype == PG_QUERY__ALTER_TABLE_TYPE__AT_EnableAlwaysTrig ? 'A'
+                          : node->subtype == PG_QUERY__ALTER_TABLE_TYPE__AT_EnableReplicaTrig
+                              ? 'R'
+                              : 'O';
+        return STATUS_OK;
     case AST_ALTER_REPLICA_IDENTITY:
         command->number = node->def->replica_identity_stmt->identity_type[0];
         command->name = parse__text(reader, node->def->replica_identity_stmt->name);

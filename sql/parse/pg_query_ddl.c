@@ -314,7 +314,6 @@ other_kind(PgQuery__ObjectType type)
         KIND(PROCEDURE, "procedure", FUNCTION),
         KIND(AGGREGATE, "aggregate", FUNCTION),
         KIND(ROUTINE, "routine", FUNCTION),
-        KIND(TRIGGER, "trigger", OF_TABLE),
         KIND(RULE, "rule", OF_TABLE),
         KIND(CAST, "cast", CAST),
         KIND(OPERATOR, "operator", OPERATOR),
@@ -390,7 +389,7 @@ read_other_name(struct reader *reader, const PgQuery__Node *node, struct ast_rel
                           node->object_with_args->objname, name);
         *detail = show_arguments(reader, node->object_with_args);
         return;
-    default: /* a list; that of a trigger ends with its own name */
+    default: /* a list; that of a rule ends with its own name */
         count = node->list->n_items;
         if (detail != NULL) {
             *detail = parse__string(reader, node->list->items[--count]);
@@ -744,6 +743,7 @@ read_comment(struct reader *reader, const PgQuery__CommentStmt *node,
         {PG_QUERY__OBJECT_TYPE__OBJECT_SCHEMA, AST_COMMENT_SCHEMA, AST_OBJECT_SCHEMA},
         {PG_QUERY__OBJECT_TYPE__OBJECT_ROLE, AST_COMMENT_ROLE, AST_OBJECT_OTHER},
         {PG_QUERY__OBJECT_TYPE__OBJECT_DATABASE, AST_COMMENT_DATABASE, AST_OBJECT_OTHER},
+        {PG_QUERY__OBJECT_TYPE__OBJECT_TRIGGER, AST_COMMENT_TRIGGER, AST_OBJECT_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_POLICY, AST_COMMENT_POLICY, AST_OBJECT_TABLE},
         {PG_QUERY__OBJECT_TYPE__OBJECT_TYPE, AST_COMMENT_TYPE, AST_OBJECT_OTHER},
         {PG_QUERY__OBJECT_TYPE__OBJECT_DOMAIN, AST_COMMENT_TYPE, AST_OBJECT_OTHER},

@@ -177,6 +177,9 @@ plan_assignments(struct planner *pl, const struct assignment *assignments, unsig
 {
     bool by_column = node->kind == PLAN_INSERT;
     unsigned value_count = by_column ? node->modify.table->column_count : count;
+    node->modify.row_lock = node->kind == PLAN_DELETE
+                                ? ROW_LOCK_UPDATE
+                                : lock_for(node->modify.table, assignments, count);
     node->modify.value_count = value_count;
     node->modify.column_nos = arena_array(pl->cx->arena, unsigned, MAX(count, 1U));
     node->modify.values = arena_array(pl->cx->arena, struct px *, MAX(value_count, 1U));
@@ -267,11 +270,12 @@ note_given(bool *is_given, const struct assignment *assignments, unsigned count)
     }
 }
 
+/* `by_updates`: what the statement inserts does not count. */
 static bool *
-given_columns(struct arena *arena, const struct query *query)
+given_columns(struct arena *arena, const struct query *query, bool by_updates)
 {
     bool *is_given = arena_array(arena, bool, query->table->column_count + 1);
-    for (unsigned i = 0; i < query->insert_column_count; i++) {
+    for (unsigned i = 0; !by_updates && i < query->insert_column_count; i++) {
         is_given[query->insert_columns[i]] = true;
     }
     note_given(is_given, query->assignments, query->assignment_count);
@@ -279,7 +283,10 @@ given_columns(struct arena *arena, const struct query *query)
         note_given(is_given, query->conflict->assignments, query->conflict->assignment_count);
     }
     for (unsigned i = 0; i < query->action_count; i++) {
-        note_given(is_given, query->actions[i].assignments, query->actions[i].assignment_count);
+        const struct merge_action *action = &query->actions[i];
+        if (!by_updates || action->kind == QUERY_UPDATE) {
+            note_given(is_given, action->assignments, action->assignment_count);
+        }
     }
     return is_given;
 }
@@ -295,7 +302,10 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
     }
     struct plan_node *node = plan__node(pl, change_kinds[query->kind]);
     node->modify.table = query->table;
-    node->modify.is_given = given_columns(pl->cx->arena, query);
+    node->modify.is_given = given_columns(pl->cx->arena, query, false);
+    if (query->table->triggers != NULL) {
+        node->modify.is_assigned = given_columns(pl->cx->arena, query, true);
+    }
     node->range = &query->ranges[0];
     *node_out = node;
     for (const struct changed_view *view = query->view; view != NULL; view = view->below) {

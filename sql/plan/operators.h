@@ -326,7 +326,7 @@ struct plan_node {
             const struct table_def *table;
             struct row_slots slots;
             struct plan_recheck recheck;
-            /* MERGE, ON CONFLICT: the lock of a row whose action is not chosen yet */
+            /* The lock of a row before its action is chosen, or a trigger sees it. */
             enum row_lock_mode row_lock;
             unsigned value_count; /* UPDATE: assigned columns; INSERT: all columns */
             unsigned *column_nos;
@@ -339,6 +339,7 @@ struct plan_node {
             unsigned check_count;
             struct plan_check *checks;
             bool *is_given;        /* by column_no: the statement names a value for it */
+            bool *is_assigned;     /* by column_no: an UPDATE sets it; NULL without triggers */
             unsigned action_count; /* MERGE */
             struct plan_action *actions;
         } modify;

@@ -552,6 +552,17 @@ plan_over_row(struct sql_context *cx, const struct table_def *table, const struc
 }
 
 enum status
+plan_over_two_rows(struct sql_context *cx, const struct table_def *table,
+                   const struct expr *expr, struct px_scope *scope_out)
+{
+    struct planner pl = {.cx = cx, .plan = arena_new(cx->arena, struct plan)};
+    struct layout both = plan__row_layout(&pl, table);
+    layout__add_table(&pl, &both, 1, table);
+    scope_out->plan = pl.plan;
+    return plan__scalar(&pl, expr, &both, &scope_out->px);
+}
+
+enum status
 plan_over_columns(struct sql_context *cx, const struct px_over_columns *over,
                   const struct expr *expr, struct px **px_out)
 {

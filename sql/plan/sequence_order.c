@@ -4,6 +4,7 @@
  * before currval('s') in RETURNING runs for the first. Where two calls may meet in a sequence,
  * rows pass one at a time. Calls on different sequences, and random(), keep their batches.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/trigger.h"
 #include "sql/plan/planner.h"
 
 /* Sets of sequences have one bit for all ids that are equal modulo 64. A false match costs only
@@ -113,6 +114,9 @@ order_change(struct planner *pl, struct plan_node *node)
         add_calls(&later, conflict->values, conflict->value_count);
     }
     add_calls(&later, node->modify.returning, node->column_count);
+    if (table_has_trigger(node->modify.table, TRIGGER_ROW | TRIGGER_BEFORE)) {
+        later.used = later.moved = ANY_SEQUENCE;
+    }
     bool is_needed = meet(&own, &later) || later.calls_meet;
     own.used |= later.used;
     own.moved |= later.moved;

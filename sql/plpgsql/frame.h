@@ -87,6 +87,17 @@ enum status pl__locate(struct pl_frame *f, enum status status, int line, const c
 /* Sends the failure in cx->diag as a warning, and clears it. */
 void pl__warn(struct pl_frame *f);
 
+/* ---- run_return.c ---- */
+/* 42804 with `message` unless the fields of the row have the wanted types. */
+MUST_CHECK enum status pl__check_columns(struct pl_frame *f, struct typed_value row,
+                                         const struct type_field *wanted, unsigned count,
+                                         const char *message);
+
+/* ---- run_trigger.c ---- */
+MUST_CHECK enum status pl__set_trigger_variables(struct pl_frame *f);
+/* RETURN of a row or of NULL. */
+MUST_CHECK enum status pl__give_trigger_row(struct pl_frame *f, struct typed_value row);
+
 /* ---- extra_checks.c ---- */
 bool pl__checks(const struct pl_frame *f, enum extra_check check); /* as error or as warning */
 /* strict_multi_assignment, where a row goes into `target_count` variables or fields. */

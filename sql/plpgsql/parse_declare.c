@@ -33,6 +33,28 @@ pl__variable(const struct pl_parser *p, unsigned no)
     return variable;
 }
 
+static void
+add_trigger_variables(struct pl_parser *p)
+{
+    const struct type_field variables[] = {
+        [TG_NEW] = {.name = "new", .type = TYPE_RECORD},
+        [TG_OLD] = {.name = "old", .type = TYPE_RECORD},
+        [TG_NAME] = {.name = "tg_name", .type = TYPE_NAME},
+        [TG_WHEN] = {.name = "tg_when", .type = TYPE_TEXT},
+        [TG_LEVEL] = {.name = "tg_level", .type = TYPE_TEXT},
+        [TG_OP] = {.name = "tg_op", .type = TYPE_TEXT},
+        [TG_RELID] = {.name = "tg_relid", .type = TYPE_OID},
+        [TG_RELNAME] = {.name = "tg_relname", .type = TYPE_NAME},
+        [TG_TABLE_NAME] = {.name = "tg_table_name", .type = TYPE_NAME},
+        [TG_TABLE_SCHEMA] = {.name = "tg_table_schema", .type = TYPE_NAME},
+        [TG_NARGS] = {.name = "tg_nargs", .type = TYPE_INT4},
+        [TG_ARGV] = {.name = "tg_argv", .type = TYPE_TEXT_ARRAY},
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(variables); i++) {
+        pl__add_variable(p, variables[i].name, variables[i].type);
+    }
+}
+
 void
 pl__add_parameters(struct pl_parser *p)
 {
@@ -47,6 +69,9 @@ pl__add_parameters(struct pl_parser *p)
         }
     }
     p->program->found = pl__add_variable(p, "found", TYPE_BOOL);
+    if (function->func.result == TYPE_TRIGGER) {
+        add_trigger_variables(p);
+    }
 }
 
 /* ---- types ---- */

@@ -120,6 +120,22 @@ struct pl_statement {
     };
 };
 
+/* The variables of a trigger function, which follow FOUND. */
+enum pl_trigger_variable {
+    TG_NEW,
+    TG_OLD,
+    TG_NAME,
+    TG_WHEN,
+    TG_LEVEL,
+    TG_OP,
+    TG_RELID,
+    TG_RELNAME,
+    TG_TABLE_NAME,
+    TG_TABLE_SCHEMA,
+    TG_NARGS,
+    TG_ARGV,
+};
+
 struct pl_program {
     const char *signature; /* "f(integer)" */
     /* The parameters come first, so that $n is variable n - 1. */
@@ -127,7 +143,8 @@ struct pl_program {
     unsigned variable_count;
     const struct pl_variable *found;
     struct pl_statement *block;
-    struct row_shape *shapes; /* all that its records have had, each once */
+    struct row_shape *shapes;    /* all that its records have had, each once */
+    const struct type *row_type; /* of NEW and OLD, from the first call on */
     bool has_dynamic_sql;
     bool prints_strict_params;
 };

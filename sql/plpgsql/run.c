@@ -128,6 +128,7 @@ run_program(struct pl_frame *f)
                         (struct typed_value){variable->declared.type, *argument++, NULL}));
         }
     }
+    TRY(f->call->trigger != NULL ? pl__set_trigger_variables(f) : STATUS_OK);
     TRY(pl__run_list(f, f->program->block));
     if (f->leaving != NULL) {
         return STATUS_OK;
@@ -136,7 +137,8 @@ run_program(struct pl_frame *f)
                    function->func.result == TYPE_VOID
                ? pl__run_return(f, &last_return)
                : pl__error(f, "function_executed_no_return_statement",
-                           "control reached end of function without RETURN");
+                           "control reached end of %s without RETURN",
+                           f->call->trigger != NULL ? "trigger procedure" : "function");
 }
 
 enum status

@@ -19,9 +19,9 @@ result_columns(const struct pl_frame *f, const struct type_field **columns_out)
 }
 
 /* Unlike an assignment, a result is not converted field by field. */
-static enum status
-check_columns(struct pl_frame *f, struct typed_value row, const struct type_field *wanted,
-              unsigned count, const char *message)
+enum status
+pl__check_columns(struct pl_frame *f, struct typed_value row, const struct type_field *wanted,
+                  unsigned count, const char *message)
 {
     struct record fields = record_open(type_without_domain(row.type), row.value.bytes);
     struct record_field field;
@@ -92,17 +92,23 @@ give_expression(struct pl_frame *f, const struct pl_statement *s)
     struct typed_value value;
     bool is_next = s->kind == PL_RETURN_NEXT;
     TRY(pl__evaluate(f, s->sql, &value));
-    if (!value.value.is_null && type_is_row(type_without_domain(function_of(f)->func.result))) {
-        if (!type_is_row(type_without_domain(value.type))) {
-            return pl__error(f, "datatype_mismatch",
-                             "cannot return non-composite value from function returning "
-                             "composite type");
-        }
+    bool gives_row =
+        !value.value.is_null && (f->call->trigger != NULL ||
+                                 type_is_row(type_without_domain(function_of(f)->func.result)));
+    if (gives_row && !type_is_row(type_without_domain(value.type))) {
+        return pl__error(
+            f, "datatype_mismatch",
+            "cannot return non-composite value from function returning composite type");
+    }
+    if (f->call->trigger != NULL) {
+        return pl__give_trigger_row(f, value);
+    }
+    if (gives_row) {
         unsigned count = result_columns(f, &columns);
-        TRY(check_columns(f, value, columns, count,
-                          is_next
-                              ? "wrong record type supplied in RETURN NEXT"
-                              : "returned record type does not match expected record type"));
+        TRY(pl__check_columns(
+            f, value, columns, count,
+            is_next ? "wrong record type supplied in RETURN NEXT"
+                    : "returned record type does not match expected record type"));
     }
     enum status status = give(f, value);
     return is_next ? status
@@ -130,8 +136,8 @@ check_query_row(struct pl_frame *f, struct typed_value row)
     const struct type_field only = {.type = function_of(f)->func.result}, *columns = &only;
     unsigned count =
         type_is_row(type_without_domain(only.type)) ? result_columns(f, &columns) : 1;
-    return check_columns(f, row, columns, count,
-                         "structure of query does not match function result type");
+    return pl__check_columns(f, row, columns, count,
+                             "structure of query does not match function result type");
 }
 
 /* pl_rows.take */

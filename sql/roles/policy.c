@@ -44,7 +44,7 @@ store_conditions(struct sql_context *cx, const struct ast_policy *ast,
         if (ast->conditions[i] != NULL) {
             TRY(bind_query(cx, &select, NULL, &query));
         } else if (policy->conditions[i] != NULL) {
-            TRY(stored_bind_policy(cx, policy->conditions[i], &query));
+            TRY(stored_bind_condition(cx, policy->conditions[i], &query));
         }
         TRY(query == NULL ? STATUS_OK
                           : stored_make_query(cx, query, &policy->conditions[i], needs));

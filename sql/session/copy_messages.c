@@ -27,7 +27,8 @@ fail_copy(struct sql_session *session, struct sql_result *result)
 }
 
 void
-sql_copy_data(struct sql_session *session, struct slice data, struct sql_result *result)
+sql_copy_data(struct sql_session *session, struct slice data, struct sql_sink *sink,
+              struct sql_result *result)
 {
     ASSERT(session->copying != NULL);
     struct run *run = session->copying;
@@ -36,7 +37,9 @@ sql_copy_data(struct sql_session *session, struct slice data, struct sql_result 
     session->cx.diag = run->cx.diag = &result->diag;
     struct crash_context scope;
     crash_scope_of_statement(session, run->prepared, run->compiled, &scope);
+    session->sink = sink; /* for the notices of triggers and other functions */
     enum status status = copy_in_take(run->copy_in, data);
+    session->sink = NULL;
     crash_context_leave(&scope);
     if (status != STATUS_OK) {
         fail_copy(session, result);
@@ -47,7 +50,6 @@ void
 sql_copy_end(struct sql_session *session, const char *failure, struct sql_sink *sink,
              struct sql_result *result)
 {
-    UNUSED(sink);
     ASSERT(session->copying != NULL);
     struct run *run = session->copying;
     diag_clear(&result->diag);
@@ -60,8 +62,10 @@ sql_copy_end(struct sql_session *session, const char *failure, struct sql_sink *
     }
     struct crash_context scope;
     crash_scope_of_statement(session, run->prepared, run->compiled, &scope);
+    session->sink = sink;
     bool is_done = failure == NULL && copy_in_finish(run->copy_in) == STATUS_OK &&
                    foreign_keys_check(session, &result->diag) == STATUS_OK;
+    session->sink = NULL;
     crash_context_leave(&scope);
     if (!is_done) {
         fail_copy(session, result);

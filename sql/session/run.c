@@ -329,7 +329,7 @@ make_tag(const struct run *run, struct sql_result *result)
 static enum status
 look_at_keys(struct sql_session *session, struct run *run, struct sql_result *result)
 {
-    if (run->looks_at_keys || session->foreign_keys.events.pending.size == 0 ||
+    if (run->looks_at_keys || !key_events_are_pending(&session->foreign_keys.events) ||
         execution_has_changes_left(run->execution)) {
         return STATUS_OK;
     }

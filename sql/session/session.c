@@ -123,6 +123,7 @@ fill_context(struct sql_session *session)
         .database_id = DATABASE_POSTGRES_OID,
         .search_path = &session->settings.search_path,
         .disabled = &session->settings.disabled,
+        .is_replica = &session->settings.is_replica,
         .style = &session->settings.style,
     };
 }
@@ -683,6 +684,7 @@ session__hooks(void)
         .sequence_current = current_of_sequence,
         .sequence_last = last_of_sequences,
         .call_function = routine__call,
+        .call_trigger = routine__call_trigger,
         .large_object = large_objects__call,
         .now_us = hook_now_us,
         .session_no = hook_session_no,

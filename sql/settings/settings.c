@@ -252,6 +252,8 @@ note_change(struct settings *settings)
     const char *tracked = value_of(settings, SETTING_TRACK_FUNCTIONS);
     settings->tracks_plpgsql = strcmp(tracked, "none") != 0;
     settings->tracks_sql = strcmp(tracked, "all") == 0;
+    settings->is_replica =
+        strcmp(value_of(settings, SETTING_SESSION_REPLICATION_ROLE), "replica") == 0;
     settings->checks_asserts = !is_off(settings, SETTING_PLPGSQL_CHECK_ASSERTS);
     settings->extra_errors =
         setting_extra_checks(value_of(settings, SETTING_PLPGSQL_EXTRA_ERRORS));

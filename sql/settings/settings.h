@@ -77,6 +77,7 @@ struct settings {
     struct disabled_methods disabled;
     bool read_only, repeatable_read, says_uncommitted;
     bool tracks_plpgsql, tracks_sql;       /* track_functions */
+    bool is_replica;                       /* session_replication_role */
     bool checks_asserts;                   /* plpgsql.check_asserts */
     unsigned extra_errors, extra_warnings; /* of PL/pgSQL: bits of enum extra_check */
     enum settings_reads reads;

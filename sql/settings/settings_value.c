@@ -353,6 +353,8 @@ check_text(enum setting_id id, const struct text_style *style, const char **valu
         return check_date_style(style, value, out, diag);
     case SETTING_TIMEZONE:
         return check_zone(style, value, out, diag);
+    case SETTING_SESSION_REPLICATION_ROLE: /* release 0.6.0 lists it as a string */
+        return check_word(id, value, out, diag);
     case SETTING_SEARCH_PATH:
         return check_name_list(&setting_table[id], *value, diag);
     case SETTING_PLPGSQL_EXTRA_ERRORS:

@@ -121,7 +121,8 @@ row_access_prepare(struct row_access *access, const struct version *newest, stru
 static enum verdict
 judge_own(const struct row_access *access, uint32_t command)
 {
-    return command > txn_command_id(access->txn) && access->kind != ACCESS_LOCK
+    return command > txn_command_id(access->txn) &&
+                   (access->kind != ACCESS_LOCK || access->read.precedes_change)
                ? VERDICT_OVERTAKEN
                : VERDICT_DONE_BEFORE;
 }

@@ -201,6 +201,8 @@ struct row_version {
     struct csn csn; /* from a change_result; 0: the version that the snapshot shows */
     /* The lock that ROW_CHANGED leaves on the row; 0: the one that the attempt needed. */
     enum row_lock_mode lock_if_changed;
+    /* The row is locked in order to be changed, so 27000 applies (txn_resume_command()). */
+    bool precedes_change;
 };
 static inline struct row_version
 row_in_snapshot(struct row_id row)

@@ -19,6 +19,8 @@ WAITING=(
     "ALTER SYSTEM SET archive_command = 'true %p %f'"
     "ALTER SYSTEM RESET auth.rules"
     "CREATE DATABASE shop"
+    "CREATE FUNCTION tf() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'"
+    "CREATE TRIGGER tg AFTER INSERT ON t EXECUTE FUNCTION tf()"
     "COMMENT ON DATABASE postgres IS 'first'"
 )
 # Release 0.6.0 accepts these patterns in a definition, and fails when it runs them.

@@ -88,7 +88,8 @@ copy(struct lab_session *session, unsigned choice, const struct slice *data, siz
     for (size_t at = 0; data != NULL && result.state == SQL_COPY_IN && at < data->size;
          at += piece) {
         sql_copy_data(session->session,
-                      slice_make(data->data + at, MIN(piece, data->size - at)), &result);
+                      slice_make(data->data + at, MIN(piece, data->size - at)), &session->sink,
+                      &result);
     }
     if (result.state == SQL_COPY_IN) {
         sql_copy_end(session->session, NULL, &session->sink, &result);

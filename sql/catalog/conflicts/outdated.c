@@ -34,6 +34,7 @@ static const struct source {
     {.table = RUSTYDB_ACL_OID, .index = ACL_INDEX},
     {.table = RUSTYDB_FUNCTION_OID, .index = FUNCTION_OID_INDEX},
     {.table = RUSTYDB_POLICY_OID, .index = POLICY_TABLE_INDEX},
+    {.table = RUSTYDB_TRIGGER_OID, .index = TRIGGER_TABLE_INDEX},
     {.table = RUSTYDB_TYPE_OID,
      .index = TYPE_OID_INDEX,
      .type_no = COL_RUSTYDB_TYPE_TYPBASETYPE},

@@ -29,6 +29,8 @@ static const struct object_kind constraint_kind = {"constraint", SQLSTATE_UNDEFI
                                                    CONSTRAINT_ID_INDEX};
 static const struct object_kind policy_kind = {"policy", SQLSTATE_UNDEFINED_OBJECT,
                                                POLICY_OID_INDEX};
+static const struct object_kind trigger_kind = {"trigger", SQLSTATE_UNDEFINED_OBJECT,
+                                                TRIGGER_OID_INDEX};
 
 /* The columns of catalog tables that name an object which another transaction may drop. */
 static const struct reference_column {
@@ -52,6 +54,7 @@ static const struct reference_column {
     {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_AGGFINALFN, &function_kind},
     {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_OPRCODE, &function_kind},
     {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_AGGTRANSTYPE, &type_kind},
+    {RUSTYDB_TRIGGER_OID, COL_RUSTYDB_TRIGGER_TGFOID, &function_kind},
     {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPBASETYPE, &type_kind},
     {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPNAMESPACE, &schema_kind},
     {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPSUBTYPE, &type_kind},
@@ -59,9 +62,9 @@ static const struct reference_column {
 
 /* The catalog tables that name functions and types in stored texts, lists or ACL rows. */
 static const uint32_t mentioning_tables[] = {
-    PG_ATTRDEF_OID,       PG_CONSTRAINT_OID,  PG_INDEX_OID,
-    PG_REWRITE_OID,       RUSTYDB_POLICY_OID, PARTITION_KEY_OID,
-    RUSTYDB_FUNCTION_OID, RUSTYDB_TYPE_OID,   RUSTYDB_ACL_OID};
+    PG_ATTRDEF_OID,     PG_CONSTRAINT_OID,  PG_INDEX_OID,         PG_REWRITE_OID,
+    RUSTYDB_POLICY_OID, PARTITION_KEY_OID,  RUSTYDB_FUNCTION_OID, RUSTYDB_TYPE_OID,
+    RUSTYDB_ACL_OID,    RUSTYDB_TRIGGER_OID};
 
 struct reference {
     uint32_t object; /* 0: none, or one that no other session can drop */
@@ -258,6 +261,7 @@ references_hold_commented(struct sql_context *cx, uint32_t class_id, uint32_t ob
                                      : class_id == COMMENT_ON_RELATION   ? &relation_kind
                                      : class_id == COMMENT_ON_CONSTRAINT ? &constraint_kind
                                      : class_id == COMMENT_ON_POLICY     ? &policy_kind
+                                     : class_id == COMMENT_ON_TRIGGER    ? &trigger_kind
                                                                          : NULL;
     struct reference reference = reference_to(cx, object, kind == &type_kind);
     return kind == NULL || reference.object == 0 ? STATUS_OK : hold(cx, kind, reference);
@@ -280,6 +284,10 @@ collect(struct sql_context *cx, uint32_t object, struct buf *out)
     for (size_t i = 0; status == STATUS_OK && i < ARRAY_SIZE(columns); i++) {
         struct catalog_scan scan;
         bool found;
+        TRY(catalog__has_table(cx, columns[i].table, &found));
+        if (!found) {
+            continue;
+        }
         TRY(catalog__scan_all(cx, columns[i].table, &scan));
         scan.in_copy = object == 0;
         while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {

@@ -398,9 +398,8 @@ edit_check_count(struct value *values, const void *added)
         (int16_t)(values[COL_PG_CLASS_RELCHECKS].i16 + (*(const bool *)added ? 1 : -1));
 }
 
-/* psql looks for foreign keys only in a table that has the mark. */
-static enum status
-mark_triggers(struct sql_context *cx, struct object_id table)
+enum status
+catalog__mark_triggers(struct sql_context *cx, struct object_id table)
 {
     struct value key = value_oid(table.v), *row;
     TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
@@ -418,8 +417,8 @@ change_class(struct sql_context *cx, const struct constraint_def *constraint, bo
     if (constraint->kind == CONSTRAINT_CHECK) {
         return catalog__edit_row(cx, CLASS_OID_INDEX, &key, 1, edit_check_count, &added);
     }
-    TRY(added ? mark_triggers(cx, constraint->table) : STATUS_OK);
-    return added ? mark_triggers(cx, constraint->referenced) : STATUS_OK;
+    TRY(added ? catalog__mark_triggers(cx, constraint->table) : STATUS_OK);
+    return added ? catalog__mark_triggers(cx, constraint->referenced) : STATUS_OK;
 }
 
 enum status

@@ -48,6 +48,19 @@ MUST_CHECK enum status catalog__drop_constraints(struct sql_context *cx,
 /* An int2[]. */
 struct value catalog__numbers(struct arena *arena, const uint16_t *numbers, unsigned count);
 
+/* Sets pg_class.relhastriggers, without which psql looks for no triggers and foreign keys. */
+MUST_CHECK enum status catalog__mark_triggers(struct sql_context *cx, struct object_id table);
+
+/* ---- trigger.c, text/trigger_text.c ---- */
+MUST_CHECK enum status catalog__load_triggers(struct sql_context *cx,
+                                              struct cached_table *table);
+/* In cx->arena; NULL: there is none. */
+MUST_CHECK enum status catalog__find_trigger(struct sql_context *cx, uint32_t id,
+                                             struct trigger_def **trigger_out);
+/* A hook of sql/func/func_catalog.h. */
+MUST_CHECK enum status catalog__trigger_text(struct sql_context *cx, uint32_t oid, bool pretty,
+                                             struct buf *out, bool *found_out);
+
 /* ---- domain.c ---- */
 /* What is stored as the default of a domain over `base`. default_sql NULL: none. */
 struct value catalog__domain_default(const struct type *base, const char *default_sql);

@@ -177,6 +177,10 @@ find_mention(struct sql_context *cx, uint32_t catalog, unsigned column_no, uint3
     struct catalog_scan scan;
     bool found = true;
     enum status status = STATUS_OK;
+    TRY(catalog__has_table(cx, catalog, &found));
+    if (!found) {
+        return STATUS_OK;
+    }
     TRY(catalog__scan_all(cx, catalog, &scan));
     const struct type *type = scan.table->columns[column_no].type;
     bool is_oid = type_named(type) == TYPE_OID;
@@ -209,6 +213,7 @@ catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
                   {PG_REWRITE_OID, COL_PG_REWRITE_EV_ACTION},
                   {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLQUAL},
                   {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLWITHCHECK},
+                  {RUSTYDB_TRIGGER_OID, COL_RUSTYDB_TRIGGER_TGQUAL},
                   {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PRORETTYPE},
                   {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROARGTYPES},
                   {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROALLARGTYPES},

@@ -8,6 +8,7 @@
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/partition/partition_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/stored_value.h"
@@ -729,6 +730,9 @@ catalog_drop_relation(struct sql_context *cx, const struct table_def *table)
     for (const struct policy_def *policy = table->policies; policy != NULL;
          policy = policy->next) {
         TRY(catalog_drop_policy(cx, policy->id));
+    }
+    for (const struct trigger_def *one = table->triggers; one != NULL; one = one->next) {
+        TRY(catalog_drop_trigger(cx, one->id));
     }
     TRY(references_check_others(cx, table->id.v, 0, table->name));
     if (table->kind == RELATION_SEQUENCE) {

@@ -410,6 +410,7 @@ enum comment_class { /* the catalog that the object is in, as pg_description.cla
                      COMMENT_ON_DATABASE = 1262,
                      COMMENT_ON_CONSTRAINT = 2606,
                      COMMENT_ON_SCHEMA = 2615,
+                     COMMENT_ON_TRIGGER = 2620,
                      COMMENT_ON_POLICY = 3256,
 };
 /* Do all databases show the comments of that class? */

@@ -62,8 +62,8 @@ struct going_tree {
     struct partition_tree tree;
 };
 
-static void
-add(struct dependents *d, const struct dependent *dependent)
+void
+dependents__add(struct dependents *d, const struct dependent *dependent)
 {
     for (const struct going_tree *at = d->trees; at != NULL; at = at->next) {
         for (unsigned i = 0; i < at->tree.count; i++) {
@@ -130,7 +130,7 @@ add_defaults(struct dependents *d, const struct table_def *table, unsigned colum
             .table = user.table,
             .attribute_no = user.attribute_no,
         };
-        add(d, &one);
+        dependents__add(d, &one);
     }
     buf_deinit(&found);
     return status;
@@ -155,7 +155,7 @@ add_reference(struct dependents *d, const struct constraint_def *key, const char
             return STATUS_OK;
         }
     }
-    add(d, &one);
+    dependents__add(d, &one);
     return STATUS_OK;
 }
 
@@ -221,7 +221,7 @@ add_policy(struct dependents *d, const struct policy_def *policy, const char *ne
         }
     }
     TRY(dependents__policy_name(session_context(d->session), policy, &one.text));
-    add(d, &one);
+    dependents__add(d, &one);
     return STATUS_OK;
 }
 
@@ -261,6 +261,7 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
     for (; policy != NULL; policy = policy->next) {
         TRY(add_policy(d, policy, needs));
     }
+    TRY(dependents__add_triggers_over(d, relation, attribute_no, needs));
     dependents__turn_around(d->items + first, d->count - first);
     enum status status = catalog_view_users(cx, relation, attribute_no, &views);
     for (size_t i = views.size / sizeof(struct object_id); status == STATUS_OK && i > 0; i--) {
@@ -421,10 +422,11 @@ add_attached_key(struct dependents *d, const struct table_def *partition,
         return dependents__add_attached_keys(d, partition, attached);
     }
     TRY(catalog_relation_name(cx, attached->parent.v, &schema, &parent));
-    add(d, &(struct dependent){.text = dependents__index_name(cx, partition, attached),
-                               .needs = arena_printf(cx->arena, "index %s", parent),
-                               .table = partition->id,
-                               .index = attached->id});
+    dependents__add(d,
+                    &(struct dependent){.text = dependents__index_name(cx, partition, attached),
+                                        .needs = arena_printf(cx->arena, "index %s", parent),
+                                        .table = partition->id,
+                                        .index = attached->id});
     return STATUS_OK;
 }
 
@@ -481,7 +483,8 @@ dependents__add_column(struct dependents *d, const struct table_def *table, unsi
             break;
         }
         const char *name = table->columns[reader].name;
-        add(d, &(struct dependent){.text = arena_printf(cx->arena, "column %s of table %s",
+        dependents__add(
+            d, &(struct dependent){.text = arena_printf(cx->arena, "column %s of table %s",
                                                         name, dependents__name(cx, table)),
                                    .needs = needs,
                                    .table = table->id,
@@ -556,13 +559,13 @@ add_columns_of_type(const struct type_mentions *names, const struct table_def *t
                             ? arena_printf(arena, "%s[]", names->needs)
                             : names->needs;
             one.text = dependents__column_name(session_context(names->d->session), table, i);
-            add(names->d, &one);
+            dependents__add(names->d, &one);
         } else if (names_type(names, column->default_sql)) {
             one.attribute_no = i + 1;
             one.text = arena_printf(
                 arena, "default value for %s",
                 dependents__column_name(session_context(names->d->session), table, i));
-            add(names->d, &one);
+            dependents__add(names->d, &one);
         }
     }
 }
@@ -577,7 +580,7 @@ add_checks(void *arg, struct sql_context *cx, const struct table_def *table)
             one.constraint = table->constraints[i].name;
             one.text = arena_printf(cx->arena, "constraint %s on table %s", one.constraint,
                                     dependents__name(cx, table));
-            add(names->d, &one);
+            dependents__add(names->d, &one);
         }
     }
     return STATUS_OK;
@@ -590,7 +593,8 @@ add_indexes(void *arg, struct sql_context *cx, const struct table_def *table)
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         if (names_type(names, index->expressions) || names_type(names, index->condition)) {
-            add(names->d,
+            dependents__add(
+                names->d,
                 &(struct dependent){.text = arena_printf(cx->arena, "index %s", index->name),
                                     .needs = names->needs,
                                     .table = table->id,
@@ -693,6 +697,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
             TRY(add_policy(names->d, policy, names->needs));
         }
     }
+    TRY(dependents__add_triggers_naming(names->d, table, names->numbers, names->needs));
     TRY(add_checks(arg, cx, table));
     return add_indexes(arg, cx, table);
 }
@@ -729,12 +734,12 @@ add_domain_expressions(const struct type_mentions *names, const struct type *typ
     for (unsigned i = 0; i < domain->constraint_count; i++) {
         const char *name = domain->constraints[i].name;
         if (names_type(names, domain->constraints[i].condition)) {
-            add(names->d,
-                &(struct dependent){.text = arena_printf(cx->arena, "constraint %s", name),
-                                    .needs = names->needs,
-                                    .table = domain->id,
-                                    .constraint = name,
-                                    .is_of_domain = true});
+            dependents__add(names->d, &(struct dependent){.text = arena_printf(
+                                                              cx->arena, "constraint %s", name),
+                                                          .needs = names->needs,
+                                                          .table = domain->id,
+                                                          .constraint = name,
+                                                          .is_of_domain = true});
         }
     }
     return STATUS_OK;

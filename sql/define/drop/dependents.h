@@ -18,14 +18,15 @@ struct dependent {
     struct object_id table; /* whose default or constraint it is */
     unsigned attribute_no;  /* of a default; 0: a constraint */
     const char *constraint;
-    bool is_of_domain;       /* `table` is a domain, and this is its constraint */
-    bool is_relation;        /* `table` itself */
-    const char *column;      /* a column; else NULL */
-    uint32_t type;           /* else 0 */
-    uint32_t function;       /* else 0 */
-    uint32_t foreign;        /* a wrapper, server or user mapping; else 0 */
-    struct object_id policy; /* else 0 */
-    struct object_id index;  /* else 0 */
+    bool is_of_domain;        /* `table` is a domain, and this is its constraint */
+    bool is_relation;         /* `table` itself */
+    const char *column;       /* a column; else NULL */
+    uint32_t type;            /* else 0 */
+    uint32_t function;        /* else 0 */
+    uint32_t foreign;         /* a wrapper, server or user mapping; else 0 */
+    struct object_id policy;  /* else 0 */
+    struct object_id trigger; /* else 0 */
+    struct object_id index;   /* else 0 */
 };
 
 struct dependents {
@@ -43,6 +44,8 @@ struct dependents {
 
 /* Appends to the list, whatever else is dropped. */
 void dependents__push(struct dependents *d, const struct dependent *dependent);
+/* Appends to the list, unless its table is dropped. */
+void dependents__add(struct dependents *d, const struct dependent *dependent);
 void dependents__turn_around(struct dependent *items, unsigned count);
 /* As messages show it: with its schema if that is not in the search path. */
 const char *dependents__name(struct sql_context *cx, const struct table_def *table);
@@ -85,6 +88,19 @@ MUST_CHECK enum status dependents__add_callers(struct dependents *d, uint32_t fu
 MUST_CHECK enum status dependents__policy_name(struct sql_context *cx,
                                                const struct policy_def *policy,
                                                const char **name_out);
+/* "trigger g on table t" */
+MUST_CHECK enum status dependents__trigger_name(struct sql_context *cx,
+                                                const struct trigger_def *trigger,
+                                                const char **name_out);
+/* Triggers that name the column, or (`attribute_no` 0) another relation than their own. */
+MUST_CHECK enum status dependents__add_triggers_over(struct dependents *d,
+                                                     struct object_id relation,
+                                                     unsigned attribute_no, const char *needs);
+/* Triggers of the table whose function or WHEN, as stored text, has one of the mentions. */
+MUST_CHECK enum status dependents__add_triggers_naming(struct dependents *d,
+                                                       const struct table_def *table,
+                                                       const char *const mentions[2],
+                                                       const char *needs);
 /* "function f(integer)" */
 MUST_CHECK enum status dependents__function_name(struct sql_context *cx,
                                                  const struct user_function *function,

@@ -3,6 +3,7 @@
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/foreign.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/table/table.h"
@@ -112,6 +113,9 @@ drop(const struct dependents *d, const struct dependent *one)
     TRY(catalog_table_by_id(cx, one->table, &table));
     if (one->policy.v != 0) {
         return catalog_drop_policy(cx, one->policy);
+    }
+    if (one->trigger.v != 0) {
+        return catalog_drop_trigger(cx, one->trigger);
     }
     if (one->column != NULL) {
         const struct ast_alter_command command = {.name = one->column, .cascade = true};

@@ -5,6 +5,7 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/drop.h"
@@ -330,6 +331,10 @@ check_attachable(struct sql_context *cx, const struct table_def *parent,
         return STATUS_INVALID;
     }
     TRY(object_is_temporary(table->id) ? refuse_temporary(cx, "attach", parent) : STATUS_OK);
+    if (table_has_trigger(table, TRIGGER_ROW)) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a partition with a row trigger is not supported");
+    }
     TRY(compare_columns(cx, parent, table));
     return partition__require_checks(cx, parent, table);
 }

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/routine/function.h"
 #include "sql/bind/stored.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
@@ -117,6 +118,20 @@ read_signature(struct sql_context *cx, const struct ast_signature *ast, const ch
 }
 
 static enum status
+check_trigger_function(struct sql_context *cx, const struct user_function *function)
+{
+    if (!function->is_plpgsql) {
+        return invalid(cx, "SQL functions cannot return type trigger");
+    }
+    if (function->parameter_count > 0) {
+        enum status status = invalid(cx, "trigger functions cannot have declared arguments");
+        diag_hint(cx->diag, "Read the arguments of the trigger from TG_NARGS and TG_ARGV.");
+        return status;
+    }
+    return catalog_require_triggers(cx, "a function that returns trigger");
+}
+
+static enum status
 read_result(struct sql_context *cx, const struct ast_create_function *ast,
             struct user_function *out)
 {
@@ -137,6 +152,9 @@ read_result(struct sql_context *cx, const struct ast_create_function *ast,
         TRY(ast->result.name == NULL
                 ? invalid(cx, "function result type must be specified")
                 : bind_type_name(cx, &ast->result, &out->func.result, &ignored));
+        if (out->func.result == TYPE_TRIGGER && !ast->returns_set) {
+            return check_trigger_function(cx, out);
+        }
         return out->func.result == TYPE_VOID && !ast->returns_set
                    ? STATUS_OK
                    : ddl__refuse_pseudo_type(cx, out->func.result);

@@ -7,6 +7,8 @@
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/objects/tablespaces.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/define/alter_sequence.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/index/index.h"
@@ -579,6 +581,22 @@ refuse_policies(struct sql_context *cx, const struct table_def *table, unsigned 
     return STATUS_UNSUPPORTED;
 }
 
+static enum status
+refuse_triggers(struct sql_context *cx, const struct table_def *table, unsigned no)
+{
+    struct trigger_def *trigger;
+    const char *name;
+    TRY(catalog_triggers_over(cx, table->id, no + 1, &trigger));
+    if (trigger == NULL) {
+        return STATUS_OK;
+    }
+    TRY(dependents__trigger_name(cx, trigger, &name));
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "cannot alter type of a column used in a trigger definition");
+    diag_detail(cx->diag, "%s depends on column \"%s\"", name, table->columns[no].name);
+    return STATUS_UNSUPPORTED;
+}
+
 /* The columns of a view have the types that they had when it was made. */
 static enum status
 refuse_views(struct sql_context *cx, const struct table_def *table, unsigned no)
@@ -637,6 +655,7 @@ begin_change(struct type_change *change, struct object_id table_id)
     TRY(partition__check_not_key(cx, change->old, change->no, "alter"));
     TRY(refuse_views(cx, change->old, change->no));
     TRY(refuse_policies(cx, change->old, change->no));
+    TRY(refuse_triggers(cx, change->old, change->no));
     TRY(ddl__check_field_unused(cx, change->old, change->no));
     TRY(refuse_generated(cx, change->old, change->no));
     TRY(find_keys(change));

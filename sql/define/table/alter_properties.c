@@ -1,11 +1,26 @@
 /* alter_properties.c: ALTER TABLE .. TRIGGER, CLUSTER ON, REPLICA IDENTITY and SET LOGGED.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/access/access.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/define/table/table.h"
 #include "sql/session/session.h"
 
 /* ---- triggers ---- */
-/* Users cannot create triggers, so USER names none. */
+/* `name` NULL: all triggers of the table. */
+static enum status
+set_trigger_modes(struct sql_context *cx, const struct table_def *table, const char *name,
+                  enum trigger_mode mode)
+{
+    for (const struct trigger_def *one = table->triggers; one != NULL; one = one->next) {
+        struct trigger_def changed = *one;
+        changed.mode = mode;
+        if (one->mode != mode && (name == NULL || strcmp(one->name, name) == 0)) {
+            TRY(catalog_put_trigger(cx, &changed, NULL));
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 ddl__switch_user_triggers(struct sql_session *session, struct object_id relation,
                           const struct ast_alter_command *command, struct sql_sink *sink)
@@ -14,11 +29,13 @@ ddl__switch_user_triggers(struct sql_session *session, struct object_id relation
     struct sql_context *cx = session_context(session);
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, relation, &table));
-    return command->name == NULL
-               ? STATUS_OK
-               : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                           "trigger \"%s\" for table \"%s\" does not exist", command->name,
-                           table->name);
+    if (command->name != NULL && trigger_by_name(table, command->name) == NULL) {
+        return trigger_refuse_name(cx, command->name, table);
+    }
+    return set_trigger_modes(cx, table, command->name,
+                             command->kind == AST_ALTER_DISABLE_TRIGGER
+                                 ? TRIGGER_DISABLED
+                                 : (enum trigger_mode)command->number);
 }
 
 static uint32_t
@@ -49,7 +66,9 @@ ddl__switch_all_triggers(struct sql_session *session, struct object_id relation,
             cx, ROLE_SUPERUSER,
             "permission denied: foreign keys are enforced by system triggers"));
     }
-    uint32_t last = command->kind == AST_ALTER_DISABLE_ALL_TRIGGERS ? MAX(own, others) : 0;
+    bool disables = command->kind == AST_ALTER_DISABLE_ALL_TRIGGERS;
+    uint32_t last = disables ? MAX(own, others) : 0;
+    TRY(set_trigger_modes(cx, table, NULL, disables ? TRIGGER_DISABLED : TRIGGER_ON_ORIGIN));
     return last == table->disabled_keys ? STATUS_OK
                                         : catalog_set_disabled_keys(cx, relation, last);
 }

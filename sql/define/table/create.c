@@ -8,6 +8,7 @@
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
 #include "sql/define/tablespace.h"
+#include "sql/exec/exec.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/notice.h"
 #include "sql/session/run.h"
@@ -586,6 +587,18 @@ add_referring(struct emptied *emptied, struct object_id table)
     }
 }
 
+static enum status
+fire_triggers(const struct emptied *emptied, bool is_before)
+{
+    struct sql_context *cx = session_context(emptied->session);
+    for (unsigned i = 0; i < emptied->count; i++) {
+        const struct table_def *table;
+        TRY(catalog_table_by_id(cx, emptied->tables[i], &table));
+        TRY(triggers_fire_truncate(cx, table, is_before));
+    }
+    return STATUS_OK;
+}
+
 enum status
 statement_truncate(struct sql_session *session, struct run *run, struct sql_sink *sink,
                    struct sql_result *result)
@@ -615,11 +628,12 @@ statement_truncate(struct sql_session *session, struct run *run, struct sql_sink
     for (unsigned i = 0; i < emptied.count; i++) {
         TRY(add_referring(&emptied, emptied.tables[i]));
     }
+    TRY(fire_triggers(&emptied, true));
     for (unsigned i = 0; i < emptied.count; i++) {
         TRY(catalog_truncate(cx, emptied.tables[i]));
         if (statement->restart_identity) {
             TRY(catalog_each_table(cx, restart_sequence, &emptied.tables[i]));
         }
     }
-    return STATUS_OK;
+    return fire_triggers(&emptied, false);
 }

@@ -356,7 +356,7 @@ describe(struct func_call *call, uint32_t object, struct slice class_name, bool 
         uint32_t id;
     } classes[] = {{"pg_database", 1262}, {"pg_namespace", 2615}, {"pg_proc", 1255},
                    {"pg_class", 1259},    {"pg_type", 1247},      {"pg_constraint", 2606},
-                   {"pg_authid", 1260},   {"pg_policy", 3256}};
+                   {"pg_authid", 1260},   {"pg_policy", 3256},    {"pg_trigger", 2620}};
     uint32_t class_id = 0;
     for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {
         if (slice_equal(class_name, slice_from_text(classes[i].name))) {
@@ -422,7 +422,34 @@ DEFINE_ROWS(get_partition_constraintdef, 1)
     return definition(call, hooks_of(call)->partition_constraint,
                       "pg_get_partition_constraintdef()", v[0].u32, out);
 }
-/* There are no rules, triggers and extended statistics, so none has such a text. */
+static enum status
+trigger_definition(struct func_call *call, uint32_t oid, bool pretty, struct value *out)
+{
+    struct buf text = BUF_EMPTY;
+    bool found = false;
+    if (hooks_of(call)->trigger_definition == NULL) {
+        return func__unsupported(call, "pg_get_triggerdef()");
+    }
+    enum status status =
+        hooks_of(call)->trigger_definition(call->cx, oid, pretty, &text, &found);
+    take_text(call, &text, found, out);
+    return status;
+}
+DEFINE_ROWS(get_triggerdef, 1)
+{
+    return trigger_definition(call, v[0].u32, false, out);
+}
+DEFINE_ROWS(get_triggerdef_pretty, 2)
+{
+    return trigger_definition(call, v[0].u32, v[1].b != 0, out);
+}
+DEFINE_ROWS(trigger_depth, 0)
+{
+    UNUSED(v);
+    out->i32 = (int32_t)call->cx->trigger_depth;
+    return STATUS_OK;
+}
+/* There are no rules and extended statistics, so none has such a text. */
 DEFINE_ROWS(no_description_one, 1)
 {
     UNUSED(call);

@@ -4,6 +4,7 @@
 #include "base/long_texts.h"
 #include "base/thread.h"
 #include "sql/bind/collate.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/session_control.h"
@@ -77,6 +78,7 @@ enter(struct sql_context *cx, const struct sql_context *caller, const struct rou
         function->search_path != NULL ? &function->search_path : caller->search_path;
     cx->diag = caller->diag;
     cx->refilled = caller->refilled;
+    cx->trigger_depth = caller->trigger_depth;
 }
 
 /* Undoes enter(), and what statements have done to the context since. */
@@ -133,14 +135,15 @@ search_path_of(const struct sql_context *cx)
 }
 
 static struct routine *
-find_kept(struct sql_context *cx, uint32_t oid, bool is_ascii)
+find_kept(struct sql_context *cx, uint32_t oid, bool is_ascii, struct object_id table)
 {
     struct sql_session *session = cx->session;
     LIST_EACH(it, &session->routines.cached)
     {
         struct routine *one = LIST_ITEM(it, struct routine, link);
         if (one->function->func.oid != oid || one->caller != sql_role(cx) ||
-            one->is_ascii != is_ascii || strcmp(one->search_path, search_path_of(cx)) != 0) {
+            one->is_ascii != is_ascii || one->table.v != table.v ||
+            strcmp(one->search_path, search_path_of(cx)) != 0) {
             continue;
         }
         if (one->catalog == catalog_number(cx->catalog) &&
@@ -168,15 +171,18 @@ load(struct sql_context *caller, uint32_t oid, struct routine *routine)
     return read_body(&cx, routine);
 }
 
-enum status
-routine__get(struct sql_context *cx, uint32_t oid, bool is_ascii, struct routine **routine_out)
+/* A trigger function is kept once for each table, because its plans depend on the columns. */
+static enum status
+get_routine(struct sql_context *cx, uint32_t oid, bool is_ascii, struct object_id table,
+            struct routine **routine_out)
 {
     struct sql_session *session = cx->session;
-    struct routine *routine = find_kept(cx, oid, is_ascii);
+    struct routine *routine = find_kept(cx, oid, is_ascii, table);
     *routine_out = NULL;
     if (routine == NULL) {
         routine = routine_new(session);
         routine->is_ascii = is_ascii;
+        routine->table = table;
         enum status status = load(cx, oid, routine);
         if (status != STATUS_OK) {
             routine__unref(routine);
@@ -191,6 +197,12 @@ routine__get(struct sql_context *cx, uint32_t oid, bool is_ascii, struct routine
     routine->reference_count++;
     *routine_out = routine;
     return STATUS_OK;
+}
+
+enum status
+routine__get(struct sql_context *cx, uint32_t oid, bool is_ascii, struct routine **routine_out)
+{
+    return get_routine(cx, oid, is_ascii, (struct object_id){0}, routine_out);
 }
 
 /* ---- calls ---- */
@@ -230,6 +242,7 @@ visit(struct sql_context *caller, struct routine_call *call,
     call->outer_cx = session->cx;
     session->routines.call = call;
     enter(&session->cx, caller, call->routine);
+    session->cx.trigger_depth += call->trigger != NULL;
     saved_context__save(session, &call->saved);
     enum status status = body(call);
     saved_context__restore(session, &call->saved);
@@ -294,6 +307,10 @@ routine__call(struct func_call *call, uint32_t oid, const struct value *args,
         is_skipped |= args[i].is_null;
     }
     enum status status = check_privilege(call, inner.routine);
+    if (status == STATUS_OK && func->result == TYPE_TRIGGER) {
+        status = diag_fail(call->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "trigger functions can only be called as triggers");
+    }
     if (status == STATUS_OK && !is_skipped) {
         const struct settings *settings = &call->cx->session->settings;
         bool is_tracked = inner.routine->function->is_plpgsql ? settings->tracks_plpgsql
@@ -302,6 +319,17 @@ routine__call(struct func_call *call, uint32_t oid, const struct value *args,
     }
     routine__unref(inner.routine);
     *result_out = inner.result;
+    return status;
+}
+
+enum status
+routine__call_trigger(struct sql_context *cx, struct trigger_call *call)
+{
+    struct routine_call inner = {.trigger = call, .result_arena = call->arena};
+    TRY(get_routine(cx, call->trigger->function, false, call->table->id, &inner.routine));
+    enum status status =
+        visit(cx, &inner, cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
+    routine__unref(inner.routine);
     return status;
 }
 

@@ -18,6 +18,7 @@
 #include "sql/types/array.h"
 
 struct pl_program;
+struct trigger_call;
 
 struct routine {
     struct list link; /* in the session's cache of routines */
@@ -31,6 +32,7 @@ struct routine {
     /* what it was read for */
     uint64_t catalog, meaning_changes;
     uint32_t caller;
+    struct object_id table;  /* whose triggers call it; else 0 */
     const char *search_path; /* the caller's */
     bool is_ascii;           /* its arguments have a collation such as "C" (bind/collate.h) */
     bool is_checked;         /* it is read by CREATE FUNCTION */
@@ -41,6 +43,7 @@ struct routine_call {
     struct sql_session *session;
     struct routine *routine;
     const struct value *args;
+    struct trigger_call *trigger; /* in place of arguments and result; else NULL */
     struct arena *result_arena;
     struct value result;       /* NULL until routine__give() */
     struct array_builder rows; /* of a set-returning function */
@@ -54,6 +57,8 @@ struct routine_call {
 /* The hook call_function (func_session.h). It checks the privilege EXECUTE. */
 MUST_CHECK enum status routine__call(struct func_call *call, uint32_t oid,
                                      const struct value *args, struct value *result_out);
+/* The hook call_trigger. The privilege EXECUTE counts only at CREATE TRIGGER. */
+MUST_CHECK enum status routine__call_trigger(struct sql_context *cx, struct trigger_call *call);
 /* CREATE FUNCTION: reads the body, and plans the queries of a body in SQL. */
 MUST_CHECK enum status routine__check(struct sql_session *session,
                                       const struct user_function *function);

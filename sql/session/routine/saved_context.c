@@ -42,11 +42,13 @@ saved_context__save(struct sql_session *session, struct saved_context *saved_out
                                .definition_count = session->routines.definition_count,
                                .old_catalogs = session->transaction.old_catalogs,
                                .pending_keys = session->foreign_keys.events.pending,
+                               .triggers = session->foreign_keys.events.triggers,
                                .keys_size = session->foreign_keys.events.keys.size};
     txn_look_again(session->transaction.txn);
     session->routines.saved = saved_out;
     session->transaction.old_catalogs = (struct old_catalogs){0};
     session->foreign_keys.events.pending = BUF_EMPTY;
+    session->foreign_keys.events.triggers = NULL;
 }
 
 void
@@ -68,8 +70,10 @@ saved_context__restore(struct sql_session *session, struct saved_context *saved)
         txn_look_through(session->transaction.txn, saved->snapshot);
     }
     txn_resume_command(session->transaction.txn, saved->command);
+    key_events_forget_pending(&session->foreign_keys.events);
     buf_deinit(&session->foreign_keys.events.pending);
     session->foreign_keys.events.pending = saved->pending_keys;
+    session->foreign_keys.events.triggers = saved->triggers;
     session->transaction.old_catalogs = saved->old_catalogs;
     session->routines.saved = saved->outer;
 }
@@ -78,4 +82,10 @@ size_t
 saved_context_keys_size(const struct sql_session *session)
 {
     return session->routines.saved != NULL ? session->routines.saved->keys_size : 0;
+}
+
+const struct saved_context *
+saved_context_innermost(const struct sql_session *session)
+{
+    return session->routines.saved;
 }

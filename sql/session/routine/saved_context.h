@@ -7,7 +7,7 @@
  *
  * Promises: after a restore the statement reads as it did at the save. Vacuum keeps the rows of
  *           a saved snapshot. The statements in between check only the foreign keys of their
- *           own rows.
+ *           own rows, and fire only their own triggers.
  * Thread:   the session's. Saved contexts nest.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -22,8 +22,9 @@ struct saved_context {
     struct catalog *catalog; /* a reference */
     uint64_t catalog_seen, definition_count;
     struct old_catalogs old_catalogs;
-    struct buf pending_keys; /* key_events.pending */
-    size_t keys_size;        /* of key_events.keys */
+    struct buf pending_keys;        /* key_events.pending */
+    struct trigger_queue *triggers; /* key_events.triggers */
+    size_t keys_size;               /* of key_events.keys */
 };
 
 void saved_context__save(struct sql_session *session, struct saved_context *saved_out);
@@ -33,3 +34,5 @@ void saved_context__look_back(struct sql_session *session, struct catalog *catal
 void saved_context__look_ahead(struct sql_session *session);
 /* Returns how many bytes of key_events.keys belong to the statements around the running one. */
 size_t saved_context_keys_size(const struct sql_session *session);
+/* Returns the context of the statement around the running one, or NULL. */
+const struct saved_context *saved_context_innermost(const struct sql_session *session);

@@ -626,7 +626,7 @@ lab_copy(struct lab_session *session, const char *text, const char *data, size_t
         size_t size = data == NULL ? 0 : strlen(data);
         for (size_t at = 0; result.state == SQL_COPY_IN && at < size; at += piece) {
             struct slice part = slice_make(data + at, MIN(piece, size - at));
-            sql_copy_data(session->session, part, &result);
+            sql_copy_data(session->session, part, &session->sink, &result);
         }
         if (result.state == SQL_COPY_IN) {
             sql_copy_end(session->session, data == NULL ? "no data" : NULL, &session->sink,

@@ -47,7 +47,8 @@ body__not_built__0a000(void **state)
         expect_block(&f->a, bodies[i], "0A000");
     }
     expect_state(&f->a, "DO LANGUAGE plperl ''", "0A000");
-    expect_state(&f->a, "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS ''", "0A000");
+    expect_state(&f->a, "CREATE FUNCTION f() RETURNS event_trigger LANGUAGE plpgsql AS ''",
+                 "0A000");
 }
 
 /* Goal: the parser survives the end of the text, and a missing byte, at any place. */

@@ -155,7 +155,6 @@ static const char *const missing_functions[] = {
     "function pg_get_statisticsobjdef_columns(oid) does not exist",
     "cannot cast type int2vector to smallint[]",
     "subscripts of arrays are not supported",
-    "function pg_get_triggerdef(oid, boolean) does not exist", /* \d with triggers */
     "operator does not exist: text[] || text[]",
     "function pg_get_function_result(oid) does not exist",  /* \df */
     "function pg_tablespace_location(oid) does not exist",  /* \db */

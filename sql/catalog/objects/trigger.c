@@ -1,0 +1,274 @@
+/* trigger.c: see trigger.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/trigger.h"
+#include "base/arena_text.h"
+#include "base/release.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
+#include "sql/catalog/views/view_writer.h"
+#include "sql/catalog/views/views.h"
+#include "sql/types/array.h"
+
+#define TRIGGERS_SINCE RELEASE_NUMBER(0, 6, 1)
+
+const char *
+trigger_event_name(enum trigger_type event)
+{
+    return event == TRIGGER_INSERT   ? "INSERT"
+           : event == TRIGGER_DELETE ? "DELETE"
+           : event == TRIGGER_UPDATE ? "UPDATE"
+                                     : "TRUNCATE";
+}
+
+const struct trigger_def *
+trigger_by_name(const struct table_def *table, const char *name)
+{
+    const struct trigger_def *trigger = table->triggers;
+    while (trigger != NULL && strcmp(trigger->name, name) != 0) {
+        trigger = trigger->next;
+    }
+    return trigger;
+}
+
+const struct trigger_def *
+trigger_by_id(const struct table_def *table, struct object_id id)
+{
+    const struct trigger_def *trigger = table->triggers;
+    while (trigger != NULL && trigger->id.v != id.v) {
+        trigger = trigger->next;
+    }
+    return trigger;
+}
+
+enum status
+trigger_refuse_name(struct sql_context *cx, const char *name, const struct table_def *table)
+{
+    bool exists = trigger_by_name(table, name) != NULL;
+    return diag_fail(cx->diag, STATUS_INVALID,
+                     exists ? SQLSTATE_DUPLICATE_OBJECT : SQLSTATE_UNDEFINED_OBJECT,
+                     exists ? "trigger \"%s\" for relation \"%s\" already exists"
+                            : "trigger \"%s\" for table \"%s\" does not exist",
+                     name, table->name);
+}
+
+bool
+table_has_trigger(const struct table_def *table, unsigned type)
+{
+    const struct trigger_def *trigger = table->triggers;
+    while (trigger != NULL && (trigger->type & type) != type) {
+        trigger = trigger->next;
+    }
+    return trigger != NULL;
+}
+
+/* ---- reading ---- */
+
+static struct trigger_def *
+read_trigger(struct arena *arena, const struct value *v)
+{
+    struct trigger_def *trigger = arena_new(arena, struct trigger_def);
+    struct array columns = array_open(TYPE_INT2VECTOR, v[COL_RUSTYDB_TRIGGER_TGATTR].bytes);
+    const struct value *condition = &v[COL_RUSTYDB_TRIGGER_TGQUAL];
+    const struct slice name = v[COL_RUSTYDB_TRIGGER_TGNAME].bytes;
+    unsigned argument_count = (unsigned)v[COL_RUSTYDB_TRIGGER_TGNARGS].i16;
+    *trigger = (struct trigger_def){
+        .id = {v[COL_RUSTYDB_TRIGGER_OID].u32},
+        .table = {v[COL_RUSTYDB_TRIGGER_TGRELID].u32},
+        .name = arena_strndup(arena, name.data, name.size),
+        .function = v[COL_RUSTYDB_TRIGGER_TGFOID].u32,
+        .type = (unsigned)v[COL_RUSTYDB_TRIGGER_TGTYPE].i16,
+        .mode = v[COL_RUSTYDB_TRIGGER_TGENABLED].b,
+        .columns = arena_array(arena, uint16_t, columns.count + 1),
+        .argument_count = argument_count,
+        .arguments = arena_array(arena, const char *, argument_count + 1),
+        .condition = condition->is_null
+                         ? NULL
+                         : arena_strndup(arena, condition->bytes.data, condition->bytes.size),
+    };
+    for (struct value column; array_next(&columns, &column);) {
+        trigger->columns[trigger->column_count++] = (uint16_t)column.i16;
+    }
+    const char *at = (const char *)arena_copy(arena, v[COL_RUSTYDB_TRIGGER_TGARGS].bytes).data;
+    for (unsigned i = 0; i < argument_count; i++, at += strlen(at) + 1) {
+        trigger->arguments[i] = at;
+    }
+    return trigger;
+}
+
+static enum status
+read_triggers(struct sql_context *cx, uint32_t index, uint32_t key, struct arena *arena,
+              struct trigger_def **list_out)
+{
+    struct catalog_scan scan;
+    bool found;
+    enum status status;
+    *list_out = NULL;
+    TRY(catalog__has_table(cx, RUSTYDB_TRIGGER_OID, &found));
+    if (!found) {
+        return STATUS_OK;
+    }
+    TRY(catalog__scan(cx, index, &(struct value){.u32 = key}, 1, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        struct trigger_def *trigger = read_trigger(arena, scan.values);
+        *list_out = trigger;
+        list_out = &trigger->next;
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog__load_triggers(struct sql_context *cx, struct cached_table *table)
+{
+    return read_triggers(cx, TRIGGER_TABLE_INDEX, table->def.id.v, &table->arena,
+                         &table->def.triggers);
+}
+
+enum status
+catalog__find_trigger(struct sql_context *cx, uint32_t id, struct trigger_def **trigger_out)
+{
+    return read_triggers(cx, TRIGGER_OID_INDEX, id, cx->arena, trigger_out);
+}
+
+enum status
+catalog_triggers_over(struct sql_context *cx, struct object_id relation, unsigned attribute_no,
+                      struct trigger_def **list_out)
+{
+    struct buf ids = BUF_EMPTY;
+    uint32_t last = 0;
+    *list_out = NULL;
+    enum status status = catalog__readers_of(cx, PG_TRIGGER_OID, relation, attribute_no, &ids);
+    for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(struct object_id); i++) {
+        if (catalog__id_at(&ids, i).v != last) {
+            last = catalog__id_at(&ids, i).v;
+            status = catalog__find_trigger(cx, last, list_out);
+            list_out = *list_out != NULL ? &(*list_out)->next : list_out;
+        }
+    }
+    buf_deinit(&ids);
+    return status;
+}
+
+/* `v` is a row of rustydb_trigger. */
+static void
+add_view_row(struct view_rows *rows, const struct value *v)
+{
+    struct value *row = view_rows_add(rows);
+    row[COL_PG_TRIGGER_OID] = v[COL_RUSTYDB_TRIGGER_OID];
+    row[COL_PG_TRIGGER_TGRELID] = v[COL_RUSTYDB_TRIGGER_TGRELID];
+    row[COL_PG_TRIGGER_TGNAME] = v[COL_RUSTYDB_TRIGGER_TGNAME];
+    row[COL_PG_TRIGGER_TGFOID] = v[COL_RUSTYDB_TRIGGER_TGFOID];
+    row[COL_PG_TRIGGER_TGTYPE] = v[COL_RUSTYDB_TRIGGER_TGTYPE];
+    row[COL_PG_TRIGGER_TGENABLED] = v[COL_RUSTYDB_TRIGGER_TGENABLED];
+    row[COL_PG_TRIGGER_TGNARGS] = v[COL_RUSTYDB_TRIGGER_TGNARGS];
+    row[COL_PG_TRIGGER_TGATTR] = v[COL_RUSTYDB_TRIGGER_TGATTR];
+    row[COL_PG_TRIGGER_TGARGS] = v[COL_RUSTYDB_TRIGGER_TGARGS];
+    row[COL_PG_TRIGGER_TGQUAL] = v[COL_RUSTYDB_TRIGGER_TGQUAL];
+    row[COL_PG_TRIGGER_TGPARENTID] = row[COL_PG_TRIGGER_TGCONSTRRELID] = value_oid(0);
+    row[COL_PG_TRIGGER_TGCONSTRINDID] = row[COL_PG_TRIGGER_TGCONSTRAINT] = value_oid(0);
+    row[COL_PG_TRIGGER_TGISINTERNAL] = row[COL_PG_TRIGGER_TGDEFERRABLE] = value_bool(false);
+    row[COL_PG_TRIGGER_TGINITDEFERRED] = value_bool(false);
+    row[COL_PG_TRIGGER_TGOLDTABLE] = row[COL_PG_TRIGGER_TGNEWTABLE] = value_text(NULL);
+}
+
+/* pg_trigger is no query over rustydb_trigger, because that is missing until finalize. */
+enum status
+view_triggers(const struct table_def *table, struct sql_context *cx, struct value **values_out,
+              unsigned *row_count_out)
+{
+    struct view_rows rows;
+    struct catalog_scan scan;
+    bool found;
+    view_rows_init(&rows, table, cx);
+    TRY(catalog__has_table(cx, RUSTYDB_TRIGGER_OID, &found));
+    if (found) {
+        enum status status;
+        TRY(catalog__scan_all(cx, RUSTYDB_TRIGGER_OID, &scan));
+        while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+            add_view_row(&rows, catalog__scan_copy(cx, &scan));
+        }
+        catalog__scan_close(&scan);
+        TRY(status);
+    }
+    return view_rows_give(&rows, values_out, row_count_out);
+}
+
+/* ---- writing ---- */
+
+enum status
+catalog_require_triggers(struct sql_context *cx, const char *what)
+{
+    bool has;
+    TRY(catalog__has_table(cx, RUSTYDB_TRIGGER_OID, &has));
+    if (has) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "%s needs cluster version %s", what, release_text(TRIGGERS_SINCE).text);
+    diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
+    return STATUS_UNSUPPORTED;
+}
+
+static enum status
+delete_rows(struct sql_context *cx, struct object_id id, bool with_needs)
+{
+    struct value key = value_oid(id.v);
+    TRY(catalog__delete_where(cx, TRIGGER_OID_INDEX, &key, 1));
+    TRY(with_needs ? catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1) : STATUS_OK);
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog_drop_trigger(struct sql_context *cx, struct object_id id)
+{
+    TRY(catalog__drop_comments(cx, id.v));
+    return delete_rows(cx, id, true);
+}
+
+static struct value
+column_list(struct arena *arena, const struct trigger_def *trigger)
+{
+    struct arena_text text = {0};
+    for (unsigned i = 0; i < trigger->column_count; i++) {
+        arena_text_add(arena, &text, "%s%u", i == 0 ? "" : " ", trigger->columns[i]);
+    }
+    return value_array(arena, TYPE_INT2VECTOR, arena_text_get(&text));
+}
+
+/* Each argument ends with a zero byte. */
+static struct value
+argument_list(struct arena *arena, const struct trigger_def *trigger)
+{
+    struct buf bytes = BUF_EMPTY;
+    for (unsigned i = 0; i < trigger->argument_count; i++) {
+        buf_append(&bytes, trigger->arguments[i], strlen(trigger->arguments[i]) + 1);
+    }
+    const struct value list = {.bytes = arena_copy(arena, buf_slice(&bytes))};
+    buf_deinit(&bytes);
+    return list;
+}
+
+enum status
+catalog_put_trigger(struct sql_context *cx, const struct trigger_def *trigger,
+                    const struct buf *needs)
+{
+    struct object_id id = trigger->id;
+    TRY(id.v == 0 ? catalog__part_id(cx, trigger->table, &id)
+                  : delete_rows(cx, id, needs != NULL));
+    const struct value row[] = {
+        [COL_RUSTYDB_TRIGGER_OID] = value_oid(id.v),
+        [COL_RUSTYDB_TRIGGER_TGRELID] = value_oid(trigger->table.v),
+        [COL_RUSTYDB_TRIGGER_TGNAME] = value_text(trigger->name),
+        [COL_RUSTYDB_TRIGGER_TGFOID] = value_oid(trigger->function),
+        [COL_RUSTYDB_TRIGGER_TGTYPE] = value_i16((int)trigger->type),
+        [COL_RUSTYDB_TRIGGER_TGENABLED] = value_char((char)trigger->mode),
+        [COL_RUSTYDB_TRIGGER_TGNARGS] = value_i16((int)trigger->argument_count),
+        [COL_RUSTYDB_TRIGGER_TGATTR] = column_list(cx->arena, trigger),
+        [COL_RUSTYDB_TRIGGER_TGARGS] = argument_list(cx->arena, trigger),
+        [COL_RUSTYDB_TRIGGER_TGQUAL] = value_text(trigger->condition)};
+    TRY(catalog__insert(cx, RUSTYDB_TRIGGER_OID, row));
+    TRY(needs == NULL ? STATUS_OK : catalog__add_needs(cx, PG_TRIGGER_OID, id.v, needs));
+    TRY(catalog__mark_triggers(cx, trigger->table));
+    return catalog__finish_change(cx);
+}

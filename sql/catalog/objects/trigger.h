@@ -1,0 +1,73 @@
+/* trigger.h: stored triggers: rows of rustydb_trigger. They are loaded with their table.
+ *
+ * Thread: the session's.
+ * See:    ADR 0093.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/catalog.h"
+
+enum trigger_type { /* the bits of pg_trigger.tgtype */
+                    TRIGGER_ROW = 1,
+                    TRIGGER_BEFORE = 2,
+                    TRIGGER_INSERT = 4,
+                    TRIGGER_DELETE = 8,
+                    TRIGGER_UPDATE = 16,
+                    TRIGGER_TRUNCATE = 32,
+};
+
+enum trigger_mode { /* pg_trigger.tgenabled */
+                    TRIGGER_ON_ORIGIN = 'O',
+                    TRIGGER_ON_REPLICA = 'R',
+                    TRIGGER_ALWAYS = 'A',
+                    TRIGGER_DISABLED = 'D',
+};
+
+struct trigger_def {
+    struct trigger_def *next;
+    struct object_id id, table;
+    const char *name;
+    uint32_t function;
+    unsigned type; /* bits of enum trigger_type */
+    enum trigger_mode mode;
+    unsigned column_count; /* of UPDATE OF */
+    uint16_t *columns;     /* attribute numbers */
+    unsigned argument_count;
+    const char **arguments;
+    /* WHEN, as a stored query "SELECT FROM table old, table new WHERE condition"
+     * (sql/bind/stored.h), or NULL. */
+    const char *condition;
+};
+
+/* One call of a trigger's function. Rows are by column_no, and NULL if the event has none. */
+struct trigger_call {
+    const struct trigger_def *trigger;
+    const struct table_def *table;
+    enum trigger_type event;
+    const struct value *old, *new;
+    struct arena *arena;
+    struct value *result; /* the row that the function returned, in `arena`; NULL: none */
+};
+
+/* Returns "INSERT", "DELETE", "UPDATE" or "TRUNCATE". */
+const char *trigger_event_name(enum trigger_type event);
+/* These return NULL if the table has no such trigger. */
+const struct trigger_def *trigger_by_name(const struct table_def *table, const char *name);
+const struct trigger_def *trigger_by_id(const struct table_def *table, struct object_id id);
+/* 42710 if the table has a trigger of that name, else 42704. */
+enum status trigger_refuse_name(struct sql_context *cx, const char *name,
+                                const struct table_def *table);
+/* Has the table a trigger with all of these bits, enabled or not? */
+bool table_has_trigger(const struct table_def *table, unsigned type);
+
+/* 0A000 until finalize, because an earlier release would not fire triggers. */
+MUST_CHECK enum status catalog_require_triggers(struct sql_context *cx, const char *what);
+/* Adds the trigger (id 0) or replaces it. `needs`: struct column_need; NULL: they stay. */
+MUST_CHECK enum status catalog_put_trigger(struct sql_context *cx,
+                                           const struct trigger_def *trigger,
+                                           const struct buf *needs);
+MUST_CHECK enum status catalog_drop_trigger(struct sql_context *cx, struct object_id id);
+/* Lists, in cx->arena, the triggers that name the relation, or that column of it. */
+MUST_CHECK enum status catalog_triggers_over(struct sql_context *cx, struct object_id relation,
+                                             unsigned attribute_no,
+                                             struct trigger_def **list_out);

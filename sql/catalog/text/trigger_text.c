@@ -1,0 +1,85 @@
+/* trigger_text.c: pg_get_triggerdef(). SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/trigger.h"
+#include "sql/func/user_function.h"
+
+static void
+append_events(const struct table_def *table, const struct trigger_def *trigger, struct buf *out)
+{
+    const char *separator = " ";
+    buf_append_text(out, (trigger->type & TRIGGER_BEFORE) != 0 ? " BEFORE" : " AFTER");
+    for (unsigned event = TRIGGER_INSERT; event <= TRIGGER_TRUNCATE; event *= 2) {
+        if ((trigger->type & event) == 0) {
+            continue;
+        }
+        buf_printf(out, "%s%s", separator, trigger_event_name(event));
+        separator = " OR ";
+        for (unsigned i = 0; event == TRIGGER_UPDATE && i < trigger->column_count; i++) {
+            buf_append_text(out, i == 0 ? " OF " : ", ");
+            catalog_quote_identifier(table->columns[trigger->columns[i] - 1].name, out);
+        }
+    }
+}
+
+/* The pretty form has no schema where the search path finds the table. */
+static enum status
+append_table(struct sql_context *cx, const struct table_def *table, bool pretty,
+             struct buf *out)
+{
+    const struct table_def *found = NULL;
+    TRY(pretty ? catalog_find_table(cx, NULL, table->name, &found) : STATUS_OK);
+    if (found == NULL || found->id.v != table->id.v) {
+        catalog_quote_identifier(
+            object_is_temporary(table->id) ? "pg_temp" : table->schema_name, out);
+        buf_append_text(out, ".");
+    }
+    catalog_quote_identifier(table->name, out);
+    return STATUS_OK;
+}
+
+static enum status
+append_call(struct sql_context *cx, const struct trigger_def *trigger, struct buf *out)
+{
+    struct user_function *function;
+    TRY(user_function_get(cx, trigger->function, &function));
+    buf_append_text(out, " EXECUTE FUNCTION ");
+    TRY(user_function_show(cx, function, false, out));
+    buf_append_text(out, "(");
+    for (unsigned i = 0; i < trigger->argument_count; i++) {
+        buf_append_text(out, i == 0 ? "'" : ", '");
+        for (const char *at = trigger->arguments[i]; *at != '\0'; at++) {
+            buf_append(out, "'", *at == '\'');
+            buf_append(out, at, 1);
+        }
+        buf_append_text(out, "'");
+    }
+    buf_append_text(out, ")");
+    return STATUS_OK;
+}
+
+enum status
+catalog__trigger_text(struct sql_context *cx, uint32_t oid, bool pretty, struct buf *out,
+                      bool *found_out)
+{
+    struct trigger_def *trigger;
+    const struct table_def *table;
+    TRY(catalog__find_trigger(cx, oid, &trigger));
+    *found_out = trigger != NULL;
+    if (trigger == NULL) {
+        return STATUS_OK;
+    }
+    TRY(catalog_table_by_id(cx, trigger->table, &table));
+    buf_append_text(out, "CREATE TRIGGER ");
+    catalog_quote_identifier(trigger->name, out);
+    append_events(table, trigger, out);
+    buf_append_text(out, " ON ");
+    TRY(append_table(cx, table, pretty, out));
+    buf_printf(out, " FOR EACH %s", (trigger->type & TRIGGER_ROW) != 0 ? "ROW" : "STATEMENT");
+    if (trigger->condition != NULL) {
+        buf_append_text(out, " WHEN (");
+        TRY(cx->catalog->catalogs->show_expression(cx, table, trigger->condition, pretty, out));
+        buf_append_text(out, ")");
+    }
+    return append_call(cx, trigger, out);
+}

@@ -1,0 +1,303 @@
+/* trigger.c: CREATE, ALTER and DROP TRIGGER. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/trigger.h"
+#include "sql/bind/stored.h"
+#include "sql/bind/tree_walk.h"
+#include "sql/catalog/access/access.h"
+#include "sql/catalog/objects/functions.h"
+#include "sql/define/locked_names.h"
+#include "sql/define/table/table.h"
+#include "sql/session/notice.h"
+#include "sql/session/statements.h"
+#include "sql/types/postgres_names.h"
+
+static enum status
+unsupported(struct sql_context *cx, const char *message)
+{
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED, "%s",
+                     message);
+}
+
+/* Looks again after the wait, in which the name may have gone to another relation. */
+static enum status
+lock_table(struct sql_session *session, const struct ast_relation *name, uint32_t right,
+           enum table_lock_mode mode, const struct table_def **table_out)
+{
+    struct sql_context *cx = session_context(session);
+    for (uint32_t locked = 0;; locked = (*table_out)->id.v) {
+        TRY(catalog_get_table(cx, name->schema, name->name, table_out));
+        const struct table_def *table = *table_out;
+        if (table->id.v < CATALOG_OBJECT_ID_END) {
+            return access_deny(cx, "permission denied: \"%s\" is a system catalog",
+                               table->name);
+        }
+        TRY(access_require(cx, ACL_RELATION, table->id.v, right));
+        if (table->id.v == locked) {
+            return STATUS_OK;
+        }
+        TRY(ddl_lock(session, table->id, mode));
+    }
+}
+
+static enum status
+check_table(struct sql_context *cx, const struct table_def *table, unsigned type)
+{
+    if (table->kind == RELATION_VIEW && (type & (TRIGGER_ROW | TRIGGER_TRUNCATE)) == 0) {
+        return unsupported(cx, "a trigger on a view is not supported");
+    }
+    if (table->kind == RELATION_VIEW) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE, "\"%s\" is a view",
+                  table->name);
+        diag_detail(cx->diag, "Views cannot have %s triggers.",
+                    (type & TRIGGER_ROW) != 0 ? "row-level BEFORE or AFTER" : "TRUNCATE");
+        return STATUS_INVALID;
+    }
+    if (table->kind != RELATION_TABLE) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "relation \"%s\" cannot have triggers", table->name);
+    }
+    if ((type & TRIGGER_ROW) != 0 && (type & TRIGGER_TRUNCATE) != 0) {
+        return unsupported(cx, "TRUNCATE FOR EACH ROW triggers are not supported");
+    }
+    return (type & TRIGGER_ROW) != 0 && (table->partitioning != NULL || table->parent.v != 0)
+               ? unsupported(cx, "a row trigger on a partitioned table or a partition is not "
+                                 "supported")
+               : STATUS_OK;
+}
+
+/* ---- WHEN ---- */
+
+struct condition_check {
+    const struct table_def *table;
+    unsigned type;
+    const char *fault; /* the first; NULL: none */
+    bool has_subquery;
+};
+
+/* expr_visit_fn. Range 0 is OLD, and range 1 is NEW. */
+static void
+check_column(void *arg, struct expr *expr, unsigned depth)
+{
+    struct condition_check *check = arg;
+    UNUSED(depth);
+    if (expr->kind != EXPR_COLUMN || check->fault != NULL) {
+        return;
+    }
+    bool is_new = expr->column.range_no == 1;
+    unsigned no = expr->column.column_no;
+    if ((check->type & TRIGGER_ROW) == 0) {
+        check->fault = "statement trigger's WHEN condition cannot reference column values";
+    } else if (!is_new && (check->type & TRIGGER_INSERT) != 0) {
+        check->fault = "INSERT trigger's WHEN condition cannot reference OLD values";
+    } else if (is_new && (check->type & TRIGGER_DELETE) != 0) {
+        check->fault = "DELETE trigger's WHEN condition cannot reference NEW values";
+    } else if (is_new && (check->type & TRIGGER_BEFORE) != 0 &&
+               no < check->table->column_count && check->table->columns[no].generated) {
+        check->fault = "BEFORE trigger's WHEN condition cannot reference NEW generated columns";
+    }
+}
+
+/* query_visit_fn */
+static void
+note_subquery(void *check, struct query *query)
+{
+    UNUSED(query);
+    ((struct condition_check *)check)->has_subquery = true;
+}
+
+static enum status
+store_condition(struct sql_context *cx, const struct ast_trigger *ast,
+                const struct table_def *table, struct trigger_def *trigger, struct buf *needs)
+{
+    struct ast_from old = {.kind = AST_FROM_TABLE, .table = ast->table}, new = old;
+    struct ast_from *from[] = {&old, &new};
+    struct condition_check check = {.table = table, .type = trigger->type};
+    struct query *query;
+    old.alias = old.table.alias = "old";
+    new.alias = new.table.alias = "new";
+    const struct ast_statement select = {
+        .kind = AST_SELECT, .select = {.from = {2, from}, .where = ast->condition}};
+    TRY(bind_query(cx, &select, NULL, &query));
+    expr_each_query(query->where, note_subquery, &check);
+    if (check.has_subquery) {
+        return unsupported(cx, "cannot use subquery in trigger WHEN condition");
+    }
+    expr_walk(query->where, 0, check_column, &check);
+    if (check.fault != NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION, "%s",
+                         check.fault);
+    }
+    return stored_make_query(cx, query, &trigger->condition, needs);
+}
+
+/* ---- CREATE ---- */
+
+static enum status
+find_function(struct sql_context *cx, const struct ast_relation *name, uint32_t *oid_out)
+{
+    const struct function_search search = {.schema = name->schema, .name = name->name};
+    struct user_function *function;
+    TRY(catalog_find_functions(cx, &search, &function));
+    function = user_function_like(function, &(struct func){0});
+    const char *written = name->schema == NULL
+                              ? name->name
+                              : arena_printf(cx->arena, "%s.%s", name->schema, name->name);
+    if (function == NULL && postgres_has(POSTGRES_FUNCTION, name->schema, name->name)) {
+        return unsupported(
+            cx,
+            arena_printf(cx->arena, "%s() as a trigger function is not supported", written));
+    }
+    if (function == NULL) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_FUNCTION,
+                         "function %s() does not exist", written);
+    }
+    *oid_out = function->func.oid;
+    TRY(access_require(cx, ACL_FUNCTION, *oid_out, RIGHT_EXECUTE));
+    return function->func.result == TYPE_TRIGGER
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
+                           "function %s must return type trigger", written);
+}
+
+static enum status
+read_columns(struct sql_context *cx, const struct ast_name_list *names,
+             const struct table_def *table, struct trigger_def *trigger, struct buf *needs)
+{
+    bool *is_named = arena_array(cx->arena, bool, table->column_count + 1);
+    trigger->columns = arena_array(cx->arena, uint16_t, names->count + 1);
+    for (unsigned i = 0; i < names->count; i++) {
+        const char *name = names->items[i].name;
+        unsigned no = ddl_column_no(table, name);
+        if (no == table->column_count) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_COLUMN,
+                             "column \"%s\" of relation \"%s\" does not exist", name,
+                             table->name);
+        }
+        if (is_named[no]) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
+                             "column \"%s\" specified more than once", name);
+        }
+        is_named[no] = true;
+        trigger->columns[trigger->column_count++] = (uint16_t)(no + 1);
+        buf_append(needs, &(struct column_need){table->id, no + 1}, sizeof(struct column_need));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+create_trigger(struct sql_context *cx, const struct ast_trigger *ast,
+               const struct table_def *table, struct buf *needs)
+{
+    const struct trigger_def *old = trigger_by_name(table, ast->name);
+    struct trigger_def trigger = {
+        .id = old != NULL ? old->id : (struct object_id){0},
+        .table = table->id,
+        .name = ast->name,
+        .type = ast->type,
+        .mode = TRIGGER_ON_ORIGIN,
+        .argument_count = ast->arguments.count,
+        .arguments = arena_array(cx->arena, const char *, ast->arguments.count + 1)};
+    if (trigger.argument_count > INT16_MAX) {
+        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+                         "a trigger cannot have more than %d arguments", INT16_MAX);
+    }
+    for (unsigned i = 0; i < trigger.argument_count; i++) {
+        const char *argument = ast->arguments.items[i].name;
+        trigger.arguments[i] = argument != NULL ? argument : "";
+    }
+    TRY(ast->condition == NULL ? STATUS_OK : store_condition(cx, ast, table, &trigger, needs));
+    TRY(find_function(cx, &ast->function, &trigger.function));
+    if (old != NULL && !ast->or_replace) {
+        return trigger_refuse_name(cx, ast->name, table);
+    }
+    TRY(read_columns(cx, &ast->columns, table, &trigger, needs));
+    return catalog_put_trigger(cx, &trigger, needs);
+}
+
+enum status
+statement_create_trigger(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                         struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    struct sql_context *cx = session_context(session);
+    const struct ast_trigger *ast = &run->compiled->ast->trigger;
+    const struct table_def *table;
+    struct buf needs = BUF_EMPTY;
+    TRY(catalog_require_triggers(cx, "CREATE TRIGGER"));
+    TRY(lock_table(session, &ast->table, RIGHT_TRIGGER, TABLE_LOCK_SHARE_ROW_EXCLUSIVE,
+                   &table));
+    TRY(check_table(cx, table, ast->type));
+    enum status status = create_trigger(cx, ast, table, &needs);
+    buf_deinit(&needs);
+    return status;
+}
+
+/* ---- ALTER and DROP ---- */
+
+enum status
+statement_alter_trigger(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                        struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    struct sql_context *cx = session_context(session);
+    const struct ast_trigger *ast = &run->compiled->ast->trigger;
+    const struct table_def *table;
+    TRY(lock_table(session, &ast->table, RIGHT_OWNER, TABLE_LOCK_ACCESS_EXCLUSIVE, &table));
+    const struct trigger_def *old = trigger_by_name(table, ast->name);
+    if (old == NULL) {
+        return trigger_refuse_name(cx, ast->name, table);
+    }
+    const struct trigger_def *namesake = trigger_by_name(table, ast->new_name);
+    if (namesake != NULL) {
+        return namesake == old ? STATUS_OK : trigger_refuse_name(cx, ast->new_name, table);
+    }
+    struct trigger_def trigger = *old;
+    trigger.name = ast->new_name;
+    return catalog_put_trigger(cx, &trigger, NULL);
+}
+
+/* *missing_out names the first part of the trigger's name that does not exist, or is NULL. */
+static enum status
+find_missing(struct sql_context *cx, const struct ast_trigger *ast, const char **missing_out)
+{
+    const struct ast_relation *name = &ast->table;
+    const struct table_def *table = NULL;
+    uint32_t schema = SCHEMA_PUBLIC; /* any but none */
+    TRY(name->schema == NULL ? STATUS_OK : catalog_schema_id(cx, name->schema, &schema));
+    TRY(schema == 0 ? STATUS_OK : catalog_find_table(cx, name->schema, name->name, &table));
+    const char *written = name->schema == NULL
+                              ? name->name
+                              : arena_printf(cx->arena, "%s.%s", name->schema, name->name);
+    *missing_out =
+        schema == 0     ? arena_printf(cx->arena, "schema \"%s\"", name->schema)
+        : table == NULL ? arena_printf(cx->arena, "relation \"%s\"", written)
+        : trigger_by_name(table, ast->name) == NULL
+            ? arena_printf(cx->arena, "trigger \"%s\" for relation \"%s\"", ast->name, written)
+            : NULL;
+    return STATUS_OK;
+}
+
+enum status
+statement_drop_trigger(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                       struct sql_result *result)
+{
+    UNUSED(result);
+    struct sql_context *cx = session_context(session);
+    const struct ast_trigger *ast = &run->compiled->ast->trigger;
+    const struct table_def *table;
+    const char *missing = NULL;
+    TRY(ast->if_exists ? find_missing(cx, ast, &missing) : STATUS_OK);
+    if (missing != NULL) {
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS, "%s does not exist, skipping",
+                       missing);
+        return STATUS_OK;
+    }
+    TRY(lock_table(session, &ast->table, RIGHT_OWNER, TABLE_LOCK_ACCESS_EXCLUSIVE, &table));
+    const struct trigger_def *trigger = trigger_by_name(table, ast->name);
+    if (trigger != NULL) {
+        return catalog_drop_trigger(cx, trigger->id);
+    }
+    return ast->if_exists ? statement_drop_trigger(session, run, sink, result)
+                          : trigger_refuse_name(cx, ast->name, table);
+}

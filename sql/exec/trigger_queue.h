@@ -1,0 +1,36 @@
+/* trigger_queue.h: the AFTER triggers that a statement has still to fire, with their rows.
+ *
+ * Promises: they fire in the order in which they were added. Each knows its place among the
+ *           statement's key events, because PostgreSQL has both in one queue. The actions of
+ *           foreign keys belong to the statement: they add to its queue, and do not repeat its
+ *           statement triggers.
+ * Owns:     copies of the rows; beyond work_mem they are in a temporary file. The queue is
+ *           cx->key_events->triggers, which is NULL until a statement changes a table that has
+ *           triggers.
+ * Thread:   the session's.
+ * Fails:    53100 and 53400 of the file, and what the functions run into.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/objects/trigger.h"
+
+struct trigger_queue;
+
+#define TRIGGER_QUEUE_EMPTY SIZE_MAX
+
+/* Notes that the statement changes the table in this way. Returns false if it did so before. */
+bool trigger_queue_begin(struct sql_context *cx, struct object_id table,
+                         enum trigger_type event);
+/* Cancels the AFTER STATEMENT triggers of this change that wait, so that they can come last. */
+void trigger_queue_cancel_statement(struct sql_context *cx, struct object_id table,
+                                    enum trigger_type event);
+/* The call comes after the first `keys_size` bytes of key_events.pending. */
+MUST_CHECK enum status trigger_queue_add(struct sql_context *cx,
+                                         const struct trigger_call *call, size_t keys_size);
+/* Gives that size for the first call, or TRIGGER_QUEUE_EMPTY. */
+MUST_CHECK enum status trigger_queue_peek(struct sql_context *cx, size_t *keys_size_out);
+/* Removes the call that trigger_queue_peek() has seen, and makes it. Uses cx->arena. */
+MUST_CHECK enum status trigger_queue_fire(struct sql_context *cx);
+/* Does the statement change the table? `queue` may be NULL. */
+bool trigger_queue_has_table(const struct trigger_queue *queue, struct object_id table);
+void trigger_queue_delete(struct trigger_queue *queue); /* NULL is fine */

@@ -1,0 +1,306 @@
+/* triggers.c: see triggers.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/triggers.h"
+#include "sql/bind/stored.h"
+#include "sql/exec/key_events.h"
+#include "sql/exec/trigger_queue.h"
+#include "sql/func/func_session.h"
+
+#include <stdlib.h>
+
+/* PostgreSQL enforces foreign keys by triggers whose names begin like this. */
+#define KEY_TRIGGER_NAME "RI_ConstraintTrigger_"
+#define EVENTS (TRIGGER_INSERT | TRIGGER_DELETE | TRIGGER_UPDATE | TRIGGER_TRUNCATE)
+
+struct armed_trigger {
+    const struct trigger_def *def;
+    unsigned type;        /* without TRIGGER_UPDATE if no column of UPDATE OF is set */
+    struct px *condition; /* over OLD and NEW, side by side; NULL: none, or not planned yet */
+    struct execution *ex; /* of the condition */
+};
+
+/* ---- opening ---- */
+
+/* A generated column is set with those that it reads, and by any BEFORE ROW trigger. */
+static enum status
+is_set(struct sql_context *cx, const struct table_def *table, const bool *is_assigned,
+       unsigned no, bool *is_set_out)
+{
+    struct expr *expr;
+    struct stored_expr reads;
+    *is_set_out = is_assigned[no];
+    if (*is_set_out || !table->columns[no].generated) {
+        return STATUS_OK;
+    }
+    *is_set_out = table_has_trigger(table, TRIGGER_ROW | TRIGGER_BEFORE | TRIGGER_UPDATE);
+    TRY(stored_bind(cx, table->columns[no].default_sql, table, &expr));
+    stored_find_columns(cx->arena, expr, table, &reads);
+    for (unsigned i = 0; i < reads.column_count; i++) {
+        *is_set_out |= is_assigned[reads.attributes[i] - 1];
+    }
+    return STATUS_OK;
+}
+
+enum status
+triggers__open(struct sql_context *cx, const struct table_def *table, const bool *is_assigned,
+               struct triggers **triggers_out)
+{
+    unsigned count = 0;
+    *triggers_out = NULL;
+    for (const struct trigger_def *one = table->triggers; one != NULL; one = one->next) {
+        count++;
+    }
+    if (count == 0) {
+        return STATUS_OK;
+    }
+    struct triggers *t = *triggers_out = calloc(1, sizeof(*t));
+    ASSERT(t != NULL);
+    t->table = table;
+    arena_init(&t->arena);
+    t->armed = arena_array(&t->arena, struct armed_trigger, count);
+    for (const struct trigger_def *one = table->triggers; one != NULL; one = one->next) {
+        bool matches = one->column_count == 0;
+        for (unsigned i = 0; is_assigned != NULL && !matches && i < one->column_count; i++) {
+            TRY(is_set(cx, table, is_assigned, one->columns[i] - 1U, &matches));
+        }
+        t->armed[t->count++] = (struct armed_trigger){
+            .def = one, .type = matches ? one->type : one->type & ~(unsigned)TRIGGER_UPDATE};
+    }
+    return STATUS_OK;
+}
+
+void
+triggers__close(struct triggers *t)
+{
+    if (t == NULL) {
+        return;
+    }
+    for (unsigned i = 0; i < t->count; i++) {
+        execution_close(t->armed[i].ex);
+    }
+    scratch__deinit(&t->scratch);
+    arena_deinit(&t->arena);
+    free(t);
+}
+
+/* ---- which fire ---- */
+
+static bool
+is_due(const struct armed_trigger *armed, const struct sql_context *cx, unsigned type)
+{
+    enum trigger_mode mode = armed->def->mode;
+    return (armed->type & (type | TRIGGER_ROW | TRIGGER_BEFORE)) == type &&
+           (mode == TRIGGER_ALWAYS ||
+            mode == (sql_acts_as_replica(cx) ? TRIGGER_ON_REPLICA : TRIGGER_ON_ORIGIN));
+}
+
+bool
+triggers__fire(const struct triggers *t, const struct sql_context *cx, unsigned type)
+{
+    bool fires = false;
+    for (unsigned i = 0; !fires && i < t->count; i++) {
+        fires = is_due(&t->armed[i], cx, type);
+    }
+    return fires;
+}
+
+static enum status
+plan_condition(struct triggers *t, const struct sql_context *cx, struct armed_trigger *armed)
+{
+    struct sql_context lasting = *cx;
+    struct query *query;
+    struct px_scope scope;
+    lasting.arena = &t->arena;
+    TRY(stored_bind_condition(&lasting, armed->def->condition, &query));
+    TRY(plan_over_two_rows(&lasting, t->table, query->where, &scope));
+    armed->condition = scope.px;
+    armed->ex = execution__make(NULL, scope.plan);
+    return STATUS_OK;
+}
+
+static enum status
+test_condition(struct triggers *t, struct sql_context *cx, struct armed_trigger *armed,
+               bool *holds_out)
+{
+    *holds_out = true;
+    if (armed->def->condition == NULL) {
+        return STATUS_OK;
+    }
+    TRY(armed->condition == NULL ? plan_condition(t, cx, armed) : STATUS_OK);
+    struct arena *arena = &t->scratch.arena;
+    unsigned count = t->table->column_count;
+    struct batch both = {.row_count = 1,
+                         .column_count = 2 * count,
+                         .columns = arena_array(arena, struct vector, 2 * count + 1)};
+    for (unsigned i = 0; i < armed->condition->slot_count; i++) {
+        unsigned slot = armed->condition->slots[i], no = slot < count ? slot : slot - count;
+        both.columns[slot] =
+            vector__borrow(t->table->columns[no].type, &(slot < count ? t->old : t->new)[no]);
+    }
+    execution__renew(armed->ex, cx);
+    return px__holds(armed->ex, armed->condition, &both, arena, holds_out);
+}
+
+/* Makes the call that is due for the event in `type`. call_out->trigger is NULL if none is. */
+static enum status
+prepare_call(struct triggers *t, struct sql_context *cx, struct armed_trigger *armed,
+             unsigned type, struct trigger_call *call_out)
+{
+    bool fires = is_due(armed, cx, type);
+    TRY(fires ? test_condition(t, cx, armed, &fires) : STATUS_OK);
+    *call_out = (struct trigger_call){.trigger = fires ? armed->def : NULL,
+                                      .table = t->table,
+                                      .event = type & EVENTS,
+                                      .old = t->old,
+                                      .new = t->new,
+                                      .arena = &t->scratch.arena};
+    return STATUS_OK;
+}
+
+/* ---- statements ---- */
+
+/* TRUNCATE has no queue: it calls its AFTER triggers itself, once all tables are empty. */
+static enum status
+fire_for_statement(struct triggers *t, struct sql_context *cx, unsigned type)
+{
+    scratch__reset(&t->scratch);
+    t->old = t->new = NULL;
+    for (unsigned i = 0; i < t->count; i++) {
+        struct trigger_call call;
+        TRY(prepare_call(t, cx, &t->armed[i], type, &call));
+        if (call.trigger != NULL) {
+            TRY((type & (TRIGGER_BEFORE | TRIGGER_TRUNCATE)) != 0
+                    ? cx->session_hooks->call_trigger(cx, &call)
+                    : trigger_queue_add(cx, &call, cx->key_events->pending.size));
+        }
+    }
+    return STATUS_OK;
+}
+
+static const enum trigger_type statement_order[] = {TRIGGER_INSERT, TRIGGER_UPDATE,
+                                                    TRIGGER_DELETE};
+
+enum status
+triggers__begin(struct triggers *t, struct sql_context *cx, unsigned events)
+{
+    for (size_t i = 0; t != NULL && i < ARRAY_SIZE(statement_order); i++) {
+        enum trigger_type event = statement_order[i];
+        if ((events & event) != 0 && trigger_queue_begin(cx, t->table->id, event)) {
+            TRY(fire_for_statement(t, cx, TRIGGER_BEFORE | event));
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+triggers__end(struct triggers *t, struct sql_context *cx, unsigned events)
+{
+    for (size_t i = ARRAY_SIZE(statement_order); t != NULL && i > 0; i--) {
+        enum trigger_type event = statement_order[i - 1];
+        if ((events & event) != 0) {
+            trigger_queue_cancel_statement(cx, t->table->id, event);
+            TRY(fire_for_statement(t, cx, event));
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+triggers_fire_truncate(struct sql_context *cx, const struct table_def *table, bool is_before)
+{
+    struct triggers *t;
+    enum status status = triggers__open(cx, table, NULL, &t);
+    if (status == STATUS_OK && t != NULL) {
+        status = fire_for_statement(t, cx, TRIGGER_TRUNCATE | (is_before ? TRIGGER_BEFORE : 0));
+    }
+    triggers__close(t);
+    return status;
+}
+
+/* ---- rows ---- */
+
+static enum status
+read_row(struct triggers *t, struct sql_context *cx, const struct row_writer *writer,
+         struct value **row_out)
+{
+    struct arena *arena = &t->scratch.arena;
+    struct value *row = *row_out = arena_array(arena, struct value, t->table->column_count + 1);
+    for (unsigned i = 0; i < t->table->column_count; i++) {
+        TRY(row_writer__value(writer, cx, i, arena, &row[i]));
+    }
+    return STATUS_OK;
+}
+
+enum status
+triggers__next_row(struct triggers *t, struct sql_context *cx, enum trigger_type event,
+                   const struct row_writer *old)
+{
+    scratch__reset(&t->scratch);
+    t->old = t->new = NULL;
+    t->keys_size = cx->key_events->pending.size;
+    bool is_read = old != NULL && (triggers__fire(t, cx, TRIGGER_ROW | event) ||
+                                   triggers__fire(t, cx, TRIGGER_ROW | TRIGGER_BEFORE | event));
+    return is_read ? read_row(t, cx, old, &t->old) : STATUS_OK;
+}
+
+/* A long value that the trigger has left alone stays in its stored form. */
+static void
+take_result(struct triggers *t, struct value *row, struct row_writer *writer)
+{
+    for (unsigned i = 0; i < t->table->column_count; i++) {
+        const struct column_def *column = &t->table->columns[i];
+        if (column->dropped || column->generated) {
+            row[i] = (struct value){.is_null = true};
+        } else if (column->type->physical != PHYSICAL_BYTES || row[i].is_null ||
+                   t->new[i].is_null || !slice_equal(row[i].bytes, t->new[i].bytes)) {
+            row_writer__set_value(writer, i, &row[i]);
+        }
+    }
+    t->new = row;
+}
+
+enum status
+triggers__before_row(struct triggers *t, struct sql_context *cx, enum trigger_type event,
+                     struct row_writer *new, bool *goes_on_out)
+{
+    unsigned type = TRIGGER_ROW | TRIGGER_BEFORE | event;
+    *goes_on_out = true;
+    if (new != NULL && triggers__fire(t, cx, type)) {
+        TRY(read_row(t, cx, new, &t->new));
+        for (unsigned i = 0; i < t->table->column_count; i++) {
+            t->new[i].is_null |= t->table->columns[i].generated; /* they are computed later */
+        }
+    }
+    for (unsigned i = 0; *goes_on_out && i < t->count; i++) {
+        struct trigger_call call;
+        TRY(prepare_call(t, cx, &t->armed[i], type, &call));
+        if (call.trigger == NULL) {
+            continue;
+        }
+        TRY(cx->session_hooks->call_trigger(cx, &call));
+        *goes_on_out = call.result != NULL;
+        if (*goes_on_out && new != NULL) {
+            take_result(t, call.result, new);
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+triggers__after_row(struct triggers *t, struct sql_context *cx, enum trigger_type event,
+                    const struct row_writer *new)
+{
+    if (!triggers__fire(t, cx, TRIGGER_ROW | event)) {
+        return STATUS_OK;
+    }
+    TRY(new != NULL ? read_row(t, cx, new, &t->new) : STATUS_OK);
+    for (unsigned i = 0; i < t->count; i++) {
+        struct trigger_call call;
+        TRY(prepare_call(t, cx, &t->armed[i], TRIGGER_ROW | event, &call));
+        if (call.trigger != NULL) {
+            bool precedes_keys = strcmp(call.trigger->name, KEY_TRIGGER_NAME) < 0;
+            TRY(trigger_queue_add(cx, &call,
+                                  precedes_keys ? t->keys_size : cx->key_events->pending.size));
+        }
+    }
+    return STATUS_OK;
+}

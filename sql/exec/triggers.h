@@ -1,0 +1,54 @@
+/* triggers.h: the triggers of a table, as one operator that changes it fires them.
+ *
+ * Promises: they fire by name. BEFORE triggers run at once, and AFTER triggers go to the
+ *           statement's queue (trigger_queue.h) if their WHEN holds. A table without triggers
+ *           has NULL for its `struct triggers`, which the calls for rows do not take.
+ * Owns:     the rows `old` and `new`, until the next call of triggers__next_row().
+ * Thread:   the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/objects/trigger.h"
+#include "sql/exec/exec_internal.h"
+
+struct armed_trigger;
+
+struct triggers {
+    const struct table_def *table;
+    struct arena arena;
+    unsigned count;
+    struct armed_trigger *armed;
+    struct scratch scratch;
+    struct value *old, *new; /* by column_no, with plain values; NULL: there is no such row */
+    size_t keys_size;        /* of key_events.pending before the row was changed */
+};
+
+/* `is_assigned` says by column_no what an UPDATE sets, and may be NULL for other changes.
+ * *triggers_out must be closed after a failure, too. */
+MUST_CHECK enum status triggers__open(struct sql_context *cx, const struct table_def *table,
+                                      const bool *is_assigned, struct triggers **triggers_out);
+void triggers__close(struct triggers *triggers);
+
+/* `events` has a bit of enum trigger_type for each kind of change that the statement makes.
+ * Only the first triggers__begin() of a statement fires triggers. */
+MUST_CHECK enum status triggers__begin(struct triggers *triggers, struct sql_context *cx,
+                                       unsigned events);
+MUST_CHECK enum status triggers__end(struct triggers *triggers, struct sql_context *cx,
+                                     unsigned events);
+
+/* Is a trigger of exactly this level and timing enabled for the event in `type`? */
+bool triggers__fire(const struct triggers *triggers, const struct sql_context *cx,
+                    unsigned type);
+/* Begins a row. `old` holds the row that is updated or deleted, and is NULL for a new one. */
+MUST_CHECK enum status triggers__next_row(struct triggers *triggers, struct sql_context *cx,
+                                          enum trigger_type event,
+                                          const struct row_writer *old);
+/* `new` holds the new row, which the triggers may change; NULL for DELETE. *goes_on_out false:
+ * one of them wants the row to be left alone. */
+MUST_CHECK enum status triggers__before_row(struct triggers *triggers, struct sql_context *cx,
+                                            enum trigger_type event, struct row_writer *new,
+                                            bool *goes_on_out);
+/* Once the row is written and its key events are noted. */
+MUST_CHECK enum status triggers__after_row(struct triggers *triggers, struct sql_context *cx,
+                                           enum trigger_type event,
+                                           const struct row_writer *new);

@@ -1,0 +1,126 @@
+-- CREATE, ALTER, DROP and COMMENT ON TRIGGER; the catalogs, dependencies and privileges.
+CREATE TABLE t (a int PRIMARY KEY, b text, "C c" int, g int GENERATED ALWAYS AS (a * 2) STORED);
+CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+CREATE FUNCTION plain() RETURNS int LANGUAGE sql AS 'SELECT 1';
+CREATE FUNCTION is_big(int) RETURNS bool LANGUAGE sql AS 'SELECT $1 > 10';
+CREATE VIEW v AS SELECT 1 AS a;
+CREATE SEQUENCE s;
+CREATE TRIGGER one BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION f();
+CREATE TRIGGER "Two" AFTER UPDATE OF b, "C c" OR DELETE OR INSERT ON t FOR ROW EXECUTE PROCEDURE f('it''s', 5, '', word, 1.50);
+CREATE TRIGGER three AFTER TRUNCATE OR UPDATE ON t EXECUTE FUNCTION public.f();
+CREATE TRIGGER four BEFORE UPDATE ON t FOR EACH ROW WHEN (OLD.b IS DISTINCT FROM NEW.b AND is_big(NEW.a)) EXECUTE FUNCTION f();
+CREATE TRIGGER five AFTER UPDATE ON t FOR EACH ROW WHEN (OLD.* IS DISTINCT FROM NEW.*) EXECUTE FUNCTION f();
+CREATE TRIGGER six BEFORE DELETE ON t WHEN (pg_trigger_depth() < 1) EXECUTE FUNCTION f();
+SELECT tgname, tgrelid::regclass, tgfoid::regproc, tgtype, tgenabled, tgisinternal, tgnargs, tgattr, tgargs, tgqual IS NULL,
+  tgparentid, tgconstraint, tgoldtable FROM pg_trigger WHERE tgrelid = 't'::regclass ORDER BY 1;
+SELECT pg_get_triggerdef(oid), pg_get_triggerdef(oid, true) FROM pg_trigger WHERE tgrelid = 't'::regclass ORDER BY tgname;
+SELECT pg_get_triggerdef(0), relhastriggers FROM pg_class WHERE oid = 't'::regclass;
+SELECT trigger_name, event_manipulation, event_object_table, action_order, action_condition, action_statement,
+  action_orientation, action_timing FROM information_schema.triggers ORDER BY 1, 2;
+SELECT trigger_name, event_object_column FROM information_schema.triggered_update_columns ORDER BY 1, 2;
+SELECT refclassid::regclass::text, refobjsubid, deptype FROM pg_depend
+  WHERE classid = 'pg_trigger'::regclass AND objid IN (SELECT oid FROM pg_trigger WHERE tgname IN ('Two', 'four')) ORDER BY 1, 2, 3;
+ALTER TABLE t DISABLE TRIGGER one, ENABLE REPLICA TRIGGER three, ENABLE ALWAYS TRIGGER four;
+ALTER TABLE t DISABLE TRIGGER nosuch;
+ALTER TABLE t RENAME b TO bb;
+\d t
+\df f
+\sf f
+ALTER TABLE t DISABLE TRIGGER USER;
+SELECT DISTINCT tgenabled FROM pg_trigger WHERE tgrelid = 't'::regclass;
+ALTER TABLE t ENABLE TRIGGER ALL;
+SELECT DISTINCT tgenabled FROM pg_trigger WHERE tgrelid = 't'::regclass;
+COMMENT ON TRIGGER one ON t IS 'the first';
+COMMENT ON TRIGGER nosuch ON t IS 'x';
+ALTER TRIGGER one ON t RENAME TO three;
+ALTER TRIGGER nosuch ON t RENAME TO x;
+ALTER TRIGGER one ON t RENAME TO uno;
+CREATE TRIGGER uno AFTER DELETE ON t EXECUTE FUNCTION f();
+CREATE OR REPLACE TRIGGER uno AFTER DELETE ON t EXECUTE FUNCTION f('new');
+SELECT pg_get_triggerdef(oid), obj_description(oid, 'pg_trigger') FROM pg_trigger WHERE tgname = 'uno';
+
+-- Bad input.
+\set VERBOSITY sqlstate
+CREATE TRIGGER x BEFORE INSERT ON nosuch EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE INSERT ON t EXECUTE FUNCTION nosuch();
+CREATE TRIGGER x BEFORE INSERT ON t EXECUTE FUNCTION plain();
+CREATE TRIGGER x BEFORE INSERT ON pg_class EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE INSERT ON s EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE INSERT ON v FOR EACH ROW EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE TRUNCATE ON v EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE TRUNCATE ON t FOR EACH ROW EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE UPDATE OF nosuch ON t EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE UPDATE OF a, a ON t EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE INSERT ON t FOR EACH ROW WHEN (OLD.a > 0) EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE DELETE ON t FOR EACH ROW WHEN (NEW.a > 0) EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE UPDATE ON t WHEN (NEW.a > 0) EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE UPDATE ON t FOR EACH ROW WHEN (NEW.g > 0) EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE UPDATE ON t FOR EACH ROW WHEN (NEW IS NULL) EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE UPDATE ON t FOR EACH ROW WHEN (a > 0) EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE UPDATE ON t FOR EACH ROW WHEN (NEW.a) EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE UPDATE ON t FOR EACH ROW WHEN (NEW.a IN (SELECT 1)) EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE UPDATE ON t FOR EACH ROW WHEN (max(NEW.a) > 0) EXECUTE FUNCTION f();
+CREATE TRIGGER x BEFORE UPDATE ON t FOR EACH ROW WHEN (NEW.a = $1) EXECUTE FUNCTION f();
+CREATE FUNCTION x() RETURNS trigger LANGUAGE sql AS 'SELECT 1';
+CREATE FUNCTION x(int) RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+CREATE FUNCTION x(trigger) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+CREATE FUNCTION x() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN; END';
+CREATE TABLE x (a trigger);
+CREATE TABLE x AS SELECT f();
+CREATE VIEW x AS SELECT f();
+SELECT f();
+SELECT 'x'::trigger;
+DROP TRIGGER nosuch ON t;
+DROP TRIGGER uno ON nosuch;
+\set VERBOSITY default
+
+-- Dependencies.
+DROP FUNCTION is_big;
+ALTER TABLE t DROP COLUMN "C c";
+ALTER TABLE t ALTER "C c" TYPE bigint;
+ALTER TABLE t DROP COLUMN "C c" CASCADE;
+DROP FUNCTION is_big CASCADE;
+SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE tgrelid = 't'::regclass ORDER BY tgname;
+DROP TRIGGER five ON t;
+DROP TRIGGER IF EXISTS five ON t;
+DROP TRIGGER IF EXISTS six ON public.t;
+DROP TRIGGER three ON t CASCADE;
+DROP FUNCTION f;
+CREATE SCHEMA elsewhere;
+CREATE FUNCTION elsewhere.f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+CREATE TRIGGER far BEFORE INSERT ON t EXECUTE FUNCTION elsewhere.f();
+SELECT pg_get_triggerdef(oid, true) FROM pg_trigger WHERE tgname = 'far';
+DROP SCHEMA elsewhere CASCADE;
+BEGIN;
+CREATE TRIGGER undone BEFORE INSERT ON t EXECUTE FUNCTION f();
+ROLLBACK;
+SELECT tgname FROM pg_trigger WHERE tgrelid = 't'::regclass;
+
+-- Privileges.
+CREATE ROLE trigger_user;
+SET ROLE trigger_user;
+CREATE TRIGGER mine BEFORE INSERT ON t EXECUTE FUNCTION f();
+SET session_replication_role = replica;
+SELECT set_config('session_replication_role', 'replica', true);
+SELECT count(*) FROM information_schema.triggers;
+RESET ROLE;
+GRANT TRIGGER, INSERT ON t TO trigger_user;
+SET ROLE trigger_user;
+CREATE TRIGGER mine BEFORE INSERT ON t EXECUTE FUNCTION f();
+ALTER TRIGGER mine ON t RENAME TO x;
+ALTER TABLE t DISABLE TRIGGER mine;
+\set VERBOSITY sqlstate
+DROP TRIGGER mine ON t;
+\set VERBOSITY default
+RESET ROLE;
+REVOKE EXECUTE ON FUNCTION f FROM PUBLIC;
+SET ROLE trigger_user;
+CREATE TRIGGER more BEFORE INSERT ON t EXECUTE FUNCTION f();
+INSERT INTO t VALUES (1);
+RESET ROLE;
+DROP TABLE t;
+SELECT count(*) FROM pg_trigger WHERE NOT tgisinternal;
+DROP FUNCTION f, plain;
+DROP VIEW v;
+DROP SEQUENCE s;
+DROP ROLE trigger_user;

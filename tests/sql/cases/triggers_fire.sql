@@ -1,0 +1,228 @@
+-- What triggers see and change, and the order in which they fire.
+CREATE FUNCTION say() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  RAISE NOTICE '% % % % on %: % -> %', TG_NAME, TG_WHEN, TG_LEVEL, TG_OP, TG_TABLE_NAME, OLD, NEW;
+  RETURN CASE WHEN TG_OP = 'DELETE' THEN OLD ELSE NEW END;
+END $$;
+CREATE PROCEDURE watch(name text) LANGUAGE plpgsql AS $$
+BEGIN
+  EXECUTE format('CREATE TRIGGER bs BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON %I EXECUTE FUNCTION say()', name);
+  EXECUTE format('CREATE TRIGGER br BEFORE INSERT OR UPDATE OR DELETE ON %I FOR EACH ROW EXECUTE FUNCTION say()', name);
+  EXECUTE format('CREATE TRIGGER ar AFTER INSERT OR UPDATE OR DELETE ON %I FOR EACH ROW EXECUTE FUNCTION say()', name);
+  EXECUTE format('CREATE TRIGGER az AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON %I EXECUTE FUNCTION say()', name);
+END $$;
+CREATE TABLE t (a int PRIMARY KEY, gone int, b varchar(5) DEFAULT 'd', g int GENERATED ALWAYS AS (a * 2) STORED);
+ALTER TABLE t DROP gone;
+CALL watch('t');
+INSERT INTO t VALUES (1), (2);
+UPDATE t SET a = a + 10 RETURNING *;
+UPDATE t SET a = 0 WHERE false;
+DELETE FROM t WHERE a = 11 RETURNING *;
+INSERT INTO t VALUES (12, 'x'), (13, 'y') ON CONFLICT (a) DO UPDATE SET b = excluded.b RETURNING *;
+INSERT INTO t VALUES (12, 'x') ON CONFLICT DO NOTHING;
+MERGE INTO t USING (VALUES (12), (13), (14)) s (a) ON t.a = s.a
+  WHEN MATCHED AND s.a = 12 THEN DELETE WHEN MATCHED THEN UPDATE SET b = 'm' WHEN NOT MATCHED THEN INSERT VALUES (s.a);
+COPY t (a) FROM STDIN;
+20
+21
+\.
+WITH i AS (INSERT INTO t VALUES (30) RETURNING a) INSERT INTO t SELECT a + 1 FROM i;
+WITH d AS (DELETE FROM t WHERE a >= 30 RETURNING a) SELECT count(*) FROM d;
+CREATE VIEW v AS SELECT a FROM t;
+INSERT INTO v VALUES (40);
+DROP VIEW v;
+PREPARE p(int) AS UPDATE t SET b = 'p' WHERE a = $1;
+EXECUTE p(20);
+EXECUTE p(21);
+ALTER TABLE t DISABLE TRIGGER br, ENABLE REPLICA TRIGGER bs, ENABLE ALWAYS TRIGGER az;
+EXECUTE p(20);
+SET session_replication_role = replica;
+EXECUTE p(20);
+RESET session_replication_role;
+ALTER TABLE t ENABLE TRIGGER ALL;
+ALTER TABLE t ADD c float DEFAULT floor(random()), ALTER b TYPE varchar(6);
+EXECUTE p(20);
+TRUNCATE t;
+DROP TABLE t;
+
+-- BEFORE triggers change and skip rows; constraints, row security and RETURNING see the result.
+CREATE TABLE t (a int PRIMARY KEY, b varchar(5) NOT NULL, n int CHECK (n < 100), g int GENERATED ALWAYS AS (n + 1) STORED);
+CREATE FUNCTION edit() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  IF coalesce(NEW.a, OLD.a) % 5 = 0 THEN RETURN NULL; END IF;
+  IF TG_OP = 'DELETE' THEN RETURN OLD; END IF;
+  NEW.b := coalesce(NEW.b, '') || TG_ARGV[0];
+  NEW.n := coalesce(NEW.n, 0) + NEW.a;
+  NEW.g := -1;
+  RETURN NEW;
+END $$;
+CREATE TRIGGER e2 BEFORE INSERT OR UPDATE OR DELETE ON t FOR EACH ROW EXECUTE FUNCTION edit('y');
+CREATE TRIGGER e1 BEFORE INSERT ON t FOR EACH ROW WHEN (NEW.a > 2) EXECUTE FUNCTION edit('x');
+INSERT INTO t (a) SELECT generate_series(1, 6) RETURNING *;
+INSERT INTO t VALUES (7, 'long');
+INSERT INTO t VALUES (77);
+UPDATE t SET a = a + 1 WHERE a IN (4, 6) RETURNING *, t;
+INSERT INTO t VALUES (1), (2) ON CONFLICT (a) DO UPDATE SET a = t.a * 5 - 4 + t.a / 2 * 4, b = excluded.b RETURNING *;
+COPY t (a) FROM STDIN;
+10
+11
+12
+\.
+COPY t (a) FROM STDIN;
+15
+12
+\.
+MERGE INTO t USING (VALUES (3), (20)) s (a) ON t.a = s.a WHEN MATCHED THEN UPDATE SET a = 25 WHEN NOT MATCHED THEN INSERT VALUES (s.a);
+SET session_replication_role = replica;
+INSERT INTO t VALUES (5, 'raw');
+RESET session_replication_role;
+DELETE FROM t WHERE a < 7 RETURNING a;
+SELECT * FROM t ORDER BY a;
+CREATE ROLE trigger_user;
+GRANT ALL ON t TO trigger_user;
+ALTER TABLE t ENABLE ROW LEVEL SECURITY;
+CREATE POLICY small ON t USING (n < 50);
+SET ROLE trigger_user;
+INSERT INTO t (a) VALUES (21) RETURNING n;
+INSERT INTO t (a, n) VALUES (31, 0);
+RESET ROLE;
+CREATE TRIGGER of_b AFTER UPDATE OF b ON t FOR EACH ROW EXECUTE FUNCTION say();
+CREATE TRIGGER of_g AFTER UPDATE OF g ON t EXECUTE FUNCTION say();
+CREATE TRIGGER differs AFTER UPDATE ON t FOR EACH ROW WHEN (OLD.* IS DISTINCT FROM NEW.*) EXECUTE FUNCTION say();
+UPDATE t SET a = a WHERE a = 7;
+DROP TRIGGER e2 ON t;
+UPDATE t SET b = b WHERE a = 7;
+UPDATE t SET n = 1 WHERE a = 7;
+DROP TABLE t;
+DROP ROLE trigger_user;
+
+-- The variables, also for a temporary table.
+CREATE TEMP TABLE t (a serial, b text);
+CREATE FUNCTION vars() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE r record;
+BEGIN
+  RAISE NOTICE '% % % % % % % %', TG_RELID::regclass, TG_RELNAME, TG_NARGS, TG_ARGV, TG_ARGV[1], OLD.a, OLD IS NULL, pg_trigger_depth();
+  RAISE NOTICE '% %', to_jsonb(NEW), row_to_json(OLD);
+  IF TG_LEVEL = 'ROW' THEN
+    EXECUTE 'SELECT $1 + 1 AS n' INTO r USING NEW.a;
+    SELECT currval('t_a_seq') || '/' || r.n || '/' || count(*) INTO NEW.b FROM t;
+  END IF;
+  RETURN NEW;
+END $$;
+CREATE TRIGGER s BEFORE INSERT ON t EXECUTE FUNCTION vars();
+CREATE TRIGGER r BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION vars(one, 2);
+INSERT INTO t (b) SELECT 'x' FROM generate_series(1, 2) RETURNING *;
+DROP TABLE t;
+CREATE TABLE t (a serial, b text);
+CREATE TRIGGER r BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION vars();
+INSERT INTO t VALUES (DEFAULT), (DEFAULT) RETURNING *;
+DROP TRIGGER r ON t;
+
+-- What a function may return.
+CREATE FUNCTION give() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  IF NEW.b = 'row' THEN RETURN ROW(7, 'made'::text);
+  ELSIF NEW.b = 'short' THEN RETURN ROW(7);
+  ELSIF NEW.b = 'types' THEN RETURN ROW('x'::text, 1);
+  ELSIF NEW.b = 'scalar' THEN RETURN 1;
+  ELSIF NEW.b = 'old' THEN RETURN OLD;
+  ELSIF NEW.b = 'field' THEN NEW.nosuch := 1;
+  ELSIF NEW.b = 'raise' THEN RAISE EXCEPTION 'no';
+  END IF;
+END $$;
+CREATE TRIGGER r BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION give();
+INSERT INTO t VALUES (1, 'row') RETURNING *;
+INSERT INTO t VALUES (1, 'short');
+INSERT INTO t VALUES (1, 'types');
+INSERT INTO t VALUES (1, 'scalar');
+INSERT INTO t VALUES (1, 'old');
+\set VERBOSITY terse
+INSERT INTO t VALUES (1, 'field');
+\set VERBOSITY default
+INSERT INTO t VALUES (1, 'raise');
+INSERT INTO t VALUES (1, 'none');
+DROP TRIGGER r ON t;
+
+-- Functions that change the table.
+CREATE FUNCTION run() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  EXECUTE TG_ARGV[0] USING NEW, OLD;
+  RETURN coalesce(NEW, OLD);
+END $$;
+CREATE TRIGGER r AFTER INSERT ON t FOR EACH ROW WHEN (NEW.a BETWEEN 10 AND 13) EXECUTE FUNCTION run('INSERT INTO t VALUES (($1).a + 1, pg_trigger_depth())');
+INSERT INTO t VALUES (10, 'top') RETURNING *;
+SELECT * FROM t WHERE a >= 10 ORDER BY a;
+\set VERBOSITY sqlstate
+CREATE OR REPLACE TRIGGER r AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION run('INSERT INTO t VALUES (0)');
+INSERT INTO t VALUES (0);
+CREATE OR REPLACE TRIGGER r BEFORE INSERT ON t EXECUTE FUNCTION run('INSERT INTO t VALUES (0)');
+INSERT INTO t VALUES (0);
+CREATE OR REPLACE TRIGGER r AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION run('ALTER TABLE t ADD c int');
+INSERT INTO t VALUES (0);
+CREATE OR REPLACE TRIGGER r BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION run('DROP TABLE t');
+INSERT INTO t VALUES (0);
+CREATE OR REPLACE TRIGGER r AFTER INSERT ON t EXECUTE FUNCTION run('TRUNCATE t');
+INSERT INTO t VALUES (0);
+\set VERBOSITY terse
+CREATE OR REPLACE TRIGGER r AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION run('CREATE TABLE IF NOT EXISTS made (a int)');
+INSERT INTO t VALUES (0), (0);
+DROP TABLE made;
+CREATE OR REPLACE TRIGGER r BEFORE UPDATE OR DELETE ON t FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION run('UPDATE t SET b = ''inner'' WHERE a = 11');
+UPDATE t SET b = 'outer' WHERE a = 11;
+DELETE FROM t WHERE a = 11;
+DELETE FROM t WHERE a IN (10, 11);
+\set VERBOSITY default
+DROP TRIGGER r ON t;
+CREATE TRIGGER r AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION say();
+DO $$
+BEGIN
+  BEGIN
+    INSERT INTO t SELECT 1 / (2 - i) FROM generate_series(1, 2) i;
+  EXCEPTION WHEN division_by_zero THEN RAISE NOTICE 'caught';
+  END;
+  INSERT INTO t VALUES (50);
+  RAISE NOTICE 'after';
+END $$;
+DROP TABLE t;
+
+-- Foreign keys: their checks come first, and their actions belong to the statement.
+CREATE TABLE parent (id int PRIMARY KEY, up int REFERENCES parent ON DELETE CASCADE);
+CREATE TABLE child (id int REFERENCES parent ON DELETE CASCADE ON UPDATE SET NULL);
+INSERT INTO parent VALUES (1, NULL), (2, 1), (3, 2), (4, NULL), (5, NULL);
+INSERT INTO child VALUES (1), (3), (4), (5);
+CALL watch('parent');
+CALL watch('child');
+DELETE FROM parent WHERE id = 1;
+UPDATE parent SET id = id + 10;
+INSERT INTO child VALUES (14), (99);
+CREATE TRIGGER "A" AFTER INSERT ON child FOR EACH ROW EXECUTE FUNCTION run('INSERT INTO parent VALUES (($1).id)');
+INSERT INTO child VALUES (99);
+SET session_replication_role = replica;
+INSERT INTO child VALUES (100);
+DELETE FROM parent;
+RESET session_replication_role;
+SELECT * FROM child ORDER BY 1;
+TRUNCATE parent CASCADE;
+DROP TABLE child, parent;
+
+-- More pending rows than work_mem holds, and long values.
+CREATE TABLE t (a int, b text);
+CREATE TABLE audit (n serial, a int, old text, new text);
+CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  INSERT INTO audit (a, old, new) VALUES (NEW.a, md5(OLD.b), md5(NEW.b));
+  RETURN NEW;
+END $$;
+CREATE TRIGGER r AFTER INSERT OR UPDATE ON t FOR EACH ROW EXECUTE FUNCTION audit();
+SET work_mem = '64kB';
+INSERT INTO t SELECT i, repeat(i::text, 20) FROM generate_series(1, 3000) i;
+SELECT count(*), bool_and(n = a), bool_and(new = md5(repeat(a::text, 20))) FROM audit;
+TRUNCATE t, audit;
+CREATE TRIGGER q BEFORE UPDATE ON t FOR EACH ROW EXECUTE FUNCTION audit();
+INSERT INTO t SELECT 1, string_agg(md5(i::text), '') FROM generate_series(1, 5000) i;
+UPDATE t SET a = 2 RETURNING md5(b);
+UPDATE t SET a = 3, b = b || 'x' RETURNING md5(b);
+SELECT a, old, new FROM audit ORDER BY n;
+DROP TABLE t, audit;
+DROP FUNCTION say, edit, vars, give, run, audit;
+DROP PROCEDURE watch;
