@@ -188,20 +188,24 @@ is_in_array(const struct expr *any, const struct expr *given)
 /* ---- all ---- */
 static bool implied_by_one(const struct expr *wanted, const struct expr *given);
 
-/* Each value of the list would do. */
+/* Each value of IN would do, or one value of NOT IN does. */
 static bool
 implied_by_list(const struct expr *wanted, const struct expr *list)
 {
     struct expr equal = {.kind = EXPR_FUNC, .type = TYPE_BOOL, .typmod = -1, .arg_count = 2};
+    struct expr *operand = &equal;
+    const struct expr unequal = {
+        .kind = EXPR_NOT, .type = TYPE_BOOL, .typmod = -1, .arg_count = 1, .args = &operand};
+    bool is_negated = list->op.negated;
     equal.op.func = list->op.func;
     for (unsigned i = 1; i < list->arg_count; i++) {
         struct expr *args[] = {list->args[0], list->args[i]};
         equal.args = args;
-        if (!implied_by_one(wanted, &equal)) {
-            return false;
+        if (implied_by_one(wanted, is_negated ? &unequal : &equal) == is_negated) {
+            return is_negated;
         }
     }
-    return list->arg_count > 1;
+    return !is_negated && list->arg_count > 1;
 }
 
 static bool
@@ -227,7 +231,7 @@ implied_by_one(const struct expr *wanted, const struct expr *given)
     if (is_same_condition(wanted, given) || comparison_implied(wanted, given)) {
         return true;
     }
-    if (given->kind == EXPR_IN_LIST && !given->op.negated && implied_by_list(wanted, given)) {
+    if (given->kind == EXPR_IN_LIST && implied_by_list(wanted, given)) {
         return true;
     }
     switch (wanted->kind) {

@@ -408,8 +408,7 @@ sorts_first(const struct planner *pl)
     bool may_stop = query->limit != NULL || query->is_cursor || pl->parent != NULL;
     bool sorts_again = query->with_ties || query->distinct;
     bool waits = false;
-    if (query->has_set_calls || query->lock_mode != 0 ||
-        query->sort_count == query->implied_sort_count ||
+    if (query->lock_mode != 0 || query->sort_count == query->implied_sort_count ||
         (query->distinct && query->distinct_on_count == 0)) {
         return false;
     }
@@ -419,8 +418,9 @@ sorts_first(const struct planner *pl)
     }
     for (unsigned i = 0; waits && i < query->sort_count; i++) {
         const struct target *target = &query->targets[query->sort_keys[i].target_no];
-        waits = (target->junk && !sorts_again) ||
-                !(expr__is_volatile(target->expr) || expr__locks_rows(target->expr));
+        bool has_effects = expr__is_volatile(target->expr) || expr__locks_rows(target->expr);
+        waits = !expr__has_set_call(target->expr) &&
+                (!has_effects || (target->junk && !sorts_again));
     }
     return waits;
 }
