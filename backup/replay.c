@@ -299,6 +299,9 @@ struct clock_search {
     struct replay_end latest; /* of the entries up to `before`, by date */
     bool is_in_span, span_holds_backup;
     int64_t span_first_us, span_highest_us;
+    uint64_t last_fallen_position;
+    /* The span up to this entry is dated later than an entry behind it; or zeroed. */
+    struct replay_end overdated;
     struct replay_end fallen; /* the span's first entry dated before the target; or zeroed */
 };
 
@@ -348,14 +351,28 @@ warn_of_clock_behind(const struct replay_end *before, const struct replay_end *l
 }
 
 static void
-warn_of_commits_left_out(const struct replay_end *first)
+warn_of_commits_left_out(const struct clock_search *search)
 {
+    const struct replay_end *first = &search->fallen;
     fprintf(stderr,
             "WARNING: the commits from position %" PRIu64
             " on are not restored, although they are dated before the target: a clock "
             "was set back to %s after the target had passed\n"
-            "HINT: To restore them, use --recovery-target-position.\n",
-            first->point.position, replay_time_text(first->last_time_us).text);
+            "HINT: To restore them, use --recovery-target-position %" PRIu64 ".\n",
+            first->point.position, replay_time_text(first->last_time_us).text,
+            search->last_fallen_position);
+}
+
+static void
+warn_of_overdated_commits(const struct clock_search *search)
+{
+    uint64_t last = search->overdated.point.position;
+    fprintf(stderr,
+            "WARNING: the commits after position %" PRIu64 " up to %" PRIu64
+            " are not restored, but may lie before the target: a clock was set back from %s\n"
+            "HINT: To restore them, use --recovery-target-position %" PRIu64 ".\n",
+            search->before.point.position, last,
+            replay_time_text(search->overdated.commit_time_us).text, last);
 }
 
 /* Does `end`, dated before the target, go on from where the dates were before the span?
@@ -380,11 +397,11 @@ note_entry(struct clock_search *search, const struct replay_end *last, struct re
     if (!search->is_in_span && end->commit_time_us <= target_us) {
         search->before = *end;
         search->latest =
-            end->commit_time_us >= search->latest.commit_time_us ? *end : search->latest;
+            end->last_time_us >= search->latest.last_time_us ? *end : search->latest;
         return true;
     }
     if (!search->is_in_span) {
-        if (wall_time_is_future(search->latest.commit_time_us, last->commit_time_us)) {
+        if (search->latest.last_time_us - last->last_time_us > REORDERED_US_MAX) {
             warn_of_clock_behind(&search->latest, last);
         }
         search->is_in_span = true;
@@ -392,6 +409,10 @@ note_entry(struct clock_search *search, const struct replay_end *last, struct re
     }
     search->span_highest_us = MAX(search->span_highest_us, end->commit_time_us);
     if (end->last_time_us > target_us) {
+        if (search->overdated.point.position == 0 &&
+            search->span_first_us - end->last_time_us > REORDERED_US_MAX) {
+            search->overdated = *last;
+        }
         return search->fallen.point.position == 0 ||
                !wall_time_is_future(search->before.commit_time_us, search->fallen.last_time_us);
     }
@@ -410,6 +431,7 @@ note_entry(struct clock_search *search, const struct replay_end *last, struct re
         return true;
     }
     search->fallen = search->fallen.point.position == 0 ? *end : search->fallen;
+    search->last_fallen_position = end->point.position;
     /* Below the dates before the span, the clock may still jump back to them. */
     return !wall_time_is_future(search->before.commit_time_us, search->fallen.last_time_us) ||
            wall_time_is_future(search->before.commit_time_us, end->last_time_us);
@@ -445,7 +467,9 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
         goes_on = status == STATUS_OK && note_entry(&search, &last, &end);
     }
     if (search.fallen.point.position != 0 && !search.span_holds_backup) {
-        warn_of_commits_left_out(&search.fallen);
+        warn_of_commits_left_out(&search);
+    } else if (search.overdated.point.position != 0 && !search.span_holds_backup) {
+        warn_of_overdated_commits(&search);
     }
 }
 

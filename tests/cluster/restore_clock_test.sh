@@ -30,6 +30,10 @@ overshot=$(must "$P" "SELECT now()")
 commit_at 2000 2030 2000
 slight=$(must "$P" "SELECT now()")
 commit_at 3000
+undecided=$(must "$P" "SELECT now()")
+commit_at 6600 3020 4000
+before_step_back=$(must "$P" "SELECT now()")
+commit_at 3970 4000
 wait_for 60 says "$P" "SELECT archived_position = applied_position FROM v_archive_status" t
 stop_all
 rm -r "$DIR"
@@ -46,3 +50,5 @@ restores() {
 restores "$stepwise" 4 "are restored, although they are dated after the target"
 restores "$overshot" 8 "are restored, although they are dated after the target"
 restores "$slight" 9 "are not restored, although they are dated before the target"
+restores "$undecided" 12 "are not restored, but may lie before the target"
+restores "$before_step_back" 16 "are restored, but may lie after the target"
