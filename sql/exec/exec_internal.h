@@ -369,7 +369,10 @@ struct row_writer {
     struct column_value *values; /* by column_no */
     struct buf tuple;
     struct row_checks checks;
-    struct triggers *triggers; /* triggers.h; NULL: the table has none */
+    struct triggers *triggers;        /* triggers.h; NULL: the table has none */
+    struct triggers *source_triggers; /* those of `source` */
+    const bool *is_assigned;          /* by column_no: an UPDATE sets it; NULL: none is set */
+    bool is_routed;                   /* `target` is chosen for the row that is encoded next */
 };
 void row_writer__init(struct row_writer *writer, const struct table_def *table,
                       struct arena *arena);
@@ -398,6 +401,13 @@ void row_writer__load(struct row_writer *writer, struct slice tuple);
 /* The same of a row of `source`, which is the writer's table or one of its partitions. */
 MUST_CHECK enum status row_writer__load_from(struct row_writer *writer, struct object_id source,
                                              struct slice tuple);
+/* Chooses writer->target, whose triggers may still change the row. 23514 if there is none. */
+MUST_CHECK enum status row_writer__route(struct row_writer *writer, struct sql_context *cx);
+/* Is the row still within the bounds of `partition`, in which the writer is about to store it?
+ * 23514 if not. */
+MUST_CHECK enum status row_writer__check_stays(struct row_writer *writer,
+                                               struct sql_context *cx,
+                                               const struct table_def *partition);
 /* Generated columns are computed, NOT NULL is checked (23502), then CHECK (23514). The tuple is
  * one of writer->target, which is where it must be stored. */
 MUST_CHECK enum status row_writer__encode(struct row_writer *writer, struct sql_context *cx,

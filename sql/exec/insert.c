@@ -70,27 +70,30 @@ eval_columns(struct insert_node *insert, const struct batch *in)
                         node->plan->modify.by_row, in, &node->scratch.arena, insert->columns);
 }
 
+/* These take a writer that has its target. */
 /* *goes_on_out false: a trigger leaves out the row that the writer holds. */
 static enum status
 fire_before(struct row_writer *writer, struct sql_context *cx, bool *goes_on_out)
 {
-    TRY(triggers__next_row(writer->triggers, cx, TRIGGER_INSERT, NULL));
-    return triggers__before_row(writer->triggers, cx, TRIGGER_INSERT, writer, goes_on_out);
+    struct triggers *triggers = writer->target->triggers;
+    TRY(triggers__next_row(triggers, cx, TRIGGER_INSERT, NULL));
+    return triggers__before_row(triggers, cx, TRIGGER_INSERT, writer, goes_on_out);
 }
 
 static enum status
 fire_after(struct row_writer *writer, struct sql_context *cx)
 {
+    struct triggers *triggers = writer->target->triggers;
     enum trigger_type event = writer->updates ? TRIGGER_UPDATE : TRIGGER_INSERT;
-    return writer->triggers == NULL ? STATUS_OK
-                                    : triggers__after_row(writer->triggers, cx, event, writer);
+    return triggers == NULL ? STATUS_OK : triggers__after_row(triggers, cx, event, writer);
 }
 
-/* Then each row is written before the next one is made. */
+/* Then the row is written alone: after those before it, and before the next one is made. */
 static bool
 has_row_triggers(const struct row_writer *writer)
 {
-    return writer->triggers != NULL && table_has_trigger(writer->table, TRIGGER_ROW);
+    return writer->target->triggers != NULL &&
+           table_has_trigger(writer->target->table, TRIGGER_ROW);
 }
 
 static enum status
@@ -174,18 +177,24 @@ insert_batch(struct insert_node *insert, const struct batch *in)
     struct node *node = &insert->node;
     struct execution *ex = node->ex;
     const struct table_def *table = node->plan->modify.table;
-    bool fires = has_row_triggers(&insert->writer);
-    bool by_row =
-        node->plan->column_count > 0 &&
-        (fires || row_writer__generates(&insert->writer) || table->partitioning != NULL);
+    bool by_row = node->plan->column_count > 0 &&
+                  (table->triggers != NULL || row_writer__generates(&insert->writer) ||
+                   table->partitioning != NULL);
     scratch__reset(&node->scratch);
     TRY(eval_columns(insert, in));
     for (unsigned row = 0; row < in->row_count; row++) {
         for (unsigned c = 0; c < table->column_count; c++) {
             row_writer__set(&insert->writer, c, &insert->columns[c], row);
         }
-        bool goes_on = true;
-        TRY(fires ? fire_before(&insert->writer, ex->cx, &goes_on) : STATUS_OK);
+        enum status status = table->partitioning == NULL
+                                 ? STATUS_OK
+                                 : row_writer__route(&insert->writer, ex->cx);
+        TRY(status == STATUS_OK ? STATUS_OK : check_those_before(insert, status));
+        bool fires = has_row_triggers(&insert->writer), goes_on = true;
+        if (fires) {
+            TRY(row_batch__flush(&insert->rows, ex->cx));
+            TRY(fire_before(&insert->writer, ex->cx, &goes_on));
+        }
         if (!goes_on) {
             continue;
         }
@@ -364,7 +373,6 @@ row_inserter_open(struct sql_context *cx, const struct table_def *table, const b
                            inserter->check_count);
     *inserter_out = inserter;
     TRY(triggers__open(cx, table, NULL, &inserter->writer.triggers));
-    inserter->by_row |= has_row_triggers(&inserter->writer);
     return triggers__begin(inserter->writer.triggers, cx, TRIGGER_INSERT);
 }
 
@@ -395,7 +403,7 @@ set_given(struct row_inserter *inserter, const struct value *values)
     for (unsigned i = 0; i < writer->table->column_count; i++) {
         if (inserter->given[i]) {
             row_writer__set_value(writer, i, &values[i]);
-        } else if (writer->triggers != NULL && !writer->table->columns[i].dropped) {
+        } else if (writer->target->triggers != NULL && !writer->table->columns[i].dropped) {
             row_writer__set_value(writer, i, &null);
         }
     }
@@ -405,7 +413,6 @@ enum status
 row_inserter_insert(struct row_inserter *inserter, const struct value *values, bool *taken_out)
 {
     struct sql_context *cx = inserter->cx;
-    bool fires = has_row_triggers(&inserter->writer);
     if (row_batch__is_full(&inserter->rows)) {
         TRY(row_inserter_flush(inserter));
     }
@@ -424,7 +431,11 @@ row_inserter_insert(struct row_inserter *inserter, const struct value *values, b
     if (inserter->where != NULL) {
         TRY(apply_where(inserter, taken_out));
     }
-    if (*taken_out && fires) {
+    TRY(*taken_out ? row_writer__route(&inserter->writer, cx) : STATUS_OK);
+    bool fires = *taken_out && has_row_triggers(&inserter->writer);
+    if (fires) {
+        TRY(row_inserter_flush(inserter));
+        inserter->rows.failed = 0;
         TRY(fire_before(&inserter->writer, cx, taken_out));
         inserter->flushed_count += !*taken_out;
     }
@@ -441,7 +452,7 @@ row_inserter_insert(struct row_inserter *inserter, const struct value *values, b
     if (inserter->rows.count == 0) { /* it had long values */
         inserter->flushed_count += before + 1;
     }
-    TRY(inserter->by_row ? row_inserter_flush(inserter) : STATUS_OK);
+    TRY(inserter->by_row || fires ? row_inserter_flush(inserter) : STATUS_OK);
     return fires ? fire_after(&inserter->writer, cx) : STATUS_OK;
 }
 

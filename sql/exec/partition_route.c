@@ -5,6 +5,7 @@
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/stored_value.h"
+#include "sql/exec/triggers.h"
 #include "storage/page/pages_versions.h"
 #include "storage/txn/snapshot.h"
 
@@ -126,7 +127,8 @@ plan_writer(struct sql_context *cx, struct route *route)
         checks[i].condition = route->exprs[i];
     }
     row_writer__set_checks(&route->writer, route->ex, checks, count);
-    return STATUS_OK;
+    return triggers__open_partition(cx, route->router->writer, route->table,
+                                    &route->writer.triggers);
 }
 
 static enum status
@@ -355,9 +357,8 @@ partition_router__admits(struct partition_router *router, bool *admits_out)
 enum status
 partition_router__route(struct partition_router *router, struct row_writer **partition_out)
 {
-    const struct row_writer *writer = router->writer;
     struct value key[PARTITION_KEYS_MAX];
-    TRY(enter(router, writer->table->id, NULL, &router->root));
+    TRY(enter(router, router->writer->table->id, NULL, &router->root));
     struct route *route = router->root;
     while (route->table->partitioning != NULL) {
         TRY(compute_key(route, key));
@@ -368,13 +369,37 @@ partition_router__route(struct partition_router *router, struct row_writer **par
         }
         TRY(enter_partition(&route, no));
     }
+    *partition_out = &route->writer;
+    return STATUS_OK;
+}
+
+void
+partition_router__hand_over(struct row_writer *partition)
+{
+    struct route *route = CONTAINER_OF(partition, struct route, writer);
+    const struct row_writer *writer = route->router->writer;
     for (unsigned i = 0; i < writer->table->column_count; i++) {
         if (route->columns[i] != COLUMN_ABSENT) {
             route->writer.values[route->columns[i]] = writer->values[i];
         }
     }
     route->writer.source = writer->source;
-    *partition_out = &route->writer;
+}
+
+enum status
+partition_router__fits(struct partition_router *router, const struct table_def *partition,
+                       bool *fits_out)
+{
+    struct value key[PARTITION_KEYS_MAX];
+    TRY(partition_router__admits(router, fits_out));
+    struct route *route = router->root;
+    while (*fits_out && route->table->partitioning != NULL) {
+        TRY(compute_key(route, key));
+        int no = partition_find(route->table->partitioning, key);
+        *fits_out = no != PARTITION_NONE;
+        TRY(*fits_out ? enter_partition(&route, no) : STATUS_OK);
+    }
+    *fits_out &= route->table->id.v == partition->id.v;
     return STATUS_OK;
 }
 
@@ -411,6 +436,7 @@ partition_router__load(struct partition_router *router, struct object_id partiti
         }
     }
     writer->source = route->table;
+    writer->source_triggers = route->writer.triggers;
     return STATUS_OK;
 }
 

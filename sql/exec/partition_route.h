@@ -19,9 +19,15 @@ void partition_router__delete(struct partition_router *router); /* NULL is fine 
 /* Is the writer's row within the bounds of its table and of all ancestors? */
 MUST_CHECK enum status partition_router__admits(struct partition_router *router,
                                                 bool *admits_out);
-/* Gives the writer's row to the writer of its partition. 23514 if there is none. */
+/* Finds the writer of the partition for the writer's row. 23514 if there is none. */
 MUST_CHECK enum status partition_router__route(struct partition_router *router,
                                                struct row_writer **partition_out);
+/* Gives that row, as it is now, to the writer that was found. */
+void partition_router__hand_over(struct row_writer *partition);
+/* Does the writer's row belong in `partition`, which is its table or lies below it? */
+MUST_CHECK enum status partition_router__fits(struct partition_router *router,
+                                              const struct table_def *partition,
+                                              bool *fits_out);
 /* The writer takes a stored row of a partition. */
 MUST_CHECK enum status partition_router__load(struct partition_router *router,
                                               struct object_id partition, struct slice tuple);

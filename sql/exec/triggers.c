@@ -1,7 +1,9 @@
 /* triggers.c: see triggers.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/triggers.h"
 #include "sql/bind/stored.h"
+#include "sql/catalog/partition/partition.h"
 #include "sql/exec/key_events.h"
+#include "sql/exec/partition_route.h"
 #include "sql/exec/trigger_queue.h"
 #include "sql/func/func_session.h"
 
@@ -65,6 +67,24 @@ triggers__open(struct sql_context *cx, const struct table_def *table, const bool
         t->armed[t->count++] = (struct armed_trigger){
             .def = one, .type = matches ? one->type : one->type & ~(unsigned)TRIGGER_UPDATE};
     }
+    return STATUS_OK;
+}
+
+enum status
+triggers__open_partition(struct sql_context *cx, const struct row_writer *writer,
+                         const struct table_def *partition, struct triggers **triggers_out)
+{
+    if (partition->triggers == NULL) {
+        *triggers_out = NULL;
+        return STATUS_OK;
+    }
+    const uint16_t *columns = partition_column_map(partition, writer->table, cx->arena);
+    bool *is_assigned = arena_array(cx->arena, bool, partition->column_count + 1);
+    for (unsigned i = 0; writer->is_assigned != NULL && i < partition->column_count; i++) {
+        is_assigned[i] = columns[i] != COLUMN_ABSENT && writer->is_assigned[columns[i]];
+    }
+    TRY(triggers__open(cx, partition, is_assigned, triggers_out));
+    (*triggers_out)->columns = columns;
     return STATUS_OK;
 }
 
@@ -218,6 +238,12 @@ triggers_fire_truncate(struct sql_context *cx, const struct table_def *table, bo
 
 /* ---- rows ---- */
 
+static unsigned
+column_in_writer(const struct triggers *t, unsigned no)
+{
+    return t->columns != NULL ? t->columns[no] : no;
+}
+
 static enum status
 read_row(struct triggers *t, struct sql_context *cx, const struct row_writer *writer,
          struct value **row_out)
@@ -225,7 +251,10 @@ read_row(struct triggers *t, struct sql_context *cx, const struct row_writer *wr
     struct arena *arena = &t->scratch.arena;
     struct value *row = *row_out = arena_array(arena, struct value, t->table->column_count + 1);
     for (unsigned i = 0; i < t->table->column_count; i++) {
-        TRY(row_writer__value(writer, cx, i, arena, &row[i]));
+        row[i].is_null = true;
+        TRY(t->table->columns[i].dropped
+                ? STATUS_OK
+                : row_writer__value(writer, cx, column_in_writer(t, i), arena, &row[i]));
     }
     return STATUS_OK;
 }
@@ -237,8 +266,10 @@ triggers__next_row(struct triggers *t, struct sql_context *cx, enum trigger_type
     scratch__reset(&t->scratch);
     t->old = t->new = NULL;
     t->keys_size = cx->key_events->pending.size;
-    bool is_read = old != NULL && (triggers__fire(t, cx, TRIGGER_ROW | event) ||
-                                   triggers__fire(t, cx, TRIGGER_ROW | TRIGGER_BEFORE | event));
+    /* A row that moves to another partition is deleted here. */
+    bool is_read =
+        old != NULL && (t->columns != NULL || triggers__fire(t, cx, TRIGGER_ROW | event) ||
+                        triggers__fire(t, cx, TRIGGER_ROW | TRIGGER_BEFORE | event));
     return is_read ? read_row(t, cx, old, &t->old) : STATUS_OK;
 }
 
@@ -252,10 +283,29 @@ take_result(struct triggers *t, struct value *row, struct row_writer *writer)
             row[i] = (struct value){.is_null = true};
         } else if (column->type->physical != PHYSICAL_BYTES || row[i].is_null ||
                    t->new[i].is_null || !slice_equal(row[i].bytes, t->new[i].bytes)) {
-            row_writer__set_value(writer, i, &row[i]);
+            row_writer__set_value(writer, column_in_writer(t, i), &row[i]);
         }
     }
     t->new = row;
+}
+
+/* The partition of a new row is chosen before its triggers run. */
+static enum status
+check_stays(const struct triggers *t, struct sql_context *cx, const struct trigger_def *trigger,
+            struct row_writer *writer)
+{
+    bool fits;
+    TRY(partition_router__fits(writer->router, t->table, &fits));
+    if (fits) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "moving row to another partition during a BEFORE FOR EACH ROW trigger is not "
+              "supported");
+    diag_detail(cx->diag,
+                "Before executing trigger \"%s\", the row was to be in partition \"%s.%s\".",
+                trigger->name, t->table->schema_name, t->table->name);
+    return STATUS_UNSUPPORTED;
 }
 
 enum status
@@ -264,6 +314,7 @@ triggers__before_row(struct triggers *t, struct sql_context *cx, enum trigger_ty
 {
     unsigned type = TRIGGER_ROW | TRIGGER_BEFORE | event;
     *goes_on_out = true;
+    t->new = NULL;
     if (new != NULL && triggers__fire(t, cx, type)) {
         TRY(read_row(t, cx, new, &t->new));
         for (unsigned i = 0; i < t->table->column_count; i++) {
@@ -280,9 +331,14 @@ triggers__before_row(struct triggers *t, struct sql_context *cx, enum trigger_ty
         *goes_on_out = call.result != NULL;
         if (*goes_on_out && new != NULL) {
             take_result(t, call.result, new);
+            TRY(event == TRIGGER_INSERT && call.trigger->parent.v != 0
+                    ? check_stays(t, cx, call.trigger, new)
+                    : STATUS_OK);
         }
     }
-    return STATUS_OK;
+    return *goes_on_out && t->new != NULL &&event == TRIGGER_INSERT && t->columns != NULL
+               ? row_writer__check_stays(new, cx, t->table)
+               : STATUS_OK;
 }
 
 enum status
@@ -292,6 +348,7 @@ triggers__after_row(struct triggers *t, struct sql_context *cx, enum trigger_typ
     if (!triggers__fire(t, cx, TRIGGER_ROW | event)) {
         return STATUS_OK;
     }
+    t->new = NULL;
     TRY(new != NULL ? read_row(t, cx, new, &t->new) : STATUS_OK);
     for (unsigned i = 0; i < t->count; i++) {
         struct trigger_call call;

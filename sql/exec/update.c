@@ -32,6 +32,7 @@ change_open(struct node *node)
     row_writer__init(&change->writer, node->plan->modify.table, &node->ex->arena);
     change->writer.updates = true;
     change->writer.is_given = node->plan->modify.is_given;
+    change->writer.is_assigned = node->plan->modify.is_assigned;
     row_writer__set_checks(&change->writer, node->ex, node->plan->modify.checks,
                            node->plan->modify.check_count);
     returning__init(&change->returning, node);
@@ -92,35 +93,73 @@ note_keys(struct change_node *change, const struct batch *in, unsigned row,
                                                     .row = result->row});
 }
 
-/* The row that the writer has encoded belongs in another partition. */
+/* BEFORE ROW triggers see a row only once it is locked, so that they run once for it, and on
+ * the version that is changed. */
 static enum status
-move_row(struct change_node *change, struct row_version read, struct slice tuple,
+fire_before(struct change_node *change, enum trigger_type event, struct row_version read,
+            struct change_result *result)
+{
+    struct sql_context *cx = change->node.ex->cx;
+    struct row_writer *writer = &change->writer;
+    struct triggers *triggers = writer->source_triggers;
+    bool deletes = event == TRIGGER_DELETE, goes_on = true;
+    if (triggers == NULL ||
+        !triggers__fire(triggers, cx, TRIGGER_ROW | TRIGGER_BEFORE | event)) {
+        return STATUS_OK;
+    }
+    read.precedes_change = true;
+    TRY(table_lock_row(cx->txn, writer->source->id, read,
+                       deletes ? ROW_LOCK_UPDATE : change->node.plan->modify.row_lock,
+                       LOCK_WAIT, &change->newest, result, cx->diag));
+    if (result->outcome == ROW_DONE) {
+        TRY(triggers__before_row(triggers, cx, event, deletes ? NULL : writer, &goes_on));
+    }
+    change->is_skipped = !goes_on;
+    return STATUS_OK;
+}
+
+static bool
+goes_on(const struct change_node *change, const struct change_result *result)
+{
+    return result->outcome == ROW_DONE && !change->is_skipped;
+}
+
+/* The row belongs in another partition. For triggers it is deleted and inserted. If one leaves
+ * out the new row, the old one stays deleted, as in PostgreSQL. */
+static enum status
+move_row(struct change_node *change, struct row_version read, struct slice old,
          struct change_result *result)
 {
     struct sql_context *cx = change->node.ex->cx;
-    const struct row_writer *target = change->writer.target;
-    TRY(table_move_out(cx->txn, change->writer.source->id, read, &change->newest, result,
-                       cx->diag));
+    struct row_writer *writer = &change->writer;
+    struct triggers *to = writer->target->triggers;
+    struct slice tuple;
+    TRY(fire_before(change, TRIGGER_DELETE, read, result));
+    if (!goes_on(change, result)) {
+        return STATUS_OK;
+    }
+    TRY(to == NULL ? row_writer__encode(writer, cx, &tuple) : STATUS_OK);
+    TRY(table_move_out(cx->txn, writer->source->id, read, &change->newest, result, cx->diag));
     if (result->outcome != ROW_DONE) {
         return STATUS_OK;
     }
-    enum status status = table_insert(cx->txn, target->table->id, tuple, result, cx->diag);
-    return status == STATUS_OK ? STATUS_OK : row_writer__refused(target, cx, result, status);
-}
-
-/* BEFORE ROW triggers see a row only once it is locked, so that they run once for it, and on
- * the version that is changed. Without such triggers it does nothing. */
-static enum status
-lock_for_triggers(struct change_node *change, struct object_id table, struct row_version read,
-                  struct change_result *result)
-{
-    struct sql_context *cx = change->node.ex->cx;
-    unsigned type = TRIGGER_ROW | TRIGGER_BEFORE | event_of(&change->node);
-    read.precedes_change = true;
-    return triggers__fire(change->writer.triggers, cx, type)
-               ? table_lock_row(cx->txn, table, read, change->node.plan->modify.row_lock,
-                                LOCK_WAIT, &change->newest, result, cx->diag)
-               : STATUS_OK;
+    if (writer->source_triggers != NULL) {
+        TRY(triggers__after_row(writer->source_triggers, cx, TRIGGER_DELETE, NULL));
+    }
+    if (to != NULL) {
+        bool is_wanted;
+        TRY(triggers__next_row(to, cx, TRIGGER_INSERT, NULL));
+        TRY(triggers__before_row(to, cx, TRIGGER_INSERT, writer, &is_wanted));
+        if (!is_wanted) {
+            change->is_skipped = true;
+            return key_events__deleted(cx, writer->source, old);
+        }
+        TRY(row_writer__encode(writer, cx, &tuple));
+    }
+    enum status status =
+        table_insert(cx->txn, writer->target->table->id, tuple, result, cx->diag);
+    return status == STATUS_OK ? STATUS_OK
+                               : row_writer__refused(writer->target, cx, result, status);
 }
 
 /* Notes the keys and the AFTER ROW triggers of a row that has been changed. */
@@ -129,13 +168,17 @@ note_change(struct change_node *change, const struct batch *in, unsigned row,
             const struct change_result *result)
 {
     struct row_writer *writer = &change->writer;
-    enum trigger_type event = event_of(&change->node);
+    struct sql_context *cx = change->node.ex->cx;
+    bool deletes = change->node.plan->kind == PLAN_DELETE;
+    struct triggers *triggers = deletes ? writer->source_triggers : writer->target->triggers;
     change->node.ex->changed++;
     TRY(note_keys(change, in, row, result));
-    return writer->triggers == NULL
-               ? STATUS_OK
-               : triggers__after_row(writer->triggers, change->node.ex->cx, event,
-                                     event == TRIGGER_UPDATE ? writer : NULL);
+    if (triggers == NULL) {
+        return STATUS_OK;
+    }
+    enum trigger_type event =
+        triggers == writer->source_triggers ? event_of(&change->node) : TRIGGER_INSERT;
+    return triggers__after_row(triggers, cx, event, deletes ? NULL : writer);
 }
 
 /* One try at row `row` of `in`. */
@@ -155,32 +198,24 @@ try_change(struct change_node *change, const struct batch *in, unsigned row,
         writer->triggers != NULL) {
         TRY(row_writer__load_from(writer, table, tuple)); /* sets its source */
     }
-    if (writer->triggers != NULL) {
-        TRY(lock_for_triggers(change, table, read, result));
-        if (result->outcome != ROW_DONE) {
-            return STATUS_OK;
-        }
-        TRY(triggers__next_row(writer->triggers, cx, event_of(&change->node), writer));
+    if (writer->source_triggers != NULL) {
+        TRY(triggers__next_row(writer->source_triggers, cx, event_of(&change->node), writer));
     }
     for (unsigned i = 0; i < plan->modify.value_count; i++) {
         row_writer__set(writer, plan->modify.column_nos[i], &values[i], row);
     }
-    if (writer->triggers != NULL) {
-        bool goes_on;
-        TRY(triggers__before_row(writer->triggers, cx, event_of(&change->node),
-                                 plan->kind == PLAN_UPDATE ? writer : NULL, &goes_on));
-        change->is_skipped = !goes_on;
-        if (!goes_on) {
-            return STATUS_OK;
-        }
+    TRY(fire_before(change, event_of(&change->node), read, result));
+    if (!goes_on(change, result)) {
+        return STATUS_OK;
     }
     if (plan->kind == PLAN_DELETE) {
         return table_delete(cx->txn, table, read, &change->newest, result, cx->diag);
     }
-    TRY(row_writer__encode(writer, cx, &tuple));
+    TRY(row_writer__route(writer, cx));
     if (writer->target->table != writer->source) {
         return move_row(change, read, tuple, result);
     }
+    TRY(row_writer__encode(writer, cx, &tuple));
     enum status status =
         table_update(cx->txn, table, read, tuple, &change->newest, result, cx->diag);
     return status == STATUS_OK ? STATUS_OK
@@ -207,14 +242,18 @@ add_returning(struct change_node *change, const struct batch *in, unsigned row,
     }
     const struct row_slots *slots = &node->plan->modify.slots;
     bool generates = node->plan->kind == PLAN_UPDATE && row_writer__generates(&change->writer);
-    struct value *new = change->writer.triggers != NULL ? change->writer.triggers->new : NULL;
-    for (unsigned i = 0; (generates || new != NULL) && i < slots->column_count; i++) {
+    const struct row_writer *writer = &change->writer;
+    bool may_differ = node->plan->kind == PLAN_UPDATE &&
+                      (writer->source_triggers != NULL || writer->target->triggers != NULL);
+    for (unsigned i = 0; (generates || may_differ) && i < slots->column_count; i++) {
         unsigned no = slots->columns[i].column_no;
         struct vector *column = &one.columns[slots->columns[i].slot];
         if (slots->table->columns[no].generated) {
-            row_writer__lend_generated(&change->writer, no, arena, column);
-        } else if (new != NULL) {
-            *column = vector__borrow(slots->table->columns[no].type, &new[no]);
+            row_writer__lend_generated(writer, no, arena, column);
+        } else if (may_differ) {
+            struct value *value = arena_new(arena, struct value);
+            TRY(row_writer__value(writer, node->ex->cx, no, arena, value));
+            *column = vector__borrow(slots->table->columns[no].type, value);
         }
     }
     if (node->plan->kind == PLAN_UPDATE && slots->table->partitioning != NULL) {
@@ -252,7 +291,7 @@ change_row(struct change_node *change, const struct batch *in, unsigned row)
         TRY(try_change(change, in, row, read, values,
                        &result)); /* locked: no newer one comes */
     }
-    if (result.outcome != ROW_DONE || change->is_skipped) {
+    if (!goes_on(change, &result)) {
         return STATUS_OK;
     }
     TRY(row_writer__check_views(&change->writer, node->ex->cx));
@@ -269,9 +308,7 @@ change__try_row(struct node *node, const struct batch *row, struct row_version r
     TRY(eval_values(change, row, change->values));
     TRY(try_change(change, row, 0, read, change->values, result_out));
     *newest_out = buf_slice(&change->newest);
-    return result_out->outcome != ROW_DONE || change->is_skipped
-               ? STATUS_OK
-               : note_change(change, row, 0, result_out);
+    return goes_on(change, result_out) ? note_change(change, row, 0, result_out) : STATUS_OK;
 }
 
 static enum status

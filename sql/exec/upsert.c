@@ -29,6 +29,7 @@ upsert__init(struct upsert *upsert, struct node *node)
     upsert->plan = node->plan->modify.conflict;
     row_writer__init(&upsert->writer, node->plan->modify.table, &node->ex->arena);
     upsert->writer.updates = upsert->writer.is_upsert = true;
+    upsert->writer.is_assigned = node->plan->modify.is_assigned;
     upsert->writer.is_given = node->plan->modify.is_given;
     row_writer__set_checks(&upsert->writer, node->ex, node->plan->modify.checks,
                            node->plan->modify.check_count);
@@ -130,7 +131,7 @@ static enum status
 assign(struct upsert *upsert, struct node *node, const struct batch *both, bool *changed_out)
 {
     const struct plan_conflict *plan = upsert->plan;
-    struct triggers *triggers = upsert->writer.triggers;
+    struct triggers *triggers = upsert->writer.source_triggers;
     struct sql_context *cx = node->ex->cx;
     struct arena *arena = &node->scratch.arena;
     struct vector *values = arena_array(arena, struct vector, MAX(plan->value_count, 1U));

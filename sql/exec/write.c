@@ -91,6 +91,7 @@ row_writer__load_from(struct row_writer *writer, struct object_id source, struct
         return partition_router__load(writer->router, source, tuple);
     }
     row_writer__load(writer, tuple);
+    writer->source_triggers = writer->triggers;
     return STATUS_OK;
 }
 
@@ -403,14 +404,36 @@ check_bounds(struct row_writer *writer, struct sql_context *cx)
     return writer->is_upsert ? refuse_move(cx) : refuse_bound(writer, cx, writer->table);
 }
 
+enum status
+row_writer__route(struct row_writer *writer, struct sql_context *cx)
+{
+    if (writer->table->partitioning == NULL) {
+        return STATUS_OK;
+    }
+    TRY(check_bounds(writer, cx));
+    TRY(partition_router__route(writer->router, &writer->target));
+    writer->is_routed = true;
+    return STATUS_OK;
+}
+
+enum status
+row_writer__check_stays(struct row_writer *writer, struct sql_context *cx,
+                        const struct table_def *partition)
+{
+    bool fits;
+    TRY(partition_router__fits(writer->router, partition, &fits));
+    return fits ? STATUS_OK : refuse_bound(writer, cx, partition);
+}
+
 /* The partition has all constraints of the table, and maybe more. A row that moves there cannot
  * refer to the long values of the partition that it leaves. */
 static enum status
 encode_in_partition(struct row_writer *writer, struct sql_context *cx, struct slice *tuple_out)
 {
-    TRY(check_bounds(writer, cx));
-    TRY(partition_router__route(writer->router, &writer->target));
+    TRY(writer->is_routed ? STATUS_OK : row_writer__route(writer, cx));
     struct row_writer *target = writer->target;
+    writer->is_routed = false;
+    partition_router__hand_over(target);
     const struct table_def *narrowed;
     TRY(partition_router__find_narrowed(target, &narrowed));
     TRY(narrowed == NULL ? STATUS_OK : refuse_bound(writer, cx, narrowed));

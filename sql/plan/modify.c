@@ -177,9 +177,7 @@ plan_assignments(struct planner *pl, const struct assignment *assignments, unsig
 {
     bool by_column = node->kind == PLAN_INSERT;
     unsigned value_count = by_column ? node->modify.table->column_count : count;
-    node->modify.row_lock = node->kind == PLAN_DELETE
-                                ? ROW_LOCK_UPDATE
-                                : lock_for(node->modify.table, assignments, count);
+    node->modify.row_lock = lock_for(node->modify.table, assignments, count);
     node->modify.value_count = value_count;
     node->modify.column_nos = arena_array(pl->cx->arena, unsigned, MAX(count, 1U));
     node->modify.values = arena_array(pl->cx->arena, struct px *, MAX(value_count, 1U));
@@ -303,7 +301,7 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
     struct plan_node *node = plan__node(pl, change_kinds[query->kind]);
     node->modify.table = query->table;
     node->modify.is_given = given_columns(pl->cx->arena, query, false);
-    if (query->table->triggers != NULL) {
+    if (query->table->triggers != NULL || query->table->partitioning != NULL) {
         node->modify.is_assigned = given_columns(pl->cx->arena, query, true);
     }
     node->range = &query->ranges[0];

@@ -338,8 +338,8 @@ struct plan_node {
             const struct plan_conflict *conflict; /* INSERT; NULL: 23505 */
             unsigned check_count;
             struct plan_check *checks;
-            bool *is_given;        /* by column_no: the statement names a value for it */
-            bool *is_assigned;     /* by column_no: an UPDATE sets it; NULL without triggers */
+            bool *is_given;    /* by column_no: the statement names a value for it */
+            bool *is_assigned; /* by column_no: an UPDATE sets it; NULL if no trigger can ask */
             unsigned action_count; /* MERGE */
             struct plan_action *actions;
         } modify;

@@ -9,6 +9,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/change.h"
 #include "storage/txn/snapshot.h"
@@ -70,9 +71,29 @@ knows_deferrable_keys(const struct table_def *seen, const struct table_def *now)
 }
 
 static bool
+same_triggers(const struct trigger_def *a, const struct trigger_def *b)
+{
+    for (; a != NULL && b != NULL; a = a->next, b = b->next) {
+        bool same = a->id.v == b->id.v && a->mode == b->mode && a->type == b->type &&
+                    a->function == b->function && same_text(a->condition, b->condition) &&
+                    a->column_count == b->column_count &&
+                    a->argument_count == b->argument_count &&
+                    memcmp(a->columns, b->columns, a->column_count * sizeof(*a->columns)) == 0;
+        for (unsigned i = 0; same && i < a->argument_count; i++) {
+            same = same_text(a->arguments[i], b->arguments[i]);
+        }
+        if (!same) {
+            return false;
+        }
+    }
+    return a == b;
+}
+
+static bool
 rules_stand(const struct table_def *seen, const struct table_def *now)
 {
     if (seen->column_count != now->column_count || !knows_deferrable_keys(seen, now) ||
+        !same_triggers(seen->triggers, now->triggers) ||
         !knows_constraints(seen->constraints, seen->constraint_count, now->constraints,
                            now->constraint_count) ||
         !knows_constraints(seen->references, seen->reference_count, now->references,

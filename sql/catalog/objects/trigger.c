@@ -2,9 +2,11 @@
 #include "sql/catalog/objects/trigger.h"
 #include "base/arena_text.h"
 #include "base/release.h"
+#include "base/thread.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/view_writer.h"
 #include "sql/catalog/views/views.h"
@@ -64,6 +66,13 @@ table_has_trigger(const struct table_def *table, unsigned type)
 
 /* ---- reading ---- */
 
+static uint32_t
+parent_of(const struct value *v)
+{
+    return v[COL_RUSTYDB_TRIGGER_TGPARENTID].is_null ? 0
+                                                     : v[COL_RUSTYDB_TRIGGER_TGPARENTID].u32;
+}
+
 static struct trigger_def *
 read_trigger(struct arena *arena, const struct value *v)
 {
@@ -75,6 +84,7 @@ read_trigger(struct arena *arena, const struct value *v)
     *trigger = (struct trigger_def){
         .id = {v[COL_RUSTYDB_TRIGGER_OID].u32},
         .table = {v[COL_RUSTYDB_TRIGGER_TGRELID].u32},
+        .parent = {parent_of(v)},
         .name = arena_strndup(arena, name.data, name.size),
         .function = v[COL_RUSTYDB_TRIGGER_TGFOID].u32,
         .type = (unsigned)v[COL_RUSTYDB_TRIGGER_TGTYPE].i16,
@@ -165,7 +175,8 @@ add_view_row(struct view_rows *rows, const struct value *v)
     row[COL_PG_TRIGGER_TGATTR] = v[COL_RUSTYDB_TRIGGER_TGATTR];
     row[COL_PG_TRIGGER_TGARGS] = v[COL_RUSTYDB_TRIGGER_TGARGS];
     row[COL_PG_TRIGGER_TGQUAL] = v[COL_RUSTYDB_TRIGGER_TGQUAL];
-    row[COL_PG_TRIGGER_TGPARENTID] = row[COL_PG_TRIGGER_TGCONSTRRELID] = value_oid(0);
+    row[COL_PG_TRIGGER_TGPARENTID] = value_oid(parent_of(v));
+    row[COL_PG_TRIGGER_TGCONSTRRELID] = value_oid(0);
     row[COL_PG_TRIGGER_TGCONSTRINDID] = row[COL_PG_TRIGGER_TGCONSTRAINT] = value_oid(0);
     row[COL_PG_TRIGGER_TGISINTERNAL] = row[COL_PG_TRIGGER_TGDEFERRABLE] = value_bool(false);
     row[COL_PG_TRIGGER_TGINITDEFERRED] = value_bool(false);
@@ -219,9 +230,33 @@ delete_rows(struct sql_context *cx, struct object_id id, bool with_needs)
     return catalog__finish_change(cx);
 }
 
+static enum status
+drop_copy(struct sql_context *cx, struct object_id partition, struct object_id parent)
+{
+    struct trigger_def *one;
+    TRY(read_triggers(cx, TRIGGER_TABLE_INDEX, partition.v, cx->arena, &one));
+    while (one != NULL && one->parent.v != parent.v) {
+        one = one->next;
+    }
+    return one == NULL ? STATUS_OK : catalog_drop_trigger(cx, one->id);
+}
+
 enum status
 catalog_drop_trigger(struct sql_context *cx, struct object_id id)
 {
+    struct trigger_def *trigger;
+    struct buf partitions = BUF_EMPTY;
+    TRY(thread_check_stack(cx->diag));
+    TRY(catalog__find_trigger(cx, id.v, &trigger));
+    if (trigger == NULL) {
+        return STATUS_OK; /* it went with its parent */
+    }
+    enum status status = catalog_partitions_of(cx, trigger->table, &partitions);
+    for (size_t i = 0; status == STATUS_OK && i < partitions.size / sizeof(id); i++) {
+        status = drop_copy(cx, catalog__id_at(&partitions, i), id);
+    }
+    buf_deinit(&partitions);
+    TRY(status);
     TRY(catalog__drop_comments(cx, id.v));
     return delete_rows(cx, id, true);
 }
@@ -266,7 +301,8 @@ catalog_put_trigger(struct sql_context *cx, const struct trigger_def *trigger,
         [COL_RUSTYDB_TRIGGER_TGNARGS] = value_i16((int)trigger->argument_count),
         [COL_RUSTYDB_TRIGGER_TGATTR] = column_list(cx->arena, trigger),
         [COL_RUSTYDB_TRIGGER_TGARGS] = argument_list(cx->arena, trigger),
-        [COL_RUSTYDB_TRIGGER_TGQUAL] = value_text(trigger->condition)};
+        [COL_RUSTYDB_TRIGGER_TGQUAL] = value_text(trigger->condition),
+        [COL_RUSTYDB_TRIGGER_TGPARENTID] = value_oid(trigger->parent.v)};
     TRY(catalog__insert(cx, RUSTYDB_TRIGGER_OID, row));
     TRY(needs == NULL ? STATUS_OK : catalog__add_needs(cx, PG_TRIGGER_OID, id.v, needs));
     TRY(catalog__mark_triggers(cx, trigger->table));

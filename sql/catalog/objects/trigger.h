@@ -26,6 +26,7 @@ enum trigger_mode { /* pg_trigger.tgenabled */
 struct trigger_def {
     struct trigger_def *next;
     struct object_id id, table;
+    struct object_id parent; /* of a partition's copy of its parent's row trigger; else 0 */
     const char *name;
     uint32_t function;
     unsigned type; /* bits of enum trigger_type */
@@ -66,6 +67,7 @@ MUST_CHECK enum status catalog_require_triggers(struct sql_context *cx, const ch
 MUST_CHECK enum status catalog_put_trigger(struct sql_context *cx,
                                            const struct trigger_def *trigger,
                                            const struct buf *needs);
+/* With its copies in partitions, which the caller has locked. */
 MUST_CHECK enum status catalog_drop_trigger(struct sql_context *cx, struct object_id id);
 /* Lists, in cx->arena, the triggers that name the relation, or that column of it. */
 MUST_CHECK enum status catalog_triggers_over(struct sql_context *cx, struct object_id relation,

@@ -21,6 +21,9 @@ static enum status
 add_trigger(struct dependents *d, const struct trigger_def *trigger, const char *needs)
 {
     struct dependent one = {.needs = needs, .table = trigger->table, .trigger = trigger->id};
+    if (trigger->parent.v != 0) {
+        return STATUS_OK; /* its parent depends on the same, and takes it along */
+    }
     for (unsigned i = 0; i < d->count; i++) {
         if (d->items[i].trigger.v == trigger->id.v) {
             return STATUS_OK;

@@ -1,6 +1,7 @@
 /* partition_alter.c: ALTER TABLE of partitioned tables and of partitions. A command about a
  * column runs on each partition, too; constraints and indexes follow by partition_inherit.c.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/trigger.h"
 #include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
@@ -301,6 +302,21 @@ take_new_column(struct sql_session *session, const struct table_def *parent,
     return STATUS_OK;
 }
 
+/* Partitions have copies of the row triggers, under the same names. */
+static bool
+switches_row_trigger(const struct table_def *parent, const struct ast_alter_command *command)
+{
+    if (command->kind != AST_ALTER_ENABLE_TRIGGER &&
+        command->kind != AST_ALTER_DISABLE_TRIGGER) {
+        return false;
+    }
+    if (command->name == NULL) {
+        return table_has_trigger(parent, TRIGGER_ROW);
+    }
+    const struct trigger_def *trigger = trigger_by_name(parent, command->name);
+    return trigger != NULL && (trigger->type & TRIGGER_ROW) != 0;
+}
+
 static enum status
 make_statement(struct sql_session *session, const struct table_def *parent,
                const struct ast_alter_table *statement, struct ast_alter_table *out)
@@ -309,7 +325,8 @@ make_statement(struct sql_session *session, const struct table_def *parent,
                                                             struct ast_alter_command,
                                                             statement->command_count)};
     for (unsigned i = 0; !statement->table.only && i < statement->command_count; i++) {
-        if (reaches_partitions(statement->commands[i].kind)) {
+        if (reaches_partitions(statement->commands[i].kind) ||
+            switches_row_trigger(parent, &statement->commands[i])) {
             struct ast_alter_command *command = &out->commands[out->command_count++];
             *command = statement->commands[i];
             TRY(command->kind == AST_ALTER_ADD_COLUMN

@@ -5,13 +5,13 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/conflicts/references.h"
-#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/drop.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
+#include "sql/define/table/trigger.h"
 #include "sql/define/tablespace.h"
 #include "sql/exec/exec.h"
 #include "sql/session/session.h"
@@ -64,6 +64,7 @@ attach(struct sql_session *session, const struct table_def *parent,
         key_basis_at(partition.basis, pages_versions(store_pages(cx->store)).cluster);
     TRY(catalog_attach_partition(cx, parent, table, &partition));
     TRY(partition__inherit(session, parent, table->id));
+    TRY(ddl__inherit_triggers(cx, parent->id, table->id));
     TRY(check_rows(cx, table->id, false));
     return others.v == 0 ? STATUS_OK : check_rows(cx, others, true);
 }
@@ -331,10 +332,6 @@ check_attachable(struct sql_context *cx, const struct table_def *parent,
         return STATUS_INVALID;
     }
     TRY(object_is_temporary(table->id) ? refuse_temporary(cx, "attach", parent) : STATUS_OK);
-    if (table_has_trigger(table, TRIGGER_ROW)) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "a partition with a row trigger is not supported");
-    }
     TRY(compare_columns(cx, parent, table));
     return partition__require_checks(cx, parent, table);
 }

@@ -6,6 +6,7 @@
  * first commit do not read the partition (partition_is_read()). A cancel or a failover leaves
  * it detaching, and FINALIZE does the second half.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/trigger.h"
 #include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
@@ -40,6 +41,9 @@ detach(struct sql_session *session, struct object_id id)
     TRY(catalog_table_by_id(cx, id, &table));
     TRY(partition__release_keys(session, table));
     TRY(catalog_detach_partition(cx, table));
+    for (const struct trigger_def *one = table->triggers; one != NULL; one = one->next) {
+        TRY(one->parent.v != 0 ? catalog_drop_trigger(cx, one->id) : STATUS_OK);
+    }
     for (unsigned i = 0; i < table->constraint_count; i++) {
         const struct constraint_def *key = &table->constraints[i];
         if (is_inherited_key(key)) {

@@ -1,11 +1,18 @@
 /* trigger.c: CREATE, ALTER and DROP TRIGGER. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/trigger.h"
+#include "base/thread.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/catalog/access/access.h"
+#include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/functions.h"
+#include "sql/catalog/partition/partition.h"
+#include "sql/define/drop/dependents.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/table/table.h"
+#include "sql/define/table/trigger.h"
+#include "sql/func/func_catalog.h"
+#include "sql/parse/parse.h"
 #include "sql/session/notice.h"
 #include "sql/session/statements.h"
 #include "sql/types/postgres_names.h"
@@ -55,12 +62,8 @@ check_table(struct sql_context *cx, const struct table_def *table, unsigned type
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "relation \"%s\" cannot have triggers", table->name);
     }
-    if ((type & TRIGGER_ROW) != 0 && (type & TRIGGER_TRUNCATE) != 0) {
-        return unsupported(cx, "TRUNCATE FOR EACH ROW triggers are not supported");
-    }
-    return (type & TRIGGER_ROW) != 0 && (table->partitioning != NULL || table->parent.v != 0)
-               ? unsupported(cx, "a row trigger on a partitioned table or a partition is not "
-                                 "supported")
+    return (type & TRIGGER_ROW) != 0 && (type & TRIGGER_TRUNCATE) != 0
+               ? unsupported(cx, "TRUNCATE FOR EACH ROW triggers are not supported")
                : STATUS_OK;
 }
 
@@ -183,19 +186,18 @@ read_columns(struct sql_context *cx, const struct ast_name_list *names,
     return STATUS_OK;
 }
 
+/* `trigger` has its function, mode and parent, and gets the rest from `ast`. */
 static enum status
-create_trigger(struct sql_context *cx, const struct ast_trigger *ast,
-               const struct table_def *table, struct buf *needs)
+store_trigger(struct sql_context *cx, const struct ast_trigger *ast,
+              const struct table_def *table, struct trigger_def trigger, struct buf *needs)
 {
     const struct trigger_def *old = trigger_by_name(table, ast->name);
-    struct trigger_def trigger = {
-        .id = old != NULL ? old->id : (struct object_id){0},
-        .table = table->id,
-        .name = ast->name,
-        .type = ast->type,
-        .mode = TRIGGER_ON_ORIGIN,
-        .argument_count = ast->arguments.count,
-        .arguments = arena_array(cx->arena, const char *, ast->arguments.count + 1)};
+    trigger.id = old != NULL ? old->id : (struct object_id){0};
+    trigger.table = table->id;
+    trigger.name = ast->name;
+    trigger.type = ast->type;
+    trigger.argument_count = ast->arguments.count;
+    trigger.arguments = arena_array(cx->arena, const char *, ast->arguments.count + 1);
     if (trigger.argument_count > INT16_MAX) {
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
                          "a trigger cannot have more than %d arguments", INT16_MAX);
@@ -205,12 +207,49 @@ create_trigger(struct sql_context *cx, const struct ast_trigger *ast,
         trigger.arguments[i] = argument != NULL ? argument : "";
     }
     TRY(ast->condition == NULL ? STATUS_OK : store_condition(cx, ast, table, &trigger, needs));
-    TRY(find_function(cx, &ast->function, &trigger.function));
     if (old != NULL && !ast->or_replace) {
         return trigger_refuse_name(cx, ast->name, table);
     }
+    if (old != NULL && old->parent.v != 0 && trigger.parent.v == 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                         "trigger \"%s\" for relation \"%s\" is an internal or a child trigger",
+                         ast->name, table->name);
+    }
     TRY(read_columns(cx, &ast->columns, table, &trigger, needs));
+    if (old != NULL && (old->type & ~trigger.type & TRIGGER_ROW) != 0 &&
+        table->partitioning != NULL) {
+        TRY(catalog_drop_trigger(cx, old->id)); /* a statement trigger has no copies */
+        trigger.id.v = 0;
+    }
     return catalog_put_trigger(cx, &trigger, needs);
+}
+
+/* Makes the trigger, and for a row trigger a copy in each partition, which is locked. */
+static enum status
+create_trigger(struct sql_context *cx, struct ast_trigger ast, struct object_id id,
+               struct trigger_def trigger)
+{
+    const struct table_def *table;
+    struct buf needs = BUF_EMPTY;
+    TRY(thread_check_stack(cx->diag));
+    TRY(catalog_table_by_id(cx, id, &table));
+    if (trigger.parent.v != 0) {
+        ast.table = (struct ast_relation){.schema = table->schema_name, .name = table->name};
+    }
+    enum status status = store_trigger(cx, &ast, table, trigger, &needs);
+    buf_deinit(&needs);
+    TRY(status);
+    if (table->partitioning == NULL || (ast.type & TRIGGER_ROW) == 0) {
+        return STATUS_OK;
+    }
+    TRY(catalog_table_by_id(cx, id, &table));
+    trigger.parent = trigger_by_name(table, ast.name)->id;
+    for (unsigned i = 0; i < table->partitioning->count; i++) {
+        struct object_id partition = table->partitioning->partitions[i].table;
+        TRY(access_require(cx, ACL_RELATION, partition.v, RIGHT_TRIGGER));
+        TRY(create_trigger(cx, ast, partition, trigger));
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -222,17 +261,89 @@ statement_create_trigger(struct sql_session *session, struct run *run, struct sq
     struct sql_context *cx = session_context(session);
     const struct ast_trigger *ast = &run->compiled->ast->trigger;
     const struct table_def *table;
-    struct buf needs = BUF_EMPTY;
+    struct trigger_def trigger = {.mode = TRIGGER_ON_ORIGIN};
     TRY(catalog_require_triggers(cx, "CREATE TRIGGER"));
     TRY(lock_table(session, &ast->table, RIGHT_TRIGGER, TABLE_LOCK_SHARE_ROW_EXCLUSIVE,
                    &table));
     TRY(check_table(cx, table, ast->type));
-    enum status status = create_trigger(cx, ast, table, &needs);
-    buf_deinit(&needs);
-    return status;
+    /* An older snapshot would miss a newer partition. */
+    TRY(table->partitioning != NULL && session_is_repeatable_read(session)
+            ? references_check_seen(cx, table->id)
+            : STATUS_OK);
+    TRY(find_function(cx, &ast->function, &trigger.function));
+    return create_trigger(cx, *ast, table->id, trigger);
+}
+
+/* The text of the trigger is read again, because a partition numbers its columns otherwise. */
+static enum status
+inherit_trigger(struct sql_context *cx, const struct trigger_def *of_parent,
+                struct object_id partition)
+{
+    struct sql_context exact = sql_context_of_reread_text(cx);
+    struct buf text = BUF_EMPTY;
+    struct parsed_script script;
+    bool found;
+    enum status status =
+        cx->catalog_hooks->trigger_definition(&exact, of_parent->id.v, false, &text, &found);
+    const char *statement = arena_strndup(cx->arena, text.data, text.size);
+    buf_deinit(&text);
+    TRY(status);
+    TRY(parse_script(statement, cx->arena, &script, cx->diag));
+    return create_trigger(cx, script.statements[0]->trigger, partition,
+                          (struct trigger_def){.parent = of_parent->id,
+                                               .function = of_parent->function,
+                                               .mode = of_parent->mode});
+}
+
+enum status
+ddl__inherit_triggers(struct sql_context *cx, struct object_id parent,
+                      struct object_id partition)
+{
+    const struct table_def *table;
+    TRY(catalog_table_by_id(cx, parent, &table));
+    for (const struct trigger_def *one = table->triggers; one != NULL; one = one->next) {
+        TRY((one->type & TRIGGER_ROW) != 0 ? inherit_trigger(cx, one, partition) : STATUS_OK);
+    }
+    return STATUS_OK;
 }
 
 /* ---- ALTER and DROP ---- */
+
+/* With its copies in partitions. */
+static enum status
+rename_trigger(struct sql_context *cx, const struct table_def *table,
+               const struct ast_trigger *ast)
+{
+    struct trigger_def trigger = *trigger_by_name(table, ast->name);
+    const struct partitioning *p =
+        (trigger.type & TRIGGER_ROW) != 0 ? table->partitioning : NULL;
+    TRY(thread_check_stack(cx->diag));
+    if (trigger_by_name(table, ast->new_name) != NULL) {
+        return trigger_refuse_name(cx, ast->new_name, table);
+    }
+    trigger.name = ast->new_name;
+    TRY(catalog_put_trigger(cx, &trigger, NULL));
+    for (unsigned i = 0; p != NULL && i < p->count; i++) {
+        TRY(catalog_table_by_id(cx, p->partitions[i].table, &table));
+        TRY(trigger_by_name(table, ast->name) != NULL ? rename_trigger(cx, table, ast)
+                                                      : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+refuse_drop_of_copy(struct sql_context *cx, const struct table_def *table,
+                    const struct trigger_def *trigger)
+{
+    const struct table_def *parent;
+    TRY(catalog_table_by_id(cx, table->parent, &parent));
+    const char *own = dependents__name(cx, table), *above = dependents__name(cx, parent);
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop trigger %s on table %s because trigger %s on table %s requires it",
+              trigger->name, own, trigger->name, above);
+    diag_hint(cx->diag, "You can drop trigger %s on table %s instead.", trigger->name, above);
+    return STATUS_INVALID;
+}
 
 enum status
 statement_alter_trigger(struct sql_session *session, struct run *run, struct sql_sink *sink,
@@ -248,13 +359,13 @@ statement_alter_trigger(struct sql_session *session, struct run *run, struct sql
     if (old == NULL) {
         return trigger_refuse_name(cx, ast->name, table);
     }
-    const struct trigger_def *namesake = trigger_by_name(table, ast->new_name);
-    if (namesake != NULL) {
-        return namesake == old ? STATUS_OK : trigger_refuse_name(cx, ast->new_name, table);
+    if (old->parent.v != 0) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "cannot rename trigger \"%s\" on table \"%s\"", ast->name, table->name);
+        diag_hint(cx->diag, "Rename the trigger on the partitioned table instead.");
+        return STATUS_UNSUPPORTED;
     }
-    struct trigger_def trigger = *old;
-    trigger.name = ast->new_name;
-    return catalog_put_trigger(cx, &trigger, NULL);
+    return strcmp(ast->name, ast->new_name) == 0 ? STATUS_OK : rename_trigger(cx, table, ast);
 }
 
 /* *missing_out names the first part of the trigger's name that does not exist, or is NULL. */
@@ -296,7 +407,8 @@ statement_drop_trigger(struct sql_session *session, struct run *run, struct sql_
     TRY(lock_table(session, &ast->table, RIGHT_OWNER, TABLE_LOCK_ACCESS_EXCLUSIVE, &table));
     const struct trigger_def *trigger = trigger_by_name(table, ast->name);
     if (trigger != NULL) {
-        return catalog_drop_trigger(cx, trigger->id);
+        return trigger->parent.v != 0 ? refuse_drop_of_copy(cx, table, trigger)
+                                      : catalog_drop_trigger(cx, trigger->id);
     }
     return ast->if_exists ? statement_drop_trigger(session, run, sink, result)
                           : trigger_refuse_name(cx, ast->name, table);

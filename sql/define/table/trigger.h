@@ -1,0 +1,10 @@
+/* trigger.h: what other definitions need of CREATE TRIGGER.
+ * Thread: the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/context.h"
+
+/* Copies the row triggers of `parent` to a new partition, and to the partitions of that. */
+MUST_CHECK enum status ddl__inherit_triggers(struct sql_context *cx, struct object_id parent,
+                                             struct object_id partition);
