@@ -24,7 +24,7 @@ bind__changed_table(struct binder *b, struct query *query, const struct ast_rela
     }
     if (relation_is_user_view(table)) {
         TRY(bind__open_changed_view(b, query, table));
-        table = query->view->table;
+        table = query->view != NULL ? query->view->table : table;
     }
     if (table->schema == SCHEMA_PG_CATALOG || table->view_rows != NULL) {
         TRY(sql_role(b->cx) == BOOTSTRAP_ROLE
@@ -40,6 +40,12 @@ bind__changed_table(struct binder *b, struct query *query, const struct ast_rela
     unsigned range_no;
     TRY(bind__table_range(b, query, relation, table, &range_no));
     ASSERT(range_no == 0);
+    if (table->kind == RELATION_VIEW && query->kind != QUERY_INSERT) { /* for its triggers */
+        struct query *rows;
+        TRY(bind__view(b, NULL, table, &rows));
+        query->ranges[0].kind = RANGE_SUBQUERY;
+        query->ranges[0].subquery = rows;
+    }
     query->table = table;
     b->effect_count++;
     return STATUS_OK;

@@ -2,10 +2,12 @@
  *
  * Range 0 of the statement is the table below all views. The names of the view's columns stand
  * for expressions over that range, and the conditions of the views join WHERE and the checks of
- * new rows. The planner sees a change of a table.
+ * new rows. The planner sees a change of a table. A view with an INSTEAD OF trigger for the
+ * statement stands in for that table.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/barrier.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/catalog/objects/trigger.h"
 
 /* Of a column with those of lower views put in. This bounds its depth for walks of the tree. */
 #define COLUMN_NODES_MAX 1000U
@@ -76,6 +78,15 @@ check_updatable(struct binder *b, enum query_kind kind, const struct table_def *
     return STATUS_INVALID;
 }
 
+static bool
+has_instead_trigger(const struct table_def *view, enum query_kind kind)
+{
+    unsigned event = kind == QUERY_INSERT   ? TRIGGER_INSERT
+                     : kind == QUERY_UPDATE ? TRIGGER_UPDATE
+                                            : TRIGGER_DELETE;
+    return kind != QUERY_MERGE && table_has_trigger(view, TRIGGER_INSTEAD | event);
+}
+
 struct substitution {
     struct binder *b;
     const struct changed_view *below;
@@ -102,7 +113,7 @@ count_node(void *arg, struct expr *expr, unsigned depth)
 
 static enum status
 resolve(struct binder *b, enum query_kind kind, const struct table_def *def,
-        const struct query *query, const struct changed_view **view_out)
+        const struct query *query, bool with_triggers, const struct changed_view **view_out)
 {
     struct changed_view *view = arena_new(b->arena, struct changed_view);
     *view = (struct changed_view){.def = def, .query = query};
@@ -111,8 +122,9 @@ resolve(struct binder *b, enum query_kind kind, const struct table_def *def,
     TRY(check_updatable(b, kind, def, query));
     const struct range *from = &query->ranges[0];
     view->table = from->table;
-    if (from->kind == RANGE_SUBQUERY) {
-        TRY(resolve(b, kind, from->table, from->subquery, &view->below));
+    if (from->kind == RANGE_SUBQUERY &&
+        !(with_triggers && has_instead_trigger(from->table, kind))) {
+        TRY(resolve(b, kind, from->table, from->subquery, with_triggers, &view->below));
         view->table = view->below->table;
     }
     struct substitution substitution = {b, view->below};
@@ -137,8 +149,11 @@ enum status
 bind__open_changed_view(struct binder *b, struct query *change, const struct table_def *view)
 {
     struct query *query;
+    if (has_instead_trigger(view, change->kind)) {
+        return STATUS_OK;
+    }
     TRY(bind__view(b, NULL, view, &query));
-    return resolve(b, change->kind, view, query, &change->view);
+    return resolve(b, change->kind, view, query, true, &change->view);
 }
 
 static void
@@ -258,14 +273,14 @@ add_conditions(struct binder *b, struct query *change, const struct changed_view
 enum status
 bind__view_conditions(struct binder *b, struct query *change)
 {
-    if (change->view == NULL) {
-        return STATUS_OK;
-    }
-    if (change->current_of != NULL) {
+    if (change->current_of != NULL &&
+        (change->view != NULL || change->table->kind == RELATION_VIEW)) {
         return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "WHERE CURRENT OF on a view is not implemented");
     }
-    add_conditions(b, change, change->view, false);
+    if (change->view != NULL) {
+        add_conditions(b, change, change->view, false);
+    }
     return STATUS_OK;
 }
 
@@ -275,13 +290,15 @@ bind_view_is_updatable(struct sql_context *cx, const struct table_def *view, boo
     struct diag ignored;
     struct sql_context quiet = *cx;
     struct binder b = {.cx = &quiet, .arena = cx->arena};
-    struct query change = {.kind = QUERY_DELETE};
+    struct query *query;
+    const struct changed_view *changed = NULL;
     bool any = false;
     diag_clear(&ignored);
     quiet.diag = &ignored;
-    bool is_simple = bind__open_changed_view(&b, &change, view) == STATUS_OK;
+    bool is_simple = bind__view(&b, NULL, view, &query) == STATUS_OK &&
+                     resolve(&b, QUERY_DELETE, view, query, false, &changed) == STATUS_OK;
     for (unsigned i = 0; i < view->column_count; i++) {
-        columns_out[i] = is_simple && is_plain_column(change.view->columns[i]);
+        columns_out[i] = is_simple && is_plain_column(changed->columns[i]);
         any |= columns_out[i];
     }
     return any;

@@ -49,6 +49,10 @@ static enum status
 check_after_response(struct sql_context *cx, const struct table_def *table, bool freeze)
 {
     TRY(relation_refuse_composite(table, cx->diag));
+    if (table_has_trigger(table, TRIGGER_INSTEAD | TRIGGER_INSERT)) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "COPY to a view with an INSTEAD OF trigger is not supported");
+    }
     if (table->kind != RELATION_TABLE) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                   "cannot copy to %s \"%s\"", relation_words_of(table->kind)->name,

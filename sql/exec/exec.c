@@ -55,7 +55,11 @@ enum status
 exec__open_node(struct execution *ex, const struct plan_node *plan, struct node **node_out)
 {
     TRY(thread_check_stack(ex->cx->diag));
-    const struct node_ops *ops = exec__ops_of(plan->kind);
+    bool changes =
+        plan->kind == PLAN_INSERT || plan->kind == PLAN_UPDATE || plan->kind == PLAN_DELETE;
+    const struct node_ops *ops = changes && plan->modify.table->kind == RELATION_VIEW
+                                     ? &exec__instead_ops
+                                     : exec__ops_of(plan->kind);
     struct node *node = arena_zalloc(&ex->arena, ops->size);
     *node_out = node;
     node->ops = ops;

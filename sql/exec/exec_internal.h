@@ -492,3 +492,4 @@ extern const struct node_ops exec__result_ops, exec__filter_ops, exec__project_o
     exec__delete_ops, exec__merge_ops, exec__cursor_row_ops, exec__window_ops,
     exec__recursive_ops, exec__working_scan_ops;
 extern const struct node_ops exec__gin_search_ops, exec__gin_fetch_ops, exec__append_ops;
+extern const struct node_ops exec__instead_ops;

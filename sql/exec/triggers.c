@@ -108,7 +108,7 @@ static bool
 is_due(const struct armed_trigger *armed, const struct sql_context *cx, unsigned type)
 {
     enum trigger_mode mode = armed->def->mode;
-    return (armed->type & (type | TRIGGER_ROW | TRIGGER_BEFORE)) == type &&
+    return (armed->type & (type | TRIGGER_ROW | TRIGGER_BEFORE | TRIGGER_INSTEAD)) == type &&
            (mode == TRIGGER_ALWAYS ||
             mode == (sql_acts_as_replica(cx) ? TRIGGER_ON_REPLICA : TRIGGER_ON_ORIGIN));
 }
@@ -238,6 +238,14 @@ triggers_fire_truncate(struct sql_context *cx, const struct table_def *table, bo
 
 /* ---- rows ---- */
 
+/* The type of the triggers that run before a row is written, or in place of that. */
+static unsigned
+early_type(const struct triggers *t, enum trigger_type event)
+{
+    return TRIGGER_ROW | event |
+           (t->table->kind == RELATION_VIEW ? TRIGGER_INSTEAD : TRIGGER_BEFORE);
+}
+
 static unsigned
 column_in_writer(const struct triggers *t, unsigned no)
 {
@@ -269,7 +277,7 @@ triggers__next_row(struct triggers *t, struct sql_context *cx, enum trigger_type
     /* A row that moves to another partition is deleted here. */
     bool is_read =
         old != NULL && (t->columns != NULL || triggers__fire(t, cx, TRIGGER_ROW | event) ||
-                        triggers__fire(t, cx, TRIGGER_ROW | TRIGGER_BEFORE | event));
+                        triggers__fire(t, cx, early_type(t, event)));
     return is_read ? read_row(t, cx, old, &t->old) : STATUS_OK;
 }
 
@@ -312,7 +320,7 @@ enum status
 triggers__before_row(struct triggers *t, struct sql_context *cx, enum trigger_type event,
                      struct row_writer *new, bool *goes_on_out)
 {
-    unsigned type = TRIGGER_ROW | TRIGGER_BEFORE | event;
+    unsigned type = early_type(t, event);
     *goes_on_out = true;
     t->new = NULL;
     if (new != NULL && triggers__fire(t, cx, type)) {

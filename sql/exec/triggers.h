@@ -50,7 +50,7 @@ MUST_CHECK enum status triggers__next_row(struct triggers *triggers, struct sql_
                                           enum trigger_type event,
                                           const struct row_writer *old);
 /* `new` holds the new row, which the triggers may change; NULL for DELETE. *goes_on_out false:
- * one of them wants the row to be left alone. */
+ * one of them wants the row to be left alone. For a view these are its INSTEAD OF triggers. */
 MUST_CHECK enum status triggers__before_row(struct triggers *triggers, struct sql_context *cx,
                                             enum trigger_type event, struct row_writer *new,
                                             bool *goes_on_out);

@@ -2,16 +2,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/parse/pg_query_adapter.h"
 
-#define TIMING_INSTEAD 64
-
 static enum status
 read_create(struct reader *reader, const PgQuery__CreateTrigStmt *node,
             struct ast_trigger *trigger)
 {
-    const char *refused = node->isconstraint               ? "CREATE CONSTRAINT TRIGGER"
-                          : node->timing == TIMING_INSTEAD ? "an INSTEAD OF trigger"
-                          : node->n_transition_rels > 0    ? "a trigger with a transition table"
-                                                           : NULL;
+    const char *refused = node->isconstraint ? "CREATE CONSTRAINT TRIGGER"
+
+                          : node->n_transition_rels > 0 ? "a trigger with a transition table"
+                                                        : NULL;
     if (refused != NULL) {
         return parse__unsupported(reader, refused, -1);
     }

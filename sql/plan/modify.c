@@ -11,7 +11,7 @@ plan__row_slots(struct planner *pl, unsigned range_no, const struct layout *layo
     const struct range *range = &pl->query->ranges[range_no];
     int row = layout__find(layout, range_no, COLUMN_NO_ROW_ID);
     int tuple = layout__find(layout, range_no, COLUMN_NO_TUPLE);
-    if (row < 0 || tuple < 0) {
+    if ((row < 0 || tuple < 0) && range->kind != RANGE_SUBQUERY) {
         return diag_fail(pl->cx->diag, STATUS_INVALID, SQLSTATE_INTERNAL_ERROR,
                          "rows of \"%s\" are not at hand", range->alias);
     }
@@ -229,7 +229,9 @@ plan_over_found_rows(struct planner *pl, struct plan_node *node)
     node->rows = rel.node->rows;
     node->cost = rel.node->cost + rel.node->rows;
     TRY(plan__row_slots(pl, 0, &rel.layout, &node->modify.slots));
-    TRY(plan__recheck(pl, &rel.layout, &node->modify.recheck));
+    TRY(query->table->kind == RELATION_VIEW
+            ? STATUS_OK
+            : plan__recheck(pl, &rel.layout, &node->modify.recheck));
     TRY(query->kind == QUERY_MERGE
             ? plan_actions(pl, &rel.layout, node)
             : plan_assignments(pl, query->assignments, query->assignment_count, &rel.layout,
@@ -293,7 +295,7 @@ enum status
 plan__modify(struct planner *pl, struct plan_node **node_out)
 {
     const struct query *query = pl->query;
-    if (!relation_stores_rows(query->table)) {
+    if (!relation_stores_rows(query->table) && query->table->triggers == NULL) {
         return diag_fail(pl->cx->diag, STATUS_INVALID,
                          SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
                          "cannot change \"%s\": it is not a table", query->table->name);

@@ -701,10 +701,32 @@ plan_by_kind(struct planner *pl, struct plan_node **node_out)
     return STATUS_INVALID;
 }
 
+/* INSTEAD OF triggers get all columns of the view's old row. As targets, none is left out. */
+static const struct query *
+with_old_row(struct arena *arena, const struct query *query)
+{
+    if (query->table == NULL || query->ranges[0].kind != RANGE_SUBQUERY) {
+        return query;
+    }
+    struct query *copy = arena_new(arena, struct query);
+    *copy = *query;
+    copy->target_count = query->table->column_count;
+    copy->targets = arena_array(arena, struct target, copy->target_count + 1);
+    for (unsigned i = 0; i < copy->target_count; i++) {
+        const struct column_def *column = &query->table->columns[i];
+        struct expr *expr = arena_new(arena, struct expr);
+        *expr =
+            (struct expr){.kind = EXPR_COLUMN, .type = column->type, .typmod = column->typmod};
+        expr->column.column_no = i;
+        copy->targets[i] = (struct target){.name = column->name, .expr = expr};
+    }
+    return copy;
+}
+
 static enum status
 plan_any(struct planner *pl, struct plan_node **node_out)
 {
-    pl->query = query__rewrite(pl->cx->arena, pl->query);
+    pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));
     unsigned with_count = pl->query->with_count;
     if (with_count > 0) {
         pl->with = arena_array(pl->cx->arena, struct with_plan, with_count);

@@ -49,6 +49,9 @@ static bool
 is_movable(const struct query *outer, const struct range *range)
 {
     const struct query *inner = range->subquery;
+    if (outer->table != NULL && range == &outer->ranges[0]) {
+        return false; /* a view whose rows go to INSTEAD OF triggers */
+    }
     for (unsigned i = 0; i < inner->with_count; i++) {
         if (inner->with[i]->use_count > 0) {
             return false;

@@ -114,7 +114,8 @@ order_change(struct planner *pl, struct plan_node *node)
         add_calls(&later, conflict->values, conflict->value_count);
     }
     add_calls(&later, node->modify.returning, node->column_count);
-    if (table_has_trigger(node->modify.table, TRIGGER_ROW | TRIGGER_BEFORE)) {
+    if (table_has_trigger(node->modify.table, TRIGGER_ROW | TRIGGER_BEFORE) ||
+        table_has_trigger(node->modify.table, TRIGGER_INSTEAD)) {
         later.used = later.moved = ANY_SEQUENCE;
     }
     bool is_needed = meet(&own, &later) || later.calls_meet;

@@ -74,7 +74,7 @@ pl__set_trigger_variables(struct pl_frame *f)
     const struct pl_variable *new = f->program->found->next, *old = new->next;
     struct value *v = &f->values[new->no];
     v[TG_NAME] = text_value(trigger->name);
-    v[TG_WHEN] = text_value((trigger->type & TRIGGER_BEFORE) != 0 ? "BEFORE" : "AFTER");
+    v[TG_WHEN] = text_value(trigger_timing_name(trigger));
     v[TG_LEVEL] = text_value((trigger->type & TRIGGER_ROW) != 0 ? "ROW" : "STATEMENT");
     v[TG_OP] = text_value(trigger_event_name(call->event));
     v[TG_RELID] = (struct value){.u32 = call->table->id.v};

@@ -13,7 +13,10 @@ PGDATABASE=shop must "$R" "CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE TABL
     CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO audit VALUES (TG_ARGV[0] || NEW.id); RETURN NEW; END';
     CREATE TRIGGER glad AFTER INSERT OR UPDATE OF m ON t FOR EACH ROW WHEN (NEW.m = 'glad') EXECUTE FUNCTION note('g');
     CREATE TRIGGER off BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION note('never');
-    ALTER TABLE t DISABLE TRIGGER off; COMMENT ON TRIGGER glad ON t IS 'notes it'"
+    ALTER TABLE t DISABLE TRIGGER off; COMMENT ON TRIGGER glad ON t IS 'notes it';
+    CREATE TABLE p (id int) PARTITION BY LIST (id); CREATE TABLE p1 PARTITION OF p DEFAULT; CREATE VIEW v AS TABLE t;
+    CREATE TRIGGER below AFTER INSERT ON p FOR EACH ROW EXECUTE FUNCTION note('p'); ALTER TABLE p1 ENABLE ALWAYS TRIGGER below;
+    CREATE TRIGGER instead INSTEAD OF INSERT ON v FOR EACH ROW EXECUTE FUNCTION note('v')"
 PGDATABASE=shop must "$R" "INSERT INTO t VALUES (1, 'glad'), (2, 'sad')"
 PGDATABASE=shop psql -Xqp "$R" -c "SET session_replication_role = replica" -c "INSERT INTO t VALUES (3, 'glad')" || fail "as a replica"
 equal "the audit" g1 "$(audit_of shop)"
@@ -27,8 +30,8 @@ PGDATABASE=shop ok rusty-db-export -p "$R" --no-roles --output "$WORK/shop.sql"
 ok psql -Xqp "$R" -v ON_ERROR_STOP=1 -d exported -f "$WORK/shop.sql"
 for copy in cloned restored exported; do
     diff <(dump_of shop) <(dump_of "$copy") >&2 || fail "the dump of $copy differs"
-    PGDATABASE=$copy must "$R" "UPDATE t SET m = 'glad' WHERE id = 2"
-    equal "the audit of $copy" "g1 g2" "$(audit_of "$copy")"
+    PGDATABASE=$copy must "$R" "UPDATE t SET m = 'glad' WHERE id = 2; INSERT INTO p VALUES (1); INSERT INTO v VALUES (1)"
+    equal "the audit of $copy" "g1 g2 p1 v1" "$(audit_of "$copy")"
 done
 ok dropdb -p "$R" cloned
 

@@ -358,7 +358,8 @@ load_rest(struct sql_context *cx, struct cached_table *table, struct cached_tabl
     if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {
         status = catalog__load_policies(cx, table);
     }
-    if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {
+    if (status == STATUS_OK &&
+        (table->def.kind == RELATION_TABLE || table->def.kind == RELATION_VIEW)) {
         status = catalog__load_triggers(cx, table);
     }
     if (status == STATUS_OK) {

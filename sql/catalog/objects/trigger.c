@@ -23,6 +23,14 @@ trigger_event_name(enum trigger_type event)
                                      : "TRUNCATE";
 }
 
+const char *
+trigger_timing_name(const struct trigger_def *trigger)
+{
+    return (trigger->type & TRIGGER_INSTEAD) != 0  ? "INSTEAD OF"
+           : (trigger->type & TRIGGER_BEFORE) != 0 ? "BEFORE"
+                                                   : "AFTER";
+}
+
 const struct trigger_def *
 trigger_by_name(const struct table_def *table, const char *name)
 {
@@ -52,16 +60,6 @@ trigger_refuse_name(struct sql_context *cx, const char *name, const struct table
                      exists ? "trigger \"%s\" for relation \"%s\" already exists"
                             : "trigger \"%s\" for table \"%s\" does not exist",
                      name, table->name);
-}
-
-bool
-table_has_trigger(const struct table_def *table, unsigned type)
-{
-    const struct trigger_def *trigger = table->triggers;
-    while (trigger != NULL && (trigger->type & type) != type) {
-        trigger = trigger->next;
-    }
-    return trigger != NULL;
 }
 
 /* ---- reading ---- */

@@ -14,6 +14,7 @@ enum trigger_type { /* the bits of pg_trigger.tgtype */
                     TRIGGER_DELETE = 8,
                     TRIGGER_UPDATE = 16,
                     TRIGGER_TRUNCATE = 32,
+                    TRIGGER_INSTEAD = 64,
 };
 
 enum trigger_mode { /* pg_trigger.tgenabled */
@@ -52,6 +53,8 @@ struct trigger_call {
 
 /* Returns "INSERT", "DELETE", "UPDATE" or "TRUNCATE". */
 const char *trigger_event_name(enum trigger_type event);
+/* Returns "BEFORE", "AFTER" or "INSTEAD OF". */
+const char *trigger_timing_name(const struct trigger_def *trigger);
 /* These return NULL if the table has no such trigger. */
 const struct trigger_def *trigger_by_name(const struct table_def *table, const char *name);
 const struct trigger_def *trigger_by_id(const struct table_def *table, struct object_id id);
@@ -59,7 +62,15 @@ const struct trigger_def *trigger_by_id(const struct table_def *table, struct ob
 enum status trigger_refuse_name(struct sql_context *cx, const char *name,
                                 const struct table_def *table);
 /* Has the table a trigger with all of these bits, enabled or not? */
-bool table_has_trigger(const struct table_def *table, unsigned type);
+static inline bool
+table_has_trigger(const struct table_def *table, unsigned type)
+{
+    const struct trigger_def *trigger = table->triggers;
+    while (trigger != NULL && (trigger->type & type) != type) {
+        trigger = trigger->next;
+    }
+    return trigger != NULL;
+}
 
 /* 0A000 until finalize, because an earlier release would not fire triggers. */
 MUST_CHECK enum status catalog_require_triggers(struct sql_context *cx, const char *what);

@@ -8,7 +8,7 @@ static void
 append_events(const struct table_def *table, const struct trigger_def *trigger, struct buf *out)
 {
     const char *separator = " ";
-    buf_append_text(out, (trigger->type & TRIGGER_BEFORE) != 0 ? " BEFORE" : " AFTER");
+    buf_printf(out, " %s", trigger_timing_name(trigger));
     for (unsigned event = TRIGGER_INSERT; event <= TRIGGER_TRUNCATE; event *= 2) {
         if ((trigger->type & event) == 0) {
             continue;

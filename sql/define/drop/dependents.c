@@ -682,7 +682,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
             return add_going_relation(names, table);
         }
         add_columns_of_type(names, table); /* their defaults */
-        return STATUS_OK;
+        return dependents__add_triggers_naming(names->d, table, names->numbers, names->needs);
     }
     bool is_in_key;
     TRY(key_needs_type(names, table, &is_in_key));

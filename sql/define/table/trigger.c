@@ -46,25 +46,38 @@ lock_table(struct sql_session *session, const struct ast_relation *name, uint32_
 }
 
 static enum status
-check_table(struct sql_context *cx, const struct table_def *table, unsigned type)
+refuse_kind(struct sql_context *cx, const struct table_def *table, const char *triggers)
 {
-    if (table->kind == RELATION_VIEW && (type & (TRIGGER_ROW | TRIGGER_TRUNCATE)) == 0) {
-        return unsupported(cx, "a trigger on a view is not supported");
-    }
-    if (table->kind == RELATION_VIEW) {
-        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE, "\"%s\" is a view",
-                  table->name);
-        diag_detail(cx->diag, "Views cannot have %s triggers.",
-                    (type & TRIGGER_ROW) != 0 ? "row-level BEFORE or AFTER" : "TRUNCATE");
-        return STATUS_INVALID;
-    }
-    if (table->kind != RELATION_TABLE) {
+    bool is_view = table->kind == RELATION_VIEW;
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE, "\"%s\" is a %s",
+              table->name, is_view ? "view" : "table");
+    diag_detail(cx->diag, "%s cannot have %s triggers.", is_view ? "Views" : "Tables",
+                triggers);
+    return STATUS_INVALID;
+}
+
+static enum status
+check_kind(struct sql_context *cx, const struct table_def *table, const struct ast_trigger *ast)
+{
+    bool is_view = table->kind == RELATION_VIEW, for_rows = (ast->type & TRIGGER_ROW) != 0;
+    bool is_instead = (ast->type & TRIGGER_INSTEAD) != 0;
+    bool truncates = (ast->type & TRIGGER_TRUNCATE) != 0;
+    if (!is_view && table->kind != RELATION_TABLE) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "relation \"%s\" cannot have triggers", table->name);
     }
-    return (type & TRIGGER_ROW) != 0 && (type & TRIGGER_TRUNCATE) != 0
-               ? unsupported(cx, "TRUNCATE FOR EACH ROW triggers are not supported")
-               : STATUS_OK;
+    TRY(!is_view && is_instead ? refuse_kind(cx, table, "INSTEAD OF") : STATUS_OK);
+    TRY(is_view && for_rows && !is_instead ? refuse_kind(cx, table, "row-level BEFORE or AFTER")
+                                           : STATUS_OK);
+    TRY(is_view && truncates ? refuse_kind(cx, table, "TRUNCATE") : STATUS_OK);
+    const char *fault =
+        for_rows && truncates    ? "TRUNCATE FOR EACH ROW triggers are not supported"
+        : !is_instead            ? NULL
+        : !for_rows              ? "INSTEAD OF triggers must be FOR EACH ROW"
+        : ast->condition != NULL ? "INSTEAD OF triggers cannot have WHEN conditions"
+        : ast->columns.count > 0 ? "INSTEAD OF triggers cannot have column lists"
+                                 : NULL;
+    return fault != NULL ? unsupported(cx, fault) : STATUS_OK;
 }
 
 /* ---- WHEN ---- */
@@ -265,7 +278,7 @@ statement_create_trigger(struct sql_session *session, struct run *run, struct sq
     TRY(catalog_require_triggers(cx, "CREATE TRIGGER"));
     TRY(lock_table(session, &ast->table, RIGHT_TRIGGER, TABLE_LOCK_SHARE_ROW_EXCLUSIVE,
                    &table));
-    TRY(check_table(cx, table, ast->type));
+    TRY(check_kind(cx, table, ast));
     /* An older snapshot would miss a newer partition. */
     TRY(table->partitioning != NULL && session_is_repeatable_read(session)
             ? references_check_seen(cx, table->id)

@@ -3,7 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/context.h"
+#include "sql/catalog/catalog.h"
 
 /* Copies the row triggers of `parent` to a new partition, and to the partitions of that. */
 MUST_CHECK enum status ddl__inherit_triggers(struct sql_context *cx, struct object_id parent,

@@ -50,7 +50,9 @@ ALTER TABLE p DETACH PARTITION p3;
 SELECT tgrelid::regclass::text, tgname, tgtype FROM pg_trigger WHERE NOT tgisinternal ORDER BY 1, 2;
 DROP TABLE p3;
 TRUNCATE p;
+\set VERBOSITY sqlstate
 ALTER TABLE p DROP b;
+\set VERBOSITY default
 DROP TRIGGER br ON p;
 DROP TRIGGER own ON p2;
 DROP TRIGGER az ON p;

@@ -1,0 +1,77 @@
+-- INSTEAD OF triggers, and the statement triggers of views.
+CREATE TABLE a (id int PRIMARY KEY, x text);
+CREATE TABLE b (id int, y numeric(4, 1));
+CREATE VIEW v AS SELECT id, x, y, 7 AS seven FROM a LEFT JOIN b USING (id);
+CREATE VIEW simple AS SELECT id, x FROM a;
+CREATE VIEW above AS SELECT id AS n, x, y FROM v WHERE id < 100 WITH CHECK OPTION;
+ALTER VIEW v ALTER x SET DEFAULT 'default';
+CREATE FUNCTION say() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  RAISE NOTICE '% % % % on %: % -> %', TG_NAME, TG_WHEN, TG_LEVEL, TG_OP, TG_TABLE_NAME, OLD, NEW;
+  RETURN CASE WHEN TG_OP = 'DELETE' THEN OLD ELSE NEW END;
+END $$;
+CREATE FUNCTION apply() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  IF NEW.x = 'skip' OR OLD.x = 'keep' THEN RETURN NULL; END IF;
+  DELETE FROM a WHERE id = OLD.id;
+  DELETE FROM b WHERE id = OLD.id;
+  IF TG_OP = 'DELETE' THEN RETURN OLD; END IF;
+  NEW.y := coalesce(NEW.y, 0) + 0.26;
+  INSERT INTO a VALUES (NEW.id, NEW.x);
+  INSERT INTO b VALUES (NEW.id, NEW.y);
+  RETURN NEW;
+END $$;
+CREATE TRIGGER i1 INSTEAD OF INSERT OR UPDATE OR DELETE ON v FOR EACH ROW EXECUTE FUNCTION apply();
+CREATE TRIGGER i2 INSTEAD OF INSERT OR UPDATE OR DELETE ON v FOR EACH ROW EXECUTE FUNCTION say();
+CREATE TRIGGER bs BEFORE INSERT OR UPDATE OF x OR DELETE ON v EXECUTE FUNCTION say();
+CREATE TRIGGER az AFTER INSERT OR UPDATE OR DELETE ON v EXECUTE FUNCTION say();
+\d v
+SELECT table_name, is_updatable, is_trigger_updatable, is_trigger_deletable, is_trigger_insertable_into
+  FROM information_schema.views WHERE table_schema = 'public' ORDER BY 1;
+INSERT INTO v (id) VALUES (1), (2) RETURNING *;
+INSERT INTO v SELECT i, (ARRAY['skip', 'keep'])[i - 2], i FROM generate_series(3, 4) i;
+UPDATE v SET x = x || '!' WHERE id = 1 RETURNING *, v;
+UPDATE v SET y = s.n FROM (VALUES (2, 50), (4, 60)) s (id, n) WHERE v.id = s.id RETURNING s.n, v.y;
+UPDATE v w SET x = DEFAULT WHERE EXISTS (SELECT FROM b WHERE b.id = w.id AND y < 1);
+WITH d AS (DELETE FROM v WHERE id > 1 RETURNING id, y) SELECT * FROM d;
+INSERT INTO v (id) VALUES (5) ON CONFLICT DO NOTHING;
+INSERT INTO v (id) VALUES (5) ON CONFLICT (id) DO NOTHING;
+INSERT INTO above VALUES (6, 'six') RETURNING *;
+INSERT INTO above VALUES (600, 'far');
+UPDATE above SET n = 7 WHERE n = 6 RETURNING *;
+DELETE FROM above WHERE n = 7 RETURNING *;
+SELECT * FROM v ORDER BY id;
+
+-- Without an INSTEAD OF trigger for the statement, the table is changed, and the view's triggers do not fire.
+CREATE TRIGGER i INSTEAD OF UPDATE ON simple FOR EACH ROW EXECUTE FUNCTION say();
+CREATE TRIGGER s BEFORE INSERT OR UPDATE ON simple EXECUTE FUNCTION say();
+INSERT INTO simple VALUES (8, 'eight');
+PREPARE p(int) AS UPDATE simple SET x = 'new' WHERE id = $1;
+EXECUTE p(8);
+SELECT * FROM simple WHERE id = 8;
+CREATE ROLE trigger_user;
+GRANT UPDATE (x) ON simple TO trigger_user;
+SET ROLE trigger_user;
+EXECUTE p(8);
+UPDATE simple SET id = 1;
+RESET ROLE;
+GRANT SELECT (id) ON simple TO trigger_user;
+SET ROLE trigger_user;
+EXECUTE p(8);
+RESET ROLE;
+DROP TRIGGER i ON simple;
+EXECUTE p(8);
+SELECT * FROM simple WHERE id = 8;
+
+\set VERBOSITY sqlstate
+CREATE TRIGGER x INSTEAD OF INSERT ON a FOR EACH ROW EXECUTE FUNCTION say();
+CREATE TRIGGER x INSTEAD OF INSERT ON v EXECUTE FUNCTION say();
+CREATE TRIGGER x INSTEAD OF UPDATE OF x ON v FOR EACH ROW EXECUTE FUNCTION say();
+CREATE TRIGGER x INSTEAD OF UPDATE ON v FOR EACH ROW WHEN (true) EXECUTE FUNCTION say();
+MERGE INTO v USING a ON false WHEN NOT MATCHED THEN INSERT VALUES (1);
+\set VERBOSITY default
+DROP FUNCTION apply;
+DROP VIEW above, v, simple;
+DROP TABLE a, b;
+DROP FUNCTION say, apply;
+DROP ROLE trigger_user;
