@@ -403,11 +403,6 @@ MUST_CHECK enum status row_writer__load_from(struct row_writer *writer, struct o
                                              struct slice tuple);
 /* Chooses writer->target, whose triggers may still change the row. 23514 if there is none. */
 MUST_CHECK enum status row_writer__route(struct row_writer *writer, struct sql_context *cx);
-/* Is the row still within the bounds of `partition`, in which the writer is about to store it?
- * 23514 if not. */
-MUST_CHECK enum status row_writer__check_stays(struct row_writer *writer,
-                                               struct sql_context *cx,
-                                               const struct table_def *partition);
 /* Generated columns are computed, NOT NULL is checked (23502), then CHECK (23514). The tuple is
  * one of writer->target, which is where it must be stored. */
 MUST_CHECK enum status row_writer__encode(struct row_writer *writer, struct sql_context *cx,

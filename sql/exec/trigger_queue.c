@@ -23,7 +23,7 @@ struct queued_call {
 
 struct begun_change {
     struct object_id table;
-    enum trigger_type event;
+    enum trigger_type event; /* TRIGGER_ROW: rows of this partition wait */
     uint32_t round;
 };
 
@@ -152,6 +152,9 @@ trigger_queue_add(struct sql_context *cx, const struct trigger_call *call, size_
                                 .round = round_of(queue, call->table->id, call->event),
                                 .keys_size = keys_size};
     size_t at = queue->tail.size;
+    if (!trigger_queue_has_table(queue, entry.table)) {
+        trigger_queue_begin(cx, entry.table, TRIGGER_ROW);
+    }
     buf_append(&queue->tail, &entry, sizeof(entry));
     entry.old_size = append_row(call, call->old, &queue->tail);
     entry.new_size = append_row(call, call->new, &queue->tail);

@@ -344,9 +344,7 @@ triggers__before_row(struct triggers *t, struct sql_context *cx, enum trigger_ty
                     : STATUS_OK);
         }
     }
-    return *goes_on_out && t->new != NULL &&event == TRIGGER_INSERT && t->columns != NULL
-               ? row_writer__check_stays(new, cx, t->table)
-               : STATUS_OK;
+    return STATUS_OK;
 }
 
 enum status

@@ -416,13 +416,17 @@ row_writer__route(struct row_writer *writer, struct sql_context *cx)
     return STATUS_OK;
 }
 
-enum status
-row_writer__check_stays(struct row_writer *writer, struct sql_context *cx,
-                        const struct table_def *partition)
+/* The row must still belong in the partition. */
+static enum status
+check_stays(struct row_writer *writer, struct sql_context *cx,
+            const struct table_def *partition)
 {
     bool fits;
     TRY(partition_router__fits(writer->router, partition, &fits));
-    return fits ? STATUS_OK : refuse_bound(writer, cx, partition);
+    if (fits) {
+        return STATUS_OK;
+    }
+    return writer->is_upsert ? refuse_move(cx) : refuse_bound(writer, cx, partition);
 }
 
 /* The partition has all constraints of the table, and maybe more. A row that moves there cannot
@@ -430,6 +434,7 @@ row_writer__check_stays(struct row_writer *writer, struct sql_context *cx,
 static enum status
 encode_in_partition(struct row_writer *writer, struct sql_context *cx, struct slice *tuple_out)
 {
+    TRY(writer->is_upsert ? check_stays(writer, cx, writer->source) : STATUS_OK);
     TRY(writer->is_routed ? STATUS_OK : row_writer__route(writer, cx));
     struct row_writer *target = writer->target;
     writer->is_routed = false;
@@ -437,12 +442,16 @@ encode_in_partition(struct row_writer *writer, struct sql_context *cx, struct sl
     const struct table_def *narrowed;
     TRY(partition_router__find_narrowed(target, &narrowed));
     TRY(narrowed == NULL ? STATUS_OK : refuse_bound(writer, cx, narrowed));
-    if (writer->updates && target->table != writer->source) {
-        TRY(writer->is_upsert ? refuse_move(cx) : STATUS_OK);
+    bool moves = writer->updates && target->table != writer->source;
+    if (moves) {
         TRY(stored_values_load(cx, writer->source->id, target->values,
                                target->table->column_count, &writer->checks.scratch.arena));
     }
-    return row_writer__encode(target, cx, tuple_out);
+    TRY(row_writer__encode(target, cx, tuple_out));
+    bool may_differ =
+        target->triggers != NULL && (moves || !writer->updates) &&
+        triggers__fire(target->triggers, cx, TRIGGER_ROW | TRIGGER_BEFORE | TRIGGER_INSERT);
+    return may_differ ? check_stays(writer, cx, target->table) : STATUS_OK;
 }
 
 /* As in PostgreSQL, the bounds of a partition come before other constraints in an UPDATE, and

@@ -485,6 +485,7 @@ fire_trigger(struct looker *l)
     l->keys->is_checking = l->is_nested;
     enum status status = trigger_queue_fire(l->cx);
     l->keys->is_checking = true;
+    txn_next_command(session_txn(l->session)); /* the next look sees what it did */
     return status;
 }
 

@@ -296,6 +296,7 @@ inherit_trigger(struct sql_context *cx, const struct trigger_def *of_parent,
     struct buf text = BUF_EMPTY;
     struct parsed_script script;
     bool found;
+    TRY(access_require(cx, ACL_FUNCTION, of_parent->function, RIGHT_EXECUTE));
     enum status status =
         cx->catalog_hooks->trigger_definition(&exact, of_parent->id.v, false, &text, &found);
     const char *statement = arena_strndup(cx->arena, text.data, text.size);
