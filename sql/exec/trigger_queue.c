@@ -226,7 +226,7 @@ read_row(const struct trigger_call *call, struct slice tuple)
 }
 
 enum status
-trigger_queue_fire(struct sql_context *cx)
+trigger_queue_fire(struct sql_context *cx, const struct snapshot *snapshot)
 {
     struct trigger_queue *queue = cx->key_events->triggers;
     struct queued_call entry;
@@ -234,7 +234,8 @@ trigger_queue_fire(struct sql_context *cx)
     memcpy(&entry, at, sizeof(entry));
     at += sizeof(entry);
     queue->head_at += sizeof(entry) + entry.old_size + entry.new_size;
-    struct trigger_call call = {.event = entry.event, .arena = cx->arena};
+    struct trigger_call call = {
+        .event = entry.event, .snapshot = snapshot, .was_queued = true, .arena = cx->arena};
     TRY(txn_check(cx->txn, cx->diag));
     TRY(catalog_table_by_id(cx, entry.table, &call.table));
     call.trigger = trigger_by_id(call.table, entry.trigger);

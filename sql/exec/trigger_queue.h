@@ -30,7 +30,8 @@ MUST_CHECK enum status trigger_queue_add(struct sql_context *cx,
 /* Gives that size for the first call, or TRIGGER_QUEUE_EMPTY. */
 MUST_CHECK enum status trigger_queue_peek(struct sql_context *cx, size_t *keys_size_out);
 /* Removes the call that trigger_queue_peek() has seen, and makes it. Uses cx->arena. */
-MUST_CHECK enum status trigger_queue_fire(struct sql_context *cx);
+MUST_CHECK enum status trigger_queue_fire(struct sql_context *cx,
+                                          const struct snapshot *snapshot);
 /* Does the statement change the table? `queue` may be NULL. */
 bool trigger_queue_has_table(const struct trigger_queue *queue, struct object_id table);
 void trigger_queue_delete(struct trigger_queue *queue); /* NULL is fine */

@@ -27,6 +27,9 @@ struct looker {
     struct buf row, last_key;       /* the key found last of t.key, as a tuple; empty: none */
     struct buf checked;             /* struct checked_key: see check_key() */
     bool is_nested;                 /* in a function that another check has called */
+    struct snapshot snapshot;       /* of the statement */
+    uint64_t catalog_no;            /* of the definitions that belong to that snapshot */
+    uint64_t definition_count;      /* of the session's routines at that time */
 };
 
 struct checked_key {
@@ -483,9 +486,17 @@ fire_trigger(struct looker *l)
     l->cx->arena = &l->arena;
     l->t = (struct key_tables){0};
     l->keys->is_checking = l->is_nested;
-    enum status status = trigger_queue_fire(l->cx);
+    struct txn *txn = session_txn(l->session);
+    struct snapshot snapshot = l->snapshot;
+    bool has_moved = l->catalog_no != catalog_version(l->cx);
+    /* The snapshot must fit the catalog. COPY may have let its snapshot go. */
+    if (has_moved || !txn_keeps(txn, snapshot.csn)) {
+        snapshot.csn = txn_snapshot_csn(txn);
+    }
+    bool is_lost = l->definition_count != saved_context_definition_count(l->session);
+    enum status status = trigger_queue_fire(l->cx, is_lost ? NULL : &snapshot);
     l->keys->is_checking = true;
-    txn_next_command(session_txn(l->session)); /* the next look sees what it did */
+    txn_next_command(txn); /* the next look sees what it did */
     return status;
 }
 
@@ -585,8 +596,13 @@ run_looker(struct sql_session *session, struct diag *diag,
     struct sql_context *cx = session_context(session);
     struct arena *outer_arena = cx->arena;
     struct diag *outer_diag = cx->diag;
-    struct looker looker = {
-        .session = session, .cx = cx, .keys = keys, .is_nested = keys->is_checking};
+    struct looker looker = {.session = session,
+                            .cx = cx,
+                            .keys = keys,
+                            .is_nested = keys->is_checking,
+                            .snapshot = txn_snapshot(session_txn(session)),
+                            .catalog_no = catalog_version(cx),
+                            .definition_count = saved_context_definition_count(session)};
     arena_init(&looker.arena);
     cx->diag = diag;
     cx->arena = &looker.arena;

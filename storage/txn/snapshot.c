@@ -56,11 +56,17 @@ txn_newest_snapshot(const struct txn *txn)
     return (struct snapshot){{atomic_load(&txn->store->visible_csn)}, txn->last_command + 1};
 }
 
+bool
+txn_keeps(const struct txn *txn, struct csn csn)
+{
+    return MAX(csn.v, 1) >= atomic_load(&txn->announced);
+}
+
 void
 txn_look_through(struct txn *txn, struct snapshot snapshot)
 {
     ASSERT(txn->own_csn == 0);
-    ASSERT(MAX(snapshot.csn.v, 1) >= atomic_load(&txn->announced));
+    ASSERT(txn_keeps(txn, snapshot.csn));
     ASSERT(snapshot.command <= txn->last_command + 1);
     txn->snapshot = snapshot;
 }

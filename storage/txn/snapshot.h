@@ -22,6 +22,7 @@ struct snapshot {
 struct snapshot txn_snapshot(const struct txn *txn);
 /* Sees all that is committed by now, and all that the transaction did, in this command, too. */
 struct snapshot txn_newest_snapshot(const struct txn *txn);
+bool txn_keeps(const struct txn *txn, struct csn csn); /* may it still look through that? */
 /* `snapshot` was taken by this transaction, and is kept since: txn_keep_from(). */
 void txn_look_through(struct txn *txn, struct snapshot snapshot);
 /* A statement goes on writing as `command` (txn_command_id()) after a function has run later

@@ -47,6 +47,10 @@ struct trigger_call {
     const struct table_def *table;
     enum trigger_type event;
     const struct value *old, *new;
+    /* What a queued function reads unless it is VOLATILE. NULL: that state is lost, because an
+     * earlier trigger has changed definitions. */
+    const struct snapshot *snapshot;
+    bool was_queued;
     struct arena *arena;
     struct value *result; /* the row that the function returned, in `arena`; NULL: none */
 };

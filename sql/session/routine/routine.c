@@ -228,6 +228,24 @@ routine__give(struct routine_call *call, const struct value *value)
                : STATUS_OK;
 }
 
+/* A STABLE function of an AFTER trigger reads the rows as they were before its statement. */
+static enum status
+look_as_queued(const struct routine_call *call)
+{
+    struct sql_context *cx = &call->session->cx;
+    if (call->trigger == NULL || !call->trigger->was_queued ||
+        call->routine->function->func.volatility == VOLATILITY_VOLATILE) {
+        return STATUS_OK;
+    }
+    if (call->trigger->snapshot == NULL) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a non-volatile trigger function behind a trigger that changes "
+                         "definitions is not supported");
+    }
+    txn_look_through(call->session->transaction.txn, *call->trigger->snapshot);
+    return STATUS_OK;
+}
+
 /* Runs `body` for `call`, of which routine, arguments and result_arena are set. */
 static enum status
 visit(struct sql_context *caller, struct routine_call *call,
@@ -244,7 +262,8 @@ visit(struct sql_context *caller, struct routine_call *call,
     enter(&session->cx, caller, call->routine);
     session->cx.trigger_depth += call->trigger != NULL;
     saved_context__save(session, &call->saved);
-    enum status status = body(call);
+    enum status status = look_as_queued(call);
+    status = status == STATUS_OK ? body(call) : status;
     saved_context__restore(session, &call->saved);
     leave(&session->cx, &call->outer_cx);
     session->routines.call = call->outer;

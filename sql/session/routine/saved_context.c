@@ -89,3 +89,9 @@ saved_context_innermost(const struct sql_session *session)
 {
     return session->routines.saved;
 }
+
+uint64_t
+saved_context_definition_count(const struct sql_session *session)
+{
+    return session->routines.definition_count;
+}

@@ -36,3 +36,5 @@ void saved_context__look_ahead(struct sql_session *session);
 size_t saved_context_keys_size(const struct sql_session *session);
 /* Returns the context of the statement around the running one, or NULL. */
 const struct saved_context *saved_context_innermost(const struct sql_session *session);
+/* Rises with each statement by which a routine changes definitions. */
+uint64_t saved_context_definition_count(const struct sql_session *session);
