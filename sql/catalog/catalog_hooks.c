@@ -749,7 +749,7 @@ catalog_func_hooks(void)
         .trigger_definition = catalog__trigger_text,
         .partition_constraint = catalog__partition_constraint_text,
         .partition_member = catalog__partition_member,
-        .column_is_updatable = catalog__column_is_updatable,
+        .possible_changes = catalog__possible_changes,
         .comment = comment,
         .serial_sequence = serial_sequence,
         .relation_size = relation_size,

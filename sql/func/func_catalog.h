@@ -48,6 +48,9 @@ struct index_traits {
     bool has_column, is_key, descending, nulls_first;
 };
 
+/* The bits of pg_relation_is_updatable(). */
+enum possible_change { CAN_UPDATE = 4, CAN_INSERT = 8, CAN_DELETE = 16 };
+
 struct func_catalog_hooks {
     /* regclass input: "t", "s.t", "\"T\""; 42P01 with PostgreSQL's message if there is none,
      * unless `missing_ok`: then *oid_out is 0. */
@@ -137,9 +140,10 @@ struct func_catalog_hooks {
     /* pg_get_viewdef() */
     enum status (*view_definition)(struct sql_context *cx, uint32_t oid, bool pretty,
                                    struct buf *out, bool *found_out);
-    /* `attribute_no` 0: can rows of the relation be written? */
-    enum status (*column_is_updatable)(struct sql_context *cx, uint32_t relation,
-                                       unsigned attribute_no, bool *updatable_out);
+    /* `attribute_no` 0: of the relation's rows. The result has bits of enum possible_change. */
+    enum status (*possible_changes)(struct sql_context *cx, uint32_t relation,
+                                    unsigned attribute_no, bool with_triggers,
+                                    unsigned *changes_out);
     /* pg_get_serial_sequence(): "public.t_id_seq". */
     enum status (*serial_sequence)(struct sql_context *cx, struct slice table,
                                    struct slice column, struct buf *out, bool *found_out);

@@ -9,5 +9,6 @@
 
 struct sql_context;
 
-MUST_CHECK enum status catalog__column_is_updatable(struct sql_context *cx, uint32_t relation,
-                                                    unsigned attribute_no, bool *updatable_out);
+MUST_CHECK enum status catalog__possible_changes(struct sql_context *cx, uint32_t relation,
+                                                 unsigned attribute_no, bool with_triggers,
+                                                 unsigned *changes_out);

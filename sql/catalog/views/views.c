@@ -5,11 +5,13 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/updatable.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/descriptions.h"
 #include "sql/func/func.h"
+#include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
 #include "sql/types/collation.h"
 #include "sql/types/span.h"
@@ -372,8 +374,8 @@ is_updatable(struct sql_context *cx, const struct table_def *def, bool **columns
 }
 
 enum status
-catalog__column_is_updatable(struct sql_context *cx, uint32_t relation, unsigned attribute_no,
-                             bool *updatable_out)
+catalog__possible_changes(struct sql_context *cx, uint32_t relation, unsigned attribute_no,
+                          bool with_triggers, unsigned *changes_out)
 {
     const char *schema, *name;
     const struct table_def *def = NULL;
@@ -382,9 +384,18 @@ catalog__column_is_updatable(struct sql_context *cx, uint32_t relation, unsigned
     uint32_t schema_id = 0; /* information_schema also asks without USAGE on the schema */
     TRY(name == NULL ? STATUS_OK : catalog_schema_id(cx, schema, &schema_id));
     TRY(schema_id == 0 ? STATUS_OK : catalog_find_table_in(cx, schema_id, name, &def));
-    *updatable_out = def != NULL && attribute_no <= def->column_count &&
-                     is_updatable(cx, def, &columns) &&
-                     (attribute_no == 0 || columns[attribute_no - 1]);
+    bool is_writable = def != NULL && attribute_no <= def->column_count &&
+                       is_updatable(cx, def, &columns) &&
+                       (attribute_no == 0 || columns[attribute_no - 1]);
+    *changes_out = is_writable ? CAN_UPDATE | CAN_INSERT | CAN_DELETE : 0;
+    for (const struct trigger_def *trigger = with_triggers && def != NULL ? def->triggers
+                                                                          : NULL;
+         trigger != NULL; trigger = trigger->next) {
+        unsigned type = (trigger->type & TRIGGER_INSTEAD) != 0 ? trigger->type : 0;
+        *changes_out |= ((type & TRIGGER_UPDATE) != 0 ? CAN_UPDATE : 0U) |
+                        ((type & TRIGGER_INSERT) != 0 ? CAN_INSERT : 0U) |
+                        ((type & TRIGGER_DELETE) != 0 ? CAN_DELETE : 0U);
+    }
     return STATUS_OK;
 }
 

@@ -239,25 +239,23 @@ DEFINE_ROWS(get_viewdef_wrapped, 2)
 DEFINE_ROWS(column_is_updatable, 3)
 {
     const struct func_catalog_hooks *hooks = hooks_of(call);
-    bool updatable = false;
-    if (hooks->column_is_updatable == NULL) {
+    unsigned changes = 0;
+    if (hooks->possible_changes == NULL) {
         return func__unsupported(call, "pg_column_is_updatable()");
     }
-    TRY(hooks->column_is_updatable(call->cx, v[0].u32, (unsigned)v[1].i16, &updatable));
-    out->b = updatable && v[1].i16 != 0;
+    TRY(hooks->possible_changes(call->cx, v[0].u32, (unsigned)v[1].i16, v[2].b != 0, &changes));
+    out->b = (changes & CAN_UPDATE) != 0 && (changes & CAN_DELETE) != 0 && v[1].i16 > 0;
     return STATUS_OK;
 }
-/* The result has a bit each for UPDATE, INSERT and DELETE. Without rules, all three agree. */
 DEFINE_ROWS(relation_is_updatable, 2)
 {
-    enum { ALL_CHANGES = 4 | 8 | 16 };
     const struct func_catalog_hooks *hooks = hooks_of(call);
-    bool updatable = false;
-    if (hooks->column_is_updatable == NULL) {
+    unsigned changes = 0;
+    if (hooks->possible_changes == NULL) {
         return func__unsupported(call, "pg_relation_is_updatable()");
     }
-    TRY(hooks->column_is_updatable(call->cx, v[0].u32, 0, &updatable));
-    out->i32 = updatable ? ALL_CHANGES : 0;
+    TRY(hooks->possible_changes(call->cx, v[0].u32, 0, v[1].b != 0, &changes));
+    out->i32 = (int32_t)changes;
     return STATUS_OK;
 }
 DEFINE_ROWS(tablespace_location, 1)
