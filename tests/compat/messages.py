@@ -107,6 +107,8 @@ class Server:
                 message = session.read()
                 if message.kind == "T" and answers and answers[-1].text[0] == "t":
                     answers.append(answer_of(message)._replace(error="of a statement"))
+                elif message.kind == "C" and message.body.startswith(b"FETCH") and answers[-1].text[0] != "D":
+                    answers.append(answer_of(message)._replace(error="without rows"))
                 elif message.kind != "S":
                     answers.append(answer_of(message))
         except ConnectionError:
