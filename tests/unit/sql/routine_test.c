@@ -57,6 +57,16 @@ body__not_built__0a000(void **state)
     expect_state(&f->a, "DO LANGUAGE plperl ''", "0A000");
     expect_state(&f->a, "CREATE FUNCTION f() RETURNS event_trigger LANGUAGE plpgsql AS ''",
                  "0A000");
+    expect_state(&f->a,
+                 "CREATE TABLE fired (a int);"
+                 "CREATE FUNCTION defines() RETURNS trigger LANGUAGE plpgsql AS "
+                 "'BEGIN CREATE TABLE made (); RETURN NULL; END';"
+                 "CREATE FUNCTION reads() RETURNS trigger STABLE LANGUAGE plpgsql AS "
+                 "'BEGIN RETURN NULL; END';"
+                 "CREATE TRIGGER a AFTER INSERT ON fired EXECUTE FUNCTION defines();"
+                 "CREATE TRIGGER b AFTER INSERT ON fired EXECUTE FUNCTION reads();"
+                 "INSERT INTO fired VALUES (1)",
+                 "0A000");
 }
 
 /* Goal: the parser survives the end of the text, and a missing byte, at any place. */
