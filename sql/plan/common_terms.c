@@ -10,44 +10,11 @@
 
 #define TERMS_TRIED_MAX 32U /* of the first arm: each is looked for in all others */
 
-/* expr_visit_fn */
-static void
-list_node(void *arg, struct expr *expr, unsigned depth)
-{
-    UNUSED(depth);
-    if (!expr__has_query_inside(expr)) {
-        buf_append(arg, &expr, sizeof(expr));
-    }
-}
-
-/* The text of a sub-query is from before its outer query was pulled up, so two of the same text
- * may read different columns. */
-static bool
-is_same_term(const struct expr *a, const struct expr *b)
-{
-    bool same = expr_equal(a, b);
-    if (!same || !expr__has_query_inside(a)) {
-        return same;
-    }
-    struct buf of_a = BUF_EMPTY, of_b = BUF_EMPTY;
-    expr_walk(a, 0, list_node, &of_a);
-    expr_walk(b, 0, list_node, &of_b);
-    same = of_a.size == of_b.size;
-    for (size_t at = 0; same && at < of_a.size; at += sizeof(a)) {
-        memcpy(&a, of_a.data + at, sizeof(a));
-        memcpy(&b, of_b.data + at, sizeof(b));
-        same = expr_equal(a, b);
-    }
-    buf_deinit(&of_a);
-    buf_deinit(&of_b);
-    return same;
-}
-
 static bool
 has_term(const struct expr *all, const struct expr *term)
 {
     for (unsigned i = 0; i < all->arg_count; i++) {
-        if (is_same_term(all->args[i], term)) {
+        if (expr_equal(all->args[i], term)) {
             return true;
         }
     }

@@ -399,30 +399,56 @@ sort_rows(struct planner *pl, struct rel *rel)
     return STATUS_OK;
 }
 
-/* A volatile target is computed for rows in order, and for none that DISTINCT ON or LIMIT
- * drops. So is one that locks rows, if some rows may never be read. Not if it is sorted by. */
 static bool
-sorts_first(const struct planner *pl)
+sorts_by_sets(const struct query *query)
+{
+    bool found = false;
+    for (unsigned i = 0; query->has_set_calls && !found && i < query->sort_count; i++) {
+        found = expr__has_set_call(query->targets[query->sort_keys[i].target_no].expr);
+    }
+    return found;
+}
+
+/* By target: whether the sort needs it. All set-returning targets advance in step, so a sort
+ * by one of them needs all. */
+static bool *
+targets_before_sort(struct planner *pl)
+{
+    const struct query *query = pl->query;
+    bool *is_before = arena_array(pl->cx->arena, bool, query->target_count + 1);
+    bool needs_sets = sorts_by_sets(query);
+    for (unsigned i = 0; needs_sets && i < query->target_count; i++) {
+        is_before[i] = expr__has_set_call(query->targets[i].expr);
+    }
+    for (unsigned i = 0; i < query->sort_count; i++) {
+        is_before[query->sort_keys[i].target_no] = true;
+    }
+    return is_before;
+}
+
+/* Whether some targets wait until ORDER BY and DISTINCT ON are done, as in PostgreSQL. A
+ * volatile target is computed for rows in order, and for none that DISTINCT ON or LIMIT drops.
+ * So is one that locks rows, if some rows may never be read. A set-returning target is expanded
+ * after DISTINCT ON. None of this holds for a target that the sort needs. */
+static bool
+sorts_first(struct planner *pl)
 {
     const struct query *query = pl->query;
     bool may_stop = query->limit != NULL || query->is_cursor || pl->parent != NULL;
-    bool sorts_again = query->with_ties || query->distinct;
-    bool waits = false;
     if (query->lock_mode != 0 || query->sort_count == query->implied_sort_count ||
         (query->distinct && query->distinct_on_count == 0)) {
         return false;
     }
+    const bool *is_before = targets_before_sort(pl);
     for (unsigned i = 0; i < query->target_count; i++) {
         const struct expr *target = query->targets[i].expr;
-        waits = waits || expr__is_volatile(target) || (may_stop && expr__locks_rows(target));
+        if (!is_before[i] &&
+            (expr__is_volatile(target) || (may_stop && expr__locks_rows(target)) ||
+             (query->distinct && expr__has_set_call(target)))) {
+            return true;
+        }
     }
-    for (unsigned i = 0; waits && i < query->sort_count; i++) {
-        const struct target *target = &query->targets[query->sort_keys[i].target_no];
-        bool has_effects = expr__is_volatile(target->expr) || expr__locks_rows(target->expr);
-        waits = !expr__has_set_call(target->expr) &&
-                (!has_effects || (target->junk && !sorts_again));
-    }
-    return waits;
+    return false;
 }
 
 static enum status
@@ -473,44 +499,41 @@ distinct_on(struct planner *pl, struct plan_node *input, const unsigned *place)
     return node;
 }
 
-/* With ORDER BY, set-returning targets that are no sort keys are expanded after DISTINCT ON. */
-static bool
-is_distinct_before_sets(const struct query *query)
-{
-    bool is_before = query->has_set_calls && query->distinct_on_count > 0 &&
-                     query->sort_count > query->implied_sort_count;
-    for (unsigned i = 0; is_before && i < query->sort_count; i++) {
-        is_before = !expr__has_set_call(query->targets[query->sort_keys[i].target_no].expr);
-    }
-    return is_before;
-}
-
-/* DISTINCT ON before the targets are computed. The sort keys become further columns. */
+/* Sorts, and applies DISTINCT ON, before the other targets are computed. The targets that the
+ * sort needs become further columns. */
 static enum status
-distinct_rows(struct planner *pl, struct rel *rel)
+sort_before_targets(struct planner *pl, struct rel *rel)
 {
     const struct query *query = pl->query;
+    if (rel->ordered) {
+        return STATUS_OK;
+    }
+    TRY(sorts_by_sets(query) ? plan__set_calls(pl, false, rel) : STATUS_OK);
     const struct layout input = rel->layout;
+    const bool *is_before = targets_before_sort(pl);
     unsigned *place = arena_array(pl->cx->arena, unsigned, query->target_count);
     struct plan_node *node = above(pl, PLAN_PROJECT, rel->node);
-    plan__set_types(pl, node, input.count + query->sort_count);
+    plan__set_types(pl, node, input.count + query->target_count);
     node->project.targets = arena_array(pl->cx->arena, struct px *, node->column_count);
     for (unsigned i = 0; i < input.count; i++) {
         node->types[i] = rel->node->types[i];
         node->project.targets[i] = plan__slot(pl, i, node->types[i], -1);
     }
-    for (unsigned i = input.count; i < node->column_count; i++) {
-        unsigned target_no = query->sort_keys[i - input.count].target_no;
-        const struct expr *key = query->targets[target_no].expr;
-        place[target_no] = i;
-        node->types[i] = key->type;
-        TRY(plan__scalar(pl, key, &input, &node->project.targets[i]));
-        layout__add(pl, &rel->layout,
-                    (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = key});
+    for (unsigned i = 0; i < query->target_count; i++) {
+        const struct expr *target = query->targets[i].expr;
+        if (is_before[i]) {
+            place[i] = rel->layout.count;
+            node->types[place[i]] = target->type;
+            TRY(plan__scalar(pl, target, &input, &node->project.targets[place[i]]));
+            layout__add(pl, &rel->layout,
+                        (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = target});
+        }
     }
+    node->column_count = rel->layout.count;
+    plan__order_sequences(pl, node);
     rel->node = node;
     TRY(sort_rows(pl, rel));
-    rel->node = distinct_on(pl, rel->node, place);
+    rel->node = query->distinct_on_count > 0 ? distinct_on(pl, rel->node, place) : rel->node;
     return STATUS_OK;
 }
 
@@ -554,7 +577,7 @@ plan_targets(struct planner *pl, const struct rel *rel, struct plan_node **node_
             (*node_out)->sort.keys[i].px = plan__slot(pl, slot, (*node_out)->types[slot], -1);
         }
     }
-    if (query->distinct_on_count > 0 && !is_distinct_before_sets(query) && !sorts_first(pl)) {
+    if (query->distinct_on_count > 0 && !sorts_first(pl)) {
         *node_out = distinct_on(pl, *node_out, place);
     }
     TRY(plan_limit(pl, node_out, place));
@@ -673,8 +696,8 @@ plan_select(struct planner *pl, struct plan_node **node_out)
         rel.node = above(pl, PLAN_LOCK_ROWS, rel.node);
         pl->plan->row_lock_count++;
         TRY(plan__row_locks(pl, &rel));
-    } else if (is_distinct_before_sets(pl->query) || sorts_first(pl)) {
-        TRY(pl->query->distinct_on_count > 0 ? distinct_rows(pl, &rel) : sort_rows(pl, &rel));
+    } else if (sorts_first(pl)) {
+        TRY(sort_before_targets(pl, &rel));
     }
     TRY(plan__set_calls(pl, false, &rel));
     return plan_targets(pl, &rel, node_out);

@@ -77,10 +77,22 @@ partitions_all_windows(const struct query *query, const struct expr *expr)
     return found;
 }
 
+/* Rows that DISTINCT ON takes for equal agree in this target. */
+static bool
+is_kept_apart_by(const struct query *query, unsigned target_no)
+{
+    bool found = query->distinct_on_count == 0;
+    for (unsigned i = 0; !found && i < query->distinct_on_count; i++) {
+        found = query->distinct_on[i] == target_no;
+    }
+    return found;
+}
+
 struct question {
     const struct query *into;
     unsigned nodes_added, operation_count;
     bool refused;
+    bool needs_groups; /* so it belongs to HAVING */
 };
 
 static void
@@ -94,10 +106,11 @@ ask(void *arg, struct expr *expr, unsigned depth)
     } else if (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
                into->set_operation == SET_NONE) {
         unsigned target_no = target_of_column(into, expr->column.column_no);
-        bool has_groups = into->has_aggregates || into->group_count > 0;
+        question->needs_groups |=
+            into->group_count > 0 && !query__is_grouped_by(into, target_no);
         question->nodes_added += expr__node_count(into->targets[target_no].expr) - 1;
         question->refused = question->nodes_added > NODES_ADDED_MAX ||
-                            (has_groups && !query__is_grouped_by(into, target_no)) ||
+                            !is_kept_apart_by(into, target_no) ||
                             !partitions_all_windows(into, into->targets[target_no].expr) ||
                             expr__has_query_inside(into->targets[target_no].expr) ||
                             expr__is_volatile(into->targets[target_no].expr) ||
@@ -107,14 +120,14 @@ ask(void *arg, struct expr *expr, unsigned depth)
 
 /* Rows that the condition drops must have no part in those that stay. */
 static bool
-takes(const struct query *query, const struct expr *condition)
+takes(const struct query *query, const struct expr *condition, bool *needs_groups_out)
 {
-    bool has_groups = query->has_aggregates || query->having != NULL;
-    struct question question = {.into = query};
+    bool is_one_group =
+        (query->has_aggregates || query->having != NULL) && query->group_count == 0;
+    struct question question = {.into = query, .needs_groups = is_one_group};
     if (query->kind != QUERY_SELECT || query->limit != NULL || query->offset != NULL ||
-        query->grouping_set_count > 0 || query->distinct_on_count > 0 ||
-        query->recursion != NULL || query->set_operation == SET_EXCEPT ||
-        query->set_operation == SET_EXCEPT_ALL || (has_groups && query->group_count == 0)) {
+        query->grouping_set_count > 0 || query->recursion != NULL ||
+        query->set_operation == SET_EXCEPT || query->set_operation == SET_EXCEPT_ALL) {
         return false;
     }
     /* Below a window the condition meets rows that another one on its result would drop. */
@@ -122,6 +135,7 @@ takes(const struct query *query, const struct expr *condition)
         return false;
     }
     expr_walk(condition, 0, ask, &question);
+    *needs_groups_out = question.needs_groups;
     return !question.refused &&
            rewrite__may_grow(question.operation_count, question.nodes_added);
 }
@@ -129,7 +143,8 @@ takes(const struct query *query, const struct expr *condition)
 static const struct query *
 push(struct descent down, const struct query *query, const struct expr *condition)
 {
-    if (!takes(query, condition)) {
+    bool needs_groups;
+    if (!takes(query, condition, &needs_groups)) {
         return NULL;
     }
     struct query *into = arena_new(down.arena, struct query);
@@ -144,7 +159,8 @@ push(struct descent down, const struct query *query, const struct expr *conditio
     }
     down.into = query;
     const struct tree_copy copy = {down.arena, put_in, &down};
-    into->where = expr__both(down.arena, query->where, expr_copy(&copy, condition, 0));
+    struct expr **clause = needs_groups ? &into->having : &into->where;
+    *clause = expr__both(down.arena, *clause, expr_copy(&copy, condition, 0));
     return into;
 }
 
@@ -177,7 +193,8 @@ static bool
 has_row_if_from_has(const struct query *query)
 {
     return !query->has_aggregates && query->having == NULL && query->grouping_set_count == 0 &&
-           query->window_count == 0 && query->offset == NULL && query->lock_mode == 0;
+           query->window_count == 0 && query->offset == NULL && query->lock_mode == 0 &&
+           !query->has_set_calls;
 }
 
 const struct query *
@@ -191,8 +208,7 @@ query__drop_targets(struct arena *arena, const struct query *query, const bool *
         less->right = (struct query *)query__drop_targets(arena, query->right, wanted);
         return less;
     }
-    if (query->kind != QUERY_SELECT || query->set_operation != SET_NONE ||
-        query->has_set_calls) {
+    if (query->kind != QUERY_SELECT || query->set_operation != SET_NONE) {
         return query;
     }
     if (wanted == NULL && has_row_if_from_has(query)) {
@@ -200,7 +216,7 @@ query__drop_targets(struct arena *arena, const struct query *query, const bool *
         less->target_count = less->group_count = less->sort_count = less->distinct_on_count = 0;
         return less;
     }
-    if (query->distinct) {
+    if (query->distinct && query->distinct_on_count == 0) {
         return query;
     }
     less->targets = arena_array(arena, struct target, MAX(query->target_count, 1U));
@@ -211,6 +227,7 @@ query__drop_targets(struct arena *arena, const struct query *query, const bool *
         bool is_wanted = target->junk || (wanted != NULL && wanted[column_no]);
         column_no += !target->junk;
         if (!is_wanted && !serves_order_or_groups(query, i) &&
+            !expr__has_set_call(target->expr) &&
             (wanted == NULL || !expr__is_volatile(target->expr))) {
             target->expr = expr__null_like(arena, target->expr);
         }
