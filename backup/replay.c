@@ -1,5 +1,6 @@
 /* replay.c: see replay.h. SPDX-License-Identifier: Apache-2.0 */
 #include "backup/replay.h"
+#include "backup/clock_steps.h"
 #include "base/errors.h"
 #include "base/wait.h"
 
@@ -12,7 +13,6 @@
 #define ZONE_LIMIT_S (16L * 3600) /* as in PostgreSQL */
 #define UPKEEP_ENTRIES 4096U      /* between two looks at vacuum and checkpoint */
 #define VACUUM_TABLES_MAX 16U
-#define REORDERED_US_MAX (2 * US_PER_S) /* between concurrent commits; more is a clock's step */
 
 /* ---- targets ---- */
 
@@ -295,13 +295,11 @@ rank_of_transaction(struct log_history *history, struct replay_target target,
  * one dated after the target. */
 struct clock_search {
     struct replay_target *target;
+    struct clock_steps *steps;
     struct replay_end before; /* the last entry at which the restore could stop */
-    struct replay_end latest; /* of the entries up to `before`, by date */
     bool is_in_span, span_holds_backup;
     int64_t span_first_us, span_highest_us;
     uint64_t last_fallen_position;
-    /* The span up to this entry is dated later than an entry behind it; or zeroed. */
-    struct replay_end overdated;
     struct replay_end fallen; /* the span's first entry dated before the target; or zeroed */
 };
 
@@ -337,19 +335,6 @@ warn_of_doubtful_backup(const struct replay_end *last, const struct replay_end *
             replay_time_text(next->last_time_us).text, last->point.position);
 }
 
-/* The commits after `before` have their dates from a clock that was behind until `last`. */
-static void
-warn_of_clock_behind(const struct replay_end *before, const struct replay_end *last)
-{
-    fprintf(stderr,
-            "WARNING: the commits after position %" PRIu64 " up to %" PRIu64
-            " are restored, but may lie after the target: a clock was set back from %s, and "
-            "had not reached that time again\n"
-            "HINT: To stop before them, use --recovery-target-position %" PRIu64 ".\n",
-            before->point.position, last->point.position,
-            replay_time_text(before->commit_time_us).text, before->point.position);
-}
-
 static void
 warn_of_commits_left_out(const struct clock_search *search)
 {
@@ -357,22 +342,10 @@ warn_of_commits_left_out(const struct clock_search *search)
     fprintf(stderr,
             "WARNING: the commits from position %" PRIu64
             " on are not restored, although they are dated before the target: a clock "
-            "was set back to %s after the target had passed\n"
+            "was set back to %s from a time after the target\n"
             "HINT: To restore them, use --recovery-target-position %" PRIu64 ".\n",
             first->point.position, replay_time_text(first->last_time_us).text,
             search->last_fallen_position);
-}
-
-static void
-warn_of_overdated_commits(const struct clock_search *search)
-{
-    uint64_t last = search->overdated.point.position;
-    fprintf(stderr,
-            "WARNING: the commits after position %" PRIu64 " up to %" PRIu64
-            " are not restored, but may lie before the target: a clock was set back from %s\n"
-            "HINT: To restore them, use --recovery-target-position %" PRIu64 ".\n",
-            search->before.point.position, last,
-            replay_time_text(search->overdated.commit_time_us).text, last);
 }
 
 /* Does `end`, dated before the target, go on from where the dates were before the span?
@@ -389,30 +362,21 @@ ends_span(const struct clock_search *search, const struct replay_end *last,
                                   wall_time_is_future(now_us, last->last_time_us)));
 }
 
-/* Takes the entry `end`, which follows `last`. False: the search is over. */
+/* Takes the entry `end`, which follows `last`. False: the end of the restore is settled. */
 static bool
 note_entry(struct clock_search *search, const struct replay_end *last, struct replay_end *end)
 {
     int64_t target_us = search->target->time_us;
     if (!search->is_in_span && end->commit_time_us <= target_us) {
         search->before = *end;
-        search->latest =
-            end->last_time_us >= search->latest.last_time_us ? *end : search->latest;
         return true;
     }
     if (!search->is_in_span) {
-        if (search->latest.last_time_us - last->last_time_us > REORDERED_US_MAX) {
-            warn_of_clock_behind(&search->latest, last);
-        }
         search->is_in_span = true;
         search->span_first_us = search->span_highest_us = end->commit_time_us;
     }
     search->span_highest_us = MAX(search->span_highest_us, end->commit_time_us);
     if (end->last_time_us > target_us) {
-        if (search->overdated.point.position == 0 &&
-            search->span_first_us - end->last_time_us > REORDERED_US_MAX) {
-            search->overdated = *last;
-        }
         return search->fallen.point.position == 0 ||
                !wall_time_is_future(search->before.commit_time_us, search->fallen.last_time_us);
     }
@@ -427,11 +391,11 @@ note_entry(struct clock_search *search, const struct replay_end *last, struct re
         warn_of_clock_ahead(search, last);
         search->target->misdated_until = last->point.position;
         end->commit_time_us = end->last_time_us;
-        *search = (struct clock_search){search->target, .before = *end, .latest = *end};
+        clock_steps_forget_after(search->steps, search->before.point.position);
+        *search = (struct clock_search){search->target, search->steps, .before = *end};
         return true;
     }
     search->fallen = search->fallen.point.position == 0 ? *end : search->fallen;
-    search->last_fallen_position = end->point.position;
     /* Below the dates before the span, the clock may still jump back to them. */
     return !wall_time_is_future(search->before.commit_time_us, search->fallen.last_time_us) ||
            wall_time_is_future(search->before.commit_time_us, end->last_time_us);
@@ -441,7 +405,8 @@ note_entry(struct clock_search *search, const struct replay_end *last, struct re
  * there. It looks for steps of the clock from after the target to before it. If the commits
  * then go on from where they were before the target, the clock was ahead and was put right: the
  * commits between belong to the restore. If the commits stay further back, the clock became
- * wrong after the target. The dates alone prove neither, so both get a warning.
+ * wrong after the target. The dates alone prove neither, so both get a warning, as does every
+ * other step back.
  *
  * The backup itself may be dated after the target. Then the archive's files from before the
  * backup tell where the clock was before the target. Without such files, a step back may as
@@ -451,26 +416,37 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
                  struct replay_end end)
 {
     struct diag ignored = {0};
-    struct clock_search search = {target_io, .before = end, .latest = end};
+    struct clock_steps steps = {0};
+    struct clock_search search = {target_io, &steps, .before = end};
     if (end.commit_time_us > target_io->time_us) {
         search.is_in_span = search.span_holds_backup = true;
         search.span_first_us = search.span_highest_us = end.commit_time_us;
         search.before.commit_time_us = log_history_time_before_backup(history);
     }
-    for (bool goes_on = true; goes_on;) {
+    for (bool is_open = true;;) {
         struct replay_end last = end;
         struct replay_target next = {.position = end.point.position + 1};
         enum status status = apply_entries(NULL, history, next, &end, &ignored);
         if (status == STATUS_AGAIN && log_history_next_point(history) != NULL) {
             status = log_history_pass_point(history, &end.point, &ignored);
         }
-        goes_on = status == STATUS_OK && note_entry(&search, &last, &end);
+        if (status != STATUS_OK) {
+            break;
+        }
+        clock_steps_note(&steps, (struct clock_step){last.point.position, last.last_time_us,
+                                                     end.last_time_us});
+        is_open = is_open && note_entry(&search, &last, &end);
+        if (end.last_time_us <= target_io->time_us) {
+            search.last_fallen_position = end.point.position;
+        }
     }
-    if (search.fallen.point.position != 0 && !search.span_holds_backup) {
-        warn_of_commits_left_out(&search);
-    } else if (search.overdated.point.position != 0 && !search.span_holds_backup) {
-        warn_of_overdated_commits(&search);
+    if (!search.span_holds_backup) { /* else replay_check_target() refuses the target */
+        if (search.fallen.point.position != 0) {
+            warn_of_commits_left_out(&search);
+        }
+        clock_steps_warn(&steps, search.before.point.position);
     }
+    clock_steps_deinit(&steps);
 }
 
 enum status

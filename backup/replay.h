@@ -37,7 +37,7 @@ struct replay_end {
 };
 struct replay_end replay_start(const struct backup_head *backup);
 /* Selects the newest history, or the newest one that has the target's transaction. For a time,
- * it reads all of that history, and warns if a clock was set back across the target. */
+ * it reads all of that history, and warns if a clock was set back anywhere in it. */
 MUST_CHECK enum status replay_select(struct log_history *history,
                                      struct replay_target *target_io, struct replay_end start,
                                      struct diag *diag);

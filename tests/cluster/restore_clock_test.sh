@@ -34,6 +34,11 @@ undecided=$(must "$P" "SELECT now()")
 commit_at 6600 3020 4000
 before_step_back=$(must "$P" "SELECT now()")
 commit_at 3970 4000
+commit_at 5000 5100
+while_ahead=$(must "$P" "SELECT now() - interval '100 s'")
+commit_at 5300 5250 5400
+long_behind=$(must "$P" "SELECT now()")
+commit_at 5500
 wait_for 60 says "$P" "SELECT archived_position = applied_position FROM v_archive_status" t
 stop_all
 rm -r "$DIR"
@@ -52,3 +57,5 @@ restores "$overshot" 8 "are restored, although they are dated after the target"
 restores "$slight" 9 "are not restored, although they are dated before the target"
 restores "$undecided" 12 "are not restored, but may lie before the target"
 restores "$before_step_back" 16 "are restored, but may lie after the target"
+restores "$while_ahead" 18 "are not restored, but may lie before the target"
+restores "$long_behind" 22 "are restored, but may lie after the target"
