@@ -19,6 +19,7 @@ refuse(struct execution *ex, const struct px_domain *domain, const char *constra
                   domain->domain->sql_name, constraint);
         snprintf(diag->constraint_name, sizeof(diag->constraint_name), "%s", constraint);
     }
+    snprintf(diag->schema_name, sizeof(diag->schema_name), "%s", domain->schema_name);
     snprintf(diag->data_type_name, sizeof(diag->data_type_name), "%s", domain->domain->name);
     return STATUS_INVALID;
 }

@@ -367,6 +367,7 @@ plan__domain(struct planner *pl, const struct domain_check *check, struct px *px
     struct layout value = plan__row_layout(pl, check->row);
     *domain = (struct px_domain){
         .domain = check->domain,
+        .schema_name = check->row->schema_name,
         .not_null = check->not_null,
         .count = check->check_count,
         .conditions = arena_array(pl->cx->arena, struct px *, check->check_count + 1),

@@ -47,6 +47,7 @@ struct px {
 /* The constraints that CAST_DOMAIN checks. The conditions read the value as slot 0. */
 struct px_domain {
     const struct type *domain;
+    const char *schema_name; /* NULL for the conditions of fields, which always hold */
     bool not_null;
     unsigned count;
     struct px **conditions;
