@@ -299,7 +299,9 @@ bind__whole_row(struct binder *b, struct scope *scope, const struct ast_expr *as
         const struct visible_table *named;
         TRY(bind__named_table(b, scope, ast, &named, &level));
         const struct query *query = bind__query_at(scope, level);
-        if (named->is_range && query != NULL && query->kind != QUERY_MERGE &&
+        /* No expression of MERGE reads a missing row of its target. */
+        if (named->is_range && query != NULL &&
+            (query->kind != QUERY_MERGE || named->range_no > 0) &&
             may_be_left_out(scope, level, named->range_no)) {
             return empty_row_of_join(b, query, named->range_no, level, ast->position, expr_out);
         }

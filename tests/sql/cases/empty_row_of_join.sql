@@ -14,6 +14,8 @@ SELECT n, s::bare FROM side LEFT JOIN (SELECT) s ON n = 1 ORDER BY n;
 WITH w AS (SELECT) SELECT n, w FROM side LEFT JOIN w ON n = 1 ORDER BY n;
 SELECT n, b FROM side LEFT JOIN bare b ON n = 1 ORDER BY n FOR UPDATE OF side;
 UPDATE side SET n = side.n FROM side o LEFT JOIN bare b ON o.n = 1 WHERE o.n = side.n AND o.n = 2 RETURNING b;
+MERGE INTO side m USING side o LEFT JOIN bare b ON o.n = 1 ON m.n = o.n WHEN MATCHED AND b::text IS NULL THEN DELETE;
+MERGE INTO side m USING (VALUES (2)) o (n) LEFT JOIN (SELECT) s ON false ON m.n = o.n WHEN NOT MATCHED AND s::text IS NULL THEN INSERT VALUES (o.n);
 CREATE VIEW joined AS SELECT n, b::text, s::text FROM side LEFT JOIN bare b ON n = 1 LEFT JOIN LATERAL (SELECT WHERE n = 2) s ON true;
 SELECT * FROM joined ORDER BY n;
 -- The table's privileges and policies still count.
