@@ -17,6 +17,7 @@ plan__note_call(struct planner *pl, const struct func *func)
     bool is_ordered = func != NULL && func->volatility == VOLATILITY_VOLATILE &&
                       (func->flags & FUNC_UNORDERED) == 0;
     pl->plan->ordered_count += is_ordered;
+    pl->plan->sequence_count += func != NULL && plan__uses_sequence(func);
     return is_ordered;
 }
 
@@ -117,13 +118,14 @@ order(struct planner *pl, struct plan_node **link)
     }
     below |= node->kind == PLAN_WITH_SCAN && node->with.query->is_ordered;
     bool consumes = consumer_is_ordered(node);
-    if (consumes) {
+    if (consumes || (node->kind == PLAN_WINDOW &&
+                     px__needs_order(node->window->values, node->window->kept_count))) {
         plan__pace_rows(pl, &node->left);
     }
     bool repeats = node->kind == PLAN_NEST_LOOP && node->join.depends &&
                    (in_right || plan__locks_rows(node->right));
     bool streams = repeats || any_ordered(&node->filter, 1) || stream_is_ordered(node);
-    if (streams) {
+    if (streams || plan__conditions_need_order(node)) {
         plan__pace_calls(pl, link);
     }
     return below || in_right || consumes || streams;
@@ -132,5 +134,7 @@ order(struct planner *pl, struct plan_node **link)
 bool
 plan__order_calls(struct planner *pl, struct plan_node **root)
 {
-    return pl->plan->ordered_count + pl->plan->row_lock_count > 0 && order(pl, root);
+    const struct plan *plan = pl->plan;
+    return (plan->ordered_count + plan->row_lock_count > 0 || plan->sequence_count > 1) &&
+           order(pl, root);
 }

@@ -40,6 +40,16 @@ plan__is_hashable(const struct expr *expr)
            plan__types_hash(expr->args[0]->type, expr->args[1]->type);
 }
 
+/* expr_visit_fn */
+static void
+note_sequence(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr->kind == EXPR_FUNC && expr->op.user_call == NULL &&
+                      plan__uses_sequence(expr->op.func);
+}
+
+/* A call that uses a sequence runs for each pair of rows, so it is no key. */
 bool
 path__is_hash_key(uint64_t left, uint64_t right, const struct expr *expr, bool *flipped_out)
 {
@@ -50,7 +60,11 @@ path__is_hash_key(uint64_t left, uint64_t right, const struct expr *expr, bool *
     *flipped_out = (a & ~right) == 0;
     bool straight = a != 0 && b != 0 && (a & ~left) == 0 && (b & ~right) == 0;
     bool flipped = a != 0 && b != 0 && (a & ~right) == 0 && (b & ~left) == 0;
-    return straight || flipped;
+    bool uses_sequence = false;
+    if (straight || flipped) {
+        expr_walk(expr, 0, note_sequence, &uses_sequence);
+    }
+    return (straight || flipped) && !uses_sequence;
 }
 
 /* Values of an expression that differ; not known: as if it were the key of its table. */

@@ -20,6 +20,12 @@
 /* Slots of a table scan that are no columns. */
 #define COLUMN_NO_TUPLE 0xfffffff1U /* bytea: the stored row */
 
+/* The sequences that some calls use and advance, as sets: see sequence_order.c. */
+struct sequence_use {
+    uint64_t used, moved;
+    bool calls_meet; /* two of the calls that were added */
+};
+
 /* A WITH query whose rows are kept while the statement runs, for all its scans. */
 struct plan_with {
     struct plan_with *next; /* of the plan */
@@ -35,6 +41,7 @@ struct plan_with {
     bool changes;    /* it runs to its end, whatever is read of it */
     bool is_paced;   /* by pace.c */
     bool is_ordered; /* it has an ordered call: call_order.c */
+    struct sequence_use sequences;
 };
 
 /* Slots whose row depends on a locked one: the nullable side of an outer join, or a LATERAL
@@ -391,6 +398,7 @@ struct plan {
     unsigned range_count;      /* of all its queries */
     unsigned row_lock_count;   /* operators PLAN_LOCK_ROWS */
     unsigned ordered_count;    /* calls that must run row by row */
+    unsigned sequence_count;   /* calls that use a sequence */
     unsigned lock_count;
     struct plan_lock *locks;
     const struct scanned_index *indexes;

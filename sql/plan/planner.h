@@ -390,6 +390,10 @@ bool plan__order_calls(struct planner *pl, struct plan_node **root);
 
 /* ---- sequence_order.c: of a projection, aggregate, row lock or change with its input ---- */
 void plan__order_sequences(struct planner *pl, struct plan_node *node);
+bool plan__uses_sequence(const struct func *func);
+struct sequence_use plan__sequence_use(const struct plan_node *root); /* of all its operators */
+/* May a call in the operator's conditions meet another one there, or one in its input? */
+bool plan__conditions_need_order(const struct plan_node *node);
 
 /* Returns whether one call in the scalars may advance a sequence that another call uses.
  * Elements of `exprs` may be NULL. */

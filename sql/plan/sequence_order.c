@@ -11,15 +11,16 @@
  * time. */
 #define ANY_SEQUENCE UINT64_MAX
 
-struct sequence_use {
-    uint64_t used, moved;
-    bool calls_meet; /* two of the calls that were added */
-};
-
 static bool
 meet(const struct sequence_use *a, const struct sequence_use *b)
 {
     return ((a->moved & b->used) | (b->moved & a->used)) != 0;
+}
+
+bool
+plan__uses_sequence(const struct func *func)
+{
+    return (func->flags & (FUNC_WRITES | FUNC_READS_SEQUENCE)) != 0;
 }
 
 /* Of the call itself, without its arguments. A volatile sub-query may use any sequence. */
@@ -29,7 +30,7 @@ use_of_call(const struct px *px)
     if (px->subplan != NULL) {
         return (struct sequence_use){.used = ANY_SEQUENCE, .moved = ANY_SEQUENCE};
     }
-    if (px->kind != EXPR_FUNC || (px->func->flags & (FUNC_WRITES | FUNC_READS_SEQUENCE)) == 0) {
+    if (px->kind != EXPR_FUNC || !plan__uses_sequence(px->func)) {
         return (struct sequence_use){0};
     }
     const struct px *first = px->arg_count > 0 ? px->args[0] : NULL;
@@ -71,18 +72,61 @@ add_targets(struct sequence_use *use, const struct plan_node *node)
     }
 }
 
+static bool
+is_join(const struct plan_node *node)
+{
+    return node->kind == PLAN_NEST_LOOP || node->kind == PLAN_HASH_JOIN;
+}
+
+static void
+add_conditions(struct sequence_use *use, const struct plan_node *node)
+{
+    add_calls(use, &node->filter, 1);
+    if (is_join(node)) {
+        add_calls(use, &node->join.on, 1);
+    }
+}
+
 static void
 add_operators(struct sequence_use *use, const struct plan_node *node)
 {
     for (; node != NULL; node = node->left) {
-        add_calls(use, &node->filter, 1);
+        add_conditions(use, node);
         add_targets(use, node);
+        if (node->kind == PLAN_WITH_SCAN) {
+            use->used |= node->with.query->sequences.used;
+            use->moved |= node->with.query->sequences.moved;
+        } else if (plan_node_changes(node) && node->kind != PLAN_MERGE) {
+            add_calls(use, node->modify.values, node->modify.value_count);
+            add_calls(use, node->modify.returning, node->column_count);
+        }
         for (unsigned r = 0; node->kind == PLAN_VALUES_SCAN && r < node->values.row_count;
              r++) {
             add_calls(use, node->values.rows[r], node->column_count);
         }
         add_operators(use, node->right);
     }
+}
+
+struct sequence_use
+plan__sequence_use(const struct plan_node *root)
+{
+    struct sequence_use use = {0};
+    add_operators(&use, root);
+    return use;
+}
+
+bool
+plan__conditions_need_order(const struct plan_node *node)
+{
+    struct sequence_use own = {0};
+    add_conditions(&own, node);
+    if (own.used == 0 || own.calls_meet) {
+        return own.calls_meet;
+    }
+    struct sequence_use below = node->kind == PLAN_WITH_SCAN ? node->with.query->sequences
+                                                             : plan__sequence_use(node->left);
+    return meet(&own, &below);
 }
 
 /* Paces the input if it uses a sequence of the operator, or if `is_needed` anyway. */
@@ -96,7 +140,7 @@ order_input(struct planner *pl, struct plan_node *node, const struct sequence_us
     }
     add_operators(&below, node->left);
     if (meet(own, &below)) {
-        plan__pace(pl, &node->left);
+        plan__pace_calls(pl, &node->left);
         is_needed = true;
     }
     if (is_needed) {

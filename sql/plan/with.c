@@ -72,6 +72,7 @@ plan_kept(struct planner *owner, const struct with_query *with, struct with_plan
     struct plan_with *kept = arena_new(owner->cx->arena, struct plan_with);
     TRY(plan__child(owner, with->query, true, &child, &kept->root));
     kept->is_ordered = plan__order_calls(owner, &kept->root);
+    kept->sequences = plan__sequence_use(kept->root);
     out->plan = kept;
     out->outer = child.outer;
     kept->name = with->name;
@@ -124,6 +125,7 @@ plan__keep_rows(struct planner *pl, const struct range *range, struct plan_node 
                                .owner = node,
                                .round_of = pl->round_of};
     kept->is_ordered = plan__order_calls(pl, &kept->root);
+    kept->sequences = plan__sequence_use(kept->root);
     pl->plan->with = kept;
     node->with.query = kept;
     node->rows = node->cost = kept->root->rows;

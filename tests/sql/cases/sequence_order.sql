@@ -22,6 +22,16 @@ SELECT array_agg(nextval('s')), array_agg(nextval('s')), sum(currval('s')) FROM 
 SELECT array_agg(nextval('s')) FILTER (WHERE nextval('s') > 0) FROM generate_series(1, 3);
 SELECT x FROM (VALUES (nextval('s')), (nextval('s')), (nextval('s'))) v (x) WHERE x > 0 AND random() < 2 LIMIT 1;
 SELECT nextval('s');
+-- within a condition, between a WITH query and its reader, and in the arguments of a window
+SELECT count(*) FROM generate_series(1, 6) WHERE nextval('s') - nextval('s') = -1;
+SELECT i FROM generate_series(1, 6) i WHERE nextval('s') % 2 = 0 OR nextval('s') % 3 = 0;
+SELECT count(*) FROM generate_series(1, 3) i JOIN generate_series(1, 3) k ON i + nextval('s') = k + currval('s');
+SELECT count(*) FROM generate_series(1, 3) i LEFT JOIN generate_series(1, 3) k ON i + k + nextval('s') - currval('s') > 3;
+SELECT count(*) FROM (SELECT nextval('s') AS x FROM generate_series(1, 3)) q WHERE x = currval('s');
+WITH w AS (SELECT nextval('s') AS x FROM generate_series(1, 3)) SELECT x, nextval('s') FROM w;
+WITH w AS (SELECT nextval('s') AS x FROM generate_series(1, 3)) SELECT count(*) FROM w WHERE x = currval('s');
+WITH w AS (INSERT INTO u SELECT i, nextval('s') FROM generate_series(1, 3) i RETURNING a) SELECT a, currval('s') FROM w;
+SELECT sum(nextval('s') - currval('s')) OVER (), array_agg(nextval('s')) OVER () FROM generate_series(1, 3);
 -- an identity column, over more than one batch
 CREATE TABLE chain (id int GENERATED ALWAYS AS IDENTITY, before bigint);
 INSERT INTO chain (before) VALUES (0);
