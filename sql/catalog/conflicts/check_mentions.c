@@ -13,10 +13,15 @@ contains(const struct value *stored, const char *text)
            memmem(stored->bytes.data, stored->bytes.size, text, strlen(text)) != NULL;
 }
 
-/* The table that a row of pg_constraint or pg_index belongs to, if it has the text; else 0. */
+/* The table that a row of the catalog belongs to, if it has the text; else 0. */
 static uint32_t
 mentioning_table(uint32_t catalog, const struct value *row, const char *text)
 {
+    if (catalog == PARTITION_KEY_OID) {
+        return contains(&row[COL_RUSTYDB_PARTITION_KEY_PARTEXPRS], text)
+                   ? row[COL_RUSTYDB_PARTITION_KEY_PARTRELID].u32
+                   : 0;
+    }
     if (catalog == PG_INDEX_OID) {
         return contains(&row[COL_PG_INDEX_INDEXPRS], text) ||
                        contains(&row[COL_PG_INDEX_INDPRED], text)
@@ -70,4 +75,13 @@ enum status
 index_mentions_each(struct sql_context *cx, const char *text, catalog_each_fn each, void *arg)
 {
     return each_mention(cx, PG_INDEX_OID, text, each, arg);
+}
+
+enum status
+partition_key_mentions_each(struct sql_context *cx, const char *text, catalog_each_fn each,
+                            void *arg)
+{
+    bool exists;
+    TRY(catalog__has_table(cx, PARTITION_KEY_OID, &exists));
+    return exists ? each_mention(cx, PARTITION_KEY_OID, text, each, arg) : STATUS_OK;
 }

@@ -1,4 +1,4 @@
-/* check_mentions.h: the tables whose CHECK constraints or indexes name an object.
+/* check_mentions.h: the tables whose CHECKs, indexes or partition keys name an object.
  *
  * Promises: the definitions of other tables are not loaded, so every DROP can afford to ask.
  * Thread:   the session's.
@@ -13,3 +13,5 @@ MUST_CHECK enum status check_mentions_each(struct sql_context *cx, const char *t
 /* The same for the expressions and conditions of indexes. */
 MUST_CHECK enum status index_mentions_each(struct sql_context *cx, const char *text,
                                            catalog_each_fn each, void *arg);
+MUST_CHECK enum status partition_key_mentions_each(struct sql_context *cx, const char *text,
+                                                   catalog_each_fn each, void *arg);

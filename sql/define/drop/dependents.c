@@ -62,22 +62,27 @@ struct going_tree {
     struct partition_tree tree;
 };
 
-void
-dependents__add(struct dependents *d, const struct dependent *dependent)
+static bool
+is_going(const struct dependents *d, struct object_id table)
 {
+    bool goes = false;
     for (const struct going_tree *at = d->trees; at != NULL; at = at->next) {
         for (unsigned i = 0; i < at->tree.count; i++) {
-            if (at->tree.tables[i]->id.v == dependent->table.v) {
-                return;
-            }
+            goes |= at->tree.tables[i]->id.v == table.v;
         }
     }
     for (unsigned i = 0; i < d->going_count; i++) {
-        if (d->going[i].v == dependent->table.v) {
-            return;
-        }
+        goes |= d->going[i].v == table.v;
     }
-    dependents__push(d, dependent);
+    return goes;
+}
+
+void
+dependents__add(struct dependents *d, const struct dependent *dependent)
+{
+    if (!is_going(d, dependent->table)) {
+        dependents__push(d, dependent);
+    }
 }
 
 /* Does the default of another column need a sequence that this one owns? */
@@ -294,8 +299,7 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
     return status;
 }
 
-static enum status add_constant_users(struct dependents *d, uint32_t id,
-                                      enum relation_kind kind, const char *needs);
+static enum status add_constant_users(struct dependents *d, uint32_t id, const char *needs);
 
 /* `column_no`: only if that column owns the sequence. */
 static enum status
@@ -342,7 +346,7 @@ dependents__add_views(struct dependents *d, const struct table_def *const *relat
     dependents__turn_around(d->items + first, d->count - first);
     for (unsigned i = 0; i < count; i++) {
         TRY(add_row_users(d, relations[i], ANY_COLUMN, NULL));
-        TRY(add_constant_users(d, relations[i]->id.v, relations[i]->kind,
+        TRY(add_constant_users(d, relations[i]->id.v,
                                with_kind(session_context(d->session), relations[i])));
         TRY(add_users_of_owned(d, relations[i], ANY_COLUMN));
         for (unsigned k = 0; k < relations[i]->index_count; k++) {
@@ -465,7 +469,7 @@ dependents__add_index(struct dependents *d, const struct table_def *table,
     TRY(walk_views(d, index->id, 0,
                    dependents__index_name(session_context(d->session), table, index)));
     dependents__turn_around(d->items + first, d->count - first);
-    TRY(add_constant_users(d, index->id.v, RELATION_INDEX, needs));
+    TRY(add_constant_users(d, index->id.v, needs));
     return each_attached(d, table, index, dependents__add_index);
 }
 
@@ -592,7 +596,8 @@ add_indexes(void *arg, struct sql_context *cx, const struct table_def *table)
     const struct type_mentions *names = arg;
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
-        if (names_type(names, index->expressions) || names_type(names, index->condition)) {
+        if (index->parent.v == 0 && /* else it goes with its parent */
+            (names_type(names, index->expressions) || names_type(names, index->condition))) {
             dependents__add(
                 names->d,
                 &(struct dependent){.text = arena_printf(cx->arena, "index %s", index->name),
@@ -799,26 +804,35 @@ look_for_constants(struct dependents *d)
     d->knows_constants = true;
     TRY(check_mentions_each(cx, REGCLASS_CONSTANT, note_constant, d));
     TRY(index_mentions_each(cx, REGCLASS_CONSTANT, note_constant, d));
+    TRY(partition_key_mentions_each(cx, REGCLASS_CONSTANT, note_constant, d));
     return catalog_each_type(cx, note_constant_of_domain, d);
 }
 
-/* What names the relation in a constant. Release 0.6.0 let some of these outlive it, so they
- * refuse no DROP, and only CASCADE takes them along. */
+/* catalog_each_fn */
 static enum status
-add_constant_users(struct dependents *d, uint32_t id, enum relation_kind kind,
-                   const char *needs)
+add_partitioned(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct type_mentions *names = arg;
+    UNUSED(cx);
+    bool goes = is_going(names->d, table->id) || is_known(names->d, table->id);
+    return goes ? STATUS_OK : add_going_relation(names, table);
+}
+
+/* What names the relation in a constant. */
+static enum status
+add_constant_users(struct dependents *d, uint32_t id, const char *needs)
 {
     struct sql_context *cx = session_context(d->session);
     const char *text = arena_printf(cx->arena, "'%u'::regclass", id);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
-    TRY(d->cascade && !d->knows_constants ? look_for_constants(d) : STATUS_OK);
-    TRY(d->has_constants || kind != RELATION_INDEX
-            ? check_mentions_each(cx, text, add_checks, &names)
-            : STATUS_OK);
-    TRY(d->has_constants ? index_mentions_each(cx, text, add_indexes, &names) : STATUS_OK);
-    return d->has_constants || kind == RELATION_SEQUENCE
-               ? catalog_each_type(cx, add_domain_of_type, &names)
-               : STATUS_OK;
+    TRY(d->knows_constants ? STATUS_OK : look_for_constants(d));
+    if (!d->has_constants) {
+        return STATUS_OK;
+    }
+    TRY(partition_key_mentions_each(cx, text, add_partitioned, &names));
+    TRY(check_mentions_each(cx, text, add_checks, &names));
+    TRY(index_mentions_each(cx, text, add_indexes, &names));
+    return catalog_each_type(cx, add_domain_of_type, &names);
 }
 
 enum status
@@ -880,8 +894,7 @@ add_functions(const struct type_mentions *names, uint32_t schema)
         bool goes =
             one->schema == schema || type_named(one->func.result) == type ||
             (one->kind == ROUTINE_AGGREGATE && type_named(one->steps.state_type) == type);
-        /* A regnamespace in a default counts only for CASCADE: see add_constant_users(). */
-        for (unsigned i = 0; (type != NULL || d->cascade) && i < one->parameter_count; i++) {
+        for (unsigned i = 0; i < one->parameter_count; i++) {
             goes |= type_named(one->parameters[i].type) == type ||
                     names_type(names, one->parameters[i].default_sql);
         }

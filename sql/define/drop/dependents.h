@@ -37,7 +37,7 @@ struct dependents {
     unsigned going_count; /* relations that are dropped: what is theirs goes with them */
     struct object_id *going;
     const struct going_tree *trees;      /* of the partitioned tables that are dropped */
-    bool knows_constants, has_constants; /* does any CHECK, index or domain have a regclass? */
+    bool knows_constants, has_constants; /* has any CHECK, key or domain a regclass? */
     unsigned count, capacity;
     struct dependent *items;
 };
@@ -46,6 +46,9 @@ struct dependents {
 void dependents__push(struct dependents *d, const struct dependent *dependent);
 /* Appends to the list, unless its table is dropped. */
 void dependents__add(struct dependents *d, const struct dependent *dependent);
+/* Take an index or a constraint out of the list, because the statement drops it anyway. */
+void dependents__forget_index(struct dependents *d, struct object_id index);
+void dependents__forget_constraint(struct dependents *d, const struct constraint_def *own);
 void dependents__turn_around(struct dependent *items, unsigned count);
 /* As messages show it: with its schema if that is not in the search path. */
 const char *dependents__name(struct sql_context *cx, const struct table_def *table);

@@ -296,3 +296,32 @@ dependents__drop_together(struct dependents *d, const struct securable_list *lis
     }
     return drop_all(d);
 }
+
+static void
+forget(struct dependents *d, unsigned no)
+{
+    d->count--;
+    memmove(d->items + no, d->items + no + 1, (d->count - no) * sizeof(*d->items));
+}
+
+void
+dependents__forget_index(struct dependents *d, struct object_id index)
+{
+    for (unsigned i = d->count; i-- > 0;) {
+        if (d->items[i].index.v == index.v) {
+            forget(d, i);
+        }
+    }
+}
+
+void
+dependents__forget_constraint(struct dependents *d, const struct constraint_def *own)
+{
+    for (unsigned i = d->count; i-- > 0;) {
+        const struct dependent *one = &d->items[i];
+        if (one->table.v == own->table.v && one->constraint != NULL &&
+            strcmp(one->constraint, own->name) == 0) {
+            forget(d, i);
+        }
+    }
+}

@@ -92,6 +92,23 @@ lock_for_drop(struct sql_session *session, const struct ast_drop *statement,
 }
 
 /* *table_out is the index's table, and stays as it is if IF EXISTS finds no index. */
+/* The indexes of one statement may name each other in constants. */
+static enum status
+forget_named(struct dependents *d, const struct ast_drop *statement)
+{
+    for (unsigned i = 0; d->count > 0 && i < statement->names.count; i++) {
+        const struct ast_relation *name = &statement->names.items[i];
+        const struct table_def *table;
+        const struct index_def *index;
+        TRY(catalog_find_index(session_context(d->session), name->schema, name->name, &table,
+                               &index));
+        if (index != NULL) {
+            dependents__forget_index(d, index->id);
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 drop_index(struct sql_session *session, const struct ast_drop *statement,
            const struct ast_relation *relation, struct object_id *table_out)
@@ -136,6 +153,7 @@ drop_index(struct sql_session *session, const struct ast_drop *statement,
     }
     struct dependents dependents = {.session = session, .cascade = statement->cascade};
     TRY(dependents__add_index(&dependents, table, index));
+    TRY(forget_named(&dependents, statement));
     TRY(dependents__add_attached_keys(&dependents, table, index));
     TRY(dependents__release(&dependents, arena_printf(cx->arena, "index %s", index->name),
                             sink));

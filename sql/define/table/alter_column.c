@@ -54,11 +54,31 @@ index_has(struct sql_context *cx, const struct table_def *table, const struct in
     return STATUS_OK;
 }
 
+/* The column's own indexes and CHECKs may name its sequence or an index in a constant. */
+static enum status
+forget_own(struct dependents *d, const struct table_def *table, unsigned no)
+{
+    for (unsigned i = 0; d->count > 0 && i < table->index_count; i++) {
+        bool goes;
+        TRY(index_has(session_context(d->session), table, &table->indexes[i], no, &goes));
+        if (goes) {
+            dependents__forget_index(d, table->indexes[i].id);
+        }
+    }
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        const struct constraint_def *one = &table->constraints[i];
+        if (one->kind == CONSTRAINT_CHECK && has_column(one->columns, one->column_count, no)) {
+            dependents__forget_constraint(d, one);
+        }
+    }
+    return STATUS_OK;
+}
+
 /* The keys of the table itself are gone by now, but those of partitions and those that refer to
  * one may be left. A new type would make the index again without them. */
 static enum status
 drop_index(struct sql_session *session, const struct table_def *table,
-           const struct index_def *index, const struct ast_alter_command *command,
+           const struct index_def *index, unsigned no, const struct ast_alter_command *command,
            struct sql_sink *sink)
 {
     struct sql_context *cx = session_context(session);
@@ -67,6 +87,7 @@ drop_index(struct sql_session *session, const struct table_def *table,
     TRY(command->kind == AST_ALTER_COLUMN_TYPE
             ? dependents__add_attached_keys(&dependents, table, index)
             : STATUS_OK);
+    TRY(forget_own(&dependents, table, no));
     TRY(dependents__release(&dependents, dependents__index_name(cx, table, index), sink));
     return catalog_drop_index(cx, table, index);
 }
@@ -89,7 +110,7 @@ drop_indexes(struct sql_session *session, struct object_id table_id, unsigned no
         if (found == NULL) {
             return STATUS_OK;
         }
-        TRY(drop_index(session, table, found, command, sink));
+        TRY(drop_index(session, table, found, no, command, sink));
     }
 }
 
@@ -175,6 +196,7 @@ ddl__drop_column(struct sql_session *session, struct object_id table_id,
         TRY(index_has(cx, table, &table->indexes[i], no, &goes));
         TRY(goes ? dependents__add_index(&dependents, table, &table->indexes[i]) : STATUS_OK);
     }
+    TRY(forget_own(&dependents, table, no));
     if (!command->cascade && waits_for_finalize(&dependents, table, no)) {
         dependents.hint = finalize_hint;
     }

@@ -1,14 +1,17 @@
--- CASCADE takes along what names the dropped object in a constant.
+-- What names an object in a constant refuses its DROP, or goes along with CASCADE.
 CREATE TABLE named (a int);
 CREATE INDEX named_index ON named (a);
 CREATE TABLE t (a int CHECK (a <> 'named_index'::regclass::int));
 CREATE INDEX naming ON t ((a + 'named'::regclass::int));
 CREATE INDEX own ON named (a) WHERE a <> 'named'::regclass::int;
 CREATE DOMAIN d AS int CHECK (VALUE <> 'named'::regclass::int);
+DROP INDEX named_index;
 DROP INDEX named_index CASCADE;
+DROP TABLE named;
 DROP TABLE named CASCADE;
 CREATE SCHEMA s;
 CREATE FUNCTION f(r regnamespace DEFAULT 's') RETURNS int LANGUAGE sql AS 'SELECT 1';
+DROP SCHEMA s;
 DROP SCHEMA s CASCADE;
 SET client_min_messages = warning;
 CREATE SCHEMA s CREATE TABLE one (a int) CREATE TABLE two (a int);
@@ -19,3 +22,17 @@ DROP SCHEMA s CASCADE;
 SELECT count(*) FROM pg_indexes WHERE tablename = 't';
 DROP TABLE t;
 DROP DOMAIN d;
+CREATE TABLE named ();
+CREATE TABLE keyed (a int) PARTITION BY LIST ((a + 'named'::regclass::int));
+DROP TABLE named;
+DROP TABLE named CASCADE;
+-- What goes anyway is in nobody's way.
+CREATE TABLE t (a serial PRIMARY KEY CHECK (a NOT IN ('t'::regclass::int)));
+CREATE INDEX ON t (a) WHERE a NOT IN ('t'::regclass::int, 't_pkey'::regclass::int, 't_a_seq'::regclass::int);
+CREATE INDEX one ON t (a);
+CREATE INDEX two ON t (a) WHERE a <> 'one'::regclass::int;
+DROP INDEX one, two;
+ALTER TABLE t ADD CHECK (a <> 't_pkey'::regclass::int), ADD b int;
+CREATE INDEX ON t (b) WHERE b <> 't'::regclass::int;
+ALTER TABLE t DROP a;
+DROP TABLE t;
