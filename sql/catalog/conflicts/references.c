@@ -163,36 +163,78 @@ takes_type_name(uint32_t table, const struct value *values)
 }
 
 /* Row types and other types share their names, but lie in two catalog tables, which no unique
- * index spans. A new name is looked for in the newest rows of the other table. */
-static enum status
-check_type_name(struct sql_context *cx, bool of_relation, const struct value *values,
-                const struct value *before)
+ * index spans. So a new name is looked for in the other table. */
+struct type_name {
+    uint32_t other_index; /* 0: the row takes no new name of a type */
+    struct value keys[2]; /* name and schema */
+};
+
+static struct type_name
+new_type_name(uint32_t table, const struct value *values, const struct value *before)
 {
+    bool of_relation = table == PG_CLASS_OID;
     int name = of_relation ? (int)COL_PG_CLASS_RELNAME : (int)COL_RUSTYDB_TYPE_TYPNAME;
     int schema =
         of_relation ? (int)COL_PG_CLASS_RELNAMESPACE : (int)COL_RUSTYDB_TYPE_TYPNAMESPACE;
-    if (values[0].u32 < CATALOG_OBJECT_ID_END ||
+    if (!takes_type_name(table, values) || values[0].u32 < CATALOG_OBJECT_ID_END ||
         (before != NULL && before[schema].u32 == values[schema].u32 &&
          slice_equal(before[name].bytes, values[name].bytes))) {
-        return STATUS_OK;
+        return (struct type_name){0};
     }
-    const struct value keys[] = {values[name], values[schema]};
+    return (struct type_name){of_relation ? TYPE_NAME_INDEX : CLASS_NAME_INDEX,
+                              {values[name], values[schema]}};
+}
+
+/* In the newest committed rows. */
+static enum status
+find_type_name(struct sql_context *cx, const struct type_name *name, bool *found_out)
+{
     struct snapshot own = txn_snapshot(cx->txn);
     struct catalog_scan scan;
     bool found = false;
     txn_look_through(cx->txn, txn_newest_snapshot(cx->txn));
-    enum status status =
-        catalog__scan(cx, of_relation ? TYPE_NAME_INDEX : CLASS_NAME_INDEX, keys, 2, &scan);
+    enum status status = catalog__scan(cx, name->other_index, name->keys, 2, &scan);
     if (status == STATUS_OK) {
         status = catalog__scan_next(cx, &scan, &found);
         found = status == STATUS_OK && found && takes_type_name(scan.table->id.v, scan.values);
         catalog__scan_close(&scan);
     }
     txn_look_through(cx->txn, own);
-    return !found ? status
+    *found_out = found;
+    return status;
+}
+
+static enum status
+check_type_name(struct sql_context *cx, struct type_name name)
+{
+    bool found = false;
+    TRY(name.other_index == 0 ? STATUS_OK : find_type_name(cx, &name, &found));
+    return !found ? STATUS_OK
                   : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
-                              "type \"%.*s\" already exists", (int)keys[0].bytes.size,
-                              (const char *)keys[0].bytes.data);
+                              "type \"%.*s\" already exists", (int)name.keys[0].bytes.size,
+                              (const char *)name.keys[0].bytes.data);
+}
+
+enum status
+references_claim_name(struct sql_context *cx, uint32_t table, const struct value *values,
+                      const struct value *before)
+{
+    const struct type_name name = new_type_name(table, values, before);
+    bool found = false;
+    if (name.other_index == 0 || schema_is_temporary(name.keys[1].u32)) {
+        return STATUS_OK;
+    }
+    TRY(catalog__await_key(cx, name.other_index, name.keys));
+    TRY(find_type_name(cx, &name, &found));
+    if (!found) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_UNIQUE_VIOLATION,
+              "duplicate key value violates unique constraint \"pg_type_typname_nsp_index\"");
+    diag_detail(cx->diag, "Key (typname, typnamespace)=(%.*s, %u) already exists.",
+                (int)name.keys[0].bytes.size, (const char *)name.keys[0].bytes.data,
+                name.keys[1].u32);
+    return STATUS_CONFLICT;
 }
 
 enum status
@@ -219,9 +261,9 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
             cx->temporary->may_refer = true;
         }
     }
-    return takes_type_name(table, values)
-               ? check_type_name(cx, table == PG_CLASS_OID, values, before)
-               : STATUS_OK;
+    TRY(check_type_name(cx, new_type_name(table, values, before)));
+    /* Waiting before the row is written keeps it out of the other transaction's way. */
+    return references_claim_name(cx, table, values, before);
 }
 
 enum status

@@ -18,6 +18,11 @@
  * the object is outdated (outdated.h). */
 MUST_CHECK enum status references_hold(struct sql_context *cx, uint32_t table,
                                        const struct value *values, const struct value *before);
+/* Once that row is written: waits for a transaction that gives its name to a type of another
+ * kind, and fails with 23505 if that commits. Of two writers, at least one sees the other. */
+MUST_CHECK enum status references_claim_name(struct sql_context *cx, uint32_t table,
+                                             const struct value *values,
+                                             const struct value *before);
 /* 40001 if others have added or removed a reference to the object since the snapshot. */
 MUST_CHECK enum status references_check_seen(struct sql_context *cx, struct object_id object);
 

@@ -212,7 +212,8 @@ catalog__edit_row(struct sql_context *cx, uint32_t index_id, const struct value 
     memcpy(scan.values, values, scan.table->column_count * sizeof(*values)); /* off the page */
     edit(values, arg);
     TRY(references_hold(cx, table_id, values, scan.values));
-    return catalog__update(cx, table_id, row, scan.values, values);
+    TRY(catalog__update(cx, table_id, row, scan.values, values));
+    return references_claim_name(cx, table_id, values, scan.values);
 }
 
 static void

@@ -351,7 +351,33 @@ catalog__insert(struct sql_context *cx, uint32_t table_id, const struct value *v
         !is_temporary_row(table, values)) {
         TRY(catalog_require_databases(cx, "a change of the database \"template1\""));
     }
-    return catalog__insert_unheld(cx, table, values);
+    TRY(catalog__insert_unheld(cx, table, values));
+    return references_claim_name(cx, table_id, values, NULL);
+}
+
+enum status
+catalog__await_key(struct sql_context *cx, uint32_t index_id, const struct value *keys)
+{
+    const struct table_def *table;
+    const struct index_definition *index = &builtin_index(cx, index_id, &table)->storage;
+    struct value values[CATALOG_COLUMNS_MAX] = {value_oid(CATALOG_OBJECT_ID_END)};
+    for (unsigned i = 1; i < table->column_count; i++) {
+        values[i] = (struct value){.is_null = true};
+    }
+    for (unsigned i = 0; i < index->column_count; i++) {
+        values[index->columns[i].column_no] = keys[i];
+    }
+    struct buf tuple = BUF_EMPTY;
+    struct change_result result;
+    encode_row(table, values, cx->database_id, &tuple);
+    enum status status = table_check_key(cx->txn, index, (struct row_id){0}, buf_slice(&tuple),
+                                         true, &result, cx->diag);
+    buf_deinit(&tuple);
+    if (status == STATUS_CONFLICT && result.conflicting.v != 0) {
+        diag_clear(cx->diag);
+        return STATUS_OK;
+    }
+    return status;
 }
 
 enum status

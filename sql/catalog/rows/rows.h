@@ -170,7 +170,11 @@ MUST_CHECK enum status catalog__has_table(struct sql_context *cx, uint32_t table
                                           bool *has_out);
 MUST_CHECK enum status catalog__insert(struct sql_context *cx, uint32_t table_id,
                                        const struct value *values);
-/* The same without locks on the objects that the row names. */
+/* Waits for the transactions that are writing a row of a user's object with this key of a
+ * unique index. The table's first column is the object's id. */
+MUST_CHECK enum status catalog__await_key(struct sql_context *cx, uint32_t index_id,
+                                          const struct value *keys);
+/* catalog__insert() without locks on the objects that the row names. */
 MUST_CHECK enum status catalog__insert_unheld(struct sql_context *cx,
                                               const struct table_def *table,
                                               const struct value *values);
