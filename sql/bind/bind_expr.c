@@ -70,7 +70,7 @@ bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
                                        "there is no parameter $%u", no));
     }
     if (params->variables != NULL) {
-        params->variables->used[no - 1] = true;
+        params->variables->used[no - 1] = params->variables->used_whole[no - 1] = true;
     }
     if (no > params->capacity) {
         unsigned capacity = MAX(no, params->capacity * 2 + 8);

@@ -20,6 +20,15 @@ variable_find(const struct variable_name *visible, const char *const *names, uns
     return NULL;
 }
 
+struct variable_field *
+variable_find_field(struct variable_field *list, unsigned no, const char *name)
+{
+    while (list != NULL && (list->no != no || strcmp(list->name, name) != 0)) {
+        list = list->next;
+    }
+    return list;
+}
+
 enum status
 variable_report_unassigned(struct diag *diag, const char *name)
 {
@@ -103,6 +112,22 @@ as_parameter(struct binder *b, struct variable_use use, bool star)
 }
 
 static enum status
+bind_use(struct binder *b, struct scope *scope, struct variable_use use, struct expr **expr_out)
+{
+    struct bind_variables *variables = variables_of(b);
+    unsigned no = use.variable->no;
+    struct variable_field *field =
+        use.field == NULL ? NULL : variable_find_field(variables->fields, no, use.field);
+    bool was_used_whole = variables->used_whole[no];
+    TRY(bind__expr(b, scope, as_parameter(b, use, false), expr_out));
+    if (field != NULL) {
+        field->is_used = true;
+        variables->used_whole[no] = was_used_whole;
+    }
+    return STATUS_OK;
+}
+
+static enum status
 ambiguous(struct binder *b, const struct ast_expr *ast)
 {
     const char *name = ast->column.names[0];
@@ -139,7 +164,7 @@ bind__column_or_variable(struct binder *b, struct scope *scope, const struct ast
         diag_clear(diag);
     }
     TRY(check_field(b, use, diag));
-    return bind__expr(b, scope, as_parameter(b, use, false), expr_out);
+    return bind_use(b, scope, use, expr_out);
 }
 
 const struct ast_expr *

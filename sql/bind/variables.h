@@ -24,6 +24,15 @@ struct row_shape {
     struct type_field *fields;
 };
 
+/* A field of a variable that the text names as `variable.field`. */
+struct variable_field {
+    struct variable_field *next;
+    unsigned no; /* of the variable */
+    const char *name;
+    unsigned place; /* the number of variables where the routine first names it */
+    bool is_used;   /* the binder sets it */
+};
+
 /* Which one counts where a name is both a column and a variable. */
 enum variable_conflict { CONFLICT_IS_ERROR, CONFLICT_USES_VARIABLE, CONFLICT_USES_COLUMN };
 
@@ -33,7 +42,12 @@ struct bind_variables {
     const struct row_shape **shapes; /* by number; NULL: no record, or it has no value yet */
     uint32_t *collations;            /* by number, as %TYPE gave them; 0: none */
     bool *used;                      /* by number; the binder sets them */
+    bool *used_whole;                /* the same, without the uses of `fields` */
+    struct variable_field *fields;   /* only for print_strict_params */
 };
+
+struct variable_field *variable_find_field(struct variable_field *list, unsigned no,
+                                           const char *name);
 
 /* "name" or "label.name" at the front of `names`; *taken_out says which. NULL: neither. */
 const struct variable_name *variable_find(const struct variable_name *visible,

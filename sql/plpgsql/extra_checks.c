@@ -2,6 +2,7 @@
  * print_strict_params add to a running routine.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plpgsql/frame.h"
+#include "sql/types/record.h"
 
 bool
 pl__checks(const struct pl_frame *f, enum extra_check check)
@@ -72,6 +73,41 @@ list_parameter(struct pl_frame *f, const char *name, struct typed_value value, s
 }
 
 static enum status
+list_field(struct pl_frame *f, const struct variable_field *named, struct buf *out)
+{
+    struct typed_value value = {TYPE_TEXT, {.is_null = true}, NULL};
+    if (!f->values[named->no].is_null) {
+        struct record row =
+            record_open(type_without_domain(f->types[named->no]), f->values[named->no].bytes);
+        for (struct record_field field; record_next(&row, &field);) {
+            if (slice_equal(field.name, slice_from_text(named->name))) {
+                value = (struct typed_value){field.type, field.value, NULL};
+                break;
+            }
+        }
+    }
+    return list_parameter(f, named->name, value, out);
+}
+
+/* As in PostgreSQL, variables and fields come in the order in which the routine has them. */
+static enum status
+list_variables(struct pl_frame *f, const struct bind_variables *variables, struct buf *out)
+{
+    const struct variable_field *field = f->program->fields;
+    for (const struct pl_variable *one = f->program->variables; one != NULL; one = one->next) {
+        const struct typed_value value = {f->types[one->no], f->values[one->no], NULL};
+        TRY(variables->used_whole[one->no] ? list_parameter(f, one->declared.name, value, out)
+                                           : STATUS_OK);
+        for (; field != NULL && field->place <= one->no + 1; field = field->next) {
+            const struct variable_field *own =
+                variable_find_field(variables->fields, field->no, field->name);
+            TRY(own != NULL && own->is_used ? list_field(f, own, out) : STATUS_OK);
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
 list_parameters(struct pl_frame *f, const struct pl_rows *rows, struct buf *out)
 {
     const struct pl_statement *s = rows->statement;
@@ -80,13 +116,7 @@ list_parameters(struct pl_frame *f, const struct pl_rows *rows, struct buf *out)
                                           NULL};
         TRY(list_parameter(f, arena_printf(&f->scratch, "$%u", i + 1), value, out));
     }
-    for (const struct pl_variable *one = f->program->variables; !s->is_dynamic && one != NULL;
-         one = one->next) {
-        const struct typed_value value = {f->types[one->no], f->values[one->no], NULL};
-        TRY(s->sql->variables.used[one->no] ? list_parameter(f, one->declared.name, value, out)
-                                            : STATUS_OK);
-    }
-    return STATUS_OK;
+    return s->is_dynamic ? STATUS_OK : list_variables(f, &s->sql->variables, out);
 }
 
 enum status

@@ -24,7 +24,8 @@ struct pl_frame {
     const struct type **types;
     const struct row_shape **shapes;
     struct buf *bytes;
-    size_t byte_count; /* of all variables */
+    size_t byte_count;   /* of all variables */
+    uint64_t catalog_no; /* when the call began */
     /* The EXIT, CONTINUE or RETURN that statements are being left for; NULL: none. */
     const struct pl_statement *leaving;
     uint64_t row_count;
@@ -51,6 +52,12 @@ MUST_CHECK enum status pl__store(struct pl_frame *f, const struct pl_target *tar
 /* A row goes into one target of a row type, or field by field into a list of targets. */
 MUST_CHECK enum status pl__store_row(struct pl_frame *f, const struct pl_target *targets,
                                      struct typed_value row);
+/* Has ALTER given a field inside `type` another type in `now`, which has the same oid? */
+bool pl__has_retyped_field(const struct type *type, const struct type *now);
+/* After such a change, these convert the variable to `type`, or to its type as that is now. */
+MUST_CHECK enum status pl__convert_variable(struct pl_frame *f, unsigned no,
+                                            const struct type *type);
+MUST_CHECK enum status pl__renew_variable(struct pl_frame *f, unsigned no);
 void pl__set_found(struct pl_frame *f, bool found);
 
 /* ---- run_sql.c ---- */

@@ -1,5 +1,6 @@
 /* parse_sql.c: expressions, SQL statements, and the variables that take their results.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/parse/parse_limits.h"
 #include "sql/plpgsql/parser.h"
 
 #include <stdlib.h>
@@ -25,6 +26,45 @@ check_parameters(struct pl_parser *p, const struct pl_token *first, const struct
     return STATUS_OK;
 }
 
+static void
+add_field(struct pl_parser *p, struct variable_field **list, unsigned no, const char *name)
+{
+    if (variable_find_field(*list, no, name) == NULL) {
+        while (*list != NULL) {
+            list = &(*list)->next;
+        }
+        *list = arena_new(p->arena, struct variable_field);
+        **list = (struct variable_field){
+            .no = no, .name = name, .place = p->program->variable_count};
+    }
+}
+
+/* Notes the fields of variables that the tokens from `first` up to the next one may name, for
+ * the routine and in `list`, unless that is NULL. */
+static enum status
+note_fields(struct pl_parser *p, const struct pl_token *first, struct variable_field **list)
+{
+    for (const struct pl_token *at = first; p->program->prints_strict_params && at < p->at;
+         at++) {
+        const char *names[3];
+        unsigned count = 0, taken = 0;
+        for (; count < ARRAY_SIZE(names) && pl__is_name(at); at += 2) {
+            names[count++] = parse_name_of(at->text, p->arena);
+            if (!pl__is(at + 1, ".")) {
+                break;
+            }
+        }
+        const struct variable_name *found =
+            count > 1 ? variable_find(p->names, names, count, &taken) : NULL;
+        if (found != NULL && count > taken) {
+            TRY(waiter_progress(50, p->diag));
+            add_field(p, &p->program->fields, found->no, names[taken]);
+            add_field(p, list != NULL ? list : &p->program->fields, found->no, names[taken]);
+        }
+    }
+    return STATUS_OK;
+}
+
 /* `text` stands for the tokens from `first` up to the next one. */
 static enum status
 add_sql(struct pl_parser *p, const struct pl_token *first, const char *text,
@@ -38,6 +78,7 @@ add_sql(struct pl_parser *p, const struct pl_token *first, const char *text,
     if (sql->prepared->count != 1) {
         return pl__syntax_error(p, "syntax error");
     }
+    TRY(note_fields(p, first, &sql->variables.fields));
     struct ast_statement *tree = tree_of(sql);
     return statement_planned_query(tree) != NULL ? check_parameters(p, first, p->at)
                                                  : STATUS_OK;
@@ -120,6 +161,7 @@ pl__target(struct pl_parser *p, struct pl_target **target_out)
     if (count > taken + 1) {
         return pl__unsupported(p, "assigning to a field of a field");
     }
+    TRY(note_fields(p, first, NULL));
     return !target->variable->is_constant
                ? STATUS_OK
                : pl__fail(p, pl__condition_code("error_in_assignment", NULL),

@@ -147,6 +147,7 @@ struct pl_program {
     const struct type *row_type; /* of NEW and OLD, from the first call on */
     bool has_dynamic_sql;
     bool prints_strict_params;
+    struct variable_field *fields; /* if so: those that it names, each once, in that order */
 };
 
 /* ---- conditions.c ---- */

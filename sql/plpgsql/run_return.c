@@ -78,7 +78,10 @@ give_outputs(struct pl_frame *f)
     struct value *values = arena_array(&f->scratch, struct value, function->output_count + 1);
     for (unsigned i = 0, count = 0; i < function->parameter_count; i++) {
         if (parameter_is_output(function->parameters[i].mode)) {
-            values[count++] = f->values[i];
+            struct typed_value value = {f->types[i], f->values[i], NULL};
+            const struct type_field to = {.type = function->parameters[i].type, .typmod = -1};
+            TRY(value.type->oid == to.type->oid ? pl__cast(f, &value, &to) : STATUS_OK);
+            values[count++] = value.value;
         }
     }
     /* Without outputs the zeroed value is that of type void. */

@@ -33,6 +33,7 @@ describe_variables(struct pl_frame *f, struct pl_sql *sql)
     if (variables->used == NULL) {
         struct arena *arena = &sql->prepared->arena;
         variables->used = arena_array(arena, bool, count);
+        variables->used_whole = arena_array(arena, bool, count);
         variables->shapes = arena_array(arena, const struct row_shape *, count);
         variables->collations = arena_array(arena, uint32_t, count);
         for (const struct pl_variable *one = f->program->variables; one != NULL;
@@ -55,6 +56,71 @@ describe_variables(struct pl_frame *f, struct pl_sql *sql)
         }
         compiled->params.types[i] = f->types[i];
         variables->shapes[i] = f->shapes[i];
+    }
+}
+
+/* Variables may change while rows are taken, so the query gets their present values. */
+static const struct value *
+copy_variables(struct pl_frame *f, const struct pl_sql *sql)
+{
+    struct value *params = arena_array(&f->scratch, struct value, f->program->variable_count);
+    for (unsigned i = 0; i < f->program->variable_count; i++) {
+        bool may_use = sql->prepared->statements[0].unit == NULL || sql->variables.used[i];
+        params[i] = may_use ? copy_value(f, f->types[i], f->values[i])
+                            : (struct value){.is_null = true};
+    }
+    return params;
+}
+
+/* A variable that the plan would misread, because ALTER has changed the type of a field. */
+static bool
+find_retyped(const struct pl_frame *f, const struct pl_sql *sql, unsigned *no_out)
+{
+    const struct type *const *planned = sql->prepared->statements[0].params.types;
+    for (unsigned i = 0; i < f->program->variable_count; i++) {
+        if (planned[i] != f->types[i] && planned[i]->oid == f->types[i]->oid &&
+            pl__has_retyped_field(f->types[i], planned[i])) {
+            *no_out = i;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Those that cannot be converted stay as they are: the statement may not use them. */
+static enum status
+renew_variables(struct pl_frame *f)
+{
+    for (unsigned no = 0; no < f->program->variable_count; no++) {
+        enum status status = pl__renew_variable(f, no);
+        if (status == STATUS_INVALID) {
+            diag_clear(f->cx->diag);
+        } else {
+            TRY(status);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* The plan of a query tells which variables need to be converted, and opening it has no effect.
+ * A utility statement has run by then. After a failure there is nothing to close. */
+static enum status
+open_static(struct pl_frame *f, struct pl_sql *sql, bool copies, struct routine_query *query)
+{
+    struct compiled *compiled = &sql->prepared->statements[0];
+    bool is_query = statement_is_query(compiled->ast);
+    TRY(is_query ? STATUS_OK : renew_variables(f));
+    for (;;) {
+        unsigned no = 0;
+        describe_variables(f, sql);
+        enum status status = routine_query__open(query, f->call, sql->prepared, compiled,
+                                                 copies ? copy_variables(f, sql) : f->values);
+        if (status == STATUS_OK && !(is_query && find_retyped(f, sql, &no))) {
+            return STATUS_OK;
+        }
+        routine_query__close(query);
+        TRY(status);
+        TRY(pl__convert_variable(f, no, compiled->params.types[no]));
     }
 }
 
@@ -126,13 +192,11 @@ pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_o
     struct routine_query query;
     *value_out = (struct typed_value){TYPE_TEXT, {.is_null = true}, NULL};
     TRY(check_room(f, f->scratch.used_bytes));
-    describe_variables(f, sql);
-    enum status status =
-        routine_query__open(&query, f->call, sql->prepared, compiled, f->values);
+    enum status status = open_static(f, sql, false, &query);
     if (status == STATUS_OK) {
         status = read_value(f, &query, value_out);
+        routine_query__close(&query);
     }
-    routine_query__close(&query);
     bool reads_rows = compiled->ast->kind == AST_SELECT && compiled->ast->select.from.count > 0;
     return reads_rows ? name_statement(f, status, sql->noun, sql->text) : status;
 }
@@ -275,23 +339,16 @@ run_statement(struct pl_frame *f, struct pl_rows *rows, struct sql_prepared *pre
     return status;
 }
 
-/* Variables may change while rows are taken, so the query gets their present values. */
 static enum status
 run_static(struct pl_frame *f, struct pl_rows *rows)
 {
     struct pl_sql *sql = rows->statement->sql;
-    struct compiled *compiled = &sql->prepared->statements[0];
-    struct value *params = f->values;
-    describe_variables(f, sql);
-    if (rows->statement->targets != NULL) {
-        params = arena_array(&f->scratch, struct value, f->program->variable_count);
-        for (unsigned i = 0; i < f->program->variable_count; i++) {
-            bool may_use = compiled->unit == NULL || sql->variables.used[i];
-            params[i] = may_use ? copy_value(f, f->types[i], f->values[i])
-                                : (struct value){.is_null = true};
-        }
-    }
-    return run_statement(f, rows, sql->prepared, compiled, params);
+    struct routine_query query;
+    TRY(name_statement(f, open_static(f, sql, rows->statement->targets != NULL, &query),
+                       "SQL statement", sql->prepared->text));
+    enum status status = take_rows(f, rows, &query, sql->prepared->text);
+    routine_query__close(&query);
+    return status;
 }
 
 static enum status

@@ -1,15 +1,23 @@
 /* variables.c: the values of variables, and assignments to them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/bind/bind.h"
 #include "sql/plpgsql/frame.h"
 #include "sql/types/record.h"
 
 #define SPARE_BYTES_MAX 4096u /* that a variable keeps beyond twice its value */
 
+static uint64_t
+catalog_no(const struct pl_frame *f)
+{
+    return f->cx->catalog != NULL ? catalog_number(f->cx->catalog) : 0;
+}
+
 void
 pl__open_variables(struct pl_frame *f)
 {
     unsigned count = f->program->variable_count;
+    f->catalog_no = catalog_no(f);
     f->values = arena_array(&f->scratch, struct value, count);
     f->types = arena_array(&f->scratch, const struct type *, count);
     f->shapes = arena_array(&f->scratch, const struct row_shape *, count);
@@ -46,6 +54,19 @@ next_field(struct record *row)
                                     : (struct typed_value){TYPE_TEXT, {.is_null = true}, NULL};
 }
 
+/* Of two versions of one type, fields match by their attribute numbers. */
+static struct typed_value
+same_field(struct record *row, const struct type_field *field)
+{
+    const struct type_field *end = row->type->fields + row->type->field_count;
+    while (row->left > 0 && (end - row->left)->attribute_no < field->attribute_no) {
+        (void)next_field(row);
+    }
+    return row->left > 0 && (end - row->left)->attribute_no == field->attribute_no
+               ? next_field(row)
+               : (struct typed_value){field->type, {.is_null = true}, NULL};
+}
+
 static enum status
 convert_row(struct pl_frame *f, struct typed_value *row_io, const struct type *type)
 {
@@ -54,7 +75,8 @@ convert_row(struct pl_frame *f, struct typed_value *row_io, const struct type *t
     enum status status = thread_check_stack(f->cx->diag);
     record_begin(&builder, type);
     for (unsigned i = 0; status == STATUS_OK && i < type->field_count; i++) {
-        struct typed_value field = next_field(&row);
+        struct typed_value field =
+            row.type->oid == type->oid ? same_field(&row, &type->fields[i]) : next_field(&row);
         status = pl__cast(f, &field, &type->fields[i]);
         if (status == STATUS_OK) {
             record_add(&builder, &(struct record_field){
@@ -63,6 +85,42 @@ convert_row(struct pl_frame *f, struct typed_value *row_io, const struct type *t
     }
     row_io->type = type;
     return record_finish(&builder, status, &f->scratch, &row_io->value.bytes, f->cx->diag);
+}
+
+bool
+pl__has_retyped_field(const struct type *type, const struct type *now)
+{
+    while (type != now && (type->base != NULL || type_is_array(type))) {
+        now = type->base != NULL ? now->base : now->element_type;
+        type = type->base != NULL ? type->base : type->element_type;
+    }
+    for (unsigned i = 0, k = 0; type != now && i < type->field_count; i++) {
+        const struct type_field *field = &type->fields[i];
+        while (k < now->field_count && now->fields[k].attribute_no < field->attribute_no) {
+            k++;
+        }
+        if (k < now->field_count && now->fields[k].attribute_no == field->attribute_no &&
+            (field->type->oid != now->fields[k].type->oid ||
+             pl__has_retyped_field(field->type, now->fields[k].type))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Values stay readable under other changes of their type, so only this one counts. */
+static enum status
+follow_retyping(struct pl_frame *f, const struct type **type_io)
+{
+    const struct type *now = *type_io;
+    if (type_oid(now) >= CATALOG_OBJECT_ID_END && f->cx->catalog != NULL &&
+        catalog_no(f) != f->catalog_no) {
+        struct sql_context cx = *f->cx;
+        cx.arena = &f->scratch;
+        TRY(bind_renew_type(&cx, &now));
+        *type_io = pl__has_retyped_field(*type_io, now) ? now : *type_io;
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -175,6 +233,27 @@ keep_value(struct pl_frame *f, unsigned no, struct typed_value value)
 }
 
 enum status
+pl__convert_variable(struct pl_frame *f, unsigned no, const struct type *type)
+{
+    struct typed_value value = {f->types[no], f->values[no], NULL};
+    if (value.value.is_null) {
+        f->types[no] = type;
+        return STATUS_OK;
+    }
+    value.value.bytes = arena_copy(&f->scratch, value.value.bytes);
+    TRY(pl__cast(f, &value, &(struct type_field){.type = type, .typmod = -1}));
+    return keep_value(f, no, value);
+}
+
+enum status
+pl__renew_variable(struct pl_frame *f, unsigned no)
+{
+    const struct type *now = f->types[no];
+    TRY(follow_retyping(f, &now));
+    return now == f->types[no] ? STATUS_OK : pl__convert_variable(f, no, now);
+}
+
+enum status
 pl__set(struct pl_frame *f, const struct pl_variable *variable, struct typed_value value)
 {
     const struct row_shape *shape = f->shapes[variable->no];
@@ -185,7 +264,9 @@ pl__set(struct pl_frame *f, const struct pl_variable *variable, struct typed_val
                          variable->declared.name);
     }
     if (!variable->is_dynamic) {
-        TRY(pl__cast(f, &value, &variable->declared));
+        struct type_field declared = variable->declared;
+        TRY(follow_retyping(f, &declared.type));
+        TRY(pl__cast(f, &value, &declared));
     } else if (is_record && !type_is_row(type_without_domain(value.type))) {
         if (!value.value.is_null) {
             return pl__error(f, "feature_not_supported",
@@ -208,6 +289,7 @@ set_field(struct pl_frame *f, const struct pl_target *target, struct typed_value
 {
     const struct pl_variable *variable = target->variable;
     const struct value *old = &f->values[variable->no];
+    TRY(pl__renew_variable(f, variable->no));
     struct typed_value new = {.type = type_without_domain(f->types[variable->no]),
                               .collated = f->shapes[variable->no]};
     if (new.type == TYPE_RECORD && old->is_null) {

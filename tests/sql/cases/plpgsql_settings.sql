@@ -36,6 +36,12 @@ RESET plpgsql.extra_warnings;
 SET plpgsql.print_strict_params = on;
 DO $$ DECLARE x int; t text := 'it''s'; n int; BEGIN SELECT 1 INTO STRICT x WHERE n > 0 AND t = ''; END $$;
 DO $$ DECLARE x int; BEGIN EXECUTE 'SELECT generate_series(1, $1)' INTO STRICT x USING 2; END $$;
+DO $$ <<l>> DECLARE x int; r record; v record; w record; BEGIN
+    SELECT 1 AS a, 'it''s' AS b, NULL::int AS c INTO r; v := r; w := r; v.c := 7;
+    DECLARE late int := 3; BEGIN
+        SELECT 1 INTO STRICT x FROM (SELECT 0 AS a) t WHERE t.a IN (l.r.a, r.c, late, v.c, r.a) AND w IS NULL AND r.b = '';
+    END;
+END $$;
 DO $$ #print_strict_params off
 DECLARE x int; BEGIN SELECT 1 INTO STRICT x WHERE x > 0; END $$;
 RESET plpgsql.print_strict_params;
