@@ -196,6 +196,13 @@ void store_watch_definitions(struct store *store, const struct defining_column *
 void store_note_redefined(struct store *store, uint32_t id);
 /* Snapshots below this CSN lack a noted change of the object, or of one with its hash. */
 uint64_t store_redefined_csn(struct store *store, uint32_t id);
+/* VACUUM and REINDEX CONCURRENTLY commit nothing, so marks order them. Marks grow with the
+ * visible CSN, so those of two nodes can be compared. With `needs_commit`, nothing is noted
+ * unless there has been a commit since the table's last mark. */
+void store_note_upkeep(struct store *store, struct object_id table, bool needs_commit);
+/* The last mark of the table, or of one with its hash; 0: none. */
+uint64_t store_upkeep_mark(struct store *store, struct object_id table);
+uint64_t store_present_mark(struct store *store); /* later upkeep gets a higher one */
 /* Sum over all tables at the applied index; both taken in one step. */
 void store_state_hash(struct store *store, uint64_t *index_out, struct hash128 *hash_out);
 /* The same of a pinned root (page/pins.h), with the time of its newest commit. */

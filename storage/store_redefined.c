@@ -1,13 +1,16 @@
-/* store_redefined.c: when each object was last redefined, as far as this run has seen.
+/* store_redefined.c: when each object was last redefined or maintained, as far as this run has
+ * seen.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/hash.h"
 #include "storage/store_shared.h"
 #include "storage/txn/objects/objects.h"
 
-static _Atomic(uint64_t) *
-slot_of(struct store *store, uint32_t id)
+#define MARKS_PER_CSN 4096
+
+static size_t
+slot_no(uint32_t id)
 {
-    return &store->redefined_csns[id == 0 ? 0 : 1 + hash_word(id) % (REDEFINED_SLOTS - 1)];
+    return id == 0 ? 0 : 1 + hash_word(id) % (REDEFINED_SLOTS - 1);
 }
 
 void
@@ -19,13 +22,46 @@ store_watch_definitions(struct store *store, const struct defining_column *colum
 void
 store_note_redefined(struct store *store, uint32_t id)
 {
-    atomic_store(slot_of(store, id), atomic_load(&store->visible_csn) + 1);
+    atomic_store(&store->redefined_csns[slot_no(id)], atomic_load(&store->visible_csn) + 1);
 }
 
 uint64_t
 store_redefined_csn(struct store *store, uint32_t id)
 {
-    return atomic_load(slot_of(store, id));
+    return atomic_load(&store->redefined_csns[slot_no(id)]);
+}
+
+static uint64_t
+mark_of_last_commit(struct store *store)
+{
+    return atomic_load(&store->visible_csn) * MARKS_PER_CSN;
+}
+
+uint64_t
+store_present_mark(struct store *store)
+{
+    uint64_t committed = mark_of_last_commit(store);
+    uint64_t last = atomic_load(&store->last_upkeep_mark);
+    return MAX(committed, last);
+}
+
+uint64_t
+store_upkeep_mark(struct store *store, struct object_id table)
+{
+    return atomic_load(&store->upkeep_marks[slot_no(table.v)]);
+}
+
+void
+store_note_upkeep(struct store *store, struct object_id table, bool needs_commit)
+{
+    mutex_lock(&store->objects.mu);
+    if (!needs_commit || store_upkeep_mark(store, table) <= mark_of_last_commit(store)) {
+        uint64_t mark = store_present_mark(store) + 1;
+        atomic_store(&store->last_upkeep_mark, mark);
+        atomic_store(&store->upkeep_marks[slot_no(table.v)], mark);
+        atomic_fetch_add(&store->objects.version, 1);
+    }
+    mutex_unlock(&store->objects.mu);
 }
 
 void

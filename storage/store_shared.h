@@ -58,6 +58,7 @@ struct store {
 
     _Atomic(const struct defining_column *) defining_columns; /* store_redefined.c */
     _Atomic(uint64_t) redefined_csns[REDEFINED_SLOTS];
+    _Atomic(uint64_t) upkeep_marks[REDEFINED_SLOTS], last_upkeep_mark;
 
     struct mutex state_mu; /* LEAF: what moves together at the end of an entry */
     /* guarded by state_mu; written by apply */

@@ -197,6 +197,17 @@ dispatch_in_turn(struct job *job, struct work work, struct work_result *result,
     return status;
 }
 
+/* Prepared statements read their literals anew after a client's VACUUM or REINDEX. */
+static void
+note_upkeep(const struct job *job, struct work work)
+{
+    bool is_upkeep = work.kind == WORK_VACUUM || work.kind == WORK_COMPACT ||
+                     work.kind == WORK_REBUILD_INDEX || work.kind == WORK_AWAIT_INDEX;
+    if (is_upkeep && (job->origin == JOB_OF_USER || job->origin == JOB_OF_OTHER)) {
+        store_note_upkeep(job->jobs->services->store, work.table, work.kind == WORK_VACUUM);
+    }
+}
+
 enum status
 work__run(struct job *job, struct work work, struct work_result *result_out, struct diag *diag)
 {
@@ -214,6 +225,9 @@ work__run(struct job *job, struct work work, struct work_result *result_out, str
                       !work__is_light(job->jobs->services->store, work);
     enum status status = takes_turn ? dispatch_in_turn(job, work, result_out, diag)
                                     : dispatch(job, work, result_out, diag);
+    if (status == STATUS_OK) {
+        note_upkeep(job, work);
+    }
     if (status == STATUS_NOT_FOUND && work.table.v != 0) {
         diag_clear(diag);
         result_out->is_skipped = true;

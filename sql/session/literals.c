@@ -102,6 +102,22 @@ was_redefined(const struct sql_context *cx, const struct plan_unit *unit)
     return newest > unit->literals.csn;
 }
 
+/* For a partitioned table, VACUUM and REINDEX concern only its partitions. */
+static enum status
+was_maintained(struct sql_context *cx, const struct plan_unit *unit, bool *was_out)
+{
+    *was_out = false;
+    for (size_t at = 0; !*was_out && at < unit->objects.size; at += sizeof(uint32_t)) {
+        struct object_id id = {id_at(unit->objects, at)};
+        const struct table_def *table = NULL;
+        if (store_upkeep_mark(cx->store, id) > unit->literals.mark) {
+            TRY(catalog_find_table_by_id(cx, id, &table));
+            *was_out = table != NULL && table->partitioning == NULL;
+        }
+    }
+    return STATUS_OK;
+}
+
 /* ---- planning ---- */
 
 enum status
@@ -112,8 +128,11 @@ literals_choose(struct sql_context *cx, const struct sql_prepared *prepared,
     const struct literal_basis *kept = prepared->first_literals;
     if (kept == NULL && old != NULL && old == styled_unit(prepared) && !old->is_discarded) {
         uint64_t stamp = 0;
+        bool is_stale = false;
         TRY(stamp_of(cx, old, &stamp));
-        kept = stamp == old->literals.stamp && !was_redefined(cx, old) ? &old->literals : NULL;
+        TRY(was_maintained(cx, old, &is_stale));
+        is_stale = is_stale || stamp != old->literals.stamp || was_redefined(cx, old);
+        kept = is_stale ? NULL : &old->literals;
     }
     *keeps_out = kept != NULL;
     *basis_out = kept != NULL ? *kept
@@ -121,6 +140,7 @@ literals_choose(struct sql_context *cx, const struct sql_prepared *prepared,
                                                        .now_us = cx->txn_start_us,
                                                        .style_changes = settings->style_changes,
                                                        .csn = catalog_seen_csn(cx).v,
+                                                       .mark = store_present_mark(cx->store),
                                                        .is_exact = prepared->is_named};
     return STATUS_OK;
 }
@@ -279,8 +299,8 @@ literals_write(const struct sql_prepared *prepared, struct buf *out)
     }
     const struct literal_basis *basis = &unit->literals;
     const struct text_style *style = &basis->style;
-    buf_printf(out, "@%llx %llx %x %llx %x %x %x", (unsigned long long)basis->stamp,
-               (unsigned long long)basis->csn, basis->is_exact,
+    buf_printf(out, "@%llx %llx %llx %x %llx %x %x %x", (unsigned long long)basis->stamp,
+               (unsigned long long)basis->csn, (unsigned long long)basis->mark, basis->is_exact,
                (unsigned long long)basis->now_us, style->date_style, style->date_order,
                style->interval_style);
     for (const char *at = style->zone != NULL ? zone_name(style->zone) : ""; *at != '\0';
@@ -302,6 +322,7 @@ literals_read(const struct sql_session *session, const char *text,
     *basis_out = (struct literal_basis){settings->style, .style_changes = UINT64_MAX};
     basis_out->stamp = strtoull(rest + 1, &rest, 16);
     basis_out->csn = strtoull(rest, &rest, 16);
+    basis_out->mark = strtoull(rest, &rest, 16);
     basis_out->is_exact = strtoul(rest, &rest, 16) != 0;
     basis_out->now_us = (int64_t)strtoull(rest, &rest, 16);
     style->differs = true;

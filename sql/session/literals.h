@@ -3,9 +3,10 @@
  * Promises: a statement that is planned anew keeps the values of its dates, times and
  *           intervals. As in PostgreSQL, they are read anew at the first use after DISCARD
  *           PLANS, or after a change of a schema, of the schemas in the search path, or of a
- *           relation or function that the statement names. TRUNCATE is such a change, and so is
- *           an ANALYZE that counts other rows. The session's own changes count once more when
- *           their transaction ends, also by a rollback.
+ *           relation or function that the statement names. TRUNCATE, REINDEX and VACUUM FULL
+ *           are such changes. So are an ANALYZE that counts other rows, and a VACUUM unless
+ *           nothing was committed since the last one. The session's own changes count once more
+ *           when their transaction ends, also by a rollback.
  *           A router passes both the changes and the new readings between its two sessions.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -30,9 +31,9 @@ void literals_apply_changes(struct sql_session *session);
 void literals_before_commit(struct sql_session *session); /* tells the other sessions */
 void literals_end_transaction(struct sql_session *session);
 
-/* Appends '@' and hexadecimal numbers with blanks between them: the stamp, its CSN, whether
- * it is exact, the time that 'now' meant, DateStyle's two parts, IntervalStyle, and the zone's
- * name by bytes. Appends nothing if the next use reads the literals anew. */
+/* Appends '@' and hexadecimal numbers with blanks between them: the stamp, its CSN and mark,
+ * whether it is exact, the time that 'now' meant, DateStyle's two parts, IntervalStyle, and the
+ * zone's name by bytes. Appends nothing if the next use reads the literals anew. */
 void literals_write(const struct sql_prepared *prepared, struct buf *out);
 /* `text` may have other characters before the '@'. False: there is no '@', or this node does
  * not know the zone. */

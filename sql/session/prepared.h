@@ -22,6 +22,7 @@ struct literal_basis {
     uint64_t style_changes; /* of the settings at that time */
     uint64_t stamp;         /* of the definitions at that time */
     uint64_t csn;           /* of the snapshot that saw those definitions */
+    uint64_t mark;          /* store_present_mark() at that time */
     bool is_exact;          /* the stamp covers only what the statement depends on */
 };
 

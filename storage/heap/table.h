@@ -288,7 +288,7 @@ MUST_CHECK enum status table_truncate(struct txn *txn, struct object_id table,
  * has none. Generations of one xid share a number. The commit gives them another one, which is
  * the same on every node. */
 uint64_t table_generation_no(struct txn *txn, struct object_id table);
-/* table_generation_no() of no table changes while this number stays. */
+/* table_generation_no() and store_upkeep_mark() of no table change while this number stays. */
 uint64_t store_directory_version(struct store *store);
 MUST_CHECK enum status object_drop(struct txn *txn, struct object_id object, struct diag *diag);
 /* Builds from the rows that the transaction sees; on followers at apply. The caller holds

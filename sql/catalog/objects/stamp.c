@@ -76,8 +76,8 @@ catalog_stamp_schemas(struct sql_context *cx, uint64_t *stamp_io)
     return STATUS_OK;
 }
 
-static void
-note_changed(const struct sql_context *cx, uint32_t id)
+void
+catalog__note_changed(const struct sql_context *cx, uint32_t id)
 {
     if (cx->changed != NULL) {
         buf_append(cx->changed, &id, sizeof(id));
@@ -90,7 +90,7 @@ catalog_truncate(struct sql_context *cx, struct object_id table)
     uint64_t before = table_generation_no(cx->txn, table);
     TRY(table_truncate(cx->txn, table, cx->diag));
     if (table_generation_no(cx->txn, table) != before) {
-        note_changed(cx, table.v);
+        catalog__note_changed(cx, table.v);
     }
     return STATUS_OK;
 }
@@ -101,12 +101,12 @@ catalog__note_changed_row(const struct sql_context *cx, uint32_t table_id,
 {
     if (table_id == RUSTYDB_FUNCTION_OID && !values[COL_RUSTYDB_FUNCTION_PROKIND].is_null &&
         values[COL_RUSTYDB_FUNCTION_PROKIND].b == ROUTINE_OPERATOR) {
-        note_changed(cx, CHANGED_ALL);
+        catalog__note_changed(cx, CHANGED_ALL);
     }
     for (unsigned i = 0; i < ARRAY_SIZE(defining); i++) {
         uint32_t id = defining[i].table == table_id ? values[defining[i].column_no].u32 : 0;
         if (id != 0 && !(defining[i].concerns_all && schema_is_temporary(id))) {
-            note_changed(cx, defining[i].concerns_all ? CHANGED_ALL : id);
+            catalog__note_changed(cx, defining[i].concerns_all ? CHANGED_ALL : id);
         }
     }
 }

@@ -24,6 +24,7 @@ MUST_CHECK enum status catalog_stamp_schemas(struct sql_context *cx, uint64_t *s
 
 /* Empties a table. That is a change unless the transaction has already given it new storage. */
 MUST_CHECK enum status catalog_truncate(struct sql_context *cx, struct object_id table);
+void catalog__note_changed(const struct sql_context *cx, uint32_t id);
 /* Notes the objects that a written or deleted row of a catalog table defines. */
 void catalog__note_changed_row(const struct sql_context *cx, uint32_t table_id,
                                const struct value *values);

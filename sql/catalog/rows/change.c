@@ -8,6 +8,7 @@
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/stamp.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/partition/partition_rows.h"
 #include "sql/catalog/rows/rows.h"
@@ -530,6 +531,9 @@ catalog_rebuild_index(struct sql_context *cx, const struct table_def *table,
                       const struct index_computation *computation)
 {
     struct change_result result = {0};
+    if (table->partitioning == NULL) {
+        catalog__note_changed(cx, table->id.v);
+    }
     enum status status =
         index_rebuild(cx->txn, table->id, index->id, computation, &result, cx->diag);
     return report_build(cx, table, index, status, &result);
