@@ -117,6 +117,8 @@ choose_locale(struct sql_context *cx, const struct ast_database *ast,
 {
     database->collate = locale_of(ast, "lc_collate", template->collate);
     database->ctype = locale_of(ast, "lc_ctype", template->ctype);
+    TRY(database__check_locale_name(cx, database->collate));
+    TRY(database__check_locale_name(cx, database->ctype));
     if (!is_utf8_locale(database->collate) && strcmp(database->collate, "C") != 0) {
         return refuse(cx, "lc_collate", database->collate, "Use C or " DATABASE_LOCALE ".");
     }

@@ -23,3 +23,6 @@ SELECT * FROM v ORDER BY 1;
 SELECT lower('É');
 DROP DATABASE plain;
 DROP DATABASE plain_copy;
+CREATE DATABASE unknown LC_CTYPE 'zz_ZZ.UTF-8' TEMPLATE template0;
+CREATE DATABASE unknown LC_CTYPE 'en_ZZ.UTF-8';
+CREATE DATABASE unknown LOCALE 'nonsense' TEMPLATE template0;
