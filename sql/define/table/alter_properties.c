@@ -230,5 +230,7 @@ ddl__set_logged(struct sql_session *session, struct object_id relation,
         return STATUS_OK;
     }
     TRY(check_foreign_keys(cx, table, unlogged));
-    return catalog_set_unlogged(cx, relation, unlogged);
+    /* PostgreSQL changes it by a rewrite, which a partitioned table never gets. */
+    return table->partitioning == NULL ? catalog_set_unlogged(cx, relation, unlogged)
+                                       : STATUS_OK;
 }

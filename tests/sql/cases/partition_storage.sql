@@ -9,3 +9,10 @@ WHERE attrelid IN ('p1'::regclass, 'p2'::regclass) AND attnum > 1 ORDER BY 1, 2;
 INSERT INTO p SELECT k, repeat('x', 10000) FROM generate_series(1, 2) k;
 SELECT k, length(a) FROM p ORDER BY k;
 DROP TABLE p;
+-- SET LOGGED and SET UNLOGGED leave a partitioned table as it is.
+CREATE TABLE kept (k serial PRIMARY KEY) PARTITION BY LIST (k);
+CREATE UNLOGGED TABLE kept_un (k int) PARTITION BY LIST (k);
+ALTER TABLE kept SET UNLOGGED;
+ALTER TABLE kept_un SET LOGGED;
+SELECT relname, relpersistence FROM pg_class WHERE relname ~ '^kept' ORDER BY 1;
+DROP TABLE kept, kept_un;
