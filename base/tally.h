@@ -38,6 +38,7 @@ struct tally_layout {
     uint8_t rules[TALLY_COUNTERS_MAX]; /* enum tally_rule */
     int64_t time_origin_us;            /* from which a TALLY_TIME counts, since 1970 */
     unsigned slot_count;               /* of each writer (tally_book.h); a power of two */
+    unsigned owner_no; /* the TALLY_MAX counter that has the writer's `owner`; 0: none */
     /* Beyond one of these limits a book drops the tallies that are worth least. Without
      * `worth` there are no limits. */
     unsigned count_max;

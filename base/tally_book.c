@@ -85,7 +85,8 @@ remove_locked(struct tally_book *book, const struct removal *removal)
         if (!removal->goes(removal->arg, &total)) {
             tally_set_merge(&kept, &book->set.items[i]);
         } else if (removal->heir != 0) {
-            total.key = removal->heir;
+            const unsigned no = book->layout->owner_no;
+            total.key = removal->heir + (no != 0 ? total.values[no] << 32 : 0);
             tally_set_merge(&kept, &total);
         }
     }
@@ -270,8 +271,12 @@ struct tally_slot *
 tally_open(struct tally_writer *writer, const struct tally *first)
 {
     struct tally_book *book = writer->book;
+    struct tally owned = *first;
+    if (book->layout->owner_no != 0) {
+        owned.values[book->layout->owner_no] = writer->owner;
+    }
     mutex_lock(&book->mu);
-    merge_locked(book, first);
+    merge_locked(book, &owned);
     struct tally_slot *slot = probe(writer, first->key, 0);
     if (slot == NULL) {
         slot = &writer->slots[(first->key + writer->next_victim++ % PROBES) & writer->mask];

@@ -38,6 +38,7 @@ struct tally_writer {
     struct tally_slot *slots;
     uint64_t mask;
     unsigned next_victim;
+    uint32_t owner; /* whose keys it counts in: noted in their tallies */
     struct tally_book *book;
     struct list link; /* in book->writers */
 };
@@ -49,7 +50,7 @@ void tally_book_merge(struct tally_book *book, const struct tally *tally);
 /* Merges all tallies into `sum_io`; or only that of `key`, unless it is 0. */
 void tally_book_read(struct tally_book *book, uint64_t key, struct tally_set *sum_io);
 /* Removes the tallies for which `goes` (NULL: all) is true; it is called under the book's lock.
- * Their counters are merged into the tally `heir`, unless that is 0. */
+ * Their counters are merged into the tally `heir` + 2^32 * their owner, unless `heir` is 0. */
 void tally_book_remove(struct tally_book *book, bool (*goes)(void *arg, const struct tally *),
                        void *arg, uint64_t heir);
 uint64_t tally_book_drop_count(struct tally_book *book);

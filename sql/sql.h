@@ -47,6 +47,11 @@ struct database_list;
 MUST_CHECK enum status sql_engine_databases(struct sql_engine *engine, struct waiter *waiter,
                                             struct arena *arena, struct database_list *list_out,
                                             struct diag *diag);
+/* This node has vacuumed the table just now. */
+void sql_engine_note_vacuum(struct sql_engine *engine, struct waiter *waiter,
+                            struct object_id table, bool is_automatic);
+/* Removes this node's counts of the relations of dropped databases. */
+void sql_engine_forget_dropped(struct sql_engine *engine, struct waiter *waiter);
 /* The tablespaces that are committed now, in `arena` (sql/catalog/objects/tablespaces.h). */
 struct tablespace_list;
 MUST_CHECK enum status sql_engine_tablespaces(struct sql_engine *engine, struct waiter *waiter,

@@ -12,26 +12,20 @@
 static const enum usage_counter tuple_counters[] = {
     USAGE_TUPLES_READ, USAGE_TUPLES_FETCHED, USAGE_INSERTED, USAGE_UPDATED, USAGE_DELETED};
 
-/* Adds the counts of each relation to the tally of its database. Those of catalog tables, and
- * of temporary and dropped ones, go to `postgres`. */
-static enum status
-sum_tuples(struct sql_context *cx, struct accounting *accounting, struct tally_set *sums)
+/* Adds the counts of each relation, also of dropped ones, to the tally of its database. */
+static void
+sum_tuples(struct accounting *accounting, struct tally_set *sums)
 {
     struct tally_set relations =
         accounting_read(accounting, BOOK_RELATIONS, ACCOUNTING_OF_NODE);
-    enum status status = STATUS_OK;
-    for (unsigned i = 0; status == STATUS_OK && i < relations.count; i++) {
-        const struct tally *relation = &relations.items[i];
-        uint32_t database;
-        status = catalog_database_of_relation(cx, (struct object_id){(uint32_t)relation->key},
-                                              &database);
+    for (unsigned i = 0; i < relations.count; i++) {
+        const uint64_t *counts = relations.items[i].values, owner = counts[USAGE_OWNER];
         for (unsigned k = 0; k < ARRAY_SIZE(tuple_counters); k++) {
-            tally_set_add(sums, database != DATABASE_ALL ? database : DATABASE_POSTGRES_OID, k,
-                          relation->values[tuple_counters[k]]);
+            tally_set_add(sums, owner != 0 ? owner : DATABASE_POSTGRES_OID, k,
+                          counts[tuple_counters[k]]);
         }
     }
     tally_set_clear(&relations);
-    return status;
 }
 
 static int64_t
@@ -80,22 +74,20 @@ database_rows(void *arg, struct view_writer *out)
                      tuples = {.layout = &sums_only};
     struct buf sessions = BUF_EMPTY;
     sql_list_sessions(keeper->services->engine, &sessions);
-    enum status status = sum_tuples(out->cx, accounting, &tuples);
-    for (unsigned i = 0; status == STATUS_OK && i < all.count; i++) {
+    sum_tuples(accounting, &tuples);
+    for (unsigned i = 0; i < all.count; i++) {
         uint32_t id = all.items[i].id;
         view_put_int(out, id);
         view_put_text(out, all.items[i].name);
         view_put_int(out, count_sessions(&sessions, id));
         const uint64_t *counts = tally_set_get(&set, database_tally_key(id))->values;
-        const int64_t reset_us = (int64_t)counts[DATABASE_RESET_US];
         put_counts(out, counts, tally_set_get(&tuples, id)->values);
-        view_put_time(out, reset_us != 0 ? reset_us
-                                         : accounting_reset_us(accounting, BOOK_DATABASE));
+        view_put_time(out, accounting_database_reset_us(accounting, id));
     }
     buf_deinit(&sessions);
     tally_set_clear(&tuples);
     tally_set_clear(&set);
-    return status;
+    return STATUS_OK;
 }
 
 const struct view_definition stat_database_view = {

@@ -91,8 +91,9 @@ hear_member(struct fetching *fetching, uint64_t member_id, struct buf *reply, st
     return status == STATUS_TIMEOUT ? STATUS_OK : status;
 }
 
-void
-keeper__list_others(struct keeper *keeper, struct cluster_state *state_out)
+/* The connected members but this node. */
+static void
+list_others(struct keeper *keeper, struct cluster_state *state_out)
 {
     unsigned count = 0;
     cluster_state(keeper->services->cluster, state_out);
@@ -111,7 +112,7 @@ keeper_exchange(struct keeper *keeper, enum book book, struct waiter *waiter, st
     struct peer_replies replies;
     struct fetching fetching = {
         .keeper = keeper, .book = book, .call = {.kind = PEER_CALL_COUNTS, .waiter = waiter}};
-    keeper__list_others(keeper, &others);
+    list_others(keeper, &others);
     if (others.member_count == 0) {
         return STATUS_OK;
     }

@@ -75,6 +75,8 @@ put_usage(const struct listing *listing, const struct table_def *table)
 {
     struct view_writer *out = listing->out;
     uint64_t now_us = (uint64_t)(out->cx->txn_start_us + EPOCH_2000_US);
+    uint64_t reset_us = (uint64_t)accounting_database_reset_us(
+        sql_engine_accounting(out->cx->engine), out->cx->database_id);
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         const uint64_t *counts = listing_counts(listing, index->id);
@@ -83,7 +85,7 @@ put_usage(const struct listing *listing, const struct table_def *table)
         view_put_text(out, index->name);
         view_put_count(out, counts[USAGE_SCANS]);
         view_put_counted_time(out, counts[USAGE_LAST_SCAN_US]);
-        view_put_counted_time(out, since_us != 0 ? since_us : now_us);
+        view_put_counted_time(out, since_us != 0 ? MAX(since_us, reset_us) : now_us);
         view_put_count(out, counts[USAGE_TUPLES_READ]);
         view_put_count(out, counts[USAGE_TUPLES_FETCHED]);
         view_put_text(out, table->schema_name);

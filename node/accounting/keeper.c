@@ -4,6 +4,7 @@
 #include "cluster/membership/restore_mark.h"
 #include "node/accounting/keeper_internal.h"
 #include "sql/catalog/objects/database.h"
+#include "storage/page/pages_versions.h"
 #include "storage/txn/usage.h"
 
 #include <stdio.h>
@@ -165,6 +166,7 @@ keeper_run(struct keeper *keeper)
             STATUS_IGNORED(keeper_exchange(keeper, (enum book)book, waiter, &(struct diag){0}));
         }
         if (is_due) {
+            sql_engine_forget_dropped(keeper->services->engine, waiter);
             keeper_save(keeper);
             saved_ns = now_ns;
         }
@@ -182,35 +184,24 @@ keeper_read(struct keeper *keeper, enum book book, struct sql_context *cx,
     return STATUS_OK;
 }
 
-static enum status
-is_only_database(struct sql_context *cx, bool *is_only_out)
-{
-    struct database_list all, used;
-    TRY(catalog_databases(cx, &all));
-    TRY(catalog_used_databases(cx, &used));
-    *is_only_out = cx->database_id == DATABASE_POSTGRES_OID && used.count == 1 &&
-                   all.items[all.count - 1].id == DATABASE_POSTGRES_OID;
-    return STATUS_OK;
-}
-
-/* The question of an exchange carries the time at which a whole book was reset, so that reaches
- * a member that is away now, too. It is saved at once, so that a crash does not bring the old
- * counts back. */
+/* The question of an exchange carries the time of each reset, so that reaches a member that is
+ * away now, too. It is saved at once, so that a crash does not bring the old counts back. */
 enum status
 keeper_reset(struct keeper *keeper, struct sql_context *cx, bool of_statements)
 {
-    bool is_whole = true;
+    const bool is_whole =
+        of_statements || pages_versions(store_pages(cx->store)).cluster < DATABASES_SINCE;
     TRY(waiter_leave_lane(txn_waiter(cx->txn), cx->diag));
-    TRY(of_statements ? STATUS_OK : is_only_database(cx, &is_whole));
     for (unsigned book = 0; book < BOOK_COUNT; book++) {
         if ((book == BOOK_STATEMENTS) != of_statements) {
             continue;
         }
         if (is_whole) {
             accounting_reset(keeper->accounting, (enum book)book);
+        } else {
+            accounting_reset_database(keeper->accounting, (enum book)book, cx->database_id);
         }
-        TRY(is_whole ? keeper_exchange(keeper, (enum book)book, txn_waiter(cx->txn), cx->diag)
-                     : keeper__reset_database(keeper, cx, (enum book)book));
+        TRY(keeper_exchange(keeper, (enum book)book, txn_waiter(cx->txn), cx->diag));
     }
     keeper_save(keeper);
     return STATUS_OK;

@@ -22,9 +22,3 @@ struct keeper {
     } answers[LONG_ANSWERS_MAX];
     uint64_t answer_count;
 };
-
-/* The connected members but this node. */
-void keeper__list_others(struct keeper *keeper, struct cluster_state *state_out);
-/* Removes the tallies of the session's database, here and on the connected members. */
-MUST_CHECK enum status keeper__reset_database(struct keeper *keeper, struct sql_context *cx,
-                                              enum book book);

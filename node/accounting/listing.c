@@ -1,7 +1,7 @@
 /* listing.c: see listing.h. SPDX-License-Identifier: Apache-2.0 */
 #include "node/accounting/listing.h"
 #include "node/accounting/keeper_internal.h"
-#include "storage/txn/usage.h"
+#include "sql/accounting/counters.h"
 
 static enum status
 visit(void *arg, struct sql_context *cx, const struct table_def *table)
@@ -19,6 +19,9 @@ listing_run(struct keeper *keeper, struct view_writer *out, struct listing_optio
 {
     struct listing listing = {.out = out, .put_rows = options.put_rows};
     enum status status = STATUS_OK;
+    if (options.scope != COUNTS_OF_TRANSACTION) {
+        listing.owner = database_tally_owner(out->cx->database_id);
+    }
     if (options.scope == COUNTS_OF_CLUSTER) {
         TRY(keeper_read(keeper, BOOK_RELATIONS, out->cx, &listing.counts));
     } else if (options.scope == COUNTS_OF_NODE) {

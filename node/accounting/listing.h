@@ -5,11 +5,13 @@
 
 #include "node/accounting/keeper.h"
 #include "node/views/views.h"
+#include "storage/txn/usage.h"
 
 /* A view with a row for each table, or for each of its indexes. */
 struct listing {
     struct view_writer *out;
     struct tally_set counts; /* of BOOK_RELATIONS */
+    uint32_t owner;          /* for usage_key() */
     void (*put_rows)(const struct listing *listing, const struct table_def *table);
 };
 enum listed { LISTED_USERS = 1, LISTED_CATALOGS = 2, LISTED_ALL = 3 };
@@ -33,7 +35,7 @@ MUST_CHECK enum status listing_run(struct keeper *keeper, struct view_writer *ou
 static inline const uint64_t *
 listing_counts(const struct listing *listing, struct object_id relation)
 {
-    return tally_set_get(&listing->counts, relation.v)->values;
+    return tally_set_get(&listing->counts, usage_key(listing->owner, relation))->values;
 }
 /* Of what is committed; zeros for a relation that is not. */
 struct object_size listing_size(const struct listing *listing, struct object_id relation);

@@ -5,7 +5,7 @@
  * keeps growing while the node waits. See docs/adr/0088-routines-give-way.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/background/jobs_internal.h"
-#include "sql/accounting/accounting.h"
+#include "sql/sql.h"
 #include "storage/vacuum/needs.h"
 
 #include <inttypes.h>
@@ -87,7 +87,7 @@ vacuum_table(struct round *round, struct object_id table, bool gives_way)
     schedule__finish_job(job, status == STATUS_OK ? NULL : &diag);
     waiter_reset_cancel(round->waiter);
     if (status == STATUS_OK) {
-        accounting_note_vacuum(sql_engine_accounting(jobs->services->engine), table, true);
+        sql_engine_note_vacuum(jobs->services->engine, round->waiter, table, true);
         log_vacuum(jobs, table, &result,
                    clock_monotonic_ns(jobs->services->env.clock) - begun_ns);
     } else if (warns) {

@@ -2,7 +2,7 @@
 #include "node/background/checkpointer.h"
 #include "node/background/jobs_internal.h"
 #include "node/background/tablespaces.h"
-#include "sql/accounting/accounting.h"
+#include "sql/sql.h"
 #include "storage/heap/table.h"
 #include "storage/snapshot/named_snapshot.h"
 #include "storage/txn/snapshot.h"
@@ -21,7 +21,7 @@ vacuum(struct job *job, struct object_id table, struct work_result *result, stru
 {
     struct vacuum_result done = {0};
     TRY(store_vacuum(job->jobs->services->store, table, job->waiter, &done, diag));
-    accounting_note_vacuum(sql_engine_accounting(job->jobs->services->engine), table, false);
+    sql_engine_note_vacuum(job->jobs->services->engine, job->waiter, table, false);
     result->versions = done.versions_removed;
     result->entries = done.index_entries_removed;
     return STATUS_OK;

@@ -22,7 +22,7 @@ enum book {
     BOOK_FUNCTIONS,  /* counters.h */
     BOOK_COUNT
 };
-/* The tally in BOOK_RELATIONS that has the counters of all dropped relations. */
+/* The tally in BOOK_RELATIONS that has the counters of the dropped relations of `postgres`. */
 #define RELATIONS_DROPPED_KEY (UINT64_C(1) << 32)
 
 struct accounting;
@@ -34,18 +34,16 @@ struct tally_book *accounting_book(struct accounting *accounting, enum book book
 
 /* ---- maintenance of tables ---- */
 /* This node has vacuumed the table just now. */
-void accounting_note_vacuum(struct accounting *accounting, struct object_id table,
-                            bool is_automatic);
+void accounting_note_vacuum(struct accounting *accounting, uint32_t database,
+                            struct object_id table, bool is_automatic);
 /* The table was analyzed just now; for the one node that did it. */
-void accounting_note_analyze(struct accounting *accounting, struct object_id table,
-                             bool is_automatic);
+void accounting_note_analyze(struct accounting *accounting, uint32_t database,
+                             struct object_id table, bool is_automatic);
 /* Live and dead rows are the storage layer's: object_size(). */
 struct analyze_state {
     int64_t last_us;        /* since 1970, by any node; 0: not since the last reset */
     uint64_t changed_since; /* rows inserted, updated and deleted */
 };
-struct analyze_state accounting_analyze_state(struct accounting *accounting,
-                                              struct object_id table);
 struct analyze_state analyze_state_of(const struct tally *table);
 
 /* ---- reading ---- */
@@ -54,12 +52,19 @@ enum accounting_scope { ACCOUNTING_OF_NODE, ACCOUNTING_OF_CLUSTER };
 struct tally_set accounting_read(struct accounting *accounting, enum book book,
                                  enum accounting_scope scope);
 /* Of the cluster. */
-struct tally accounting_read_table(struct accounting *accounting, struct object_id table);
+struct tally accounting_read_table(struct accounting *accounting, uint32_t database,
+                                   struct object_id table);
 int64_t accounting_reset_us(struct accounting *accounting, enum book book); /* 0: never */
+/* Of that database alone, or of all. */
+int64_t accounting_database_reset_us(struct accounting *accounting, uint32_t database);
 
 void accounting_reset(struct accounting *accounting, enum book book);
-/* Forgets all that this node knows of these keys. Other nodes do not hear of it. */
-void accounting_remove(struct accounting *accounting, enum book book, struct tally_set *keys);
+/* Only the tallies of one database. Release 0.6.0 cannot read what is exchanged afterwards. */
+void accounting_reset_database(struct accounting *accounting, enum book book,
+                               uint32_t database);
+/* Forgets this node's counts of the relations of each database for which `is_gone` is true. */
+void accounting_forget_databases(struct accounting *accounting,
+                                 bool (*is_gone)(void *arg, uint32_t database), void *arg);
 
 /* ---- as bytes: docs/format/records.md ---- */
 /* Says which shares this node has. */

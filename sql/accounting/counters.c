@@ -35,8 +35,9 @@ function_worth(const struct tally *function)
 }
 
 const struct tally_layout function_layout = {
-    .rules = {[FUNCTION_LAST_US] = TALLY_MAX | TALLY_TIME},
+    .rules = {[FUNCTION_LAST_US] = TALLY_MAX | TALLY_TIME, [FUNCTION_OWNER] = TALLY_MAX},
     .slot_count = 16,
+    .owner_no = FUNCTION_OWNER,
     .count_max = 5000,
     .worth = function_worth,
 };

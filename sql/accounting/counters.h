@@ -6,6 +6,13 @@
 #include "base/tally.h"
 #include "sql/context.h"
 
+/* The owner of a tally is its database. `postgres` is 0, as release 0.6.0 has no other. */
+static inline uint32_t
+database_tally_owner(uint32_t database)
+{
+    return database == DATABASE_POSTGRES_OID ? 0 : database;
+}
+
 /* A tally for each fingerprint, role and database. Its label is the normalized text; its detail
  * is the plan of the slowest slow execution. */
 enum statement_counter {
@@ -39,6 +46,7 @@ enum function_counter {
     FUNCTION_TOTAL_NS,
     FUNCTION_SELF_NS, /* without the tracked functions that it called */
     FUNCTION_LAST_US,
+    FUNCTION_OWNER,
 };
 extern const struct tally_layout function_layout;
 

@@ -1,7 +1,8 @@
 /* shares.c: the counts of nodes as bytes, for other nodes and for the disk.
  *
- *   question:  reset time, own origin, then origin and time of each share that the node has
- *   answer:    reset time, then shares: origin, time, count, tallies; the sender's is first
+ *   question:  resets, own origin, then origin and time of each share that the node has
+ *   answer:    resets, then shares: origin, time, count, tallies; the sender's is first
+ *   resets:    time of the book's; then 0, database and time for each of a single database
  *
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/clock.h"
@@ -13,6 +14,63 @@ static int64_t
 read_time(struct reader *in)
 {
     return (int64_t)(read_u64(in) & (UINT64_MAX >> 8));
+}
+
+/* ---- resets ---- */
+
+/* Under mu. No origin is 0, so that shows where the resets end. */
+static void
+encode_resets(const struct shared_book *book, struct buf *out)
+{
+    buf_u64(out, (uint64_t)book->reset_us);
+    for (unsigned i = 0; i < book->reset_count; i++) {
+        buf_u64(out, 0);
+        buf_u32(out, book->resets[i].database);
+        buf_u64(out, (uint64_t)book->resets[i].reset_us);
+    }
+}
+
+static bool
+read_reset(struct reader *in, struct database_reset *reset_out)
+{
+    struct reader ahead = *in;
+    const uint64_t origin = read_u64(&ahead);
+    reset_out->database = read_u32(&ahead);
+    reset_out->reset_us = read_time(&ahead);
+    if (ahead.failed || origin != 0 || reset_out->database == 0) {
+        return false;
+    }
+    *in = ahead;
+    return true;
+}
+
+static bool
+has_reset(const struct shared_book *book, struct database_reset reset)
+{
+    for (unsigned i = 0; i < book->reset_count; i++) {
+        if (book->resets[i].database == reset.database) {
+            return book->resets[i].reset_us == reset.reset_us;
+        }
+    }
+    return false;
+}
+
+/* Under mu. False: the sender has missed a reset that the book has had. */
+static bool
+follow_resets(struct shared_book *book, struct reader *in)
+{
+    const int64_t reset_us = read_time(in);
+    struct reader again = *in;
+    struct database_reset reset;
+    unsigned common = 0;
+    accounting__follow_reset(book, reset_us);
+    while (read_reset(in, &reset)) {
+        accounting__follow_database_reset(book, reset);
+    }
+    while (read_reset(&again, &reset)) {
+        common += has_reset(book, reset);
+    }
+    return reset_us == book->reset_us && common == book->reset_count;
 }
 
 /* ---- writing ---- */
@@ -66,9 +124,11 @@ encode_book(struct accounting *accounting, enum book book, uint64_t to_origin,
     struct share own = {.origin = accounting->origin,
                         .taken_us = clock_wall_us(accounting->clock),
                         .set = {.layout = shared->own.layout, .clock = accounting->clock}};
-    buf_u64(out, (uint64_t)shared->reset_us);
+    const size_t start = out->size;
+    encode_resets(shared, out);
+    uint64_t hash = hash64(slice_make(out->data + start, out->size - start), 0);
     tally_book_read(&shared->own, 0, &own.set);
-    uint64_t hash = (uint64_t)shared->reset_us + encode_share(book, &own, out);
+    hash += encode_share(book, &own, out);
     tally_set_clear(&own.set);
     for (unsigned i = 0; i < shared->share_count; i++) {
         const struct share *share = &shared->shares[i];
@@ -84,7 +144,7 @@ accounting_ask(struct accounting *accounting, enum book book, struct buf *questi
 {
     const struct shared_book *shared = &accounting->books[book];
     mutex_lock(&accounting->mu);
-    buf_u64(question_out, (uint64_t)shared->reset_us);
+    encode_resets(shared, question_out);
     buf_u64(question_out, accounting->origin);
     for (unsigned i = 0; i < shared->share_count; i++) {
         buf_u64(question_out, shared->shares[i].origin);
@@ -98,10 +158,9 @@ accounting_answer(struct accounting *accounting, enum book book, struct slice qu
                   struct buf *answer_out)
 {
     struct reader in = reader_make(question);
-    int64_t reset_us = read_time(&in);
-    uint64_t origin = read_u64(&in);
     mutex_lock(&accounting->mu);
-    accounting__follow_reset(&accounting->books[book], reset_us);
+    (void)follow_resets(&accounting->books[book], &in);
+    uint64_t origin = read_u64(&in);
     (void)encode_book(accounting, book, origin, in, answer_out);
     mutex_unlock(&accounting->mu);
 }
@@ -168,10 +227,8 @@ take_book(struct accounting *accounting, enum book book, struct slice bytes, boo
 {
     struct shared_book *shared = &accounting->books[book];
     struct reader in = reader_make(bytes);
-    int64_t reset_us = read_time(&in);
     mutex_lock(&accounting->mu);
-    accounting__follow_reset(shared, reset_us);
-    bool goes_on = reset_us == shared->reset_us;
+    bool goes_on = follow_resets(shared, &in);
     for (unsigned no = 0; goes_on; no++) {
         struct share share = {.set.layout = shared->own.layout};
         goes_on = decode_share(&in, &share);

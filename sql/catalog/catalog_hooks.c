@@ -669,8 +669,11 @@ relation_size(struct sql_context *cx, uint32_t oid, enum size_part part, int64_t
     return STATUS_OK;
 }
 
+#define EMPTY_DATABASE_BYTES 8192 /* a page for its row and its schema */
+
 struct size_sum {
     int64_t bytes;
+    struct catalog_shares shares;
 };
 
 static enum status
@@ -682,7 +685,10 @@ add_size(void *arg, struct sql_context *cx, const struct table_def *table)
     if (relation_stores_rows(table)) {
         TRY(relation_size(cx, table->id.v, SIZE_TOTAL, &bytes, &found));
     }
-    sum->bytes += bytes;
+    const double share = table->id.v >= CATALOG_OBJECT_ID_END ? 1
+                         : table->id.v == PG_LARGEOBJECT_OID  ? sum->shares.large_objects
+                                                              : sum->shares.definitions;
+    sum->bytes += (int64_t)((double)bytes * share);
     return STATUS_OK;
 }
 
@@ -703,12 +709,12 @@ database_size(struct sql_context *cx, const char *name, uint32_t id, int64_t *by
                          &is_monitor));
     TRY(is_monitor ? STATUS_OK : access_require(cx, ACL_DATABASE, database.id, RIGHT_CONNECT));
     /* The catalog tables count once, so that the sizes add up. */
-    TRY(database.id == DATABASE_POSTGRES_OID ? catalog_each_builtin(cx, add_size, &sum)
-                                             : STATUS_OK);
+    TRY(catalog_shares_of(cx, database.id, &sum.shares));
+    TRY(catalog_each_builtin(cx, add_size, &sum));
     struct sql_context in = catalog_context_in(cx, database.id);
     enum status status = catalog_each_table(&in, add_size, &sum);
     catalog_unref(in.catalog);
-    *bytes_out = sum.bytes;
+    *bytes_out = sum.bytes + (database.id != DATABASE_POSTGRES_OID ? EMPTY_DATABASE_BYTES : 0);
     return status;
 }
 

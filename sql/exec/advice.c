@@ -21,9 +21,11 @@ worth(const struct tally *advice)
 const struct tally_layout advice_layout = {
     .rules = {[ADVICE_TABLE] = TALLY_MAX,
               [ADVICE_COLUMNS] = TALLY_MAX,
-              [ADVICE_LAST_US] = TALLY_MAX | TALLY_TIME},
+              [ADVICE_LAST_US] = TALLY_MAX | TALLY_TIME,
+              [ADVICE_OWNER] = TALLY_MAX},
     .time_origin_us = EPOCH_2000_US,
     .slot_count = 8,
+    .owner_no = ADVICE_OWNER,
     .count_max = 1000,
     .worth = worth,
 };

@@ -15,6 +15,7 @@ enum advice_counter {
     ADVICE_ROWS_READ,
     ADVICE_ROWS_KEPT,
     ADVICE_LAST_US, /* since 2000, as timestamps are */
+    ADVICE_OWNER,
 };
 extern const struct tally_layout advice_layout;
 

@@ -225,6 +225,60 @@ sql_engine_databases(struct sql_engine *engine, struct waiter *waiter, struct ar
     return status;
 }
 
+/* A catalog table is vacuumed for all databases, and that is counted to `postgres`. The tally
+ * of a temporary one has its owner from its session. */
+void
+sql_engine_note_vacuum(struct sql_engine *engine, struct waiter *waiter, struct object_id table,
+                       bool is_automatic)
+{
+    struct arena arena;
+    struct sql_context cx;
+    struct diag diag = {0};
+    uint32_t database = DATABASE_ALL;
+    arena_init(&arena);
+    if (sql_engine_ready(engine) &&
+        open_context(engine, waiter, &arena, &cx, &diag) == STATUS_OK) {
+        STATUS_IGNORED(catalog_database_of_relation(&cx, table, &database));
+        catalog_unref(cx.catalog);
+        txn_abort(cx.txn);
+    }
+    arena_deinit(&arena);
+    accounting_note_vacuum(engine->accounting,
+                           database != DATABASE_ALL ? database : DATABASE_POSTGRES_OID, table,
+                           is_automatic);
+}
+
+/* One that is newer than all of the list may have been made since. */
+static bool
+is_dropped(void *arg, uint32_t database)
+{
+    const struct database_list *list = arg;
+    unsigned no = 0;
+    while (no < list->count && list->items[no].id < database) {
+        no++;
+    }
+    return no < list->count && list->items[no].id != database;
+}
+
+void
+sql_engine_forget_dropped(struct sql_engine *engine, struct waiter *waiter)
+{
+    struct arena arena;
+    struct sql_context cx;
+    struct database_list list;
+    struct diag diag = {0};
+    arena_init(&arena);
+    if (sql_engine_ready(engine) &&
+        open_context(engine, waiter, &arena, &cx, &diag) == STATUS_OK) {
+        if (catalog_databases(&cx, &list) == STATUS_OK) {
+            accounting_forget_databases(engine->accounting, is_dropped, &list);
+        }
+        catalog_unref(cx.catalog);
+        txn_abort(cx.txn);
+    }
+    arena_deinit(&arena);
+}
+
 enum status
 sql_engine_node_keys(struct sql_engine *engine, struct waiter *waiter, struct arena *arena,
                      struct node_key **rows_out, struct diag *diag)

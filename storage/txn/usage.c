@@ -20,9 +20,17 @@ const struct tally_layout usage_layout = {
               [USAGE_INSERTED_AT_VACUUM] = TALLY_MAX | TALLY_LOCAL,
               [USAGE_LAST_ANALYZE_US] = TALLY_MAX | TALLY_TIME,
               [USAGE_LAST_AUTOANALYZE_US] = TALLY_MAX | TALLY_TIME,
-              [USAGE_CHANGED_AT_ANALYZE] = TALLY_MAX},
+              [USAGE_CHANGED_AT_ANALYZE] = TALLY_MAX,
+              [USAGE_OWNER] = TALLY_MAX},
     .slot_count = 64,
+    .owner_no = USAGE_OWNER,
 };
+
+uint64_t
+usage_key(uint32_t owner, struct object_id object)
+{
+    return object.v < CATALOG_OBJECT_ID_END ? (uint64_t)owner << 32 | object.v : object.v;
+}
 
 void
 usage_init(struct usage *usage, struct tally_writer *writer)
@@ -64,6 +72,12 @@ usage_begin_scan(const struct txn *txn)
     return (struct scan_usage){.sink = txn->usage, .scans = 1};
 }
 
+static inline struct tally_slot *
+slot_of(const struct usage *usage, struct object_id object)
+{
+    return tally_slot(usage->writer, usage_key(usage->writer->owner, object));
+}
+
 static void
 add_pages(struct tally_slot *slot, struct page_counts pages)
 {
@@ -80,7 +94,7 @@ usage_end_scan(const struct scan_usage *scan, struct object_id object)
     if (usage == NULL) {
         return;
     }
-    struct tally_slot *slot = tally_slot(usage->writer, object.v);
+    struct tally_slot *slot = slot_of(usage, object);
     uint64_t scans = scan->scans, read = scan->read, fetched = scan->fetched;
     tally_add(slot, USAGE_SCANS, scans);
     tally_add(slot, USAGE_TUPLES_READ, read);
@@ -98,7 +112,7 @@ void
 usage_add_pages(const struct scan_usage *scan, struct object_id table, struct page_counts pages)
 {
     if (scan->sink != NULL) {
-        add_pages(tally_slot(scan->sink->writer, table.v), pages);
+        add_pages(slot_of(scan->sink, table), pages);
     }
 }
 
@@ -107,7 +121,7 @@ usage_add(const struct txn *txn, struct object_id object, enum usage_counter cou
           uint64_t amount)
 {
     if (txn->usage != NULL) {
-        tally_add(tally_slot(txn->usage->writer, object.v), counter, amount);
+        tally_add(slot_of(txn->usage, object), counter, amount);
         tally_set_add(&txn->usage->rest, object.v, counter, amount);
     }
 }

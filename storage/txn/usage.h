@@ -1,4 +1,4 @@
-/* usage.h: what is counted of each table and index; the key of a tally is the object's id.
+/* usage.h: what is counted of each table and index; usage_key() gives the key of a tally.
  *
  * Promises: scans and changes of a transaction are counted in txn_options.usage, whether it
  *           commits or not. A scan is counted when it is closed. What apply and vacuum read and
@@ -35,8 +35,12 @@ enum usage_counter {
     USAGE_AUTOANALYZES,
     USAGE_LAST_AUTOANALYZE_US,
     USAGE_CHANGED_AT_ANALYZE, /* usage_changed() of all nodes at the last ANALYZE */
+    USAGE_OWNER,              /* of the sessions that use the object */
 };
 extern const struct tally_layout usage_layout;
+
+/* The object's id. All owners use the catalog tables, and each counts for itself. */
+uint64_t usage_key(uint32_t owner, struct object_id object);
 
 static inline uint64_t
 usage_changed(const struct tally *table)

@@ -22,7 +22,7 @@ done
 equal "rows" "100 1" "$(in_db shop "$R" "SELECT count(*) FROM t") $(must "$R" "SELECT count(*) FROM t")"
 equal "statements" "postgres shop" "$(must "$R" "SELECT datname FROM pg_stat_statements JOIN pg_database d ON d.oid = dbid
     WHERE query = 'SELECT count(*) FROM t' ORDER BY 1" | xargs)"
-equal "sizes" "t|t" "$(must "$R" "SELECT pg_database_size('shop') > 100000, pg_database_size('template1') = 0")"
+equal "sizes" "t|t" "$(must "$R" "SELECT pg_database_size('shop') > 100000, pg_database_size('template1') BETWEEN 1 AND 100000")"
 
 say "limits and advisory locks are those of one database"
 PGUSER=ann PGDATABASE=shop open_session 1 "$R"
@@ -51,6 +51,41 @@ inserted() { in_db "$1" "$OTHER" "SELECT n_tup_ins FROM pg_stat_user_tables WHER
 equal "inserted rows" "100 1" "$(inserted shop) $(inserted postgres)"
 in_db shop "$R" "SELECT pg_stat_reset()" >/dev/null
 equal "inserted rows after the reset" "0 1" "$(inserted shop) $(inserted postgres)"
+
+say "a reset also reaches a node that is away, and leaves other databases alone"
+scans() { in_db "$1" "$2" "SELECT seq_scan || '/' || vacuum_count FROM pg_stat_user_tables WHERE relname = 'counted'"; }
+for db in shop postgres; do
+    in_db $db "$R" "CREATE TABLE counted (k int)"
+    in_db $db "$R" "VACUUM counted" 2>/dev/null
+    in_db $db "$OTHER" "TABLE counted"
+done
+equal "counts" "1/1 1/1" "$(scans shop "$R") $(scans postgres "$R")"
+open_session 2 "$PRIMARY"
+ask 2 "CREATE TEMP TABLE own (k int); INSERT INTO own VALUES (1)"
+away=$(for name in $(node_names); do [ "$(port_of "$name")" != "$OTHER" ] || echo "$name"; done)
+kill -TERM "$(node_pid "$away")"
+wait_for 30 stopped "$away"
+in_db shop "$R" "SELECT pg_stat_reset()" >/dev/null
+expect 2 "SELECT n_tup_ins FROM pg_stat_user_tables WHERE relname = 'own'" "n_tup_ins; 1"
+close_session 2
+up_again
+wait_for 30 all_healthy
+for port in "$R" "$OTHER"; do
+    equal "counts after the reset" "0/0 1/1" "$(scans shop "$port") $(scans postgres "$port")"
+done
+in_db shop "$R" "DROP TABLE counted"
+must "$R" "DROP TABLE counted"
+
+say "catalog rows, temporary tables and large objects count to their database"
+changed() { must "$PRIMARY" "SELECT tup_inserted FROM pg_stat_database WHERE datname = '$1'"; }
+size_of() { must "$PRIMARY" "SELECT pg_database_size('$1')"; }
+ok createdb -p "$R" counting
+read -r rows bytes <<<"$(changed postgres) $(size_of postgres)"
+in_db counting "$PRIMARY" "CREATE TEMP TABLE own AS SELECT generate_series(1, 100);
+    SELECT lo_from_bytea(0, string_agg(sha512(k::text::bytea), '')) FROM generate_series(1, 16384) k" >/dev/null
+equal "rows of postgres" "$rows" "$(changed postgres)"
+(($(changed counting) > 600 && $(size_of counting) > 1000000 && $(size_of postgres) < bytes + 100000)) || fail "they count elsewhere"
+ok dropdb -p "$R" counting
 
 say "the letters of a locale, also in an index that a replica keeps"
 must "$R" "CREATE DATABASE english LC_COLLATE 'C' LC_CTYPE 'en_US.UTF-8' TEMPLATE template0"

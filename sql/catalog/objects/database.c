@@ -151,6 +151,37 @@ catalog_database_of_relation(struct sql_context *cx, struct object_id relation,
     return status;
 }
 
+/* Common rows count to `postgres`, and so does an empty table. */
+static enum status
+share_of_rows(struct sql_context *cx, uint32_t table, uint32_t database, double *share_out)
+{
+    struct sql_context all = context_of_all_rows(cx);
+    struct catalog_scan scan;
+    uint64_t own = 0, count = 0;
+    bool found;
+    enum status status;
+    TRY(catalog__scan_all(&all, table, &scan));
+    while ((status = catalog__scan_next(&all, &scan, &found)) == STATUS_OK && found) {
+        const uint32_t id = catalog__scan_database(&scan);
+        own += (id != DATABASE_ALL ? id : DATABASE_POSTGRES_OID) == database;
+        count++;
+    }
+    catalog__scan_close(&scan);
+    *share_out = count > 0 ? (double)own / (double)count : database == DATABASE_POSTGRES_OID;
+    return status;
+}
+
+/* The pages of large objects are read only if several databases have some. */
+enum status
+catalog_shares_of(struct sql_context *cx, uint32_t database, struct catalog_shares *shares_out)
+{
+    double *large = &shares_out->large_objects;
+    TRY(share_of_rows(cx, PG_CLASS_OID, database, &shares_out->definitions));
+    TRY(share_of_rows(cx, LARGE_OBJECT_OID, database, large));
+    return *large > 0 && *large < 1 ? share_of_rows(cx, PG_LARGEOBJECT_OID, database, large)
+                                    : STATUS_OK;
+}
+
 struct sql_context
 catalog_context_in(const struct sql_context *cx, uint32_t database)
 {

@@ -8,6 +8,7 @@
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/define/database/database.h"
 #include "sql/define/index/index.h"
+#include "storage/txn/usage.h"
 
 struct table_copy {
     struct sql_context *from, *to;
@@ -138,11 +139,13 @@ database__copy(struct sql_context *cx, uint32_t from, const struct database *to)
     struct buf copied = BUF_EMPTY;
     target.knows_ascii_only = database_knows_ascii_only(to);
     source.roles = target.roles = NULL; /* the creator needs no privilege on what is copied */
+    struct usage *usage = usage_suspend(cx->txn); /* none of it is this session's database */
     enum status status = catalog_copy_definitions(&source, &target, &copied);
     const struct copied_relation *relations = (const void *)copied.data;
     for (size_t i = 0; status == STATUS_OK && i < copied.size / sizeof(*relations); i++) {
         status = copy_relation(&source, &target, &relations[i]);
     }
+    usage_resume(cx->txn, usage);
     buf_deinit(&copied);
     catalog_unref(source.catalog);
     catalog_unref(target.catalog);

@@ -120,7 +120,8 @@ analyze_table(const struct analyzing *a, const struct task *task)
     if (a->verbose) {
         report(a, table, pages, &size, &counts);
     }
-    accounting_note_analyze(cx->engine->accounting, table->id, a->session->is_of_node);
+    accounting_note_analyze(cx->engine->accounting, cx->database_id, table->id,
+                            a->session->is_of_node);
     return set_counts(a, table, (double)counts.rows, (int32_t)MIN(pages, (uint64_t)INT32_MAX));
 }
 

@@ -47,6 +47,9 @@ void
 accounted_login(struct sql_session *session)
 {
     session->accounts.database_key = database_tally_key(session->cx.database_id);
+    for (unsigned i = 0; i < BOOK_COUNT; i++) {
+        session->accounts.writers[i].owner = database_tally_owner(session->cx.database_id);
+    }
     tally_add(database_slot(session), DATABASE_SESSIONS, 1);
 }
 

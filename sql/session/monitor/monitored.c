@@ -8,10 +8,10 @@
 uint64_t
 monitored_table_count(struct sql_context *cx, uint32_t relation, unsigned counter)
 {
-    return relation == 0
-               ? 0
-               : accounting_read_table(cx->engine->accounting, (struct object_id){relation})
-                     .values[counter];
+    return relation == 0 ? 0
+                         : accounting_read_table(cx->engine->accounting, cx->database_id,
+                                                 (struct object_id){relation})
+                               .values[counter];
 }
 
 enum status

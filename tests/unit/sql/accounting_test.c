@@ -96,6 +96,31 @@ reset__missed__is_followed_later(void **state)
     }
 }
 
+/* Goal: an answer from before the reset of a database does not bring its counts back. */
+static void
+reset_of_database__overtakes_an_answer__stays(void **state)
+{
+    struct accounting *a = accounting_new(clock_system(), 1);
+    struct accounting *b = accounting_new(clock_system(), 2);
+    struct buf answer = BUF_EMPTY;
+    UNUSED(state);
+    scan(b, 10);
+    accounting_reset_database(a, BOOK_RELATIONS, 30000);
+    ask(a, b);
+    assert_int_equal(scans(a), 10);
+    accounting_answer(b, BOOK_RELATIONS, slice_from_text(""), &answer);
+    accounting_reset_database(a, BOOK_RELATIONS, DATABASE_POSTGRES_OID);
+    scan(a, 1);
+    a = restart(a, 1);
+    accounting_hear(a, BOOK_RELATIONS, buf_slice(&answer));
+    assert_int_equal(scans(a), 1);
+    ask(b, a);
+    assert_int_equal(scans(b), 1);
+    buf_deinit(&answer);
+    accounting_delete(a);
+    accounting_delete(b);
+}
+
 static void
 answer__cut_short__is_ignored(void **state)
 {
@@ -120,6 +145,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(shares__told_on_and_restarted__count_once),
         cmocka_unit_test(reset__missed__is_followed_later),
+        cmocka_unit_test(reset_of_database__overtakes_an_answer__stays),
         cmocka_unit_test(answer__cut_short__is_ignored),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
