@@ -89,6 +89,7 @@ catalog_set_statistics(struct sql_context *cx, const struct table_def *table,
     struct value *v = row.values;
     v[COL_PG_STATISTIC_STARELID] = keys[0];
     v[COL_PG_STATISTIC_STAATTNUM] = keys[1];
+    v[COL_PG_STATISTIC_STAINHERIT] = value_bool(table->partitioning != NULL);
     v[COL_PG_STATISTIC_STANULLFRAC] = (struct value){.f32 = (float)stats->null_share};
     v[COL_PG_STATISTIC_STAWIDTH] = value_i32(stats->width);
     v[COL_PG_STATISTIC_STADISTINCT] = (struct value){.f32 = (float)stats->distinct};

@@ -36,6 +36,7 @@ struct sample {
     struct arena arena;
     unsigned capacity, row_count;
     double distance; /* between rows taken, on average */
+    double next;     /* the number of the next row to take */
     uint64_t seen;
     struct column_sample *columns; /* by column of the table; items NULL: not wanted */
 };
@@ -65,28 +66,30 @@ add_value(struct sample *sample, struct column_sample *column,
     }
 }
 
+/* `map` has the sample's column for each column of `table`. */
 static void
-add_row(struct sample *sample, const struct table_def *table, struct slice tuple,
-        struct column_value *values)
+add_row(struct sample *sample, const struct table_def *table, const uint16_t *map,
+        struct slice tuple, struct column_value *values)
 {
     table_decode_row(&table->storage, tuple, table->column_count, values);
     for (unsigned i = 0; i < table->column_count; i++) {
-        if (sample->columns[i].items != NULL) {
-            add_value(sample, &sample->columns[i], &values[i]);
+        if (map[i] != COLUMN_ABSENT && sample->columns[map[i]].items != NULL) {
+            add_value(sample, &sample->columns[map[i]], &values[i]);
         }
     }
     sample->row_count++;
 }
 
 static enum status
-take_rows(struct sql_context *cx, const struct table_def *table, struct sample *sample)
+take_rows(struct sql_context *cx, const struct table_def *whole, const struct table_def *table,
+          struct sample *sample)
 {
+    const uint16_t *map = partition_column_map(table, whole, &sample->arena);
     struct table_scan *scan = NULL;
     struct row_view rows[64];
     struct column_value *values =
         arena_array(&sample->arena, struct column_value, MAX(table->column_count, 1U));
     unsigned count = 0;
-    double next = 0;
     TRY(table_scan_open(cx->txn, table->id, &scan, cx->diag));
     table_scan_leave_uncounted(scan);
     enum status status = STATUS_OK;
@@ -94,11 +97,12 @@ take_rows(struct sql_context *cx, const struct table_def *table, struct sample *
         status = table_scan_next(scan, rows, ARRAY_SIZE(rows), &count, cx->diag);
         unsigned own = status == STATUS_OK ? catalog_keep_own_rows(cx, table, rows, count) : 0;
         for (unsigned i = 0; i < own; i++, sample->seen++) {
-            if ((double)sample->seen >= next && sample->row_count < sample->capacity) {
-                add_row(sample, table, rows[i].tuple, values);
-                next += sample->distance <= 1 ? 1
-                                              : 1 + rng_double(&cx->session->sampling_rng) * 2 *
-                                                        (sample->distance - 1);
+            if ((double)sample->seen >= sample->next && sample->row_count < sample->capacity) {
+                add_row(sample, table, map, rows[i].tuple, values);
+                sample->next += sample->distance <= 1
+                                    ? 1
+                                    : 1 + rng_double(&cx->session->sampling_rng) * 2 *
+                                              (sample->distance - 1);
             }
         }
         if (status == STATUS_OK) {
@@ -291,18 +295,19 @@ summarise(const struct sample *sample, struct column_sample *column, double rows
     find_correlation(column, out);
 }
 
-/* The column's option n_distinct replaces the estimate, unless it is 0. */
+/* An option of the column replaces the estimate, unless it is 0. */
 static enum status
-override_distinct(struct sql_context *cx, struct object_id table, unsigned attribute_no,
+override_distinct(struct sql_context *cx, const struct table_def *table, unsigned attribute_no,
                   struct column_stats *stats)
 {
+    const char *wanted = table->partitioning != NULL ? "n_distinct_inherited" : "n_distinct";
     char **options;
     unsigned count;
-    TRY(catalog_column_options(cx, table, attribute_no, &options, &count));
+    TRY(catalog_column_options(cx, table->id, attribute_no, &options, &count));
     for (unsigned i = 0; i < count; i++) {
         const char *name = strsep(&options[i], "=");
         double value = strtod(options[i], NULL);
-        if (strcmp(name, "n_distinct") == 0 && value != 0) {
+        if (strcmp(name, wanted) == 0 && value != 0) {
             stats->distinct = MIN(value, (double)FLT_MAX);
         }
     }
@@ -318,7 +323,7 @@ write_columns(struct sql_context *cx, const struct table_def *table, struct samp
         if (sample->columns[i].items != NULL) {
             summarise(sample, &sample->columns[i], (double)sample->seen, &sample->arena,
                       &stats);
-            TRY(override_distinct(cx, table->id, i + 1, &stats));
+            TRY(override_distinct(cx, table, i + 1, &stats));
             TRY(catalog_set_statistics(cx, table, i + 1, &stats));
             TRY(txn_check(cx->txn, cx->diag));
         }
@@ -343,11 +348,16 @@ rows_to_take(const struct sql_context *cx, const struct sample *sample, unsigned
 }
 
 enum status
-statistics_collect(struct sql_context *cx, const struct table_def *table, const bool *wanted,
-                   unsigned default_target, struct sample_counts *counts_out)
+statistics_collect(struct sql_context *cx, const struct partition_tree *tree,
+                   const bool *wanted, unsigned default_target,
+                   struct sample_counts *counts_out)
 {
+    const struct table_def *table = tree->tables[0];
     struct sample sample = {0};
-    struct object_size size = table_size(cx->txn, table->id);
+    uint64_t live_rows = 0;
+    for (unsigned i = 0; i < tree->count; i++) {
+        live_rows += table_size(cx->txn, tree->tables[i]->id).live_rows;
+    }
     arena_init(&sample.arena);
     sample.columns =
         arena_array(&sample.arena, struct column_sample, MAX(table->column_count, 1U));
@@ -359,20 +369,25 @@ statistics_collect(struct sql_context *cx, const struct table_def *table, const 
         }
     }
     uint64_t rows = rows_to_take(cx, &sample, table->column_count);
-    sample.distance = (double)size.live_rows / (double)rows;
-    sample.capacity = (unsigned)MIN(size.live_rows + 1024, rows);
+    sample.distance = (double)live_rows / (double)rows;
+    sample.capacity = (unsigned)MIN(live_rows + 1024, rows);
     for (unsigned i = 0; i < table->column_count; i++) {
         if (sample.columns[i].target > 0) {
             sample.columns[i].items =
                 arena_array(&sample.arena, struct sampled, sample.capacity);
         }
     }
-    progress_begin(txn_waiter(cx->txn), PHASE_SAMPLING, size.live_rows);
-    enum status status = take_rows(cx, table, &sample);
+    progress_begin(txn_waiter(cx->txn), PHASE_SAMPLING, live_rows);
+    enum status status = STATUS_OK;
+    for (unsigned i = 0; status == STATUS_OK && i < tree->count; i++) {
+        const struct sample_counts before = {sample.seen, sample.row_count};
+        status = take_rows(cx, table, tree->tables[i], &sample);
+        counts_out[i] = (struct sample_counts){.rows = sample.seen - before.rows,
+                                               .sampled = sample.row_count - before.sampled};
+    }
     if (status == STATUS_OK) {
         status = write_columns(cx, table, &sample);
     }
-    *counts_out = (struct sample_counts){.rows = sample.seen, .sampled = sample.row_count};
     arena_deinit(&sample.arena);
     return status;
 }

@@ -21,7 +21,8 @@
 /* A table to be looked at, and which of its columns. */
 struct task {
     struct object_id table;
-    bool *columns; /* by column, free_tasks(); NULL: all */
+    bool *columns;  /* by column, free_tasks(); NULL: all */
+    bool is_parent; /* it is partitioned, and has no rows to vacuum */
 };
 
 struct analyzing {
@@ -31,15 +32,23 @@ struct analyzing {
     bool commits; /* after each table, so that one at a time is locked */
 };
 
-static void
-report(const struct analyzing *a, const struct table_def *table, uint64_t pages,
-       const struct object_size *size, const struct sample_counts *counts)
+static uint64_t
+pages_of(const struct sql_context *cx, const struct table_def *table)
 {
+    return (table_size(cx->txn, table->id).heap_bytes + RELPAGE_BYTES - 1) / RELPAGE_BYTES;
+}
+
+static void
+report(const struct analyzing *a, const struct table_def *table,
+       const struct sample_counts *counts)
+{
+    const uint64_t pages = pages_of(&a->session->cx, table);
+    const struct object_size size = table_size(a->session->cx.txn, table->id);
     session_notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
                    "\"%s\": scanned %" PRIu64 " of %" PRIu64 " pages, containing %" PRIu64
                    " live rows and %" PRIu64 " dead rows; %" PRIu64 " rows in sample, %" PRIu64
                    " estimated total rows",
-                   table->name, pages, pages, counts->rows, size->dead_rows, counts->sampled,
+                   table->name, pages, pages, counts->rows, size.dead_rows, counts->sampled,
                    counts->rows);
 }
 
@@ -91,12 +100,63 @@ set_counts(const struct analyzing *a, const struct table_def *table, double rows
     return STATUS_OK;
 }
 
+/* The table, which is locked, and its partitions. Those may change until they are locked. */
+static enum status
+lock_tree(struct sql_session *session, struct object_id id, struct partition_tree *tree_out)
+{
+    struct sql_context *cx = &session->cx;
+    for (;;) {
+        const struct table_def *table;
+        bool is_locked = true;
+        TRY(catalog_table_by_id(cx, id, &table));
+        TRY(catalog_staying_tree(cx, table, tree_out));
+        for (unsigned i = 1; i < tree_out->count; i++) {
+            const struct object_id below = tree_out->tables[i]->id;
+            if (!table_lock_held(cx->txn, below, TABLE_LOCK_ACCESS_SHARE)) {
+                TRY(table_lock(cx->txn, below, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
+                is_locked = false;
+            }
+        }
+        if (is_locked) {
+            return STATUS_OK;
+        }
+        TRY(session_refresh_latest(session, cx->diag));
+    }
+}
+
+static enum status
+analyze_tree(const struct analyzing *a, const struct partition_tree *tree, const bool *columns)
+{
+    struct sql_context *cx = &a->session->cx;
+    const struct table_def *table = tree->tables[0];
+    const bool is_parent = table->partitioning != NULL;
+    struct sample_counts *counts = arena_array(cx->arena, struct sample_counts, tree->count);
+    uint64_t rows = 0;
+    if (a->verbose) {
+        session_notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
+                       "analyzing \"%s.%s\"%s", table->schema_name, table->name,
+                       is_parent ? " inheritance tree" : "");
+    }
+    const char *target = settings_get(&a->session->settings, "default_statistics_target");
+    TRY(statistics_collect(cx, tree, columns, (unsigned)strtoul(target, NULL, 10), counts));
+    for (unsigned i = 0; i < tree->count; i++) {
+        rows += counts[i].rows;
+        if (a->verbose && (!is_parent || counts[i].rows > 0)) {
+            report(a, tree->tables[i], &counts[i]);
+        }
+    }
+    accounting_note_analyze(cx->engine->accounting, cx->database_id, table->id,
+                            a->session->is_of_node);
+    return set_counts(a, table, (double)rows,
+                      is_parent ? -1 : (int32_t)MIN(pages_of(cx, table), (uint64_t)INT32_MAX));
+}
+
 static enum status
 analyze_table(const struct analyzing *a, const struct task *task)
 {
     struct sql_context *cx = &a->session->cx;
     const struct table_def *table;
-    struct sample_counts counts;
+    struct partition_tree tree;
     bool is_locked;
     TRY(lock_or_skip(a->session, task->table, a->skips_locked, "analyze", &is_locked));
     if (!is_locked) {
@@ -108,21 +168,12 @@ analyze_table(const struct analyzing *a, const struct task *task)
         return STATUS_OK; /* dropped meanwhile, or its values are secret */
     }
     TRY(catalog_refuse_outdated(cx, table->id.v));
-    if (a->verbose) {
-        session_notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
-                       "analyzing \"%s.%s\"", table->schema_name, table->name);
+    if (table->partitioning != NULL && table->partitioning->count == 0 &&
+        table->row_count < 0) {
+        return STATUS_OK; /* as in PostgreSQL, it waits for its first partition */
     }
-    const char *target = settings_get(&a->session->settings, "default_statistics_target");
-    TRY(statistics_collect(cx, table, task->columns, (unsigned)strtoul(target, NULL, 10),
-                           &counts));
-    struct object_size size = table_size(cx->txn, table->id);
-    uint64_t pages = (size.heap_bytes + RELPAGE_BYTES - 1) / RELPAGE_BYTES;
-    if (a->verbose) {
-        report(a, table, pages, &size, &counts);
-    }
-    accounting_note_analyze(cx->engine->accounting, cx->database_id, table->id,
-                            a->session->is_of_node);
-    return set_counts(a, table, (double)counts.rows, (int32_t)MIN(pages, (uint64_t)INT32_MAX));
+    TRY(lock_tree(a->session, task->table, &tree));
+    return analyze_tree(a, &tree, task->columns);
 }
 
 /* The owners of the table and of the database may. Others get a warning. */
@@ -160,7 +211,7 @@ collect_task(void *arg, struct sql_context *cx, const struct table_def *table)
         TRY(may_maintain(cx, table, collecting->verb, &may));
     }
     if (may) {
-        const struct task task = {.table = table->id};
+        const struct task task = {.table = table->id, .is_parent = table->partitioning != NULL};
         buf_append(collecting->tasks, &task, sizeof(task));
     }
     return STATUS_OK;
@@ -210,7 +261,7 @@ static enum status
 collect_columns(struct sql_context *cx, const struct table_def *table,
                 const struct ast_name_list *columns, struct buf *tasks)
 {
-    struct task task = {.table = table->id};
+    struct task task = {.table = table->id, .is_parent = table->partitioning != NULL};
     if (columns->count > 0) {
         task.columns = calloc(table->column_count, sizeof(bool));
         ASSERT(task.columns != NULL);
@@ -486,7 +537,7 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
         struct object_id table = task_at(tasks, i).table;
         if (options.full) {
             TRY(vacuum_full_add(m, table));
-        } else {
+        } else if (!task_at(tasks, i).is_parent) {
             maintenance_add(m, (struct work){.kind = WORK_VACUUM, .table = table});
         }
     }

@@ -119,7 +119,7 @@ maintenance__of_the_parent__reaches_partitions(void **state)
     assert_non_null(strstr(lab_run(&f->a, "REINDEX (VERBOSE) TABLE orders"), "\"own\""));
     unsigned before = f->lab.vacuum_count;
     expect_state(&f->a, "VACUUM ANALYZE orders (id)", NULL);
-    assert_int_equal(f->lab.vacuum_count - before, 4);
+    assert_int_equal(f->lab.vacuum_count - before, 3);
     f->a.brief = true;
     expect(&f->a,
            "SELECT tablename, attname FROM pg_stats WHERE tablename ~ '^orders_' ORDER BY 1",
