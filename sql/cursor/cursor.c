@@ -366,6 +366,23 @@ fail_state(struct diag *diag, const char *format, const char *name, const char *
                            "%s table \"%s\"", text, table);
 }
 
+/* A row id that the scan of a parent gives does not tell its partition. */
+static enum status
+refuse_parents(struct sql_context *cx, const struct plan_unit *unit,
+               const struct table_def *table)
+{
+    bool is_twice;
+    while (table->parent.v != 0) {
+        TRY(catalog_table_by_id(cx, table->parent, &table));
+        if (row_id_column(unit, table, &is_twice) >= 0) {
+            return diag_fail(
+                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                "WHERE CURRENT OF a cursor over a partitioned table is not supported");
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 cursor_row_of(struct sql_context *cx, const char *name, const struct table_def *table,
               struct row_id *row_out, bool *found_out)
@@ -388,6 +405,7 @@ cursor_row_of(struct sql_context *cx, const char *name, const struct table_def *
                           table->name);
     }
     if (column < 0) {
+        TRY(refuse_parents(cx, portal->run.unit, table));
         return fail_state(cx->diag, "is not a simply updatable scan of", name, table->name);
     }
     if (cursor->position == 0 || cursor->is_behind) {

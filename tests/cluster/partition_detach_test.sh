@@ -42,13 +42,17 @@ equal "the client's error" 08007 "$(cat "$DIR/outcome")"
 wait_for 20 is_pending
 equal "detaching" 11 "$(must "$replica" "$KEYS")"
 equal "the key guards the partition" 23503 "$(sqlstate_of "$replica" "DELETE FROM r WHERE id = 1")"
-must "$replica" "UPDATE r SET id = 5 WHERE id = 1; ALTER TABLE t ADD note text"
-must "$replica" "ALTER TABLE t DETACH PARTITION low FINALIZE"
+must "$replica" "UPDATE r SET id = 5 WHERE id = 1; ALTER TABLE t OWNER TO postgres"
+for change in "ALTER TABLE t ADD note text" "ALTER TABLE t RENAME k TO n" "CREATE INDEX ON t (k)"; do
+    equal "$change" 0A000 "$(sqlstate_of "$replica" "$change")"
+done
+must "$replica" "ALTER TABLE t DETACH PARTITION low FINALIZE; ALTER TABLE t ADD note text"
+equal "a cursor over the parent" 0A000 "$(sqlstate_of "$replica" "BEGIN; DECLARE c CURSOR FOR SELECT k FROM t; FETCH c; DELETE FROM middle WHERE CURRENT OF c")"
 
 up_again
 for port in $(all_ports); do
     wait_for 20 answers "$port"
-    equal "port $port" "1|5||f" "$(must "$port" "SELECT low.*, relispartition FROM low, pg_class WHERE relname = 'low'")"
+    equal "port $port" "1|5|f" "$(must "$port" "SELECT low.*, relispartition FROM low, pg_class WHERE relname = 'low'")"
 done
 equal "the bound as a CHECK" 23514 "$(sqlstate_of "$replica" "INSERT INTO low VALUES (10)")"
 expect_one_hash

@@ -93,6 +93,9 @@ MUST_CHECK enum status partition__inherit(struct sql_session *session,
  * `only` a new index becomes incomplete instead, and a new constraint is refused. */
 MUST_CHECK enum status partition__pass_down(struct sql_session *session, struct object_id table,
                                             bool only);
+/* Completes an index that was made ON ONLY, without taking over indexes of the partitions. */
+MUST_CHECK enum status partition__build_lacking(struct sql_session *session,
+                                                struct object_id index);
 /* 42804 unless `table` has the CHECKs of `parent`. */
 MUST_CHECK enum status partition__require_checks(struct sql_context *cx,
                                                  const struct table_def *parent,
@@ -127,6 +130,10 @@ MUST_CHECK enum status partition__check_key_idle(struct sql_session *session,
                                                  const struct constraint_def *key);
 
 /* ---- partition_alter.c: ALTER TABLE of a table that is locked ---- */
+/* 0A000 while a partition below the table is being detached. A change of the table must not
+ * reach it, but older snapshots read it by the table's definition. */
+MUST_CHECK enum status partition__require_staying(struct sql_context *cx,
+                                                  const struct table_def *table);
 /* Refuses commands that would let a partition differ from its parent. */
 MUST_CHECK enum status partition__check_alter(struct sql_context *cx,
                                               const struct table_def *table,

@@ -200,6 +200,24 @@ require_owner_below(struct sql_context *cx, const struct table_def *table)
     return STATUS_OK;
 }
 
+enum status
+partition__require_staying(struct sql_context *cx, const struct table_def *table)
+{
+    struct partition_tree tree;
+    TRY(catalog_partition_tree(cx, table, &tree));
+    for (unsigned i = 1; i < tree.count; i++) {
+        if (table_is_detaching(tree.tables[i])) {
+            diag_fail(
+                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                "changing \"%s\" while partition \"%s\" is being detached is not supported",
+                table->name, tree.tables[i]->name);
+            STATUS_IGNORED(partition__hint_finalize(cx));
+            return STATUS_UNSUPPORTED;
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 check_partitioned(struct sql_context *cx, const struct table_def *table,
                   const struct ast_alter_command *command, bool only)
@@ -208,6 +226,10 @@ check_partitioned(struct sql_context *cx, const struct table_def *table,
     TRY(only && has_partitions ? check_only(cx, table, command) : STATUS_OK);
     TRY(!only && changes_partitions(table, command) ? require_owner_below(cx, table)
                                                     : STATUS_OK);
+    TRY(!only && (changes_partitions(table, command) ||
+                  command->kind == AST_ALTER_ADD_CONSTRAINT)
+            ? partition__require_staying(cx, table)
+            : STATUS_OK);
     switch (command->kind) {
     case AST_ALTER_ADD_CONSTRAINT:
         return check_constraint(cx, table, &command->constraint);
@@ -374,6 +396,7 @@ partition__rename_below(struct sql_context *cx, const struct table_def *table,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
                          "cannot rename inherited %s \"%s\"", what, rename->name);
     }
+    TRY(partition__require_staying(cx, table));
     TRY(catalog_partition_tree(cx, table, &tree));
     if (rename->relation.only && tree.count > 1) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/bind/bind_partition.h"
+#include "sql/bind/implied.h"
 #include "sql/bind/stored.h"
 #include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
@@ -19,7 +20,8 @@ has_term(const struct expr *condition, const struct expr *term)
     return has;
 }
 
-/* Is each term of the condition a NOT NULL of the table, or a term of a valid CHECK? */
+/* Does each term of the condition follow from a NOT NULL of the table, or from a valid CHECK?
+ * A CHECK lets NULL pass, so IS NOT NULL follows only from itself. */
 static enum status
 is_declared(struct sql_context *cx, const struct table_def *table, const struct expr *condition,
             bool *is_out)
@@ -38,7 +40,9 @@ is_declared(struct sql_context *cx, const struct table_def *table, const struct 
         struct expr *own;
         if (check->kind == CONSTRAINT_CHECK && check->validated) {
             TRY(stored_bind(cx, check->condition, table, &own));
-            *is_out = has_term(own, condition);
+            const struct expr *given = expr_lower_nots(cx->arena, own);
+            *is_out = has_term(own, condition) || (condition->kind != EXPR_IS_NOT_NULL &&
+                                                   expr_is_implied(condition, &given, 1));
         }
     }
     return STATUS_OK;

@@ -400,6 +400,29 @@ partition__pass_down(struct sql_session *session, struct object_id table, bool o
     return partition__derive_keys(session, table);
 }
 
+enum status
+partition__build_lacking(struct sql_session *session, struct object_id index)
+{
+    struct sql_context *cx = session_context(session);
+    struct heir h = {.session = session};
+    const struct index_def *wanted;
+    TRY(thread_check_stack(cx->diag));
+    TRY(catalog_index_by_id(cx, index.v, &h.parent, &wanted));
+    const struct partitioning *p = h.parent->partitioning;
+    for (unsigned i = 0; p != NULL && i < p->count; i++) {
+        h.id = p->partitions[i].table;
+        TRY(reload(&h));
+        const struct index_def *own = partition_index(h.table, index);
+        if (own == NULL) {
+            TRY(without_position(cx, add_index(&h, wanted)));
+            own = &h.table->indexes[h.table->index_count - 1];
+            TRY(catalog_set_index_parent(cx, own, wanted));
+        }
+        TRY(partition__build_lacking(session, own->id));
+    }
+    return wanted->lacks_partitions ? catalog_set_index_complete(cx, index, true) : STATUS_OK;
+}
+
 /* ---- ALTER INDEX .. ATTACH PARTITION ---- */
 /* An index is complete when each partition has a complete one that is attached to it. */
 static enum status

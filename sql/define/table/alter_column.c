@@ -464,8 +464,7 @@ restore_computed(struct type_change *change, const struct index_def *old, struct
     return status;
 }
 
-/* PostgreSQL makes the indexes of the column again even if the values stay, and without ONLY.
- * The partitions get theirs from partition__pass_down(). */
+/* PostgreSQL makes the indexes of the column again, without ONLY, even if values stay. */
 static enum status
 complete_indexes(struct type_change *change)
 {
@@ -477,7 +476,7 @@ complete_indexes(struct type_change *change)
         bool has = false;
         TRY(index->lacks_partitions ? index_has(cx, table, index, change->no, &has)
                                     : STATUS_OK);
-        TRY(has ? catalog_set_index_complete(cx, index->id, true) : STATUS_OK);
+        TRY(has ? partition__build_lacking(change->session, index->id) : STATUS_OK);
     }
     return STATUS_OK;
 }
