@@ -70,6 +70,7 @@ struct reference {
     uint32_t object; /* 0: none, or one that no other session can drop */
     uint32_t attribute_no;
     bool is_type;
+    bool is_constant; /* a regclass or regnamespace in a stored text */
 };
 
 uint32_t
@@ -483,7 +484,22 @@ collect_of_text(struct sql_context *cx, struct slice stored, struct buf *out)
     }
 }
 
-/* The same for all stored texts of the session's temporary objects in one catalog table. */
+/* The same for constants such as '16390'::regclass. */
+static void
+collect_constants(struct sql_context *cx, struct slice stored, struct buf *out)
+{
+    const char *at = arena_strndup(cx->arena, stored.data, stored.size);
+    while ((at = strchr(at, '\'')) != NULL) {
+        char *end;
+        struct reference one = reference_to(cx, (uint32_t)strtoul(++at, &end, 10), false);
+        one.is_constant = true;
+        if (one.object != 0 && strncmp(end, "'::reg", strlen("'::reg")) == 0) {
+            buf_append(out, &one, sizeof(one));
+        }
+    }
+}
+
+/* Both, for all stored texts of the session's temporary objects in one catalog table. */
 static enum status
 collect_of_texts(struct sql_context *cx, uint32_t table, struct buf *out)
 {
@@ -500,6 +516,7 @@ collect_of_texts(struct sql_context *cx, uint32_t table, struct buf *out)
         for (unsigned i = 0; i < scan.table->column_count; i++) {
             if (scan.table->columns[i].type == TYPE_TEXT && !scan.values[i].is_null) {
                 collect_of_text(cx, scan.values[i].bytes, out);
+                collect_constants(cx, scan.values[i].bytes, out);
             }
         }
     }
@@ -553,34 +570,42 @@ references_withdraw(struct catalogs *catalogs, struct temporary *temporary)
 }
 
 static bool
-refers_to(const struct temporary *temporary, uint32_t object, unsigned attribute_no)
+refers_to(const struct temporary *temporary, struct reference wanted)
 {
     const struct reference *all =
         (const struct reference *)(const void *)temporary->references.data;
     for (size_t i = 0; i < temporary->references.size / sizeof(*all); i++) {
-        if (all[i].object == object &&
-            (attribute_no == 0 || all[i].attribute_no == attribute_no)) {
+        if ((wanted.object == 0 || all[i].object == wanted.object) &&
+            all[i].is_constant == wanted.is_constant &&
+            (wanted.attribute_no == 0 || all[i].attribute_no == wanted.attribute_no)) {
             return true;
         }
     }
     return false;
 }
 
-enum status
-references_check_others(struct sql_context *cx, uint32_t object, unsigned attribute_no,
-                        const char *name)
+/* `wanted.object` 0: any. `ignored` may be NULL. */
+static bool
+is_published(struct sql_context *cx, struct reference wanted, const struct temporary *ignored)
 {
     struct catalogs *catalogs = cx->catalog->catalogs;
-    bool needed = false;
+    bool found = false;
     mutex_lock(&catalogs->mu);
     LIST_EACH(it, &catalogs->referring)
     {
         const struct temporary *temporary = LIST_ITEM(it, struct temporary, link);
-        needed = needed ||
-                 (temporary != cx->temporary && refers_to(temporary, object, attribute_no));
+        found = found || (temporary != ignored && refers_to(temporary, wanted));
     }
     mutex_unlock(&catalogs->mu);
-    if (!needed) {
+    return found;
+}
+
+enum status
+references_check_others(struct sql_context *cx, uint32_t object, unsigned attribute_no,
+                        const char *name)
+{
+    if (!is_published(cx, (struct reference){.object = object, .attribute_no = attribute_no},
+                      cx->temporary)) {
         return STATUS_OK;
     }
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
@@ -591,14 +616,24 @@ references_check_others(struct sql_context *cx, uint32_t object, unsigned attrib
     return STATUS_INVALID;
 }
 
+enum status
+references_check_constants(struct sql_context *cx, uint32_t object, const char *what)
+{
+    if (!is_published(cx, (struct reference){.object = object, .is_constant = true},
+                      cx->temporary)) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop %s because a temporary object of another session depends on it",
+              what);
+    diag_hint(cx->diag, "Drop the temporary object in its session, or end that session.");
+    return STATUS_INVALID;
+}
+
 bool
 references_are_published(struct sql_context *cx)
 {
-    struct catalogs *catalogs = cx->catalog->catalogs;
-    mutex_lock(&catalogs->mu);
-    bool any = !list_empty(&catalogs->referring);
-    mutex_unlock(&catalogs->mu);
-    return any;
+    return is_published(cx, (struct reference){0}, NULL);
 }
 
 /* ---- values inside other types ---- */

@@ -36,7 +36,11 @@ void references_withdraw(struct catalogs *catalogs,
  * (`attribute_no` not 0). Only its own session can drop it, so CASCADE does not help. */
 MUST_CHECK enum status references_check_others(struct sql_context *cx, uint32_t object,
                                                unsigned attribute_no, const char *name);
-/* Does a temporary object of any session name a permanent object of a user? */
+/* The same for a regclass or regnamespace constant, which a DROP with CASCADE may leave behind.
+ * `what` is "table t" or the like. */
+MUST_CHECK enum status references_check_constants(struct sql_context *cx, uint32_t object,
+                                                  const char *what);
+/* Does a temporary object of any session need a permanent object of a user? */
 bool references_are_published(struct sql_context *cx);
 /* Before a change of a type that concerns its stored values: 2BP01 or 40001 if a hidden
  * dependent may have some, also inside other types. */

@@ -6,6 +6,7 @@
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/conflicts/check_mentions.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/conflicts/references.h"
 #include "sql/define/common.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
@@ -825,6 +826,7 @@ add_constant_users(struct dependents *d, uint32_t id, const char *needs)
     struct sql_context *cx = session_context(d->session);
     const char *text = arena_printf(cx->arena, "'%u'::regclass", id);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
+    TRY(d->cascade ? STATUS_OK : references_check_constants(cx, id, needs));
     TRY(d->knows_constants ? STATUS_OK : look_for_constants(d));
     if (!d->has_constants) {
         return STATUS_OK;
@@ -924,6 +926,7 @@ dependents__add_types_of(struct dependents *d, uint32_t schema, const char *need
     struct sql_context *cx = session_context(d->session);
     const char *text = arena_printf(cx->arena, "'%u'::regnamespace", schema);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
+    TRY(d->cascade ? STATUS_OK : references_check_constants(cx, schema, needs));
     TRY(add_functions(&names, schema));
     TRY(catalog_each_type(cx, add_type_of_schema, &(struct schema_types){d, schema, needs}));
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
