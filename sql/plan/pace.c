@@ -5,6 +5,8 @@
 #include "sql/plan/planner.h"
 #include "sql/plan/prune.h"
 
+#define STATEMENT_TIMESTAMP_OID 2648
+
 struct pacing {
     struct planner *pl;
     bool copies; /* the operators belong to another plan and must stay as they are */
@@ -179,6 +181,31 @@ pace_pairs(struct pacing *pacing, struct plan_node *join)
     }
 }
 
+static bool
+reads_statement_time(struct px *const *exprs, unsigned count)
+{
+    bool found = false;
+    for (unsigned i = 0; !found && i < count; i++) {
+        const struct px *px = exprs[i];
+        found = px != NULL &&
+                ((px->kind == EXPR_FUNC && px->func->oid == STATEMENT_TIMESTAMP_OID) ||
+                 reads_statement_time(px->args, px->arg_count));
+    }
+    return found;
+}
+
+/* Each fetch from a cursor or portal has a statement_timestamp() of its own. Rows that were
+ * sorted have the first one's. */
+static bool
+shows_time_of_fetch(const struct pacing *pacing, const struct plan_node *node)
+{
+    const struct query *query = pacing->pl->query;
+    bool is_fetched = pacing->copies || (query != NULL && query->is_cursor);
+    return is_fetched && node->kind == PLAN_PROJECT && node->left != NULL &&
+           node->left->kind != PLAN_SORT &&
+           reads_statement_time(node->project.targets, node->column_count);
+}
+
 static void
 pace_operator(struct pacing *pacing, struct plan_node **link)
 {
@@ -195,7 +222,7 @@ pace_operator(struct pacing *pacing, struct plan_node **link)
     if (node->kind == PLAN_VALUES_SCAN) {
         node->values.is_paced = true;
         pacing->has_changed |= computes_volatile(node);
-    } else if (computes_volatile(node)) {
+    } else if (computes_volatile(node) || shows_time_of_fetch(pacing, node)) {
         node->left = one_by_one(pacing, node->left);
         if (is_join) {
             pace_pairs(pacing, node);

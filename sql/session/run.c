@@ -662,6 +662,8 @@ step(struct sql_session *session, struct run *run, uint64_t row_limit, struct sq
     enum status status = run->started ? STATUS_OK : start(session, ast, run->start_us, result);
     if (run->is_bound) {
         begin_bound(session, run);
+    } else if (resumes && run->start_us != 0) {
+        session->cx.statement_start_us = run->start_us;
     }
     refresh_context(session, run, result);
     if (status == STATUS_OK) {
