@@ -23,6 +23,16 @@ equal "detached" "1 11" "$(must "$replica" "$KEYS")"
 expect 1 "$KEYS" "keys; 1 11 21"
 expect 1 COMMIT COMMIT
 
+say "the automatic ANALYZE does not wait for a partition"
+is_counted() { [ "$(sql "$replica" "SELECT reltuples FROM pg_class WHERE relname = '$1'")" = "$2" ]; }
+must "$replica" "CREATE TABLE a (k int) PARTITION BY LIST (k); CREATE TABLE a1 PARTITION OF a DEFAULT; CREATE TABLE z AS SELECT 1"
+expect 1 "BEGIN; LOCK a1" BEGIN
+must "$replica" "ALTER SYSTEM SET statistics_gather_interval = 1" 2>/dev/null
+wait_for 20 is_counted z 1
+expect 1 COMMIT COMMIT
+wait_for 20 is_counted a 0
+must "$replica" "ALTER SYSTEM RESET statistics_gather_interval" 2>/dev/null
+
 say "a failover in the middle"
 expect 1 "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY" BEGIN
 expect 1 "$KEYS" "keys; 1 11"

@@ -100,7 +100,9 @@ set_counts(const struct analyzing *a, const struct table_def *table, double rows
     return STATUS_OK;
 }
 
-/* The table, which is locked, and its partitions. Those may change until they are locked. */
+/* The table, which is locked, and its partitions. Those may change until they are locked.
+ * As in PostgreSQL, SKIP_LOCKED waits for them. The node's own ANALYZE gets an empty tree
+ * instead, for it must not be part of a deadlock. */
 static enum status
 lock_tree(struct sql_session *session, struct object_id id, struct partition_tree *tree_out)
 {
@@ -112,10 +114,17 @@ lock_tree(struct sql_session *session, struct object_id id, struct partition_tre
         TRY(catalog_staying_tree(cx, table, tree_out));
         for (unsigned i = 1; i < tree_out->count; i++) {
             const struct object_id below = tree_out->tables[i]->id;
-            if (!table_lock_held(cx->txn, below, TABLE_LOCK_ACCESS_SHARE)) {
-                TRY(table_lock(cx->txn, below, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
-                is_locked = false;
+            is_locked = is_locked && table_lock_held(cx->txn, below, TABLE_LOCK_ACCESS_SHARE);
+            enum status status =
+                table_lock(cx->txn, below, TABLE_LOCK_ACCESS_SHARE,
+                           session->is_of_node ? LOCK_NOWAIT : LOCK_WAIT, cx->diag);
+            if (status != STATUS_OK && session->is_of_node &&
+                strcmp(cx->diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) == 0) {
+                diag_clear(cx->diag);
+                tree_out->count = 0;
+                return STATUS_OK;
             }
+            TRY(status);
         }
         if (is_locked) {
             return STATUS_OK;
@@ -173,7 +182,7 @@ analyze_table(const struct analyzing *a, const struct task *task)
         return STATUS_OK; /* as in PostgreSQL, it waits for its first partition */
     }
     TRY(lock_tree(a->session, task->table, &tree));
-    return analyze_tree(a, &tree, task->columns);
+    return tree.count > 0 ? analyze_tree(a, &tree, task->columns) : STATUS_OK;
 }
 
 /* The owners of the table and of the database may. Others get a warning. */
