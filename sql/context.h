@@ -19,6 +19,7 @@ struct catalog;
 struct sql_host;
 struct key_events;
 struct temporary;
+struct trigger_call;
 struct access_cache;
 struct tally_writer;
 struct func_session_hooks; /* sql/func/func_session.h */
@@ -91,8 +92,9 @@ struct sql_context {
     struct key_events *key_events; /* sql/exec/key_events.h; NULL: foreign keys do not count */
     const struct disabled_methods *disabled; /* as they are now; NULL: none */
     const bool *is_replica; /* session_replication_role, as it is now; NULL: origin */
-    unsigned trigger_depth; /* how many triggers are running */
-    uint32_t key_release;   /* of the key that is being computed (func/key_basis.h); 0: none */
+    const struct trigger_call *trigger; /* whose function runs this statement itself; or NULL */
+    unsigned trigger_depth;             /* how many triggers are running */
+    uint32_t key_release; /* of the key that is being computed (func/key_basis.h); 0: none */
 };
 
 /* The role whose privileges count: current_user. */

@@ -24,7 +24,8 @@ struct bind_params {
     bool is_ascii;                       /* texts among them have the collation "C" */
     bool gives_result;  /* the statement gets one column, of the result type of `routine` */
     bool is_definition; /* its text is stored as it is, so added.h applies to every part */
-    struct bind_variables *variables; /* their names in PL/pgSQL (variables.h); or NULL */
+    struct bind_variables *variables;   /* their names in PL/pgSQL (variables.h); or NULL */
+    const struct trigger_call *trigger; /* whose transition tables it may read; or NULL */
 };
 
 /* SELECT, INSERT, UPDATE, DELETE, VALUES. Fails only after those have ended who are changing

@@ -119,6 +119,20 @@ note_table(struct binder *b, const struct table_def *table)
 }
 
 enum status
+bind__table_to_change(struct binder *b, const struct ast_relation *relation,
+                      const struct table_def **table_out)
+{
+    *table_out = NULL;
+    if (bind__names_transition(b, relation)) {
+        diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "relation \"%s\" cannot be the target of a modifying statement",
+                  relation->name);
+        return STATUS_INVALID;
+    }
+    return bind__table(b, relation, table_out);
+}
+
+enum status
 bind__table(struct binder *b, const struct ast_relation *relation,
             const struct table_def **table_out)
 {
@@ -128,6 +142,9 @@ bind__table(struct binder *b, const struct ast_relation *relation,
         TRY(catalog_table_by_id(b->cx, id, table_out));
         note_table(b, *table_out);
         return STATUS_OK;
+    }
+    if (bind__names_transition(b, relation)) {
+        return bind__transition_table(b, relation, table_out);
     }
     if (relation->database != NULL && strcmp(relation->database, b->cx->database) != 0) {
         return bind__fail_at(

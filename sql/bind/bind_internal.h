@@ -501,6 +501,14 @@ struct name_space *bind__range_names(struct binder *b, const struct query *query
                                      unsigned range_no, const char *schema);
 MUST_CHECK enum status bind__table(struct binder *b, const struct ast_relation *relation,
                                    const struct table_def **table_out);
+/* bind_transition.c: the transition tables of the trigger whose function has the statement. */
+bool bind__names_transition(const struct binder *b, const struct ast_relation *relation);
+MUST_CHECK enum status bind__transition_table(struct binder *b,
+                                              const struct ast_relation *relation,
+                                              const struct table_def **table_out);
+MUST_CHECK enum status bind__table_to_change(struct binder *b,
+                                             const struct ast_relation *relation,
+                                             const struct table_def **table_out);
 MUST_CHECK enum status bind__table_range(struct binder *b, struct query *query,
                                          const struct ast_relation *relation,
                                          const struct table_def *table, unsigned *range_no_out);

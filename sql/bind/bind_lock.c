@@ -70,6 +70,11 @@ choose_locked(struct binder *b, const struct ast_select *ast, struct query *quer
                           "%s cannot be applied to a %s", lock,
                           found->kind == RANGE_FUNCTION ? "function" : "WITH query"));
         }
+        if (found->kind == RANGE_TABLE && found->table->is_transition) {
+            return bind__fail_at(b, name->position,
+                                 diag_fail(diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                                           "%s cannot be applied to a named tuplestore", lock));
+        }
         found->lock_order = found->is_unlocked ? i : found->lock_order;
         found->is_unlocked = false;
     }

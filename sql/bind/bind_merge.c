@@ -23,7 +23,7 @@ check_statement(struct binder *b, const struct ast_merge *ast)
         }
         is_closed[ast->actions[i].matched] = ast->actions[i].condition == NULL;
     }
-    TRY(bind__table(b, &ast->table, &table));
+    TRY(bind__table_to_change(b, &ast->table, &table));
     if (table->kind == RELATION_TABLE) {
         return STATUS_OK;
     }

@@ -13,7 +13,7 @@ enum status
 bind__changed_table(struct binder *b, struct query *query, const struct ast_relation *relation)
 {
     const struct table_def *table = NULL;
-    TRY(bind__table(b, relation, &table));
+    TRY(bind__table_to_change(b, relation, &table));
     if (table->kind == RELATION_SEQUENCE) {
         return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "cannot change sequence \"%s\"", table->name);

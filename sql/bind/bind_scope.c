@@ -197,9 +197,10 @@ no_such_column(struct binder *b, const char *table, const char *name, int positi
 static bool
 tells_rows_apart(const struct table_def *table, unsigned column_no)
 {
-    return table != NULL && (table->columns[column_no].not_null ||
-                             (table->id.v < CATALOG_OBJECT_ID_END &&
-                              strcmp(table->columns[column_no].name, "oid") == 0));
+    return table != NULL && !table->is_transition &&
+           (table->columns[column_no].not_null ||
+            (table->id.v < CATALOG_OBJECT_ID_END &&
+             strcmp(table->columns[column_no].name, "oid") == 0));
 }
 
 /* Only the rows that a statement scans or changes know their partition. */

@@ -258,6 +258,14 @@ show_table(struct shower *s, const struct range *range)
         return diag_fail(s->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "AS OF SNAPSHOT is not supported in views and policies");
     }
+    if (range->table->is_transition && s->takes_params) {
+        catalog_quote_identifier(range->table->name, s->out);
+        return STATUS_OK;
+    }
+    if (range->table->is_transition) {
+        return diag_fail(s->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a transition table in a materialized view is not supported");
+    }
     buf_append_text(s->out, range->is_only ? "ONLY " : "");
     if (s->form == EXPR_TEXT_STORED) {
         note_need(s, range->table->id, 0);

@@ -171,6 +171,9 @@ struct table_def {
     enum status (*view_rows)(const struct table_def *table, struct sql_context *cx,
                              struct value **values_out, unsigned *row_count_out);
     const void *view_arg;
+    /* A transition table (sql/bind/bind_transition.c) is a view without an id. */
+    bool is_transition;
+    uint8_t transition_side; /* enum transition_side */
     /* Of system_views.def: plain SQL that is bound in place of the view; else NULL. */
     const char *system_query;
     const char *view_query; /* views of users: as sql/bind/stored.h keeps queries; else NULL */

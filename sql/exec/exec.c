@@ -57,9 +57,11 @@ exec__open_node(struct execution *ex, const struct plan_node *plan, struct node 
     TRY(thread_check_stack(ex->cx->diag));
     bool changes =
         plan->kind == PLAN_INSERT || plan->kind == PLAN_UPDATE || plan->kind == PLAN_DELETE;
-    const struct node_ops *ops = changes && plan->modify.table->kind == RELATION_VIEW
-                                     ? &exec__instead_ops
-                                     : exec__ops_of(plan->kind);
+    const struct node_ops *ops =
+        changes && plan->modify.table->kind == RELATION_VIEW ? &exec__instead_ops
+        : plan->kind == PLAN_VIEW_SCAN && plan->scan.table->is_transition
+            ? &exec__transition_scan_ops
+            : exec__ops_of(plan->kind);
     struct node *node = arena_zalloc(&ex->arena, ops->size);
     *node_out = node;
     node->ops = ops;

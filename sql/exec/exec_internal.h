@@ -481,10 +481,10 @@ row_slots__table(const struct row_slots *slots, const struct batch *in, unsigned
 
 extern const struct node_ops exec__result_ops, exec__filter_ops, exec__project_ops,
     exec__limit_ops, exec__values_ops, exec__set_calls_ops, exec__view_scan_ops,
-    exec__with_scan_ops, exec__seq_scan_ops, exec__index_scan_ops, exec__nest_loop_ops,
-    exec__hash_join_ops, exec__aggregate_ops, exec__sort_ops, exec__distinct_ops,
-    exec__set_operation_ops, exec__lock_rows_ops, exec__insert_ops, exec__update_ops,
-    exec__delete_ops, exec__merge_ops, exec__cursor_row_ops, exec__window_ops,
+    exec__transition_scan_ops, exec__with_scan_ops, exec__seq_scan_ops, exec__index_scan_ops,
+    exec__nest_loop_ops, exec__hash_join_ops, exec__aggregate_ops, exec__sort_ops,
+    exec__distinct_ops, exec__set_operation_ops, exec__lock_rows_ops, exec__insert_ops,
+    exec__update_ops, exec__delete_ops, exec__merge_ops, exec__cursor_row_ops, exec__window_ops,
     exec__recursive_ops, exec__working_scan_ops;
 extern const struct node_ops exec__gin_search_ops, exec__gin_fetch_ops, exec__append_ops;
 extern const struct node_ops exec__instead_ops;

@@ -88,6 +88,13 @@ fire_after(struct row_writer *writer, struct sql_context *cx)
     return triggers == NULL ? STATUS_OK : triggers__after_row(triggers, cx, event, writer);
 }
 
+static enum status
+capture(const struct row_writer *writer, struct sql_context *cx)
+{
+    enum trigger_type event = writer->updates ? TRIGGER_UPDATE : TRIGGER_INSERT;
+    return writer->triggers == NULL ? STATUS_OK : triggers__capture(writer, cx, event, true);
+}
+
 /* Then the row is written alone: after those before it, and before the next one is made. */
 static bool
 has_row_triggers(const struct row_writer *writer)
@@ -166,6 +173,7 @@ insert_or_update(struct insert_node *insert)
         return STATUS_OK;
     }
     node->ex->changed++;
+    TRY(capture(changed, node->ex->cx));
     TRY(fire_after(changed, node->ex->cx));
     TRY(row_writer__check_views(changed, node->ex->cx));
     return return_row(insert, changed);
@@ -204,6 +212,7 @@ insert_batch(struct insert_node *insert, const struct batch *in)
         }
         TRY(in->row_count == 1 || fires ? insert_row(&insert->writer, ex->cx)
                                         : insert_batched(insert));
+        TRY(capture(&insert->writer, ex->cx));
         TRY(fires ? fire_after(&insert->writer, ex->cx) : STATUS_OK);
         TRY(row_writer__check_views(&insert->writer, ex->cx));
         ex->changed++;
@@ -452,6 +461,7 @@ row_inserter_insert(struct row_inserter *inserter, const struct value *values, b
     if (inserter->rows.count == 0) { /* it had long values */
         inserter->flushed_count += before + 1;
     }
+    TRY(capture(&inserter->writer, cx));
     TRY(inserter->by_row || fires ? row_inserter_flush(inserter) : STATUS_OK);
     return fires ? fire_after(&inserter->writer, cx) : STATUS_OK;
 }

@@ -3,10 +3,10 @@
  * Promises: they fire in the order in which they were added. Each knows its place among the
  *           statement's key events, because PostgreSQL has both in one queue. The actions of
  *           foreign keys belong to the statement: they add to its queue, and do not repeat its
- *           statement triggers.
- * Owns:     copies of the rows; beyond work_mem they are in a temporary file. The queue is
- *           cx->key_events->triggers, which is NULL until a statement changes a table that has
- *           triggers.
+ *           statement triggers unless a trigger has seen the transition tables since.
+ * Owns:     copies of the rows, and the transition tables; beyond work_mem each is in a
+ *           temporary file. The queue is cx->key_events->triggers, which is NULL until a
+ *           statement changes a table that has triggers.
  * Thread:   the session's.
  * Fails:    53100 and 53400 of the file, and what the functions run into.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -24,6 +24,12 @@ bool trigger_queue_begin(struct sql_context *cx, struct object_id table,
 /* Cancels the AFTER STATEMENT triggers of this change that wait, so that they can come last. */
 void trigger_queue_cancel_statement(struct sql_context *cx, struct object_id table,
                                     enum trigger_type event);
+/* `tuple` is by record_encode_row(). */
+MUST_CHECK enum status trigger_queue_add_transition(struct sql_context *cx,
+                                                    struct object_id table,
+                                                    enum trigger_type event,
+                                                    enum transition_side side,
+                                                    struct slice tuple);
 /* The call comes after the first `keys_size` bytes of key_events.pending. */
 MUST_CHECK enum status trigger_queue_add(struct sql_context *cx,
                                          const struct trigger_call *call, size_t keys_size);

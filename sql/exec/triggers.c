@@ -4,6 +4,7 @@
 #include "sql/catalog/partition/partition.h"
 #include "sql/exec/key_events.h"
 #include "sql/exec/partition_route.h"
+#include "sql/exec/record_log.h"
 #include "sql/exec/trigger_queue.h"
 #include "sql/func/func_session.h"
 
@@ -66,6 +67,10 @@ triggers__open(struct sql_context *cx, const struct table_def *table, const bool
         }
         t->armed[t->count++] = (struct armed_trigger){
             .def = one, .type = matches ? one->type : one->type & ~(unsigned)TRIGGER_UPDATE};
+        for (unsigned side = 0; one->mode != TRIGGER_DISABLED && side < TRANSITION_SIDES;
+             side++) {
+            t->captured[side] |= one->transitions[side] != NULL ? one->type & EVENTS : 0;
+        }
     }
     return STATUS_OK;
 }
@@ -97,6 +102,9 @@ triggers__close(struct triggers *t)
     for (unsigned i = 0; i < t->count; i++) {
         execution_close(t->armed[i].ex);
     }
+    buf_deinit(&t->held[TRANSITION_OLD]);
+    buf_deinit(&t->held[TRANSITION_NEW]);
+    scratch__deinit(&t->held_scratch);
     scratch__deinit(&t->scratch);
     arena_deinit(&t->arena);
     free(t);
@@ -253,10 +261,9 @@ column_in_writer(const struct triggers *t, unsigned no)
 }
 
 static enum status
-read_row(struct triggers *t, struct sql_context *cx, const struct row_writer *writer,
-         struct value **row_out)
+read_values(const struct triggers *t, struct sql_context *cx, const struct row_writer *writer,
+            struct arena *arena, struct value **row_out)
 {
-    struct arena *arena = &t->scratch.arena;
     struct value *row = *row_out = arena_array(arena, struct value, t->table->column_count + 1);
     for (unsigned i = 0; i < t->table->column_count; i++) {
         row[i].is_null = true;
@@ -265,6 +272,13 @@ read_row(struct triggers *t, struct sql_context *cx, const struct row_writer *wr
                 : row_writer__value(writer, cx, column_in_writer(t, i), arena, &row[i]));
     }
     return STATUS_OK;
+}
+
+static enum status
+read_row(struct triggers *t, struct sql_context *cx, const struct row_writer *writer,
+         struct value **row_out)
+{
+    return read_values(t, cx, writer, &t->scratch.arena, row_out);
 }
 
 enum status
@@ -363,6 +377,44 @@ triggers__after_row(struct triggers *t, struct sql_context *cx, enum trigger_typ
             bool precedes_keys = strcmp(call.trigger->name, KEY_TRIGGER_NAME) < 0;
             TRY(trigger_queue_add(cx, &call,
                                   precedes_keys ? t->keys_size : cx->key_events->pending.size));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* ---- transition tables ---- */
+
+static enum status
+hold_row(const struct row_writer *writer, struct sql_context *cx, enum transition_side side)
+{
+    struct triggers *t = writer->triggers;
+    struct value *row;
+    scratch__reset(&t->held_scratch);
+    TRY(read_values(t, cx, writer, &t->held_scratch.arena, &row));
+    buf_clear(&t->held[side]);
+    record_encode_row(t->table, row, &t->held_scratch.arena, &t->held[side]);
+    return STATUS_OK;
+}
+
+enum status
+triggers__hold_old(const struct row_writer *writer, struct sql_context *cx,
+                   enum trigger_type event)
+{
+    return writer->triggers != NULL && (writer->triggers->captured[TRANSITION_OLD] & event) != 0
+               ? hold_row(writer, cx, TRANSITION_OLD)
+               : STATUS_OK;
+}
+
+enum status
+triggers__capture(const struct row_writer *writer, struct sql_context *cx,
+                  enum trigger_type event, bool has_new)
+{
+    const struct triggers *t = writer->triggers;
+    for (unsigned side = 0; t != NULL && side < TRANSITION_SIDES; side++) {
+        if ((t->captured[side] & event) != 0 && (side == TRANSITION_OLD || has_new)) {
+            TRY(side == TRANSITION_NEW ? hold_row(writer, cx, side) : STATUS_OK);
+            TRY(trigger_queue_add_transition(cx, t->table->id, event, side,
+                                             buf_slice(&t->held[side])));
         }
     }
     return STATUS_OK;

@@ -22,6 +22,9 @@ struct triggers {
     struct scratch scratch;
     struct value *old, *new; /* by column_no, with plain values; NULL: there is no such row */
     size_t keys_size;        /* of key_events.pending before the row was changed */
+    unsigned captured[TRANSITION_SIDES]; /* the events that have such a transition table */
+    struct buf held[TRANSITION_SIDES];   /* tuples on their way there */
+    struct scratch held_scratch;
 };
 
 /* `is_assigned` says by column_no what an UPDATE sets, and may be NULL for other changes.
@@ -58,3 +61,13 @@ MUST_CHECK enum status triggers__before_row(struct triggers *triggers, struct sq
 MUST_CHECK enum status triggers__after_row(struct triggers *triggers, struct sql_context *cx,
                                            enum trigger_type event,
                                            const struct row_writer *new);
+
+/* Transition tables take the rows of the statement's table and of all its partitions. These
+ * two take the statement's writer, whose `triggers` may be NULL. */
+/* The writer holds the row that may be updated or deleted. */
+MUST_CHECK enum status triggers__hold_old(const struct row_writer *writer,
+                                          struct sql_context *cx, enum trigger_type event);
+/* That row has been changed, or a new one inserted. `has_new`: the writer holds the result. */
+MUST_CHECK enum status triggers__capture(const struct row_writer *writer,
+                                         struct sql_context *cx, enum trigger_type event,
+                                         bool has_new);

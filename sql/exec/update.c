@@ -17,6 +17,7 @@ struct change_node {
     struct vector *values; /* UPDATE: of the assigned columns */
     struct buf newest;
     bool is_skipped; /* a trigger has wanted the last row to be left alone */
+    bool is_merged;  /* it is an action of MERGE */
 };
 
 static enum trigger_type
@@ -124,6 +125,21 @@ goes_on(const struct change_node *change, const struct change_result *result)
     return result->outcome == ROW_DONE && !change->is_skipped;
 }
 
+/* For transition tables a row that moves is updated, unless MERGE moves it. */
+static enum status
+capture(struct change_node *change, bool has_new)
+{
+    struct sql_context *cx = change->node.ex->cx;
+    const struct row_writer *writer = &change->writer;
+    enum trigger_type event = event_of(&change->node);
+    if (event == TRIGGER_UPDATE && change->is_merged &&
+        writer->target->table != writer->source) {
+        TRY(triggers__capture(writer, cx, TRIGGER_DELETE, false));
+        event = TRIGGER_INSERT;
+    }
+    return triggers__capture(writer, cx, event, has_new);
+}
+
 /* The row belongs in another partition. For triggers it is deleted and inserted. If one leaves
  * out the new row, the old one stays deleted, as in PostgreSQL. */
 static enum status
@@ -152,6 +168,7 @@ move_row(struct change_node *change, struct row_version read, struct slice old,
         TRY(triggers__before_row(to, cx, TRIGGER_INSERT, writer, &is_wanted));
         if (!is_wanted) {
             change->is_skipped = true;
+            TRY(capture(change, false));
             return key_events__deleted(cx, writer->source, old);
         }
         TRY(row_writer__encode(writer, cx, &tuple));
@@ -173,6 +190,9 @@ note_change(struct change_node *change, const struct batch *in, unsigned row,
     struct triggers *triggers = deletes ? writer->source_triggers : writer->target->triggers;
     change->node.ex->changed++;
     TRY(note_keys(change, in, row, result));
+    if (writer->triggers != NULL) {
+        TRY(capture(change, !deletes));
+    }
     if (triggers == NULL) {
         return STATUS_OK;
     }
@@ -197,6 +217,10 @@ try_change(struct change_node *change, const struct batch *in, unsigned row,
     if (plan->kind == PLAN_UPDATE || slots->table->partitioning != NULL ||
         writer->triggers != NULL) {
         TRY(row_writer__load_from(writer, table, tuple)); /* sets its source */
+    }
+    if (writer->triggers != NULL) {
+        TRY(triggers__hold_old(
+            writer, cx, event_of(&change->node) | (change->is_merged ? TRIGGER_DELETE : 0)));
     }
     if (writer->source_triggers != NULL) {
         TRY(triggers__next_row(writer->source_triggers, cx, event_of(&change->node), writer));
@@ -304,6 +328,7 @@ change__try_row(struct node *node, const struct batch *row, struct row_version r
                 struct change_result *result_out, struct slice *newest_out)
 {
     struct change_node *change = (struct change_node *)node;
+    change->is_merged = true;
     scratch__reset(&node->scratch);
     TRY(eval_values(change, row, change->values));
     TRY(try_change(change, row, 0, read, change->values, result_out));

@@ -138,6 +138,7 @@ assign(struct upsert *upsert, struct node *node, const struct batch *both, bool 
     for (unsigned i = 0; i < plan->value_count; i++) {
         TRY(px__eval(node->ex, plan->values[i], both, arena, &values[i]));
     }
+    TRY(triggers__hold_old(&upsert->writer, cx, TRIGGER_UPDATE));
     TRY(triggers == NULL ? STATUS_OK
                          : triggers__next_row(triggers, cx, TRIGGER_UPDATE, &upsert->writer));
     for (unsigned i = 0; i < plan->value_count; i++) {

@@ -3,6 +3,12 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+/* An item of REFERENCING. */
+struct ast_transition {
+    const char *name;
+    bool is_new, is_table;
+};
+
 struct ast_trigger {
     const char *name, *new_name;
     struct ast_relation table, function;
@@ -10,5 +16,7 @@ struct ast_trigger {
     struct ast_name_list columns; /* UPDATE OF */
     struct ast_name_list arguments;
     struct ast_expr *condition; /* NULL: no WHEN */
+    unsigned transition_count;
+    struct ast_transition *transitions;
     bool or_replace, if_exists;
 };

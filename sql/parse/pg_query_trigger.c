@@ -6,12 +6,18 @@ static enum status
 read_create(struct reader *reader, const PgQuery__CreateTrigStmt *node,
             struct ast_trigger *trigger)
 {
-    const char *refused = node->isconstraint ? "CREATE CONSTRAINT TRIGGER"
-
-                          : node->n_transition_rels > 0 ? "a trigger with a transition table"
-                                                        : NULL;
-    if (refused != NULL) {
-        return parse__unsupported(reader, refused, -1);
+    if (node->isconstraint) {
+        return parse__unsupported(reader, "CREATE CONSTRAINT TRIGGER", -1);
+    }
+    trigger->transition_count = (unsigned)node->n_transition_rels;
+    trigger->transitions =
+        arena_array(reader->arena, struct ast_transition, trigger->transition_count + 1);
+    for (unsigned i = 0; i < trigger->transition_count; i++) {
+        const PgQuery__TriggerTransition *one = node->transition_rels[i]->trigger_transition;
+        trigger->transitions[i] =
+            (struct ast_transition){.name = parse__text(reader, one->name),
+                                    .is_new = one->is_new,
+                                    .is_table = one->is_table};
     }
     trigger->name = parse__text(reader, node->trigname);
     trigger->or_replace = node->replace;

@@ -43,6 +43,12 @@ static const char *const node_types[] = {
     [PLAN_MERGE] = "Merge",
 };
 
+static bool
+scans_transition(const struct plan_node *node)
+{
+    return node->kind == PLAN_VIEW_SCAN && node->scan.table->is_transition;
+}
+
 static void
 name_operator(struct arena *arena, const struct plan_node *node, struct operator_head *head)
 {
@@ -54,7 +60,8 @@ name_operator(struct arena *arena, const struct plan_node *node, struct operator
                                            [SET_INTERSECT_ALL] = "Intersect All",
                                            [SET_EXCEPT] = "Except",
                                            [SET_EXCEPT_ALL] = "Except All"};
-    head->title = head->type = node_types[node->kind];
+    head->title = head->type =
+        scans_transition(node) ? "Named Tuplestore Scan" : node_types[node->kind];
     if (node->kind == PLAN_NEST_LOOP || node->kind == PLAN_HASH_JOIN) {
         head->join = joins[node->join.kind];
         if (node->join.kind != JOIN_INNER && node->join.kind != JOIN_CROSS) {
@@ -90,7 +97,7 @@ name_object(const struct plan_node *node, bool verbose, struct operator_head *he
         head->object = node->scan.index->name;
         return;
     }
-    if (node->kind == PLAN_APPEND) {
+    if (node->kind == PLAN_APPEND || scans_transition(node)) {
         return;
     }
     head->alias = explain__alias(node);

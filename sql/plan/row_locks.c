@@ -9,7 +9,8 @@ bool
 query__locks_range(const struct query *query, const struct range *range)
 {
     return query->lock_mode != 0 && !range->is_tested && !range->is_unlocked &&
-           (range->kind == RANGE_TABLE || range->kind == RANGE_SUBQUERY);
+           (range->kind == RANGE_TABLE ? !range->table->is_transition
+                                       : range->kind == RANGE_SUBQUERY);
 }
 
 void

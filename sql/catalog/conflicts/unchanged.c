@@ -82,6 +82,9 @@ same_triggers(const struct trigger_def *a, const struct trigger_def *b)
         for (unsigned i = 0; same && i < a->argument_count; i++) {
             same = same_text(a->arguments[i], b->arguments[i]);
         }
+        for (unsigned side = 0; same && side < TRANSITION_SIDES; side++) {
+            same = same_text(a->transitions[side], b->transitions[side]);
+        }
         if (!same) {
             return false;
         }

@@ -64,6 +64,12 @@ trigger_refuse_name(struct sql_context *cx, const char *name, const struct table
 
 /* ---- reading ---- */
 
+static const char *
+text_of(struct arena *arena, const struct value *value)
+{
+    return value->is_null ? NULL : arena_strndup(arena, value->bytes.data, value->bytes.size);
+}
+
 static uint32_t
 parent_of(const struct value *v)
 {
@@ -76,23 +82,21 @@ read_trigger(struct arena *arena, const struct value *v)
 {
     struct trigger_def *trigger = arena_new(arena, struct trigger_def);
     struct array columns = array_open(TYPE_INT2VECTOR, v[COL_RUSTYDB_TRIGGER_TGATTR].bytes);
-    const struct value *condition = &v[COL_RUSTYDB_TRIGGER_TGQUAL];
-    const struct slice name = v[COL_RUSTYDB_TRIGGER_TGNAME].bytes;
     unsigned argument_count = (unsigned)v[COL_RUSTYDB_TRIGGER_TGNARGS].i16;
     *trigger = (struct trigger_def){
         .id = {v[COL_RUSTYDB_TRIGGER_OID].u32},
         .table = {v[COL_RUSTYDB_TRIGGER_TGRELID].u32},
         .parent = {parent_of(v)},
-        .name = arena_strndup(arena, name.data, name.size),
+        .name = text_of(arena, &v[COL_RUSTYDB_TRIGGER_TGNAME]),
         .function = v[COL_RUSTYDB_TRIGGER_TGFOID].u32,
         .type = (unsigned)v[COL_RUSTYDB_TRIGGER_TGTYPE].i16,
         .mode = v[COL_RUSTYDB_TRIGGER_TGENABLED].b,
         .columns = arena_array(arena, uint16_t, columns.count + 1),
         .argument_count = argument_count,
         .arguments = arena_array(arena, const char *, argument_count + 1),
-        .condition = condition->is_null
-                         ? NULL
-                         : arena_strndup(arena, condition->bytes.data, condition->bytes.size),
+        .condition = text_of(arena, &v[COL_RUSTYDB_TRIGGER_TGQUAL]),
+        .transitions = {text_of(arena, &v[COL_RUSTYDB_TRIGGER_TGOLDTABLE]),
+                        text_of(arena, &v[COL_RUSTYDB_TRIGGER_TGNEWTABLE])},
     };
     for (struct value column; array_next(&columns, &column);) {
         trigger->columns[trigger->column_count++] = (uint16_t)column.i16;
@@ -178,7 +182,8 @@ add_view_row(struct view_rows *rows, const struct value *v)
     row[COL_PG_TRIGGER_TGCONSTRINDID] = row[COL_PG_TRIGGER_TGCONSTRAINT] = value_oid(0);
     row[COL_PG_TRIGGER_TGISINTERNAL] = row[COL_PG_TRIGGER_TGDEFERRABLE] = value_bool(false);
     row[COL_PG_TRIGGER_TGINITDEFERRED] = value_bool(false);
-    row[COL_PG_TRIGGER_TGOLDTABLE] = row[COL_PG_TRIGGER_TGNEWTABLE] = value_text(NULL);
+    row[COL_PG_TRIGGER_TGOLDTABLE] = v[COL_RUSTYDB_TRIGGER_TGOLDTABLE];
+    row[COL_PG_TRIGGER_TGNEWTABLE] = v[COL_RUSTYDB_TRIGGER_TGNEWTABLE];
 }
 
 /* pg_trigger is no query over rustydb_trigger, because that is missing until finalize. */
@@ -300,7 +305,9 @@ catalog_put_trigger(struct sql_context *cx, const struct trigger_def *trigger,
         [COL_RUSTYDB_TRIGGER_TGATTR] = column_list(cx->arena, trigger),
         [COL_RUSTYDB_TRIGGER_TGARGS] = argument_list(cx->arena, trigger),
         [COL_RUSTYDB_TRIGGER_TGQUAL] = value_text(trigger->condition),
-        [COL_RUSTYDB_TRIGGER_TGPARENTID] = value_oid(trigger->parent.v)};
+        [COL_RUSTYDB_TRIGGER_TGPARENTID] = value_oid(trigger->parent.v),
+        [COL_RUSTYDB_TRIGGER_TGOLDTABLE] = value_text(trigger->transitions[TRANSITION_OLD]),
+        [COL_RUSTYDB_TRIGGER_TGNEWTABLE] = value_text(trigger->transitions[TRANSITION_NEW])};
     TRY(catalog__insert(cx, RUSTYDB_TRIGGER_OID, row));
     TRY(needs == NULL ? STATUS_OK : catalog__add_needs(cx, PG_TRIGGER_OID, id.v, needs));
     TRY(catalog__mark_triggers(cx, trigger->table));

@@ -24,6 +24,10 @@ enum trigger_mode { /* pg_trigger.tgenabled */
                     TRIGGER_DISABLED = 'D',
 };
 
+enum transition_side { TRANSITION_OLD, TRANSITION_NEW, TRANSITION_SIDES };
+
+struct record_log; /* sql/exec/record_log.h */
+
 struct trigger_def {
     struct trigger_def *next;
     struct object_id id, table;
@@ -39,6 +43,7 @@ struct trigger_def {
     /* WHEN, as a stored query "SELECT FROM table old, table new WHERE condition"
      * (sql/bind/stored.h), or NULL. */
     const char *condition;
+    const char *transitions[TRANSITION_SIDES]; /* the names of REFERENCING; NULL: none */
 };
 
 /* One call of a trigger's function. Rows are by column_no, and NULL if the event has none. */
@@ -51,6 +56,10 @@ struct trigger_call {
      * earlier trigger has changed definitions. */
     const struct snapshot *snapshot;
     bool was_queued;
+    struct {
+        const struct record_log *rows; /* tuples; NULL: none */
+        uint64_t count;
+    } transitions[TRANSITION_SIDES];
     struct arena *arena;
     struct value *result; /* the row that the function returned, in `arena`; NULL: none */
 };
@@ -74,6 +83,13 @@ table_has_trigger(const struct table_def *table, unsigned type)
         trigger = trigger->next;
     }
     return trigger != NULL;
+}
+
+static inline bool
+trigger_has_transitions(const struct trigger_def *trigger)
+{
+    return trigger->transitions[TRANSITION_OLD] != NULL ||
+           trigger->transitions[TRANSITION_NEW] != NULL;
 }
 
 /* 0A000 until finalize, because an earlier release would not fire triggers. */

@@ -38,6 +38,18 @@ append_table(struct sql_context *cx, const struct table_def *table, bool pretty,
     return STATUS_OK;
 }
 
+static void
+append_transitions(const struct trigger_def *trigger, struct buf *out)
+{
+    buf_append_text(out, trigger_has_transitions(trigger) ? " REFERENCING" : "");
+    for (unsigned side = 0; side < TRANSITION_SIDES; side++) {
+        if (trigger->transitions[side] != NULL) {
+            buf_printf(out, " %s TABLE AS ", side == TRANSITION_OLD ? "OLD" : "NEW");
+            catalog_quote_identifier(trigger->transitions[side], out);
+        }
+    }
+}
+
 static enum status
 append_call(struct sql_context *cx, const struct trigger_def *trigger, struct buf *out)
 {
@@ -75,6 +87,7 @@ catalog__trigger_text(struct sql_context *cx, uint32_t oid, bool pretty, struct 
     append_events(table, trigger, out);
     buf_append_text(out, " ON ");
     TRY(append_table(cx, table, pretty, out));
+    append_transitions(trigger, out);
     buf_printf(out, " FOR EACH %s", (trigger->type & TRIGGER_ROW) != 0 ? "ROW" : "STATEMENT");
     if (trigger->condition != NULL) {
         buf_append_text(out, " WHEN (");

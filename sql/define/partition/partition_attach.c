@@ -333,6 +333,7 @@ check_attachable(struct sql_context *cx, const struct table_def *parent,
     }
     TRY(object_is_temporary(table->id) ? refuse_temporary(cx, "attach", parent) : STATUS_OK);
     TRY(compare_columns(cx, parent, table));
+    TRY(ddl__check_triggers_attachable(cx, table));
     return partition__require_checks(cx, parent, table);
 }
 

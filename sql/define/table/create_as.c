@@ -67,7 +67,8 @@ bind_source(struct sql_session *session, const struct ast_create_as *ast,
     for (unsigned i = 0; i < params.count; i++) {
         params.types[i] = given->param_types[i];
     }
-    return ddl_bind_source(session, source->select, params.count > 0 ? &params : NULL,
+    return ddl_bind_source(session, source->select,
+                           params.count > 0 || params.trigger != NULL ? &params : NULL,
                            query_out);
 }
 

@@ -17,6 +17,8 @@
 #include "sql/session/statements.h"
 #include "sql/types/postgres_names.h"
 
+#define ROW_TRANSITIONS_REFUSED "ROW triggers with transition tables are not supported on"
+
 static enum status
 unsupported(struct sql_context *cx, const char *message)
 {
@@ -46,6 +48,13 @@ lock_table(struct sql_session *session, const struct ast_relation *name, uint32_
 }
 
 static enum status
+invalid(struct sql_context *cx, const char *message)
+{
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION, "%s",
+                     message);
+}
+
+static enum status
 refuse_kind(struct sql_context *cx, const struct table_def *table, const char *triggers)
 {
     bool is_view = table->kind == RELATION_VIEW;
@@ -67,6 +76,11 @@ check_kind(struct sql_context *cx, const struct table_def *table, const struct a
                          "relation \"%s\" cannot have triggers", table->name);
     }
     TRY(!is_view && is_instead ? refuse_kind(cx, table, "INSTEAD OF") : STATUS_OK);
+    if (table->partitioning != NULL && for_rows && ast->transition_count > 0) {
+        unsupported(cx, arena_printf(cx->arena, "\"%s\" is a partitioned table", table->name));
+        diag_detail(cx->diag, ROW_TRANSITIONS_REFUSED " partitioned tables.");
+        return STATUS_UNSUPPORTED;
+    }
     TRY(is_view && for_rows && !is_instead ? refuse_kind(cx, table, "row-level BEFORE or AFTER")
                                            : STATUS_OK);
     TRY(is_view && truncates ? refuse_kind(cx, table, "TRUNCATE") : STATUS_OK);
@@ -78,6 +92,84 @@ check_kind(struct sql_context *cx, const struct table_def *table, const struct a
         : ast->columns.count > 0 ? "INSTEAD OF triggers cannot have column lists"
                                  : NULL;
     return fault != NULL ? unsupported(cx, fault) : STATUS_OK;
+}
+
+/* ---- REFERENCING ---- */
+
+static enum status
+check_may_have_transitions(struct sql_context *cx, const struct table_def *table,
+                           const struct ast_trigger *ast)
+{
+    unsigned events = ast->type & (TRIGGER_INSERT | TRIGGER_UPDATE | TRIGGER_DELETE);
+    if (table->kind == RELATION_VIEW) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE, "\"%s\" is a view",
+                  table->name);
+        diag_detail(cx->diag, "Triggers on views cannot have transition tables.");
+        return STATUS_INVALID;
+    }
+    if ((ast->type & TRIGGER_ROW) != 0 && table->parent.v != 0) {
+        return unsupported(cx, ROW_TRANSITIONS_REFUSED " partitions");
+    }
+    if ((ast->type & TRIGGER_BEFORE) != 0) {
+        return invalid(cx, "transition table name can only be specified for an AFTER trigger");
+    }
+    const char *fault =
+        (ast->type & TRIGGER_TRUNCATE) != 0
+            ? "TRUNCATE triggers with transition tables are not supported"
+        : (events & (events - 1)) != 0
+            ? "transition tables cannot be specified for triggers with more than one event"
+        : ast->columns.count > 0
+            ? "transition tables cannot be specified for triggers with column lists"
+            : NULL;
+    return fault != NULL ? unsupported(cx, fault) : STATUS_OK;
+}
+
+static enum status
+read_transitions(struct sql_context *cx, const struct table_def *table,
+                 const struct ast_trigger *ast, struct trigger_def *trigger)
+{
+    for (unsigned i = 0; i < ast->transition_count; i++) {
+        const struct ast_transition *one = &ast->transitions[i];
+        const char **name =
+            &trigger->transitions[one->is_new ? TRANSITION_NEW : TRANSITION_OLD];
+        if (!one->is_table) {
+            unsupported(cx, "ROW variable naming in the REFERENCING clause is not supported");
+            diag_hint(cx->diag, "Use OLD TABLE or NEW TABLE for naming transition tables.");
+            return STATUS_UNSUPPORTED;
+        }
+        TRY(check_may_have_transitions(cx, table, ast));
+        if ((ast->type & (one->is_new ? TRIGGER_DELETE : TRIGGER_INSERT)) != 0) {
+            return invalid(
+                cx, one->is_new
+                        ? "NEW TABLE can only be specified for an INSERT or UPDATE trigger"
+                        : "OLD TABLE can only be specified for a DELETE or UPDATE trigger");
+        }
+        if (*name != NULL) {
+            return invalid(cx, one->is_new ? "NEW TABLE cannot be specified multiple times"
+                                           : "OLD TABLE cannot be specified multiple times");
+        }
+        *name = one->name;
+    }
+    const char *const *names = trigger->transitions;
+    return ast->transition_count == 2 &&
+                   strcmp(names[TRANSITION_OLD], names[TRANSITION_NEW]) == 0
+               ? invalid(cx, "OLD TABLE name and NEW TABLE name cannot be the same")
+               : STATUS_OK;
+}
+
+enum status
+ddl__check_triggers_attachable(struct sql_context *cx, const struct table_def *table)
+{
+    for (const struct trigger_def *one = table->triggers; one != NULL; one = one->next) {
+        if ((one->type & TRIGGER_ROW) != 0 && trigger_has_transitions(one)) {
+            diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "trigger \"%s\" prevents table \"%s\" from becoming a partition",
+                      one->name, table->name);
+            diag_detail(cx->diag, ROW_TRANSITIONS_REFUSED " partitions.");
+            return STATUS_UNSUPPORTED;
+        }
+    }
+    return STATUS_OK;
 }
 
 /* ---- WHEN ---- */
@@ -139,8 +231,7 @@ store_condition(struct sql_context *cx, const struct ast_trigger *ast,
     }
     expr_walk(query->where, 0, check_column, &check);
     if (check.fault != NULL) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION, "%s",
-                         check.fault);
+        return invalid(cx, check.fault);
     }
     return stored_make_query(cx, query, &trigger->condition, needs);
 }
@@ -279,6 +370,7 @@ statement_create_trigger(struct sql_session *session, struct run *run, struct sq
     TRY(lock_table(session, &ast->table, RIGHT_TRIGGER, TABLE_LOCK_SHARE_ROW_EXCLUSIVE,
                    &table));
     TRY(check_kind(cx, table, ast));
+    TRY(read_transitions(cx, table, ast, &trigger));
     /* An older snapshot would miss a newer partition. */
     TRY(table->partitioning != NULL && session_is_repeatable_read(session)
             ? references_check_seen(cx, table->id)

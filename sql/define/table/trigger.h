@@ -8,3 +8,6 @@
 /* Copies the row triggers of `parent` to a new partition, and to the partitions of that. */
 MUST_CHECK enum status ddl__inherit_triggers(struct sql_context *cx, struct object_id parent,
                                              struct object_id partition);
+/* 0A000 if the table has a row trigger with a transition table. */
+MUST_CHECK enum status ddl__check_triggers_attachable(struct sql_context *cx,
+                                                      const struct table_def *table);

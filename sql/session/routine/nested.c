@@ -89,6 +89,7 @@ nested__run_tree(struct sql_session *session, struct sql_prepared *owner,
     if (with->named_as != NULL) {
         prepared->statements[0].params.routine = with->named_as->routine;
         prepared->statements[0].params.variables = with->named_as->variables;
+        prepared->statements[0].params.trigger = with->named_as->trigger;
     }
     enum status status = nested__run_prepared(session, prepared, with, NULL, count_out);
     prepared_unref(prepared);

@@ -171,7 +171,8 @@ load(struct sql_context *caller, uint32_t oid, struct routine *routine)
     return read_body(&cx, routine);
 }
 
-/* A trigger function is kept once for each table, because its plans depend on the columns. */
+/* A trigger function is kept once for each table, because its plans depend on the columns,
+ * and once for each trigger that names transition tables. */
 static enum status
 get_routine(struct sql_context *cx, uint32_t oid, bool is_ascii, struct object_id table,
             struct routine **routine_out)
@@ -260,6 +261,7 @@ visit(struct sql_context *caller, struct routine_call *call,
     call->outer_cx = session->cx;
     session->routines.call = call;
     enter(&session->cx, caller, call->routine);
+    session->cx.trigger = call->trigger;
     session->cx.trigger_depth += call->trigger != NULL;
     saved_context__save(session, &call->saved);
     enum status status = look_as_queued(call);
@@ -345,7 +347,9 @@ enum status
 routine__call_trigger(struct sql_context *cx, struct trigger_call *call)
 {
     struct routine_call inner = {.trigger = call, .result_arena = call->arena};
-    TRY(get_routine(cx, call->trigger->function, false, call->table->id, &inner.routine));
+    struct object_id user =
+        trigger_has_transitions(call->trigger) ? call->trigger->id : call->table->id;
+    TRY(get_routine(cx, call->trigger->function, false, user, &inner.routine));
     enum status status =
         visit(cx, &inner, cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
     routine__unref(inner.routine);

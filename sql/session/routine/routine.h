@@ -32,7 +32,7 @@ struct routine {
     /* what it was read for */
     uint64_t catalog, meaning_changes;
     uint32_t caller;
-    struct object_id table;  /* whose triggers call it; else 0 */
+    struct object_id table;  /* whose triggers call it, or that trigger; else 0 */
     const char *search_path; /* the caller's */
     bool is_ascii;           /* its arguments have a collation such as "C" (bind/collate.h) */
     bool is_checked;         /* it is read by CREATE FUNCTION */

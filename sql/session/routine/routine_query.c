@@ -273,6 +273,7 @@ routine_query__open(struct routine_query *query, struct routine_call *call,
     struct sql_result result;
     *query = (struct routine_query){.call = call, .kept_end = &query->kept};
     arena_init(&query->arena);
+    compiled->params.trigger = call->trigger;
     run_init(&query->run, session, prepared, compiled, &query->arena);
     query->run.cx.params = params;
     query->run.cx.param_types = compiled->params.types;

@@ -50,10 +50,6 @@ body__not_built__0a000(void **state)
         &f->a,
         "CREATE CONSTRAINT TRIGGER g AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION f()",
         "0A000");
-    expect_state(
-        &f->a,
-        "CREATE TRIGGER g AFTER INSERT ON t REFERENCING NEW TABLE n EXECUTE FUNCTION f()",
-        "0A000");
     expect_state(&f->a, "DO LANGUAGE plperl ''", "0A000");
     expect_state(&f->a, "CREATE FUNCTION f() RETURNS event_trigger LANGUAGE plpgsql AS ''",
                  "0A000");
