@@ -9,9 +9,11 @@
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/partition/partition_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/temporary.h"
+#include "sql/catalog/text/constraint_text.h"
 #include "sql/catalog/views/updatable.h"
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
@@ -471,6 +473,12 @@ constraint_definition(struct sql_context *cx, uint32_t oid, bool pretty, struct 
             *found_out = true;
             catalog_key_definition(table, &table->indexes[i], out);
         }
+    }
+    const struct trigger_def *trigger = trigger_by_constraint(table, oid);
+    if (trigger != NULL) {
+        *found_out = true;
+        buf_append_text(out, "TRIGGER");
+        catalog__append_timing(trigger->deferrable, trigger->deferred, out);
     }
     return STATUS_OK;
 }

@@ -5,6 +5,7 @@
 #include "sql/catalog/objects/stamp.h"
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
+#include "sql/foreign_key/foreign_key.h"
 #include "sql/session/routine/nested.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
@@ -75,11 +76,15 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
     const struct ast_statement fill = {.kind = AST_INSERT, .insert.table = name};
     cx->refilled = view->id;
     struct acting before = cx->acting;
+    struct foreign_keys *keys = session_foreign_keys(session);
+    bool was_restricted = keys->is_restricted;
     cx->acting.role = view->owner;
+    keys->is_restricted = true;
     enum status status = ast->without_data
                              ? STATUS_OK
                              : nested__run_tree(session, run->prepared, &fill, NULL, &count);
     cx->refilled.v = 0;
     cx->acting = before;
+    keys->is_restricted = was_restricted;
     return status;
 }

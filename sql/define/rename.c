@@ -7,6 +7,7 @@
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
+#include "sql/define/table/trigger.h"
 #include "sql/session/notice.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
@@ -106,6 +107,12 @@ rename_constraint(struct sql_session *session, const struct ast_rename *ast,
         TRY(ddl__check_constraint_name(cx, table, ast->new_name));
         TRY(catalog_rename_constraint(cx, table->id, ast->name, ast->new_name));
         return catalog_rename_relation(cx, index->id, ast->new_name);
+    }
+    const struct trigger_def *trigger;
+    TRY(ddl__find_constraint_trigger(cx, table, ast->name, &trigger));
+    if (trigger != NULL) {
+        TRY(ddl__check_constraint_name(cx, table, ast->new_name));
+        return catalog_rename_constraint(cx, table->id, ast->name, ast->new_name);
     }
     return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                      "constraint \"%s\" for table \"%s\" does not exist", ast->name,

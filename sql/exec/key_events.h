@@ -9,21 +9,28 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/catalog/catalog.h"
+#include "sql/exec/record_log.h"
 
 enum key_event_kind {
-    KEY_ADDED,    /* a row refers to a key: is that there? */
-    KEY_DELETED,  /* a key that may be referred to has gone */
-    KEY_CHANGED,  /* or has become another one */
-    KEY_REPEATED, /* another row may have the same deferrable unique key */
+    KEY_ADDED,     /* a row refers to a key: is that there? */
+    KEY_DELETED,   /* a key that may be referred to has gone */
+    KEY_CHANGED,   /* or has become another one */
+    KEY_REPEATED,  /* another row may have the same deferrable unique key */
+    KEY_TRIGGERED, /* only in `deferred`: calls of a constraint trigger wait */
 };
 
 struct key_event {
     struct object_id constraint, table; /* and the table whose row changed */
     uint32_t kind;
     uint32_t old_size, new_size; /* DELETED, CHANGED: of the key, before and after, as tuples */
-    size_t keys_at;              /* in `keys`: the old one, then the new one */
-    struct row_id row;           /* ADDED, REPEATED */
+    bool is_initially_deferred;  /* TRIGGERED */
+    /* In `keys`: the old one, then the new one. TRIGGERED: where a run of calls begins in
+     * `calls`; the events of all triggers with calls in that run stand side by side. */
+    size_t keys_at;
+    union {
+        struct row_id row;  /* ADDED, REPEATED */
+        uint64_t calls_end; /* TRIGGERED: behind the trigger's last call of the run */
+    };
     uint64_t done; /* deferred: savepoint + 1 in which it was dealt with; 0: not yet */
 };
 
@@ -31,6 +38,7 @@ struct key_events {
     struct buf pending;  /* struct key_event, in the order of the changes: of this statement */
     struct buf deferred; /* struct key_event: of the transaction */
     struct buf keys;
+    struct record_log calls;        /* of deferred triggers (trigger_queue.h) */
     struct trigger_queue *triggers; /* of this statement (trigger_queue.h), or NULL */
 };
 

@@ -4,16 +4,16 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/trigger_queue.h"
 #include "sql/exec/key_events.h"
-#include "sql/exec/record_log.h"
 #include "sql/func/func_session.h"
 
 #include <stdlib.h>
 
 struct queued_call {
     struct object_id table, trigger;
-    uint32_t event;
+    struct object_id constraint; /* of a deferrable trigger; else 0 */
+    uint16_t event, is_initially_deferred;
     uint32_t change_no; /* from 1; 0: the statement changes a table above this partition */
-    uint64_t round; /* of a statement trigger: it is cancelled if the change has a later one */
+    uint32_t turn; /* of a statement trigger: it is cancelled if the change has a later one */
     uint64_t keys_size;
     uint64_t old_size, new_size; /* 0: there is no such row */
 };
@@ -21,7 +21,7 @@ struct queued_call {
 struct begun_change {
     struct object_id table;
     enum trigger_type event; /* TRIGGER_ROW: rows of this partition wait */
-    uint32_t round;
+    uint32_t turn;
     bool is_begun; /* else it has only rows that MERGE has moved */
     /* A trigger has seen its transition tables. What actions of foreign keys do from then on is
      * another change, with statement triggers of its own. */
@@ -32,8 +32,10 @@ struct begun_change {
 struct trigger_queue {
     struct buf changes; /* struct begun_change */
     struct record_log calls;
-    struct record_reader next; /* of `calls` */
-    struct buf entry;          /* that is being made */
+    struct record_reader next;          /* of `calls` */
+    struct record_reader sorted;        /* looks for the deferrable calls of the round */
+    uint64_t round_end, deferrable_end; /* in `calls` */
+    struct buf entry;                   /* that is being made */
 };
 
 static struct trigger_queue *
@@ -71,6 +73,7 @@ trigger_queue_delete(struct trigger_queue *queue)
     buf_deinit(&queue->changes);
     record_log_deinit(&queue->calls);
     record_reader_deinit(&queue->next);
+    record_reader_deinit(&queue->sorted);
     buf_deinit(&queue->entry);
     free(queue);
 }
@@ -121,7 +124,7 @@ void
 trigger_queue_cancel_statement(struct sql_context *cx, struct object_id table,
                                enum trigger_type event)
 {
-    open_change(cx, table, event)->round++;
+    open_change(cx, table, event)->turn++;
 }
 
 enum status
@@ -149,13 +152,16 @@ enum status
 trigger_queue_add(struct sql_context *cx, const struct trigger_call *call, size_t keys_size)
 {
     struct trigger_queue *queue = queue_of(cx);
-    struct queued_call entry = {.table = call->table->id,
-                                .trigger = call->trigger->id,
-                                .event = call->event,
-                                .change_no = find_change(queue, call->table->id, call->event),
-                                .keys_size = keys_size};
+    struct queued_call entry = {
+        .table = call->table->id,
+        .trigger = call->trigger->id,
+        .constraint = {call->trigger->deferrable ? call->trigger->constraint.v : 0},
+        .event = (uint16_t)call->event,
+        .is_initially_deferred = call->trigger->deferred,
+        .change_no = find_change(queue, call->table->id, call->event),
+        .keys_size = keys_size};
     if (entry.change_no != 0) {
-        entry.round = change_at(queue, entry.change_no)->round;
+        entry.turn = change_at(queue, entry.change_no)->turn;
     } else {
         trigger_queue_begin(cx, entry.table, TRIGGER_ROW);
     }
@@ -164,7 +170,11 @@ trigger_queue_add(struct sql_context *cx, const struct trigger_call *call, size_
     entry.old_size = append_row(call, call->old, &queue->entry);
     entry.new_size = append_row(call, call->new, &queue->entry);
     memcpy(queue->entry.data, &entry, sizeof(entry));
-    return record_log_add(&queue->calls, cx, buf_slice(&queue->entry));
+    TRY(record_log_add(&queue->calls, cx, buf_slice(&queue->entry)));
+    if (entry.constraint.v != 0) {
+        queue->deferrable_end = record_log_end(&queue->calls);
+    }
+    return STATUS_OK;
 }
 
 /* ---- firing ---- */
@@ -177,20 +187,38 @@ head_of(struct slice record)
     return entry;
 }
 
+struct waiting_call
+trigger_record_describe(struct slice record)
+{
+    const struct queued_call entry = head_of(record);
+    return (struct waiting_call){.keys_size = entry.keys_size,
+                                 .table = entry.table,
+                                 .constraint = entry.constraint,
+                                 .is_initially_deferred = entry.is_initially_deferred != 0};
+}
+
 enum status
-trigger_queue_peek(struct sql_context *cx, size_t *keys_size_out)
+trigger_queue_peek(struct sql_context *cx, struct waiting_call *call_out)
 {
     struct trigger_queue *queue = cx->key_events->triggers;
     struct slice record;
-    *keys_size_out = TRIGGER_QUEUE_EMPTY;
+    *call_out = (struct waiting_call){.keys_size = TRIGGER_QUEUE_EMPTY};
     if (queue == NULL || queue->next.at == record_log_end(&queue->calls)) {
         return STATUS_OK;
     }
     const uint64_t at = queue->next.at;
     TRY(record_log_read(&queue->calls, cx, &queue->next, &record));
     queue->next.at = at;
-    *keys_size_out = head_of(record).keys_size;
+    *call_out = trigger_record_describe(record);
     return STATUS_OK;
+}
+
+enum status
+trigger_queue_skip(struct sql_context *cx)
+{
+    struct trigger_queue *queue = cx->key_events->triggers;
+    struct slice record;
+    return record_log_read(&queue->calls, cx, &queue->next, &record);
 }
 
 /* call_out->trigger is NULL if the trigger has been dropped. */
@@ -204,7 +232,10 @@ read_call(struct sql_context *cx, struct slice record, const struct snapshot *sn
     *call_out = (struct trigger_call){
         .event = entry.event, .snapshot = snapshot, .was_queued = true, .arena = cx->arena};
     TRY(txn_check(cx->txn, cx->diag));
-    TRY(catalog_table_by_id(cx, entry.table, &table));
+    TRY(catalog_find_table_by_id(cx, entry.table, &table));
+    if (table == NULL) {
+        return STATUS_OK;
+    }
     call_out->table = table;
     call_out->trigger = trigger_by_id(table, entry.trigger);
     if (entry.old_size > 0) {
@@ -229,7 +260,7 @@ trigger_queue_fire(struct sql_context *cx, const struct snapshot *snapshot)
         entry.change_no != 0 ? change_at(queue, entry.change_no) : NULL;
     TRY(read_call(cx, record, snapshot, &call));
     if (call.trigger == NULL || (change != NULL && (call.trigger->type & TRIGGER_ROW) == 0 &&
-                                 entry.round != change->round)) {
+                                 entry.turn != change->turn)) {
         return STATUS_OK;
     }
     for (unsigned side = 0; change != NULL && side < TRANSITION_SIDES; side++) {
@@ -238,4 +269,44 @@ trigger_queue_fire(struct sql_context *cx, const struct snapshot *snapshot)
         call.transitions[side].count = change->transitions[side].count;
     }
     return cx->session_hooks->call_trigger(cx, &call);
+}
+
+/* ---- deferring ---- */
+
+bool
+trigger_queue_begin_round(struct sql_context *cx)
+{
+    struct trigger_queue *queue = cx->key_events->triggers;
+    if (queue == NULL || queue->next.at < queue->round_end) {
+        return false;
+    }
+    queue->sorted.at = queue->next.at;
+    queue->round_end = record_log_end(&queue->calls);
+    return true;
+}
+
+enum status
+trigger_queue_next_deferrable(struct sql_context *cx, struct waiting_call *call_out,
+                              struct slice *record_out)
+{
+    struct trigger_queue *queue = cx->key_events->triggers;
+    while (queue->sorted.at < queue->deferrable_end) {
+        TRY(txn_check(cx->txn, cx->diag));
+        TRY(record_log_read(&queue->calls, cx, &queue->sorted, record_out));
+        *call_out = trigger_record_describe(*record_out);
+        if (call_out->constraint.v != 0) {
+            return STATUS_OK;
+        }
+    }
+    *call_out = (struct waiting_call){.keys_size = TRIGGER_QUEUE_EMPTY};
+    return STATUS_OK;
+}
+
+enum status
+trigger_record_fire(struct sql_context *cx, struct slice record,
+                    const struct snapshot *snapshot)
+{
+    struct trigger_call call;
+    TRY(read_call(cx, record, snapshot, &call));
+    return call.trigger == NULL ? STATUS_OK : cx->session_hooks->call_trigger(cx, &call);
 }

@@ -13,10 +13,19 @@
 #pragma once
 
 #include "sql/catalog/objects/trigger.h"
+#include "sql/exec/record_log.h"
 
 struct trigger_queue;
 
 #define TRIGGER_QUEUE_EMPTY SIZE_MAX
+
+/* What decides when a call is made. */
+struct waiting_call {
+    size_t keys_size; /* see trigger_queue_add(); TRIGGER_QUEUE_EMPTY: there is no call */
+    struct object_id table;
+    struct object_id constraint; /* 0: the trigger is not deferrable */
+    bool is_initially_deferred;
+};
 
 /* Notes that the statement changes the table in this way. Returns false if it did so before. */
 bool trigger_queue_begin(struct sql_context *cx, struct object_id table,
@@ -33,11 +42,26 @@ MUST_CHECK enum status trigger_queue_add_transition(struct sql_context *cx,
 /* The call comes after the first `keys_size` bytes of key_events.pending. */
 MUST_CHECK enum status trigger_queue_add(struct sql_context *cx,
                                          const struct trigger_call *call, size_t keys_size);
-/* Gives that size for the first call, or TRIGGER_QUEUE_EMPTY. */
-MUST_CHECK enum status trigger_queue_peek(struct sql_context *cx, size_t *keys_size_out);
-/* Removes the call that trigger_queue_peek() has seen, and makes it. Uses cx->arena. */
+/* Describes the first call. */
+MUST_CHECK enum status trigger_queue_peek(struct sql_context *cx,
+                                          struct waiting_call *call_out);
+/* These remove the call that trigger_queue_peek() has seen. The first makes it, in cx->arena. */
 MUST_CHECK enum status trigger_queue_fire(struct sql_context *cx,
                                           const struct snapshot *snapshot);
+MUST_CHECK enum status trigger_queue_skip(struct sql_context *cx);
+
+/* A round is what waits at one moment. Its deferred calls are copied to key_events.calls before
+ * any other fires. Returns false while calls of the last round are left, or there is no queue.
+ */
+bool trigger_queue_begin_round(struct sql_context *cx);
+/* Describes the round's next call of a deferrable trigger, and lends its record. */
+MUST_CHECK enum status trigger_queue_next_deferrable(struct sql_context *cx,
+                                                     struct waiting_call *call_out,
+                                                     struct slice *record_out);
+struct waiting_call trigger_record_describe(struct slice record);
+MUST_CHECK enum status trigger_record_fire(struct sql_context *cx, struct slice record,
+                                           const struct snapshot *snapshot);
+
 /* Does the statement change the table? `queue` may be NULL. */
 bool trigger_queue_has_table(const struct trigger_queue *queue, struct object_id table);
 void trigger_queue_delete(struct trigger_queue *queue); /* NULL is fine */

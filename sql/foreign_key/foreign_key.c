@@ -6,7 +6,8 @@
  *      at
  *
  * A deferred event stays in the list with the savepoint in which it was dealt with: if that is
- * rolled back, it is due again.
+ * rolled back, it is due again. One event stands for many calls of a constraint trigger, which
+ * lie in key_events.calls.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/stored_value.h"
@@ -26,6 +27,7 @@ struct looker {
     struct arena arena;             /* of one event */
     struct buf row, last_key;       /* the key found last of t.key, as a tuple; empty: none */
     struct buf checked;             /* struct checked_key: see check_key() */
+    struct record_reader calls;     /* of key_events.calls */
     bool is_nested;                 /* in a function that another check has called */
     struct snapshot snapshot;       /* of the statement */
     uint64_t catalog_no;            /* of the definitions that belong to that snapshot */
@@ -478,9 +480,10 @@ look_at(struct looker *l, const struct key_event *event)
                                       : check_removed(l, event);
 }
 
-/* The function may change any row, and also definitions, so what was found before is void. */
+/* The function may change any row, and also definitions, so what was found before is void.
+ * `record` is that of a deferred call; NULL: the first of the statement's queue is made. */
 static enum status
-fire_trigger(struct looker *l)
+fire_trigger(struct looker *l, const struct slice *record)
 {
     arena_reset(&l->arena);
     l->cx->arena = &l->arena;
@@ -494,38 +497,166 @@ fire_trigger(struct looker *l)
         snapshot.csn = txn_snapshot_csn(txn);
     }
     bool is_lost = l->definition_count != saved_context_definition_count(l->session);
-    enum status status = trigger_queue_fire(l->cx, is_lost ? NULL : &snapshot);
+    enum status status = record == NULL
+                             ? trigger_queue_fire(l->cx, is_lost ? NULL : &snapshot)
+                             : trigger_record_fire(l->cx, *record, is_lost ? NULL : &snapshot);
     l->keys->is_checking = true;
     txn_next_command(txn); /* the next look sees what it did */
     return status;
 }
+
+/* ---- deferring ---- */
+
+static struct key_event *
+event_at(const struct buf *events, size_t at)
+{
+    return (struct key_event *)(void *)(events->data + at);
+}
+
+static enum status
+defer(struct looker *l, const struct key_event *event)
+{
+    if (l->keys->is_restricted) {
+        return access_deny(l->cx,
+                           "cannot fire deferred trigger within security-restricted operation");
+    }
+    buf_append(&l->keys->events.deferred, event, sizeof(*event));
+    return STATUS_OK;
+}
+
+static bool
+is_call_deferred(const struct looker *l, const struct waiting_call *call)
+{
+    return call->constraint.v != 0 &&
+           is_set_deferred(l, call->constraint, call->is_initially_deferred);
+}
+
+/* Returns where the constraint has its event in the run that begins at `at`, or `end`. */
+static size_t
+find_in_run(const struct buf *deferred, size_t at, size_t end, struct object_id constraint)
+{
+    while (at < end && event_at(deferred, at)->constraint.v != constraint.v) {
+        at += sizeof(struct key_event);
+    }
+    return at;
+}
+
+/* Adds the call to the run whose events are the last ones, from `run_at` on. */
+static enum status
+defer_call(struct looker *l, size_t run_at, const struct waiting_call *call,
+           struct slice record)
+{
+    struct key_events *events = &l->keys->events;
+    struct buf *deferred = &events->deferred;
+    size_t at = find_in_run(deferred, run_at, deferred->size, call->constraint);
+    if (at == deferred->size) {
+        TRY(defer(l, &(struct key_event){
+                         .constraint = call->constraint,
+                         .table = call->table,
+                         .kind = KEY_TRIGGERED,
+                         .is_initially_deferred = call->is_initially_deferred,
+                         .keys_at = at == run_at ? record_log_end(&events->calls)
+                                                 : event_at(deferred, run_at)->keys_at}));
+    }
+    TRY(record_log_add(&events->calls, l->cx, record));
+    event_at(deferred, at)->calls_end = record_log_end(&events->calls);
+    return STATUS_OK;
+}
+
+/* What the round defers comes before all that its triggers will defer. Its pending events begin
+ * at `at`. */
+static enum status
+defer_round(struct looker *l, size_t at)
+{
+    struct key_events *events = &l->keys->events;
+    for (size_t run_at = events->deferred.size;;) {
+        struct waiting_call call;
+        struct slice record = {0};
+        TRY(trigger_queue_next_deferrable(l->cx, &call, &record));
+        for (; at < MIN(call.keys_size, events->pending.size); at += sizeof(struct key_event)) {
+            struct key_event *event = event_at(&events->pending, at);
+            bool found;
+            TRY(find_tables(l, event, &found));
+            if (found && is_deferred(l, event)) {
+                TRY(defer(l, event));
+                event->done = 1;
+                run_at = events->deferred.size;
+            }
+        }
+        if (call.keys_size == TRIGGER_QUEUE_EMPTY) {
+            return STATUS_OK;
+        }
+        TRY(is_call_deferred(l, &call) ? defer_call(l, run_at, &call, record) : STATUS_OK);
+    }
+}
+
+/* ---- looking ---- */
 
 /* The events and the AFTER triggers of the statement, and what the actions add. */
 static enum status
 look_at_pending(struct looker *l)
 {
     struct key_events *events = &l->keys->events;
-    for (size_t at = 0;;) {
-        struct key_event event;
-        size_t trigger_at;
-        bool found;
-        TRY(trigger_queue_peek(l->cx, &trigger_at));
-        if (at >= MIN(trigger_at, events->pending.size)) {
-            if (trigger_at == TRIGGER_QUEUE_EMPTY) {
+    for (size_t at = 0, round_end = 0;;) {
+        struct waiting_call call;
+        bool found = false;
+        if (at >= round_end && trigger_queue_begin_round(l->cx)) {
+            round_end = events->pending.size;
+            TRY(defer_round(l, at));
+        }
+        TRY(trigger_queue_peek(l->cx, &call));
+        if (at >= MIN(call.keys_size, events->pending.size)) {
+            if (call.keys_size == TRIGGER_QUEUE_EMPTY) {
                 return STATUS_OK;
             }
-            TRY(fire_trigger(l));
+            TRY(is_call_deferred(l, &call) ? trigger_queue_skip(l->cx) : fire_trigger(l, NULL));
             continue;
         }
-        memcpy(&event, events->pending.data + at, sizeof(event));
+        const struct key_event event = *event_at(&events->pending, at);
         at += sizeof(event);
-        TRY(find_tables(l, &event, &found));
-        if (found && is_deferred(l, &event)) {
-            buf_append(&events->deferred, &event, sizeof(event));
-        } else if (found) {
-            TRY(look_at(l, &event));
+        TRY(event.done == 0 ? find_tables(l, &event, &found) : STATUS_OK);
+        if (found) {
+            TRY(is_deferred(l, &event) ? defer(l, &event) : look_at(l, &event));
         }
     }
+}
+
+static bool
+is_trigger_due(const struct looker *l, const struct key_event *event, bool all)
+{
+    return event->done == 0 &&
+           (all || !is_set_deferred(l, event->constraint, event->is_initially_deferred));
+}
+
+/* Makes the due calls of the run whose events begin at *at_io, and steps over these. */
+static enum status
+fire_run(struct looker *l, bool all, size_t *at_io)
+{
+    struct key_events *events = &l->keys->events;
+    const struct buf *deferred = &events->deferred;
+    const size_t first = *at_io;
+    uint64_t calls_end = l->calls.at = event_at(deferred, first)->keys_at;
+    for (; *at_io < deferred->size; *at_io += sizeof(struct key_event)) {
+        const struct key_event *event = event_at(deferred, *at_io);
+        if (event->kind != KEY_TRIGGERED || event->keys_at != l->calls.at) {
+            break;
+        }
+        calls_end =
+            is_trigger_due(l, event, all) ? MAX(calls_end, event->calls_end) : calls_end;
+    }
+    while (l->calls.at < calls_end) {
+        struct slice record;
+        TRY(record_log_read(&events->calls, l->cx, &l->calls, &record));
+        size_t at =
+            find_in_run(deferred, first, *at_io, trigger_record_describe(record).constraint);
+        if (is_trigger_due(l, event_at(deferred, at), all)) {
+            TRY(fire_trigger(l, &record));
+            struct key_event *event = event_at(deferred, at); /* the list may have moved */
+            event->done =
+                l->calls.at == event->calls_end ? session_savepoint_number(l->session) + 1 : 0;
+        }
+    }
+    return STATUS_OK;
 }
 
 /* `all`: also of constraints that are still deferred. */
@@ -534,22 +665,21 @@ look_at_deferred(struct looker *l, bool all)
 {
     struct buf *deferred = &l->keys->events.deferred;
     uint64_t now = session_savepoint_number(l->session) + 1;
-    for (size_t at = 0; at < deferred->size; at += sizeof(struct key_event)) {
-        struct key_event event;
-        bool found;
-        memcpy(&event, deferred->data + at, sizeof(event));
-        if (event.done != 0) {
+    l->snapshot = txn_snapshot(session_txn(l->session));
+    l->catalog_no = catalog_version(l->cx);
+    for (size_t at = 0; at < deferred->size;) {
+        const struct key_event event = *event_at(deferred, at);
+        bool found = false;
+        if (event.kind == KEY_TRIGGERED) {
+            TRY(fire_run(l, all, &at));
             continue;
         }
-        TRY(find_tables(l, &event, &found));
-        if (found && !all && is_deferred(l, &event)) {
-            continue;
+        TRY(event.done == 0 ? find_tables(l, &event, &found) : STATUS_OK);
+        if (event.done == 0 && (!found || all || !is_deferred(l, &event))) {
+            TRY(found ? look_at(l, &event) : STATUS_OK);
+            event_at(deferred, at)->done = now;
         }
-        if (found) {
-            TRY(look_at(l, &event));
-        }
-        event.done = now;
-        memcpy(deferred->data + at, &event, sizeof(event));
+        at += sizeof(event);
     }
     return STATUS_OK;
 }
@@ -619,10 +749,12 @@ run_looker(struct sql_session *session, struct diag *diag,
     key_events_forget_pending(events);
     if (events->deferred.size == 0) { /* the keys of the statements around a routine stay */
         events->keys.size = saved_context_keys_size(session);
+        record_log_deinit(&events->calls);
     }
     keys->is_checking = looker.is_nested;
     cx->arena = outer_arena;
     cx->diag = outer_diag;
+    record_reader_deinit(&looker.calls);
     buf_deinit(&looker.row);
     buf_deinit(&looker.checked);
     buf_deinit(&looker.last_key);
@@ -707,6 +839,9 @@ foreign_keys_forget(struct foreign_keys *keys)
     buf_clear(&keys->events.deferred);
     buf_clear(&keys->events.keys);
     buf_clear(&keys->timing);
+    if (keys->events.calls.count > 0) {
+        record_log_deinit(&keys->events.calls);
+    }
 }
 
 void
@@ -719,5 +854,6 @@ foreign_keys_deinit(struct foreign_keys *keys)
     buf_deinit(&keys->events.pending);
     buf_deinit(&keys->events.deferred);
     buf_deinit(&keys->events.keys);
+    record_log_deinit(&keys->events.calls);
     buf_deinit(&keys->timing);
 }

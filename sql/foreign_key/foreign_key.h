@@ -31,6 +31,9 @@ struct foreign_keys {
     struct key_events events; /* the executor adds to them */
     struct buf timing;        /* struct key_timing of SET CONSTRAINTS; the newest counts */
     bool is_checking;
+    /* The query of a materialized view runs. What it deferred would run as the session's role.
+     */
+    bool is_restricted;
     struct key_statement statements[KEY_STATEMENTS];
 };
 
@@ -42,7 +45,7 @@ struct foreign_keys_mark {
 /* After a statement has changed its rows; what is deferred waits. It fires the statement's
  * AFTER triggers, too, each at its place among the checks. */
 MUST_CHECK enum status foreign_keys_check(struct sql_session *session, struct diag *diag);
-/* Before the transaction commits. */
+/* Before the transaction commits. It fires the deferred triggers, too. */
 MUST_CHECK enum status foreign_keys_check_deferred(struct sql_session *session,
                                                    struct diag *diag);
 /* 55006 ("cannot ALTER TABLE ..") while changed rows of the table are still to be looked at:

@@ -18,5 +18,7 @@ struct ast_trigger {
     struct ast_expr *condition; /* NULL: no WHEN */
     unsigned transition_count;
     struct ast_transition *transitions;
+    struct ast_relation *from; /* NULL: no FROM */
+    bool is_constraint, deferrable, deferred;
     bool or_replace, if_exists;
 };

@@ -6,8 +6,12 @@ static enum status
 read_create(struct reader *reader, const PgQuery__CreateTrigStmt *node,
             struct ast_trigger *trigger)
 {
-    if (node->isconstraint) {
-        return parse__unsupported(reader, "CREATE CONSTRAINT TRIGGER", -1);
+    trigger->is_constraint = node->isconstraint;
+    trigger->deferrable = node->deferrable;
+    trigger->deferred = node->initdeferred;
+    if (node->constrrel != NULL) {
+        trigger->from = arena_new(reader->arena, struct ast_relation);
+        TRY(parse__relation(reader, node->constrrel, trigger->from));
     }
     trigger->transition_count = (unsigned)node->n_transition_rels;
     trigger->transitions =

@@ -80,6 +80,6 @@ sql_copy_end(struct sql_session *session, const char *failure, struct sql_sink *
     run->finished = true;
     session->copying = NULL;
     if (run == &session->script_run) {
-        script__copy_done(session, result);
+        script__copy_done(session, sink, result);
     }
 }

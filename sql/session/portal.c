@@ -804,7 +804,6 @@ void
 sql_sync(struct sql_session *session, bool failed, struct sql_sink *sink,
          struct sql_result *result)
 {
-    UNUSED(sink);
     diag_clear(&result->diag);
     result->empty_query = false;
     result->tag[0] = 0;
@@ -813,7 +812,9 @@ sql_sync(struct sql_session *session, bool failed, struct sql_sink *sink,
     if (failed) {
         session__fail(session);
     } else {
+        session->sink = sink; /* for the notices of deferred triggers */
         result->state = session__end_unit(session, "", &result->diag);
+        session->sink = NULL;
     }
     if (session->transaction.block == BLOCK_NONE) {
         portal__close_all(session); /* those that were bound and never run, too */

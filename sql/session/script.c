@@ -56,12 +56,16 @@ sql_script_begun_count(const struct sql_script *script)
 
 /* The last statement is done. */
 static void
-end_script(struct sql_session *session, struct sql_result *result)
+end_script(struct sql_session *session, struct sql_sink *sink, struct sql_result *result)
 {
     if (session->transaction.block == BLOCK_NONE) {
         portal__close_all(session); /* those that were bound and have not begun to run */
     }
+    session->sink = sink; /* for the notices of deferred triggers */
+    session->query = session->script.prepared->text;
     result->state = session__end_unit(session, result->tag, &result->diag);
+    session->query = NULL;
+    session->sink = NULL;
 }
 
 void
@@ -73,7 +77,7 @@ sql_script_run_next(struct sql_script *script, struct sql_sink *sink, struct sql
         result->state = SQL_DONE;
         result->tag[0] = 0;
         result->empty_query = true;
-        end_script(session, result); /* of Execute messages that had no Sync */
+        end_script(session, sink, result); /* of Execute messages that had no Sync */
         return;
     }
     ASSERT(script->next_no < script->prepared->count);
@@ -106,17 +110,17 @@ sql_script_run_next(struct sql_script *script, struct sql_sink *sink, struct sql
         compiled->unit = NULL;
     }
     if (result->state == SQL_DONE && script->next_no == script->prepared->count) {
-        end_script(session, result);
+        end_script(session, sink, result);
     }
 }
 
 /* COPY FROM of a script has ended well. */
 void
-script__copy_done(struct sql_session *session, struct sql_result *result)
+script__copy_done(struct sql_session *session, struct sql_sink *sink, struct sql_result *result)
 {
     run_close(&session->script_run);
     if (session->script.next_no == session->script.prepared->count) {
-        end_script(session, result);
+        end_script(session, sink, result);
     }
 }
 

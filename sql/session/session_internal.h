@@ -172,7 +172,8 @@ MUST_CHECK enum status text_rows__send(struct text_rows *rows, const char *const
 const struct type *explain__result_type(const struct ast_explain *explain);
 
 /* ---- script.c ---- */
-void script__copy_done(struct sql_session *session, struct sql_result *result);
+void script__copy_done(struct sql_session *session, struct sql_sink *sink,
+                       struct sql_result *result);
 
 /* ---- portal.c ---- */
 /* At the end of a transaction: all but cursors WITH HOLD of earlier ones. */

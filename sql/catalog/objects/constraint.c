@@ -7,11 +7,14 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/partition/partition_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
 
 #include <stdlib.h>
+
+#define CONSTRAINT_TRIGGER 't' /* its contype; a table_def has it with its triggers */
 
 /* ---- arrays of numbers ---- */
 struct value
@@ -451,16 +454,50 @@ catalog_add_constraint(struct sql_context *cx, const struct table_def *table,
 }
 
 enum status
+catalog__add_trigger_constraint(struct sql_context *cx, const struct trigger_def *trigger,
+                                struct object_id *id_out)
+{
+    const struct constraint_def constraint = {.table = trigger->table,
+                                              .name = trigger->name,
+                                              .validated = true,
+                                              .no_inherit = true,
+                                              .deferrable = trigger->deferrable,
+                                              .deferred = trigger->deferred};
+    const struct table_def *table;
+    struct catalog_row row;
+    TRY(catalog_constraint_id(cx, trigger->table, trigger->name, &id_out->v));
+    if (id_out->v != 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNIQUE_VIOLATION,
+                         "duplicate key value violates unique constraint "
+                         "\"pg_constraint_conrelid_contypid_conname_index\"");
+    }
+    TRY(catalog_table_by_id(cx, trigger->table, &table));
+    TRY(catalog__part_id(cx, table->id, id_out));
+    catalog__row_init(cx->catalog->catalogs, &row, PG_CONSTRAINT_OID);
+    fill_row(table, &constraint, row.values);
+    row.values[COL_PG_CONSTRAINT_OID] = value_oid(id_out->v);
+    row.values[COL_PG_CONSTRAINT_CONTYPE] = value_char(CONSTRAINT_TRIGGER);
+    TRY(catalog__insert(cx, PG_CONSTRAINT_OID, row.values));
+    return add_dependencies(cx, &constraint, id_out->v);
+}
+
+enum status
+catalog__delete_constraint(struct sql_context *cx, struct object_id id)
+{
+    struct value key = value_oid(id.v);
+    TRY(catalog__delete_where(cx, CONSTRAINT_ID_INDEX, &key, 1));
+    TRY(catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1));
+    return catalog__drop_comments(cx, id.v);
+}
+
+enum status
 catalog_drop_constraint(struct sql_context *cx, const struct table_def *table,
                         const struct constraint_def *constraint)
 {
-    struct value key = value_oid(constraint->id.v);
     if (table->kind != RELATION_DOMAIN && constraint->derived_from.v == 0) {
         TRY(catalog__drop_inherited(cx, constraint));
     }
-    TRY(catalog__delete_where(cx, CONSTRAINT_ID_INDEX, &key, 1));
-    TRY(catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1));
-    TRY(catalog__drop_comments(cx, constraint->id.v));
+    TRY(catalog__delete_constraint(cx, constraint->id));
     if (table->kind != RELATION_DOMAIN) {
         TRY(change_class(cx, constraint, false));
     }

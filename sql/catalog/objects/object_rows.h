@@ -48,6 +48,11 @@ MUST_CHECK enum status catalog__drop_constraints(struct sql_context *cx,
 /* An int2[]. */
 struct value catalog__numbers(struct arena *arena, const uint16_t *numbers, unsigned count);
 
+/* The row of pg_constraint that a constraint trigger has; 23505 if its name is taken. */
+MUST_CHECK enum status catalog__add_trigger_constraint(struct sql_context *cx,
+                                                       const struct trigger_def *trigger,
+                                                       struct object_id *id_out);
+MUST_CHECK enum status catalog__delete_constraint(struct sql_context *cx, struct object_id id);
 /* Sets pg_class.relhastriggers, without which psql looks for no triggers and foreign keys. */
 MUST_CHECK enum status catalog__mark_triggers(struct sql_context *cx, struct object_id table);
 

@@ -51,6 +51,16 @@ trigger_by_id(const struct table_def *table, struct object_id id)
     return trigger;
 }
 
+const struct trigger_def *
+trigger_by_constraint(const struct table_def *table, uint32_t id)
+{
+    const struct trigger_def *trigger = table->triggers;
+    while (trigger != NULL && (!trigger->is_constraint || trigger->constraint.v != id)) {
+        trigger = trigger->next;
+    }
+    return trigger;
+}
+
 enum status
 trigger_refuse_name(struct sql_context *cx, const char *name, const struct table_def *table)
 {
@@ -71,10 +81,15 @@ text_of(struct arena *arena, const struct value *value)
 }
 
 static uint32_t
-parent_of(const struct value *v)
+id_of(const struct value *value)
 {
-    return v[COL_RUSTYDB_TRIGGER_TGPARENTID].is_null ? 0
-                                                     : v[COL_RUSTYDB_TRIGGER_TGPARENTID].u32;
+    return value->is_null ? 0 : value->u32;
+}
+
+static bool
+is_true(const struct value *value)
+{
+    return !value->is_null && value->b != 0;
 }
 
 static struct trigger_def *
@@ -86,12 +101,17 @@ read_trigger(struct arena *arena, const struct value *v)
     *trigger = (struct trigger_def){
         .id = {v[COL_RUSTYDB_TRIGGER_OID].u32},
         .table = {v[COL_RUSTYDB_TRIGGER_TGRELID].u32},
-        .parent = {parent_of(v)},
+        .parent = {id_of(&v[COL_RUSTYDB_TRIGGER_TGPARENTID])},
         .name = text_of(arena, &v[COL_RUSTYDB_TRIGGER_TGNAME]),
         .function = v[COL_RUSTYDB_TRIGGER_TGFOID].u32,
         .type = (unsigned)v[COL_RUSTYDB_TRIGGER_TGTYPE].i16,
         .mode = v[COL_RUSTYDB_TRIGGER_TGENABLED].b,
         .columns = arena_array(arena, uint16_t, columns.count + 1),
+        .is_constraint = id_of(&v[COL_RUSTYDB_TRIGGER_TGCONSTRAINT]) != 0,
+        .deferrable = is_true(&v[COL_RUSTYDB_TRIGGER_TGDEFERRABLE]),
+        .deferred = is_true(&v[COL_RUSTYDB_TRIGGER_TGINITDEFERRED]),
+        .constraint = {id_of(&v[COL_RUSTYDB_TRIGGER_TGCONSTRAINT])},
+        .from = {id_of(&v[COL_RUSTYDB_TRIGGER_TGCONSTRRELID])},
         .argument_count = argument_count,
         .arguments = arena_array(arena, const char *, argument_count + 1),
         .condition = text_of(arena, &v[COL_RUSTYDB_TRIGGER_TGQUAL]),
@@ -177,11 +197,15 @@ add_view_row(struct view_rows *rows, const struct value *v)
     row[COL_PG_TRIGGER_TGATTR] = v[COL_RUSTYDB_TRIGGER_TGATTR];
     row[COL_PG_TRIGGER_TGARGS] = v[COL_RUSTYDB_TRIGGER_TGARGS];
     row[COL_PG_TRIGGER_TGQUAL] = v[COL_RUSTYDB_TRIGGER_TGQUAL];
-    row[COL_PG_TRIGGER_TGPARENTID] = value_oid(parent_of(v));
-    row[COL_PG_TRIGGER_TGCONSTRRELID] = value_oid(0);
-    row[COL_PG_TRIGGER_TGCONSTRINDID] = row[COL_PG_TRIGGER_TGCONSTRAINT] = value_oid(0);
-    row[COL_PG_TRIGGER_TGISINTERNAL] = row[COL_PG_TRIGGER_TGDEFERRABLE] = value_bool(false);
-    row[COL_PG_TRIGGER_TGINITDEFERRED] = value_bool(false);
+    row[COL_PG_TRIGGER_TGPARENTID] = value_oid(id_of(&v[COL_RUSTYDB_TRIGGER_TGPARENTID]));
+    row[COL_PG_TRIGGER_TGCONSTRRELID] = value_oid(id_of(&v[COL_RUSTYDB_TRIGGER_TGCONSTRRELID]));
+    row[COL_PG_TRIGGER_TGCONSTRAINT] = value_oid(id_of(&v[COL_RUSTYDB_TRIGGER_TGCONSTRAINT]));
+    row[COL_PG_TRIGGER_TGCONSTRINDID] = value_oid(0);
+    row[COL_PG_TRIGGER_TGISINTERNAL] = value_bool(false);
+    row[COL_PG_TRIGGER_TGDEFERRABLE] =
+        value_bool(is_true(&v[COL_RUSTYDB_TRIGGER_TGDEFERRABLE]));
+    row[COL_PG_TRIGGER_TGINITDEFERRED] =
+        value_bool(is_true(&v[COL_RUSTYDB_TRIGGER_TGINITDEFERRED]));
     row[COL_PG_TRIGGER_TGOLDTABLE] = v[COL_RUSTYDB_TRIGGER_TGOLDTABLE];
     row[COL_PG_TRIGGER_TGNEWTABLE] = v[COL_RUSTYDB_TRIGGER_TGNEWTABLE];
 }
@@ -261,7 +285,26 @@ catalog_drop_trigger(struct sql_context *cx, struct object_id id)
     buf_deinit(&partitions);
     TRY(status);
     TRY(catalog__drop_comments(cx, id.v));
+    TRY(trigger->is_constraint ? catalog__delete_constraint(cx, trigger->constraint)
+                               : STATUS_OK);
     return delete_rows(cx, id, true);
+}
+
+enum status
+catalog_drop_triggers_from(struct sql_context *cx, struct object_id relation)
+{
+    struct trigger_def *list;
+    TRY(catalog_triggers_over(cx, relation, 0, &list));
+    for (const struct trigger_def *one = list; one != NULL; one = one->next) {
+        TRY(one->from.v == relation.v
+                ? table_lock(cx->txn, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT,
+                             cx->diag)
+                : STATUS_OK);
+    }
+    for (const struct trigger_def *one = list; one != NULL; one = one->next) {
+        TRY(one->from.v == relation.v ? catalog_drop_trigger(cx, one->id) : STATUS_OK);
+    }
+    return STATUS_OK;
 }
 
 static struct value
@@ -291,9 +334,12 @@ enum status
 catalog_put_trigger(struct sql_context *cx, const struct trigger_def *trigger,
                     const struct buf *needs)
 {
-    struct object_id id = trigger->id;
+    struct object_id id = trigger->id, constraint = trigger->constraint;
     TRY(id.v == 0 ? catalog__part_id(cx, trigger->table, &id)
                   : delete_rows(cx, id, needs != NULL));
+    TRY(trigger->is_constraint && constraint.v == 0
+            ? catalog__add_trigger_constraint(cx, trigger, &constraint)
+            : STATUS_OK);
     const struct value row[] = {
         [COL_RUSTYDB_TRIGGER_OID] = value_oid(id.v),
         [COL_RUSTYDB_TRIGGER_TGRELID] = value_oid(trigger->table.v),
@@ -306,6 +352,10 @@ catalog_put_trigger(struct sql_context *cx, const struct trigger_def *trigger,
         [COL_RUSTYDB_TRIGGER_TGARGS] = argument_list(cx->arena, trigger),
         [COL_RUSTYDB_TRIGGER_TGQUAL] = value_text(trigger->condition),
         [COL_RUSTYDB_TRIGGER_TGPARENTID] = value_oid(trigger->parent.v),
+        [COL_RUSTYDB_TRIGGER_TGCONSTRAINT] = value_oid(constraint.v),
+        [COL_RUSTYDB_TRIGGER_TGCONSTRRELID] = value_oid(trigger->from.v),
+        [COL_RUSTYDB_TRIGGER_TGDEFERRABLE] = value_bool(trigger->deferrable),
+        [COL_RUSTYDB_TRIGGER_TGINITDEFERRED] = value_bool(trigger->deferred),
         [COL_RUSTYDB_TRIGGER_TGOLDTABLE] = value_text(trigger->transitions[TRANSITION_OLD]),
         [COL_RUSTYDB_TRIGGER_TGNEWTABLE] = value_text(trigger->transitions[TRANSITION_NEW])};
     TRY(catalog__insert(cx, RUSTYDB_TRIGGER_OID, row));

@@ -44,6 +44,9 @@ struct trigger_def {
      * (sql/bind/stored.h), or NULL. */
     const char *condition;
     const char *transitions[TRANSITION_SIDES]; /* the names of REFERENCING; NULL: none */
+    bool is_constraint, deferrable, deferred;
+    struct object_id constraint; /* its row of pg_constraint, once it is stored; else 0 */
+    struct object_id from;       /* the relation of FROM, which takes it along; else 0 */
 };
 
 /* One call of a trigger's function. Rows are by column_no, and NULL if the event has none. */
@@ -71,6 +74,7 @@ const char *trigger_timing_name(const struct trigger_def *trigger);
 /* These return NULL if the table has no such trigger. */
 const struct trigger_def *trigger_by_name(const struct table_def *table, const char *name);
 const struct trigger_def *trigger_by_id(const struct table_def *table, struct object_id id);
+const struct trigger_def *trigger_by_constraint(const struct table_def *table, uint32_t id);
 /* 42710 if the table has a trigger of that name, else 42704. */
 enum status trigger_refuse_name(struct sql_context *cx, const char *name,
                                 const struct table_def *table);
@@ -100,6 +104,9 @@ MUST_CHECK enum status catalog_put_trigger(struct sql_context *cx,
                                            const struct buf *needs);
 /* With its copies in partitions, which the caller has locked. */
 MUST_CHECK enum status catalog_drop_trigger(struct sql_context *cx, struct object_id id);
+/* Drops the constraint triggers of other tables that name the relation after FROM. */
+MUST_CHECK enum status catalog_drop_triggers_from(struct sql_context *cx,
+                                                  struct object_id relation);
 /* Lists, in cx->arena, the triggers that name the relation, or that column of it. */
 MUST_CHECK enum status catalog_triggers_over(struct sql_context *cx, struct object_id relation,
                                              unsigned attribute_no,

@@ -739,6 +739,7 @@ catalog_drop_relation(struct sql_context *cx, const struct table_def *table)
     for (const struct trigger_def *one = table->triggers; one != NULL; one = one->next) {
         TRY(catalog_drop_trigger(cx, one->id));
     }
+    TRY(catalog_drop_triggers_from(cx, table->id));
     TRY(references_check_others(cx, table->id.v, 0, table->name));
     if (table->kind == RELATION_SEQUENCE) {
         TRY(drop_sequence(cx, table->id));

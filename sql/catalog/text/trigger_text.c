@@ -38,6 +38,20 @@ append_table(struct sql_context *cx, const struct table_def *table, bool pretty,
     return STATUS_OK;
 }
 
+static enum status
+append_constraint(struct sql_context *cx, const struct trigger_def *trigger, struct buf *out)
+{
+    if (trigger->from.v != 0) {
+        const struct table_def *from;
+        TRY(catalog_table_by_id(cx, trigger->from, &from));
+        buf_append_text(out, " FROM ");
+        TRY(append_table(cx, from, true, out));
+    }
+    buf_printf(out, " %sDEFERRABLE INITIALLY %s", trigger->deferrable ? "" : "NOT ",
+               trigger->deferred ? "DEFERRED" : "IMMEDIATE");
+    return STATUS_OK;
+}
+
 static void
 append_transitions(const struct trigger_def *trigger, struct buf *out)
 {
@@ -82,11 +96,13 @@ catalog__trigger_text(struct sql_context *cx, uint32_t oid, bool pretty, struct 
         return STATUS_OK;
     }
     TRY(catalog_table_by_id(cx, trigger->table, &table));
-    buf_append_text(out, "CREATE TRIGGER ");
+    buf_append_text(out,
+                    trigger->is_constraint ? "CREATE CONSTRAINT TRIGGER " : "CREATE TRIGGER ");
     catalog_quote_identifier(trigger->name, out);
     append_events(table, trigger, out);
     buf_append_text(out, " ON ");
     TRY(append_table(cx, table, pretty, out));
+    TRY(trigger->is_constraint ? append_constraint(cx, trigger, out) : STATUS_OK);
     append_transitions(trigger, out);
     buf_printf(out, " FOR EACH %s", (trigger->type & TRIGGER_ROW) != 0 ? "ROW" : "STATEMENT");
     if (trigger->condition != NULL) {

@@ -41,8 +41,9 @@ dependents__add_triggers_over(struct dependents *d, struct object_id relation,
     struct trigger_def *trigger;
     TRY(catalog_triggers_over(session_context(d->session), relation, attribute_no, &trigger));
     for (; trigger != NULL; trigger = trigger->next) {
-        bool is_own = attribute_no == 0 && trigger->table.v == relation.v;
-        TRY(is_own ? STATUS_OK : add_trigger(d, trigger, needs));
+        bool goes_along = attribute_no == 0 &&
+                          (trigger->table.v == relation.v || trigger->from.v == relation.v);
+        TRY(goes_along ? STATUS_OK : add_trigger(d, trigger, needs));
     }
     return STATUS_OK;
 }

@@ -7,6 +7,7 @@
 #include "sql/define/partition/partition.h"
 #include "sql/define/tablespace.h"
 #include "sql/exec/key_program.h"
+#include "sql/foreign_key/foreign_key.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
 #include "sql/session/run.h"
@@ -263,6 +264,7 @@ lock_table(struct sql_session *session, const struct ast_create_index *statement
     TRY(access_require(cx, ACL_SCHEMA, (*table_out)->schema, RIGHT_CREATE));
     TRY(ddl_lock(session, (*table_out)->id,
                  concurrently ? TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE : TABLE_LOCK_SHARE));
+    TRY(foreign_keys_check_idle(session, *table_out, "CREATE INDEX"));
     if (partition.v != 0) {
         return catalog_table_by_id(cx, partition, table_out);
     }

@@ -6,6 +6,7 @@
 #include "sql/define/drop/dependents.h"
 #include "sql/define/index/index.h"
 #include "sql/define/table/table.h"
+#include "sql/define/table/trigger.h"
 #include "sql/define/tablespace.h"
 #include "sql/session/notice.h"
 #include "sql/session/routine/nested.h"
@@ -178,8 +179,10 @@ ddl__check_constraint_name(struct sql_context *cx, const struct table_def *table
 {
     const struct constraint_def *constraint;
     const struct index_def *key;
+    const struct trigger_def *trigger;
     find_constraint(table, name, &constraint, &key);
-    return constraint == NULL && key == NULL
+    TRY(ddl__find_constraint_trigger(cx, table, name, &trigger));
+    return constraint == NULL && key == NULL && trigger == NULL
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
                            "constraint \"%s\" for relation \"%s\" already exists", name,
@@ -432,6 +435,7 @@ ddl__drop_constraint(struct sql_session *session, struct object_id table_id,
     const struct index_def *key;
     TRY(catalog_table_by_id(cx, table_id, &table));
     find_constraint(table, command->name, &constraint, &key);
+    TRY(ddl__keep_trigger_constraint(cx, table, command->name));
     if (constraint == NULL && key == NULL && command->if_not_exists) {
         session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
                        "constraint \"%s\" of relation \"%s\" does not exist, skipping",
@@ -469,7 +473,9 @@ ddl__validate_constraint(struct sql_session *session, struct object_id table_id,
     const struct index_def *key;
     TRY(catalog_table_by_id(cx, table_id, &table));
     find_constraint(table, command->name, &constraint, &key);
-    if (key != NULL) {
+    const struct trigger_def *trigger;
+    TRY(ddl__find_constraint_trigger(cx, table, command->name, &trigger));
+    if (key != NULL || trigger != NULL) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "constraint \"%s\" of relation \"%s\" is not a foreign key or check "
                          "constraint",
@@ -523,7 +529,9 @@ ddl__alter_constraint(struct sql_session *session, struct object_id relation,
     const struct index_def *key;
     TRY(catalog_table_by_id(cx, relation, &table));
     find_constraint(table, command->name, &constraint, &key);
-    if (constraint == NULL && key == NULL) {
+    const struct trigger_def *trigger;
+    TRY(ddl__find_constraint_trigger(cx, table, command->name, &trigger));
+    if (constraint == NULL && key == NULL && trigger == NULL) {
         return no_constraint(cx, table, command->name);
     }
     if (constraint == NULL || constraint->kind != CONSTRAINT_FOREIGN) {

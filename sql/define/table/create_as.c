@@ -98,10 +98,14 @@ fill(struct sql_session *session, const struct ast_create_as *ast,
         TRY(catalog_set_populated(cx, table_id, true));
     }
     insert->insert.table.is_refreshed = ast->is_materialized;
+    struct foreign_keys *keys = session_foreign_keys(session);
+    bool was_restricted = keys->is_restricted;
+    keys->is_restricted |= ast->is_materialized;
     cx->off_path = table_id;
     enum status status =
         nested__run_tree(session, rows->run->prepared, insert, &params, row_count_out);
     cx->off_path.v = 0;
+    keys->is_restricted = was_restricted;
     TRY(status);
     return foreign_keys_check(session, cx->diag);
 }

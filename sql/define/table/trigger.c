@@ -265,6 +265,34 @@ find_function(struct sql_context *cx, const struct ast_relation *name, uint32_t 
                            "function %s must return type trigger", written);
 }
 
+/* *id_out stays as it is without FROM. */
+static enum status
+lock_from(struct sql_session *session, const struct ast_relation *name,
+          const struct table_def *table, struct object_id *id_out)
+{
+    struct sql_context *cx = session_context(session);
+    const struct table_def *from;
+    bool is_temporary = object_is_temporary(table->id);
+    if (name == NULL) {
+        return STATUS_OK;
+    }
+    TRY(catalog_get_table(cx, name->schema, name->name, &from));
+    if (from->id.v >= CATALOG_OBJECT_ID_END) {
+        TRY(lock_table(session, name, RIGHT_TRIGGER, TABLE_LOCK_ACCESS_SHARE, &from));
+    }
+    if (from->id.v < CATALOG_OBJECT_ID_END || from->kind == RELATION_INDEX ||
+        from->kind == RELATION_COMPOSITE) {
+        return unsupported(
+            cx,
+            "a constraint trigger FROM a system catalog, an index or a type is not supported");
+    }
+    *id_out = from->id;
+    return object_is_temporary(from->id) == is_temporary
+               ? STATUS_OK
+               : unsupported(cx, "a constraint trigger between a temporary and a permanent "
+                                 "relation is not supported");
+}
+
 static enum status
 read_columns(struct sql_context *cx, const struct ast_name_list *names,
              const struct table_def *table, struct trigger_def *trigger, struct buf *needs)
@@ -290,7 +318,8 @@ read_columns(struct sql_context *cx, const struct ast_name_list *names,
     return STATUS_OK;
 }
 
-/* `trigger` has its function, mode and parent, and gets the rest from `ast`. */
+/* `trigger` has its function, mode, parent, FROM and transition tables,
+ * and gets the rest from `ast`. */
 static enum status
 store_trigger(struct sql_context *cx, const struct ast_trigger *ast,
               const struct table_def *table, struct trigger_def trigger, struct buf *needs)
@@ -300,6 +329,9 @@ store_trigger(struct sql_context *cx, const struct ast_trigger *ast,
     trigger.table = table->id;
     trigger.name = ast->name;
     trigger.type = ast->type;
+    trigger.is_constraint = ast->is_constraint;
+    trigger.deferrable = ast->deferrable;
+    trigger.deferred = ast->deferred;
     trigger.argument_count = ast->arguments.count;
     trigger.arguments = arena_array(cx->arena, const char *, ast->arguments.count + 1);
     if (trigger.argument_count > INT16_MAX) {
@@ -318,6 +350,14 @@ store_trigger(struct sql_context *cx, const struct ast_trigger *ast,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
                          "trigger \"%s\" for relation \"%s\" is an internal or a child trigger",
                          ast->name, table->name);
+    }
+    if (old != NULL && old->is_constraint) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                         "trigger \"%s\" for relation \"%s\" is a constraint trigger",
+                         ast->name, table->name);
+    }
+    if (trigger.from.v != 0) {
+        buf_append(needs, &(struct column_need){trigger.from, 0}, sizeof(struct column_need));
     }
     TRY(read_columns(cx, &ast->columns, table, &trigger, needs));
     if (old != NULL && (old->type & ~trigger.type & TRIGGER_ROW) != 0 &&
@@ -371,6 +411,9 @@ statement_create_trigger(struct sql_session *session, struct run *run, struct sq
                    &table));
     TRY(check_kind(cx, table, ast));
     TRY(read_transitions(cx, table, ast, &trigger));
+    struct object_id id = table->id;
+    TRY(lock_from(session, ast->from, table, &trigger.from));
+    TRY(catalog_table_by_id(cx, id, &table));
     /* An older snapshot would miss a newer partition. */
     TRY(table->partitioning != NULL && session_is_repeatable_read(session)
             ? references_check_seen(cx, table->id)
@@ -389,6 +432,10 @@ inherit_trigger(struct sql_context *cx, const struct trigger_def *of_parent,
     struct parsed_script script;
     bool found;
     TRY(access_require(cx, ACL_FUNCTION, of_parent->function, RIGHT_EXECUTE));
+    if (of_parent->from.v != 0) {
+        TRY(access_require(cx, ACL_RELATION, of_parent->from.v, RIGHT_TRIGGER));
+        TRY(table_lock(cx->txn, of_parent->from, TABLE_LOCK_ACCESS_SHARE, LOCK_WAIT, cx->diag));
+    }
     enum status status =
         cx->catalog_hooks->trigger_definition(&exact, of_parent->id.v, false, &text, &found);
     const char *statement = arena_strndup(cx->arena, text.data, text.size);
@@ -398,6 +445,7 @@ inherit_trigger(struct sql_context *cx, const struct trigger_def *of_parent,
     return create_trigger(cx, script.statements[0]->trigger, partition,
                           (struct trigger_def){.parent = of_parent->id,
                                                .function = of_parent->function,
+                                               .from = of_parent->from,
                                                .mode = of_parent->mode});
 }
 
@@ -411,6 +459,36 @@ ddl__inherit_triggers(struct sql_context *cx, struct object_id parent,
         TRY((one->type & TRIGGER_ROW) != 0 ? inherit_trigger(cx, one, partition) : STATUS_OK);
     }
     return STATUS_OK;
+}
+
+/* ---- the constraint of a trigger ---- */
+
+enum status
+ddl__find_constraint_trigger(struct sql_context *cx, const struct table_def *table,
+                             const char *name, const struct trigger_def **trigger_out)
+{
+    uint32_t id = 0;
+    TRY(table->triggers != NULL ? catalog_constraint_id(cx, table->id, name, &id) : STATUS_OK);
+    *trigger_out = trigger_by_constraint(table, id);
+    return STATUS_OK;
+}
+
+enum status
+ddl__keep_trigger_constraint(struct sql_context *cx, const struct table_def *table,
+                             const char *name)
+{
+    const struct trigger_def *trigger;
+    const char *owner;
+    TRY(ddl__find_constraint_trigger(cx, table, name, &trigger));
+    if (trigger == NULL) {
+        return STATUS_OK;
+    }
+    TRY(dependents__trigger_name(cx, trigger, &owner));
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop constraint %s on table %s because %s requires it", name,
+              dependents__name(cx, table), owner);
+    diag_hint(cx->diag, "You can drop %s instead.", owner);
+    return STATUS_INVALID;
 }
 
 /* ---- ALTER and DROP ---- */

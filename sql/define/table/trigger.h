@@ -11,3 +11,12 @@ MUST_CHECK enum status ddl__inherit_triggers(struct sql_context *cx, struct obje
 /* 0A000 if the table has a row trigger with a transition table. */
 MUST_CHECK enum status ddl__check_triggers_attachable(struct sql_context *cx,
                                                       const struct table_def *table);
+/* Gives the trigger that has a constraint of this name, or NULL. */
+MUST_CHECK enum status ddl__find_constraint_trigger(struct sql_context *cx,
+                                                    const struct table_def *table,
+                                                    const char *name,
+                                                    const struct trigger_def **trigger_out);
+/* 2BP01 if a trigger has a constraint of this name. */
+MUST_CHECK enum status ddl__keep_trigger_constraint(struct sql_context *cx,
+                                                    const struct table_def *table,
+                                                    const char *name);

@@ -46,10 +46,6 @@ body__not_built__0a000(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(bodies); i++) {
         expect_block(&f->a, bodies[i], "0A000");
     }
-    expect_state(
-        &f->a,
-        "CREATE CONSTRAINT TRIGGER g AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION f()",
-        "0A000");
     expect_state(&f->a, "DO LANGUAGE plperl ''", "0A000");
     expect_state(&f->a, "CREATE FUNCTION f() RETURNS event_trigger LANGUAGE plpgsql AS ''",
                  "0A000");
