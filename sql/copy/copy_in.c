@@ -49,11 +49,8 @@ static enum status
 check_after_response(struct sql_context *cx, const struct table_def *table, bool freeze)
 {
     TRY(relation_refuse_composite(table, cx->diag));
-    if (table_has_trigger(table, TRIGGER_INSTEAD | TRIGGER_INSERT)) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "COPY to a view with an INSTEAD OF trigger is not supported");
-    }
-    if (table->kind != RELATION_TABLE) {
+    if (table->kind != RELATION_TABLE &&
+        !table_has_trigger(table, TRIGGER_INSTEAD | TRIGGER_INSERT)) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                   "cannot copy to %s \"%s\"", relation_words_of(table->kind)->name,
                   table->name);
@@ -480,7 +477,8 @@ say_refused(struct copy_in *copy, struct slice line, enum status status)
     if (strcmp(diag->sqlstate, SQLSTATE_NOT_NULL_VIOLATION) == 0 ||
         strcmp(diag->sqlstate, SQLSTATE_CHECK_VIOLATION) == 0 ||
         (line.size > 0 &&
-         table_has_trigger(copy->table, TRIGGER_ROW | TRIGGER_BEFORE | TRIGGER_INSERT))) {
+         (copy->table->kind == RELATION_VIEW ||
+          table_has_trigger(copy->table, TRIGGER_ROW | TRIGGER_BEFORE | TRIGGER_INSERT)))) {
         say_line(copy, line);
     } else {
         uint64_t line_no = copy->first_line + row_inserter_refused(copy->inserter);

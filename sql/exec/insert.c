@@ -440,6 +440,12 @@ row_inserter_insert(struct row_inserter *inserter, const struct value *values, b
     if (inserter->where != NULL) {
         TRY(apply_where(inserter, taken_out));
     }
+    if (*taken_out && inserter->writer.table->kind == RELATION_VIEW) {
+        bool ignored; /* the row counts whatever its INSTEAD OF triggers return */
+        TRY(fire_before(&inserter->writer, cx, &ignored));
+        inserter->flushed_count++;
+        return STATUS_OK;
+    }
     TRY(*taken_out ? row_writer__route(&inserter->writer, cx) : STATUS_OK);
     bool fires = *taken_out && has_row_triggers(&inserter->writer);
     if (fires) {

@@ -24,6 +24,8 @@ enum trigger_mode { /* pg_trigger.tgenabled */
                     TRIGGER_DISABLED = 'D',
 };
 
+#define SUPPRESS_REDUNDANT_OID 1291u /* the only built-in trigger function */
+
 enum transition_side { TRANSITION_OLD, TRANSITION_NEW, TRANSITION_SIDES };
 
 struct record_log; /* sql/exec/record_log.h */

@@ -67,10 +67,14 @@ append_transitions(const struct trigger_def *trigger, struct buf *out)
 static enum status
 append_call(struct sql_context *cx, const struct trigger_def *trigger, struct buf *out)
 {
-    struct user_function *function;
-    TRY(user_function_get(cx, trigger->function, &function));
     buf_append_text(out, " EXECUTE FUNCTION ");
-    TRY(user_function_show(cx, function, false, out));
+    if (trigger->function == SUPPRESS_REDUNDANT_OID) {
+        buf_append_text(out, func_by_oid(trigger->function)->name);
+    } else {
+        struct user_function *function;
+        TRY(user_function_get(cx, trigger->function, &function));
+        TRY(user_function_show(cx, function, false, out));
+    }
     buf_append_text(out, "(");
     for (unsigned i = 0; i < trigger->argument_count; i++) {
         buf_append_text(out, i == 0 ? "'" : ", '");

@@ -243,6 +243,11 @@ find_function(struct sql_context *cx, const struct ast_relation *name, uint32_t 
 {
     const struct function_search search = {.schema = name->schema, .name = name->name};
     struct user_function *function;
+    if (strcmp(name->name, func_by_oid(SUPPRESS_REDUNDANT_OID)->name) == 0 &&
+        (name->schema == NULL || strcmp(name->schema, "pg_catalog") == 0)) {
+        *oid_out = SUPPRESS_REDUNDANT_OID;
+        return access_require(cx, ACL_FUNCTION, *oid_out, RIGHT_EXECUTE);
+    }
     TRY(catalog_find_functions(cx, &search, &function));
     function = user_function_like(function, &(struct func){0});
     const char *written = name->schema == NULL

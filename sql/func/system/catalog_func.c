@@ -447,6 +447,14 @@ DEFINE_ROWS(trigger_depth, 0)
     out->i32 = (int32_t)call->cx->trigger_depth;
     return STATUS_OK;
 }
+/* As a trigger it is sql/exec/builtin_trigger.c. */
+DEFINE_ROWS(suppress_redundant_updates, 0)
+{
+    UNUSED(v);
+    UNUSED(out);
+    return diag_fail(call->cx->diag, STATUS_INVALID, SQLSTATE_TRIGGER_PROTOCOL_VIOLATED,
+                     "suppress_redundant_updates_trigger: must be called as trigger");
+}
 /* There are no rules and extended statistics, so none has such a text. */
 DEFINE_ROWS(no_description_one, 1)
 {

@@ -5,6 +5,7 @@
 #include "base/thread.h"
 #include "sql/bind/collate.h"
 #include "sql/catalog/objects/trigger.h"
+#include "sql/exec/builtin_trigger.h"
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/session_control.h"
@@ -346,6 +347,9 @@ routine__call(struct func_call *call, uint32_t oid, const struct value *args,
 enum status
 routine__call_trigger(struct sql_context *cx, struct trigger_call *call)
 {
+    if (call->trigger->function == SUPPRESS_REDUNDANT_OID) {
+        return trigger_suppress_redundant(cx, call);
+    }
     struct routine_call inner = {.trigger = call, .result_arena = call->arena};
     struct object_id user =
         trigger_has_transitions(call->trigger) ? call->trigger->id : call->table->id;
