@@ -16,6 +16,11 @@ PGDATABASE=shop must "$R" "CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE TABL
     ALTER TABLE t DISABLE TRIGGER off; COMMENT ON TRIGGER glad ON t IS 'notes it';
     CREATE TABLE p (id int) PARTITION BY LIST (id); CREATE TABLE p1 PARTITION OF p DEFAULT; CREATE VIEW v AS TABLE t;
     CREATE TRIGGER below AFTER INSERT ON p FOR EACH ROW EXECUTE FUNCTION note('p'); ALTER TABLE p1 ENABLE ALWAYS TRIGGER below;
+    CREATE TABLE d (id int); CREATE FUNCTION note_all() RETURNS trigger LANGUAGE plpgsql AS
+      'BEGIN INSERT INTO audit SELECT ''n'' || id FROM added; RETURN NULL; END';
+    CREATE TRIGGER whole AFTER INSERT ON d REFERENCING NEW TABLE added EXECUTE FUNCTION note_all();
+    CREATE CONSTRAINT TRIGGER late AFTER INSERT ON d FROM t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION note('d');
+    CREATE TRIGGER same BEFORE UPDATE ON d FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger();
     CREATE TRIGGER instead INSTEAD OF INSERT ON v FOR EACH ROW EXECUTE FUNCTION note('v')"
 PGDATABASE=shop must "$R" "INSERT INTO t VALUES (1, 'glad'), (2, 'sad')"
 PGDATABASE=shop psql -Xqp "$R" -c "SET session_replication_role = replica" -c "INSERT INTO t VALUES (3, 'glad')" || fail "as a replica"
@@ -30,10 +35,18 @@ PGDATABASE=shop ok rusty-db-export -p "$R" --no-roles --output "$WORK/shop.sql"
 ok psql -Xqp "$R" -v ON_ERROR_STOP=1 -d exported -f "$WORK/shop.sql"
 for copy in cloned restored exported; do
     diff <(dump_of shop) <(dump_of "$copy") >&2 || fail "the dump of $copy differs"
-    PGDATABASE=$copy must "$R" "UPDATE t SET m = 'glad' WHERE id = 2; INSERT INTO p VALUES (1); INSERT INTO v VALUES (1)"
-    equal "the audit of $copy" "g1 g2 p1 v1" "$(audit_of "$copy")"
+    PGDATABASE=$copy must "$R" "UPDATE t SET m = 'glad' WHERE id = 2; INSERT INTO p VALUES (1); INSERT INTO v VALUES (1);
+        INSERT INTO d VALUES (1); SET CONSTRAINTS late IMMEDIATE; DELETE FROM audit WHERE what = 'd1'; INSERT INTO d VALUES (2)"
+    equal "the audit of $copy" "d2 g1 g2 n1 n2 p1 v1" "$(audit_of "$copy")"
 done
 ok dropdb -p "$R" cloned
+
+say "a deferred trigger fires at Sync, and its error undoes the implicit transaction"
+PGDATABASE=restored must "$R" "DELETE FROM audit; ALTER TABLE audit ADD CHECK (what <> 'd6')"
+insert_by() { pgbench -n -t 1 -M "$1" -D id="$2" -f <(echo 'INSERT INTO d VALUES (:id)') -p "$R" restored >"$WORK/pgbench" 2>&1; }
+insert_by extended 4 && insert_by prepared 5 || fail "$(cat "$WORK/pgbench")"
+! insert_by extended 6 || fail "the commit passed a failing trigger"
+equal "the audit" "d4 d5 n4 n5" "$(audit_of restored)"
 
 say "a failover"
 dead=$(primary_name)
