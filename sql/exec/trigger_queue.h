@@ -45,14 +45,13 @@ MUST_CHECK enum status trigger_queue_add(struct sql_context *cx,
 /* Describes the first call. */
 MUST_CHECK enum status trigger_queue_peek(struct sql_context *cx,
                                           struct waiting_call *call_out);
-/* These remove the call that trigger_queue_peek() has seen. The first makes it, in cx->arena. */
+/* These remove the call that trigger_queue_peek() saw. The first makes it in cx->arena. */
 MUST_CHECK enum status trigger_queue_fire(struct sql_context *cx,
                                           const struct snapshot *snapshot);
 MUST_CHECK enum status trigger_queue_skip(struct sql_context *cx);
 
 /* A round is what waits at one moment. Its deferred calls are copied to key_events.calls before
- * any other fires. Returns false while calls of the last round are left, or there is no queue.
- */
+ * any other fires. Returns false without a queue, or while the last round has calls left. */
 bool trigger_queue_begin_round(struct sql_context *cx);
 /* Describes the round's next call of a deferrable trigger, and lends its record. */
 MUST_CHECK enum status trigger_queue_next_deferrable(struct sql_context *cx,

@@ -430,6 +430,22 @@ start_next_of_chain(struct sql_session *session, struct diag *diag)
     return SQL_DONE;
 }
 
+/* As in PostgreSQL, statement_timeout does not apply to what was deferred to the commit. */
+static enum status
+run_deferred(struct sql_session *session, struct diag *diag)
+{
+    bool is_timed = session->foreign_keys.events.deferred.size > 0 &&
+                    session->waiter->limit_ns != WAIT_FOREVER;
+    if (is_timed) {
+        session->waiter->limit_ns = WAIT_FOREVER;
+    }
+    enum status status = foreign_keys_check_deferred(session, diag);
+    if (is_timed) {
+        (void)run__start_clock(session);
+    }
+    return status;
+}
+
 enum sql_state
 session__commit(struct sql_session *session, const char *tag, struct diag *diag)
 {
@@ -444,7 +460,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
     ASSERT(session->transaction.commit == NULL);
     bool held = cursors_hold(session, diag) == STATUS_OK;
     portal__close_all(session);
-    if (!held || foreign_keys_check_deferred(session, diag) != STATUS_OK ||
+    if (!held || run_deferred(session, diag) != STATUS_OK ||
         ddl_run_on_commit(session, diag) != STATUS_OK) {
         STATUS_IGNORED(session__confirm_snapshot(session, NULL, diag->status, diag));
         session__abort(session, BLOCK_NONE);
