@@ -231,21 +231,78 @@ match_value_count(struct binder *b, const struct ast_insert *ast, struct query *
     return bind__insert_table_columns(b, ast, query);
 }
 
+/* A row of VALUES in which an item such as NEW.* stands once for each of its fields. */
+struct value_row {
+    unsigned count;
+    struct ast_expr **items;
+    struct expr **fields; /* what such an item is at that place; NULL: the row has none */
+};
+
+static enum status
+expand_row(struct binder *b, struct scope *scope, const struct ast_insert *insert, unsigned no,
+           struct value_row *row)
+{
+    const struct ast_expr_list *list = &insert->source->rows[no];
+    *row = (struct value_row){.count = list->count, .items = list->items};
+    for (unsigned i = 0, at = 0; i < list->count && row->count <= TARGETS_MAX; i++) {
+        const struct ast_expr *ast = bind__star_of_variable(b, scope, list->items[i]);
+        struct row_fields inner;
+        if (ast->kind != AST_FIELD || !ast->op.star) {
+            at++;
+            continue;
+        }
+        TRY(bind__fields(b, scope, ast, &inner));
+        const struct value_row before = *row;
+        row->count = before.count + inner.count - 1;
+        row->items = arena_array(b->arena, struct ast_expr *, row->count + 1);
+        row->fields = arena_array(b->arena, struct expr *, row->count + 1);
+        for (unsigned k = 0; k < row->count; k++) {
+            unsigned from = k < at ? k : k < at + inner.count ? at : k + 1 - inner.count;
+            row->items[k] = before.items[from];
+            row->fields[k] = from == at              ? inner.exprs[k - at]
+                             : before.fields != NULL ? before.fields[from]
+                                                     : NULL;
+        }
+        at += inner.count;
+    }
+    for (unsigned i = 0; row->fields != NULL && i < row->count; i++) {
+        if (row->items[i]->kind == AST_DEFAULT ||
+            names_part(insert, i)) { /* they go by places */
+            return diag_fail(
+                b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                ".* in VALUES beside DEFAULT or a part of a column is not supported");
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 bind_insert_value(struct binder *b, struct scope *scope, const struct query *insert,
-                  unsigned column_no, const struct ast_expr *ast, struct expr **value_out)
+                  const struct value_row *row, unsigned no, struct expr **value_out)
 {
+    const struct ast_expr *ast = row->items[no];
+    unsigned column_no = insert->insert_columns[no];
     const struct column_def *column = &insert->table->columns[column_no];
     if (ast->kind == AST_DEFAULT) {
         TRY(bind_default(b, insert, column_no, value_out));
     } else {
-        TRY(bind__expr(b, scope, ast, value_out));
+        *value_out = row->fields != NULL ? row->fields[no] : NULL;
+        TRY(*value_out == NULL ? bind__expr(b, scope, ast, value_out) : STATUS_OK);
         TRY(bind__assign(b, *value_out, column, value_out));
     }
     if (insert->overriding_user && column->identity != 0) {
         *value_out = bind__null(b, column->type);
     }
     return STATUS_OK;
+}
+
+static enum status
+match_row(struct binder *b, const struct ast_insert *ast, struct query *insert,
+          const struct value_row *row)
+{
+    unsigned wanted = insert->insert_column_count;
+    return match_value_count(b, ast, insert, row->count,
+                             row->count > wanted ? row->items[wanted]->position : 0);
 }
 
 static void
@@ -269,29 +326,27 @@ bind_insert_values(struct binder *b, struct scope *outer, const struct ast_inser
                    struct query *insert)
 {
     const struct ast_select *select = ast->source;
-    unsigned count = select->rows[0].count;
-    for (unsigned r = 1; r < select->row_count; r++) {
-        if (select->rows[r].count != count) {
-            return bind__fail_at(b, select->rows[r].items[0]->position,
-                                 diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
-                                           "VALUES lists must all be the same length"));
-        }
-    }
-    int extra = count > insert->insert_column_count
-                    ? select->rows[0].items[insert->insert_column_count]->position
-                    : 0;
-    TRY(match_value_count(b, ast, insert, count, extra));
     TRY(bind__open_query(b));
     bool is_single = select->row_count == 1;
     struct query *source = bind__new_query(b, is_single ? QUERY_SELECT : QUERY_VALUES);
     struct scope scope = {
         .parent = outer, .query = source, .with = outer->with, .clause = CLAUSE_VALUES};
     struct expr ***rows = arena_array(b->arena, struct expr **, select->row_count);
+    unsigned count = 0;
     for (unsigned r = 0; r < select->row_count; r++) {
+        struct value_row row;
+        TRY(expand_row(b, &scope, ast, r, &row));
+        if (r == 0) {
+            count = row.count;
+            TRY(match_row(b, ast, insert, &row));
+        } else if (row.count != count) {
+            return bind__fail_at(b, select->rows[r].items[0]->position,
+                                 diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                                           "VALUES lists must all be the same length"));
+        }
         rows[r] = arena_array(b->arena, struct expr *, count);
         for (unsigned i = 0; i < count; i++) {
-            TRY(bind_insert_value(b, &scope, insert, insert->insert_columns[i],
-                                  select->rows[r].items[i], &rows[r][i]));
+            TRY(bind_insert_value(b, &scope, insert, &row, i, &rows[r][i]));
         }
     }
     insert->source = source;
@@ -450,21 +505,19 @@ bind__merge_insert(struct binder *b, struct scope *scope, const struct ast_inser
                    struct merge_action *action)
 {
     const struct table_def *table = scope->query->table;
-    const struct ast_expr_list *row = &ast->source->rows[0];
+    struct value_row expanded, *row = &expanded;
     struct query insert = {
         .kind = QUERY_INSERT, .table = table, .overriding_user = ast->overriding_user};
     struct expr **values = arena_array(b->arena, struct expr *, table->column_count + 1);
     TRY(list_insert_columns(b, ast, &insert));
-    int extra = row->count > insert.insert_column_count
-                    ? row->items[insert.insert_column_count]->position
-                    : 0;
-    TRY(match_value_count(b, ast, &insert, row->count, extra));
     unsigned set_calls = scope->set_call_count;
     scope->clause = CLAUSE_VALUES;
+    TRY(expand_row(b, scope, ast, 0, row));
+    TRY(match_row(b, ast, &insert, row));
     for (unsigned i = 0; i < row->count; i++) {
         unsigned no = insert.insert_columns[i];
         if (!names_part(ast, i)) {
-            TRY(bind_insert_value(b, scope, &insert, no, row->items[i], &values[no]));
+            TRY(bind_insert_value(b, scope, &insert, row, i, &values[no]));
             continue;
         }
         const struct ast_name *name = &ast->columns.items[i];
