@@ -45,6 +45,7 @@ struct acting {
      * Privileges and policies do not apply to them, except in functions that it calls. */
     uint32_t exempt[2];
     bool finds_keys; /* that query looks for the keys that rows refer to */
+    bool is_definer; /* only SECURITY DEFINER routines have overridden the role */
 };
 
 /* The enable_* settings that are off, of those that the planner follows. */

@@ -33,9 +33,11 @@ list_candidates(struct binder *b, const struct user_function *list,
         struct aggregate_candidate *one = arena_new(b->arena, struct aggregate_candidate);
         bool is_exact = true;
         *one = (struct aggregate_candidate){*list, list};
+        const struct type **seen = arena_array(b->arena, const struct type *, count + 1);
+        one->seen.func.args = seen;
         for (unsigned i = 0; i < count; i++) {
             is_exact &= list->func.args[i] == types[i];
-            one->seen.func.args[i] = type_without_domain(list->func.args[i]);
+            seen[i] = type_without_domain(list->func.args[i]);
         }
         one->seen.next = is_exact ? NULL : first;
         first = &one->seen;

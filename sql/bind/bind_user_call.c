@@ -67,19 +67,20 @@ static bool
 place_arguments(struct user_call *call, struct ast_expr *const *written)
 {
     const struct user_function *function = call->function;
-    unsigned taken = 0,
-             required = (1U << (function->func.arg_count - function->default_count)) - 1;
+    unsigned required = function->func.arg_count - function->default_count, given = 0;
+    bool is_taken[FUNC_ARGS_MAX] = {false};
     for (unsigned i = 0; i < call->count; i++) {
         bool is_named = written[i]->kind == AST_NAMED;
         unsigned no = is_named ? parameter_no(function, written[i]->text) : i;
-        if (no == function->func.arg_count || (taken >> no & 1) != 0) {
+        if (no == function->func.arg_count || is_taken[no]) {
             return false;
         }
-        taken |= 1U << no;
-        call->places[i] = no;
+        is_taken[no] = true;
+        given += no < required;
+        call->places[i] = (uint8_t)no;
         call->positional_count += !is_named;
     }
-    return (taken & required) == required;
+    return given == required;
 }
 
 /* NULL: the number or the names of the arguments do not fit. */
@@ -102,13 +103,14 @@ make_candidate(struct binder *b, const struct user_function *function,
                               .collects = expands && count >= declared,
                               .is_exact = true};
     one->seen.next = NULL;
-    one->seen.func.arg_count = MIN(count, FUNC_ARGS_DECLARED_MAX); /* the last type repeats */
-    for (unsigned i = 0; i < one->seen.func.arg_count; i++) {
+    const struct type **seen = arena_array(b->arena, const struct type *, count + 1);
+    one->seen.func.args = seen;
+    one->seen.func.arg_count = count;
+    for (unsigned i = 0; i < count; i++) {
         const struct type *type = type_without_domain(wanted_type(one, i));
         bool is_row = (args[i]->type == TYPE_RECORD && type_is_composite(type)) ||
                       bind__is_row_below(b, args[i]->type, type);
-        one->seen.func.args[i] =
-            is_row ? args[i]->type : type; /* pass_argument() converts it */
+        seen[i] = is_row ? args[i]->type : type; /* pass_argument() converts it */
     }
     for (unsigned i = 0; i < count; i++) {
         one->is_exact &= wanted_type(one, i) == args[i]->type;
@@ -193,8 +195,7 @@ make_call(struct binder *b, struct scope *scope, const struct candidate *chosen,
           const struct ast_expr *ast, struct expr **args, struct expr **expr_out)
 {
     const struct func *func = &chosen->call.function->func;
-    struct expr *all[FUNC_ARGS_DECLARED_MAX + 1] = {
-        bind__new(b, EXPR_CONST, TYPE_OID, ast->position)};
+    struct expr *all[FUNC_ARGS_MAX + 1] = {bind__new(b, EXPR_CONST, TYPE_OID, ast->position)};
     all[0]->constant.u32 = func->oid;
     for (unsigned no = 0; no < func->arg_count; no++) {
         TRY(pass_argument(b, chosen, ast, args, no, &all[no + 1]));

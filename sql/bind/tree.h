@@ -114,7 +114,7 @@ struct user_call {
     const struct user_function *function;
     const struct user_function *by_operator; /* that stood for the function; else NULL */
     unsigned count, positional_count;        /* the other arguments are named */
-    unsigned places[FUNC_ARGS_DECLARED_MAX]; /* the input parameter of each argument */
+    uint8_t places[FUNC_ARGS_MAX];           /* the input parameter of each argument */
 };
 /* The user's function that `expr` calls, if that has output parameters; else NULL. */
 const struct user_function *expr_function_with_outputs(const struct expr *expr);

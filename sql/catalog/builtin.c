@@ -95,6 +95,8 @@ static const struct builtin_index indexes[] = {
      {COL_RUSTYDB_POLICY_OID}},
     {POLICY_TABLE_INDEX, RUSTYDB_POLICY_OID, "rustydb_policy_index", false, 2,
      {COL_RUSTYDB_POLICY_POLRELID, COL_RUSTYDB_POLICY_POLNAME}},
+    {FUNCTION_CONFIG_INDEX, FUNCTION_CONFIG_OID, "rustydb_function_config_index", true, 1,
+     {COL_RUSTYDB_FUNCTION_CONFIG_OID}},
     {TRIGGER_OID_INDEX, RUSTYDB_TRIGGER_OID, "rustydb_trigger_oid_index", true, 1,
      {COL_RUSTYDB_TRIGGER_OID}},
     {TRIGGER_TABLE_INDEX, RUSTYDB_TRIGGER_OID, "rustydb_trigger_index", false, 2,

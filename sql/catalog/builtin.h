@@ -24,6 +24,7 @@ struct table_def;
 #define DEFAULT_ACL_OID 9035u
 #define RUSTYDB_POLICY_OID 9038u
 #define RUSTYDB_TRIGGER_OID 9110u
+#define FUNCTION_CONFIG_OID 9130u
 #define PG_TRIGGER_OID 2620u /* the view, which dependencies name */
 #define ROLE_SETTING_OID 9041u
 #define INHERIT_OID 9068u
@@ -77,6 +78,7 @@ struct builtin_index {
 #define DEFAULT_ACL_KEY_INDEX 9037u
 #define POLICY_OID_INDEX 9039u
 #define POLICY_TABLE_INDEX 9040u
+#define FUNCTION_CONFIG_INDEX 9131u
 #define TRIGGER_OID_INDEX 9111u
 #define TRIGGER_TABLE_INDEX 9112u
 #define FOREIGN_OID_INDEX 16021u

@@ -80,6 +80,7 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
     bool was_restricted = keys->is_restricted;
     cx->acting.role = view->owner;
     keys->is_restricted = true;
+    cx->acting.is_definer = false;
     enum status status = ast->without_data
                              ? STATUS_OK
                              : nested__run_tree(session, run->prepared, &fill, NULL, &count);

@@ -68,6 +68,7 @@ statement_create_schema(struct sql_session *session, struct run *run, struct sql
     if (id == 0) {
         struct acting before = cx->acting;
         cx->acting.role = owner.id;
+        cx->acting.is_definer = false;
         enum status status = catalog_add_schema(cx, name);
         if (status == STATUS_OK && ast->element_count > 0) {
             status = create_elements(session, run, sink, result);

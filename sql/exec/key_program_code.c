@@ -186,7 +186,8 @@ read_func(struct reading *r)
     if (read_u8(&r->in) == 0) {
         return NULL;
     }
-    struct func wanted = {.oid = read_u32(&r->in)};
+    const struct type *args[FUNC_ARGS_DECLARED_MAX] = {0};
+    struct func wanted = {.oid = read_u32(&r->in), .args = args};
     struct slice name = read_bytes(&r->in);
     wanted.name = arena_strndup(r->arena, name.data, name.size);
     wanted.arg_count = read_u8(&r->in);
@@ -196,7 +197,7 @@ read_func(struct reading *r)
     }
     wanted.result = read_type(r);
     for (unsigned i = 0; i < wanted.arg_count; i++) {
-        wanted.args[i] = read_type(r);
+        args[i] = read_type(r);
     }
     const struct func *func = r->failed || r->in.failed ? NULL : find_func(&wanted);
     r->failed = r->failed || func == NULL || func->run == NULL;

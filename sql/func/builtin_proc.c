@@ -106,10 +106,14 @@ offer(const struct walk *walk, const struct func *func, struct builtin_proc *pro
         bsearch(&func->oid, declarations, ARRAY_SIZE(declarations), sizeof(*declared),
                 compare_declared);
     proc->func = *func;
+    proc->func.args = proc->args;
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        proc->args[i] = func->args[i];
+    }
     proc->func.volatility = declared != NULL ? declared->volatility : func->volatility;
     proc->parallel = declared != NULL ? declared->parallel : (char)'s';
     if (func->variadic && func->args[func->arg_count - 1] != TYPE_ANY) {
-        proc->func.args[func->arg_count - 1] = func->args[func->arg_count - 1]->array_type;
+        proc->args[func->arg_count - 1] = func->args[func->arg_count - 1]->array_type;
     }
     walk->visit(walk->arg, proc);
 }
@@ -128,14 +132,16 @@ offer_io(const struct walk *walk, const struct io_function *io)
     if (!wants(walk, io->oid)) {
         return;
     }
+    const struct type *args[FUNC_ARGS_DECLARED_MAX];
     struct func func = {.oid = io->oid,
+                        .args = args,
                         .name = io->name,
                         .result = signature_type(io->result),
                         .strict = io->strict,
                         .volatility = io->volatility};
     char *end = NULL;
     for (const char *at = io->arguments; *at != '\0'; at = end) {
-        func.args[func.arg_count++] = signature_type((uint32_t)strtoul(at, &end, 10));
+        args[func.arg_count++] = signature_type((uint32_t)strtoul(at, &end, 10));
     }
     offer_plain(walk, &func);
 }
@@ -155,8 +161,8 @@ walk_tables(const struct walk *walk)
                             .name = one->name,
                             .result = one->result,
                             .arg_count = one->arg_count,
+                            .args = one->args,
                             .variadic = one->kind == AGGREGATE_HYPOTHETICAL};
-        memcpy(func.args, one->args, sizeof(one->args));
         offer(walk, &func, &(struct builtin_proc){.kind = 'a', .aggregate_kind = one->kind});
     }
     for (const struct window_func *one = window_func_table(&count); count > 0; count--, one++) {
@@ -164,8 +170,8 @@ walk_tables(const struct walk *walk)
                             .name = one->name,
                             .result = one->result,
                             .arg_count = one->arg_count,
+                            .args = one->args,
                             .strict = one->arg_count > 0};
-        memcpy(func.args, one->args, sizeof(one->args));
         offer(walk, &func, &(struct builtin_proc){.kind = 'w'});
     }
     for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
@@ -191,6 +197,7 @@ keep_first(void *arg, const struct builtin_proc *proc)
     struct builtin_proc *first = arg;
     if (first->func.oid == 0) {
         *first = *proc;
+        first->func.args = first->args;
     }
 }
 

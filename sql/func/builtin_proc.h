@@ -13,6 +13,7 @@ struct builtin_proc {
     char kind, parallel;        /* pg_proc.prokind, proparallel */
     const struct set_func *set; /* NULL: it returns one value */
     enum aggregate_kind aggregate_kind;
+    const struct type *args[FUNC_ARGS_DECLARED_MAX]; /* `func.args` points here */
 };
 
 /* A function may be visited more than once; its first visit has the declared signature. */

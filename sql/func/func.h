@@ -10,8 +10,10 @@
 #include "base/rng.h"
 #include "sql/types/vector.h"
 
-#define FUNC_ARGS_MAX 100        /* of a call */
-#define FUNC_ARGS_DECLARED_MAX 8 /* in the tables */
+#define FUNC_ARGS_MAX 100        /* of a call, and of a user's function */
+#define FUNC_ARGS_DECLARED_MAX 8 /* of a built-in function, and of an aggregate's step */
+/* The value of `func.args`; it lives as long as the block in which it stands. */
+#define FUNC_TYPES(...) ((const struct type *const[FUNC_ARGS_DECLARED_MAX]){__VA_ARGS__})
 #define SET_FUNC_COLUMNS_MAX 5
 
 struct sql_context; /* sql/context.h: session, transaction, settings, clock */
@@ -68,7 +70,7 @@ struct func {
     const char *name;
     const struct type *result;
     unsigned arg_count;
-    const struct type *args[FUNC_ARGS_DECLARED_MAX];
+    const struct type *const *args;
     bool strict, variadic; /* variadic: the last type repeats */
     enum volatility volatility;
     unsigned flags; /* enum func_flag */

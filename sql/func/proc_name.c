@@ -66,7 +66,7 @@ struct search {
     struct slice name;
     bool by_args, is_ambiguous;
     unsigned arg_count;
-    uint32_t args[FUNC_ARGS_DECLARED_MAX];
+    uint32_t args[FUNC_ARGS_MAX];
     uint32_t oid; /* found; 0: none */
 };
 
@@ -171,7 +171,7 @@ proc_by_signature(struct sql_context *cx, struct slice text, struct arena *arena
     for (const uint8_t *at = open + 1; at < end;) {
         const uint8_t *comma = memchr(at, ',', (size_t)(end - at));
         comma = comma == NULL ? end : comma;
-        if (search.arg_count == FUNC_ARGS_DECLARED_MAX) {
+        if (search.arg_count == FUNC_ARGS_MAX) {
             return no_function(text, diag);
         }
         struct slice type = number_text_trim(slice_make(at, (size_t)(comma - at)));

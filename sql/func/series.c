@@ -326,7 +326,7 @@ options_to_table(SET_PARAMETERS)
                  .name = name_,                                                                \
                  .result = TYPE_##result_,                                                     \
                  .arg_count = arg_count_,                                                      \
-                 .args = {__VA_ARGS__},                                                        \
+                 .args = FUNC_TYPES(__VA_ARGS__),                                              \
                  .strict = strict_},                                                           \
         .next = next_                                                                          \
     }
@@ -337,7 +337,7 @@ options_to_table(SET_PARAMETERS)
                  .name = name_,                                                                \
                  .result = TYPE_##result_,                                                     \
                  .arg_count = 1,                                                               \
-                 .args = {arg_},                                                               \
+                 .args = FUNC_TYPES(arg_),                                                     \
                  .strict = true},                                                              \
         .column_count = column_count_, .columns = {__VA_ARGS__}, .next = next_                 \
     }

@@ -10,7 +10,7 @@
               .name = proc_name_,                                                              \
               .result = TYPE_##result_,                                                        \
               .arg_count = 2,                                                                  \
-              .args = {TYPE_##left_, TYPE_##right_},                                           \
+              .args = FUNC_TYPES(TYPE_##left_, TYPE_##right_),                                 \
               .strict = strict_,                                                               \
               .run = run_}},
 #define PREFIX_OPERATOR(oid_, sign_, proc_, proc_name_, right_, result_, strict_, run_)        \
@@ -20,7 +20,7 @@
               .name = proc_name_,                                                              \
               .result = TYPE_##result_,                                                        \
               .arg_count = 1,                                                                  \
-              .args = {TYPE_##right_},                                                         \
+              .args = FUNC_TYPES(TYPE_##right_),                                               \
               .strict = strict_,                                                               \
               .run = run_}},
 static const struct operator_entry operators[] = {
@@ -46,7 +46,7 @@ enum {
      .name = name_,                                                                            \
      .result = TYPE_##result_,                                                                 \
      .arg_count = arg_count_,                                                                  \
-     .args = {__VA_ARGS__},                                                                    \
+     .args = FUNC_TYPES(__VA_ARGS__),                                                          \
      .strict = strict_,                                                                        \
      .variadic = variadic_,                                                                    \
      .volatility = VOLATILITY_##volatility_,                                                   \
@@ -104,7 +104,7 @@ func_is_restricted(const struct func *func)
               .name = name_,                                                                   \
               .result = TYPE_##to_,                                                            \
               .arg_count = 1,                                                                  \
-              .args = {TYPE_##from_},                                                          \
+              .args = FUNC_TYPES(TYPE_##from_),                                                \
               .strict = true,                                                                  \
               .volatility = VOLATILITY_##volatility_,                                          \
               .run = run_}},

@@ -26,11 +26,14 @@ user_function_set_parameters(struct user_function *function, struct user_paramet
     function->parameters = parameters;
     function->parameter_count = count;
     function->outputs = arena_array(arena, struct type_field, count + 1);
+    function->inputs = arena_array(arena, const struct user_parameter *, count + 1);
+    const struct type **args = arena_array(arena, const struct type *, count + 2);
+    func->args = args;
     func->arg_count = 0;
     for (const struct user_parameter *one = parameters; one < parameters + count; one++) {
-        if (parameter_is_input(one->mode) && func->arg_count < FUNC_ARGS_DECLARED_MAX) {
+        if (parameter_is_input(one->mode)) {
             function->inputs[func->arg_count] = one;
-            func->args[func->arg_count++] = one->type;
+            args[func->arg_count++] = one->type;
             function->default_count += one->default_sql != NULL;
         }
         if (parameter_is_output(one->mode)) {
@@ -47,6 +50,20 @@ user_function_set_parameters(struct user_function *function, struct user_paramet
     for (unsigned i = 0; function->output_count > 1 && i < function->output_count; i++) {
         if (function->outputs[i].name[0] == '\0') {
             function->outputs[i].name = arena_printf(arena, "column%u", i + 1);
+        }
+    }
+}
+
+void
+user_function_set_settings(struct user_function *function,
+                           const struct routine_setting *settings, unsigned count)
+{
+    function->settings = settings;
+    function->setting_count = count;
+    function->search_path = NULL;
+    for (unsigned i = 0; i < count; i++) {
+        if (strcmp(settings[i].name, "search_path") == 0) {
+            function->search_path = settings[i].value;
         }
     }
 }
@@ -162,7 +179,7 @@ const struct set_func user_function_rows = {
     .func = {.name = "user_function_rows",
              .result = TYPE_ANY,
              .arg_count = 1,
-             .args = {TYPE_BYTEA},
+             .args = FUNC_TYPES(TYPE_BYTEA),
              .strict = true},
     .next = next_rows,
 };

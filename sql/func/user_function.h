@@ -5,6 +5,7 @@
 #pragma once
 
 #include "sql/func/func.h"
+#include "sql/types/routine_setting.h"
 
 enum parameter_mode { /* pg_proc.proargmodes */
                       PARAMETER_IN = 'i',
@@ -69,7 +70,7 @@ struct user_function {
     unsigned parameter_count;
     struct user_parameter *parameters; /* as declared */
     /* user_function_set_parameters() derives these four lines, and the arguments of `func`. */
-    const struct user_parameter *inputs[FUNC_ARGS_DECLARED_MAX];
+    const struct user_parameter **inputs;
     unsigned default_count, output_count;
     struct type_field *outputs;          /* the name of a single one may be "" */
     const struct type *variadic_element; /* NULL: the last input is not VARIADIC */
@@ -80,8 +81,10 @@ struct user_function {
     float cost, rows; /* 0: the default; ROWS is only kept and shown */
     char parallel;    /* pg_proc.proparallel: kept and shown */
     bool security_definer;
-    const char *search_path; /* NULL: the caller's */
-    bool hides_builtin;      /* the search path has its schema before pg_catalog */
+    unsigned setting_count;
+    const struct routine_setting *settings; /* see user_function_set_settings() */
+    const char *search_path;                /* the value of that setting; NULL: the caller's */
+    bool hides_builtin; /* the search path has its schema before pg_catalog */
 };
 
 /* Does a statement's word fit? FUNCTION names aggregates, too, and ROUTINE (0) all routines. */
@@ -92,10 +95,20 @@ routine_is_called(const struct user_function *function, char kind)
            (kind == ROUTINE_FUNCTION && function->kind == ROUTINE_AGGREGATE);
 }
 
-/* Once for each function. At most FUNC_ARGS_DECLARED_MAX parameters are inputs. */
+/* Once for each function. */
 void user_function_set_parameters(struct user_function *function,
                                   struct user_parameter *parameters, unsigned count,
                                   struct arena *arena);
+
+/* Borrows the list, and derives `search_path`. */
+void user_function_set_settings(struct user_function *function,
+                                const struct routine_setting *settings, unsigned count);
+/* Has it a SET clause for anything but the search path? */
+static inline bool
+user_function_has_other_settings(const struct user_function *function)
+{
+    return function->setting_count > (function->search_path != NULL ? 1U : 0U);
+}
 
 /* The call of a set-returning function gives all of its rows as one bytea, which has the form
  * of an array. This function takes that value apart. */

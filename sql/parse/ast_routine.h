@@ -22,18 +22,28 @@ struct ast_operator {
     struct ast_relation function, restriction, join;
 };
 
+/* The clauses that CREATE and ALTER share. A zero stands for one that is left out. */
+struct ast_routine_options {
+    char volatility, parallel; /* the first letter of the word */
+    bool has_strict, strict, has_security, security_definer;
+    float cost, rows;
+    unsigned set_count;
+    struct ast_set *sets; /* SET and RESET */
+    int function_only_at; /* the position of the first clause that a procedure cannot have */
+};
+
 struct ast_create_function {
     struct ast_signature signature;
     char *modes;                 /* of each parameter, as pg_proc.proargmodes */
     struct ast_type_name result; /* without a name: left out */
     const char *body;
-    char volatility, parallel; /* the first letter of the word */
-    bool or_replace, strict, returns_set, security_definer;
-    bool is_plpgsql;                /* else the language is SQL */
-    float cost, rows;               /* 0: left out */
-    struct ast_set *search_path;    /* NULL: none is set */
-    struct ast_aggregate aggregate; /* of CREATE AGGREGATE */
-    struct ast_operator parts;      /* of CREATE OPERATOR */
+    bool or_replace, returns_set;
+    bool is_plpgsql; /* else the language is SQL */
+    struct ast_routine_options options;
+    const char *new_name, *new_schema; /* of ALTER; both NULL: it changes options */
+    const char *comment;               /* of COMMENT; NULL: it goes */
+    struct ast_aggregate aggregate;    /* of CREATE AGGREGATE */
+    struct ast_operator parts;         /* of CREATE OPERATOR */
 };
 
 struct ast_call {

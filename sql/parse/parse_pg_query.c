@@ -129,7 +129,6 @@ static const struct unsupported_statement {
 } unsupported_statements[] = {
     {PG_QUERY__NODE__NODE_CLUSTER_STMT, "CLUSTER"},
     {PG_QUERY__NODE__NODE_DEFINE_STMT, "CREATE of this kind of object"},
-    {PG_QUERY__NODE__NODE_ALTER_FUNCTION_STMT, "ALTER FUNCTION"},
     {PG_QUERY__NODE__NODE_DO_STMT, "DO"},
     {PG_QUERY__NODE__NODE_RULE_STMT, "CREATE RULE"},
     {PG_QUERY__NODE__NODE_NOTIFY_STMT, "NOTIFY"},
@@ -155,16 +154,6 @@ unsupported_name(PgQuery__Node__NodeCase node_case)
         }
     }
     return "this kind of statement";
-}
-
-static const char *
-routine_tag(char kind)
-{
-    return kind == 'f'   ? "ALTER FUNCTION"
-           : kind == 'a' ? "ALTER AGGREGATE"
-           : kind == 'p' ? "ALTER PROCEDURE"
-           : kind == 'o' ? "ALTER OPERATOR"
-                         : "ALTER ROUTINE";
 }
 
 static enum status
@@ -203,7 +192,7 @@ read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
     case PG_QUERY__OBJECT_TYPE__OBJECT_PROCEDURE:
     case PG_QUERY__OBJECT_TYPE__OBJECT_ROUTINE:
     case PG_QUERY__OBJECT_TYPE__OBJECT_OPERATOR:
-        statement->tag = routine_tag(parse__routine_kind(node->object_type));
+        statement->tag = parse__alter_routine_tag(node->object_type);
         set->kind = AST_OWNED_FUNCTION;
         return parse__signature(reader, node->object_type, node->object->object_with_args,
                                 &set->object);
@@ -272,7 +261,8 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
     static enum status (*const readers[])(struct reader *, const PgQuery__Node *,
                                           struct ast_statement *) = {
         parse__session,          parse__database_statement, parse__role_statement,
-        parse__policy_statement, parse__trigger_statement,  parse__definition};
+        parse__policy_statement, parse__trigger_statement,  parse__routine_statement,
+        parse__definition};
     status = STATUS_NOT_FOUND;
     for (size_t i = 0; status == STATUS_NOT_FOUND && i < ARRAY_SIZE(readers); i++) {
         status = readers[i](reader, node, statement);

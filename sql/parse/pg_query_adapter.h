@@ -224,6 +224,11 @@ bool parse__moved_type(struct reader *reader, PgQuery__ObjectType kind,
                        const PgQuery__Node *name, struct ast_statement *statement);
 
 /* pg_query_function.c */
+const char *parse__alter_routine_tag(PgQuery__ObjectType type);
+/* ALTER and COMMENT of a routine or an operator. STATUS_NOT_FOUND: another statement. */
+MUST_CHECK enum status parse__routine_statement(struct reader *reader,
+                                                const PgQuery__Node *node,
+                                                struct ast_statement *statement);
 MUST_CHECK enum status parse__create_function(struct reader *reader,
                                               const PgQuery__CreateFunctionStmt *node,
                                               struct ast_create_function *create);

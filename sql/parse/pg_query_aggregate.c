@@ -92,8 +92,7 @@ enum status
 parse__create_aggregate(struct reader *reader, const PgQuery__DefineStmt *node,
                         struct ast_create_function *create)
 {
-    *create = (struct ast_create_function){
-        .signature.kind = 'a', .or_replace = node->replace, .parallel = 'u'};
+    *create = (struct ast_create_function){.signature.kind = 'a', .or_replace = node->replace};
     parse__last_names(reader, node->n_defnames, node->defnames, &create->signature.name);
     /* args: the list of parameters, and how many precede ORDER BY or else -1 */
     if (!node->oldstyle && node->args[1]->integer->ival >= 0) {

@@ -1,4 +1,4 @@
-/* pg_query_function.c: CREATE FUNCTION and PROCEDURE, CALL, DO, and the names of routines.
+/* pg_query_function.c: CREATE, ALTER and COMMENT of routines, CALL, DO, and their names.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/parse/pg_query_adapter.h"
 
@@ -88,7 +88,7 @@ parse__parallel(struct reader *reader, const char *word, struct ast_create_funct
         return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "parameter \"parallel\" must be SAFE, RESTRICTED, or UNSAFE");
     }
-    create->parallel = word[0];
+    create->options.parallel = word[0];
     return STATUS_OK;
 }
 
@@ -110,13 +110,12 @@ read_option(struct reader *reader, const PgQuery__DefElem *option,
             struct ast_create_function *create)
 {
     const char *name = option->defname;
-    if (create->signature.kind == 'p' &&
-        (strcmp(name, "volatility") == 0 || strcmp(name, "strict") == 0 ||
-         strcmp(name, "parallel") == 0 || strcmp(name, "cost") == 0 ||
-         strcmp(name, "rows") == 0)) {
-        enum status status = invalid(reader, "invalid attribute in procedure definition");
-        diag_position(reader->diag, parse__position(reader, option->location));
-        return status;
+    struct ast_routine_options *options = &create->options;
+    if (options->function_only_at == 0 &&
+        (strcmp(name, "leakproof") == 0 || strcmp(name, "volatility") == 0 ||
+         strcmp(name, "strict") == 0 || strcmp(name, "parallel") == 0 ||
+         strcmp(name, "cost") == 0 || strcmp(name, "rows") == 0)) {
+        options->function_only_at = parse__position(reader, option->location);
     }
     if (strcmp(name, "as") == 0) {
         if (option->arg->list->n_items != 1) {
@@ -126,22 +125,24 @@ read_option(struct reader *reader, const PgQuery__DefElem *option,
         }
         create->body = parse__string(reader, option->arg->list->items[0]);
     } else if (strcmp(name, "volatility") == 0) {
-        create->volatility = parse__string(reader, option->arg)[0];
+        options->volatility = parse__string(reader, option->arg)[0];
     } else if (strcmp(name, "strict") == 0) {
-        create->strict = option->arg->boolean->boolval;
+        options->has_strict = true;
+        options->strict = option->arg->boolean->boolval;
     } else if (strcmp(name, "parallel") == 0) {
         return parse__parallel(reader, parse__string(reader, option->arg), create);
-    } else if (strcmp(name, "set") == 0 && option->arg->variable_set_stmt->n_args > 0 &&
-               strcmp(option->arg->variable_set_stmt->name, "search_path") == 0) {
-        create->search_path = arena_new(reader->arena, struct ast_set);
-        return parse__set(reader, option->arg->variable_set_stmt, create->search_path);
+    } else if (strcmp(name, "set") == 0) {
+        return parse__set(reader, option->arg->variable_set_stmt,
+                          &options->sets[options->set_count++]);
     } else if (strcmp(name, "cost") == 0) {
-        return read_estimate(reader, option->arg, "COST", &create->cost);
+        return read_estimate(reader, option->arg, "COST", &options->cost);
     } else if (strcmp(name, "rows") == 0) {
-        return read_estimate(reader, option->arg, "ROWS", &create->rows);
+        return read_estimate(reader, option->arg, "ROWS", &options->rows);
     } else if (strcmp(name, "security") == 0) {
-        create->security_definer = option->arg->boolean->boolval;
-    } else if (strcmp(name, "language") != 0) {
+        options->has_security = true;
+        options->security_definer = option->arg->boolean->boolval;
+    } else if (strcmp(name, "language") != 0 &&
+               (strcmp(name, "leakproof") != 0 || option->arg->boolean->boolval)) {
         return parse__unsupported(reader,
                                   arena_printf(reader->arena, "function option \"%s\"", name),
                                   option->location);
@@ -153,11 +154,23 @@ static enum status
 check_repetition(struct reader *reader, PgQuery__Node *const *options, size_t no)
 {
     const PgQuery__DefElem *option = options[no]->def_elem;
-    for (size_t i = 0; i < no; i++) {
+    for (size_t i = 0; i < no && strcmp(option->defname, "set") != 0; i++) {
         if (strcmp(options[i]->def_elem->defname, option->defname) == 0) {
             return diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                              "conflicting or redundant options");
         }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+read_options(struct reader *reader, size_t count, PgQuery__Node *const *nodes,
+             struct ast_create_function *create)
+{
+    create->options.sets = arena_array(reader->arena, struct ast_set, count + 1);
+    for (size_t i = 0; i < count; i++) {
+        TRY(check_repetition(reader, nodes, i));
+        TRY(read_option(reader, nodes[i]->def_elem, create));
     }
     return STATUS_OK;
 }
@@ -191,16 +204,11 @@ parse__create_function(struct reader *reader, const PgQuery__CreateFunctionStmt 
         return parse__unsupported(reader, "a function body with RETURN or BEGIN ATOMIC", -1);
     }
     *create = (struct ast_create_function){.signature.kind = node->is_procedure ? 'p' : 'f',
-                                           .or_replace = node->replace,
-                                           .volatility = 'v',
-                                           .parallel = 'u'};
+                                           .or_replace = node->replace};
     TRY(read_language(reader, node, &create->is_plpgsql));
     parse__last_names(reader, node->n_funcname, node->funcname, &create->signature.name);
     TRY(parse__parameters(reader, node->n_parameters, node->parameters, create));
-    for (size_t i = 0; i < node->n_options; i++) {
-        TRY(check_repetition(reader, node->options, i));
-        TRY(read_option(reader, node->options[i]->def_elem, create));
-    }
+    TRY(read_options(reader, node->n_options, node->options, create));
     if (node->return_type != NULL) {
         TRY(parse__type(reader, node->return_type, &create->result));
         create->returns_set = create->result.is_setof;
@@ -243,4 +251,60 @@ parse__call(struct reader *reader, const PgQuery__CallStmt *node, struct ast_cal
     *call->query = (struct ast_statement){
         .kind = AST_SELECT, .tag = "CALL", .select.targets = {1, target}};
     return STATUS_OK;
+}
+
+const char *
+parse__alter_routine_tag(PgQuery__ObjectType type)
+{
+    char kind = parse__routine_kind(type);
+    return kind == 'f'   ? "ALTER FUNCTION"
+           : kind == 'a' ? "ALTER AGGREGATE"
+           : kind == 'p' ? "ALTER PROCEDURE"
+           : kind == 'o' ? "ALTER OPERATOR"
+                         : "ALTER ROUTINE";
+}
+
+enum status
+parse__routine_statement(struct reader *reader, const PgQuery__Node *node,
+                         struct ast_statement *statement)
+{
+    struct ast_create_function change = {0};
+    PgQuery__ObjectType type;
+    const PgQuery__Node *object = NULL;
+    switch (node->node_case) {
+    case PG_QUERY__NODE__NODE_ALTER_FUNCTION_STMT:
+        type = node->alter_function_stmt->objtype;
+        break;
+    case PG_QUERY__NODE__NODE_RENAME_STMT:
+        type = node->rename_stmt->rename_type;
+        object = node->rename_stmt->object;
+        change.new_name = parse__text(reader, node->rename_stmt->newname);
+        break;
+    case PG_QUERY__NODE__NODE_ALTER_OBJECT_SCHEMA_STMT:
+        type = node->alter_object_schema_stmt->object_type;
+        object = node->alter_object_schema_stmt->object;
+        change.new_schema = parse__text(reader, node->alter_object_schema_stmt->newschema);
+        break;
+    case PG_QUERY__NODE__NODE_COMMENT_STMT:
+        type = node->comment_stmt->objtype;
+        object = node->comment_stmt->object;
+        change.comment = parse__text(reader, node->comment_stmt->comment);
+        break;
+    default:
+        return STATUS_NOT_FOUND;
+    }
+    if (parse__routine_kind(type) == 0 && type != PG_QUERY__OBJECT_TYPE__OBJECT_ROUTINE) {
+        return STATUS_NOT_FOUND;
+    }
+    bool is_comment = node->node_case == PG_QUERY__NODE__NODE_COMMENT_STMT;
+    struct ast_create_function *ast = &statement->create_function;
+    statement->kind = is_comment ? AST_COMMENT_ROUTINE : AST_ALTER_ROUTINE;
+    statement->tag = is_comment ? NULL : parse__alter_routine_tag(type);
+    *ast = change;
+    if (object != NULL) {
+        return parse__signature(reader, type, object->object_with_args, &ast->signature);
+    }
+    const PgQuery__AlterFunctionStmt *alter = node->alter_function_stmt;
+    TRY(parse__signature(reader, type, alter->func, &ast->signature));
+    return read_options(reader, alter->n_actions, alter->actions, ast);
 }

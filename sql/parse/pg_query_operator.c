@@ -43,7 +43,7 @@ parse__create_operator(struct reader *reader, const PgQuery__DefineStmt *node,
                        struct ast_create_function *create)
 {
     struct ast_column_def *operands = arena_array(reader->arena, struct ast_column_def, 2);
-    *create = (struct ast_create_function){.signature.kind = 'o', .parallel = 'u'};
+    *create = (struct ast_create_function){.signature.kind = 'o'};
     parse__last_names(reader, node->n_defnames, node->defnames, &create->signature.name);
     for (size_t i = 0; i < node->n_definition; i++) {
         TRY(read_option(reader, node->definition[i]->def_elem, operands, &create->parts));

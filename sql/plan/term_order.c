@@ -39,7 +39,7 @@ lone_expression(struct sql_context *cx, const struct user_function *function)
     diag_clear(&ignored);
     quiet.diag = &ignored;
     if (function->is_plpgsql || function->body == NULL || function->returns_set ||
-        function->security_definer || function->search_path != NULL ||
+        function->security_definer || function->setting_count > 0 ||
         parse_script(function->body, cx->arena, &body, &ignored) != STATUS_OK ||
         body.count != 1 || body.statements[0]->kind != AST_SELECT ||
         body.statements[0]->select.from.count > 0) {

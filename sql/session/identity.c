@@ -148,8 +148,10 @@ session__set(struct sql_context *cx, const char *name, const char *value,
     if (!may) {
         return refuse_setting(cx, name);
     }
-    /* Code of another role must not prepare a trap, such as a search_path, for the session. */
-    if (cx->acting.role != 0 && cx->acting.role != cx->roles->current) {
+    /* Code that the server runs as a table's owner must not prepare a trap, such as a
+     * search_path, for the session. */
+    if (cx->acting.role != 0 && cx->acting.role != cx->roles->current &&
+        !cx->acting.is_definer) {
         return access_deny(
             cx, "cannot set parameter \"%s\" within security-restricted operation", name);
     }

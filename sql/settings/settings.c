@@ -529,6 +529,75 @@ settings_rollback(struct settings *settings, size_t mark)
     }
 }
 
+/* The counts of changes name a state, so those within a call must never come again outside of
+ * it. They take a detour through a range of numbers that is the routine's own. */
+enum status
+settings_begin_call(struct settings *settings, const struct routine_setting *list,
+                    unsigned count, uint64_t *detour_io, struct settings_call *call_out,
+                    struct diag *diag)
+{
+    struct settings_call call = {.mark = settings->undo_count,
+                                 .outer_meaning = settings->meaning_changes,
+                                 .outer_style = settings->style_changes};
+    for (unsigned i = 0; i < count; i++) {
+        enum status status =
+            settings_set(settings, list[i].name, list[i].value, true, true, diag);
+        if (status != STATUS_OK) {
+            settings_rollback(settings, call.mark);
+            return status;
+        }
+    }
+    if (settings->meaning_changes != call.outer_meaning) {
+        *detour_io = *detour_io != 0 ? *detour_io : ++settings->detour_count << 32;
+        settings->meaning_changes += *detour_io;
+        settings->style_changes += *detour_io;
+    }
+    call.count = settings->undo_count - call.mark;
+    call.inner_meaning = settings->meaning_changes;
+    *call_out = call;
+    return STATUS_OK;
+}
+
+/* Undoes entry `no` and the later ones of its setting, unless one of them is not local. */
+static void
+undo_if_local(struct settings *settings, size_t no)
+{
+    struct setting_undo *undo = settings->undo, first = undo[no];
+    for (size_t i = no; i < settings->undo_count; i++) {
+        if (undo[i].slot == first.slot && !undo[i].is_local) {
+            return;
+        }
+    }
+    size_t kept = no;
+    for (size_t i = no + 1; i < settings->undo_count; i++) {
+        if (undo[i].slot == first.slot) {
+            memory_free(undo[i].value);
+        } else {
+            undo[kept++] = undo[i];
+        }
+    }
+    settings->undo_count = kept;
+    replace_value(settings, first.slot, first.value);
+}
+
+void
+settings_end_call(struct settings *settings, const struct settings_call *call)
+{
+    bool is_as_before = settings->meaning_changes == call->inner_meaning;
+    size_t end = call->mark + call->count;
+    if (call->count == 0 || end > settings->undo_count) { /* a rollback has undone them */
+        return;
+    }
+    for (size_t no = end; no > call->mark; no--) {
+        undo_if_local(settings, no - 1);
+    }
+    note_change(settings);
+    if (is_as_before && settings->undo_count == call->mark) {
+        settings->meaning_changes = call->outer_meaning;
+        settings->style_changes = call->outer_style;
+    }
+}
+
 struct setting_change
 settings_as_change(const struct settings *settings, size_t slot)
 {

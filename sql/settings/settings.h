@@ -14,6 +14,7 @@
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/settings/settings_value.h"
+#include "sql/types/routine_setting.h"
 
 /* A value of the session. The first SETTING_COUNT are those of settings.def, in its order;
  * custom settings ("myapp.user_id") follow and stay until the session ends. */
@@ -68,6 +69,7 @@ struct settings {
      * of texts, and `disabled`. A plan made before such a change is made anew. */
     uint64_t meaning_changes;
     uint64_t style_changes; /* those of them that only change how a literal is read */
+    uint64_t detour_count;  /* see settings_begin_call() */
     uint64_t role_changes;
     uint64_t change_count; /* rises when any value may have changed */
     /* read on every statement */
@@ -112,6 +114,21 @@ void settings_reset_all(struct settings *settings, bool in_transaction);
 size_t settings_mark(const struct settings *settings);
 void settings_rollback(struct settings *settings, size_t mark);
 void settings_commit(struct settings *settings);
+/* The SET clauses of a routine, while it runs. */
+struct settings_call {
+    size_t mark, count;                  /* of their entries in `undo` */
+    uint64_t outer_meaning, outer_style; /* the counts of changes before the call */
+    uint64_t inner_meaning;
+};
+/* Sets the values, all or none. The plans of the caller stay valid after the call. Those of the
+ * routine stay valid from call to call, if it keeps *detour_io, which begins as 0, for as long
+ * as the caller's `meaning_changes` is the same. */
+MUST_CHECK enum status settings_begin_call(struct settings *settings,
+                                           const struct routine_setting *list, unsigned count,
+                                           uint64_t *detour_io, struct settings_call *call_out,
+                                           struct diag *diag);
+/* Brings the former values back, except where the routine has run a SET without LOCAL. */
+void settings_end_call(struct settings *settings, const struct settings_call *call);
 /* What gives a setting its present value. The texts are borrowed. */
 struct setting_change {
     const char *name, *value; /* `value` NULL: the default */

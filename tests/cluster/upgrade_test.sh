@@ -24,6 +24,8 @@ refused 'timeofday.. in a definition needs cluster version 0.6.1.*finalize' psql
 refused 'needs cluster version 0.6.1' psql -Xp "$P" -c 'CREATE VIEW v AS WITH w AS (SELECT * FROM pg_get_keywords()) TABLE w'
 await_steady_load
 for definition in 'TABLE t (a oidvector DEFAULT ARRAY[1]::oidvector)' 'VIEW v AS SELECT EXISTS (TABLE v_refused_statements)' \
+    "FUNCTION f() RETURNS int LANGUAGE sql SET work_mem = 64 AS 'SELECT 1'" \
+    "PROCEDURE p(int, int, int, int, int, int, int, int, int) LANGUAGE sql AS ''" \
     'AGGREGATE a (text) (sfunc = textcat, stype = text, finalfunc = pg_column_size)'; do
     refused 'needs cluster version 0.6.1' psql -Xp "$P" -c "CREATE $definition"
 done

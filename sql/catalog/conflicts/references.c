@@ -304,6 +304,8 @@ references_hold_commented(struct sql_context *cx, uint32_t class_id, uint32_t ob
                                      : class_id == COMMENT_ON_RELATION   ? &relation_kind
                                      : class_id == COMMENT_ON_CONSTRAINT ? &constraint_kind
                                      : class_id == COMMENT_ON_POLICY     ? &policy_kind
+                                     : class_id == COMMENT_ON_FUNCTION   ? &function_kind
+                                     : class_id == COMMENT_ON_OPERATOR   ? &function_kind
                                      : class_id == COMMENT_ON_TRIGGER    ? &trigger_kind
                                                                          : NULL;
     struct reference reference = reference_to(cx, object, kind == &type_kind);

@@ -1,5 +1,6 @@
 /* functions.c: see functions.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/functions.h"
+#include "base/release.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
@@ -8,6 +9,8 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
+
+#define FUNCTION_CONFIG_SINCE RELEASE_NUMBER(0, 6, 1)
 
 static const char *
 copy_text(struct sql_context *cx, const struct value *value)
@@ -57,6 +60,34 @@ read_steps(struct sql_context *cx, const struct value *v, struct aggregate_steps
                                &steps->state_type);
 }
 
+/* A lone search path is only in the function's own row, where release 0.6.0 reads it. */
+static enum status
+read_settings(struct sql_context *cx, const struct value *path, struct user_function *out)
+{
+    struct value key = value_oid(out->func.oid), *row = NULL, item;
+    bool has_table;
+    TRY(catalog__has_table(cx, FUNCTION_CONFIG_OID, &has_table));
+    TRY(has_table ? catalog__read_row(cx, FUNCTION_CONFIG_INDEX, &key, 1, &row) : STATUS_OK);
+    struct array items =
+        row == NULL
+            ? (struct array){0}
+            : array_open(TYPE_TEXT_ARRAY, row[COL_RUSTYDB_FUNCTION_CONFIG_PROCONFIG].bytes);
+    struct routine_setting *list =
+        arena_array(cx->arena, struct routine_setting, items.count + 1);
+    unsigned count = 0;
+    while (array_next(&items, &item)) {
+        const char *text = copy_text(cx, &item);
+        size_t size = strcspn(text, "=");
+        list[count++] = (struct routine_setting){arena_strndup(cx->arena, text, size),
+                                                 text + size + (text[size] != '\0')};
+    }
+    if (count == 0 && !path->is_null) {
+        list[count++] = (struct routine_setting){"search_path", copy_text(cx, path)};
+    }
+    user_function_set_settings(out, list, count);
+    return STATUS_OK;
+}
+
 static enum status
 read_function(struct sql_context *cx, const struct value *v, struct user_function *out)
 {
@@ -67,9 +98,7 @@ read_function(struct sql_context *cx, const struct value *v, struct user_functio
     func->volatility = volatility_of_letter((char)v[COL_RUSTYDB_FUNCTION_PROVOLATILE].b);
     out->security_definer =
         !v[COL_RUSTYDB_FUNCTION_PROSECDEF].is_null && v[COL_RUSTYDB_FUNCTION_PROSECDEF].b;
-    out->search_path = v[COL_RUSTYDB_FUNCTION_PROSEARCHPATH].is_null
-                           ? NULL
-                           : copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PROSEARCHPATH]);
+    TRY(read_settings(cx, &v[COL_RUSTYDB_FUNCTION_PROSEARCHPATH], out));
     out->schema = v[COL_RUSTYDB_FUNCTION_PRONAMESPACE].u32;
     out->parallel = (char)v[COL_RUSTYDB_FUNCTION_PROPARALLEL].b;
     out->body = copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PROSRC]);
@@ -278,12 +307,52 @@ catalog_language_of(const struct user_function *function)
                                                : LANGUAGE_SQL_OID;
 }
 
+struct value
+catalog_setting_array(struct arena *arena, const struct user_function *function)
+{
+    struct array_builder items;
+    array_begin(&items, TYPE_TEXT);
+    for (unsigned i = 0; i < function->setting_count; i++) {
+        const struct routine_setting *one = &function->settings[i];
+        struct value item = value_text(arena_printf(arena, "%s=%s", one->name, one->value));
+        array_add(&items, &item);
+    }
+    return (struct value){.bytes = array_finish(&items, arena),
+                          .is_null = function->setting_count == 0};
+}
+
+enum status
+catalog_require_routines(struct sql_context *cx, const char *what)
+{
+    return catalog__require_table(cx, FUNCTION_CONFIG_OID, FUNCTION_CONFIG_SINCE, what);
+}
+
 static enum status
 delete_row(struct sql_context *cx, uint32_t oid)
 {
     struct value key = value_oid(oid);
+    bool has_config;
+    TRY(catalog__has_table(cx, FUNCTION_CONFIG_OID, &has_config));
+    TRY(has_config ? catalog__delete_where(cx, FUNCTION_CONFIG_INDEX, &key, 1) : STATUS_OK);
     TRY(catalog__delete_where(cx, FUNCTION_OID_INDEX, &key, 1));
     return catalog__finish_change(cx);
+}
+
+/* Stores what release 0.6.0 has no place for, and refuses what it would misread. */
+static enum status
+put_later_parts(struct sql_context *cx, const struct user_function *function)
+{
+    if (function->func.arg_count > FUNC_ARGS_DECLARED_MAX ||
+        function->parameter_count > FUNC_ARGS_MAX) {
+        TRY(catalog_require_routines(cx, "a routine with so many parameters"));
+    }
+    if (!user_function_has_other_settings(function)) {
+        return STATUS_OK;
+    }
+    TRY(catalog_require_routines(cx, "a SET clause for anything but search_path"));
+    const struct value row[] = {value_oid(function->func.oid),
+                                catalog_setting_array(cx->arena, function)};
+    return catalog__insert(cx, FUNCTION_CONFIG_OID, row);
 }
 
 enum status
@@ -334,6 +403,7 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
                                           .is_null = function->rows == 0},
     };
     TRY(catalog__insert(cx, RUSTYDB_FUNCTION_OID, row));
+    TRY(put_later_parts(cx, function));
     for (unsigned i = 0; i < function->parameter_count; i++) {
         TRY(references_hold_type(cx, function->parameters[i].type, 0));
     }
@@ -349,5 +419,6 @@ catalog_drop_function(struct sql_context *cx, uint32_t oid)
                     : references_check_others(
                           cx, oid, 0, copy_text(cx, &row[COL_RUSTYDB_FUNCTION_PRONAME])));
     TRY(catalog__drop_securable(cx, oid));
+    TRY(catalog__drop_comments(cx, oid));
     return delete_row(cx, oid);
 }

@@ -12,6 +12,10 @@ MUST_CHECK enum status catalog_find_functions(struct sql_context *cx,
 MUST_CHECK enum status catalog_put_function(struct sql_context *cx,
                                             struct user_function *function);
 MUST_CHECK enum status catalog_drop_function(struct sql_context *cx, uint32_t oid);
+/* 0A000 while a node of release 0.6.0 may come back, which would not know of `what`. */
+MUST_CHECK enum status catalog_require_routines(struct sql_context *cx, const char *what);
+/* pg_proc.proconfig */
+struct value catalog_setting_array(struct arena *arena, const struct user_function *function);
 /* pg_proc.prolang */
 uint32_t catalog_language_of(const struct user_function *function);
 /* pg_proc.proargdefaults: a list of stored expressions; NULL: there is none. */

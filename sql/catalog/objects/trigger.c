@@ -237,15 +237,7 @@ view_triggers(const struct table_def *table, struct sql_context *cx, struct valu
 enum status
 catalog_require_triggers(struct sql_context *cx, const char *what)
 {
-    bool has;
-    TRY(catalog__has_table(cx, RUSTYDB_TRIGGER_OID, &has));
-    if (has) {
-        return STATUS_OK;
-    }
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "%s needs cluster version %s", what, release_text(TRIGGERS_SINCE).text);
-    diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
-    return STATUS_UNSUPPORTED;
+    return catalog__require_table(cx, RUSTYDB_TRIGGER_OID, TRIGGERS_SINCE, what);
 }
 
 static enum status

@@ -405,11 +405,13 @@ MUST_CHECK enum status catalog_constraint_definition(struct sql_context *cx,
 /* ---- COMMENT ON (comment.c) ---- */
 enum comment_class { /* the catalog that the object is in, as pg_description.classoid */
                      COMMENT_ON_TYPE = 1247,
+                     COMMENT_ON_FUNCTION = 1255,
                      COMMENT_ON_RELATION = 1259,
                      COMMENT_ON_ROLE = 1260,
                      COMMENT_ON_DATABASE = 1262,
                      COMMENT_ON_CONSTRAINT = 2606,
                      COMMENT_ON_SCHEMA = 2615,
+                     COMMENT_ON_OPERATOR = 2617,
                      COMMENT_ON_TRIGGER = 2620,
                      COMMENT_ON_POLICY = 3256,
 };

@@ -116,15 +116,7 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
         }
         struct value *v = add_proc(rows, one, (char)one->kind);
         v[COL_PG_PROC_PRONAMESPACE] = value_oid(one->schema);
-        if (one->search_path != NULL) {
-            struct value item =
-                value_text(arena_printf(cx->arena, "search_path=%s", one->search_path));
-            struct array_builder config;
-            array_begin(&config, TYPE_TEXT);
-            array_add(&config, &item);
-            v[COL_PG_PROC_PROCONFIG] =
-                (struct value){.bytes = array_finish(&config, cx->arena)};
-        }
+        v[COL_PG_PROC_PROCONFIG] = catalog_setting_array(cx->arena, one);
         v[COL_PG_PROC_PROSECDEF] = value_bool(one->security_definer);
         TRY(catalog__show_securable(cx, (struct object_ref){ACL_FUNCTION, one->func.oid, 0},
                                     &v[COL_PG_PROC_PROOWNER], &v[COL_PG_PROC_PROACL]));
@@ -161,7 +153,7 @@ static uint32_t
 find_operator(const char *name, const struct type *left, const struct type *right)
 {
     const struct operator_entry *found = builtin_operator_like(
-        &(struct func){.name = name, .arg_count = 2, .args = {left, right}});
+        &(struct func){.name = name, .arg_count = 2, .args = FUNC_TYPES(left, right)});
     return found != NULL ? found->oid : 0;
 }
 

@@ -169,7 +169,7 @@ is_operator(const struct ast_relation *name, const struct type *left, const stru
 {
     const struct func signature = {.name = name->name,
                                    .arg_count = left != NULL ? 2 : 1,
-                                   .args = {left != NULL ? left : right, right}};
+                                   .args = FUNC_TYPES(left != NULL ? left : right, right)};
     return builtin_operator_like(&signature) != NULL && may_be_builtin(name);
 }
 

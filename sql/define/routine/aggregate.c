@@ -13,7 +13,7 @@ static enum status
 find_step(struct sql_context *cx, const struct user_function *function,
           const struct ast_relation *name, bool is_final, struct func *step_out)
 {
-    struct func wanted = user_aggregate_step_signature(function, is_final);
+    struct func wanted = user_aggregate_step_signature(cx->arena, function, is_final);
     wanted.name = name->name;
     TRY(user_aggregate_find_step(cx, name->schema, &wanted, step_out));
     TRY(added_check_function(cx, step_out));
@@ -82,7 +82,7 @@ statement_create_aggregate(struct sql_session *session, struct run *run, struct 
     const struct aggregate *checked;
     TRY(ddl__begin_routine(session, ast, &function));
     if (function.variadic_element != NULL ||
-        function.func.arg_count == FUNC_ARGS_DECLARED_MAX) {
+        function.func.arg_count >= FUNC_ARGS_DECLARED_MAX) {
         return diag_fail(
             cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
             "an aggregate with VARIADIC or more than %d parameters is not supported",

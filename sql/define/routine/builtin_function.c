@@ -7,7 +7,7 @@
 struct builtin_search {
     const struct ast_signature *ast;
     struct func wanted; /* its parameters, unless only the name is given */
-    struct func found;  /* oid 0: none */
+    uint32_t found;     /* 0: none */
     bool is_ambiguous, is_aggregate;
 };
 
@@ -19,8 +19,8 @@ consider(void *arg, const struct builtin_proc *proc)
     struct user_function one = {.func = proc->func};
     if (strcmp(proc->func.name, search->ast->name.name) == 0 &&
         (search->ast->is_name_only || user_function_like(&one, &search->wanted) != NULL)) {
-        search->is_ambiguous |= search->found.oid != 0 && search->found.oid != proc->func.oid;
-        search->found = proc->func;
+        search->is_ambiguous |= search->found != 0 && search->found != proc->func.oid;
+        search->found = proc->func.oid;
         search->is_aggregate = proc->kind == ROUTINE_AGGREGATE;
     }
 }
@@ -33,11 +33,13 @@ find_builtin(struct sql_context *cx, struct builtin_search *search)
         (ast->name.schema != NULL && strcmp(ast->name.schema, "pg_catalog") != 0)) {
         return STATUS_OK;
     }
+    const struct type **args =
+        arena_array(cx->arena, const struct type *, FUNC_ARGS_DECLARED_MAX);
+    search->wanted.args = args;
     search->wanted.arg_count = ast->parameters.count;
     for (unsigned i = 0; i < ast->parameters.count; i++) {
         int32_t ignored;
-        TRY(bind_type_name(cx, &ast->parameters.items[i].type, &search->wanted.args[i],
-                           &ignored));
+        TRY(bind_type_name(cx, &ast->parameters.items[i].type, &args[i], &ignored));
     }
     builtin_procs_each(consider, search);
     return STATUS_OK;
@@ -48,19 +50,20 @@ ddl__find_any_function(struct sql_context *cx, const struct ast_signature *ast,
                        uint32_t *oid_out)
 {
     struct builtin_search builtin = {.ast = ast};
+    struct builtin_proc proc;
     struct user_function *own;
     TRY(find_builtin(cx, &builtin));
-    TRY(ddl__find_function(cx, ast, builtin.found.oid != 0, &own));
-    bool are_rivals =
-        builtin.found.oid != 0 && own != NULL && user_function_like(own, &builtin.found) != own;
+    TRY(ddl__find_function(cx, ast, builtin.found != 0, &own));
+    bool are_rivals = own != NULL && builtin_proc_find(builtin.found, &proc) &&
+                      user_function_like(own, &proc.func) != own;
     if (builtin.is_ambiguous || are_rivals) {
         return ddl__refuse_ambiguous(cx, ast);
     }
-    bool is_own = own != NULL && (builtin.found.oid == 0 || own->hides_builtin);
+    bool is_own = own != NULL && (builtin.found == 0 || own->hides_builtin);
     if (!is_own && builtin.is_aggregate) { /* pg_dump would not find its steps */
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "GRANT or REVOKE on a built-in aggregate is not supported");
     }
-    *oid_out = is_own ? own->func.oid : builtin.found.oid;
+    *oid_out = is_own ? own->func.oid : builtin.found;
     return STATUS_OK;
 }

@@ -93,9 +93,16 @@ read_signature(struct sql_context *cx, const struct ast_signature *ast, const ch
                struct user_function *out)
 {
     unsigned count = ast->parameters.count, input_count = 0;
-    if (count > FUNC_ARGS_MAX) {
-        return unsupported(
-            cx, arena_printf(cx->arena, "with more than %d parameters", FUNC_ARGS_MAX));
+    for (unsigned i = 0; i < count; i++) {
+        input_count += modes == NULL || parameter_is_input((enum parameter_mode)modes[i]);
+    }
+    if (input_count > FUNC_ARGS_MAX) {
+        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_ARGUMENTS,
+                         "functions cannot have more than %d arguments", FUNC_ARGS_MAX);
+    }
+    if (count - input_count > TARGETS_MAX) {
+        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
+                         "functions cannot have more than %u output parameters", TARGETS_MAX);
     }
     struct user_parameter *all = arena_array(cx->arena, struct user_parameter, count + 1);
     for (unsigned i = 0; i < count; i++) {
@@ -106,11 +113,6 @@ read_signature(struct sql_context *cx, const struct ast_signature *ast, const ch
         TRY(one->default_expr == NULL ? STATUS_OK
                                       : read_default(cx, one->default_expr, &all[i]));
         TRY(check_parameter(cx, all, &all[i]));
-        input_count += parameter_is_input(all[i].mode);
-    }
-    if (input_count > FUNC_ARGS_DECLARED_MAX) {
-        return unsupported(cx, arena_printf(cx->arena, "with more than %d input parameters",
-                                            FUNC_ARGS_DECLARED_MAX));
     }
     out->func.name = ast->name.name;
     user_function_set_parameters(out, all, count, cx->arena);
@@ -144,10 +146,6 @@ read_result(struct sql_context *cx, const struct ast_create_function *ast,
                                "a procedure with output parameters is not supported");
     }
     int32_t ignored;
-    if (ast->rows > 0 && !ast->returns_set) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
-                         "ROWS is not applicable when function does not return a set");
-    }
     if (out->output_count == 0) {
         TRY(ast->result.name == NULL
                 ? invalid(cx, "function result type must be specified")
@@ -241,10 +239,9 @@ has_same_name(const struct user_function *a, const struct user_function *b)
     return a->schema == b->schema && strcmp(a->func.name, b->func.name) == 0;
 }
 
-/* A call tells an aggregate from another routine by its name and number of arguments alone. */
-static enum status
-check_namesakes(struct sql_context *cx, const struct user_function *all,
-                const struct user_function *new)
+enum status
+ddl__check_namesakes(struct sql_context *cx, const struct user_function *all,
+                     const struct user_function *new)
 {
     for (const struct user_function *one = all; one != NULL; one = one->next) {
         if (has_same_name(one, new) && one->func.arg_count == new->func.arg_count &&
@@ -269,7 +266,7 @@ find_replaced(struct sql_session *session, bool may_replace, struct user_functio
         old = old->next;
     }
     if (old == NULL) {
-        return check_namesakes(cx, all, function);
+        return ddl__check_namesakes(cx, all, function);
     }
     if (!may_replace) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_FUNCTION,
@@ -326,17 +323,24 @@ check_name(struct sql_context *cx, const struct ast_signature *ast)
 }
 
 enum status
+ddl__place_routine(struct sql_session *session, const struct ast_signature *ast,
+                   uint32_t *schema_out)
+{
+    struct sql_context *cx = session_context(session);
+    TRY(ddl__schema(session, &ast->name, schema_out));
+    return schema_is_temporary(*schema_out) ? unsupported(cx, "in a temporary schema")
+                                            : check_name(cx, ast);
+}
+
+enum status
 ddl__begin_routine(struct sql_session *session, const struct ast_create_function *ast,
                    struct user_function *function_out)
 {
     struct sql_context *cx = session_context(session);
-    *function_out = (struct user_function){.kind = (enum routine_kind)ast->signature.kind,
-                                           .parallel = ast->parallel};
-    TRY(ddl__schema(session, &ast->signature.name, &function_out->schema));
-    if (schema_is_temporary(function_out->schema)) {
-        return unsupported(cx, "in a temporary schema");
-    }
-    TRY(check_name(cx, &ast->signature));
+    *function_out = (struct user_function){
+        .kind = (enum routine_kind)ast->signature.kind,
+        .parallel = ast->options.parallel != 0 ? ast->options.parallel : (char)'u'};
+    TRY(ddl__place_routine(session, &ast->signature, &function_out->schema));
     return read_signature(cx, &ast->signature, ast->modes, function_out);
 }
 
@@ -352,14 +356,9 @@ statement_create_function(struct sql_session *session, struct run *run, struct s
     TRY(ddl__begin_routine(session, ast, &function));
     function.body = ast->body;
     function.is_plpgsql = ast->is_plpgsql;
-    function.cost = ast->cost;
-    function.rows = ast->rows;
-    function.func.strict = ast->strict;
-    function.security_definer = ast->security_definer;
-    function.search_path =
-        ast->search_path == NULL ? NULL : set_statement_text(cx->arena, ast->search_path);
-    function.func.volatility = volatility_of_letter(ast->volatility);
+    function.func.volatility = VOLATILITY_VOLATILE;
     TRY(read_result(cx, ast, &function));
+    TRY(ddl__apply_options(session, &ast->options, &function));
     TRY(access_require(cx, ACL_LANGUAGE, catalog_language_of(&function), RIGHT_USAGE));
     TRY(ddl__store_routine(session, ast->or_replace, &function)); /* the body may call it */
     bool checks =
@@ -367,10 +366,9 @@ statement_create_function(struct sql_session *session, struct run *run, struct s
     return checks ? routine__check(session, &function) : STATUS_OK;
 }
 
-/* "f(integer, text)" */
-static const char *
-written_signature(struct sql_context *cx, const struct ast_signature *ast,
-                  const struct func *func)
+const char *
+ddl__written_signature(struct sql_context *cx, const struct ast_signature *ast,
+                       const struct func *func)
 {
     if (ast->kind == ROUTINE_OPERATOR) {
         const char *left = func->arg_count == 2 ? func->args[0]->sql_name : NULL;
@@ -466,7 +464,7 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
         return STATUS_OK;
     }
     const char *noun = routine_kind_name(ast->kind != 0 ? ast->kind : ROUTINE_FUNCTION);
-    const char *written = written_signature(cx, ast, &wanted.func);
+    const char *written = ddl__written_signature(cx, ast, &wanted.func);
     if (*function_out == NULL && names_builtin(ast) &&
         builtin_proc_is_in_postgres(ast->name.name, wanted.func.args, wanted.func.arg_count)) {
         return refuse_builtin(cx, written);
@@ -483,22 +481,25 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
 }
 
 /* Looks again after each wait, in which the name may have lost its routine or got another. */
-static enum status
-lock_for_drop(struct sql_session *session, const struct ast_signature *ast, bool missing_ok,
-              struct user_function **function_out)
+enum status
+ddl__lock_routine(struct sql_session *session, const struct ast_signature *ast,
+                  enum routine_change change, struct user_function **function_out)
 {
     struct sql_context *cx = session_context(session);
+    bool missing_ok = change == ROUTINE_DROP_IF_EXISTS, drops = change != ROUTINE_ALTER;
     for (uint32_t locked = 0;; locked = (*function_out)->func.oid) {
         TRY(ddl__find_function(cx, ast, missing_ok, function_out));
         const struct user_function *function = *function_out;
         if (function == NULL) {
             return STATUS_OK;
         }
-        TRY(access_require_drop(cx, ACL_FUNCTION, function->func.oid, function->schema));
+        TRY(drops ? access_require_drop(cx, ACL_FUNCTION, function->func.oid, function->schema)
+                  : access_require(cx, ACL_FUNCTION, function->func.oid, RIGHT_OWNER));
         if (function->func.oid == locked) {
             return STATUS_OK;
         }
-        TRY(ddl_lock_object(session, function->func.oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(ddl_lock_object(session, function->func.oid,
+                            drops ? TABLE_LOCK_ACCESS_EXCLUSIVE : TABLE_LOCK_EXCLUSIVE));
     }
 }
 
@@ -509,7 +510,9 @@ ddl__drop_function(struct sql_session *session, const struct ast_drop *statement
     struct sql_context *cx = session_context(session);
     struct user_function *function;
     const char *name;
-    TRY(lock_for_drop(session, &statement->signatures[no], statement->if_exists, &function));
+    TRY(ddl__lock_routine(session, &statement->signatures[no],
+                          statement->if_exists ? ROUTINE_DROP_IF_EXISTS : ROUTINE_DROP,
+                          &function));
     *found_out = function != NULL;
     if (function == NULL) {
         return STATUS_OK;

@@ -19,6 +19,9 @@ MUST_CHECK enum status ddl__drop_function(struct sql_session *session,
 MUST_CHECK enum status ddl__find_any_function(struct sql_context *cx,
                                               const struct ast_signature *ast,
                                               uint32_t *oid_out);
+/* "f(integer, text)", with the name of `ast` and the types of `func`. */
+const char *ddl__written_signature(struct sql_context *cx, const struct ast_signature *ast,
+                                   const struct func *func);
 /* 42725 */
 enum status ddl__refuse_ambiguous(struct sql_context *cx, const struct ast_signature *ast);
 bool ddl__is_builtin_function(const char *name);
@@ -30,4 +33,23 @@ MUST_CHECK enum status ddl__begin_routine(struct sql_session *session,
                                           const struct ast_create_function *ast,
                                           struct user_function *function_out);
 MUST_CHECK enum status ddl__store_routine(struct sql_session *session, bool may_replace,
+                                          struct user_function *function);
+/* Finds the schema for a routine of this name, and checks that it may be made there. */
+MUST_CHECK enum status ddl__place_routine(struct sql_session *session,
+                                          const struct ast_signature *ast,
+                                          uint32_t *schema_out);
+/* A call tells an aggregate from another routine by its name and number of arguments alone, so
+ * `new` must differ in these from those of `all`; else 0A000. */
+MUST_CHECK enum status ddl__check_namesakes(struct sql_context *cx,
+                                            const struct user_function *all,
+                                            const struct user_function *new);
+enum routine_change { ROUTINE_ALTER, ROUTINE_DROP, ROUTINE_DROP_IF_EXISTS };
+/* ddl__find_function() with the privilege and the lock that the change needs. */
+MUST_CHECK enum status ddl__lock_routine(struct sql_session *session,
+                                         const struct ast_signature *ast,
+                                         enum routine_change change,
+                                         struct user_function **function_out);
+/* Changes what the clauses name, and leaves the rest (options.c). */
+MUST_CHECK enum status ddl__apply_options(struct sql_session *session,
+                                          const struct ast_routine_options *ast,
                                           struct user_function *function);

@@ -51,7 +51,7 @@ find_difference(struct sql_context *cx, const struct ast_create_range *ast,
 {
     const struct function_search search = {.schema = ast->difference.schema,
                                            .name = ast->difference.name};
-    const struct func wanted = {.arg_count = 2, .args = {subtype, subtype}};
+    const struct func wanted = {.arg_count = 2, .args = FUNC_TYPES(subtype, subtype)};
     struct user_function *of_users;
     struct func_match match;
     TRY(catalog_find_functions(cx, &search, &of_users));

@@ -202,7 +202,8 @@ find_builtin(struct sql_context *cx, const struct func *wanted, struct func *ste
     *step_out = *match.func;
     step_out->result = match.result;
     step_out->arg_count = wanted->arg_count;
-    memcpy(step_out->args, match.arg_types, wanted->arg_count * sizeof(*match.arg_types));
+    step_out->args = memcpy(arena_array(cx->arena, const struct type *, wanted->arg_count),
+                            match.arg_types, wanted->arg_count * sizeof(*match.arg_types));
     return STATUS_OK;
 }
 
@@ -238,11 +239,14 @@ user_aggregate_find_step(struct sql_context *cx, const char *schema, const struc
 }
 
 struct func
-user_aggregate_step_signature(const struct user_function *function, bool is_final)
+user_aggregate_step_signature(struct arena *arena, const struct user_function *function,
+                              bool is_final)
 {
-    struct func signature = {.arg_count = 1, .args = {function->steps.state_type}};
+    const struct type **args = arena_array(arena, const struct type *, FUNC_ARGS_DECLARED_MAX);
+    struct func signature = {.arg_count = 1, .args = args};
+    args[0] = function->steps.state_type;
     for (unsigned i = 0; !is_final && i < function->func.arg_count; i++) {
-        signature.args[signature.arg_count++] = function->func.args[i];
+        args[signature.arg_count++] = function->func.args[i];
     }
     return signature;
 }
@@ -253,7 +257,7 @@ load_step(struct sql_context *cx, const struct user_function *function, bool is_
           struct func *step_out)
 {
     uint32_t oid = is_final ? function->steps.final : function->steps.transition;
-    struct func wanted = user_aggregate_step_signature(function, is_final);
+    struct func wanted = user_aggregate_step_signature(cx->arena, function, is_final);
     struct builtin_proc builtin;
     struct user_function *own;
     if (builtin_proc_find(oid, &builtin)) {

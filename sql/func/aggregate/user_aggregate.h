@@ -17,7 +17,8 @@ MUST_CHECK enum status user_aggregate_find_step(struct sql_context *cx, const ch
                                                 const struct func *wanted,
                                                 struct func *step_out);
 /* The parameters of the aggregate's transition function, or of its final function. */
-struct func user_aggregate_step_signature(const struct user_function *function, bool is_final);
+struct func user_aggregate_step_signature(struct arena *arena,
+                                          const struct user_function *function, bool is_final);
 MUST_CHECK enum status user_aggregate_prepare(struct sql_context *cx,
                                               const struct user_function *function,
                                               const struct aggregate **aggregate_out);

@@ -106,17 +106,30 @@ append_body(const char *body, const char *tag, struct buf *out)
 }
 
 static void
-append_search_path(const char *path, struct buf *out)
+append_literal(const char *lead, const char *text, struct buf *out)
 {
-    char name[NAME_TEXT_MAX];
-    for (const char *lead = " SET search_path TO '";
-         *path != '\0' && name_list_next(&path, name); lead = "', '") {
-        buf_append_text(out, lead);
-        for (const char *at = name; *at != '\0'; at++) {
-            buf_printf(out, "%c%s", *at, *at == '\'' ? "'" : "");
-        }
+    buf_printf(out, "%s'", lead);
+    for (const char *at = text; *at != '\0'; at++) {
+        buf_printf(out, "%c%s", *at, *at == '\'' ? "'" : "");
     }
-    buf_append_text(out, "'\n");
+    buf_append_text(out, "'");
+}
+
+static void
+append_setting(const struct routine_setting *setting, struct buf *out)
+{
+    const char *list = setting->value;
+    char name[NAME_TEXT_MAX];
+    buf_append_text(out, " SET ");
+    identifier_quote(slice_from_text(setting->name), out);
+    if (strcmp(setting->name, "search_path") != 0 || *list == '\0') {
+        append_literal(" TO ", setting->value, out);
+        list = "";
+    }
+    for (const char *lead = " TO "; *list != '\0' && name_list_next(&list, name); lead = ", ") {
+        append_literal(lead, name, out);
+    }
+    buf_append_text(out, "\n");
 }
 
 static enum status
@@ -154,8 +167,8 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
         buf_printf(out, " ROWS %g", (double)proc->rows);
     }
     buf_append_text(out, out->size > before ? "\n" : "");
-    if (proc->search_path != NULL) {
-        append_search_path(proc->search_path, out);
+    for (unsigned i = 0; i < proc->setting_count; i++) {
+        append_setting(&proc->settings[i], out);
     }
     buf_append_text(out, "AS ");
     append_body(proc->body, is_procedure ? "$procedure" : "$function", out);

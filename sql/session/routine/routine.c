@@ -74,12 +74,35 @@ enter(struct sql_context *cx, const struct sql_context *caller, const struct rou
 {
     const struct user_function *function = routine->function;
     cx->acting =
-        (struct acting){.role = routine->owner != 0 ? routine->owner : caller->acting.role};
+        (struct acting){.role = routine->owner != 0 ? routine->owner : caller->acting.role,
+                        .is_definer = caller->acting.role == 0 || caller->acting.is_definer};
     cx->search_path =
         function->search_path != NULL ? &function->search_path : caller->search_path;
     cx->diag = caller->diag;
     cx->refilled = caller->refilled;
     cx->trigger_depth = caller->trigger_depth;
+}
+
+/* After enter(), which has given the search path and the role that must be allowed to set the
+ * others. settings_end_call() undoes it. */
+static enum status
+take_settings(struct sql_context *cx, struct routine *routine, struct settings_call *call_out)
+{
+    const struct user_function *function = routine->function;
+    *call_out = (struct settings_call){0};
+    if (!user_function_has_other_settings(function)) {
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < function->setting_count; i++) {
+        const char *name = function->settings[i].name;
+        bool may = !session_is_superuser_setting(name) || strchr(name, '.') != NULL;
+        TRY(may ? STATUS_OK : access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &may));
+        if (!may) {
+            return access_deny(cx, "permission denied to set parameter \"%s\"", name);
+        }
+    }
+    return settings_begin_call(&cx->session->settings, function->settings,
+                               function->setting_count, &routine->detour, call_out, cx->diag);
 }
 
 /* Undoes enter(), and what statements have done to the context since. */
@@ -107,8 +130,13 @@ read_body(struct sql_context *caller, struct routine *routine)
     const struct sql_context before = session->cx;
     enter(&session->cx, caller, routine);
     session->cx.arena = &routine->arena;
-    enum status status = function->is_plpgsql ? plpgsql_read(session, routine)
-                                              : routine_sql__read(session, routine);
+    struct settings_call settings;
+    enum status status = take_settings(&session->cx, routine, &settings);
+    if (status == STATUS_OK) {
+        status = function->is_plpgsql ? plpgsql_read(session, routine)
+                                      : routine_sql__read(session, routine);
+    }
+    settings_end_call(&session->settings, &settings);
     leave(&session->cx, &before);
     return status;
 }
@@ -265,8 +293,11 @@ visit(struct sql_context *caller, struct routine_call *call,
     session->cx.trigger = call->trigger;
     session->cx.trigger_depth += call->trigger != NULL;
     saved_context__save(session, &call->saved);
-    enum status status = look_as_queued(call);
+    struct settings_call settings;
+    enum status status = take_settings(&session->cx, call->routine, &settings);
+    status = status == STATUS_OK ? look_as_queued(call) : status;
     status = status == STATUS_OK ? body(call) : status;
+    settings_end_call(&session->settings, &settings);
     saved_context__restore(session, &call->saved);
     leave(&session->cx, &call->outer_cx);
     session->routines.call = call->outer;
@@ -426,7 +457,7 @@ statement_call(struct sql_session *session, struct run *run, struct sql_sink *si
                struct sql_result *result)
 {
     UNUSED(sink);
-    struct value values[FUNC_ARGS_DECLARED_MAX + 1] = {0}, ignored;
+    struct value *values = arena_array(run->cx.arena, struct value, FUNC_ARGS_MAX + 1), ignored;
     TRY(read_arguments(session, run, result, values));
     struct func_call call = {.cx = &session->cx, .arena = run->cx.arena};
     for (unsigned i = 0; i < run->unit->column_count; i++) {

@@ -31,6 +31,7 @@ struct routine {
     struct pl_program *program; /* NULL: the language is SQL, and the body is the only text */
     /* what it was read for */
     uint64_t catalog, meaning_changes;
+    uint64_t detour; /* for settings_begin_call() */
     uint32_t caller;
     struct object_id table;  /* whose triggers call it, or that trigger; else 0 */
     const char *search_path; /* the caller's */

@@ -109,7 +109,8 @@ is_one_expression(const struct routine *routine)
 {
     const struct sql_prepared *body = body_of(routine);
     const struct ast_statement *first = body->statements[0].ast;
-    return body->count == 1 && first->kind == AST_SELECT && first->select.from.count == 0 &&
+    return !routine->function->security_definer && routine->function->setting_count == 0 &&
+           body->count == 1 && first->kind == AST_SELECT && first->select.from.count == 0 &&
            first->select.with.count == 0 && routine->function->kind == ROUTINE_FUNCTION;
 }
 

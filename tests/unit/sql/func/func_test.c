@@ -184,7 +184,7 @@ func__extreme_arguments__answer_or_fail(void **state)
         const struct type *left = extremes[rng_below(&rng, ARRAY_SIZE(extremes))].type;
         const struct type *right = extremes[rng_below(&rng, ARRAY_SIZE(extremes))].type;
         struct func any = {.arg_count = 1 + (unsigned)rng_below(&rng, 2),
-                           .args = {left, right}};
+                           .args = FUNC_TYPES(left, right)};
         call_at_extremes(&cx, &any, signs[rng_below(&rng, ARRAY_SIZE(signs))], &rng);
         arena_reset(&arena);
     }

@@ -1,0 +1,74 @@
+/* alter_routine.c: ALTER and COMMENT of functions, procedures, aggregates and operators. Views
+ * and other definitions know a routine by its oid, so they follow a new name or schema.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/common.h"
+#include "sql/define/routine/function.h"
+#include "sql/session/statements.h"
+
+static enum status
+move(struct sql_session *session, const struct ast_create_function *ast,
+     struct user_function *function)
+{
+    struct sql_context *cx = session_context(session);
+    struct user_function *namesakes;
+    uint32_t schema = function->schema;
+    const struct ast_signature to = {
+        .name = {.schema = ast->new_schema != NULL ? ast->new_schema : function->schema_name,
+                 .name = ast->new_name != NULL ? ast->new_name : function->func.name},
+        .kind = (char)function->kind};
+    TRY(ddl__place_routine(session, &to, &function->schema));
+    if (ast->new_schema != NULL && function->schema == schema) {
+        return STATUS_OK;
+    }
+    function->func.name = to.name.name;
+    const struct function_search search = {.schema = to.name.schema,
+                                           .name = to.name.name,
+                                           .of_operators = function->kind == ROUTINE_OPERATOR};
+    TRY(catalog_find_functions(cx, &search, &namesakes));
+    const struct user_function *same = user_function_like(namesakes, &function->func);
+    if (same == NULL) {
+        return ddl__check_namesakes(cx, namesakes, function);
+    }
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_FUNCTION,
+                     "%s %s already exists in schema \"%s\"",
+                     search.of_operators ? "operator" : "function",
+                     ddl__written_signature(cx, &to, &same->func), to.name.schema);
+}
+
+enum status
+statement_alter_routine(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                        struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_create_function *ast = &run->compiled->ast->create_function;
+    struct sql_context *cx = session_context(session);
+    struct user_function *function;
+    TRY(ddl__lock_routine(session, &ast->signature, ROUTINE_ALTER, &function));
+    if (ast->new_name != NULL || ast->new_schema != NULL) {
+        TRY(move(session, ast, function));
+    } else if (function->kind == ROUTINE_AGGREGATE) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "\"%s\" is an aggregate function", function->func.name);
+    } else {
+        TRY(ddl__apply_options(session, &ast->options, function));
+    }
+    return catalog_put_function(cx, function);
+}
+
+enum status
+statement_comment_routine(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                          struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_create_function *ast = &run->compiled->ast->create_function;
+    struct sql_context *cx = session_context(session);
+    struct user_function *function;
+    TRY(ddl__lock_routine(session, &ast->signature, ROUTINE_ALTER, &function));
+    TRY(catalog_require_routines(cx, "COMMENT on a routine or an operator"));
+    const struct comment_place place = {
+        function->func.oid,
+        function->kind == ROUTINE_OPERATOR ? COMMENT_ON_OPERATOR : COMMENT_ON_FUNCTION, 0};
+    return catalog_set_comment(cx, &place, ast->comment);
+}

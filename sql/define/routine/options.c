@@ -1,0 +1,135 @@
+/* options.c: the clauses that CREATE and ALTER of a function or procedure share.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/define/common.h"
+#include "sql/define/routine/function.h"
+#include "sql/session/statements.h"
+#include "sql/settings/settings.h"
+
+#include <strings.h>
+
+/* As in PostgreSQL, only a superuser stores the value of a custom setting. */
+static enum status
+may_store(struct sql_context *cx, const char *name, bool *may_out)
+{
+    *may_out = !session_is_superuser_setting(name) && strchr(name, '.') == NULL;
+    return *may_out ? STATUS_OK
+                    : access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, may_out);
+}
+
+/* Gives the name and the value of a SET or RESET clause; a NULL value removes the setting. */
+static enum status
+read_setting(struct sql_session *session, const struct ast_set *ast,
+             struct routine_setting *setting_out)
+{
+    struct sql_context *cx = session_context(session);
+    struct settings *settings = session_settings(session);
+    size_t mark = settings_mark(settings);
+    const char *value = NULL;
+    bool may;
+    TRY(may_store(cx, ast->name, &may));
+    if (!may) {
+        return access_deny(cx, "permission denied to set parameter \"%s\"", ast->name);
+    }
+    if (ast->kind == AST_SET_VALUE) {
+        value = set_statement_text(cx->arena, ast);
+    } else if (ast->kind == AST_SET_CURRENT) {
+        value = settings_get(settings, ast->name);
+        value = value == NULL ? NULL : arena_strdup(cx->arena, value);
+    } else if (ast->kind != AST_SET_DEFAULT && ast->kind != AST_SET_RESET) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "this form of SET for a routine is not supported");
+    }
+    if (settings_role_id(ast->name) != SETTING_COUNT) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "SET %s for a routine is not supported", ast->name);
+    }
+    TRY(settings_set(settings, ast->name, value, true, true, cx->diag)); /* a trial */
+    settings_rollback(settings, mark);
+    *setting_out = (struct routine_setting){
+        arena_strdup(cx->arena, settings_name(settings, ast->name)), value};
+    return STATUS_OK;
+}
+
+/* A setting that the list has already keeps its place. */
+static void
+put_setting(struct routine_setting *list, unsigned *count_io, struct routine_setting setting)
+{
+    unsigned no = 0;
+    while (no < *count_io && strcasecmp(list[no].name, setting.name) != 0) {
+        no++;
+    }
+    if (setting.value != NULL) {
+        *count_io += no == *count_io;
+        list[no] = setting;
+    } else if (no < *count_io) {
+        --*count_io;
+        memmove(&list[no], &list[no + 1], (*count_io - no) * sizeof(*list));
+    }
+}
+
+static enum status
+reset_all(struct sql_context *cx, struct routine_setting *list, unsigned *count_io)
+{
+    unsigned kept = 0;
+    for (unsigned i = 0; i < *count_io; i++) {
+        bool may;
+        TRY(may_store(cx, list[i].name, &may));
+        list[kept] = list[i];
+        kept += !may;
+    }
+    *count_io = kept;
+    return STATUS_OK;
+}
+
+static enum status
+apply_settings(struct sql_session *session, const struct ast_routine_options *ast,
+               struct user_function *function)
+{
+    struct sql_context *cx = session_context(session);
+    unsigned count = function->setting_count;
+    struct routine_setting *list =
+        arena_array(cx->arena, struct routine_setting, count + ast->set_count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        list[i] = function->settings[i];
+    }
+    for (unsigned i = 0; i < ast->set_count; i++) {
+        struct routine_setting setting = {0};
+        if (ast->sets[i].kind == AST_SET_RESET_ALL) {
+            TRY(reset_all(cx, list, &count));
+            continue;
+        }
+        TRY(read_setting(session, &ast->sets[i], &setting));
+        put_setting(list, &count, setting);
+    }
+    user_function_set_settings(function, list, count);
+    return STATUS_OK;
+}
+
+enum status
+ddl__apply_options(struct sql_session *session, const struct ast_routine_options *ast,
+                   struct user_function *function)
+{
+    struct sql_context *cx = session_context(session);
+    if (function->kind == ROUTINE_PROCEDURE && ast->function_only_at != 0) {
+        diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
+                  "invalid attribute in procedure definition");
+        diag_position(cx->diag, ast->function_only_at);
+        return STATUS_INVALID;
+    }
+    if (ast->rows > 0 && !function->returns_set) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "ROWS is not applicable when function does not return a set");
+    }
+    if (ast->volatility != 0) {
+        function->func.volatility = volatility_of_letter(ast->volatility);
+    }
+    if (ast->parallel != 0) {
+        function->parallel = ast->parallel;
+    }
+    function->func.strict = ast->has_strict ? ast->strict : function->func.strict;
+    function->security_definer =
+        ast->has_security ? ast->security_definer : function->security_definer;
+    function->cost = ast->cost > 0 ? ast->cost : function->cost;
+    function->rows = ast->rows > 0 ? ast->rows : function->rows;
+    return apply_settings(session, ast, function);
+}
