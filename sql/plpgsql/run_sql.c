@@ -5,6 +5,9 @@
 #include "sql/plpgsql/frame.h"
 #include "sql/types/record.h"
 
+#define FETCH_FIRST 10U /* rows that a FOR loop reads ahead, as in PostgreSQL */
+#define FETCH_NEXT 50U
+
 static struct value
 copy_value(struct pl_frame *f, const struct type *type, struct value value)
 {
@@ -298,6 +301,64 @@ take_batch(struct pl_frame *f, struct pl_rows *rows, const struct routine_query 
     return STATUS_OK;
 }
 
+/* The rows that a FOR loop has read, and where the query stands. */
+struct fetch {
+    struct routine_query *query;
+    struct batch *batch;
+    unsigned next_row; /* of `batch` */
+    bool has_ended;
+    unsigned count;
+    struct typed_value *rows;
+};
+
+static enum status
+fetch_rows(struct pl_frame *f, struct fetch *fetch, unsigned wanted)
+{
+    const size_t limit_bytes = f->cx->memory_limit_bytes;
+    fetch->rows = arena_array(&f->scratch, struct typed_value, wanted);
+    for (fetch->count = 0; fetch->count < wanted; fetch->count++) {
+        if (fetch->count > 0 && limit_bytes != 0 && f->scratch.used_bytes > limit_bytes / 4) {
+            break; /* the body needs room, too */
+        }
+        if (fetch->batch == NULL || fetch->next_row == fetch->batch->row_count) {
+            fetch->next_row = 0;
+            TRY(routine_query__next(fetch->query, &fetch->batch));
+        }
+        if (fetch->batch == NULL) {
+            fetch->has_ended = true;
+            break;
+        }
+        TRY(make_row(f, fetch->query, fetch->batch, fetch->next_row++,
+                     &fetch->rows[fetch->count]));
+    }
+    return STATUS_OK;
+}
+
+/* The locks and effects of a query are as far ahead of the loop as in PostgreSQL, which reads
+ * single rows where a routine could commit. */
+static enum status
+take_fetches(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
+             const char *text)
+{
+    const bool reads_ahead = !routine_is_outside_block(f->call);
+    struct fetch fetch = {.query = query};
+    while (!rows->is_done && !fetch.has_ended) {
+        struct arena_mark mark = arena_mark(&f->scratch);
+        unsigned wanted = rows->taken_count == 0 ? FETCH_FIRST : FETCH_NEXT;
+        TRY(name_statement(f, fetch_rows(f, &fetch, reads_ahead ? wanted : 1), "SQL statement",
+                           text));
+        for (unsigned i = 0; !rows->is_done && i < fetch.count; i++) {
+            struct arena_mark round = arena_mark(&f->scratch);
+            fetch.rows[i].collated = rows->collated;
+            TRY(rows->take(f, rows, fetch.rows[i]));
+            rows->taken_count++;
+            arena_rewind(&f->scratch, round);
+        }
+        arena_rewind(&f->scratch, mark);
+    }
+    return STATUS_OK;
+}
+
 /* A query that only reads ends with the last row that is wanted, unless EXECUTE runs it. */
 static enum status
 take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
@@ -309,7 +370,13 @@ take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
     rows->is_done = false;
     rows->collated = collations_of_rows(f, rows->statement, query);
     bool runs_to_end = rows->changes || rows->statement->kind == PL_EXECUTE;
-    for (struct batch *batch; !rows->is_done || runs_to_end;) {
+    bool is_paced = false;
+    if (rows->take != NULL &&
+        (rows->statement->kind == PL_FOR_QUERY || rows->statement->kind == PL_FOR_EXECUTE)) {
+        TRY(routine_query__pace(query, &is_paced));
+    }
+    TRY(is_paced ? take_fetches(f, rows, query, text) : STATUS_OK);
+    for (struct batch *batch; !is_paced && (!rows->is_done || runs_to_end);) {
         TRY(name_statement(f, routine_query__next(query, &batch), "SQL statement", text));
         if (batch == NULL) {
             break;

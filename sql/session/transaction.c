@@ -611,13 +611,19 @@ sql_commit_finish(struct sql_session *session, struct sql_sink *sink, struct sql
 }
 
 bool
-session_in_block(const struct sql_session *session)
+session_client_in_block(const struct sql_session *session)
 {
     const struct sql_script *script = &session->script;
-    return session->transaction.block == BLOCK_OPEN || session->routines.call != NULL ||
-           session->runs_executed || session->transaction.executed.is_pending ||
+    return session->transaction.block == BLOCK_OPEN || session->runs_executed ||
+           session->transaction.executed.is_pending ||
            (session->transaction.block == BLOCK_IMPLICIT && script->open &&
             script->prepared->count > 1);
+}
+
+bool
+session_in_block(const struct sql_session *session)
+{
+    return session->routines.call != NULL || session_client_in_block(session);
 }
 
 enum status

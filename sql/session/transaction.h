@@ -21,6 +21,8 @@ bool session_is_repeatable_read(const struct sql_session *session);
 /* Returns whether the transaction may have several statements: it is a block, a text of more
  * than one statement, or the call of a routine. */
 bool session_in_block(const struct sql_session *session);
+/* The same for the client's statement, whatever routines it runs. */
+bool session_client_in_block(const struct sql_session *session);
 /* Fails with 25001 if session_in_block(). `what` is the name in the message. */
 MUST_CHECK enum status session_forbid_block(struct sql_session *session, const char *what,
                                             struct diag *diag);

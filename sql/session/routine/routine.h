@@ -77,6 +77,8 @@ MUST_CHECK enum status routine__give(struct routine_call *call, const struct val
 void routine__add_context(struct diag *diag, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Returns whether the running statement belongs to a routine. */
 bool routine_is_running(const struct sql_session *session);
+/* Is it a DO or CALL outside a transaction block, with only such calls around it? */
+bool routine_is_outside_block(const struct routine_call *call);
 /* Returns the arena for the texts of a raised error, which outlives the call that raises it.
  * The caller resets the arena first, because only the last error is kept. */
 struct arena *routine_error_arena(struct sql_session *session);
@@ -104,6 +106,9 @@ struct routine_query {
 MUST_CHECK enum status routine_query__check_tables(const struct routine_call *call,
                                                    struct sql_context *cx,
                                                    const struct plan *plan);
+/* Makes an open query lock rows and call volatile functions only for the rows that are asked
+ * for. *is_paced_out is false if it does neither. */
+MUST_CHECK enum status routine_query__pace(struct routine_query *query, bool *is_paced_out);
 /* `params` have the types of compiled->params, and stay as they are until the query is closed.
  * It must be closed after a failure, too. */
 MUST_CHECK enum status routine_query__open(struct routine_query *query,

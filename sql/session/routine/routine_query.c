@@ -292,6 +292,31 @@ routine_query__open(struct routine_query *query, struct routine_call *call,
 }
 
 enum status
+routine_query__pace(struct routine_query *query, bool *is_paced_out)
+{
+    struct run *run = &query->run;
+    *is_paced_out = false;
+    if (run->execution == NULL || routine_query__changes_rows(query)) {
+        return STATUS_OK;
+    }
+    run->cx.diag = query->call->session->cx.diag;
+    TRY(run_pace(run));
+    *is_paced_out = run->is_paced || !run->unit->query->reads_only;
+    return STATUS_OK;
+}
+
+bool
+routine_is_outside_block(const struct routine_call *call)
+{
+    bool is_outside = !session_client_in_block(call->session);
+    for (; is_outside && call != NULL; call = call->outer) {
+        const struct user_function *function = call->routine->function;
+        is_outside = function->func.oid == 0 || function->kind == ROUTINE_PROCEDURE;
+    }
+    return is_outside;
+}
+
+enum status
 routine_query__next(struct routine_query *query, struct batch **batch_out)
 {
     *batch_out = NULL;
