@@ -15,16 +15,29 @@
 #define RANGE_OF_ROW 0.005 /* the same if the outer row of a loop gives both */
 #define FLAG_UNKNOWN 0.5   /* IS NULL or a boolean, without statistics */
 
+static bool
+has_statistics(const struct table_def *table)
+{
+    bool has = false;
+    for (unsigned i = 0; !has && i < table->column_count; i++) {
+        has = table->columns[i].stats != NULL;
+    }
+    return has;
+}
+
+/* A count without statistics is from VACUUM or CREATE INDEX, or of a table that was empty. Such
+ * a table may be filled since. */
 double
 access__table_rows(struct planner *pl, const struct table_def *table)
 {
-    if (table->row_count >= 0) {
+    if (table->row_count >= 0 &&
+        (table->partitioning != NULL || table->as_of != NULL || has_statistics(table))) {
         return MAX(table->row_count, 1.0);
     }
     struct object_size size = {0};
     if (table->view_rows == NULL && pl->cx->store != NULL &&
         object_size(pl->cx->store, table->id, &size, NULL) == STATUS_OK) {
-        return MAX((double)size.live_rows, ROWS_UNKNOWN);
+        return MAX((double)size.live_rows, table->row_count == 0 ? 1.0 : ROWS_UNKNOWN);
     }
     return ROWS_UNKNOWN;
 }

@@ -375,7 +375,7 @@ MUST_CHECK enum status catalog_default_users(struct sql_context *cx, struct obje
 MUST_CHECK enum status catalog_read_sequence(struct sql_context *cx, struct object_id sequence,
                                              const struct type **type_out,
                                              struct sequence_definition *definition_out);
-/* pg_class.reltuples and relpages of a table: ANALYZE. */
+/* pg_class.reltuples and relpages of a table: ANALYZE, VACUUM and CREATE INDEX. */
 MUST_CHECK enum status catalog_set_counts(struct sql_context *cx, struct object_id table,
                                           double rows, int32_t pages);
 

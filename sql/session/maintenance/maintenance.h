@@ -74,5 +74,10 @@ void maintenance_open_way_back(struct sql_session *session);
 /* Another statement joins the transaction. */
 void maintenance_close_way_back(struct sql_session *session);
 
+/* Sets reltuples and relpages of a locked table that has got an index, unless another
+ * transaction holds its row of pg_class. As in PostgreSQL, a new, empty table stays at -1. */
+MUST_CHECK enum status maintenance_count_indexed(struct sql_session *session,
+                                                 const struct table_def *table);
+
 /* The name as it was written, for the target of a job. */
 const char *maintenance_name(struct arena *arena, const struct ast_relation *relation);

@@ -84,20 +84,35 @@ lock_or_skip(struct sql_session *session, struct object_id id, bool skips_locked
 
 /* A GRANT holds the table's row of pg_class without a lock on the table. */
 static enum status
-set_counts(const struct analyzing *a, const struct table_def *table, double rows, int32_t pages)
+try_set_counts(struct sql_session *session, const struct table_def *table, uint64_t rows,
+               bool waits, bool *is_set_out)
 {
-    struct sql_context *cx = &a->session->cx;
-    int64_t own_ns = a->session->settings.lock_timeout_ns;
-    txn_set_lock_timeout(cx->txn, a->skips_locked ? 1 : own_ns);
-    enum status status = catalog_set_counts(cx, table->id, rows, pages);
+    struct sql_context *cx = &session->cx;
+    int64_t own_ns = session->settings.lock_timeout_ns;
+    int32_t pages = table->partitioning != NULL
+                        ? -1
+                        : (int32_t)MIN(pages_of(cx, table), (uint64_t)INT32_MAX);
+    txn_set_lock_timeout(cx->txn, waits ? own_ns : 1);
+    enum status status = catalog_set_counts(cx, table->id, (double)rows, pages);
     txn_set_lock_timeout(cx->txn, own_ns);
-    if (status == STATUS_OK || !a->skips_locked ||
-        strcmp(cx->diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) != 0) {
+    *is_set_out = status == STATUS_OK;
+    if (*is_set_out || waits || strcmp(cx->diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) != 0) {
         return status;
     }
     diag_clear(cx->diag);
-    warn_of_skip(a->session, "the row count", table->name);
     return STATUS_OK;
+}
+
+enum status
+maintenance_count_indexed(struct sql_session *session, const struct table_def *table)
+{
+    const uint64_t rows = table_size(session->cx.txn, table->id).live_rows;
+    bool is_set;
+    if (table->partitioning != NULL || (rows == 0 && table->row_count < 0) ||
+        (float)rows == (float)table->row_count) {
+        return STATUS_OK;
+    }
+    return try_set_counts(session, table, rows, false, &is_set);
 }
 
 /* The table, which is locked, and its partitions. Those may change until they are locked.
@@ -156,8 +171,12 @@ analyze_tree(const struct analyzing *a, const struct partition_tree *tree, const
     }
     accounting_note_analyze(cx->engine->accounting, cx->database_id, table->id,
                             a->session->is_of_node);
-    return set_counts(a, table, (double)rows,
-                      is_parent ? -1 : (int32_t)MIN(pages_of(cx, table), (uint64_t)INT32_MAX));
+    bool is_set;
+    TRY(try_set_counts(a->session, table, rows, !a->skips_locked, &is_set));
+    if (!is_set) {
+        warn_of_skip(a->session, "the row count", table->name);
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -527,6 +546,41 @@ announce_tables(struct sql_session *session, const struct buf *tasks)
     return STATUS_OK;
 }
 
+/* VACUUM waits for no lock, so a table whose definition is being changed keeps its counts. */
+static enum status
+count_vacuumed(struct sql_session *session, struct object_id id)
+{
+    struct sql_context *cx = &session->cx;
+    const struct table_def *table;
+    bool is_set;
+    enum status status =
+        table_lock(cx->txn, id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE, LOCK_NOWAIT, cx->diag);
+    if (status != STATUS_OK && strcmp(cx->diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) == 0) {
+        diag_clear(cx->diag);
+        return STATUS_OK;
+    }
+    TRY(status);
+    TRY(session_refresh_latest(session, cx->diag));
+    TRY(catalog_find_table_by_id(cx, id, &table));
+    txn_grant_reserve(cx->txn); /* VACUUM must run on a full disk */
+    return table == NULL ? STATUS_OK
+                         : try_set_counts(session, table, table_size(cx->txn, id).live_rows,
+                                          false, &is_set);
+}
+
+/* The counts are committed before the work on each node, which no switchover waits for. */
+static enum status
+count_tables(struct sql_session *session, const struct buf *tasks)
+{
+    for (unsigned i = 0; i < task_count(tasks); i++) {
+        const struct task task = task_at(tasks, i);
+        TRY(task.is_parent || task.table.v < CATALOG_OBJECT_ID_END
+                ? STATUS_OK
+                : count_vacuumed(session, task.table));
+    }
+    return STATUS_OK;
+}
+
 static enum status
 vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf *tasks)
 {
@@ -553,6 +607,7 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
     if (options.full && task_count(tasks) > 0) { /* it costs every node a checkpoint */
         maintenance_add(m, (struct work){.kind = WORK_RELEASE_SPACE});
     }
+    TRY(options.analyze ? STATUS_OK : count_tables(session, tasks));
     TRY(maintenance_commit(m)); /* the statement's own snapshot would hold dead rows back */
     TRY(maintenance_on_each_node(m));
     const struct analyzing a = {session, options.verbose, options.skips_locked, m, true};

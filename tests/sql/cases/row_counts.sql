@@ -1,0 +1,24 @@
+-- VACUUM and a new index count the rows of a table.
+CREATE TABLE t (k int PRIMARY KEY, n int) WITH (autovacuum_enabled = off);
+CREATE VIEW counts AS SELECT reltuples, relpages > 0 AS has_pages FROM pg_class WHERE relname = 't';
+CREATE INDEX ON t (n);
+TABLE counts;
+INSERT INTO t SELECT g, g FROM generate_series(1, 100) g;
+VACUUM t;
+TABLE counts;
+DELETE FROM t WHERE k > 90;
+CREATE INDEX ON t (n) WHERE n < 5;
+TABLE counts;
+DELETE FROM t WHERE k > 80;
+ALTER TABLE t ADD UNIQUE (n);
+TABLE counts;
+DELETE FROM t WHERE k > 70;
+CREATE INDEX CONCURRENTLY ON t (n, k);
+TABLE counts;
+DELETE FROM t WHERE k > 60;
+SET default_transaction_read_only = on;
+VACUUM FULL t;
+RESET default_transaction_read_only;
+TABLE counts;
+DROP VIEW counts;
+DROP TABLE t;
