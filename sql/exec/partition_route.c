@@ -342,7 +342,8 @@ partition_router__admits(struct partition_router *router, bool *admits_out)
     struct value key[PARTITION_KEYS_MAX];
     *admits_out = true;
     TRY(enter(router, router->writer->table->id, NULL, &router->root));
-    for (struct route *route = router->root; *admits_out && route->table->parent.v != 0;
+    for (struct route *route = router->root;
+         *admits_out && route->table->parent.v != 0 && !table_is_parted(route->table);
          route = route->parent) {
         TRY(enter(router, route->table->parent, NULL, &route->parent));
         TRY(compute_key(route->parent, key));

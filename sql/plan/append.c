@@ -59,6 +59,11 @@ find_leaves(const struct scan_request *request, const struct table_def *table,
         if (!kept[i] || !partition_is_read(cx, &p->partitions[i])) {
             continue;
         }
+        if (p->partitions[i].is_parted) { /* the snapshot is older than the detach */
+            return diag_fail(
+                cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                "could not serialize access due to a concurrent change of definitions");
+        }
         TRY(catalog_table_by_id(cx, p->partitions[i].table, &partition));
         plan__lock_table(request->pl, partition->id,
                          plan__lock_mode(request->pl, request->range_no));

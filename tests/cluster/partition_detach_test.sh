@@ -52,11 +52,9 @@ equal "the client's error" 08007 "$(cat "$DIR/outcome")"
 wait_for 20 is_pending
 equal "detaching" 11 "$(must "$replica" "$KEYS")"
 equal "the key guards the partition" 23503 "$(sqlstate_of "$replica" "DELETE FROM r WHERE id = 1")"
-must "$replica" "UPDATE r SET id = 5 WHERE id = 1; ALTER TABLE t OWNER TO postgres"
-for change in "ALTER TABLE t ADD note text" "ALTER TABLE t RENAME k TO n" "CREATE INDEX ON t (k)"; do
-    equal "$change" 0A000 "$(sqlstate_of "$replica" "$change")"
-done
-must "$replica" "ALTER TABLE t DETACH PARTITION low FINALIZE; ALTER TABLE t ADD note text"
+must "$replica" "UPDATE r SET id = 5 WHERE id = 1; ALTER TABLE t ADD note text"
+equal "its own key guards it" 23503 "$(sqlstate_of "$replica" "DELETE FROM r WHERE id = 5")"
+must "$replica" "ALTER TABLE t DETACH PARTITION low FINALIZE"
 equal "a cursor over the parent" 0A000 "$(sqlstate_of "$replica" "BEGIN; DECLARE c CURSOR FOR SELECT k FROM t; FETCH c; DELETE FROM middle WHERE CURRENT OF c")"
 
 up_again

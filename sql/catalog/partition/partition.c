@@ -105,11 +105,23 @@ read_bound(const struct partitioning *p, const char *text, struct arena *arena,
 }
 
 static bool
+has_mark(struct slice text, const char *mark)
+{
+    const size_t size = strlen(mark);
+    return text.size > size && memcmp(text.data + text.size - size, mark, size) == 0;
+}
+
+static bool
 says_detaching(struct slice text)
 {
-    const size_t size = strlen(PARTITION_DETACHING_MARK);
-    return text.size > size &&
-           memcmp(text.data + text.size - size, PARTITION_DETACHING_MARK, size) == 0;
+    return has_mark(text, PARTITION_DETACHING_MARK);
+}
+
+bool
+table_is_parted(const struct table_def *table)
+{
+    return table->bound != NULL &&
+           has_mark(slice_from_text(table->bound), PARTITION_PARTED_MARK);
 }
 
 bool
@@ -199,6 +211,7 @@ load_bounds(struct sql_context *cx, struct cached_table *table, const struct buf
         read_bound(p, arena_strndup(cx->arena, text.data, text.size), &table->arena, partition);
         partition->is_partitioned = row[COL_PG_CLASS_RELKIND].b != catalog__kind_of(row);
         partition->is_detaching = says_detaching(text);
+        partition->is_parted = has_mark(text, PARTITION_PARTED_MARK);
         if (partition->is_detaching) {
             TRY(snapshot_shows_detaching(cx, partition->table, &partition->has_left));
         }
@@ -315,20 +328,21 @@ catalog_staying_tree(struct sql_context *cx, const struct table_def *table,
 }
 
 /* Constraints go by the newest state. No row may come to refer to a partition that is being
- * detached, but the parent's foreign keys guard that partition's own rows until it is free. */
+ * detached, but the parent's foreign keys guard its own rows until it is parted. */
 bool
 partition_is_read(const struct sql_context *cx, const struct partition *partition)
 {
     return !partition->is_detaching ||
-           (cx->acting.exempt[0] != 0 ? !cx->acting.finds_keys : !partition->has_left);
+           (cx->acting.exempt[0] != 0 ? !cx->acting.finds_keys && !partition->is_parted
+                                      : !partition->has_left);
 }
 
 /* As in PostgreSQL, REPEATABLE READ still writes to a partition that it does not read. */
 bool
 partition_takes_rows(const struct sql_context *cx, const struct partition *partition)
 {
-    return partition_is_read(cx, partition) ||
-           txn_isolation(cx->txn) == ISOLATION_REPEATABLE_READ;
+    return !partition->is_parted && (partition_is_read(cx, partition) ||
+                                     txn_isolation(cx->txn) == ISOLATION_REPEATABLE_READ);
 }
 
 const struct index_def *

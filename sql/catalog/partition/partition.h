@@ -23,6 +23,7 @@
 #define PARTITION_NONE (-1)
 #define PARTITION_MARKS_SINCE RELEASE_NUMBER(0, 6, 1) /* earlier releases ignore the marks */
 #define PARTITION_DETACHING_MARK " detaching"         /* follows the text of the bound */
+#define PARTITION_PARTED_MARK " parted" PARTITION_DETACHING_MARK /* in its place */
 
 enum partition_strategy { /* pg_partitioned_table.partstrat */
                           PARTITION_BY_RANGE = 'r',
@@ -48,6 +49,7 @@ struct partition {
     bool is_partitioned; /* it has partitions of its own */
     bool is_detaching;   /* DETACH CONCURRENTLY has begun, and is not finalized */
     bool has_left;       /* the transaction's snapshot shows that, too */
+    bool is_parted;      /* see table_is_parted() */
     /* On which the keys of all its rows were computed. Where a query computes them on another
      * basis, the bound says nothing about these rows. */
     struct key_basis basis;
@@ -121,6 +123,9 @@ MUST_CHECK enum status catalog_staying_tree(struct sql_context *cx,
                                             struct partition_tree *tree_out);
 /* Is the table a partition that is being detached? */
 bool table_is_detaching(const struct table_def *table);
+/* Is it one whose parent has changed its columns or keys since? Then nothing reaches its rows
+ * through the parent, and it has its own foreign keys and its bound as a CHECK. */
+bool table_is_parted(const struct table_def *table);
 /* Does a scan of the parent read the partition? Can a row that is written there reach it? */
 bool partition_is_read(const struct sql_context *cx, const struct partition *partition);
 bool partition_takes_rows(const struct sql_context *cx, const struct partition *partition);
@@ -167,6 +172,9 @@ MUST_CHECK enum status catalog_inherit_storage(struct sql_context *cx,
 /* The first half of DETACH CONCURRENTLY; needs cluster version PARTITION_MARKS_SINCE. */
 MUST_CHECK enum status catalog_begin_detach(struct sql_context *cx,
                                             const struct table_def *table);
+/* Marks a table that is being detached: see table_is_parted(). */
+MUST_CHECK enum status catalog_set_parted(struct sql_context *cx,
+                                          const struct table_def *table);
 /* Its indexes and constraints become its own. */
 MUST_CHECK enum status catalog_detach_partition(struct sql_context *cx,
                                                 const struct table_def *table);

@@ -238,6 +238,15 @@ catalog_begin_detach(struct sql_context *cx, const struct table_def *table)
 }
 
 enum status
+catalog_set_parted(struct sql_context *cx, const struct table_def *table)
+{
+    const int size = (int)(strlen(table->bound) - strlen(PARTITION_DETACHING_MARK));
+    const char *marked =
+        arena_printf(cx->arena, "%.*s" PARTITION_PARTED_MARK, size, table->bound);
+    return set_class(cx, table->id, COL_PG_CLASS_RELPARTBOUND, value_text(marked));
+}
+
+enum status
 catalog_detach_partition(struct sql_context *cx, const struct table_def *table)
 {
     for (unsigned i = 0; i < table->index_count; i++) {

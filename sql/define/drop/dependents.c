@@ -391,7 +391,7 @@ enum status
 dependents__spare_partitions(struct dependents *d, const struct table_def *table)
 {
     struct going_tree *going = arena_new(session_context(d->session)->arena, struct going_tree);
-    TRY(catalog_partition_tree(session_context(d->session), table, &going->tree));
+    TRY(catalog_staying_tree(session_context(d->session), table, &going->tree));
     going->tree.tables++;
     going->tree.count--;
     going->next = d->trees;

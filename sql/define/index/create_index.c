@@ -364,7 +364,5 @@ statement_create_index(struct sql_session *session, struct run *run, struct sql_
     TRY(create_index(session, statement, sink, NULL));
     TRY(catalog_get_table(session_context(session), statement->table.schema,
                           statement->table.name, &table));
-    TRY(statement->table.only ? STATUS_OK
-                              : partition__require_staying(session_context(session), table));
     return partition__pass_down(session, table->id, statement->table.only);
 }

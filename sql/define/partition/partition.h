@@ -75,6 +75,10 @@ MUST_CHECK enum status partition__refuse_stranger(struct sql_context *cx, const 
 MUST_CHECK enum status partition__detach(struct sql_session *session,
                                          const struct table_def *parent,
                                          const struct ast_partition *command);
+/* Before a change of a locked table: the partitions below it that are being detached get their
+ * CHECKs as their own. With `parts` they are parted, too (table_is_parted()). */
+MUST_CHECK enum status partition__leave_detaching(struct sql_session *session,
+                                                  const struct table_def *table, bool parts);
 /* Adds the hint to an error about a partition that is being detached. */
 MUST_CHECK enum status partition__hint_finalize(struct sql_context *cx);
 
@@ -130,10 +134,6 @@ MUST_CHECK enum status partition__check_key_idle(struct sql_session *session,
                                                  const struct constraint_def *key);
 
 /* ---- partition_alter.c: ALTER TABLE of a table that is locked ---- */
-/* 0A000 while a partition below the table is being detached. A change of the table must not
- * reach it, but older snapshots read it by the table's definition. */
-MUST_CHECK enum status partition__require_staying(struct sql_context *cx,
-                                                  const struct table_def *table);
 /* Refuses commands that would let a partition differ from its parent. */
 MUST_CHECK enum status partition__check_alter(struct sql_context *cx,
                                               const struct table_def *table,

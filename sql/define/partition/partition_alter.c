@@ -193,29 +193,30 @@ static enum status
 require_owner_below(struct sql_context *cx, const struct table_def *table)
 {
     struct partition_tree tree;
-    TRY(catalog_partition_tree(cx, table, &tree));
+    TRY(catalog_staying_tree(cx, table, &tree));
     for (unsigned i = 1; i < tree.count; i++) {
         TRY(access_require(cx, ACL_RELATION, tree.tables[i]->id.v, RIGHT_OWNER));
     }
     return STATUS_OK;
 }
 
-enum status
-partition__require_staying(struct sql_context *cx, const struct table_def *table)
+/* Can a table that the command passes by no longer be read and written as a partition? */
+static bool
+parts_detaching(const struct ast_alter_command *command)
 {
-    struct partition_tree tree;
-    TRY(catalog_partition_tree(cx, table, &tree));
-    for (unsigned i = 1; i < tree.count; i++) {
-        if (table_is_detaching(tree.tables[i])) {
-            diag_fail(
-                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                "changing \"%s\" while partition \"%s\" is being detached is not supported",
-                table->name, tree.tables[i]->name);
-            STATUS_IGNORED(partition__hint_finalize(cx));
-            return STATUS_UNSUPPORTED;
-        }
+    switch (command->kind) {
+    case AST_ALTER_ADD_COLUMN:
+    case AST_ALTER_DROP_COLUMN:
+    case AST_ALTER_COLUMN_TYPE:
+    case AST_ALTER_DROP_EXPRESSION:
+    case AST_ALTER_SET_NOT_NULL:
+        return true;
+    case AST_ALTER_ADD_CONSTRAINT:
+        return command->constraint.kind == AST_CONSTRAINT_FOREIGN ||
+               command->constraint.kind == AST_CONSTRAINT_PRIMARY;
+    default:
+        return false;
     }
-    return STATUS_OK;
 }
 
 static enum status
@@ -226,9 +227,8 @@ check_partitioned(struct sql_context *cx, const struct table_def *table,
     TRY(only && has_partitions ? check_only(cx, table, command) : STATUS_OK);
     TRY(!only && changes_partitions(table, command) ? require_owner_below(cx, table)
                                                     : STATUS_OK);
-    TRY(!only && (changes_partitions(table, command) ||
-                  command->kind == AST_ALTER_ADD_CONSTRAINT)
-            ? partition__require_staying(cx, table)
+    TRY(parts_detaching(command) || command->kind == AST_ALTER_DROP_CONSTRAINT
+            ? partition__leave_detaching(cx->session, table, parts_detaching(command))
             : STATUS_OK);
     switch (command->kind) {
     case AST_ALTER_ADD_CONSTRAINT:
@@ -372,7 +372,7 @@ partition__alter_below(struct sql_session *session, struct object_id id,
         return STATUS_OK;
     }
     TRY(make_statement(session, table, statement, &below));
-    TRY(catalog_partition_tree(cx, table, &tree));
+    TRY(catalog_staying_tree(cx, table, &tree));
     for (unsigned i = 1; below.command_count > 0 && i < tree.count; i++) {
         TRY(ddl__check_idle(session, tree.tables[i], "ALTER TABLE"));
         TRY(ddl__run_commands(session, tree.tables[i]->id, &below, NULL));
@@ -396,8 +396,8 @@ partition__rename_below(struct sql_context *cx, const struct table_def *table,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
                          "cannot rename inherited %s \"%s\"", what, rename->name);
     }
-    TRY(partition__require_staying(cx, table));
-    TRY(catalog_partition_tree(cx, table, &tree));
+    TRY(partition__leave_detaching(cx->session, table, is_column));
+    TRY(catalog_staying_tree(cx, table, &tree));
     if (rename->relation.only && tree.count > 1) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
                          "inherited %s \"%s\" must be renamed in child tables too", what,

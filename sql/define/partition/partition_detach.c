@@ -4,7 +4,7 @@
  *
  * Between the two it waits for the transactions that use the parent. Snapshots that show the
  * first commit do not read the partition (partition_is_read()). A cancel or a failover leaves
- * it detaching, and FINALIZE does the second half.
+ * it detaching, and FINALIZE does the second half. Changes of the parent pass it by meanwhile.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/trigger.h"
 #include "sql/define/common.h"
@@ -81,6 +81,58 @@ detach_table(struct sql_session *session, struct object_id id, const struct ast_
         }
     }
     return detach(session, detached);
+}
+
+/* ---- the parent changes before the detach is complete ---- */
+/* Takes the steps of finish_detach() that need the parent's definition as it still is. */
+static enum status
+part(struct sql_session *session, const struct table_def *table)
+{
+    struct sql_context *cx = session_context(session);
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        const struct constraint_def *key = &table->constraints[i];
+        if (is_inherited_key(key)) {
+            TRY(ddl_lock(session, key->referenced, TABLE_LOCK_SHARE_ROW_EXCLUSIVE));
+            TRY(partition__check_key_idle(session, key));
+            TRY(catalog_set_constraint_parent(cx, key->id, NULL));
+            TRY(partition__derive_keys(session, key->referenced));
+        }
+    }
+    TRY(catalog_table_by_id(cx, table->id, &table));
+    TRY(partition__keep_bound(session, table));
+    return catalog_set_parted(cx, table);
+}
+
+static enum status
+leave_behind(struct sql_session *session, struct object_id id, bool parts)
+{
+    struct sql_context *cx = session_context(session);
+    const struct table_def *table;
+    TRY(catalog_table_by_id(cx, id, &table));
+    for (unsigned i = 0; i < table->constraint_count; i++) {
+        const struct constraint_def *check = &table->constraints[i];
+        TRY(check->kind == CONSTRAINT_CHECK && check->is_inherited
+                ? catalog_set_constraint_parent(cx, check->id, NULL)
+                : STATUS_OK);
+    }
+    return parts && !table_is_parted(table) ? part(session, table) : STATUS_OK;
+}
+
+enum status
+partition__leave_detaching(struct sql_session *session, const struct table_def *table,
+                           bool parts)
+{
+    struct partition_tree tree;
+    TRY(catalog_staying_tree(session_context(session), table, &tree));
+    for (unsigned i = 0; i < tree.count; i++) {
+        const struct partitioning *p = tree.tables[i]->partitioning;
+        for (unsigned k = 0; p != NULL && k < p->count; k++) {
+            TRY(p->partitions[k].is_detaching
+                    ? leave_behind(session, p->partitions[k].table, parts)
+                    : STATUS_OK);
+        }
+    }
+    return STATUS_OK;
 }
 
 /* ---- locks that nobody waits long behind ---- */
@@ -239,7 +291,7 @@ finish_detach(struct sql_session *session, const struct table_def *table)
     TRY(lock_gently(session, table, list_users));
     txn_grant_reserve(cx->txn);
     TRY(catalog_table_by_id(cx, table->id, &table));
-    TRY(partition__keep_bound(session, table));
+    TRY(table_is_parted(table) ? STATUS_OK : partition__keep_bound(session, table));
     return detach(session, table->id);
 }
 

@@ -365,6 +365,20 @@ inherit(struct heir *h)
     return h->only ? STATUS_OK : partition__pass_down(h->session, h->id, false);
 }
 
+/* A partition that is being detached gets nothing new, but its foreign keys stay alike. */
+static enum status
+follow_keys(struct heir *h)
+{
+    TRY(reload(h));
+    for (unsigned i = 0; i < h->parent->constraint_count; i++) {
+        const struct constraint_def *key = &h->parent->constraints[i];
+        TRY(key->kind == CONSTRAINT_FOREIGN && partition_constraint(h->table, key) != NULL
+                ? inherit_constraint(h, key)
+                : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
 /* Errors have places in texts that the client has not seen. */
 static enum status
 without_position(struct sql_context *cx, enum status status)
@@ -395,7 +409,8 @@ partition__pass_down(struct sql_session *session, struct object_id table, bool o
     }
     for (unsigned i = 0; p != NULL && i < p->count; i++) {
         h.id = p->partitions[i].table;
-        TRY(without_position(cx, inherit(&h)));
+        TRY(without_position(cx,
+                             p->partitions[i].is_detaching ? follow_keys(&h) : inherit(&h)));
     }
     return partition__derive_keys(session, table);
 }
@@ -410,6 +425,9 @@ partition__build_lacking(struct sql_session *session, struct object_id index)
     TRY(catalog_index_by_id(cx, index.v, &h.parent, &wanted));
     const struct partitioning *p = h.parent->partitioning;
     for (unsigned i = 0; p != NULL && i < p->count; i++) {
+        if (p->partitions[i].is_detaching) {
+            continue;
+        }
         h.id = p->partitions[i].table;
         TRY(reload(&h));
         const struct index_def *own = partition_index(h.table, index);

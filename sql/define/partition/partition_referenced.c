@@ -77,7 +77,7 @@ partition__derive_keys(struct sql_session *session, struct object_id referenced)
         const struct constraint_def *above = &parent->references[i];
         TRY(catalog_table_by_id(cx, above->table, &child));
         for (const struct partition *at = p->partitions; at < p->partitions + p->count; at++) {
-            if (find_derived(child, above, at->table) == NULL) {
+            if (!at->is_detaching && find_derived(child, above, at->table) == NULL) {
                 TRY(derive(session, child, above, parent, at->table));
                 TRY(at->is_partitioned ? partition__derive_keys(session, at->table)
                                        : STATUS_OK);

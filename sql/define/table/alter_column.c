@@ -137,7 +137,7 @@ static enum status
 drop_foreign_keys(struct sql_context *cx, const struct table_def *table, const char *column)
 {
     struct partition_tree tree;
-    TRY(catalog_partition_tree(cx, table, &tree));
+    TRY(catalog_staying_tree(cx, table, &tree));
     for (unsigned i = 0; i < tree.count; i++) {
         TRY(drop_constraints(cx, tree.tables[i]->id, column, CONSTRAINT_FOREIGN));
     }

@@ -395,6 +395,9 @@ create_trigger(struct sql_context *cx, struct ast_trigger ast, struct object_id 
     trigger.parent = trigger_by_name(table, ast.name)->id;
     for (unsigned i = 0; i < table->partitioning->count; i++) {
         struct object_id partition = table->partitioning->partitions[i].table;
+        if (table->partitioning->partitions[i].is_detaching) {
+            continue;
+        }
         TRY(access_require(cx, ACL_RELATION, partition.v, RIGHT_TRIGGER));
         TRY(create_trigger(cx, ast, partition, trigger));
     }
