@@ -172,6 +172,9 @@ MUST_CHECK enum status catalog_inherit_storage(struct sql_context *cx,
 /* The first half of DETACH CONCURRENTLY; needs cluster version PARTITION_MARKS_SINCE. */
 MUST_CHECK enum status catalog_begin_detach(struct sql_context *cx,
                                             const struct table_def *table);
+/* The name that column `no`, from 0, got when the index was made. */
+MUST_CHECK enum status catalog_index_column_name(struct sql_context *cx, struct object_id index,
+                                                 unsigned no, const char **name_out);
 /* Marks a table that is being detached: see table_is_parted(). */
 MUST_CHECK enum status catalog_set_parted(struct sql_context *cx,
                                           const struct table_def *table);

@@ -231,6 +231,17 @@ catalog_inherit_storage(struct sql_context *cx, const struct table_def *parent,
 }
 
 enum status
+catalog_index_column_name(struct sql_context *cx, struct object_id index, unsigned no,
+                          const char **name_out)
+{
+    struct value keys[] = {value_oid(index.v), value_i16((int16_t)(no + 1))}, *row;
+    TRY(catalog__read_row(cx, ATTRIBUTE_INDEX, keys, 2, &row));
+    const struct slice name = row[COL_PG_ATTRIBUTE_ATTNAME].bytes;
+    *name_out = arena_strndup(cx->arena, name.data, name.size);
+    return STATUS_OK;
+}
+
+enum status
 catalog_begin_detach(struct sql_context *cx, const struct table_def *table)
 {
     const char *marked = arena_printf(cx->arena, "%s" PARTITION_DETACHING_MARK, table->bound);

@@ -97,6 +97,9 @@ MUST_CHECK enum status partition__inherit(struct sql_session *session,
  * `only` a new index becomes incomplete instead, and a new constraint is refused. */
 MUST_CHECK enum status partition__pass_down(struct sql_session *session, struct object_id table,
                                             bool only);
+/* Gives an attached index the name that a new one would get. */
+MUST_CHECK enum status partition__rename_attached(struct sql_session *session,
+                                                  struct object_id index);
 /* Completes an index that was made ON ONLY, without taking over indexes of the partitions. */
 MUST_CHECK enum status partition__build_lacking(struct sql_session *session,
                                                 struct object_id index);

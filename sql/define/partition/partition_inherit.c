@@ -441,6 +441,61 @@ partition__build_lacking(struct sql_session *session, struct object_id index)
     return wanted->lacks_partitions ? catalog_set_index_complete(cx, index, true) : STATUS_OK;
 }
 
+/* "a_lower_b": the middle of an index's name. */
+static enum status
+name_columns(struct sql_context *cx, const struct table_def *table,
+             const struct index_def *index, const char **names_out)
+{
+    const unsigned count = index->storage.column_count;
+    uint16_t columns[2 * INDEX_COLUMNS_MAX];
+    *names_out = "";
+    for (unsigned i = 0; i < count + index->include_count; i++) {
+        const char *name;
+        unsigned again = 0;
+        columns[i] =
+            i < count ? index->storage.columns[i].column_no : index->includes[i - count];
+        if (columns[i] == COLUMN_COMPUTED) {
+            TRY(catalog_index_column_name(cx, index->id, i, &name));
+        } else {
+            for (unsigned k = 0; k < i; k++) {
+                again += columns[k] == columns[i];
+            }
+            name = table->columns[columns[i]].name;
+            name = again == 0 ? name : arena_printf(cx->arena, "%s%u", name, again);
+        }
+        *names_out = arena_printf(cx->arena, "%s%s%s", *names_out, i == 0 ? "" : "_", name);
+    }
+    return STATUS_OK;
+}
+
+enum status
+partition__rename_attached(struct sql_session *session, struct object_id id)
+{
+    struct sql_context *cx = session_context(session);
+    const struct table_def *table;
+    const struct index_def *index;
+    const char *columns = NULL, *aside, *name;
+    TRY(catalog_index_by_id(cx, id.v, &table, &index));
+    const bool is_primary = index->constraint == CONSTRAINT_PRIMARY;
+    const bool is_key = index->constraint != CONSTRAINT_NONE;
+    TRY(is_primary ? STATUS_OK : name_columns(cx, table, index, &columns));
+    TRY(ddl__make_name(session, table->schema, table->name, NULL, "aside", &aside));
+    TRY(catalog_rename_relation(cx, id, aside)); /* its own name is free for it */
+    TRY(ddl__make_name(session, table->schema, table->name, columns,
+                       is_primary ? "pkey"
+                       : is_key   ? "key"
+                                  : "idx",
+                       &name));
+    if (is_key && strcmp(name, index->constraint_name) != 0) {
+        if (constraint_named(table, name) != NULL) {
+            name = index->name;
+        } else {
+            TRY(catalog_rename_constraint(cx, table->id, index->constraint_name, name));
+        }
+    }
+    return catalog_rename_relation(cx, id, name);
+}
+
 /* ---- ALTER INDEX .. ATTACH PARTITION ---- */
 /* An index is complete when each partition has a complete one that is attached to it. */
 static enum status

@@ -464,7 +464,8 @@ restore_computed(struct type_change *change, const struct index_def *old, struct
     return status;
 }
 
-/* PostgreSQL makes the indexes of the column again, without ONLY, even if values stay. */
+/* PostgreSQL makes the indexes of the column again, without ONLY, even if values stay.
+ * Those of partitions lose their names by that. */
 static enum status
 complete_indexes(struct type_change *change)
 {
@@ -474,9 +475,14 @@ complete_indexes(struct type_change *change)
     for (unsigned i = 0; i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         bool has = false;
-        TRY(index->lacks_partitions ? index_has(cx, table, index, change->no, &has)
-                                    : STATUS_OK);
-        TRY(has ? partition__build_lacking(change->session, index->id) : STATUS_OK);
+        TRY(index->lacks_partitions || index->parent.v != 0
+                ? index_has(cx, table, index, change->no, &has)
+                : STATUS_OK);
+        TRY(has && index->parent.v != 0 ? partition__rename_attached(change->session, index->id)
+                                        : STATUS_OK);
+        TRY(has && index->lacks_partitions
+                ? partition__build_lacking(change->session, index->id)
+                : STATUS_OK);
     }
     return STATUS_OK;
 }

@@ -27,3 +27,17 @@ ALTER TABLE p ALTER w TYPE text;
 SELECT indexrelid::regclass::text, indisvalid, inhparent::regclass FROM pg_index LEFT JOIN pg_inherits ON inhrelid = indexrelid
     WHERE indrelid IN (SELECT relid FROM pg_partition_tree('p')) ORDER BY 1;
 DROP TABLE p;
+
+-- It also gives attached indexes the names of new ones.
+CREATE TABLE p (k int, w varchar(5) NOT NULL, n int) PARTITION BY LIST (k);
+CREATE TABLE p1 PARTITION OF p (CONSTRAINT own_key UNIQUE (k, w)) FOR VALUES IN (1);
+CREATE INDEX own_lower ON p1 (lower(w), n) INCLUDE (k);
+CREATE INDEX own_n ON p1 (n);
+COMMENT ON INDEX own_n IS 'stays';
+ALTER TABLE p ADD UNIQUE (k, w), ADD PRIMARY KEY (w, k);
+CREATE INDEX ON p (lower(w), n) INCLUDE (k);
+CREATE INDEX ON p (n);
+ALTER TABLE p ALTER w TYPE varchar(9);
+SELECT indexrelid::regclass::text, conname, obj_description(indexrelid) FROM pg_index LEFT JOIN pg_constraint ON conindid = indexrelid
+    WHERE indrelid = 'p1'::regclass ORDER BY 1;
+DROP TABLE p;
