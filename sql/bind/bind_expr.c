@@ -664,6 +664,10 @@ bind_in_list(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         return bind__fail_at(b, ast->position, status);
     }
     for (unsigned i = 0; i < count; i++) {
+        /* A literal is read as the common type, such as regclass, not as the operator's. */
+        if (i > 0 && args[i]->type == TYPE_UNKNOWN && common->category != 'S') {
+            TRY(bind__coerce(b, args[i], common, -1, CAST_IMPLICIT, ast->position, &args[i]));
+        }
         TRY(bind__coerce(b, args[i], match.arg_types[i == 0 ? 0 : 1], -1, CAST_IMPLICIT,
                          ast->position, &args[i]));
     }
