@@ -29,12 +29,6 @@ clock_steps_note(struct clock_steps *steps, struct clock_step step)
     }
 }
 
-void
-clock_steps_forget_after(struct clock_steps *steps, uint64_t position)
-{
-    steps->list.size = count_before(steps, position + 1) * sizeof(struct clock_step);
-}
-
 static void
 describe(const struct clock_step *nearest, size_t count)
 {

@@ -295,7 +295,6 @@ rank_of_transaction(struct log_history *history, struct replay_target target,
  * one dated after the target. */
 struct clock_search {
     struct replay_target *target;
-    struct clock_steps *steps;
     struct replay_end before; /* the last entry at which the restore could stop */
     bool is_in_span, span_holds_backup;
     int64_t span_first_us, span_highest_us;
@@ -391,8 +390,7 @@ note_entry(struct clock_search *search, const struct replay_end *last, struct re
         warn_of_clock_ahead(search, last);
         search->target->misdated_until = last->point.position;
         end->commit_time_us = end->last_time_us;
-        clock_steps_forget_after(search->steps, search->before.point.position);
-        *search = (struct clock_search){search->target, search->steps, .before = *end};
+        *search = (struct clock_search){search->target, .before = *end};
         return true;
     }
     search->fallen = search->fallen.point.position == 0 ? *end : search->fallen;
@@ -416,8 +414,8 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
                  struct replay_end end)
 {
     struct diag ignored = {0};
-    struct clock_steps steps = {0};
-    struct clock_search search = {target_io, &steps, .before = end};
+    struct clock_steps *steps = log_history_clock_steps(history);
+    struct clock_search search = {target_io, .before = end};
     if (end.commit_time_us > target_io->time_us) {
         search.is_in_span = search.span_holds_backup = true;
         search.span_first_us = search.span_highest_us = end.commit_time_us;
@@ -433,8 +431,8 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
         if (status != STATUS_OK) {
             break;
         }
-        clock_steps_note(&steps, (struct clock_step){last.point.position, last.last_time_us,
-                                                     end.last_time_us});
+        clock_steps_note(steps, (struct clock_step){last.point.position, last.last_time_us,
+                                                    end.last_time_us});
         is_open = is_open && note_entry(&search, &last, &end);
         if (end.last_time_us <= target_io->time_us) {
             search.last_fallen_position = end.point.position;
@@ -444,9 +442,8 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
         if (search.fallen.point.position != 0) {
             warn_of_commits_left_out(&search);
         }
-        clock_steps_warn(&steps, search.before.point.position);
+        clock_steps_warn(steps, search.before.point.position);
     }
-    clock_steps_deinit(&steps);
 }
 
 enum status

@@ -40,6 +40,12 @@ commit_at 5300 5250 5400
 long_behind=$(must "$P" "SELECT now()")
 commit_at 5500
 wait_for 60 says "$P" "SELECT archived_position = applied_position FROM v_archive_status" t
+commit_at 5200
+ok rusty-db-backup --port "$P" --type full --output "$B/behind"
+commit_at 5220
+after_backup=$(must "$P" "SELECT now()")
+commit_at 6000
+wait_for 60 says "$P" "SELECT archived_position = applied_position FROM v_archive_status" t
 stop_all
 rm -r "$DIR"
 up 1
@@ -53,9 +59,12 @@ restores() {
     equal "the rows at $1" "$2" "$(must "$P" "SELECT count(*) FROM t")"
 }
 restores "$stepwise" 4 "are restored, although they are dated after the target"
+said "are restored, but may lie after the target"
 restores "$overshot" 8 "are restored, although they are dated after the target"
 restores "$slight" 9 "are not restored, although they are dated before the target"
 restores "$undecided" 12 "are not restored, but may lie before the target"
 restores "$before_step_back" 16 "are restored, but may lie after the target"
 restores "$while_ahead" 18 "are not restored, but may lie before the target"
 restores "$long_behind" 22 "are restored, but may lie after the target"
+ok rusty-db-restore --input "$B/behind" --data-dir "$WORK/unused" --dry-run --archive-dir "$B/log" --recovery-target-time "$after_backup"
+said "are restored, but may lie after the target"
