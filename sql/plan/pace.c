@@ -287,7 +287,8 @@ void
 plan__pace_volatile(struct planner *pl, struct plan_node *limit)
 {
     struct plan_node **link = &limit->left;
-    while ((*link)->kind == PLAN_PROJECT) { /* these learn the limit: exec__set_bound() */
+    /* These learn the limit, unless ties may follow: exec__set_bound() */
+    while ((*link)->kind == PLAN_PROJECT && limit->limit.tie_count == 0) {
         link = &(*link)->left;
     }
     plan__pace(pl, link);

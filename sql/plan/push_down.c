@@ -39,13 +39,13 @@ target_of_column(const struct query *query, unsigned column_no)
     return target_no;
 }
 
-/* No sub-query is inside of the condition: its depth is 0. */
+/* The condition's own sub-queries do not read the range. */
 static struct expr *
 put_in(void *arg, const struct expr *expr, unsigned depth)
 {
     const struct descent *down = arg;
-    ASSERT(depth == 0);
-    if (expr->kind == EXPR_COLUMN && expr->column.level == 0) {
+    if (expr->kind == EXPR_COLUMN && expr->column.level == depth) {
+        ASSERT(depth == 0);
         ASSERT(expr->column.range_no == down->range_no);
         return down->into->targets[target_of_column(down->into, expr->column.column_no)].expr;
     }
@@ -95,14 +95,29 @@ struct question {
     bool needs_groups; /* so it belongs to HAVING */
 };
 
+/* query_visit_fn: does it name a WITH query, or does one inside? */
+static void
+find_with(void *found, struct query *query)
+{
+    for (unsigned i = 0; i < query->range_count; i++) {
+        *(bool *)found |= query->ranges[i].kind == RANGE_WITH;
+    }
+    query_each_child(query, find_with, found);
+}
+
 static void
 ask(void *arg, struct expr *expr, unsigned depth)
 {
     struct question *question = arg;
     const struct query *into = question->into;
     question->operation_count += expr->arg_count > 0;
-    if (question->refused || depth > 0 || expr_has_query(expr)) {
-        question->refused = true;
+    if (question->refused || depth > 0) {
+        question->refused |= expr->kind == EXPR_COLUMN && expr->column.level >= depth;
+    } else if (expr_has_query(expr)) {
+        /* As in PostgreSQL, only a sub-query that gives one value for all rows goes along.
+         * A WITH query would get further readers. */
+        question->refused = expr->kind == EXPR_IN_SUBQUERY;
+        find_with(&question->refused, expr->op.subquery);
     } else if (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
                into->set_operation == SET_NONE) {
         unsigned target_no = target_of_column(into, expr->column.column_no);
