@@ -82,7 +82,16 @@ statement_set_owner(struct sql_session *session, struct run *run, struct sql_sin
     struct sql_context *cx = session_context(session);
     if (ast->kind == AST_OWNED_FUNCTION) {
         struct user_function *function;
+        struct securable object;
+        struct role owner;
         TRY(ddl__find_function(cx, &ast->object, false, &function));
+        TRY(catalog_named_role(cx, ast->role, &owner));
+        TRY(securable_load(cx, (struct object_ref){ACL_FUNCTION, function->func.oid, 0},
+                           &object));
+        if (object.owner == owner.id) { /* anybody may ask for that */
+            return STATUS_OK;
+        }
+        TRY(ddl__lock_routine(session, &ast->object, ROUTINE_ALTER, &function));
         return ddl_change_owner(cx, (struct object_ref){ACL_FUNCTION, function->func.oid, 0},
                                 function->schema, ast->role);
     }

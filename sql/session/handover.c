@@ -180,7 +180,7 @@ apply_value(struct sql_session *session, struct reader *record, struct diag *dia
     if ((flags & VALUE_IS_CONFIGURED) != 0) {
         session__note_configured(session, name);
     }
-    txn_set_lock_timeout(session->transaction.txn, session->settings.lock_timeout_ns);
+    session__pass_lock_timeout(session);
     return STATUS_OK;
 }
 

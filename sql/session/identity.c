@@ -132,6 +132,12 @@ refuse_setting(struct sql_context *cx, const char *name)
     return STATUS_OK;
 }
 
+void
+session__pass_lock_timeout(struct sql_session *session)
+{
+    txn_set_lock_timeout(session->transaction.txn, session->settings.lock_timeout_ns);
+}
+
 enum status
 session__set(struct sql_context *cx, const char *name, const char *value,
              enum setting_scope scope)

@@ -540,7 +540,7 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
     }
     TRY(crash_scope_admit(session, &result->diag));
     TRY(txn_check(session->transaction.txn, &result->diag));
-    txn_set_lock_timeout(session->transaction.txn, session->settings.lock_timeout_ns);
+    session__pass_lock_timeout(session);
     if (session->read_gate == READ_GATE_REFUSED) {
         return diag_fail(&result->diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
                          "this node is not the primary any more");

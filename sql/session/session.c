@@ -513,6 +513,7 @@ hook_set_setting(struct sql_context *cx, const char *name, const char *value, bo
         return STATUS_OK;
     }
     enum status status = session__set(cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION);
+    session__pass_lock_timeout(cx->session);
     if (settings_role_id(name) != SETTING_COUNT) {
         audited_call(cx, "set_config", status, name);
     } else if (status == STATUS_OK && !is_local) { /* roles: see sql_role_statements() */

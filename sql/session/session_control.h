@@ -12,6 +12,8 @@ struct sql_text;
 /* settings_set() with the checks of privileges. `value` NULL: the default. */
 MUST_CHECK enum status session__set(struct sql_context *cx, const char *name, const char *value,
                                     enum setting_scope scope);
+/* Tells the transaction the value of lock_timeout, which may have changed. */
+void session__pass_lock_timeout(struct sql_session *session);
 
 /* 42501 unless the current role may cancel, or end, a session of `role`. */
 MUST_CHECK enum status session__check_interrupt(struct sql_context *cx, uint32_t role,

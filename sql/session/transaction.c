@@ -67,7 +67,7 @@ session__begin_at(struct sql_session *session, enum block block, int64_t start_u
         .usage = &session->accounts.usage,
     };
     TRY(txn_begin(session->cx.store, &options, &session->transaction.txn, diag));
-    txn_set_lock_timeout(session->transaction.txn, session->settings.lock_timeout_ns);
+    session__pass_lock_timeout(session);
     session->transaction.block = block;
     session->transaction.snapshot_taken = false;
     session->cx.txn = session->transaction.txn;
@@ -905,6 +905,7 @@ session__rollback_to(struct sql_session *session, struct savepoint *savepoint,
     large_objects__close_since(session, savepoint->number);
     foreign_keys_rollback_to(&session->foreign_keys, savepoint->keys_mark, savepoint->number);
     settings_rollback(&session->settings, savepoint->settings_mark);
+    session__pass_lock_timeout(session);
     session->transaction.follow_ups.size =
         MIN(session->transaction.follow_ups.size, savepoint->follow_up_mark);
     session->transaction.savepoints = savepoint;

@@ -38,7 +38,7 @@ apply_setting(struct sql_session *session, const char *name, const char *value, 
     if (!is_local && (is_unseen || (value != NULL && strcasecmp(name, "datestyle") == 0))) {
         session__note_configured(session, name);
     }
-    txn_set_lock_timeout(session->transaction.txn, session->settings.lock_timeout_ns);
+    session__pass_lock_timeout(session);
     return STATUS_OK;
 }
 

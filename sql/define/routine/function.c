@@ -253,32 +253,38 @@ ddl__check_namesakes(struct sql_context *cx, const struct user_function *all,
     return STATUS_OK;
 }
 
-/* Gives `function` the oid of the function that it replaces, if there is one. */
+/* Gives `function` the oid of the function that it replaces, if there is one. Looks again after
+ * each wait, in which that one may have got another name or owner. */
 static enum status
 find_replaced(struct sql_session *session, bool may_replace, struct user_function *function)
 {
     struct sql_context *cx = session_context(session);
-    struct user_function *all;
-    TRY(catalog_find_functions(cx, &(struct function_search){0}, &all));
-    struct user_function *old = all;
-    while ((old = user_function_like(old, &function->func)) != NULL &&
-           !has_same_name(old, function)) {
-        old = old->next;
+    for (uint32_t locked = 0;;) {
+        struct user_function *all;
+        TRY(catalog_find_functions(cx, &(struct function_search){0}, &all));
+        struct user_function *old = all;
+        while ((old = user_function_like(old, &function->func)) != NULL &&
+               !has_same_name(old, function)) {
+            old = old->next;
+        }
+        if (old == NULL) {
+            return ddl__check_namesakes(cx, all, function);
+        }
+        if (!may_replace) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_FUNCTION,
+                             old->kind == ROUTINE_OPERATOR
+                                 ? "operator %s already exists"
+                                 : "function \"%s\" already exists with same argument types",
+                             old->func.name);
+        }
+        TRY(access_require(cx, ACL_FUNCTION, old->func.oid, RIGHT_OWNER));
+        if (old->func.oid == locked) {
+            function->func.oid = locked;
+            return check_replacement(cx, old, function);
+        }
+        locked = old->func.oid;
+        TRY(ddl_lock_object(session, locked, TABLE_LOCK_EXCLUSIVE));
     }
-    if (old == NULL) {
-        return ddl__check_namesakes(cx, all, function);
-    }
-    if (!may_replace) {
-        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_FUNCTION,
-                         old->kind == ROUTINE_OPERATOR
-                             ? "operator %s already exists"
-                             : "function \"%s\" already exists with same argument types",
-                         old->func.name);
-    }
-    function->func.oid = old->func.oid;
-    TRY(access_require(cx, ACL_FUNCTION, old->func.oid, RIGHT_OWNER));
-    TRY(ddl_lock_object(session, old->func.oid, TABLE_LOCK_EXCLUSIVE));
-    return check_replacement(cx, old, function);
 }
 
 enum status
@@ -486,7 +492,8 @@ ddl__lock_routine(struct sql_session *session, const struct ast_signature *ast,
                   enum routine_change change, struct user_function **function_out)
 {
     struct sql_context *cx = session_context(session);
-    bool missing_ok = change == ROUTINE_DROP_IF_EXISTS, drops = change != ROUTINE_ALTER;
+    bool missing_ok = change == ROUTINE_DROP_IF_EXISTS,
+         drops = missing_ok || change == ROUTINE_DROP;
     for (uint32_t locked = 0;; locked = (*function_out)->func.oid) {
         TRY(ddl__find_function(cx, ast, missing_ok, function_out));
         const struct user_function *function = *function_out;

@@ -39,7 +39,8 @@ read_setting(struct sql_session *session, const struct ast_set *ast,
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "this form of SET for a routine is not supported");
     }
-    if (settings_role_id(ast->name) != SETTING_COUNT) {
+    if (settings_role_id(ast->name) != SETTING_COUNT ||
+        strncasecmp(ast->name, "transaction_", strlen("transaction_")) == 0) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "SET %s for a routine is not supported", ast->name);
     }

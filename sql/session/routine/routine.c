@@ -295,9 +295,11 @@ visit(struct sql_context *caller, struct routine_call *call,
     saved_context__save(session, &call->saved);
     struct settings_call settings;
     enum status status = take_settings(&session->cx, call->routine, &settings);
+    session__pass_lock_timeout(session);
     status = status == STATUS_OK ? look_as_queued(call) : status;
     status = status == STATUS_OK ? body(call) : status;
     settings_end_call(&session->settings, &settings);
+    session__pass_lock_timeout(session);
     saved_context__restore(session, &call->saved);
     leave(&session->cx, &call->outer_cx);
     session->routines.call = call->outer;
