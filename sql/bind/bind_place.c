@@ -161,6 +161,20 @@ refuse_default(struct binder *b, const struct ast_expr *place, const struct ast_
                                place->kind == AST_FIELD ? "a subfield" : "an array element"));
 }
 
+/* PL/pgSQL converts through text where there is no assignment cast. *expr_out may be NULL. */
+static enum status
+coerce_through_text(struct binder *b, struct expr *value, const struct column_def *part,
+                    struct expr **expr_out)
+{
+    TRY(bind__try_coerce(b, value, TYPE_TEXT, -1, CAST_EXPLICIT, expr_out));
+    TRY(*expr_out != NULL ? bind__try_coerce(b, *expr_out, type_without_domain(part->type), -1,
+                                             CAST_EXPLICIT, expr_out)
+                          : STATUS_OK);
+    return *expr_out != NULL ? bind__try_coerce(b, *expr_out, part->type, part->typmod,
+                                                CAST_ASSIGNMENT, expr_out)
+                             : STATUS_OK;
+}
+
 enum status
 bind__set_part(struct binder *b, struct scope *scope, const struct ast_target *ast,
                const struct column_def *column, struct expr *whole, struct expr **expr_out)
@@ -172,6 +186,9 @@ bind__set_part(struct binder *b, struct scope *scope, const struct ast_target *a
     TRY(bind__expr(b, scope, ast->expr, &value));
     TRY(bind__try_coerce(b, value, place.part->type, place.part->typmod, CAST_ASSIGNMENT,
                          &as_part));
+    bool is_variable = column->attribute_no == 0;
+    TRY(as_part == NULL && is_variable ? coerce_through_text(b, value, place.part, &as_part)
+                                       : STATUS_OK);
     if (as_part == NULL) {
         diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
                   ast->place->kind == AST_FIELD

@@ -14,6 +14,7 @@ const struct pl_item_name pl__item_names[] = {
     [ITEM_TABLE] = {"TABLE", "TABLE_NAME", PART(table_name)},
     [ITEM_SCHEMA] = {"SCHEMA", "SCHEMA_NAME", PART(schema_name)},
     [ITEM_CONTEXT] = {NULL, "PG_EXCEPTION_CONTEXT", PART(while_chain)},
+    [ITEM_CALL_STACK] = {NULL, "PG_CONTEXT", 0, 0},
     [ITEM_ROW_COUNT] = {NULL, "ROW_COUNT", 0, 0},
 };
 

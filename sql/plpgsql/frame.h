@@ -14,6 +14,12 @@ struct typed_value {
     const struct row_shape *collated;
 };
 
+/* The SQL that a frame waits for, as CONTEXT names it. */
+struct pl_asked {
+    const char *noun, *text;         /* NULL: CONTEXT has no line for it */
+    const struct pl_sql *expression; /* NULL: it is a statement */
+};
+
 struct pl_frame {
     struct routine_call *call;
     struct sql_context *cx; /* the session's */
@@ -31,7 +37,9 @@ struct pl_frame {
     uint64_t row_count;
     const struct diag *caught;          /* in a handler; else NULL */
     const struct pl_statement *running; /* the innermost; for the CONTEXT of warnings */
-    bool has_context;                   /* the error on its way out names this call already */
+    const struct pl_variable *starting; /* whose default is being computed; else NULL */
+    struct pl_asked asked;
+    bool has_context; /* the error on its way out names this call already */
 };
 
 #define pl__error(frame, condition, ...)                                                       \
@@ -91,6 +99,8 @@ MUST_CHECK enum status pl__each_row(struct pl_frame *f, struct pl_rows *rows);
 MUST_CHECK enum status pl__run_list(struct pl_frame *f, const struct pl_statement *list);
 /* Gives an error its line of CONTEXT, once. `where` is "at RAISE" or the like. */
 enum status pl__locate(struct pl_frame *f, enum status status, int line, const char *where);
+/* PG_CONTEXT: where this call and those around it stand. The text lies in `scratch`. */
+MUST_CHECK enum status pl__call_stack(struct pl_frame *f, const char **text_out);
 /* Sends the failure in cx->diag as a warning, and clears it. */
 void pl__warn(struct pl_frame *f);
 

@@ -111,13 +111,29 @@ read_for(struct pl_parser *p, struct pl_statement *s)
 }
 
 static enum status
+read_slice_dimensions(struct pl_parser *p, unsigned *count_out)
+{
+    const struct slice digits = p->at->text;
+    uint64_t count = 0;
+    size_t at = 0;
+    while (at < digits.size && digits.data[at] >= '0' && digits.data[at] <= '9' &&
+           count <= INT32_MAX) {
+        count = count * 10 + (unsigned)(digits.data[at++] - '0');
+    }
+    if (at == 0 || at < digits.size || count > INT32_MAX) {
+        return pl__syntax_error(p, "syntax error");
+    }
+    p->at++;
+    *count_out = (unsigned)count;
+    return STATUS_OK;
+}
+
+static enum status
 read_foreach(struct pl_parser *p, struct pl_statement *s)
 {
     s->kind = PL_FOREACH;
     TRY(pl__targets(p, &s->targets));
-    if (pl__is(p->at, "SLICE")) {
-        return pl__unsupported(p, "FOREACH with SLICE");
-    }
+    TRY(pl__take(p, "SLICE") ? read_slice_dimensions(p, &s->slice_dimensions) : STATUS_OK);
     TRY(pl__expect(p, "IN"));
     TRY(pl__expect(p, "ARRAY"));
     return pl__expression(p, "LOOP", &s->sql);

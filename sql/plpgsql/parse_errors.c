@@ -109,15 +109,12 @@ read_item(struct pl_parser *p, bool is_stacked, struct pl_item *item)
 {
     TRY(pl__target(p, &item->target));
     TRY(pl__expect(p, ":= ="));
-    if (pl__is(p->at, "PG_CONTEXT")) {
-        return pl__unsupported(p, "PG_CONTEXT");
-    }
     while (!pl__take(p, pl__item_names[item->kind].item)) {
         if (item->kind++ == ITEM_ROW_COUNT) {
             return pl__syntax_error(p, "unrecognized GET DIAGNOSTICS item");
         }
     }
-    return is_stacked != (item->kind == ITEM_ROW_COUNT)
+    return item->kind == ITEM_CALL_STACK || is_stacked != (item->kind == ITEM_ROW_COUNT)
                ? STATUS_OK
                : pl__fail(p, SQLSTATE_SYNTAX_ERROR,
                           "diagnostics item %s is not allowed in GET %s DIAGNOSTICS",

@@ -142,8 +142,9 @@ pl__case_test(struct pl_parser *p, const struct pl_variable *operand, struct pl_
 
 /* ---- targets ---- */
 
-enum status
-pl__target(struct pl_parser *p, struct pl_target **target_out)
+/* A variable or one of its fields. Further names are not taken. */
+static enum status
+read_target(struct pl_parser *p, struct pl_target **target_out)
 {
     const struct pl_token *first = p->at;
     const char *names[3];
@@ -159,13 +160,21 @@ pl__target(struct pl_parser *p, struct pl_target **target_out)
                         pl__text(p, first, p->at));
     }
     if (count > taken + 1) {
-        return pl__unsupported(p, "assigning to a field of a field");
+        p->at -= 2; /* the dot and the third name */
     }
     TRY(note_fields(p, first, NULL));
     return !target->variable->is_constant
                ? STATUS_OK
                : pl__fail(p, pl__condition_code("error_in_assignment", NULL),
                           "variable \"%s\" is declared CONSTANT", found->name);
+}
+
+enum status
+pl__target(struct pl_parser *p, struct pl_target **target_out)
+{
+    TRY(read_target(p, target_out));
+    return pl__is(p->at, ".") ? pl__unsupported(p, "a field of a field as this target")
+                              : STATUS_OK;
 }
 
 enum status
@@ -178,14 +187,18 @@ pl__targets(struct pl_parser *p, struct pl_target **list_out)
     return STATUS_OK;
 }
 
-/* `a[1] := x` is parsed as "SELECT a[1], x"; the first column becomes the place of the second.
- */
+/* `a[1] := x` is parsed as "SELECT a[1], x", and `a.b.c := x` as "SELECT (a.b).c, x". The first
+ * column becomes the place of the second. */
 static enum status
 read_assignment_to_part(struct pl_parser *p, const struct pl_token *first,
                         struct pl_statement *s)
 {
-    p->at = pl__find(p->at, ":= =");
-    const char *place = arena_printf(p->arena, "%s, ", pl__text(p, first, p->at));
+    const struct pl_token *part = p->at;
+    p->at = pl__find(part, ":= =");
+    const char *place = pl__is(part, ".")
+                            ? arena_printf(p->arena, "(%s)%s, ", pl__text(p, first, part),
+                                           pl__text(p, part, p->at))
+                            : arena_printf(p->arena, "%s, ", pl__text(p, first, p->at));
     TRY(pl__expect(p, ":= ="));
     TRY(read_expression(p, ";", place, "", &s->sql));
     struct ast_target_list *columns = &tree_of(s->sql)->select.targets;
@@ -210,7 +223,7 @@ pl__read_assignment(struct pl_parser *p, struct pl_statement *s)
 {
     const struct pl_token *first = p->at;
     s->kind = PL_ASSIGN;
-    TRY(pl__target(p, &s->targets));
+    TRY(read_target(p, &s->targets));
     TRY(pl__take(p, ":= =") ? pl__expression(p, ";", &s->sql)
                             : read_assignment_to_part(p, first, s));
     s->sql->text = pl__text(p, first, p->at);

@@ -78,6 +78,7 @@ enum pl_item_kind {
     ITEM_TABLE,
     ITEM_SCHEMA,
     ITEM_CONTEXT,
+    ITEM_CALL_STACK,
     ITEM_ROW_COUNT,
 };
 struct pl_item_name {
@@ -116,6 +117,7 @@ struct pl_statement {
         struct pl_block block;
         struct pl_branch *branches;
         struct pl_raise raise;
+        unsigned slice_dimensions;       /* of FOREACH; 0: it takes elements */
         const struct pl_statement *left; /* the loop or block of EXIT and CONTINUE */
     };
 };

@@ -3,6 +3,8 @@
 #include "base/thread.h"
 #include "sql/plpgsql/frame.h"
 
+#define STARTING "during statement block local variable initialization"
+
 enum status
 pl__locate(struct pl_frame *f, enum status status, int line, const char *where)
 {
@@ -43,6 +45,59 @@ pl__warn(struct pl_frame *f)
     diag_clear(f->cx->diag);
 }
 
+/* As in PostgreSQL, any expression is named where it has recursed into itself. */
+static const char *
+asked_text(const struct pl_frame *f)
+{
+    const struct pl_sql *expression = f->asked.expression;
+    for (const struct routine_call *call = f->call->outer; expression != NULL && call != NULL;
+         call = call->outer) {
+        if (call->frame->asked.expression == expression) {
+            return expression->text;
+        }
+    }
+    return f->asked.text;
+}
+
+static void
+append_place(const struct pl_frame *f, struct buf *out)
+{
+    const char *asked = asked_text(f);
+    if (asked != NULL) {
+        buf_printf(out, "%s \"%s\"\n", f->asked.noun, asked);
+    }
+    buf_printf(out, "PL/pgSQL function %s", f->program->signature);
+    if (f->starting != NULL) {
+        buf_printf(out, " line %d " STARTING, f->starting->line);
+    } else if (f->running != NULL) {
+        buf_printf(out, " line %d %s", f->running->line, kinds[f->running->kind].where);
+    }
+}
+
+enum status
+pl__call_stack(struct pl_frame *f, const char **text_out)
+{
+    const char *other = routine_other_caller(f->call->session);
+    *text_out = "";
+    if (other != NULL) {
+        return pl__error(f, "feature_not_supported", "PG_CONTEXT under %s is not supported",
+                         other);
+    }
+    const size_t limit_bytes = f->cx->memory_limit_bytes;
+    struct buf text = BUF_EMPTY;
+    for (const struct routine_call *call = f->call; call != NULL; call = call->outer) {
+        append_place(call->frame, &text);
+        buf_u8(&text, '\n');
+        if (limit_bytes != 0 && text.size > limit_bytes / 4) {
+            buf_deinit(&text);
+            return sql_out_of_memory(f->cx);
+        }
+    }
+    *text_out = arena_strndup(&f->scratch, text.data, text.size - 1);
+    buf_deinit(&text);
+    return STATUS_OK;
+}
+
 static enum status
 run_statement(struct pl_frame *f, const struct pl_statement *s)
 {
@@ -50,8 +105,11 @@ run_statement(struct pl_frame *f, const struct pl_statement *s)
     struct arena_mark mark = arena_mark(&f->scratch);
     enum status status = thread_check_stack(f->cx->diag);
     if (status == STATUS_OK) {
+        const struct pl_asked asked = f->asked;
+        f->asked = (struct pl_asked){0};
         f->running = s;
         status = kinds[s->kind].run(f, s);
+        f->asked = asked;
         f->running = outer;
     }
     arena_rewind(&f->scratch, mark);
@@ -80,8 +138,10 @@ pl__run_block(struct pl_frame *f, const struct pl_statement *s)
 {
     const struct pl_variable *variable = s->block.variables;
     for (unsigned i = 0; i < s->block.variable_count; i++, variable = variable->next) {
-        TRY(pl__locate(f, initialize(f, variable), variable->line,
-                       "during statement block local variable initialization"));
+        f->starting = variable;
+        enum status status = initialize(f, variable);
+        f->starting = NULL;
+        TRY(pl__locate(f, status, variable->line, STARTING));
     }
     TRY(s->block.handlers != NULL ? pl__run_guarded(f, s) : pl__run_list(f, s->body));
     if (f->leaving != NULL && f->leaving->kind == PL_EXIT && f->leaving->left == s) {
@@ -148,7 +208,9 @@ plpgsql_run(struct routine_call *call)
         .call = call, .cx = session_context(call->session), .program = call->routine->program};
     arena_init(&frame.scratch);
     pl__open_variables(&frame);
+    call->frame = &frame;
     enum status status = pl__locate(&frame, run_program(&frame), 0, "");
+    call->frame = NULL;
     pl__close_variables(&frame);
     arena_deinit(&frame.scratch);
     return status;

@@ -222,7 +222,11 @@ pl__run_diagnostics(struct pl_frame *f, const struct pl_statement *s)
     }
     for (const struct pl_item *item = s->items; item != NULL; item = item->next) {
         struct typed_value value = {TYPE_INT8, {.i64 = (int64_t)f->row_count}, NULL};
-        if (s->kind == PL_GET_STACKED) {
+        if (item->kind == ITEM_CALL_STACK) {
+            const char *stack;
+            TRY(pl__call_stack(f, &stack));
+            value = text_value(f, stack);
+        } else if (s->kind == PL_GET_STACKED) {
             value = text_value(f, caught_text(f->caught, item->kind));
         }
         TRY(pl__store(f, item->target, value));

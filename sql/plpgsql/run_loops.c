@@ -95,6 +95,31 @@ pl__run_for_rows(struct pl_frame *f, const struct pl_statement *s)
 }
 
 static enum status
+find_target_type(struct pl_frame *f, const struct pl_target *target,
+                 const struct type **type_out)
+{
+    const struct pl_variable *variable = target->variable;
+    *type_out = variable->declared.type;
+    if (target->field == NULL) {
+        return STATUS_OK;
+    }
+    TRY(pl__renew_variable(f, variable->no));
+    const struct type *row = type_without_domain(f->types[variable->no]);
+    const struct row_shape *shape = f->shapes[variable->no];
+    if (row == TYPE_RECORD && shape == NULL) {
+        return variable_report_unassigned(f->cx->diag, variable->declared.name);
+    }
+    const struct type_field *fields = shape != NULL ? shape->fields : row->fields;
+    for (unsigned i = 0; i < (shape != NULL ? shape->count : row->field_count); i++) {
+        if (strcmp(fields[i].name, target->field) == 0) {
+            *type_out = fields[i].type;
+            return STATUS_OK;
+        }
+    }
+    return variable_report_no_field(f->cx->diag, variable->declared.name, target->field);
+}
+
+static enum status
 check_foreach(struct pl_frame *f, const struct pl_statement *s, struct typed_value array)
 {
     const struct pl_target *target = s->targets;
@@ -106,14 +131,44 @@ check_foreach(struct pl_frame *f, const struct pl_statement *s, struct typed_val
                          "FOREACH expression must yield an array, not type %s",
                          array.type->sql_name);
     }
-    if (target->next != NULL && !type_is_row(array.type->element_type)) {
-        return pl__error(f, "datatype_mismatch",
-                         "cannot assign non-composite value to a row variable");
+    unsigned dimensions = array_open(array.type, array.value.bytes).shape.dimensions;
+    if (s->slice_dimensions > dimensions) {
+        return pl__error(f, "array_subscript_error",
+                         "slice dimension (%u) is out of the valid range 0..%u",
+                         s->slice_dimensions, dimensions);
     }
-    return target->field != NULL || !type_is_array(target->variable->declared.type)
+    const struct type *type = TYPE_RECORD;
+    TRY(target->next == NULL ? find_target_type(f, target, &type) : STATUS_OK);
+    bool takes_arrays = type_is_array(type) && type == type_without_domain(type);
+    if (takes_arrays != (s->slice_dimensions > 0)) {
+        return pl__error(f, "datatype_mismatch", "FOREACH %s be of an array type",
+                         s->slice_dimensions > 0 ? "... SLICE loop variable must"
+                                                 : "loop variable must not");
+    }
+    return target->next == NULL || type_is_row(array.type->element_type)
                ? STATUS_OK
                : pl__error(f, "datatype_mismatch",
-                           "FOREACH loop variable must not be of an array type");
+                           "cannot assign non-composite value to a row variable");
+}
+
+/* The next elements, as an array with the bounds of the last `dimensions` of `elements`. */
+static struct value
+next_slice(struct pl_frame *f, struct array *elements, unsigned dimensions)
+{
+    struct array_shape shape = {.dimensions = dimensions};
+    const unsigned skipped = elements->shape.dimensions - dimensions;
+    uint32_t count = 1;
+    for (unsigned i = 0; i < dimensions; i++) {
+        shape.sizes[i] = elements->shape.sizes[skipped + i];
+        shape.lower[i] = elements->shape.lower[skipped + i];
+        count *= (uint32_t)shape.sizes[i];
+    }
+    struct array_builder builder;
+    array_begin(&builder, elements->element);
+    for (struct value element; builder.count < count && array_next(elements, &element);) {
+        array_add(&builder, &element);
+    }
+    return (struct value){.bytes = array_finish_shaped(&builder, &shape, &f->scratch)};
 }
 
 enum status
@@ -124,11 +179,17 @@ pl__run_foreach(struct pl_frame *f, const struct pl_statement *s)
     array.type = type_without_domain(array.type);
     TRY(check_foreach(f, s, array));
     struct array elements = array_open(array.type, array.value.bytes);
-    struct typed_value element = {.type = array.type->element_type};
-    for (bool is_over = false; !is_over && array_next(&elements, &element.value);) {
+    for (bool is_over = false; !is_over && elements.position < elements.count;) {
         struct arena_mark mark = arena_mark(&f->scratch);
-        TRY(s->targets->next != NULL ? pl__store_row(f, s->targets, element)
-                                     : pl__store(f, s->targets, element));
+        struct typed_value part = {.type = array.type->element_type};
+        if (s->slice_dimensions > 0) {
+            part.type = array.type;
+            part.value = next_slice(f, &elements, s->slice_dimensions);
+        } else {
+            (void)array_next(&elements, &part.value);
+        }
+        TRY(s->targets->next != NULL ? pl__store_row(f, s->targets, part)
+                                     : pl__store(f, s->targets, part));
         arena_rewind(&f->scratch, mark);
         TRY(run_round(f, s, &is_over));
     }

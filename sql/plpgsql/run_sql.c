@@ -195,12 +195,14 @@ pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_o
     struct routine_query query;
     *value_out = (struct typed_value){TYPE_TEXT, {.is_null = true}, NULL};
     TRY(check_room(f, f->scratch.used_bytes));
+    bool reads_rows = compiled->ast->kind == AST_SELECT && compiled->ast->select.from.count > 0;
+    f->asked = (struct pl_asked){sql->noun, reads_rows ? sql->text : NULL, sql};
     enum status status = open_static(f, sql, false, &query);
     if (status == STATUS_OK) {
         status = read_value(f, &query, value_out);
         routine_query__close(&query);
     }
-    bool reads_rows = compiled->ast->kind == AST_SELECT && compiled->ast->select.from.count > 0;
+    f->asked = (struct pl_asked){0};
     return reads_rows ? name_statement(f, status, sql->noun, sql->text) : status;
 }
 
@@ -246,6 +248,14 @@ pl__evaluate_text(struct pl_frame *f, struct pl_sql *sql, const char **text_out)
 }
 
 /* ---- statements ---- */
+
+/* As in PostgreSQL, PG_CONTEXT does not repeat the query of a loop. */
+static void
+ask(struct pl_frame *f, const struct pl_statement *s, const char *text)
+{
+    bool is_loop = s->kind == PL_FOR_QUERY || s->kind == PL_FOR_EXECUTE;
+    f->asked = (struct pl_asked){"SQL statement", is_loop ? NULL : text, NULL};
+}
 
 /* typed_value.collated of the rows of a statement, if a `record` variable takes them. */
 static const struct row_shape *
@@ -396,6 +406,7 @@ run_statement(struct pl_frame *f, struct pl_rows *rows, struct sql_prepared *pre
               struct compiled *compiled, const struct value *params)
 {
     struct routine_query query;
+    ask(f, rows->statement, prepared->text);
     enum status status =
         name_statement(f, routine_query__open(&query, f->call, prepared, compiled, params),
                        "SQL statement", prepared->text);
@@ -411,6 +422,7 @@ run_static(struct pl_frame *f, struct pl_rows *rows)
 {
     struct pl_sql *sql = rows->statement->sql;
     struct routine_query query;
+    ask(f, rows->statement, sql->prepared->text);
     TRY(name_statement(f, open_static(f, sql, rows->statement->targets != NULL, &query),
                        "SQL statement", sql->prepared->text));
     enum status status = take_rows(f, rows, &query, sql->prepared->text);
@@ -468,7 +480,10 @@ run_dynamic(struct pl_frame *f, struct pl_rows *rows)
 enum status
 pl__each_row(struct pl_frame *f, struct pl_rows *rows)
 {
-    return rows->statement->is_dynamic ? run_dynamic(f, rows) : run_static(f, rows);
+    enum status status =
+        rows->statement->is_dynamic ? run_dynamic(f, rows) : run_static(f, rows);
+    f->asked = (struct pl_asked){0};
+    return status;
 }
 
 /* pl_rows.take, of INTO. The variables change only if the whole statement succeeds. */

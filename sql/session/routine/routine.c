@@ -474,6 +474,20 @@ routine_is_running(const struct sql_session *session)
     return session->routines.call != NULL;
 }
 
+const char *
+routine_other_caller(const struct sql_session *session)
+{
+    for (const struct routine_call *call = session->routines.call; call != NULL;
+         call = call->outer) {
+        if (call->frame == NULL) {
+            return "a function in SQL";
+        }
+    }
+    return session->copying != NULL            ? "COPY"
+           : session->foreign_keys.is_checking ? "a foreign key"
+                                               : NULL;
+}
+
 struct arena *
 routine_error_arena(struct sql_session *session)
 {

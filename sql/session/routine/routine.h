@@ -17,6 +17,7 @@
 #include "sql/session/run.h"
 #include "sql/types/array.h"
 
+struct pl_frame;
 struct pl_program;
 struct trigger_call;
 
@@ -50,6 +51,7 @@ struct routine_call {
     struct array_builder rows; /* of a set-returning function */
     struct object_id refilled; /* the caller's sql_context.refilled */
     struct routine_call *outer;
+    const struct pl_frame *frame; /* while a body in PL/pgSQL runs; else NULL */
     struct sql_context outer_cx;
     struct saved_context saved;
 };
@@ -77,6 +79,8 @@ MUST_CHECK enum status routine__give(struct routine_call *call, const struct val
 void routine__add_context(struct diag *diag, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Returns whether the running statement belongs to a routine. */
 bool routine_is_running(const struct sql_session *session);
+/* Names what has led to the running call besides queries and PL/pgSQL; NULL: nothing has. */
+const char *routine_other_caller(const struct sql_session *session);
 /* Is it a DO or CALL outside a transaction block, with only such calls around it? */
 bool routine_is_outside_block(const struct routine_call *call);
 /* Returns the arena for the texts of a raised error, which outlives the call that raises it.

@@ -21,9 +21,11 @@ body__not_built__0a000(void **state)
         "DECLARE c refcursor; BEGIN END",
         "DECLARE s text COLLATE \"C\"; BEGIN END",
         "DECLARE r pg_class%ROWTYPE; BEGIN END",
-        "DECLARE r record; BEGIN r.a.b := 1; END",
-        "DECLARE a int[]; BEGIN FOREACH a SLICE 1 IN ARRAY a LOOP END LOOP; END",
-        "DECLARE s text; BEGIN GET DIAGNOSTICS s = PG_CONTEXT; END",
+        "DECLARE r record; BEGIN SELECT 1 INTO r.a.b; END",
+        ("BEGIN CREATE FUNCTION stack() RETURNS text LANGUAGE plpgsql AS "
+         "'DECLARE s text; BEGIN GET DIAGNOSTICS s = PG_CONTEXT; RETURN s; END'; "
+         "CREATE FUNCTION via() RETURNS text LANGUAGE sql AS 'SELECT 1; SELECT stack()'; "
+         "PERFORM via(); END"),
         "#option dump\nBEGIN END",
         "BEGIN COMMIT; END",
         "BEGIN SAVEPOINT s; END",
