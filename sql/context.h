@@ -66,6 +66,7 @@ struct sql_context {
     struct arena *arena;                            /* of the statement */
     struct diag *diag;
     struct rng *rng;      /* of the session: random() */
+    bool *rng_is_seeded;  /* by setseed(); NULL: nobody asks */
     int64_t txn_start_us; /* now(): microseconds since 2000-01-01 UTC */
     int64_t statement_start_us;
     bool now_was_read;          /* by a text such as 'today' */

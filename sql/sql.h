@@ -390,6 +390,15 @@ void sql_describe_roles(const struct sql_session *session, struct buf *first,
  * cannot have its snapshot here, or what SET would answer. */
 MUST_CHECK enum status sql_apply_record(struct sql_session *session, struct slice record,
                                         struct diag *diag);
+/* Where random() stands in the series of setseed(). All zero: there is no such series. */
+struct sql_series {
+    uint64_t words[2];
+};
+struct sql_series sql_series(const struct sql_session *session);
+void sql_set_series(struct sql_session *session, struct sql_series series);
+/* The statement_timestamp() of a script, which a script with the rest of its text takes on. */
+int64_t sql_script_start_us(const struct sql_script *script);
+void sql_script_set_start_us(struct sql_script *script, int64_t start_us);
 /* ---- */
 /* SHOW's value; NULL: unknown. */
 const char *sql_setting(struct sql_session *session, const char *name);

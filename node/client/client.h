@@ -106,6 +106,9 @@ struct client {
     uint64_t role_changes_told;
     size_t customs_told;             /* how many of the custom settings the router knows */
     bool keeps_told;                 /* to it: sql_session_keeps() */
+    struct sql_series series_there;  /* what the other session of this client has */
+    struct sql_series query_series;  /* before the latest Query that ran here */
+    int64_t rest_start_us;           /* of the text whose rest the next Query is; 0: none */
     _Atomic(uint64_t) router_id;     /* whose; any thread reads it */
     char peer[80];                   /* stream_peer_name(), for the runner */
     char tls[TLS_DESCRIPTION_BYTES]; /* of this stream, or of that of the router's client */

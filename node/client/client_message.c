@@ -42,6 +42,7 @@ ready_for_query(struct client *client, bool failed)
     }
     waiter_reset_cancel(&client->waiter); /* a cancel that came too late hits nothing */
     client->waiter.limit_ns = WAIT_FOREVER;
+    client->rest_start_us = 0;
     relay_tell_position(client);
     client_say_ready(client, sql_txn_status(client->session));
     sql_activity_end(client->session, sql_txn_status(client->session));
@@ -289,6 +290,7 @@ simple_query(struct client *client, struct reader *body)
         return;
     }
     client->row_format_count = 0;
+    client->query_series = sql_series(client->session);
     open_script(client, text);
 }
 
@@ -305,6 +307,10 @@ next_of_script(struct client *client)
         relay_pass_configured(client);
         client->at_unit_end = false;
         return;
+    }
+    if (client->rest_start_us != 0) {
+        sql_script_set_start_us(client->script, client->rest_start_us);
+        client->rest_start_us = 0;
     }
     client->script_left--;
     diag_clear(&client->result.diag);

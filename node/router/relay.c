@@ -926,6 +926,11 @@ relay__begin_there(struct relay *relay, const char *begin)
     }
     relay->gtid[0] = '\0';
     relay__note_own_query(relay, true);
+    struct buf start = BUF_EMPTY;
+    if (relay__write_rest_start(relay, &start)) {
+        relay_send(relay, buf_slice(&start));
+    }
+    buf_deinit(&start);
     send_query(relay, begin);
     if (skip_to_ready(relay, &diag) != STATUS_OK) {
         relay_hang_up(relay);

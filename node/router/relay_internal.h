@@ -228,6 +228,8 @@ MUST_CHECK enum status relay__resume_here(struct relay *relay, struct diag *diag
 /* The unit has been answered: forgets the steps. */
 void relay__end_move(struct relay *relay);
 void relay__forget_portals(struct relay *relay);
+/* A record travels behind the snapshot in the Close of a portal. */
+void relay__write_record(struct buf *out, struct slice record);
 /* A unit that gives the session there the roles of this one, whatever their names are by
  * now. */
 void relay__write_roles(struct relay *relay, struct buf *out);
@@ -307,6 +309,15 @@ void relay__forget_session(struct relay *relay);
 void relay__note_parameter(struct relay *relay, struct slice body);
 /* Returns false for a setting that is neither sent at start-up nor taken from the primary. */
 bool relay__shares_setting(const struct relay *relay, const char *name);
+
+/* ---- relay_carry.c ---- */
+/* Each appends one message for the session there, or returns false: none is needed. */
+bool relay__write_series(struct relay *relay, struct buf *out);
+bool relay__write_rest_start(struct relay *relay, struct buf *out);
+/* On the primary. False: the record is of another kind. */
+bool relay__take_carried(struct client *client, struct slice record);
+void relay__tell_series(struct client *client); /* on the primary, before ReadyForQuery */
+void relay__adopt_series(struct client *client, const char *value);
 
 /* ---- relay_literals.c ---- */
 void relay__tell_literals(struct client *client); /* on the primary, before ReadyForQuery */

@@ -102,7 +102,10 @@ relay_close_portal(struct client *client, const char *name, struct reader *rest,
     bool is_routers = client->router_repeats && reader_left(rest) >= sizeof(uint64_t);
     uint64_t snapshot = is_routers ? read_be64(rest) : 0;
     if (is_routers && reader_left(rest) > 0) {
-        return sql_apply_record(client->session, read_slice(rest, reader_left(rest)), diag);
+        struct slice record = read_slice(rest, reader_left(rest));
+        return relay__take_carried(client, record)
+                   ? STATUS_OK
+                   : sql_apply_record(client->session, record, diag);
     }
     if (!is_routers || snapshot != sql_portal_snapshot(client->session, name)) {
         sql_portal_close(client->session, name);
@@ -110,9 +113,8 @@ relay_close_portal(struct client *client, const char *name, struct reader *rest,
     return STATUS_OK;
 }
 
-/* A record travels behind the snapshot in the Close of a portal. */
-static void
-write_record(struct buf *out, struct slice record)
+void
+relay__write_record(struct buf *out, struct slice record)
 {
     size_t start = wire_begin(out, 'C');
     buf_u8(out, 'P');
@@ -127,8 +129,8 @@ relay__write_roles(struct relay *relay, struct buf *out)
 {
     struct buf first = BUF_EMPTY, second = BUF_EMPTY;
     sql_describe_roles(relay->client->session, &first, &second);
-    write_record(out, buf_slice(&first));
-    write_record(out, buf_slice(&second));
+    relay__write_record(out, buf_slice(&first));
+    relay__write_record(out, buf_slice(&second));
     wire_empty(out, 'S');
     buf_deinit(&first);
     buf_deinit(&second);
@@ -324,7 +326,7 @@ send_steps(struct relay *relay, struct step **refused_out, struct diag *diag)
             relay__note_own_query(relay, true);
             buf_append(&messages, step->bytes.data, step->bytes.size);
         } else {
-            write_record(&messages, buf_slice(&step->bytes));
+            relay__write_record(&messages, buf_slice(&step->bytes));
         }
     }
     enum status status = relay__run_own_part(relay, buf_slice(&messages), &succeeded, diag);

@@ -360,6 +360,7 @@ relay_cuts_query(struct client *client)
     make_rest(text, rest_at, &rest);
     put_back(client, buf_slice(&rest));
     buf_deinit(&rest);
+    client->rest_start_us = sql_script_start_us(client->script);
     return true;
 }
 
@@ -379,6 +380,7 @@ run_query(struct client *client, const struct wire_message *message, struct slic
     if (goes_there) {
         UNUSED(relay_of(client));
         if (relay__run_there(client, whole)) {
+            client->rest_start_us = 0;
             return true;
         }
     } else if (check_cancel(client, &diag) != STATUS_OK) {
@@ -416,6 +418,7 @@ relay_run_refused(struct client *client, const char *text, struct diag *diag)
          * refused again and again until then. */
         TRY(relay_rest(relay, INT64_MAX, diag));
     }
+    sql_set_series(client->session, client->query_series); /* it draws the same again */
     struct buf query = BUF_EMPTY;
     make_rest(text, 0, &query);
     struct wire_message message = {'Q', slice_make(query.data + 5, query.size - 5)};
@@ -648,6 +651,7 @@ relay_tell_position(struct client *client)
     }
     if (client->router_repeats) {
         relay__tell_literals(client);
+        relay__tell_series(client);
     }
     bool keeps = sql_session_keeps(client->session);
     if (keeps != client->keeps_told) {

@@ -208,6 +208,7 @@ relay__untell(struct relay *relay)
 {
     relay->roles[0] = '\0';
     relay->customs_told = 0;
+    relay->client->series_there = (struct sql_series){0};
     parameters_deinit(&relay->parameters);
     forget_notes(&relay->bound_texts);
     if (relay->executed != NULL && relay->executed->ran_there) {

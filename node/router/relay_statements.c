@@ -488,6 +488,9 @@ relay__send_unit(struct relay *relay, struct slice unit)
     buf_clear(&relay->prepared);
     buf_clear(&relay->literals);
     relay->signatures_noted = 0;
+    if (relay__write_series(relay, &sending.bytes)) {
+        count_message(&sending, true);
+    }
     add_placeholders(&sending, unit);
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
         char type = walk.message.type;
@@ -498,6 +501,9 @@ relay__send_unit(struct relay *relay, struct slice unit)
         }
         if ((type == 'B' || type == 'D') && walk.name != NULL && !walk.is_changed) {
             supply_statement(&sending, walk.name, walk.earlier);
+        }
+        if (type == 'Q' && relay__write_rest_start(relay, &sending.bytes)) {
+            count_message(&sending, true);
         }
         if (sending.bytes.size > 0) {
             relay_send(relay, slice_make(unsent, (size_t)(walk.whole.data - unsent)));

@@ -201,6 +201,8 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         wire_cstring(&relay->literals, value);
     } else if (message_is(message, "rustydb.roles")) {
         snprintf(relay->roles, sizeof(relay->roles), "%s", value);
+    } else if (message_is(message, "rustydb.random")) {
+        relay__adopt_series(relay->client, value);
     } else if (message_is(message, "rustydb.keeps")) {
         relay->keeps = relay->lacks_role || strcmp(value, "on") == 0;
     } else if (message_is(message, "rustydb.configured")) {
@@ -258,6 +260,9 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
 {
     char type = (char)message->data[0];
     bool is_own = attempt->own.size > 0 && attempt->own.data[0] != 0;
+    if (type == 'S' && attempt->not_primary && message_is(message, "rustydb.random")) {
+        return true; /* a unit that is repeated draws the same numbers */
+    }
     if (type == 'S') {
         take_parameter(relay, message, is_own);
         return true;

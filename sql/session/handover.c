@@ -90,6 +90,23 @@ sql_describe_roles(const struct sql_session *session, struct buf *first, struct 
     write_change(session, settings_as_change(settings, SETTING_ROLE), second);
 }
 
+struct sql_series
+sql_series(const struct sql_session *session)
+{
+    const uint64_t *state = session->rng.state;
+    return session->rng_is_seeded ? (struct sql_series){{state[0], state[1]}}
+                                  : (struct sql_series){0};
+}
+
+void
+sql_set_series(struct sql_session *session, struct sql_series series)
+{
+    session->rng_is_seeded = (series.words[0] | series.words[1]) != 0;
+    if (session->rng_is_seeded) {
+        memcpy(session->rng.state, series.words, sizeof(series.words));
+    }
+}
+
 static enum status
 refuse_record(struct diag *diag)
 {

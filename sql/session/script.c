@@ -54,6 +54,18 @@ sql_script_begun_count(const struct sql_script *script)
     return script->next_no;
 }
 
+int64_t
+sql_script_start_us(const struct sql_script *script)
+{
+    return script->start_us;
+}
+
+void
+sql_script_set_start_us(struct sql_script *script, int64_t start_us)
+{
+    script->start_us = start_us;
+}
+
 /* The last statement is done. */
 static void
 end_script(struct sql_session *session, struct sql_sink *sink, struct sql_result *result)

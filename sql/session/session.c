@@ -113,6 +113,7 @@ fill_context(struct sql_session *session)
         .catalog_hooks = catalog_func_hooks(),
         .arena = &session->statement,
         .rng = &session->rng,
+        .rng_is_seeded = &session->rng_is_seeded,
         .key_events = &session->foreign_keys.events,
         .temporary = &session->temporary,
         .changed = &session->changes.ids,

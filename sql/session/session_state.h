@@ -178,6 +178,7 @@ struct sql_session {
     void *node_arg; /* of the four */
     struct sql_end client, server;
     struct rng rng, sampling_rng; /* of random(), and of ANALYZE */
+    bool rng_is_seeded;           /* by setseed() */
     struct activity activity;
 
     bool is_of_node;  /* as in its options */

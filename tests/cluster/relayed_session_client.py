@@ -50,6 +50,26 @@ def statement_ends_with_its_connection():
     expect_row_free()
 
 
+def seed_gives_one_series():
+    draw, there = "SELECT random()", "SELECT random() FROM t FOR UPDATE"
+    series = session("SELECT setseed(0.5)").query("SELECT random() FROM generate_series(1, 6)").split()[:6]
+    for seed in "SELECT setseed(0.5)", "SELECT setseed(0.5) FROM t FOR UPDATE":
+        client = session(seed)
+        drawn = [client.query(text).split()[0] for text in (there, draw, there, draw)]
+        drawn.append(client.query(f"BEGIN; {draw}; SELECT 1 / 0").split()[1])
+        drawn.append(client.query(f"ROLLBACK; {draw}").split()[1])
+        assert drawn == series, (drawn, series)
+
+
+def text_has_one_timestamp():
+    stamp = "SELECT extract(epoch FROM statement_timestamp())"
+    client = session("BEGIN READ ONLY")
+    said = client.query(f"{stamp}; COMMIT; {stamp} FROM t FOR UPDATE").split()
+    assert said[0] == said[4], said
+    assert client.query(f"{stamp} FROM t FOR UPDATE").split()[0] > said[0]
+    assert client.query(stamp).split()[0] > said[0]
+
+
 def router_may_know_more_settings():
     assert Client(int(sys.argv[1]), later="on").said == "FATAL 42704 end"
     assert Client(int(sys.argv[1]), later="on", **{"rustydb.relay": "1"}).said.endswith("I")
@@ -58,5 +78,7 @@ def router_may_know_more_settings():
 router_may_know_more_settings()
 cancel_keeps_the_block()
 savepoints_undo_settings()
+seed_gives_one_series()
+text_has_one_timestamp()
 idle_block_ends()
 statement_ends_with_its_connection()

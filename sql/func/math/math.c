@@ -173,6 +173,9 @@ DEFINE_ROWS(setseed, 1)
         return status;
     }
     rng_seed(call->cx->rng, (uint64_t)(int64_t)((0x1p52 - 1) * v[0].f64));
+    if (call->cx->rng_is_seeded != NULL) {
+        *call->cx->rng_is_seeded = true;
+    }
     out->bytes = slice_make(NULL, 0);
     return STATUS_OK;
 }

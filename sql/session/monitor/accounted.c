@@ -352,7 +352,8 @@ accounted_copy_end(struct sql_session *session, struct run *run,
     int64_t since_us =
         clock_wall_us(clock_of(session)) - EPOCH_2000_US - session->cx.statement_start_us;
     identify(session, run, &step);
-    accounted_step_end(session, &step, since_us * 1000 - run->spent_ns, result);
+    /* The start may be a reading of another node's clock. */
+    accounted_step_end(session, &step, MAX(since_us * 1000 - run->spent_ns, 0), result);
 }
 
 /* ---- functions ---- */
