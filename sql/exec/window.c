@@ -9,6 +9,8 @@
 struct window_node {
     struct node node;
     bool built;
+    bool has_volatile;  /* aggregate: rows are given one at a time */
+    struct frame frame; /* of the row given last */
     struct window_rows in;
     struct frame_finder finder;
     struct window_call *calls;
@@ -45,6 +47,7 @@ window_open(struct node *node)
     for (unsigned i = 0; i < plan->call_count; i++) {
         window->calls[i].plan = &plan->calls[i];
         window->calls[i].ex = node->ex;
+        window->has_volatile |= plan->calls[i].is_volatile;
     }
     return STATUS_OK;
 }
@@ -251,27 +254,35 @@ move_to(struct window_node *window, uint32_t place)
     }
 }
 
-/* Adds the row at `next` to the batch. */
 static enum status
-give_row(struct window_node *window, unsigned row, unsigned count, struct vector *columns)
+give_values(struct window_node *window, bool of_volatile, unsigned row, unsigned count,
+            struct vector *columns)
 {
     struct arena *arena = &window->node.scratch.arena;
     struct window_rows *in = &window->in;
-    struct frame frame;
-    move_to(window, window->next);
-    frame_finder__find(&window->finder, in, &frame);
     for (unsigned i = 0; i < in->plan->call_count; i++) {
         struct value value;
+        if (in->plan->calls[i].is_volatile != of_volatile) {
+            continue;
+        }
         window->calls[i].row = (uint16_t)row;
-        TRY(window_call__value(&window->calls[i], in, &frame, arena, &value));
+        TRY(window_call__value(&window->calls[i], in, &window->frame, arena, &value));
         TRY(in->status);
         if (in->is_stored) { /* its block may go before the batch does */
             value = value__copy(columns[i].type, &value, arena);
         }
         vector__set_any(&columns[i], row, &value, count, arena);
     }
-    window->next++;
     return in->status;
+}
+
+/* Adds the row at `next` to the batch, without its volatile aggregates. */
+static enum status
+give_row(struct window_node *window, unsigned row, unsigned count, struct vector *columns)
+{
+    move_to(window, window->next++);
+    frame_finder__find(&window->finder, &window->in, &window->frame);
+    return give_values(window, false, row, count, columns);
 }
 
 /* The input's columns of the next rows. */
@@ -281,7 +292,8 @@ give_input(struct window_node *window, unsigned *count_out)
     struct node *node = &window->node;
     struct window_rows *in = &window->in;
     unsigned column_count = node->plan->left->column_count;
-    *count_out = (unsigned)MIN(in->count - window->next, BATCH_ROWS_MAX);
+    *count_out =
+        (unsigned)MIN(in->count - window->next, window->has_volatile ? 1 : BATCH_ROWS_MAX);
     if (!in->is_stored) {
         row_order__gather(&in->sorter.order, window->next, *count_out, 0, column_count,
                           node->out.columns, &node->scratch.arena);
@@ -323,6 +335,10 @@ window_next(struct node *node, struct batch **batch_out)
     for (unsigned i = 0; i < plan->call_count; i++) {
         TRY(window_call__end_batch(&window->calls[i], &window->in, count, &node->scratch.arena,
                                    &node->out.columns[input_count + i]));
+    }
+    if (window->has_volatile) {
+        TRY(window_calls__feed_volatile(window->calls, &window->in, &window->frame));
+        TRY(give_values(window, true, 0, 1, &node->out.columns[input_count]));
     }
     node->out.row_count = count;
     *batch_out = &node->out;

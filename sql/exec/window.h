@@ -103,3 +103,8 @@ MUST_CHECK enum status window_call__end_batch(struct window_call *call, struct w
                                               unsigned row_count, struct arena *arena,
                                               struct vector *result);
 void window_call__deinit(struct window_call *call);
+/* Brings the volatile aggregates among all `calls` of the window to the frame, in PostgreSQL's
+ * order: each row goes to all of them before the next, and again if the frame's start moves. */
+MUST_CHECK enum status window_calls__feed_volatile(struct window_call *calls,
+                                                   struct window_rows *in,
+                                                   const struct frame *frame);

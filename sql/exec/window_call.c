@@ -173,7 +173,7 @@ static enum status
 aggregate_value(struct window_call *call, struct window_rows *in, const struct frame *frame,
                 struct arena *arena, struct value *value_out)
 {
-    TRY(feed_frame(call, in, frame));
+    TRY(call->plan->is_volatile ? STATUS_OK : feed_frame(call, in, frame));
     if (!call->has_value) {
         struct func_call finish = call_of(call, arena);
         struct value value;
@@ -265,6 +265,84 @@ window_call__end_batch(struct window_call *call, struct window_rows *in, unsigne
             struct value value;
             vector_get(&values, i, &value);
             vector__set_any(result, taken[i].row, &value, row_count, arena);
+        }
+    }
+    return STATUS_OK;
+}
+
+/* ---- aggregates with a volatile argument or filter ---- */
+
+static enum status
+compute_at(struct window_call *call, struct window_rows *in, unsigned column, uint32_t place,
+           struct vector *vector_out)
+{
+    struct arena *arena = &call->feed.arena;
+    if (column >= in->input_count + in->plan->kept_count) {
+        const struct px *px = in->plan->values[column - in->input_count];
+        struct batch row =
+            gather_places(in, px, &(struct taken_value){.place = place}, 1, arena);
+        TRY(in->status);
+        return px__eval(call->ex, px, &row, arena, vector_out);
+    }
+    uint32_t number, together;
+    const struct rows *rows = window_rows__find(in, place, &number, &together);
+    if (rows == NULL) {
+        return in->status;
+    }
+    rows__gather(rows, column, &number, 1, vector_out, arena);
+    return STATUS_OK;
+}
+
+static enum status
+feed_row(struct window_call *call, struct window_rows *in, uint32_t place)
+{
+    const struct plan_window_call *plan = call->plan;
+    scratch__reset(&call->feed);
+    struct vector *args = arena_array(&call->feed.arena, struct vector, plan->arg_count + 1);
+    struct value passes = {.b = true};
+    if (plan->filter >= 0) {
+        TRY(compute_at(call, in, (unsigned)plan->filter, place, args));
+        vector_get(args, 0, &passes);
+    }
+    call->fed_end = place + 1;
+    if (passes.is_null || !passes.b) {
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < plan->arg_count; i++) {
+        TRY(compute_at(call, in, plan->args[i], place, &args[i]));
+    }
+    struct func_call update = call_of(call, &call->feed.arena);
+    TRY(plan->aggregate->update(&update, &call->state, args, 1));
+    call->func_state = update.state;
+    call->has_value = false;
+    return STATUS_OK;
+}
+
+enum status
+window_calls__feed_volatile(struct window_call *calls, struct window_rows *in,
+                            const struct frame *frame)
+{
+    struct window_call *end = calls + in->plan->call_count;
+    uint32_t place = 0, first = frame->parts[0].first;
+    for (struct window_call *call = calls; call < end; call++) {
+        if (!call->plan->is_volatile) {
+            continue;
+        }
+        if (in->plan->exclusion != EXCLUDE_NOTHING) {
+            start_state(call, in->first);
+        } else if (!call->is_fed || call->fed_first != first ||
+                   call->fed_end > frame->parts[0].end) {
+            start_state(call, first);
+        }
+        place = call->fed_end; /* the same for all */
+    }
+    for (unsigned i = 0; i < frame->part_count; i++) {
+        for (place = MAX(place, frame->parts[i].first); place < frame->parts[i].end; place++) {
+            for (struct window_call *call = calls; call < end; call++) {
+                TRY(call->plan->is_volatile ? feed_row(call, in, place) : STATUS_OK);
+            }
+            (void)waiter_work(1);
+            TRY(waiter_report_work(calls->ex->cx->diag));
         }
     }
     return STATUS_OK;

@@ -158,6 +158,7 @@ struct plan_window_call {
     unsigned *args;
     int filter; /* column; -1: none */
     unsigned state_no;
+    bool is_volatile; /* an aggregate whose arguments and filter run as it takes each row */
 };
 struct plan_frame_edge {
     enum frame_bound bound;
@@ -168,7 +169,8 @@ struct plan_window {
     unsigned value_count;
     struct px **values; /* over the input */
     /* The first values are computed for all rows and kept with them. The others are arguments
-     * of lag() and its like, computed only for the rows that a call takes them from. */
+     * of lag() and its like, computed only for the rows that a call takes them from, and
+     * those of volatile aggregates. */
     unsigned kept_count;
     unsigned partition_count, order_count;
     struct arg_order *keys; /* columns of the partition, then of ORDER BY */

@@ -40,7 +40,8 @@ note_call(void *arg, struct expr *expr, unsigned depth)
     }
     parts->status = plan__proceed(parts->pl, parts->call_count);
     for (unsigned i = 0; i < parts->call_count; i++) {
-        if (expr_equal(parts->calls[i], expr)) {
+        if (parts->calls[i] == expr ||
+            (expr_equal(parts->calls[i], expr) && !expr__is_volatile(expr))) {
             return;
         }
     }
@@ -119,13 +120,11 @@ compile_edge(struct value_list *list, const struct frame_edge *from,
     return from->limit == NULL ? STATUS_OK : keep(list, from->limit, &edge->limit);
 }
 
-/* CASE WHEN filter THEN arg END, because an argument may fail for the rows that FILTER drops. A
- * volatile filter must not be asked twice. */
+/* CASE WHEN filter THEN arg END: an argument may fail for the rows that FILTER drops. */
 static const struct expr *
 filtered(struct arena *arena, struct expr *arg, struct expr *filter)
 {
-    if (filter == NULL || arg->kind == EXPR_COLUMN || arg->kind == EXPR_CONST ||
-        expr__is_volatile(filter)) {
+    if (filter == NULL || arg->kind == EXPR_COLUMN || arg->kind == EXPR_CONST) {
         return arg;
     }
     struct expr *guarded = arena_new(arena, struct expr);
@@ -146,22 +145,43 @@ is_taken_value(const struct expr *call, unsigned arg_no)
            arg_no != 1 && call->args[arg_no]->kind != EXPR_CONST;
 }
 
-static enum status
-compile_taken_values(struct value_list *list, const struct expr *expr,
-                     struct plan_window_call *call)
+static bool
+is_volatile_aggregate(const struct expr *call)
 {
-    for (unsigned i = 0; i < expr->arg_count; i++) {
-        if (is_taken_value(expr, i)) {
-            TRY(keep(list, expr->args[i], &call->args[i]));
-        }
+    bool found = call->op.filter != NULL && expr__is_volatile(call->op.filter);
+    for (unsigned i = 0; i < call->arg_count; i++) {
+        found |= expr__is_volatile(call->args[i]);
+    }
+    return found && call->op.aggregate != NULL;
+}
+
+static enum status
+compile_filter(struct value_list *list, const struct expr *filter,
+               struct plan_window_call *call)
+{
+    unsigned column = 0;
+    if (filter != NULL) {
+        TRY(keep(list, filter, &column));
+        call->filter = (int)column;
     }
     return STATUS_OK;
 }
 
 static enum status
+compile_taken_values(struct value_list *list, const struct expr *expr,
+                     struct plan_window_call *call)
+{
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        if (call->is_volatile || is_taken_value(expr, i)) {
+            TRY(keep(list, expr->args[i], &call->args[i]));
+        }
+    }
+    return call->is_volatile ? compile_filter(list, expr->op.filter, call) : STATUS_OK;
+}
+
+static enum status
 compile_call(struct value_list *list, const struct expr *expr, struct plan_window_call *call)
 {
-    unsigned column = 0;
     TRY(plan__require_call(list->pl, expr));
     *call = (struct plan_window_call){
         .func = expr->op.window_func,
@@ -171,18 +191,18 @@ compile_call(struct value_list *list, const struct expr *expr, struct plan_windo
         .args = arena_array(list->pl->cx->arena, unsigned, MAX(expr->arg_count, 1U)),
         .filter = -1,
         .state_no = list->pl->plan->state_count++,
+        .is_volatile = is_volatile_aggregate(expr),
     };
+    if (call->is_volatile) {
+        return STATUS_OK;
+    }
     for (unsigned i = 0; i < expr->arg_count; i++) {
         if (!is_taken_value(expr, i)) {
             TRY(keep(list, filtered(list->pl->cx->arena, expr->args[i], expr->op.filter),
                      &call->args[i]));
         }
     }
-    if (expr->op.filter != NULL) {
-        TRY(keep(list, expr->op.filter, &column));
-        call->filter = (int)column;
-    }
-    return STATUS_OK;
+    return compile_filter(list, expr->op.filter, call);
 }
 
 static enum status
