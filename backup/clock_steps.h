@@ -22,7 +22,7 @@ struct clock_steps {
     struct buf list; /* of struct clock_step, by position */
 };
 
-/* Takes the dates of two entries or files in a row, and keeps them if they show a step. */
+/* Takes the dates of two entries in a row, and keeps them if they show a step. */
 void clock_steps_note(struct clock_steps *steps, struct clock_step step);
 /* Warns on stderr of the steps on either side of `stop`, the last entry that is restored. */
 void clock_steps_warn(const struct clock_steps *steps, uint64_t stop);

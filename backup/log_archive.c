@@ -12,6 +12,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#define LOOK_BACK_FILES_MAX 1000U
+#define LOOK_BACK_BYTES_MAX (UINT64_C(1) << 30)
+
 /* One file in memory, and a place in it. */
 struct cursor {
     const struct listed_file *file; /* NULL: none */
@@ -312,6 +315,22 @@ log_archive_next(struct log_archive *archive, struct archived_entry *entry_out,
     }
     archive->timeline = MAX(archive->timeline, archive->log.file->head.lineage.timeline);
     return STATUS_OK;
+}
+
+uint64_t
+log_archive_look_back(const struct log_archive *archive)
+{
+    uint64_t first = archive->backup_index + 1, bytes = 0;
+    for (unsigned i = 0; first > 1 && i < LOOK_BACK_FILES_MAX && bytes < LOOK_BACK_BYTES_MAX;
+         i++) {
+        const struct listed_file *file = choose_file(archive, first - 1);
+        if (file == NULL) {
+            break;
+        }
+        first = file->head.first_position;
+        bytes += file->size_bytes;
+    }
+    return first;
 }
 
 enum status

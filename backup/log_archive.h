@@ -34,6 +34,9 @@ MUST_CHECK enum status log_archive_next(struct log_archive *archive,
  * entries that were given; or if a newer timeline may have given them up. Only the operator
  * knows which log is wanted. */
 MUST_CHECK enum status log_archive_check_branch(struct log_archive *archive, struct diag *diag);
+/* The first of the entries up to the backup's that the archive has without a gap. It looks back
+ * over a bounded number of files and bytes, because an archive may reach back for months. */
+uint64_t log_archive_look_back(const struct log_archive *archive);
 /* store_options.read_entry: an earlier entry, which holds a part of a large transaction. */
 MUST_CHECK enum status log_archive_read_part(void *archive, uint64_t index,
                                              struct buf *bytes_out, struct diag *diag);

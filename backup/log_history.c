@@ -26,7 +26,6 @@ struct log_history {
     const struct branch *last, *current;
     struct log_archive *log; /* of `current` */
     int64_t before_backup_us;
-    struct clock_steps steps;
 };
 
 /* ---- the clusters of an archive ---- */
@@ -161,39 +160,6 @@ warn_of_early_date(const struct log_history_options *options, const struct listi
 }
 
 static int
-by_position(const void *a, const void *b)
-{
-    const struct listed_file *one = a, *other = b;
-    return (one->head.position > other->head.position) -
-           (one->head.position < other->head.position);
-}
-
-/* A clock that was set back before the backup may still be behind at the target. Only the files
- * of one node are compared, because another node may archive the same log later. */
-static void
-note_steps_before_backup(struct log_history *history, struct listing *files)
-{
-    const struct backup_head *backup = history->options.backup, *last = NULL;
-    if (files->count > 1) {
-        qsort(files->files, files->count, sizeof(*files->files), by_position);
-    }
-    for (size_t i = 0; i < files->count; i++) {
-        const struct backup_head *head = &files->files[i].head;
-        if (head->type != BACKUP_LOG ||
-            head->lineage.cluster_id != backup->lineage.cluster_id) {
-            continue;
-        }
-        if (last != NULL && last->position < MIN(backup->position, head->first_position) &&
-            strcmp(last->node_name, head->node_name) == 0) {
-            clock_steps_note(
-                &history->steps,
-                (struct clock_step){last->position, last->created_us, head->created_us});
-        }
-        last = head;
-    }
-}
-
-static int
 newest_first(const void *a, const void *b)
 {
     const struct branch *const *one = a, *const *other = b;
@@ -238,7 +204,6 @@ log_history_open(struct tool *tool, const struct log_history_options *options,
     if (options->time_us != 0) {
         warn_of_early_date(options, &files);
         history->before_backup_us = find_time_before_backup(options, &files);
-        note_steps_before_backup(history, &files);
     }
     free(files.files);
     rank_branches(history);
@@ -257,14 +222,7 @@ log_history_close(struct log_history *history)
 {
     if (history != NULL) {
         log_archive_close(history->log);
-        clock_steps_deinit(&history->steps);
     }
-}
-
-struct clock_steps *
-log_history_clock_steps(struct log_history *history)
-{
-    return &history->steps;
 }
 
 size_t

@@ -12,7 +12,6 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "backup/clock_steps.h"
 #include "backup/log_archive.h"
 
 #define HISTORY_LATEST 0U /* as a cluster id, which is never 0 */
@@ -39,9 +38,6 @@ size_t log_history_count(const struct log_history *history); /* 1 at least */
 /* The latest date, up to options.time_us, of a file that holds only log from before the backup;
  * 0: the archive has no such file. */
 int64_t log_history_time_before_backup(const struct log_history *history);
-/* For a time as the target. At first it has the steps that the dates of the files before the
- * backup show; the caller adds those of the commits. */
-struct clock_steps *log_history_clock_steps(struct log_history *history);
 /* Begins to read the history of that rank, behind the backup. */
 MUST_CHECK enum status log_history_select(struct log_history *history, size_t rank,
                                           struct diag *diag);

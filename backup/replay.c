@@ -399,6 +399,27 @@ note_entry(struct clock_search *search, const struct replay_end *last, struct re
            wall_time_is_future(search->before.commit_time_us, end->last_time_us);
 }
 
+/* A clock that was set back before the backup may still be behind at the target, and so may
+ * that of a node that became the primary then. */
+static void
+note_earlier_steps(struct log_archive *archive, uint64_t backup_position,
+                   struct clock_steps *steps)
+{
+    struct buf bytes = BUF_EMPTY;
+    struct replay_end end = {0};
+    struct diag ignored = {0};
+    for (uint64_t at = log_archive_look_back(archive); at <= backup_position; at++) {
+        int64_t before_us = end.last_time_us;
+        size_t kept;
+        if (log_archive_read_part(archive, at, &bytes, &ignored) != STATUS_OK) {
+            break;
+        }
+        (void)find_cut(buf_slice(&bytes), (struct replay_target){0}, 0, &kept, &end);
+        clock_steps_note(steps, (struct clock_step){at - 1, before_us, end.last_time_us});
+    }
+    buf_deinit(&bytes);
+}
+
 /* Reads the history to its end, or to its first fault, which the replay reports if it gets
  * there. It looks for steps of the clock from after the target to before it. If the commits
  * then go on from where they were before the target, the clock was ahead and was put right: the
@@ -414,7 +435,8 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
                  struct replay_end end)
 {
     struct diag ignored = {0};
-    struct clock_steps *steps = log_history_clock_steps(history);
+    struct clock_steps steps = {0};
+    note_earlier_steps(log_history_archive(history), end.point.position, &steps);
     struct clock_search search = {target_io, .before = end};
     if (end.commit_time_us > target_io->time_us) {
         search.is_in_span = search.span_holds_backup = true;
@@ -431,8 +453,8 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
         if (status != STATUS_OK) {
             break;
         }
-        clock_steps_note(steps, (struct clock_step){last.point.position, last.last_time_us,
-                                                    end.last_time_us});
+        clock_steps_note(&steps, (struct clock_step){last.point.position, last.last_time_us,
+                                                     end.last_time_us});
         is_open = is_open && note_entry(&search, &last, &end);
         if (end.last_time_us <= target_io->time_us) {
             search.last_fallen_position = end.point.position;
@@ -442,8 +464,9 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
         if (search.fallen.point.position != 0) {
             warn_of_commits_left_out(&search);
         }
-        clock_steps_warn(steps, search.before.point.position);
+        clock_steps_warn(&steps, search.before.point.position);
     }
+    clock_steps_deinit(&steps);
 }
 
 enum status
