@@ -352,16 +352,16 @@ constant_behind(const struct query *query, const struct expr *column)
 static struct expr *
 with_constants(struct arena *arena, const struct query *query, struct expr *condition)
 {
-    bool is_and = condition != NULL && condition->kind == EXPR_AND;
-    if (condition == NULL || (!is_and && condition->arg_count != 2)) {
+    if (condition == NULL || expr_has_query(condition)) {
         return condition;
     }
+    bool is_logic = condition->kind == EXPR_AND || condition->kind == EXPR_OR;
     struct expr *copy = NULL;
     for (unsigned i = 0; i < condition->arg_count; i++) {
         struct expr *arg = condition->args[i];
         struct expr *value =
-            is_and ? with_constants(arena, query, arg) : constant_behind(query, arg);
-        if (value == NULL || value == arg || !(is_and || expr_is_leakproof(condition))) {
+            is_logic ? with_constants(arena, query, arg) : constant_behind(query, arg);
+        if (value == NULL || value == arg || !(is_logic || expr_is_leakproof(condition))) {
             continue;
         }
         if (copy == NULL) {

@@ -115,9 +115,11 @@ ask(void *arg, struct expr *expr, unsigned depth)
         question->refused |= expr->kind == EXPR_COLUMN && expr->column.level >= depth;
     } else if (expr_has_query(expr)) {
         /* As in PostgreSQL, only a sub-query that gives one value for all rows goes along.
-         * A WITH query would get further readers. */
+         * In the arms of a set operation, a WITH query would get further readers. */
         question->refused = expr->kind == EXPR_IN_SUBQUERY;
-        find_with(&question->refused, expr->op.subquery);
+        if (into->set_operation != SET_NONE) {
+            find_with(&question->refused, expr->op.subquery);
+        }
     } else if (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
                into->set_operation == SET_NONE) {
         unsigned target_no = target_of_column(into, expr->column.column_no);
