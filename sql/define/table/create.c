@@ -630,7 +630,11 @@ statement_truncate(struct sql_session *session, struct run *run, struct sql_sink
     }
     TRY(fire_triggers(&emptied, true));
     for (unsigned i = 0; i < emptied.count; i++) {
+        const struct table_def *table;
+        TRY(catalog_table_by_id(cx, emptied.tables[i], &table));
+        bool is_counted = table->row_count >= 0 && table->partitioning == NULL;
         TRY(catalog_truncate(cx, emptied.tables[i]));
+        TRY(is_counted ? catalog_set_counts(cx, emptied.tables[i], -1, 0) : STATUS_OK);
         if (statement->restart_identity) {
             TRY(catalog_each_table(cx, restart_sequence, &emptied.tables[i]));
         }
