@@ -42,7 +42,7 @@ rest=$(content "$primary")
 position=$(log_position)
 answer=$(told "$primary" "VACUUM FULL t")
 [[ $answer == *"WARNING:  $late_node: keeps values of dropped columns"* && $(grep -c WARNING <<<"$answer") = 1 ]] || fail "$answer"
-[ $(($(log_position) - position)) -le 4 ] || fail "the rows went through the log"
+[ $(($(log_position) - position)) -le 5 ] || fail "the rows went through the log" # the orders to the nodes, and reltuples
 [ "$(size_kb "$primary")" -lt $((before_kb / 4)) ] || fail "the primary has $(size_kb "$primary") of $before_kb KiB"
 [ "$(size_kb "$late")" -gt $((before_kb * 3 / 4)) ] || fail "the replica has erased"
 ask 1 "FETCH older"
