@@ -1,6 +1,6 @@
 /* replay.c: see replay.h. SPDX-License-Identifier: Apache-2.0 */
 #include "backup/replay.h"
-#include "backup/clock_steps.h"
+#include "backup/date_steps.h"
 #include "base/errors.h"
 #include "base/wait.h"
 
@@ -403,7 +403,7 @@ note_entry(struct clock_search *search, const struct replay_end *last, struct re
  * that of a node that became the primary then. */
 static void
 note_earlier_steps(struct log_archive *archive, uint64_t backup_position,
-                   struct clock_steps *steps)
+                   struct date_steps *steps)
 {
     struct buf bytes = BUF_EMPTY;
     struct replay_end end = {0};
@@ -415,7 +415,7 @@ note_earlier_steps(struct log_archive *archive, uint64_t backup_position,
             break;
         }
         (void)find_cut(buf_slice(&bytes), (struct replay_target){0}, 0, &kept, &end);
-        clock_steps_note(steps, (struct clock_step){at - 1, before_us, end.last_time_us});
+        date_steps_note(steps, (struct date_step){at - 1, before_us, end.last_time_us});
     }
     buf_deinit(&bytes);
 }
@@ -435,7 +435,7 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
                  struct replay_end end)
 {
     struct diag ignored = {0};
-    struct clock_steps steps = {0};
+    struct date_steps steps = {0};
     note_earlier_steps(log_history_archive(history), end.point.position, &steps);
     struct clock_search search = {target_io, .before = end};
     if (end.commit_time_us > target_io->time_us) {
@@ -453,8 +453,8 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
         if (status != STATUS_OK) {
             break;
         }
-        clock_steps_note(&steps, (struct clock_step){last.point.position, last.last_time_us,
-                                                     end.last_time_us});
+        date_steps_note(&steps, (struct date_step){last.point.position, last.last_time_us,
+                                                   end.last_time_us});
         is_open = is_open && note_entry(&search, &last, &end);
         if (end.last_time_us <= target_io->time_us) {
             search.last_fallen_position = end.point.position;
@@ -464,9 +464,9 @@ find_clock_steps(struct log_history *history, struct replay_target *target_io,
         if (search.fallen.point.position != 0) {
             warn_of_commits_left_out(&search);
         }
-        clock_steps_warn(&steps, search.before.point.position);
+        date_steps_warn(&steps, search.before.point.position);
     }
-    clock_steps_deinit(&steps);
+    date_steps_deinit(&steps);
 }
 
 enum status

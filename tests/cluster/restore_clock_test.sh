@@ -23,6 +23,7 @@ commit_at() {
         must "$P" "INSERT INTO t DEFAULT VALUES"
     done
 }
+position() { must "$P" "SELECT applied_position FROM v_archive_status"; }
 commit_at 0 300 40 0
 stepwise=$(must "$P" "SELECT now()")
 commit_at 1000 86400 400 1000
@@ -36,10 +37,13 @@ before_step_back=$(must "$P" "SELECT now()")
 commit_at 3970 4000
 commit_at 5000 5100
 while_ahead=$(must "$P" "SELECT now() - interval '100 s'")
-commit_at 5300 5250 5400
+commit_at 5300
+before_long_step=$(position)
+commit_at 5250 5400
 long_behind=$(must "$P" "SELECT now()")
 commit_at 5500
 wait_for 60 says "$P" "SELECT archived_position = applied_position FROM v_archive_status" t
+before_backup=$(position)
 commit_at 5200
 ok rusty-db-backup --port "$P" --type full --output "$B/behind"
 commit_at 5220
@@ -58,6 +62,12 @@ restores() {
     up_again
     equal "the rows at $1" "$2" "$(must "$P" "SELECT count(*) FROM t")"
 }
+# names_step_after POSITION: the warning is about a step that is no earlier than that position.
+names_step_after() {
+    local named
+    named=$(sed -nE 's/.*are restored, but may lie after the target: .* after position ([0-9]+).*/\1/p' "$WORK/said")
+    [ "${named:-0}" -ge "$1" ] || fail "no warning names the step after position $1: $(cat "$WORK/said")"
+}
 restores "$stepwise" 4 "are restored, although they are dated after the target"
 said "are restored, but may lie after the target"
 restores "$overshot" 8 "are restored, although they are dated after the target"
@@ -66,5 +76,6 @@ restores "$undecided" 12 "are not restored, but may lie before the target"
 restores "$before_step_back" 16 "are restored, but may lie after the target"
 restores "$while_ahead" 18 "are not restored, but may lie before the target"
 restores "$long_behind" 22 "are restored, but may lie after the target"
+names_step_after "$before_long_step"
 ok rusty-db-restore --input "$B/behind" --data-dir "$WORK/unused" --dry-run --archive-dir "$B/log" --recovery-target-time "$after_backup"
-said "are restored, but may lie after the target"
+names_step_after "$before_backup"

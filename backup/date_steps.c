@@ -1,20 +1,20 @@
-/* clock_steps.c: see clock_steps.h. SPDX-License-Identifier: Apache-2.0 */
-#include "backup/clock_steps.h"
+/* date_steps.c: see date_steps.h. SPDX-License-Identifier: Apache-2.0 */
+#include "backup/date_steps.h"
 #include "base/clock.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-static const struct clock_step *
-all_steps(const struct clock_steps *steps)
+static const struct date_step *
+all_steps(const struct date_steps *steps)
 {
-    return (const struct clock_step *)(const void *)steps->list.data;
+    return (const struct date_step *)(const void *)steps->list.data;
 }
 
 static size_t
-count_before(const struct clock_steps *steps, uint64_t position)
+count_before(const struct date_steps *steps, uint64_t position)
 {
-    size_t count = steps->list.size / sizeof(struct clock_step);
+    size_t count = steps->list.size / sizeof(struct date_step);
     while (count > 0 && all_steps(steps)[count - 1].position >= position) {
         count--;
     }
@@ -22,7 +22,7 @@ count_before(const struct clock_steps *steps, uint64_t position)
 }
 
 void
-clock_steps_note(struct clock_steps *steps, struct clock_step step)
+date_steps_note(struct date_steps *steps, struct date_step step)
 {
     if (step.from_us - step.to_us > REORDERED_US_MAX) {
         buf_append(&steps->list, &step, sizeof(step));
@@ -30,7 +30,7 @@ clock_steps_note(struct clock_steps *steps, struct clock_step step)
 }
 
 static void
-describe(const struct clock_step *nearest, size_t count)
+describe(const struct date_step *nearest, size_t count)
 {
     fprintf(stderr, "a clock was set back from %s to %s after position %" PRIu64,
             wall_time_text(nearest->from_us).text, wall_time_text(nearest->to_us).text,
@@ -42,9 +42,9 @@ describe(const struct clock_step *nearest, size_t count)
 }
 
 void
-clock_steps_warn(const struct clock_steps *steps, uint64_t stop)
+date_steps_warn(const struct date_steps *steps, uint64_t stop)
 {
-    const struct clock_step *all = all_steps(steps);
+    const struct date_step *all = all_steps(steps);
     size_t count = count_before(steps, UINT64_MAX), before = count_before(steps, stop);
     size_t first_after = count_before(steps, stop + 1);
     if (before > 0) {
@@ -70,7 +70,7 @@ clock_steps_warn(const struct clock_steps *steps, uint64_t stop)
 }
 
 void
-clock_steps_deinit(struct clock_steps *steps)
+date_steps_deinit(struct date_steps *steps)
 {
     buf_deinit(&steps->list);
 }
