@@ -32,15 +32,6 @@ find_target(struct sql_context *cx, const struct ast_role_setting *ast,
                : access_require_attribute(cx, ROLE_CREATEROLE, "permission denied");
 }
 
-/* As in PostgreSQL, the defaults of custom settings are for superusers, too. */
-static enum status
-may_change(struct sql_context *cx, const char *name, bool *may_out)
-{
-    *may_out = !session_is_superuser_setting(name) && strchr(name, '.') == NULL;
-    return *may_out ? STATUS_OK
-                    : access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, may_out);
-}
-
 static enum status
 reset_all(struct sql_context *cx, const struct role_setting *target)
 {
@@ -48,7 +39,7 @@ reset_all(struct sql_context *cx, const struct role_setting *target)
     TRY(catalog_role_settings(cx, target->role, target->database, &one));
     for (bool may; one != NULL; one = one->next) {
         one->value = NULL;
-        TRY(may_change(cx, one->name, &may));
+        TRY(session_may_store_setting(cx, one->name, &may));
         TRY(may ? catalog_put_role_setting(cx, one) : STATUS_OK);
     }
     return STATUS_OK;
@@ -101,7 +92,7 @@ roles_store_setting(struct sql_session *session, const struct ast_role_setting *
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "this form of SET for a role or database is not supported");
     }
-    TRY(may_change(cx, setting.name, &may));
+    TRY(session_may_store_setting(cx, setting.name, &may));
     if (!may) {
         return access_deny(cx, "permission denied to set parameter \"%s\"", setting.name);
     }

@@ -40,6 +40,14 @@ session_is_superuser_setting(const char *name)
     return found;
 }
 
+enum status
+session_may_store_setting(struct sql_context *cx, const char *name, bool *may_out)
+{
+    *may_out = !session_is_superuser_setting(name) && strchr(name, '.') == NULL;
+    return *may_out ? STATUS_OK
+                    : access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, may_out);
+}
+
 bool
 session__guards_setting(const char *name)
 {

@@ -29,6 +29,8 @@ for definition in 'TABLE t (a oidvector DEFAULT ARRAY[1]::oidvector)' 'VIEW v AS
     'AGGREGATE a (text) (sfunc = textcat, stype = text, finalfunc = pg_column_size)'; do
     refused 'needs cluster version 0.6.1' psql -Xp "$P" -c "CREATE $definition"
 done
+refused 'COMMENT on a routine .*needs cluster version 0.6.1' psql -Xp "$P" \
+    -c "CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT 1'; COMMENT ON FUNCTION f IS 'one'"
 must "$P" 'CREATE TYPE pair AS (a int, b int); CREATE VIEW half AS SELECT b FROM unnest(NULL::pair[])' >/dev/null
 refused 'view half depends on column a.*finalize' psql -Xp "$P" -c 'ALTER TYPE pair DROP ATTRIBUTE a'
 

@@ -224,13 +224,7 @@ catalog_require_databases(struct sql_context *cx, const char *what)
 {
     bool has;
     TRY(catalog__has_databases(cx, &has));
-    if (has) {
-        return STATUS_OK;
-    }
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "%s needs cluster version %s", what, release_text(DATABASES_SINCE).text);
-    diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
-    return STATUS_UNSUPPORTED;
+    return has ? STATUS_OK : catalog__refuse_until(cx, DATABASES_SINCE, what);
 }
 
 /* ---- writing ---- */

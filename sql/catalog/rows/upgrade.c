@@ -40,18 +40,21 @@ waits_for_finalize(const struct sql_context *cx, const struct table_def *table)
 }
 
 enum status
+catalog__refuse_until(struct sql_context *cx, uint32_t release, const char *what)
+{
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "%s needs cluster version %s", what, release_text(release).text);
+    diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
+    return STATUS_UNSUPPORTED;
+}
+
+enum status
 catalog__require_table(struct sql_context *cx, uint32_t table, uint32_t release,
                        const char *what)
 {
     bool has;
     TRY(catalog__has_table(cx, table, &has));
-    if (has) {
-        return STATUS_OK;
-    }
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "%s needs cluster version %s", what, release_text(release).text);
-    diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
-    return STATUS_UNSUPPORTED;
+    return has ? STATUS_OK : catalog__refuse_until(cx, release, what);
 }
 
 /* ---- writing ---- */

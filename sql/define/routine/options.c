@@ -7,15 +7,6 @@
 
 #include <strings.h>
 
-/* As in PostgreSQL, only a superuser stores the value of a custom setting. */
-static enum status
-may_store(struct sql_context *cx, const char *name, bool *may_out)
-{
-    *may_out = !session_is_superuser_setting(name) && strchr(name, '.') == NULL;
-    return *may_out ? STATUS_OK
-                    : access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, may_out);
-}
-
 /* Gives the name and the value of a SET or RESET clause; a NULL value removes the setting. */
 static enum status
 read_setting(struct sql_session *session, const struct ast_set *ast,
@@ -26,7 +17,7 @@ read_setting(struct sql_session *session, const struct ast_set *ast,
     size_t mark = settings_mark(settings);
     const char *value = NULL;
     bool may;
-    TRY(may_store(cx, ast->name, &may));
+    TRY(session_may_store_setting(cx, ast->name, &may));
     if (!may) {
         return access_deny(cx, "permission denied to set parameter \"%s\"", ast->name);
     }
@@ -74,7 +65,7 @@ reset_all(struct sql_context *cx, struct routine_setting *list, unsigned *count_
     unsigned kept = 0;
     for (unsigned i = 0; i < *count_io; i++) {
         bool may;
-        TRY(may_store(cx, list[i].name, &may));
+        TRY(session_may_store_setting(cx, list[i].name, &may));
         list[kept] = list[i];
         kept += !may;
     }
