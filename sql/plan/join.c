@@ -281,6 +281,28 @@ make_outer_join(const struct join_request *request, struct rel *rel_out)
     return make_join(request, &ways[best], rel_out);
 }
 
+/* A constant term that is not true replaces `on`, so that no other term is computed. */
+static enum status
+keep_false_term(struct planner *pl, struct conjuncts *on, bool *found_out)
+{
+    const struct layout no_columns = {0};
+    *found_out = false;
+    for (unsigned i = 0; i < on->count && !*found_out; i++) {
+        const struct expr *term = on->list[i].expr;
+        struct px *px;
+        if (expr__mask(term) != 0 || expr__has_query_inside(term) || expr__is_volatile(term)) {
+            continue;
+        }
+        TRY(plan__scalar(pl, term, &no_columns, &px));
+        if (px->kind == EXPR_CONST && (px->constant.is_null || !px->constant.b)) {
+            on->list[0] = on->list[i];
+            on->count = 1;
+            *found_out = true;
+        }
+    }
+    return STATUS_OK;
+}
+
 /* `conds`: conditions of WHERE on this join alone; all of them are applied here. */
 static enum status
 plan_outer(struct planner *pl, const struct from_item *item, struct conjuncts *conds,
@@ -291,6 +313,11 @@ plan_outer(struct planner *pl, const struct from_item *item, struct conjuncts *c
     bool full = item->join == JOIN_FULL;
     struct conjuncts on = {0}, left_conds = {0}, right_conds = {0};
     conjuncts__add(pl, &on, expr__factor(pl->cx->arena, item->on));
+    bool never_fits;
+    TRY(keep_false_term(pl, &on, &never_fits));
+    if (!full && never_fits) { /* the right side does not run, and so locks nothing */
+        conjuncts__add(pl, &right_conds, on.list[0].expr);
+    }
     if (!full) {
         move_conditions(pl, conds, from__mask(left), &left_conds);
         move_conditions(pl, &on, from__mask(right), &right_conds);

@@ -135,12 +135,6 @@ struct place {
     bool is_kept_whole;      /* a FULL JOIN keeps its rows: no condition may go past */
 };
 
-static bool
-is_test(const struct from_item *item)
-{
-    return item->join == JOIN_SEMI || item->join == JOIN_ANTI;
-}
-
 /* Conditions of the side that an outer join keeps go further up, the other's into ON. So do
  * those of the two sides of a semi or anti join, which gives no NULLs. */
 static bool
@@ -155,9 +149,10 @@ find_place(struct from_item **item, unsigned range_no, struct place *place)
     if (!left && !find_place(&at->right, range_no, place)) {
         return false;
     }
-    bool is_inner = at->join == JOIN_INNER || at->join == JOIN_CROSS || (is_test(at) && !left);
+    bool is_inner =
+        at->join == JOIN_INNER || at->join == JOIN_CROSS || (from__is_test(at) && !left);
     bool optional = at->join == JOIN_FULL || at->join == (left ? JOIN_RIGHT : JOIN_LEFT);
-    place->has_outer_join = place->has_outer_join || !(is_inner || is_test(at));
+    place->has_outer_join = place->has_outer_join || !(is_inner || from__is_test(at));
     place->is_optional = place->is_optional || optional;
     if (place->condition == NULL && at->join == JOIN_FULL) {
         place->is_kept_whole = true;
@@ -318,75 +313,6 @@ query__pull_up_range(struct arena *arena, struct query *query, unsigned range_no
     return true;
 }
 
-/* ---- ranges of one row ---- */
-
-/* The constant or parameter behind a column of `(VALUES (1, $2)) v` or `(SELECT 1) s`; else
- * NULL. */
-static struct expr *
-constant_behind(const struct query *query, const struct expr *column)
-{
-    if (column->kind != EXPR_COLUMN || column->column.level != 0) {
-        return NULL;
-    }
-    unsigned no = column->column.column_no;
-    const struct range *range = &query->ranges[column->column.range_no];
-    const struct query *inner = range->subquery;
-    if (range->kind != RANGE_SUBQUERY || range_is_barrier(range) || inner->sort_count > 0 ||
-        no >= range->column_count) {
-        return NULL;
-    }
-    struct expr *value = NULL;
-    if (inner->kind == QUERY_VALUES && inner->ranges[0].row_count == 1) {
-        value = inner->ranges[0].rows[0][no];
-    } else if (query__is_flat(inner) && inner->from_count == 0) {
-        value = inner->targets[no].expr;
-    }
-    bool fits = value != NULL && (value->kind == EXPR_CONST || value->kind == EXPR_PARAM) &&
-                value->type == column->type;
-    return fits && !query_may_lack_range(query, column->column.range_no) ? value : NULL;
-}
-
-/* Comparisons with such a column get its constant, so that they rule out rows of the other
- * range early. The range stays. Other expressions keep the column, because they might fail as
- * constants although no row reaches them. */
-static struct expr *
-with_constants(struct arena *arena, const struct query *query, struct expr *condition)
-{
-    if (condition == NULL || expr_has_query(condition)) {
-        return condition;
-    }
-    bool is_logic = condition->kind == EXPR_AND || condition->kind == EXPR_OR;
-    struct expr *copy = NULL;
-    for (unsigned i = 0; i < condition->arg_count; i++) {
-        struct expr *arg = condition->args[i];
-        struct expr *value =
-            is_logic ? with_constants(arena, query, arg) : constant_behind(query, arg);
-        if (value == NULL || value == arg || !(is_logic || expr_is_leakproof(condition))) {
-            continue;
-        }
-        if (copy == NULL) {
-            size_t size = condition->arg_count * sizeof(struct expr *);
-            copy = arena_new(arena, struct expr);
-            *copy = *condition;
-            copy->args = memcpy(arena_alloc(arena, size), condition->args, size);
-        }
-        copy->args[i] = value;
-    }
-    return copy != NULL ? copy : condition;
-}
-
-static void
-give_constants_to_joins(struct arena *arena, const struct query *query, struct from_item *item)
-{
-    if (item->is_join) {
-        give_constants_to_joins(arena, query, item->left);
-        give_constants_to_joins(arena, query, item->right);
-        item->on = item->join == JOIN_FULL || is_test(item)
-                       ? item->on
-                       : with_constants(arena, query, item->on);
-    }
-}
-
 void
 query__pull_up(struct arena *arena, struct query *query)
 {
@@ -395,9 +321,7 @@ query__pull_up(struct arena *arena, struct query *query)
             continue; /* its first range may be a sub-query, too */
         }
     }
-    query->where = with_constants(arena, query, query->where);
     for (unsigned i = 0; i < query->from_count; i++) {
         name_joins(query->from[i]);
-        give_constants_to_joins(arena, query, query->from[i]);
     }
 }

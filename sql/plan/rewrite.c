@@ -194,6 +194,7 @@ rewrite(struct arena *arena, struct query *query)
     }
     query__test_whole_rows(arena, query, false);
     query__pull_up(arena, query);
+    query__give_values(arena, query);
     query__test_whole_rows(arena, query, true);
     query__pass_locks(query);
     query__join_row_tests(arena, query);

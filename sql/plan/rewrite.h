@@ -22,7 +22,16 @@ void query__pull_up(struct arena *arena, struct query *query);
 /* One of them; false: it stays what it is. */
 bool query__pull_up_range(struct arena *arena, struct query *query, unsigned range_no);
 
+/* ---- one_row.c ---- */
+/* Conditions get the values of sub-queries that have one row. Changes WHERE and FROM. */
+void query__give_values(struct arena *arena, struct query *query);
+
 /* ---- row_test.c ---- */
+static inline bool
+from__is_test(const struct from_item *item)
+{
+    return item->join == JOIN_SEMI || item->join == JOIN_ANTI;
+}
 /* EXISTS, IN and their opposites: `query` is NULL if the condition is none of them. */
 struct row_test {
     struct query *query;
@@ -30,6 +39,9 @@ struct row_test {
     bool negated;
 };
 struct row_test expr__row_test(const struct expr *expr);
+/* The "=" of an IN, with `value` on its right. */
+struct expr *row_test__compare(struct arena *arena, const struct row_test *test,
+                               struct expr *value);
 /* Are the query's rows just those of its FROM that pass its WHERE, in whatever order and
  * number? */
 bool row_test__is_plain(const struct row_test *test);

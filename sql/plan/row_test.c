@@ -171,6 +171,17 @@ operation(struct arena *arena, enum expr_kind kind, unsigned arg_count)
     return expr;
 }
 
+struct expr *
+row_test__compare(struct arena *arena, const struct row_test *test, struct expr *value)
+{
+    struct expr *equal = operation(arena, EXPR_FUNC, 2);
+    equal->position = test->in->position;
+    equal->op.func = test->in->op.func;
+    equal->args[0] = test->in->args[0];
+    equal->args[1] = value;
+    return equal;
+}
+
 /* The "=" of IN, with the only column of range `range_no`. */
 static struct expr *
 in_condition(struct arena *arena, const struct row_test *test, unsigned range_no)
@@ -182,11 +193,7 @@ in_condition(struct arena *arena, const struct row_test *test, unsigned range_no
     struct expr *column = arena_new(arena, struct expr);
     *column = (struct expr){.kind = EXPR_COLUMN, .type = value->type, .typmod = value->typmod};
     column->column.range_no = range_no;
-    struct expr *equal = operation(arena, EXPR_FUNC, 2);
-    equal->position = test->in->position;
-    equal->op.func = test->in->op.func;
-    equal->args[0] = test->in->args[0];
-    equal->args[1] = column;
+    struct expr *equal = row_test__compare(arena, test, column);
     if (!test->negated) {
         return equal;
     }
