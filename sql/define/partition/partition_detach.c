@@ -99,7 +99,6 @@ part(struct sql_session *session, const struct table_def *table)
         }
     }
     TRY(catalog_table_by_id(cx, table->id, &table));
-    TRY(partition__keep_bound(session, table));
     return catalog_set_parted(cx, table);
 }
 
@@ -160,10 +159,12 @@ list_locks(struct sql_context *cx, struct gentle_lock top, struct buf *locks)
     return STATUS_OK;
 }
 
-/* The tables whose writers could make a row refer to the partition. */
+/* The tables that get the CHECK, and those whose writers could make a row refer to them. */
 static enum status
-list_referring(struct sql_context *cx, const struct table_def *table, struct buf *locks)
+list_marked(struct sql_context *cx, const struct table_def *table, struct buf *locks)
 {
+    TRY(list_locks(cx, (struct gentle_lock){table->id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE},
+                   locks));
     for (unsigned i = 0; i < table->reference_count; i++) {
         const struct constraint_def *key = &table->references[i];
         const struct gentle_lock referring = {key->table, TABLE_LOCK_SHARE};
@@ -262,18 +263,22 @@ refuse_second(struct sql_context *cx, const struct table_def *parent)
     return STATUS_OK;
 }
 
-/* Writers that come after the commit do not find their keys in the partition. */
+/* Writers that come after the commit do not find their keys in the partition. The CHECK says
+ * what the bound says, so those that do not know it yet need no lock. */
 static enum status
 begin_detach(struct sql_session *session, const struct table_def *table)
 {
     struct sql_context *cx = session_context(session);
     struct maintenance m = {.session = session};
     txn_grant_reserve(cx->txn);
-    TRY(lock_gently(session, table, list_referring));
+    TRY(lock_gently(session, table, list_marked));
     for (unsigned i = 0; i < table->reference_count; i++) {
         const struct constraint_def *key = &table->references[i];
         TRY(key->derived_from.v != 0 ? ddl__check_unreferenced(session, key) : STATUS_OK);
     }
+    TRY(catalog_table_by_id(cx, table->id, &table));
+    TRY(partition__keep_bound(session, table));
+    TRY(catalog_table_by_id(cx, table->id, &table));
     TRY(catalog_begin_detach(cx, table));
     return maintenance_end(&m, maintenance_commit(&m));
 }
@@ -289,9 +294,6 @@ finish_detach(struct sql_session *session, const struct table_def *table)
         return STATUS_INVALID;
     }
     TRY(lock_gently(session, table, list_users));
-    txn_grant_reserve(cx->txn);
-    TRY(catalog_table_by_id(cx, table->id, &table));
-    TRY(table_is_parted(table) ? STATUS_OK : partition__keep_bound(session, table));
     return detach(session, table->id);
 }
 
