@@ -25,7 +25,7 @@ trigger_suppress_redundant(struct sql_context *cx, struct trigger_call *call)
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_TRIGGER_PROTOCOL_VIOLATED,
                          "suppress_redundant_updates_trigger: must be called %s", fault);
     }
-    bool is_same = true;
+    bool is_same = !call->is_of_older_form; /* PostgreSQL compares the stored rows */
     for (unsigned i = 0; is_same && i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
         is_same = column->dropped || column->generated ||

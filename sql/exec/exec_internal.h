@@ -367,6 +367,8 @@ struct row_writer {
     bool is_upsert;              /* it updates for ON CONFLICT, and must not move a row */
     const bool *is_given;        /* by column_no: errors may show it; NULL: none */
     struct column_value *values; /* by column_no */
+    /* The loaded row lacks a column that was added since, or has a value in a dropped one. */
+    bool is_of_older_form;
     struct buf tuple;
     struct row_checks checks;
     struct triggers *triggers;        /* triggers.h; NULL: the table has none */

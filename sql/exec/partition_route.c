@@ -438,6 +438,7 @@ partition_router__load(struct partition_router *router, struct object_id partiti
     }
     writer->source = route->table;
     writer->source_triggers = route->writer.triggers;
+    writer->is_of_older_form = route->writer.is_of_older_form;
     return STATUS_OK;
 }
 

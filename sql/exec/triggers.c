@@ -180,6 +180,7 @@ prepare_call(struct triggers *t, struct sql_context *cx, struct armed_trigger *a
                                       .event = type & EVENTS,
                                       .old = t->old,
                                       .new = t->new,
+                                      .is_of_older_form = t->is_of_older_form,
                                       .arena = &t->scratch.arena};
     return STATUS_OK;
 }
@@ -287,6 +288,7 @@ triggers__next_row(struct triggers *t, struct sql_context *cx, enum trigger_type
 {
     scratch__reset(&t->scratch);
     t->old = t->new = NULL;
+    t->is_of_older_form = old != NULL && old->is_of_older_form;
     t->keys_size = cx->key_events->pending.size;
     /* A row that moves to another partition is deleted here. */
     bool is_read =

@@ -21,6 +21,7 @@ struct triggers {
     struct armed_trigger *armed;
     struct scratch scratch;
     struct value *old, *new; /* by column_no, with plain values; NULL: there is no such row */
+    bool is_of_older_form;   /* of `old`, as in struct row_writer */
     size_t keys_size;        /* of key_events.pending before the row was changed */
     unsigned captured[TRANSITION_SIDES]; /* the events that have such a transition table */
     struct buf held[TRANSITION_SIDES];   /* tuples on their way there */

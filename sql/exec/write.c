@@ -77,8 +77,10 @@ row_writer__load(struct row_writer *writer, struct slice tuple)
 {
     const struct table_def *table = writer->table;
     table_decode_row(&table->storage, tuple, table->column_count, writer->values);
+    writer->is_of_older_form = tuple_column_count(tuple) < table->column_count;
     for (unsigned i = 0; i < table->column_count; i++) {
         if (table->columns[i].dropped) { /* a dropped column's room comes back */
+            writer->is_of_older_form |= !writer->values[i].is_null;
             writer->values[i] = (struct column_value){.is_null = true};
         }
     }

@@ -57,6 +57,7 @@ struct trigger_call {
     const struct table_def *table;
     enum trigger_type event;
     const struct value *old, *new;
+    bool is_of_older_form; /* `old` was stored before a column was added or dropped */
     /* What a queued function reads unless it is VOLATILE. NULL: that state is lost, because an
      * earlier trigger has changed definitions. */
     const struct snapshot *snapshot;

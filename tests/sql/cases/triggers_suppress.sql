@@ -12,6 +12,13 @@ UPDATE t SET b = NULL RETURNING id;
 UPDATE t SET id = id * id RETURNING id, twice;
 INSERT INTO t VALUES (1, 'a'), (4, 'b') ON CONFLICT (id) DO UPDATE SET v = excluded.v;
 MERGE INTO t USING (VALUES (1), (4)) s (id) ON s.id = t.id WHEN MATCHED THEN UPDATE SET v = 'b';
+-- A row that was stored before a column was added or dropped is updated once.
+ALTER TABLE t ADD later int;
+UPDATE t SET v = v;
+UPDATE t SET v = v;
+ALTER TABLE t DROP n;
+UPDATE t SET v = v RETURNING id;
+UPDATE t SET v = v;
 SELECT suppress_redundant_updates_trigger();
 CREATE OR REPLACE TRIGGER z BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION pg_catalog.suppress_redundant_updates_trigger();
 INSERT INTO t VALUES (5);
