@@ -351,6 +351,7 @@ bind_insert_values(struct binder *b, struct scope *outer, const struct ast_inser
     }
     insert->source = source;
     if (is_single) {
+        insert->has_values_row = true;
         set_insert_targets(b, insert, source, rows[0]);
         return STATUS_OK;
     }

@@ -423,6 +423,7 @@ struct query {
                              value, in `insert_columns` order */
     unsigned insert_column_count;
     unsigned *insert_columns; /* column_no from 0 */
+    bool has_values_row;      /* `source` is one row of VALUES */
     struct expr **defaults;   /* INSERT: by column_no; NULL: the source's value, or NULL */
     unsigned assignment_count;
     struct assignment *assignments;

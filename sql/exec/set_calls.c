@@ -35,6 +35,7 @@ struct set_calls_node {
     unsigned row;     /* of the input */
     bool is_row_open; /* the calls have been started for it */
     bool is_at_end;
+    unsigned rows_max; /* of a batch */
     int64_t ordinal;
 };
 
@@ -44,6 +45,7 @@ set_calls_open(struct node *node)
     struct set_calls_node *sets = (struct set_calls_node *)node;
     const struct plan_node *plan = node->plan;
     sets->one.row_count = 1;
+    sets->rows_max = BATCH_ROWS_MAX;
     sets->first = node->left != NULL ? node->left->plan->column_count : 0;
     sets->calls = arena_array(&node->ex->arena, struct call_state, plan->sets.call_count);
     for (unsigned i = 0, column = sets->first; i < plan->sets.call_count; i++) {
@@ -51,6 +53,9 @@ set_calls_open(struct node *node)
         state->plan = &plan->sets.calls[i];
         state->chunk =
             arena_array(&node->ex->arena, struct vector, state->plan->column_count + 1);
+        if (state->plan->is_beside && plan->sets.is_paced) {
+            sets->rows_max = 1;
+        }
         if (state->plan->keeps_rows) {
             row_store__init(&state->kept.rows, node->ex, &plan->types[column],
                             state->plan->column_count);
@@ -138,7 +143,7 @@ run_call(struct set_calls_node *sets, struct call_state *state, const struct typ
     state->at = 0;
     state->count = 1;
     if (plan->function == NULL) {
-        state->ended = true;
+        state->ended = !plan->is_beside;
         return px__eval_rows(sets->node.ex, plan->scalar, sets->in, &row, 1, arena,
                              &state->chunk[0]);
     }
@@ -305,28 +310,19 @@ next_input(struct set_calls_node *sets)
     return STATUS_OK;
 }
 
-static enum status
-open_row(struct set_calls_node *sets)
-{
-    const struct plan_node *plan = sets->node.plan;
-    for (unsigned i = 0, column = sets->first; i < plan->sets.call_count; i++) {
-        struct call_state *state = &sets->calls[i];
-        TRY(state->plan->keeps_rows ? start_kept_call(sets, state, &plan->types[column])
-                                    : start_call(sets, state, &plan->types[column]));
-        column += state->plan->column_count;
-    }
-    sets->is_row_open = true;
-    return STATUS_OK;
-}
-
 /* How many rows the calls have at hand side by side; 0: all have ended. */
 static enum status
 rows_at_hand(struct set_calls_node *sets, unsigned *count_out)
 {
     const struct plan_node *plan = sets->node.plan;
+    bool has_rows = false;
     *count_out = 0;
     for (unsigned i = 0, column = sets->first; i < plan->sets.call_count; i++) {
         struct call_state *state = &sets->calls[i];
+        if (!sets->is_row_open) {
+            TRY(state->plan->keeps_rows ? start_kept_call(sets, state, &plan->types[column])
+                                        : start_call(sets, state, &plan->types[column]));
+        }
         if (state->at == state->count && !state->ended) {
             TRY(state->plan->keeps_rows ? next_kept_chunk(state)
                                         : next_chunk(sets, state, &plan->types[column]));
@@ -334,8 +330,11 @@ rows_at_hand(struct set_calls_node *sets, unsigned *count_out)
         unsigned left = state->count - state->at;
         *count_out =
             left == 0 || *count_out == 0 ? MAX(left, *count_out) : MIN(left, *count_out);
+        has_rows |= left > 0 && !state->plan->is_beside;
         column += state->plan->column_count;
     }
+    sets->is_row_open = true;
+    *count_out = has_rows ? *count_out : 0;
     return STATUS_OK;
 }
 
@@ -354,7 +353,7 @@ take_rows(struct set_calls_node *sets, struct call_state *state, struct vector *
                 vector_get(&state->chunk[c], state->at + i, &value);
                 value = value__copy(columns[c].type, &value, arena);
             }
-            vector__set_any(&columns[c], at + i, &value, BATCH_ROWS_MAX, arena);
+            vector__set_any(&columns[c], at + i, &value, sets->rows_max, arena);
         }
     }
     state->at += has_rows ? count : 0;
@@ -384,9 +383,6 @@ find_rows(struct set_calls_node *sets, bool has_some, unsigned *count_out)
             if (sets->in == NULL) {
                 return STATUS_OK;
             }
-        }
-        if (!sets->is_row_open) {
-            TRY(open_row(sets));
         }
         TRY(rows_at_hand(sets, count_out));
         if (*count_out == 0) {
@@ -445,12 +441,12 @@ set_calls_next(struct node *node, struct batch **batch_out)
     bool is_whole = plan->sets.call_count == 1 && sets->calls[0].at == 0 &&
                     (more == BATCH_ROWS_MAX || node->left == NULL);
     for (unsigned c = sets->first; !is_whole && c < plan->column_count; c++) {
-        vector_init(&node->out.columns[c], plan->types[c], BATCH_ROWS_MAX,
+        vector_init(&node->out.columns[c], plan->types[c], sets->rows_max,
                     &node->scratch.arena);
     }
     while (more > 0) {
         in = sets->in;
-        more = MIN(more, BATCH_ROWS_MAX - count);
+        more = MIN(more, sets->rows_max - count);
         for (unsigned i = 0; i < more; i++) {
             rows[count + i] = (uint16_t)sets->row;
         }
@@ -461,7 +457,7 @@ set_calls_next(struct node *node, struct batch **batch_out)
         }
         count += more;
         more = 0;
-        if (!is_whole && count < BATCH_ROWS_MAX) {
+        if (!is_whole && count < sets->rows_max) {
             TRY(find_rows(sets, true, &more));
         }
     }

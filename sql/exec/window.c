@@ -1,6 +1,10 @@
 /* window.c: calls with OVER: all rows are kept and sorted by partition and ORDER BY; then each
  * gets a column a call. See window.h for the picture. Beyond the operator's memory the sorted
  * rows lie in a file and are read by their place.
+ *
+ * A paced window sorts nothing. It reads its input only as far ahead as the calls look from the
+ * row in hand, which is as far as PostgreSQL reads. Until then the last partition is open: its
+ * end, and that of its last peers, move on with each batch that is read.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/window.h"
 
@@ -8,13 +12,16 @@
 
 struct window_node {
     struct node node;
-    bool built;
-    bool has_volatile;  /* aggregate: rows are given one at a time */
-    struct frame frame; /* of the row given last */
+    bool has_all;      /* the input has ended */
+    bool has_volatile; /* argument that is not kept: rows are given one at a time */
+    bool has_volatile_aggregate;
+    struct frame frame; /* of the row in hand */
+    size_t mark_capacity;
     struct window_rows in;
     struct frame_finder finder;
     struct window_call *calls;
-    uint32_t next; /* place to give */
+    uint32_t next;    /* place to give */
+    uint32_t reached; /* places that have been in hand */
     struct store_reader giving;
     struct scratch input;
 };
@@ -47,7 +54,11 @@ window_open(struct node *node)
     for (unsigned i = 0; i < plan->call_count; i++) {
         window->calls[i].plan = &plan->calls[i];
         window->calls[i].ex = node->ex;
-        window->has_volatile |= plan->calls[i].is_volatile;
+        window->has_volatile_aggregate |= plan->calls[i].is_volatile;
+    }
+    window->has_volatile = window->has_volatile_aggregate;
+    for (unsigned i = plan->kept_count; i < plan->value_count; i++) {
+        window->has_volatile |= plan->values[i]->is_volatile;
     }
     return STATUS_OK;
 }
@@ -61,6 +72,7 @@ forget(struct window_node *window)
     store_reader__deinit(&window->giving);
     memory_free(window->in.marks);
     window->in.marks = NULL;
+    window->mark_capacity = 0;
 }
 
 static void
@@ -85,9 +97,9 @@ window_restart(struct node *node)
     row_sorter__reset(&window->in.sorter);
     row_store__reset(&window->in.store);
     window->in.status = STATUS_OK;
-    window->built = window->in.is_stored = false;
+    window->has_all = window->in.is_stored = false;
     window->in.count = 0;
-    window->next = window->in.first = window->in.end = 0;
+    window->next = window->reached = window->in.first = window->in.end = 0;
 }
 
 /* ---- keeping and sorting ---- */
@@ -104,7 +116,19 @@ take_batch(struct window_node *window, const struct batch *in)
     for (unsigned i = 0; i < plan->kept_count; i++) {
         TRY(px__eval(window->node.ex, plan->values[i], in, arena, &columns[input_count + i]));
     }
-    return row_sorter__add(&window->in.sorter, columns, in->row_count);
+    return plan->is_paced ? row_store__add(&window->in.store, columns, in->row_count)
+                          : row_sorter__add(&window->in.sorter, columns, in->row_count);
+}
+
+static enum status
+read_batch(struct window_node *window)
+{
+    struct node *node = &window->node;
+    struct batch *in;
+    TRY(exec__next(node->left, &in));
+    window->has_all = in == NULL;
+    TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
+    return in == NULL ? STATUS_OK : take_batch(window, in);
 }
 
 /* The sorted runs as one, so that rows can be found by their place. */
@@ -125,9 +149,7 @@ store_sorted(struct window_node *window)
     }
     row_sorter__reset(&in->sorter);
     in->is_stored = true;
-    return row_store__count(&in->store) > UINT32_MAX / 2
-               ? sql_out_of_memory(window->node.ex->cx)
-               : STATUS_OK;
+    return STATUS_OK;
 }
 
 /* One that has the row in hand, or else the one that was not used for longest. Readers stay
@@ -167,17 +189,24 @@ window_rows__find(struct window_rows *in, uint32_t place, uint32_t *number_out,
     return rows;
 }
 
-/* Where partitions and groups of peers begin. */
+/* Counts the rows that were added, and marks where partitions and groups of peers begin. */
 static enum status
 mark_places(struct window_node *window)
 {
     struct window_rows *in = &window->in;
     const struct row_sorter *sorter = &in->sorter;
-    in->marks = memory_zalloc(MAX(in->count, 1U));
-    if (in->marks == NULL) {
-        return sql_out_of_memory(window->node.ex->cx);
+    const uint64_t count = in->is_stored ? row_store__count(&in->store) : sorter->rows.count;
+    uint32_t place = in->count;
+    if (count > window->mark_capacity) {
+        size_t capacity = MAX((size_t)count, 2 * window->mark_capacity);
+        uint8_t *grown = count > UINT32_MAX / 2 ? NULL : memory_resize(in->marks, capacity);
+        if (grown == NULL) {
+            return sql_out_of_memory(window->node.ex->cx);
+        }
+        in->marks = grown;
+        window->mark_capacity = capacity;
     }
-    for (uint32_t place = 0; place < in->count; place++) {
+    for (in->count = (uint32_t)count; place < in->count; place++) {
         unsigned key = 0, key_count = sorter->order.key_count;
         uint32_t before, here, together;
         if (place > 0) {
@@ -197,33 +226,17 @@ mark_places(struct window_node *window)
 }
 
 static enum status
-build(struct window_node *window)
+sort_input(struct window_node *window)
 {
-    struct node *node = &window->node;
-    for (;;) {
-        struct batch *in;
-        TRY(exec__next(node->left, &in));
-        if (in == NULL) {
-            break;
-        }
-        TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
-        TRY(take_batch(window, in));
+    while (!window->has_all) {
+        TRY(read_batch(window));
     }
     TRY(row_sorter__finish(&window->in.sorter));
     if (window->in.sorter.merge != NULL) {
         TRY(store_sorted(window));
     }
-    window->in.count = window->in.is_stored ? (uint32_t)row_store__count(&window->in.store)
-                                            : window->in.sorter.rows.count;
-    TRY(mark_places(window));
-    window->built = true;
-    scratch__reset(&window->input);
-    return window->in.count == 0 ? STATUS_OK
-                                 : frame_finder__init(&window->finder, node->ex,
-                                                      window->in.plan, &window->input.arena);
+    return mark_places(window);
 }
-
-/* ---- giving ---- */
 
 static uint32_t
 end_of(const struct window_rows *in, uint32_t place, enum place_mark mark)
@@ -233,6 +246,38 @@ end_of(const struct window_rows *in, uint32_t place, enum place_mark mark)
     } while (place < in->count && (in->marks[place] & mark) == 0);
     return place;
 }
+
+/* Of a paced window. Rows and values that were borrowed before are gone. */
+static enum status
+read_more(struct window_node *window)
+{
+    struct window_rows *in = &window->in;
+    TRY(read_batch(window));
+    TRY(mark_places(window));
+    if (window->reached > 0) {
+        in->end = end_of(in, in->end - 1, MARK_PARTITION);
+        in->peers_end = end_of(in, in->peers_end - 1, MARK_PEERS);
+    }
+    return STATUS_OK;
+}
+
+/* Makes sure that the row at `next` has been read, if there is one. */
+static enum status
+read_next_row(struct window_node *window)
+{
+    struct window_rows *in = &window->in;
+    in->is_stored |= in->plan->is_paced;
+    while (window->next == in->count && !window->has_all) {
+        TRY(in->plan->is_paced ? read_more(window) : sort_input(window));
+    }
+    if (window->reached > 0 || in->count == 0) {
+        return STATUS_OK;
+    }
+    scratch__reset(&window->input);
+    return frame_finder__init(&window->finder, window->node.ex, in->plan, &window->input.arena);
+}
+
+/* ---- giving ---- */
 
 static void
 move_to(struct window_node *window, uint32_t place)
@@ -254,15 +299,93 @@ move_to(struct window_node *window, uint32_t place)
     }
 }
 
-static enum status
-give_values(struct window_node *window, bool of_volatile, unsigned row, unsigned count,
-            struct vector *columns)
+/* Takes the row at `next` in hand, or finds its frame again among more rows. */
+static void
+find_frame(struct window_node *window)
 {
+    if (window->reached == window->next) {
+        move_to(window, window->reached++);
+    }
+    frame_finder__find(&window->finder, &window->in, &window->frame);
+}
+
+enum call_kinds { FUNCTIONS = 1, AGGREGATES = 2, ALL_CALLS = FUNCTIONS | AGGREGATES };
+
+static bool
+is_of_kinds(const struct plan_window_call *call, enum call_kinds kinds)
+{
+    return (kinds & (call->aggregate != NULL ? AGGREGATES : FUNCTIONS)) != 0;
+}
+
+/* Does a call for the row in hand look at a row that has not been read? */
+static bool
+lacks_rows(struct window_node *window, enum call_kinds kinds)
+{
+    struct window_rows *in = &window->in;
+    if (window->has_all || in->end < in->count) {
+        return false;
+    }
+    for (unsigned i = 0; i < in->plan->call_count; i++) {
+        if (is_of_kinds(&in->plan->calls[i], kinds) &&
+            window_call__looks_further(&window->calls[i], in, &window->finder,
+                                       &window->frame)) {
+            return true;
+        }
+    }
+    return (kinds & AGGREGATES) != 0 && frame__has_open_edge(&window->frame, in);
+}
+
+static enum status
+read_ahead(struct window_node *window, enum call_kinds kinds)
+{
+    for (find_frame(window); lacks_rows(window, kinds); find_frame(window)) {
+        /* A volatile aggregate takes each row before the next is read. EXCLUDE makes it start
+         * again at each feeding. */
+        if (kinds == AGGREGATES && window->has_volatile_aggregate &&
+            window->in.plan->exclusion == EXCLUDE_NOTHING) {
+            TRY(window_calls__feed_volatile(window->calls, &window->in, &window->frame));
+        }
+        TRY(read_more(window));
+    }
+    return window->in.status;
+}
+
+static struct vector *
+results(struct window_node *window)
+{
+    return &window->node.out.columns[window->in.input_count];
+}
+
+static void
+begin_results(struct window_node *window, unsigned count)
+{
+    const struct plan_window *plan = window->in.plan;
+    for (unsigned i = 0; i < plan->call_count; i++) {
+        window_call__begin_batch(&window->calls[i]);
+        vector_init(&results(window)[i], plan->calls[i].type, count,
+                    &window->node.scratch.arena);
+    }
+}
+
+static enum status
+end_results(struct window_node *window, unsigned count)
+{
+    for (unsigned i = 0; i < window->in.plan->call_count; i++) {
+        TRY(window_call__end_batch(&window->calls[i], &window->in, count,
+                                   &window->node.scratch.arena, &results(window)[i]));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+give_values(struct window_node *window, enum call_kinds kinds, unsigned row, unsigned count)
+{
+    struct vector *columns = results(window);
     struct arena *arena = &window->node.scratch.arena;
     struct window_rows *in = &window->in;
     for (unsigned i = 0; i < in->plan->call_count; i++) {
         struct value value;
-        if (in->plan->calls[i].is_volatile != of_volatile) {
+        if (!is_of_kinds(&in->plan->calls[i], kinds)) {
             continue;
         }
         window->calls[i].row = (uint16_t)row;
@@ -274,15 +397,6 @@ give_values(struct window_node *window, bool of_volatile, unsigned row, unsigned
         vector__set_any(&columns[i], row, &value, count, arena);
     }
     return in->status;
-}
-
-/* Adds the row at `next` to the batch, without its volatile aggregates. */
-static enum status
-give_row(struct window_node *window, unsigned row, unsigned count, struct vector *columns)
-{
-    move_to(window, window->next++);
-    frame_finder__find(&window->finder, &window->in, &window->frame);
-    return give_values(window, false, row, count, columns);
 }
 
 /* The input's columns of the next rows. */
@@ -309,38 +423,56 @@ give_input(struct window_node *window, unsigned *count_out)
     return STATUS_OK;
 }
 
+/* The batch ends before a row for which more input has to be read. */
+static enum status
+give_batch(struct window_node *window)
+{
+    unsigned count, row = 0;
+    TRY(read_ahead(window, ALL_CALLS));
+    TRY(give_input(window, &count));
+    begin_results(window, count);
+    do {
+        TRY(give_values(window, ALL_CALLS, row, count));
+        window->next++;
+        if (++row < count) {
+            find_frame(window);
+        }
+    } while (row < count && !lacks_rows(window, ALL_CALLS));
+    window->node.out.row_count = row;
+    return end_results(window, count);
+}
+
+/* As in PostgreSQL, the functions come before the aggregates. */
+static enum status
+give_single_row(struct window_node *window)
+{
+    unsigned count;
+    begin_results(window, 1);
+    TRY(read_ahead(window, FUNCTIONS));
+    TRY(give_values(window, FUNCTIONS, 0, 1));
+    TRY(end_results(window, 1));
+    TRY(read_ahead(window, AGGREGATES));
+    if (window->has_volatile_aggregate) {
+        TRY(window_calls__feed_volatile(window->calls, &window->in, &window->frame));
+    }
+    TRY(give_values(window, AGGREGATES, 0, 1));
+    TRY(give_input(window, &count));
+    window->next++;
+    window->node.out.row_count = count;
+    return STATUS_OK;
+}
+
 static enum status
 window_next(struct node *node, struct batch **batch_out)
 {
     struct window_node *window = (struct window_node *)node;
-    const struct plan_window *plan = node->plan->window;
-    unsigned input_count = node->plan->left->column_count, count;
-    if (!window->built) {
-        TRY(build(window));
-    }
+    TRY(read_next_row(window));
     TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
     if (window->next == window->in.count) {
         return STATUS_OK;
     }
     scratch__reset(&node->scratch);
-    TRY(give_input(window, &count));
-    for (unsigned i = 0; i < plan->call_count; i++) {
-        window_call__begin_batch(&window->calls[i]);
-        vector_init(&node->out.columns[input_count + i], plan->calls[i].type, count,
-                    &node->scratch.arena);
-    }
-    for (unsigned row = 0; row < count; row++) {
-        TRY(give_row(window, row, count, &node->out.columns[input_count]));
-    }
-    for (unsigned i = 0; i < plan->call_count; i++) {
-        TRY(window_call__end_batch(&window->calls[i], &window->in, count, &node->scratch.arena,
-                                   &node->out.columns[input_count + i]));
-    }
-    if (window->has_volatile) {
-        TRY(window_calls__feed_volatile(window->calls, &window->in, &window->frame));
-        TRY(give_values(window, true, 0, 1, &node->out.columns[input_count]));
-    }
-    node->out.row_count = count;
+    TRY(window->has_volatile ? give_single_row(window) : give_batch(window));
     *batch_out = &node->out;
     return STATUS_OK;
 }

@@ -18,7 +18,7 @@ struct window_rows {
     struct row_sorter sorter; /* of the input's columns, then the kept plan->values */
     unsigned input_count;     /* columns */
     uint32_t count;
-    /* Beyond the operator's memory: the sorted rows, by place. */
+    /* Beyond the operator's memory, or if it is paced: the sorted rows, by place. */
     bool is_stored;
     struct row_store store;
     struct store_reader readers[WINDOW_READERS];
@@ -52,14 +52,15 @@ window_rows__value(struct window_rows *in, unsigned column, uint32_t place,
 /* ---- window_frame.c ---- */
 /* Places of the rows in a frame, in order. Without EXCLUDE one part, which may be empty. */
 struct frame {
-    unsigned part_count;
     struct frame_part {
         uint32_t first, end;
-    } parts[3];
+    } whole; /* whatever EXCLUDE takes out */
+    unsigned part_count;
+    struct frame_part parts[3];
 };
 struct frame_cursor { /* where an edge of the last frame was: edges never go back */
     uint32_t place;
-    int64_t peers_no;
+    int64_t groups_passed; /* of peers: those that begin before `place` */
 };
 struct frame_finder {
     int64_t start_offset, end_offset; /* ROWS, GROUPS */
@@ -69,8 +70,15 @@ struct frame_finder {
 MUST_CHECK enum status frame_finder__init(struct frame_finder *finder, struct execution *ex,
                                           const struct plan_window *plan, struct arena *arena);
 void frame_finder__begin_partition(struct frame_finder *finder, struct window_rows *in);
+/* It may be called again for the same row when the partition has grown. */
 void frame_finder__find(struct frame_finder *finder, struct window_rows *in,
                         struct frame *frame_out);
+/* Has an edge that goes by ORDER BY reached in->end? PostgreSQL finds those edges for each row,
+ * whether a call needs them or not. */
+bool frame__has_open_edge(const struct frame *frame, const struct window_rows *in);
+/* Would the frame that was found last get more rows if the partition had more? */
+bool frame_finder__may_grow(const struct frame_finder *finder, const struct window_rows *in,
+                            const struct frame *frame);
 
 /* ---- window_call.c ---- */
 struct taken_value { /* row `row` of the batch gets an argument as of the row at `place` */
@@ -94,6 +102,9 @@ struct window_call {
 };
 void window_call__begin_batch(struct window_call *call);
 void window_call__begin_partition(struct window_call *call);
+/* Would the call, for the row in hand, look at a row behind in->end if there were one? */
+bool window_call__looks_further(const struct window_call *call, struct window_rows *in,
+                                const struct frame_finder *finder, const struct frame *frame);
 /* Of the row in hand; it lives in `arena` or in the rows. It is NULL if it is an argument that
  * is not kept: window_call__end_batch() computes those, and puts them into `result`. */
 MUST_CHECK enum status window_call__value(struct window_call *call, struct window_rows *in,

@@ -379,20 +379,35 @@ ntile(struct window_call *call, struct window_rows *in, struct value *value_out)
     return STATUS_OK;
 }
 
-static void
-neighbour(struct window_call *call, struct window_rows *in, bool is_lead,
-          struct value *value_out)
+/* The second argument of lag(), lead() or nth_value(); 1 if the call has none. */
+static struct value
+distance_of(const struct window_call *call, struct window_rows *in)
 {
-    struct value offset = {.i32 = 1};
-    const unsigned *args = call->plan->args;
+    struct value distance = {.i32 = 1};
     if (call->plan->arg_count > 1) {
-        window_rows__value(in, args[1], in->place, &offset);
+        window_rows__value(in, call->plan->args[1], in->place, &distance);
     }
+    return distance;
+}
+
+/* The place that lag() or lead() looks at. Returns false if the offset is NULL. */
+static bool
+find_neighbour(const struct window_call *call, struct window_rows *in, int64_t *place_out)
+{
+    const struct value offset = distance_of(call, in);
+    const int64_t sign = call->plan->func->kind == WINDOW_LEAD ? 1 : -1;
+    *place_out = offset.is_null ? 0 : in->place + sign * offset.i32;
+    return !offset.is_null;
+}
+
+static void
+neighbour(struct window_call *call, struct window_rows *in, struct value *value_out)
+{
+    int64_t place;
     *value_out = (struct value){.is_null = true};
-    if (offset.is_null) {
+    if (!find_neighbour(call, in, &place)) {
         return;
     }
-    int64_t place = (int64_t)in->place + (is_lead ? (int64_t)offset.i32 : -(int64_t)offset.i32);
     if (place >= in->first && place < in->end) {
         take_argument(call, in, 0, (uint32_t)place, value_out);
     } else if (call->plan->arg_count > 2) {
@@ -422,8 +437,7 @@ static enum status
 nth_value(struct window_call *call, struct window_rows *in, const struct frame *frame,
           struct value *value_out)
 {
-    struct value n;
-    window_rows__value(in, call->plan->args[1], in->place, &n);
+    const struct value n = distance_of(call, in);
     *value_out = (struct value){.is_null = true};
     if (n.is_null) {
         return STATUS_OK;
@@ -464,7 +478,7 @@ window_call__value(struct window_call *call, struct window_rows *in, const struc
         return ntile(call, in, value_out);
     case WINDOW_LAG:
     case WINDOW_LEAD:
-        neighbour(call, in, call->plan->func->kind == WINDOW_LEAD, value_out);
+        neighbour(call, in, value_out);
         break;
     case WINDOW_FIRST_VALUE:
     case WINDOW_LAST_VALUE:
@@ -475,4 +489,44 @@ window_call__value(struct window_call *call, struct window_rows *in, const struc
         return nth_value(call, in, frame, value_out);
     }
     return STATUS_OK;
+}
+
+static bool
+lacks_nth_row(const struct window_call *call, struct window_rows *in, const struct frame *frame)
+{
+    const struct value n = distance_of(call, in);
+    int64_t row_count = 0;
+    for (unsigned i = 0; i < frame->part_count; i++) {
+        row_count += frame->parts[i].end - frame->parts[i].first;
+    }
+    return !n.is_null && row_count < n.i32;
+}
+
+bool
+window_call__looks_further(const struct window_call *call, struct window_rows *in,
+                           const struct frame_finder *finder, const struct frame *frame)
+{
+    int64_t place;
+    if (call->plan->aggregate != NULL) { /* PostgreSQL reads the row behind the frame, too */
+        return frame->whole.end == in->end;
+    }
+    switch (call->plan->func->kind) {
+    case WINDOW_ROW_NUMBER:
+    case WINDOW_RANK:
+    case WINDOW_DENSE_RANK:
+        return false;
+    case WINDOW_PERCENT_RANK:
+    case WINDOW_CUME_DIST:
+    case WINDOW_NTILE:
+        break;
+    case WINDOW_LAG:
+    case WINDOW_LEAD:
+        return find_neighbour(call, in, &place) && place >= in->end;
+    case WINDOW_FIRST_VALUE:
+    case WINDOW_NTH_VALUE:
+        return frame_finder__may_grow(finder, in, frame) && lacks_nth_row(call, in, frame);
+    case WINDOW_LAST_VALUE:
+        return frame_finder__may_grow(finder, in, frame);
+    }
+    return true;
 }

@@ -83,11 +83,12 @@ row_edge(struct window_rows *in, int64_t distance)
 static uint32_t
 group_edge(struct window_rows *in, struct frame_cursor *cursor, int64_t peers_no)
 {
-    while (cursor->peers_no < peers_no && cursor->place < in->end) {
-        do {
-            cursor->place++;
-        } while (cursor->place < in->end && (in->marks[cursor->place] & MARK_PEERS) == 0);
-        cursor->peers_no++;
+    for (; cursor->place < in->end; cursor->place++) {
+        bool begins_group = (in->marks[cursor->place] & MARK_PEERS) != 0;
+        if (begins_group && cursor->groups_passed >= peers_no) {
+            break;
+        }
+        cursor->groups_passed += begins_group;
     }
     return cursor->place;
 }
@@ -178,16 +179,41 @@ frame_finder__find(struct frame_finder *finder, struct window_rows *in, struct f
     uint32_t end = find_edge(in, &plan->end, finder->end_offset, &finder->end, true);
     end = MAX(end, first);
     if (plan->exclusion == EXCLUDE_NOTHING) {
-        *frame_out = (struct frame){.part_count = 1, .parts = {{first, end}}};
+        *frame_out =
+            (struct frame){.whole = {first, end}, .part_count = 1, .parts = {{first, end}}};
         return;
     }
     bool only_row = plan->exclusion == EXCLUDE_CURRENT;
     uint32_t gap_first = only_row ? in->place : in->peers_first;
     uint32_t gap_end = only_row ? in->place + 1 : in->peers_end;
+    frame_out->whole = (struct frame_part){first, end};
     frame_out->part_count = 0;
     add_part(frame_out, first, MIN(end, gap_first));
     if (plan->exclusion == EXCLUDE_TIES && in->place >= first && in->place < end) {
         add_part(frame_out, in->place, in->place + 1);
     }
     add_part(frame_out, MAX(first, gap_end), end);
+}
+
+bool
+frame__has_open_edge(const struct frame *frame, const struct window_rows *in)
+{
+    const struct plan_window *plan = in->plan;
+    const uint32_t last_edge =
+        plan->end.bound == BOUND_LAST ? frame->whole.first : frame->whole.end;
+    const bool excludes_peers =
+        plan->exclusion != EXCLUDE_NOTHING && plan->exclusion != EXCLUDE_CURRENT;
+    return plan->order_count > 0 && ((plan->mode != FRAME_ROWS && last_edge == in->end) ||
+                                     (excludes_peers && in->peers_end == in->end));
+}
+
+bool
+frame_finder__may_grow(const struct frame_finder *finder, const struct window_rows *in,
+                       const struct frame *frame)
+{
+    const enum frame_bound bound = in->plan->end.bound;
+    if (in->plan->mode != FRAME_ROWS || bound == BOUND_LAST) {
+        return frame->whole.end == in->end;
+    }
+    return bound == BOUND_FOLLOWING && finder->end_offset >= in->end - in->place;
 }

@@ -11,11 +11,32 @@
 #include "sql/plan/planner.h"
 #include "sql/plan/prune.h"
 
+static bool
+func_is_ordered(const struct func *func)
+{
+    return func->volatility == VOLATILITY_VOLATILE && (func->flags & FUNC_UNORDERED) == 0;
+}
+
+static void
+visit_effect(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr->kind == EXPR_FUNC &&
+                      (func_is_ordered(expr->op.func) || plan__uses_sequence(expr->op.func));
+}
+
+bool
+expr__has_effects(const struct expr *expr)
+{
+    bool found = false;
+    expr_walk(expr, 0, visit_effect, &found);
+    return found;
+}
+
 bool
 plan__note_call(struct planner *pl, const struct func *func)
 {
-    bool is_ordered = func != NULL && func->volatility == VOLATILITY_VOLATILE &&
-                      (func->flags & FUNC_UNORDERED) == 0;
+    bool is_ordered = func != NULL && func_is_ordered(func);
     pl->plan->ordered_count += is_ordered;
     pl->plan->sequence_count += func != NULL && plan__uses_sequence(func);
     return is_ordered;
@@ -90,6 +111,8 @@ stream_is_ordered(const struct plan_node *node)
             found |= node->sets.calls[i].is_ordered;
         }
         return found;
+    case PLAN_WINDOW:
+        return any_ordered(node->window->values, node->window->value_count);
     case PLAN_VALUES_SCAN:
         for (unsigned i = 0; i < node->values.row_count; i++) {
             found |= any_ordered(node->values.rows[i], node->column_count);
@@ -125,7 +148,7 @@ order(struct planner *pl, struct plan_node **link)
     bool repeats = node->kind == PLAN_NEST_LOOP && node->join.depends &&
                    (in_right || plan__locks_rows(node->right));
     bool streams = repeats || any_ordered(&node->filter, 1) || stream_is_ordered(node);
-    if (streams || plan__conditions_need_order(node)) {
+    if (streams || plan__own_calls_need_order(node)) {
         plan__pace_calls(pl, link);
     }
     return below || in_right || consumes || streams;

@@ -116,12 +116,45 @@ plan_conflict(struct planner *pl, struct plan_node *node)
                                  : plan__scalar(pl, clause->where, &both, &conflict->where);
 }
 
+/* In one row of VALUES, defaults stand beside its set-returning calls as if they were written
+ * there, so a serial column gets the same gaps (set_calls.c). */
+static const struct query *
+with_defaults_in_source(struct arena *arena, const struct query *query)
+{
+    if (!query->has_values_row || !query->source->has_set_calls || query->defaults == NULL) {
+        return query;
+    }
+    const unsigned column_count = query->table->column_count;
+    const unsigned capacity = query->insert_column_count + column_count;
+    struct query *insert = arena_new(arena, struct query),
+                 *source = arena_new(arena, struct query);
+    *insert = *query;
+    *source = *query->source;
+    insert->source = source;
+    insert->defaults = NULL;
+    insert->insert_columns = arena_array(arena, unsigned, capacity);
+    source->targets = arena_array(arena, struct target, capacity);
+    for (unsigned i = 0; i < query->insert_column_count; i++) {
+        insert->insert_columns[i] = query->insert_columns[i];
+        source->targets[i] = query->source->targets[i];
+    }
+    for (unsigned i = 0; i < column_count; i++) {
+        if (query->defaults[i] != NULL) {
+            source->targets[insert->insert_column_count] = (struct target){
+                .name = query->table->columns[i].name, .expr = query->defaults[i]};
+            insert->insert_columns[insert->insert_column_count++] = i;
+        }
+    }
+    source->target_count = insert->insert_column_count;
+    return insert;
+}
+
 /* Values of all columns over the source's row; RETURNING over the new row. */
 static enum status
 plan_insert(struct planner *pl, struct plan_node *node)
 {
     static const struct layout none = {0};
-    const struct query *query = pl->query;
+    const struct query *query = with_defaults_in_source(pl->cx->arena, pl->query);
     const struct table_def *table = query->table;
     struct planner child = {0};
     if (query->source != NULL) {

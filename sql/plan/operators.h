@@ -180,6 +180,8 @@ struct plan_window {
     unsigned range_key;
     unsigned call_count; /* the last columns of the node */
     struct plan_window_call *calls;
+    bool is_sorted; /* the input comes in the order of `keys` */
+    bool is_paced;  /* only if sorted: the input is read as the calls need it */
 };
 
 /* A function that gives rows, or one that gives a value: then it has one row. */
@@ -196,6 +198,9 @@ struct plan_set_call {
     bool is_ascii;                /* for struct func_call */
     /* In FROM: it runs to its end at once, and again only for another row in its arguments. */
     bool keeps_rows;
+    /* In the select list: `scalar` is computed for each row of the other calls, and once more
+     * when they have ended. */
+    bool is_beside;
 };
 
 struct plan_sort_key {
@@ -266,6 +271,7 @@ struct plan_node {
             unsigned call_count;
             struct plan_set_call *calls;
             bool with_ordinality; /* and the number of the row */
+            bool is_paced;        /* one row a batch, if a call is beside the others */
         } sets;
         struct {
             unsigned row_count;

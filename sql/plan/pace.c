@@ -86,6 +86,8 @@ streams(const struct plan_node *node)
     case PLAN_SET_OPERATION:
     case PLAN_LIMIT:
         return true;
+    case PLAN_WINDOW:
+        return node->window->is_sorted;
     default:
         return false;
     }
@@ -173,6 +175,14 @@ pace_partitions(struct pacing *pacing, struct plan_node *node)
 }
 
 static void
+pace_window(struct pacing *pacing, struct plan_node *node)
+{
+    struct plan_window *window = own(pacing, node->window, sizeof(*window));
+    node->window = window;
+    pacing->has_changed = window->is_paced = true;
+}
+
+static void
 pace_pairs(struct pacing *pacing, struct plan_node *join)
 {
     pacing->has_changed = join->join.is_paced = true;
@@ -226,6 +236,8 @@ pace_operator(struct pacing *pacing, struct plan_node **link)
         node->left = one_by_one(pacing, node->left);
         if (is_join) {
             pace_pairs(pacing, node);
+        } else if (node->kind == PLAN_PROJECT_SET) {
+            pacing->has_changed = node->sets.is_paced = true;
         }
     }
     if (node->kind == PLAN_SET_OPERATION) {
@@ -234,6 +246,8 @@ pace_operator(struct pacing *pacing, struct plan_node **link)
         pace_with(pacing, node);
     } else if (node->kind == PLAN_APPEND) {
         pace_partitions(pacing, node);
+    } else if (node->kind == PLAN_WINDOW && streams(node)) {
+        pace_window(pacing, node);
     }
 }
 

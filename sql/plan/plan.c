@@ -312,6 +312,18 @@ compile_groups(struct planner *pl, const struct group_parts *parts, const struct
     return STATUS_OK;
 }
 
+/* By target: whether it is grouped by. */
+static const bool *
+grouped_targets(struct planner *pl)
+{
+    const struct query *query = pl->query;
+    bool *is_grouped = arena_array(pl->cx->arena, bool, query->target_count + 1);
+    for (unsigned i = 0; query->has_set_calls && i < query->target_count; i++) {
+        is_grouped[i] = query__is_grouped_by(query, i);
+    }
+    return is_grouped;
+}
+
 static enum status
 plan_groups(struct planner *pl, struct rel *rel)
 {
@@ -429,7 +441,8 @@ targets_before_sort(struct planner *pl)
 /* Whether some targets wait until ORDER BY and DISTINCT ON are done, as in PostgreSQL. A
  * volatile target is computed for rows in order, and for none that DISTINCT ON or LIMIT drops.
  * So is one that locks rows, if some rows may never be read. A set-returning target is expanded
- * after DISTINCT ON. None of this holds for a target that the sort needs. */
+ * after DISTINCT ON. None of this holds for a target that the sort needs. If that is
+ * volatile, it is computed once for all rows of a set. */
 static bool
 sorts_first(struct planner *pl)
 {
@@ -440,8 +453,12 @@ sorts_first(struct planner *pl)
         return false;
     }
     const bool *is_before = targets_before_sort(pl);
+    const bool expands_later = query->has_set_calls && !sorts_by_sets(query);
     for (unsigned i = 0; i < query->target_count; i++) {
         const struct expr *target = query->targets[i].expr;
+        if (is_before[i] && expands_later && expr__is_volatile(target)) {
+            return true;
+        }
         if (!is_before[i] &&
             (expr__is_volatile(target) || (may_stop && expr__locks_rows(target)) ||
              (query->distinct && expr__has_set_call(target)))) {
@@ -508,9 +525,9 @@ sort_before_targets(struct planner *pl, struct rel *rel)
     if (rel->ordered) {
         return STATUS_OK;
     }
-    TRY(sorts_by_sets(query) ? plan__set_calls(pl, false, rel) : STATUS_OK);
-    const struct layout input = rel->layout;
     const bool *is_before = targets_before_sort(pl);
+    TRY(plan__set_calls(pl, is_before, rel));
+    const struct layout input = rel->layout;
     unsigned *place = arena_array(pl->cx->arena, unsigned, query->target_count);
     struct plan_node *node = above(pl, PLAN_PROJECT, rel->node);
     plan__set_types(pl, node, input.count + query->target_count);
@@ -688,7 +705,7 @@ plan_select(struct planner *pl, struct plan_node **node_out)
 {
     struct rel rel;
     TRY(plan_input(pl, &rel));
-    TRY(plan__set_calls(pl, true, &rel));
+    TRY(plan__set_calls(pl, grouped_targets(pl), &rel));
     TRY(plan_groups(pl, &rel));
     TRY(plan__windows(pl, &rel));
     if (pl->query->lock_mode != 0) {
@@ -699,7 +716,7 @@ plan_select(struct planner *pl, struct plan_node **node_out)
     } else if (sorts_first(pl)) {
         TRY(sort_before_targets(pl, &rel));
     }
-    TRY(plan__set_calls(pl, false, &rel));
+    TRY(plan__set_calls(pl, NULL, &rel));
     return plan_targets(pl, &rel, node_out);
 }
 

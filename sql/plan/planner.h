@@ -200,8 +200,9 @@ MUST_CHECK enum status plan__case_parts(struct planner *pl, const struct expr *e
 
 /* ---- set_calls.c ---- */
 /* Functions of the select list that give rows are called for each row of `rel`, and join its
- * columns. `of_groups`: only those in what is grouped by. */
-MUST_CHECK enum status plan__set_calls(struct planner *pl, bool of_groups, struct rel *rel);
+ * columns. `is_wanted`, by target: only those in these targets; NULL: in all. */
+MUST_CHECK enum status plan__set_calls(struct planner *pl, const bool *is_wanted,
+                                       struct rel *rel);
 /* Those of FROM, without the types of its columns. */
 MUST_CHECK enum status plan__function_scan(struct planner *pl, const struct range *range,
                                            struct plan_node **node_out);
@@ -382,6 +383,7 @@ bool plan__locks_rows(const struct plan_node *node); /* it or an operator below 
 void plan__pace_rows(struct planner *pl, struct plan_node **root);
 
 /* ---- call_order.c ---- */
+bool expr__has_effects(const struct expr *expr); /* an ordered call, or one on a sequence */
 /* Counts a call of `func`, which may be NULL. Returns whether the call is ordered. */
 bool plan__note_call(struct planner *pl, const struct func *func);
 /* For the finished operators of a statement, a WITH query or a sub-query in a scalar. Returns
@@ -392,8 +394,9 @@ bool plan__order_calls(struct planner *pl, struct plan_node **root);
 void plan__order_sequences(struct planner *pl, struct plan_node *node);
 bool plan__uses_sequence(const struct func *func);
 struct sequence_use plan__sequence_use(const struct plan_node *root); /* of all its operators */
-/* May a call in the operator's conditions meet another one there, or one in its input? */
-bool plan__conditions_need_order(const struct plan_node *node);
+/* May a call in the operator's conditions, window or set-returning calls meet another one
+ * there, or one in its input? */
+bool plan__own_calls_need_order(const struct plan_node *node);
 
 /* Returns whether one call in the scalars may advance a sequence that another call uses.
  * Elements of `exprs` may be NULL. */

@@ -79,11 +79,17 @@ is_join(const struct plan_node *node)
 }
 
 static void
-add_conditions(struct sequence_use *use, const struct plan_node *node)
+add_own_calls(struct sequence_use *use, const struct plan_node *node)
 {
     add_calls(use, &node->filter, 1);
     if (is_join(node)) {
         add_calls(use, &node->join.on, 1);
+    } else if (node->kind == PLAN_WINDOW) {
+        add_calls(use, node->window->values, node->window->value_count);
+    }
+    for (unsigned i = 0; node->kind == PLAN_PROJECT_SET && i < node->sets.call_count; i++) {
+        add_calls(use, &node->sets.calls[i].scalar, 1);
+        add_calls(use, node->sets.calls[i].args, node->sets.calls[i].arg_count);
     }
 }
 
@@ -91,7 +97,7 @@ static void
 add_operators(struct sequence_use *use, const struct plan_node *node)
 {
     for (; node != NULL; node = node->left) {
-        add_conditions(use, node);
+        add_own_calls(use, node);
         add_targets(use, node);
         if (node->kind == PLAN_WITH_SCAN) {
             use->used |= node->with.query->sequences.used;
@@ -117,10 +123,10 @@ plan__sequence_use(const struct plan_node *root)
 }
 
 bool
-plan__conditions_need_order(const struct plan_node *node)
+plan__own_calls_need_order(const struct plan_node *node)
 {
     struct sequence_use own = {0};
-    add_conditions(&own, node);
+    add_own_calls(&own, node);
     if (own.used == 0 || own.calls_meet) {
         return own.calls_meet;
     }

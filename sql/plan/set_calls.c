@@ -6,6 +6,10 @@
  *
  * A call inside another call's arguments comes first, in an operator of its own. Calls in what
  * is grouped by are made below the groups.
+ *
+ * PostgreSQL computes the other targets together with the last calls, and once more when those
+ * have ended, unless a target has one of them inside a larger expression. So nextval() leaves a
+ * gap after each set. Only targets with effects are computed in that way here.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/collate.h"
 #include "sql/parse/ast.h"
@@ -91,6 +95,21 @@ has_open_call(const struct layout *layout, const struct expr *expr)
 }
 
 static void
+add_part(struct set_parts *parts, const struct expr *call)
+{
+    if (parts->count == parts->capacity) {
+        parts->capacity = MAX(4U, 2 * parts->capacity);
+        const struct expr **grown =
+            arena_array(parts->arena, const struct expr *, parts->capacity);
+        if (parts->count > 0) {
+            memcpy(grown, parts->calls, parts->count * sizeof(*grown));
+        }
+        parts->calls = grown;
+    }
+    parts->calls[parts->count++] = call;
+}
+
+static void
 note_call(void *arg, struct expr *expr, unsigned depth)
 {
     struct set_parts *parts = arg;
@@ -109,16 +128,43 @@ note_call(void *arg, struct expr *expr, unsigned depth)
             return;
         }
     }
-    if (parts->count == parts->capacity) {
-        parts->capacity = MAX(4U, 2 * parts->capacity);
-        const struct expr **grown =
-            arena_array(parts->arena, const struct expr *, parts->capacity);
-        if (parts->count > 0) {
-            memcpy(grown, parts->calls, parts->count * sizeof(*grown));
-        }
-        parts->calls = grown;
+    add_part(parts, first);
+}
+
+/* Is the target, as a whole, a call that can be made now? */
+static bool
+is_next_call(const struct layout *layout, const struct expr *target)
+{
+    /* A call with several columns stands as a row of them. */
+    bool is_row = expr_makes_row(target) &&
+                  target->op.func == func_behind_syntax("row_of_join") && target->arg_count > 1;
+    const struct expr *call = is_row ? target->args[1] : target;
+    bool is_next =
+        call->kind == EXPR_SET_CALL && is_row == (call->op.set_func->column_count > 1);
+    for (unsigned i = 0; is_next && i < call->arg_count; i++) {
+        is_next = !has_open_call(layout, call->args[i]);
     }
-    parts->calls[parts->count++] = first;
+    return is_next;
+}
+
+/* Are the next calls the last ones, and is each of them a whole target? */
+static bool
+ends_select_list(const struct query *query, const struct layout *layout)
+{
+    for (unsigned i = 0; i < query->target_count; i++) {
+        const struct expr *target = query->targets[i].expr;
+        if (has_open_call(layout, target) && !is_next_call(layout, target)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool
+is_beside(const struct layout *layout, const struct expr *target)
+{
+    return expr__has_effects(target) && !has_open_call(layout, target) &&
+           layout__find_expr(layout, target) < 0;
 }
 
 /* The columns of the calls come behind those of `rel`. */
@@ -135,11 +181,13 @@ add_calls(struct planner *pl, const struct set_parts *parts, struct rel *rel)
     for (unsigned i = 0; i < parts->count; i++) {
         struct plan_set_call *call = &node->sets.calls[i];
         TRY(compile_call(pl, parts->calls[i], &rel->layout, call));
+        call->is_beside = call->function == NULL;
         for (unsigned c = 0; c < call->column_count; c++) {
-            layout__add(
-                pl, &layout,
-                (struct slot_ref){.range_no = RANGE_NO_EXPR,
-                                  .expr = set_call_column(pl->cx->arena, parts->calls[i], c)});
+            const struct expr *column =
+                call->is_beside ? parts->calls[i]
+                                : set_call_column(pl->cx->arena, parts->calls[i], c);
+            layout__add(pl, &layout,
+                        (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = column});
         }
     }
     plan__set_types(pl, node, layout.count);
@@ -155,17 +203,25 @@ add_calls(struct planner *pl, const struct set_parts *parts, struct rel *rel)
 }
 
 enum status
-plan__set_calls(struct planner *pl, bool of_groups, struct rel *rel)
+plan__set_calls(struct planner *pl, const bool *is_wanted, struct rel *rel)
 {
     const struct query *query = pl->query;
     while (query->has_set_calls) {
         struct set_parts parts = {.layout = &rel->layout, .arena = pl->cx->arena};
+        const bool is_last = ends_select_list(query, &rel->layout);
+        unsigned beside_count = 0;
         for (unsigned i = 0; i < query->target_count; i++) {
-            if (!of_groups || query__is_grouped_by(query, i)) {
-                expr_walk(query->targets[i].expr, 0, note_call, &parts);
+            const struct expr *target = query->targets[i].expr;
+            if (is_wanted != NULL && !is_wanted[i]) {
+                continue;
+            }
+            expr_walk(target, 0, note_call, &parts);
+            if (is_last && is_beside(&rel->layout, target)) {
+                add_part(&parts, target);
+                beside_count++;
             }
         }
-        if (parts.count == 0) {
+        if (parts.count == beside_count) {
             break;
         }
         if (parts.count > TARGETS_MAX) {

@@ -1,8 +1,11 @@
 /* window.c: calls over windows. Each window is one operator that keeps its input, sorts it and
- * adds a column a call; the next window reads that.
+ * adds a column a call; the next window reads that. Windows run in PostgreSQL's order, which
+ * decides how rows are numbered by a window without ORDER BY, and when volatile calls run.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
+
+#include <stdlib.h>
 
 void
 window__each(const struct window *window, void (*visit)(void *arg, const struct expr *expr),
@@ -206,7 +209,7 @@ compile_call(struct value_list *list, const struct expr *expr, struct plan_windo
 }
 
 static enum status
-plan_window(const struct window_parts *parts, struct rel *rel)
+plan_window(const struct window_parts *parts, bool is_sorted, struct rel *rel)
 {
     struct planner *pl = parts->pl;
     const struct window *from = parts->window;
@@ -218,6 +221,7 @@ plan_window(const struct window_parts *parts, struct rel *rel)
     node->left = input;
     node->rows = input->rows;
     node->cost = input->cost + input->rows * 3;
+    window->is_sorted = is_sorted;
     window->mode = from->mode;
     window->exclusion = from->exclusion;
     TRY(compile_keys(&list, from));
@@ -249,19 +253,158 @@ plan_window(const struct window_parts *parts, struct rel *rel)
     return STATUS_OK;
 }
 
+/* ---- the order of windows ---- */
+
+struct window_key {
+    unsigned no; /* of its expression in the key_list */
+    bool descending, nulls_first;
+};
+struct window_order {
+    unsigned window_no, key_count;
+    struct window_key *keys; /* those of the partition, then those of ORDER BY */
+};
+struct key_list { /* what the query sorts or groups by, each once, in order of mention */
+    struct arena *arena;
+    unsigned count;
+    const struct expr **exprs;
+};
+
+static unsigned
+number_key(struct key_list *list, const struct expr *expr)
+{
+    for (unsigned i = 0; i < list->count; i++) {
+        if (expr_equal(list->exprs[i], expr)) {
+            return i;
+        }
+    }
+    list->exprs[list->count] = expr;
+    return list->count++;
+}
+
+/* PostgreSQL numbers the keys of the query's own clauses before those of windows. */
+static struct key_list
+list_query_keys(struct arena *arena, const struct query *query)
+{
+    unsigned capacity = query->target_count + 1;
+    for (unsigned i = 0; i < query->window_count; i++) {
+        capacity += query->windows[i]->partition_count + query->windows[i]->order_count;
+    }
+    struct key_list list = {.arena = arena,
+                            .exprs = arena_array(arena, const struct expr *, capacity)};
+    for (unsigned i = 0; i < query->sort_count - query->implied_sort_count; i++) {
+        (void)number_key(&list, query->targets[query->sort_keys[i].target_no].expr);
+    }
+    for (unsigned i = 0; i < query->group_count; i++) {
+        (void)number_key(&list, query->targets[query->group_targets[i]].expr);
+    }
+    for (unsigned i = 0; i < query->distinct_on_count; i++) {
+        (void)number_key(&list, query->targets[query->distinct_on[i]].expr);
+    }
+    for (unsigned i = 0;
+         query->distinct && query->distinct_on_count == 0 && i < query->target_count; i++) {
+        (void)number_key(&list, query->targets[i].expr);
+    }
+    return list;
+}
+
+static struct window_order
+order_of_window(struct key_list *list, const struct window *window, unsigned window_no)
+{
+    unsigned count = window->partition_count + window->order_count;
+    struct window_key *keys = arena_array(list->arena, struct window_key, count + 1);
+    for (unsigned i = 0; i < window->order_count; i++) {
+        keys[window->partition_count + i] = (struct window_key){
+            number_key(list, window->order_by[i]), window->directions[i].descending,
+            window->directions[i].nulls_first};
+    }
+    for (unsigned i = 0; i < window->partition_count; i++) {
+        keys[i].no = number_key(list, window->partition[i]);
+    }
+    return (struct window_order){window_no, count, keys};
+}
+
+/* The order in which the rows come if FROM is one sub-query with ORDER BY. */
+static struct window_order
+order_of_input(const struct key_list *list, const struct query *query)
+{
+    struct window_order order = {0};
+    if (query->range_count != 1 || query->ranges[0].kind != RANGE_SUBQUERY ||
+        query->has_aggregates || query->group_count > 0 || query->having != NULL) {
+        return order;
+    }
+    const struct query *inner = query->ranges[0].subquery;
+    if (inner->lock_mode != 0) { /* a row may change between the sort and its lock */
+        return order;
+    }
+    order.keys = arena_array(list->arena, struct window_key, inner->sort_count + 1);
+    for (; order.key_count < inner->sort_count; order.key_count++) {
+        const struct sort_key *key = &inner->sort_keys[order.key_count];
+        unsigned no = 0;
+        while (no < list->count &&
+               (list->exprs[no]->kind != EXPR_COLUMN || list->exprs[no]->column.level != 0 ||
+                list->exprs[no]->column.column_no != key->target_no)) {
+            no++;
+        }
+        order.keys[order.key_count] =
+            (struct window_key){no, key->descending, key->nulls_first};
+    }
+    return order;
+}
+
+/* By the keys that both have. The higher number comes first, then DESC, then NULLS FIRST. */
+static int
+compare_keys(const struct window_order *a, const struct window_order *b)
+{
+    int sign = 0;
+    for (unsigned i = 0; sign == 0 && i < MIN(a->key_count, b->key_count); i++) {
+        const struct window_key *x = &a->keys[i], *y = &b->keys[i];
+        sign = x->no != y->no                   ? (int)y->no - (int)x->no
+               : x->descending != y->descending ? y->descending - x->descending
+                                                : y->nulls_first - x->nulls_first;
+    }
+    return sign;
+}
+
+/* A window comes before those that need only its first keys. */
+static int
+compare_windows(const void *one, const void *other)
+{
+    const struct window_order *a = one, *b = other;
+    int sign = compare_keys(a, b);
+    return sign != 0                      ? sign
+           : a->key_count != b->key_count ? (int)b->key_count - (int)a->key_count
+                                          : (int)a->window_no - (int)b->window_no;
+}
+
 enum status
 plan__windows(struct planner *pl, struct rel *rel)
 {
     const struct query *query = pl->query;
+    if (query->window_count == 0) {
+        return STATUS_OK;
+    }
+    struct key_list list = list_query_keys(pl->cx->arena, query);
+    struct window_order *all =
+        arena_array(list.arena, struct window_order, query->window_count);
     for (unsigned i = 0; i < query->window_count; i++) {
-        struct window_parts parts = {.pl = pl, .window = query->windows[i], .window_no = i};
+        all[i] = order_of_window(&list, query->windows[i], i);
+        TRY(plan__proceed(pl, list.count));
+    }
+    qsort(all, query->window_count, sizeof(*all), compare_windows);
+    struct window_order given = order_of_input(&list, query);
+    for (const struct window_order *one = all; one < all + query->window_count; one++) {
+        struct window_parts parts = {
+            .pl = pl, .window = query->windows[one->window_no], .window_no = one->window_no};
         for (unsigned t = 0; t < query->target_count; t++) {
             expr_walk(query->targets[t].expr, 0, note_call, &parts);
         }
         TRY(parts.status);
         if (parts.call_count > 0) {
+            bool is_sorted =
+                one->key_count <= given.key_count && compare_keys(one, &given) == 0;
             ASSERT(rel->layout.count == rel->node->column_count);
-            TRY(plan_window(&parts, rel));
+            TRY(plan_window(&parts, is_sorted, rel));
+            given = is_sorted ? given : *one;
         }
     }
     return STATUS_OK;
