@@ -80,8 +80,8 @@ if(RUSTYDB_LTO AND CMAKE_C_COMPILER_ID STREQUAL "GNU")
     # The server's link compiles each such object a second time. That does not pay for code outside of queries and commits.
     foreach(folder backup cli cluster/membership cluster/recovery cluster/resync node/accounting node/auth node/background
             node/backup node/config node/integrity node/operate node/rest node/security node/views sql/catalog/objects
-            sql/catalog/text sql/catalog/views sql/define sql/func/system sql/roles sql/session/maintenance storage/repair
-            storage/snapshot storage/verify)
+            sql/catalog/text sql/catalog/views sql/define sql/extensions sql/func/system sql/roles sql/session/maintenance
+            storage/repair storage/snapshot storage/verify)
         file(GLOB_RECURSE sources ${CMAKE_SOURCE_DIR}/${folder}/*.c)
         set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS -fno-lto)
     endforeach()
@@ -94,6 +94,7 @@ endif()
 include(cmake/layers.cmake)
 include(cmake/third_party.cmake)
 include(cmake/catalog_columns.cmake)
+include(cmake/extensions.cmake)
 include(cmake/web_files.cmake)
 include(cmake/install.cmake)
 
@@ -115,9 +116,10 @@ layer(sql/types LINK rustydb_storage PkgConfig::PCRE2)
 layer(sql/regex LINK rustydb_sql_types)
 layer(sql/func SUBFOLDERS aggregate array datetime json math scalar system text
       LINK rustydb_sql_regex PkgConfig::CRYPTO)
+layer(sql/extensions SUBFOLDERS ${extension_folders} LINK rustydb_sql_func)
 layer(sql/parse LINK rustydb_base rustydb_pg_query)
 layer(sql/catalog SUBFOLDERS access cache conflicts objects partition rows text views
-      LINK rustydb_sql_types rustydb_sql_func)
+      LINK rustydb_sql_types rustydb_sql_extensions)
 layer(sql/bind LINK rustydb_sql_parse rustydb_sql_catalog)
 layer(sql/plan LINK rustydb_sql_bind)
 layer(sql/exec LINK rustydb_sql_plan)

@@ -25,6 +25,7 @@ struct table_def;
 #define RUSTYDB_POLICY_OID 9038u
 #define RUSTYDB_TRIGGER_OID 9110u
 #define FUNCTION_CONFIG_OID 9130u
+#define RUSTYDB_EXTENSION_OID 9140u
 #define PG_TRIGGER_OID 2620u /* the view, which dependencies name */
 #define ROLE_SETTING_OID 9041u
 #define INHERIT_OID 9068u
@@ -79,6 +80,8 @@ struct builtin_index {
 #define POLICY_OID_INDEX 9039u
 #define POLICY_TABLE_INDEX 9040u
 #define FUNCTION_CONFIG_INDEX 9131u
+#define EXTENSION_OID_INDEX 9141u
+#define EXTENSION_NAME_INDEX 9142u
 #define TRIGGER_OID_INDEX 9111u
 #define TRIGGER_TABLE_INDEX 9112u
 #define FOREIGN_OID_INDEX 16021u

@@ -15,6 +15,7 @@
 #include "sql/catalog/rows/temporary.h"
 #include "sql/catalog/text/constraint_text.h"
 #include "sql/catalog/views/updatable.h"
+#include "sql/extensions/extension.h"
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
 
@@ -726,6 +727,18 @@ database_size(struct sql_context *cx, const char *name, uint32_t id, int64_t *by
     return status;
 }
 
+static bool
+available_extension(unsigned no, const char *texts_out[3])
+{
+    const struct extension *one = extension_at(no);
+    if (one != NULL) {
+        texts_out[0] = one->name;
+        texts_out[1] = one->version;
+        texts_out[2] = one->comment;
+    }
+    return one != NULL;
+}
+
 const struct func_catalog_hooks *
 catalog_func_hooks(void)
 {
@@ -734,6 +747,7 @@ catalog_func_hooks(void)
         .relation_name = relation_name,
         .split_name = split_name,
         .functions = catalog_find_functions,
+        .extension = available_extension,
         .hold_function = references_hold_function,
         .hold_type = references_hold_type,
         .type_by_name = type_of_name,

@@ -20,7 +20,8 @@ check_handover(struct sql_context *cx, struct object_ref ref, uint32_t schema,
         return access_require_attribute(cx, ROLE_CREATEDB,
                                         "permission denied to change owner of database");
     }
-    if (ref.kind == ACL_TABLESPACE || ref.kind == ACL_LARGE_OBJECT) {
+    if (ref.kind == ACL_TABLESPACE || ref.kind == ACL_LARGE_OBJECT ||
+        ref.kind == ACL_EXTENSION) {
         return STATUS_OK;
     }
     if (ref.kind == ACL_SCHEMA) {

@@ -68,6 +68,8 @@ struct func_catalog_hooks {
     /* Functions of users, in cx->arena. */
     enum status (*functions)(struct sql_context *cx, const struct function_search *search,
                              struct user_function **list_out);
+    /* Name, version and comment of the available extension `no`, from 0. False: none. */
+    bool (*extension)(unsigned no, const char *texts_out[3]);
     /* Keeps others from dropping the function until the transaction ends. */
     enum status (*hold_function)(struct sql_context *cx, uint32_t oid);
     /* The same for a type, and for its field `attribute_no` unless that is 0. */

@@ -77,6 +77,7 @@ struct user_function {
     bool returns_set;
     enum aggregate_kind aggregate_kind; /* of a built-in aggregate */
     const char *body;
+    const char *library; /* the extension that has the code named by `body`; NULL: none */
     bool is_plpgsql;
     float cost, rows; /* 0: the default; ROWS is only kept and shown */
     char parallel;    /* pg_proc.proparallel: kept and shown */

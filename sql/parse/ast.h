@@ -728,24 +728,8 @@ struct ast_set_schema {
     bool if_exists;
 };
 
-enum ast_comment_kind {
-    AST_COMMENT_RELATION, /* of the kind `object` */
-    AST_COMMENT_COLUMN,
-    AST_COMMENT_CONSTRAINT,
-    AST_COMMENT_SCHEMA,
-    AST_COMMENT_ROLE,
-    AST_COMMENT_DATABASE,
-    AST_COMMENT_POLICY,
-    AST_COMMENT_TRIGGER,
-    AST_COMMENT_TYPE
-};
-struct ast_comment {
-    enum ast_comment_kind kind;
-    enum ast_object_kind object;
-    struct ast_relation relation; /* TYPE: the type */
-    const char *name;             /* of the column, constraint or schema */
-    const char *text;             /* NULL: it goes */
-};
+#include "sql/parse/ast_comment.h"
+#include "sql/parse/ast_extension.h"
 
 struct ast_create_schema {
     const char *name;
@@ -967,6 +951,7 @@ struct ast_statement {
         struct ast_policy policy;
         struct ast_trigger trigger;
         struct ast_foreign foreign;
+        struct ast_extension extension;
         struct ast_tablespace tablespace;
         struct ast_database database;
         struct ast_owned_by owned_by;

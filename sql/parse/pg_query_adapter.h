@@ -99,6 +99,11 @@ MUST_CHECK enum status parse__trigger_statement(struct reader *reader,
                                                 const PgQuery__Node *node,
                                                 struct ast_statement *statement);
 
+/* pg_query_extension.c; STATUS_NOT_FOUND: the statement is not about an extension. */
+MUST_CHECK enum status parse__extension_statement(struct reader *reader,
+                                                  const PgQuery__Node *node,
+                                                  struct ast_statement *statement);
+
 /* pg_query_policy.c; STATUS_NOT_FOUND: the statement is not about a policy. */
 MUST_CHECK enum status parse__policy_statement(struct reader *reader, const PgQuery__Node *node,
                                                struct ast_statement *statement);

@@ -321,7 +321,6 @@ other_kind(PgQuery__ObjectType type)
         TAGGED(OPCLASS, "OPERATOR CLASS", "operator class", CLASS),
         TAGGED(OPFAMILY, "OPERATOR FAMILY", "operator family", FAMILY),
         KIND(COLLATION, "collation", IN_SCHEMA),
-        KIND(EXTENSION, "extension", NAME),
         KIND(PUBLICATION, "publication", NAME),
         KIND(SUBSCRIPTION, "subscription", NAME),
         KIND(CONVERSION, "conversion", IN_SCHEMA),

@@ -447,11 +447,6 @@ parse__session(struct reader *reader, const PgQuery__Node *node,
         statement->kind = AST_EXPLAIN;
         statement->returns_rows = true;
         return read_explain(reader, node->explain_stmt, &statement->explain);
-    case PG_QUERY__NODE__NODE_CREATE_EXTENSION_STMT:
-        statement->kind = AST_CREATE_EXTENSION;
-        return strcmp(node->create_extension_stmt->extname, "pg_stat_statements") == 0
-                   ? STATUS_OK
-                   : parse__unsupported(reader, "CREATE EXTENSION", -1);
     case PG_QUERY__NODE__NODE_CHECK_POINT_STMT:
         statement->kind = AST_CHECKPOINT;
         return STATUS_OK;

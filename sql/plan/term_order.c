@@ -38,8 +38,8 @@ lone_expression(struct sql_context *cx, const struct user_function *function)
     struct sql_context quiet = *cx;
     diag_clear(&ignored);
     quiet.diag = &ignored;
-    if (function->is_plpgsql || function->body == NULL || function->returns_set ||
-        function->security_definer || function->setting_count > 0 ||
+    if (function->is_plpgsql || function->library != NULL || function->body == NULL ||
+        function->returns_set || function->security_definer || function->setting_count > 0 ||
         parse_script(function->body, cx->arena, &body, &ignored) != STATUS_OK ||
         body.count != 1 || body.statements[0]->kind != AST_SELECT ||
         body.statements[0]->select.from.count > 0) {

@@ -214,7 +214,7 @@ grant_on_named(struct sql_context *cx, const struct granting *g,
     TRY(ref.kind == ACL_TYPE       ? find_type(cx, name, g->ast->of_domains, &ref.id)
         : ref.kind == ACL_FUNCTION ? ddl__find_any_function(cx, object, &ref.id)
                                    : securable_find(cx, ref.kind, name->name, &ref.id));
-    if (ref.kind == ACL_LANGUAGE && ref.id == LANGUAGE_INTERNAL_OID) {
+    if (ref.kind == ACL_LANGUAGE && !language_is_trusted(ref.id)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "language \"%s\" is not trusted", name->name);
     }

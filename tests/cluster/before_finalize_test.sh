@@ -22,6 +22,7 @@ WAITING=(
     "CREATE FUNCTION tf() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'"
     "CREATE TRIGGER tg AFTER INSERT ON t EXECUTE FUNCTION tf()"
     "COMMENT ON DATABASE postgres IS 'first'"
+    'CREATE EXTENSION "uuid-ossp"'
 )
 # Release 0.6.0 accepts these patterns in a definition, and fails when it runs them.
 ACCEPTED=(
@@ -76,6 +77,7 @@ must "$P" "CREATE VIEW first_field AS SELECT (ROW(1, timeofday())).f1" # a view 
 must "$P" "ALTER SYSTEM RESET wal.mark_sync_interval_ms"
 must "$P" "ALTER SYSTEM SET turn_timeout = 77"
 must "$P" "SELECT pg_database_size('postgres')" >/dev/null
+equal "extensions" plpgsql "$(must "$P" "CREATE EXTENSION pg_stat_statements; SELECT extname FROM pg_extension" 2>/dev/null)"
 must "$P" "VACUUM ANALYZE"
 equal "a catalog table that waits" 42P01 "$(sqlstate_of "$P" "TABLE rustydb_node_setting")"
 for statement in "${ACCEPTED[@]}"; do

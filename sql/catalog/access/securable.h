@@ -10,8 +10,15 @@
 #include "sql/func/system/acl.h"
 
 #define LANGUAGE_INTERNAL_OID 12u
+#define LANGUAGE_C_OID 13u
 #define LANGUAGE_SQL_OID 14u
 #define LANGUAGE_PLPGSQL_OID 16300u
+
+static inline bool
+language_is_trusted(uint32_t oid)
+{
+    return oid != LANGUAGE_INTERNAL_OID && oid != LANGUAGE_C_OID;
+}
 
 struct object_ref {
     enum acl_kind kind;

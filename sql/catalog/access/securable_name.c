@@ -3,6 +3,7 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/large_object.h"
@@ -14,6 +15,7 @@
 
 const struct fixed_object catalog__fixed_objects[] = {
     {ACL_LANGUAGE, LANGUAGE_INTERNAL_OID, "internal"},
+    {ACL_LANGUAGE, LANGUAGE_C_OID, "c"},
     {ACL_LANGUAGE, LANGUAGE_SQL_OID, "sql"},
     {ACL_LANGUAGE, LANGUAGE_PLPGSQL_OID, "plpgsql"},
     {0},
@@ -121,6 +123,7 @@ securable_name(struct sql_context *cx, struct object_ref ref, const char **name_
     struct value key = value_oid(ref.id), *row;
     const struct type *type;
     const struct tablespace_def *tablespace;
+    struct installed_extension *extension;
     *name_out = NULL;
     switch (ref.kind) {
     case ACL_FUNCTION:
@@ -141,6 +144,10 @@ securable_name(struct sql_context *cx, struct object_ref ref, const char **name_
     case ACL_TABLESPACE:
         TRY(catalog_find_tablespace(cx, NULL, ref.id, &tablespace));
         *name_out = tablespace != NULL ? tablespace->name : NULL;
+        return STATUS_OK;
+    case ACL_EXTENSION:
+        TRY(catalog_extension_by_id(cx, ref.id, &extension));
+        *name_out = extension != NULL ? extension->name : NULL;
         return STATUS_OK;
     case ACL_LANGUAGE:
         for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {

@@ -88,6 +88,26 @@ read_settings(struct sql_context *cx, const struct value *path, struct user_func
     return STATUS_OK;
 }
 
+/* The stored body of a function in C is "extension symbol". */
+static void
+read_body(struct sql_context *cx, const struct value *v, struct user_function *out)
+{
+    out->body = copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PROSRC]);
+    if (v[COL_RUSTYDB_FUNCTION_PROLANG].u32 == LANGUAGE_C_OID) {
+        size_t size = strcspn(out->body, " ");
+        out->library = arena_strndup(cx->arena, out->body, size);
+        out->body += size + (out->body[size] != '\0');
+    }
+}
+
+static const char *
+stored_body(struct arena *arena, const struct user_function *function)
+{
+    return function->library == NULL
+               ? function->body
+               : arena_printf(arena, "%s %s", function->library, function->body);
+}
+
 static enum status
 read_function(struct sql_context *cx, const struct value *v, struct user_function *out)
 {
@@ -101,7 +121,7 @@ read_function(struct sql_context *cx, const struct value *v, struct user_functio
     TRY(read_settings(cx, &v[COL_RUSTYDB_FUNCTION_PROSEARCHPATH], out));
     out->schema = v[COL_RUSTYDB_FUNCTION_PRONAMESPACE].u32;
     out->parallel = (char)v[COL_RUSTYDB_FUNCTION_PROPARALLEL].b;
-    out->body = copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PROSRC]);
+    read_body(cx, v, out);
     out->is_plpgsql = v[COL_RUSTYDB_FUNCTION_PROLANG].u32 == LANGUAGE_PLPGSQL_OID;
     out->cost =
         v[COL_RUSTYDB_FUNCTION_PROCOST].is_null ? 0 : v[COL_RUSTYDB_FUNCTION_PROCOST].f32;
@@ -303,6 +323,7 @@ uint32_t
 catalog_language_of(const struct user_function *function)
 {
     return function->kind == ROUTINE_AGGREGATE ? LANGUAGE_INTERNAL_OID
+           : function->library != NULL         ? LANGUAGE_C_OID
            : function->is_plpgsql              ? LANGUAGE_PLPGSQL_OID
                                                : LANGUAGE_SQL_OID;
 }
@@ -384,7 +405,7 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
         [COL_RUSTYDB_FUNCTION_PROISSTRICT] = value_bool(func->strict),
         [COL_RUSTYDB_FUNCTION_PROSECDEF] = value_bool(function->security_definer),
         [COL_RUSTYDB_FUNCTION_PROSEARCHPATH] = value_text(function->search_path),
-        [COL_RUSTYDB_FUNCTION_PROSRC] = value_text(function->body),
+        [COL_RUSTYDB_FUNCTION_PROSRC] = value_text(stored_body(cx->arena, function)),
         [COL_RUSTYDB_FUNCTION_PROALLARGTYPES] = arrays.types,
         [COL_RUSTYDB_FUNCTION_PROARGMODES] = arrays.modes,
         [COL_RUSTYDB_FUNCTION_PROARGDEFAULTS] = arrays.defaults,

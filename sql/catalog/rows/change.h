@@ -413,6 +413,7 @@ enum comment_class { /* the catalog that the object is in, as pg_description.cla
                      COMMENT_ON_SCHEMA = 2615,
                      COMMENT_ON_OPERATOR = 2617,
                      COMMENT_ON_TRIGGER = 2620,
+                     COMMENT_ON_EXTENSION = 3079,
                      COMMENT_ON_POLICY = 3256,
 };
 /* Do all databases show the comments of that class? */

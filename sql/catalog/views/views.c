@@ -312,7 +312,7 @@ view_languages(const struct table_def *table, struct sql_context *cx, struct val
                                         &v[COL_PG_LANGUAGE_LANOWNER],
                                         &v[COL_PG_LANGUAGE_LANACL]));
             v[COL_PG_LANGUAGE_LANISPL] = value_bool(one->id == LANGUAGE_PLPGSQL_OID);
-            v[COL_PG_LANGUAGE_LANPLTRUSTED] = value_bool(one->id != LANGUAGE_INTERNAL_OID);
+            v[COL_PG_LANGUAGE_LANPLTRUSTED] = value_bool(language_is_trusted(one->id));
             v[COL_PG_LANGUAGE_LANPLCALLFOID] = v[COL_PG_LANGUAGE_LANINLINE] =
                 v[COL_PG_LANGUAGE_LANVALIDATOR] = value_oid(0);
         }

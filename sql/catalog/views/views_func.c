@@ -121,6 +121,10 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
         TRY(catalog__show_securable(cx, (struct object_ref){ACL_FUNCTION, one->func.oid, 0},
                                     &v[COL_PG_PROC_PROOWNER], &v[COL_PG_PROC_PROACL]));
         v[COL_PG_PROC_PROLANG] = value_oid(catalog_language_of(one));
+        if (one->library != NULL) {
+            v[COL_PG_PROC_PROBIN] =
+                value_text(arena_printf(cx->arena, "$libdir/%s", one->library));
+        }
         v[COL_PG_PROC_PROCOST].f32 = one->cost > 0                    ? one->cost
                                      : one->kind == ROUTINE_AGGREGATE ? 1
                                                                       : USER_FUNCTION_COST;

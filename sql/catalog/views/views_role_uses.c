@@ -91,6 +91,7 @@ add_other(struct listing *l, const struct value *v)
                                                         [ACL_FUNCTION] = "pg_proc",
                                                         [ACL_TYPE] = "pg_type",
                                                         [ACL_LANGUAGE] = "pg_language",
+                                                        [ACL_EXTENSION] = "pg_extension",
                                                         [ACL_TABLESPACE] = "pg_tablespace",
                                                         [ACL_USER_MAPPING] = "pg_user_mapping",
                                                         [ACL_WRAPPER] =

@@ -849,21 +849,6 @@ dependents__function_name(struct sql_context *cx, const struct user_function *fu
     return status;
 }
 
-/* A routine that goes, too, and what calls it in turn. */
-static enum status
-add_going_routine(struct dependents *d, const struct user_function *routine, const char *needs)
-{
-    struct dependent going = {.needs = needs, .function = routine->func.oid};
-    for (unsigned i = 0; i < d->count; i++) {
-        if (d->items[i].function == going.function) {
-            return STATUS_OK;
-        }
-    }
-    TRY(dependents__function_name(session_context(d->session), routine, &going.text));
-    dependents__push(d, &going);
-    return dependents__add_callers(d, going.function, going.text);
-}
-
 enum status
 dependents__add_callers(struct dependents *d, uint32_t function, const char *needs)
 {
@@ -876,7 +861,7 @@ dependents__add_callers(struct dependents *d, uint32_t function, const char *nee
     for (; one != NULL; one = one->next) {
         bool calls = one->steps.transition == function || one->steps.final == function ||
                      one->parts.function == function;
-        TRY(calls ? add_going_routine(d, one, needs) : STATUS_OK);
+        TRY(calls ? dependents__add_routine(d, one, needs) : STATUS_OK);
     }
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
     return catalog_each_table(cx, add_users_of_type, &names);
@@ -900,7 +885,7 @@ add_functions(const struct type_mentions *names, uint32_t schema)
             goes |= type_named(one->parameters[i].type) == type ||
                     names_type(names, one->parameters[i].default_sql);
         }
-        TRY(goes ? add_going_routine(d, one, names->needs) : STATUS_OK);
+        TRY(goes ? dependents__add_routine(d, one, names->needs) : STATUS_OK);
     }
     return STATUS_OK;
 }
@@ -927,6 +912,7 @@ dependents__add_types_of(struct dependents *d, uint32_t schema, const char *need
     const char *text = arena_printf(cx->arena, "'%u'::regnamespace", schema);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
     TRY(d->cascade ? STATUS_OK : references_check_constants(cx, schema, needs));
+    TRY(dependents__add_extensions_of(d, schema, needs));
     TRY(add_functions(&names, schema));
     TRY(catalog_each_type(cx, add_type_of_schema, &(struct schema_types){d, schema, needs}));
     TRY(catalog_each_type(cx, add_domain_of_type, &names));

@@ -24,6 +24,7 @@ struct dependent {
     uint32_t type;            /* else 0 */
     uint32_t function;        /* else 0 */
     uint32_t foreign;         /* a wrapper, server or user mapping; else 0 */
+    uint32_t extension;       /* else 0 */
     struct object_id policy;  /* else 0 */
     struct object_id trigger; /* else 0 */
     struct object_id index;   /* else 0 */
@@ -87,6 +88,18 @@ MUST_CHECK enum status dependents__add_member(struct dependents *d,
 /* Locks a function, and adds the aggregates, operators and stored expressions that call it. */
 MUST_CHECK enum status dependents__add_callers(struct dependents *d, uint32_t function,
                                                const char *needs);
+/* A routine that goes, too, or the extension that has it, and what needs that in turn. */
+MUST_CHECK enum status dependents__add_routine(struct dependents *d,
+                                               const struct user_function *routine,
+                                               const char *needs);
+/* Locks an extension, and adds what needs one of its members. */
+MUST_CHECK enum status dependents__add_member_users(struct dependents *d, uint32_t extension);
+/* The extensions of a schema that is dropped. */
+MUST_CHECK enum status dependents__add_extensions_of(struct dependents *d, uint32_t schema,
+                                                     const char *needs);
+/* 2BP01 if the object is a member of an extension that is not in the list. */
+MUST_CHECK enum status dependents__refuse_member(const struct dependents *d, uint32_t id,
+                                                 const char *name);
 /* "policy p on table t" */
 MUST_CHECK enum status dependents__policy_name(struct sql_context *cx,
                                                const struct policy_def *policy,
@@ -114,8 +127,8 @@ MUST_CHECK enum status dependents__add_types_of(struct dependents *d, uint32_t s
 /* `what` is dropped: "table p"; NULL: several things. */
 MUST_CHECK enum status dependents__release(struct dependents *d, const char *what,
                                            struct sql_sink *sink);
-/* Drops the relations, types, functions and foreign objects of the list, which are locked. They
- * may depend on each other. */
+/* Drops the relations, types, functions, extensions and foreign objects of the list, which are
+ * locked. They may depend on each other. */
 MUST_CHECK enum status dependents__drop_together(struct dependents *d,
                                                  const struct securable_list *list,
                                                  struct sql_sink *sink);

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/define/common.h"
@@ -95,13 +96,20 @@ drop_of_domain(const struct dependents *d, const struct dependent *one)
     return drop_constraint(cx, domain, one);
 }
 
+/* Is it neither a relation or a type, nor a part of one? */
+static bool
+stands_alone(const struct dependent *one)
+{
+    return one->function != 0 || one->foreign != 0 || one->extension != 0;
+}
+
 static enum status
 drop(const struct dependents *d, const struct dependent *one)
 {
     struct sql_context *cx = session_context(d->session);
     const struct table_def *table;
     const char *schema, *name;
-    if (one->function != 0 || one->foreign != 0) {
+    if (stands_alone(one)) {
         return STATUS_OK; /* see drop_all() */
     }
     TRY(txn_check(cx->txn, cx->diag));
@@ -153,7 +161,7 @@ lock_unchanged(const struct dependents *d, const struct dependent *one)
     if (one->type != 0 || one->is_of_domain) {
         TRY(ddl_lock_object(d->session, id, TABLE_LOCK_EXCLUSIVE));
         TRY(catalog_type_by_oid(cx, id, &type));
-    } else if (!one->is_relation && one->function == 0 && one->foreign == 0) {
+    } else if (!one->is_relation && !stands_alone(one)) {
         TRY(ddl_lock(d->session, one->table, TABLE_LOCK_ACCESS_EXCLUSIVE));
         TRY(catalog_relation_name(cx, id, &schema, &name));
     }
@@ -193,6 +201,8 @@ drop_all(const struct dependents *d)
         TRY(function == 0 ? STATUS_OK : catalog_drop_function(cx, function));
         TRY(d->items[i].foreign == 0 ? STATUS_OK
                                      : catalog_drop_foreign(cx, d->items[i].foreign));
+        TRY(d->items[i].extension == 0 ? STATUS_OK
+                                       : catalog_drop_extension(cx, d->items[i].extension));
         TRY(types[i] == NULL ? STATUS_OK : catalog_drop_type(cx, types[i]));
     }
     return STATUS_OK;
@@ -246,7 +256,11 @@ add_dependents_of(struct dependents *d, struct dependent one)
     if (one.foreign != 0) {
         return add_foreign_children(d, one.foreign, one.text);
     }
+    if (one.extension != 0) {
+        return dependents__add_member_users(d, one.extension);
+    }
     if (one.function != 0) {
+        TRY(dependents__refuse_member(d, one.function, one.text));
         return dependents__add_callers(d, one.function, one.text);
     }
     if (one.type != 0) {
@@ -271,6 +285,7 @@ dependents__drop_together(struct dependents *d, const struct securable_list *lis
             .table = {ref.id},
             .function = ref.kind == ACL_FUNCTION ? ref.id : 0,
             .foreign = acl_kind_is_foreign(ref.kind) ? ref.id : 0,
+            .extension = ref.kind == ACL_EXTENSION ? ref.id : 0,
             .type = ref.kind == ACL_TYPE || object->relation_kind == RELATION_COMPOSITE ? ref.id
                                                                                         : 0,
             .is_relation = object->relation_kind != 0};

@@ -5,19 +5,19 @@
 #include "sql/define/routine/function.h"
 #include "sql/session/statements.h"
 
-static enum status
-move(struct sql_session *session, const struct ast_create_function *ast,
-     struct user_function *function)
+enum status
+ddl__move_routine(struct sql_session *session, const struct ast_relation *new,
+                  struct user_function *function)
 {
     struct sql_context *cx = session_context(session);
     struct user_function *namesakes;
     uint32_t schema = function->schema;
     const struct ast_signature to = {
-        .name = {.schema = ast->new_schema != NULL ? ast->new_schema : function->schema_name,
-                 .name = ast->new_name != NULL ? ast->new_name : function->func.name},
+        .name = {.schema = new->schema != NULL ? new->schema : function->schema_name,
+                 .name = new->name != NULL ? new->name : function->func.name},
         .kind = (char)function->kind};
     TRY(ddl__place_routine(session, &to, &function->schema));
-    if (ast->new_schema != NULL && function->schema == schema) {
+    if (new->schema != NULL && function->schema == schema) {
         return STATUS_OK;
     }
     function->func.name = to.name.name;
@@ -46,7 +46,8 @@ statement_alter_routine(struct sql_session *session, struct run *run, struct sql
     struct user_function *function;
     TRY(ddl__lock_routine(session, &ast->signature, ROUTINE_ALTER, &function));
     if (ast->new_name != NULL || ast->new_schema != NULL) {
-        TRY(move(session, ast, function));
+        const struct ast_relation new = {.schema = ast->new_schema, .name = ast->new_name};
+        TRY(ddl__move_routine(session, &new, function));
     } else if (function->kind == ROUTINE_AGGREGATE) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is an aggregate function", function->func.name);

@@ -212,6 +212,7 @@ check_replacement(struct sql_context *cx, const struct user_function *old,
                   const struct user_function *new)
 {
     const char *name;
+    TRY(ddl__check_redefinable(cx, old));
     if (old->kind != new->kind) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                   "cannot change routine kind");
@@ -533,6 +534,7 @@ ddl__drop_function(struct sql_session *session, const struct ast_drop *statement
     }
     struct dependents dependents = {.session = session, .cascade = statement->cascade};
     TRY(dependents__function_name(cx, function, &name));
+    TRY(dependents__refuse_member(&dependents, function->func.oid, name));
     TRY(dependents__add_callers(&dependents, function->func.oid, name));
     TRY(dependents__release(&dependents, name, sink));
     return catalog_drop_function(cx, function->func.oid);

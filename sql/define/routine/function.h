@@ -43,12 +43,20 @@ MUST_CHECK enum status ddl__place_routine(struct sql_session *session,
 MUST_CHECK enum status ddl__check_namesakes(struct sql_context *cx,
                                             const struct user_function *all,
                                             const struct user_function *new);
+/* Gives `function` the schema and the name of `new`, where these are not NULL. It checks that
+ * the routine may be there, and does not store it. */
+MUST_CHECK enum status ddl__move_routine(struct sql_session *session,
+                                         const struct ast_relation *new,
+                                         struct user_function *function);
 enum routine_change { ROUTINE_ALTER, ROUTINE_DROP, ROUTINE_DROP_IF_EXISTS };
 /* ddl__find_function() with the privilege and the lock that the change needs. */
 MUST_CHECK enum status ddl__lock_routine(struct sql_session *session,
                                          const struct ast_signature *ast,
                                          enum routine_change change,
                                          struct user_function **function_out);
+/* 0A000 for a function of an extension, whose code relies on its attributes, such as STRICT. */
+MUST_CHECK enum status ddl__check_redefinable(struct sql_context *cx,
+                                              const struct user_function *function);
 /* Changes what the clauses name, and leaves the rest (options.c). */
 MUST_CHECK enum status ddl__apply_options(struct sql_session *session,
                                           const struct ast_routine_options *ast,

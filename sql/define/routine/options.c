@@ -98,10 +98,22 @@ apply_settings(struct sql_session *session, const struct ast_routine_options *as
 }
 
 enum status
+ddl__check_redefinable(struct sql_context *cx, const struct user_function *function)
+{
+    return function->library == NULL
+               ? STATUS_OK
+               : diag_fail(
+                     cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "another definition of function %s of extension \"%s\" is not supported",
+                     function->func.name, function->library);
+}
+
+enum status
 ddl__apply_options(struct sql_session *session, const struct ast_routine_options *ast,
                    struct user_function *function)
 {
     struct sql_context *cx = session_context(session);
+    TRY(ddl__check_redefinable(cx, function));
     if (function->kind == ROUTINE_PROCEDURE && ast->function_only_at != 0) {
         diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
                   "invalid attribute in procedure definition");

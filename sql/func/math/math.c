@@ -4,6 +4,7 @@
 #include "sql/func/func_session.h"
 #include "sql/func/implement.h"
 #include "sql/func/math/power.h"
+#include "sql/func/uuid.h"
 #include "sql/types/number_text.h"
 
 #include <math.h>
@@ -244,10 +245,7 @@ gen_random_uuid(FUNC_PARAMETERS)
     UNUSED(args);
     UNUSED(call);
     for (unsigned i = 0; i < count; i++) {
-        uint8_t *to = (uint8_t *)result->data + (size_t)i * 16;
-        rng_system_bytes(to, 16);
-        to[6] = (uint8_t)((to[6] & 0x0f) | 0x40);
-        to[8] = (uint8_t)((to[8] & 0x3f) | 0x80);
+        uuid_make_random((uint8_t *)result->data + (size_t)i * UUID_BYTES);
     }
     return STATUS_OK;
 }

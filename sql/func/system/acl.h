@@ -46,6 +46,7 @@ enum acl_kind {
     ACL_SERVER = 'S',
     ACL_LARGE_OBJECT = 'L', /* users choose its id, which any other object may have, too */
     ACL_USER_MAPPING = 'U', /* has an owner, but no privileges */
+    ACL_EXTENSION = 'E',    /* the same */
     ACL_DEFAULTS = 'D',     /* an entry of ALTER DEFAULT PRIVILEGES */
     ACL_ROLE = 'R',         /* has members instead of an ACL */
 };

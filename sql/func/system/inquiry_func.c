@@ -41,13 +41,20 @@ list_keywords(SET_PARAMETERS)
     return STATUS_OK;
 }
 
-/* No extension can be installed. */
 enum status
 list_extensions(SET_PARAMETERS)
 {
-    UNUSED(call);
-    UNUSED(result);
+    const struct func_catalog_hooks *hooks = call->call.cx->catalog_hooks;
+    const char *row[3];
     *count_out = 0;
+    for (; call->state == NULL && hooks != NULL && hooks->extension(*count_out, row);
+         ++*count_out) {
+        for (unsigned c = 0; c < ARRAY_SIZE(row); c++) {
+            vector_set(&result[c], *count_out,
+                       &(struct value){.bytes = slice_from_text(row[c])});
+        }
+    }
+    call->state = call;
     return STATUS_OK;
 }
 

@@ -151,6 +151,7 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
     TRY(is_procedure ? STATUS_OK : append_result(cx, proc, out));
     buf_printf(out, "\n LANGUAGE %s\n",
                proc->func.oid < CATALOG_OBJECT_ID_END ? "internal"
+               : proc->library != NULL                ? "c"
                : proc->is_plpgsql                     ? "plpgsql"
                                                       : "sql");
     size_t before = out->size;
@@ -160,7 +161,7 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
                                        : "",
                proc->func.strict ? " STRICT" : "");
     buf_append_text(out, proc->security_definer ? " SECURITY DEFINER" : "");
-    if (proc->cost > 0 && proc->cost != 100) {
+    if (proc->cost > 0 && proc->cost != (proc->library != NULL ? 1 : USER_FUNCTION_COST)) {
         buf_printf(out, " COST %g", (double)proc->cost);
     }
     if (proc->rows > 0 && proc->rows != 1000) {
@@ -171,6 +172,9 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
         append_setting(&proc->settings[i], out);
     }
     buf_append_text(out, "AS ");
+    if (proc->library != NULL) {
+        buf_printf(out, "'$libdir/%s', ", proc->library);
+    }
     append_body(proc->body, is_procedure ? "$procedure" : "$function", out);
     return STATUS_OK;
 }

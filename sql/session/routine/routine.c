@@ -197,6 +197,10 @@ load(struct sql_context *caller, uint32_t oid, struct routine *routine)
     routine->caller = sql_role(&cx);
     routine->search_path = arena_strdup(cx.arena, search_path_of(&cx));
     TRY(user_function_get(&cx, oid, &routine->function));
+    if (routine->function->library != NULL) {
+        routine->code = extension_code(routine->function->library, routine->function->body);
+        return STATUS_OK;
+    }
     return read_body(&cx, routine);
 }
 
@@ -349,6 +353,20 @@ check_privilege(const struct func_call *call, struct routine *routine)
     return STATUS_OK;
 }
 
+/* A function of an extension runs no statement, so it needs no context of its own. */
+static enum status
+run_code(struct func_call *call, struct routine_call *inner)
+{
+    const struct user_function *function = inner->routine->function;
+    if (inner->routine->code == NULL) {
+        return diag_fail(call->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "function %s of extension \"%s\" is not supported",
+                         function->func.name, function->library);
+    }
+    inner->result.is_null = false;
+    return inner->routine->code(call, inner->args, &inner->result);
+}
+
 enum status
 routine__call(struct func_call *call, uint32_t oid, const struct value *args,
               struct value *result_out)
@@ -366,7 +384,9 @@ routine__call(struct func_call *call, uint32_t oid, const struct value *args,
         status = diag_fail(call->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                            "trigger functions can only be called as triggers");
     }
-    if (status == STATUS_OK && !is_skipped) {
+    if (status == STATUS_OK && !is_skipped && inner.routine->function->library != NULL) {
+        status = run_code(call, &inner);
+    } else if (status == STATUS_OK && !is_skipped) {
         const struct settings *settings = &call->cx->session->settings;
         bool is_tracked = inner.routine->function->is_plpgsql ? settings->tracks_plpgsql
                                                               : settings->tracks_sql;

@@ -12,6 +12,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "sql/extensions/extension.h"
 #include "sql/func/user_function.h"
 #include "sql/session/routine/saved_context.h"
 #include "sql/session/run.h"
@@ -30,6 +31,7 @@ struct routine {
     struct buf texts;               /* struct sql_prepared *, each a reference */
     size_t text_bytes;
     struct pl_program *program; /* NULL: the language is SQL, and the body is the only text */
+    extension_fn *code; /* of a function of an extension, which has no texts; else NULL */
     /* what it was read for */
     uint64_t catalog, meaning_changes;
     uint64_t detour; /* for settings_begin_call() */

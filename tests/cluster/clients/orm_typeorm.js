@@ -25,9 +25,8 @@ class AddPlays1700000000000 {
   up = (runner) => runner.addColumn("song", new TableColumn({ name: "plays", type: "bigint", default: 0 }));
   down = (runner) => runner.dropColumn("song", "plays");
 }
-// "pgcrypto" makes TypeORM call the built-in gen_random_uuid(); its default needs the extension uuid-ossp.
 const db = new DataSource({
-  type: "postgres", port: process.argv[2], uuidExtension: "pgcrypto", entities: [Band, Song], migrations: [AddPlays1700000000000],
+  type: "postgres", port: process.argv[2], entities: [Band, Song], migrations: [AddPlays1700000000000],
 });
 
 async function main() {

@@ -1,0 +1,162 @@
+/* extension.c: see extension.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/extension.h"
+#include "base/release.h"
+#include "sql/catalog/access/access_rows.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/functions.h"
+#include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/rows.h"
+#include "sql/extensions/extension.h"
+#include "sql/types/array.h"
+
+#define EXTENSIONS_SINCE RELEASE_NUMBER(0, 6, 1)
+
+static struct installed_extension *
+read_extension(struct arena *arena, const struct value *v)
+{
+    const struct slice name = v[COL_RUSTYDB_EXTENSION_EXTNAME].bytes,
+                       version = v[COL_RUSTYDB_EXTENSION_EXTVERSION].bytes;
+    struct array members =
+        array_open(TYPE_OID_ARRAY, v[COL_RUSTYDB_EXTENSION_EXTMEMBERS].bytes);
+    struct installed_extension *one = arena_new(arena, struct installed_extension);
+    *one = (struct installed_extension){
+        .id = v[COL_RUSTYDB_EXTENSION_OID].u32,
+        .schema = v[COL_RUSTYDB_EXTENSION_EXTNAMESPACE].u32,
+        .name = arena_strndup(arena, name.data, name.size),
+        .version = arena_strndup(arena, version.data, version.size),
+        .members = arena_array(arena, uint32_t, members.count + 1)};
+    for (struct value member; array_next(&members, &member);) {
+        one->members[one->member_count++] = member.u32;
+    }
+    return one;
+}
+
+enum status
+catalog_extensions(struct sql_context *cx, struct installed_extension **list_out)
+{
+    const struct extension *fixed;
+    *list_out = NULL;
+    for (unsigned no = 0; (fixed = extension_at(no)) != NULL; no++) {
+        if (fixed->fixed_id != 0) {
+            *list_out = arena_new(cx->arena, struct installed_extension);
+            **list_out = (struct installed_extension){.id = fixed->fixed_id,
+                                                      .schema = SCHEMA_PG_CATALOG,
+                                                      .name = fixed->name,
+                                                      .version = fixed->version};
+            list_out = &(*list_out)->next;
+        }
+    }
+    struct catalog_scan scan;
+    bool found;
+    enum status status = catalog_can_store_extensions(cx, &found);
+    if (status != STATUS_OK || !found) {
+        return status;
+    }
+    TRY(catalog__scan(cx, EXTENSION_OID_INDEX, NULL, 0, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        *list_out = read_extension(cx->arena, scan.values);
+        list_out = &(*list_out)->next;
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog_extension_by_name(struct sql_context *cx, const char *name,
+                          struct installed_extension **extension_out)
+{
+    TRY(catalog_extensions(cx, extension_out));
+    while (*extension_out != NULL && strcmp((*extension_out)->name, name) != 0) {
+        *extension_out = (*extension_out)->next;
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_extension_by_id(struct sql_context *cx, uint32_t id,
+                        struct installed_extension **extension_out)
+{
+    TRY(catalog_extensions(cx, extension_out));
+    while (*extension_out != NULL && (*extension_out)->id != id) {
+        *extension_out = (*extension_out)->next;
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_extension_of_member(struct sql_context *cx, uint32_t member,
+                            struct installed_extension **extension_out)
+{
+    TRY(catalog_extensions(cx, extension_out));
+    for (; *extension_out != NULL; *extension_out = (*extension_out)->next) {
+        for (unsigned i = 0; i < (*extension_out)->member_count; i++) {
+            if ((*extension_out)->members[i] == member) {
+                return STATUS_OK;
+            }
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog_can_store_extensions(struct sql_context *cx, bool *can_out)
+{
+    return catalog__has_table(cx, RUSTYDB_EXTENSION_OID, can_out);
+}
+
+enum status
+catalog_require_extensions(struct sql_context *cx, const char *what)
+{
+    return catalog__require_table(cx, RUSTYDB_EXTENSION_OID, EXTENSIONS_SINCE, what);
+}
+
+static enum status
+delete_row(struct sql_context *cx, uint32_t id)
+{
+    struct value key = value_oid(id);
+    TRY(catalog__delete_where(cx, EXTENSION_OID_INDEX, &key, 1));
+    return catalog__finish_change(cx);
+}
+
+static enum status
+add_owner(struct sql_context *cx, struct installed_extension *extension)
+{
+    struct object_id id;
+    TRY(object_id_next(cx->txn, &id, cx->diag));
+    extension->id = id.v;
+    return securable_store(
+        cx, &(struct securable){.ref = {ACL_EXTENSION, id.v, 0}, .owner = sql_role(cx)});
+}
+
+enum status
+catalog_put_extension(struct sql_context *cx, struct installed_extension *extension)
+{
+    TRY(extension->id == 0 ? add_owner(cx, extension) : delete_row(cx, extension->id));
+    struct array_builder members;
+    array_begin(&members, TYPE_OID);
+    for (unsigned i = 0; i < extension->member_count; i++) {
+        array_add(&members, &(struct value){.u32 = extension->members[i]});
+    }
+    const struct value row[] = {
+        [COL_RUSTYDB_EXTENSION_OID] = value_oid(extension->id),
+        [COL_RUSTYDB_EXTENSION_EXTNAME] = value_text(extension->name),
+        [COL_RUSTYDB_EXTENSION_EXTNAMESPACE] = value_oid(extension->schema),
+        [COL_RUSTYDB_EXTENSION_EXTVERSION] = value_text(extension->version),
+        [COL_RUSTYDB_EXTENSION_EXTMEMBERS] = {.bytes = array_finish(&members, cx->arena)},
+    };
+    TRY(catalog__insert(cx, RUSTYDB_EXTENSION_OID, row));
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog_drop_extension(struct sql_context *cx, uint32_t id)
+{
+    struct installed_extension *extension;
+    TRY(catalog_extension_by_id(cx, id, &extension));
+    for (unsigned i = 0; extension != NULL && i < extension->member_count; i++) {
+        TRY(catalog_drop_function(cx, extension->members[i]));
+    }
+    TRY(catalog__drop_securable(cx, id));
+    TRY(catalog__drop_comments(cx, id));
+    return delete_row(cx, id);
+}

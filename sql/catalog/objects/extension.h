@@ -1,0 +1,40 @@
+/* extension.h: the extensions that a database has created: rows of rustydb_extension, and those
+ * that every database has.
+ *
+ * Does not: check privileges, or lock an extension.
+ * Thread:   the session's. Results lie in cx->arena.
+ * See:      ADR 0094.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/catalog.h"
+
+struct installed_extension {
+    struct installed_extension *next; /* of the same look-up */
+    uint32_t id, schema;
+    const char *name, *version;
+    unsigned member_count;
+    uint32_t *members; /* ids of functions */
+};
+
+/* Each finds the first extension that fits; NULL: none. */
+MUST_CHECK enum status catalog_extension_by_name(struct sql_context *cx, const char *name,
+                                                 struct installed_extension **extension_out);
+MUST_CHECK enum status catalog_extension_by_id(struct sql_context *cx, uint32_t id,
+                                               struct installed_extension **extension_out);
+MUST_CHECK enum status catalog_extension_of_member(struct sql_context *cx, uint32_t member,
+                                                   struct installed_extension **extension_out);
+/* All of the database. */
+MUST_CHECK enum status catalog_extensions(struct sql_context *cx,
+                                          struct installed_extension **list_out);
+
+/* False until the `finalize` of release 0.6.1. */
+MUST_CHECK enum status catalog_can_store_extensions(struct sql_context *cx, bool *can_out);
+/* 0A000 until then. */
+MUST_CHECK enum status catalog_require_extensions(struct sql_context *cx, const char *what);
+/* Adds an extension of the current role and gives it an id, or replaces the one whose id it
+ * has. 23505 if another transaction has created one of that name meanwhile. */
+MUST_CHECK enum status catalog_put_extension(struct sql_context *cx,
+                                             struct installed_extension *extension);
+/* With its members. */
+MUST_CHECK enum status catalog_drop_extension(struct sql_context *cx, uint32_t id);

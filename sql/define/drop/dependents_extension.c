@@ -1,0 +1,93 @@
+/* dependents_extension.c: routines and extensions that are dropped with another object. A
+ * member of an extension goes only with all of it. See dependents.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/extension.h"
+#include "sql/define/drop/dependents.h"
+#include "sql/session/session.h"
+
+static bool
+is_listed(const struct dependents *d, uint32_t id)
+{
+    bool found = false;
+    for (unsigned i = 0; i < d->count; i++) {
+        found |= d->items[i].function == id || d->items[i].extension == id;
+    }
+    return found;
+}
+
+enum status
+dependents__add_member_users(struct dependents *d, uint32_t extension)
+{
+    struct sql_context *cx = session_context(d->session);
+    struct installed_extension *installed;
+    TRY(ddl_lock_object(d->session, extension, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(catalog_extension_by_id(cx, extension, &installed));
+    for (unsigned i = 0; installed != NULL && i < installed->member_count; i++) {
+        struct user_function *function;
+        const char *name;
+        TRY(user_function_get(cx, installed->members[i], &function));
+        TRY(dependents__function_name(cx, function, &name));
+        TRY(dependents__add_callers(d, function->func.oid, name));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+add_extension(struct dependents *d, const struct installed_extension *extension,
+              const char *needs)
+{
+    struct arena *arena = session_context(d->session)->arena;
+    if (is_listed(d, extension->id)) {
+        return STATUS_OK;
+    }
+    dependents__push(
+        d, &(struct dependent){.text = arena_printf(arena, "extension %s", extension->name),
+                               .needs = needs,
+                               .extension = extension->id});
+    return dependents__add_member_users(d, extension->id);
+}
+
+enum status
+dependents__add_extensions_of(struct dependents *d, uint32_t schema, const char *needs)
+{
+    struct installed_extension *one;
+    TRY(catalog_extensions(session_context(d->session), &one));
+    for (; one != NULL; one = one->next) {
+        TRY(one->schema == schema ? add_extension(d, one, needs) : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
+enum status
+dependents__add_routine(struct dependents *d, const struct user_function *routine,
+                        const char *needs)
+{
+    struct sql_context *cx = session_context(d->session);
+    struct dependent going = {.needs = needs, .function = routine->func.oid};
+    struct installed_extension *extension;
+    if (is_listed(d, going.function)) {
+        return STATUS_OK;
+    }
+    TRY(catalog_extension_of_member(cx, going.function, &extension));
+    if (extension != NULL) {
+        return add_extension(d, extension, needs);
+    }
+    TRY(dependents__function_name(cx, routine, &going.text));
+    dependents__push(d, &going);
+    return dependents__add_callers(d, going.function, going.text);
+}
+
+enum status
+dependents__refuse_member(const struct dependents *d, uint32_t id, const char *name)
+{
+    struct sql_context *cx = session_context(d->session);
+    struct installed_extension *extension;
+    TRY(catalog_extension_of_member(cx, id, &extension));
+    if (extension == NULL || is_listed(d, extension->id)) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DEPENDENT_OBJECTS_STILL_EXIST,
+              "cannot drop %s because extension %s requires it", name, extension->name);
+    diag_hint(cx->diag, "You can drop extension %s instead.", extension->name);
+    return STATUS_INVALID;
+}

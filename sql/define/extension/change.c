@@ -1,0 +1,163 @@
+/* change.c: ALTER EXTENSION, DROP EXTENSION and COMMENT ON EXTENSION.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/extension.h"
+#include "sql/define/common.h"
+#include "sql/define/drop/dependents.h"
+#include "sql/define/routine/function.h"
+#include "sql/extensions/extension.h"
+#include "sql/session/statements.h"
+
+/* Finds and locks an extension that the current role owns. Looks again after each wait, in
+ * which the name may have lost its extension or got another. NULL: there is none. */
+static enum status
+lock_if_exists(struct sql_session *session, const char *name,
+               struct installed_extension **extension_out)
+{
+    struct sql_context *cx = session_context(session);
+    for (uint32_t locked = 0;; locked = (*extension_out)->id) {
+        TRY(catalog_extension_by_name(cx, name, extension_out));
+        if (*extension_out == NULL) {
+            return STATUS_OK;
+        }
+        uint32_t id = (*extension_out)->id;
+        TRY(access_require(cx, ACL_EXTENSION, id, RIGHT_OWNER));
+        if (id == locked || id < CATALOG_OBJECT_ID_END) {
+            return STATUS_OK;
+        }
+        TRY(ddl_lock_object(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    }
+}
+
+static enum status
+refuse_missing(struct sql_context *cx, const char *name)
+{
+    return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                     "extension \"%s\" does not exist", name);
+}
+
+/* For an extension that every database has. */
+static enum status
+refuse_fixed(struct sql_context *cx, const char *what, const char *name)
+{
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "%s extension \"%s\" is not supported", what, name);
+}
+
+static enum status
+move_function(struct sql_session *session, uint32_t oid, const char *schema)
+{
+    struct sql_context *cx = session_context(session);
+    struct user_function *function;
+    TRY(ddl_lock_object(session, oid, TABLE_LOCK_EXCLUSIVE));
+    TRY(access_require(cx, ACL_FUNCTION, oid, RIGHT_OWNER));
+    TRY(user_function_get(cx, oid, &function));
+    TRY(ddl__move_routine(session, &(struct ast_relation){.schema = schema}, function));
+    return catalog_put_function(cx, function);
+}
+
+static enum status
+set_schema(struct sql_session *session, struct installed_extension *installed, const char *name)
+{
+    struct sql_context *cx = session_context(session);
+    const struct extension *extension = extension_by_name(installed->name);
+    uint32_t schema;
+    TRY(securable_find(cx, ACL_SCHEMA, name, &schema));
+    TRY(access_require(cx, ACL_SCHEMA, schema, RIGHT_CREATE));
+    if (schema == installed->schema) {
+        return STATUS_OK;
+    }
+    if (extension == NULL || extension->is_built_in) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "extension \"%s\" does not support SET SCHEMA", installed->name);
+    }
+    if (schema == SCHEMA_PG_CATALOG) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "moving an extension into pg_catalog is not supported");
+    }
+    for (unsigned i = 0; i < installed->member_count; i++) {
+        TRY(move_function(session, installed->members[i], name));
+    }
+    installed->schema = schema;
+    return catalog_put_extension(cx, installed);
+}
+
+/* Each extension has one version so far, so UPDATE has no path to follow. */
+enum status
+statement_alter_extension(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                          struct sql_result *result)
+{
+    UNUSED(result);
+    const struct ast_extension *ast = &run->compiled->ast->extension;
+    struct sql_context *cx = session_context(session);
+    struct installed_extension *installed;
+    TRY(lock_if_exists(session, ast->name, &installed));
+    if (installed == NULL) {
+        return refuse_missing(cx, ast->name);
+    }
+    if (ast->schema != NULL) {
+        return set_schema(session, installed, ast->schema);
+    }
+    if (ast->version != NULL && strcmp(ast->version, installed->version) != 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "extension \"%s\" has no update path from version \"%s\" to version "
+                         "\"%s\"",
+                         ast->name, installed->version, ast->version);
+    }
+    session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                   "version \"%s\" of extension \"%s\" is already installed",
+                   installed->version, ast->name);
+    return STATUS_OK;
+}
+
+enum status
+statement_comment_extension(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                            struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_extension *ast = &run->compiled->ast->extension;
+    struct sql_context *cx = session_context(session);
+    struct installed_extension *installed;
+    TRY(lock_if_exists(session, ast->name, &installed));
+    if (installed == NULL) {
+        return refuse_missing(cx, ast->name);
+    }
+    if (installed->id >= CATALOG_OBJECT_ID_END) {
+        const struct comment_place place = {installed->id, COMMENT_ON_EXTENSION, 0};
+        return catalog_set_comment(cx, &place, ast->comment);
+    }
+    /* Old dumps repeat the comment that it has. */
+    const struct extension *extension = extension_by_name(ast->name);
+    return ast->comment != NULL && strcmp(ast->comment, extension->comment) == 0
+               ? STATUS_OK
+               : refuse_fixed(cx, "another comment on", ast->name);
+}
+
+enum status
+statement_drop_extension(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                         struct sql_result *result)
+{
+    UNUSED(result);
+    const struct ast_extension *ast = &run->compiled->ast->extension;
+    struct sql_context *cx = session_context(session);
+    struct securable_list list = {
+        .items = arena_array(cx->arena, struct securable, ast->dropped.count)};
+    txn_grant_reserve(cx->txn);
+    for (unsigned i = 0; i < ast->dropped.count; i++) {
+        const char *name = ast->dropped.items[i].name;
+        struct installed_extension *installed;
+        TRY(lock_if_exists(session, name, &installed));
+        if (installed == NULL) {
+            TRY(ast->if_exists ? STATUS_OK : refuse_missing(cx, name));
+            session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                           "extension \"%s\" does not exist, skipping", name);
+            continue;
+        }
+        if (installed->id < CATALOG_OBJECT_ID_END) {
+            return refuse_fixed(cx, "dropping", name);
+        }
+        list.items[list.count++].ref = (struct object_ref){ACL_EXTENSION, installed->id, 0};
+    }
+    struct dependents dependents = {.session = session, .cascade = ast->cascade};
+    return dependents__drop_together(&dependents, &list, sink);
+}

@@ -1,0 +1,187 @@
+/* create.c: CREATE EXTENSION. Its members are ordinary rows of the catalog (ADR 0094).
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/objects/extension.h"
+#include "sql/catalog/rows/temporary.h"
+#include "sql/define/routine/function.h"
+#include "sql/extensions/extension.h"
+#include "sql/func/builtin_proc.h"
+#include "sql/session/statements.h"
+
+static enum status
+refuse_name(struct sql_context *cx, const char *name)
+{
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "extension \"%s\" is not available", name);
+    diag_hint(cx->diag, "The view pg_available_extensions lists those that are compiled in.");
+    return STATUS_UNSUPPORTED;
+}
+
+/* *owner_out gets the members: a role that is no superuser must not be able to change them. */
+static enum status
+check_privilege(struct sql_context *cx, const struct extension *extension, uint32_t *owner_out)
+{
+    bool is_superuser;
+    uint32_t rights;
+    TRY(access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &is_superuser));
+    TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_DATABASE, cx->database_id, 0},
+                      &rights));
+    *owner_out = is_superuser ? sql_role(cx) : BOOTSTRAP_ROLE;
+    if (is_superuser || (extension->is_trusted && (rights & RIGHT_CREATE) != 0)) {
+        return STATUS_OK;
+    }
+    enum status status =
+        access_deny(cx, "permission denied to create extension \"%s\"", extension->name);
+    diag_hint(cx->diag, "Must %s to create this extension.",
+              extension->is_trusted ? "have CREATE privilege on current database"
+                                    : "be superuser");
+    return status;
+}
+
+/* As in PostgreSQL, the role needs no privilege on the schema. */
+static enum status
+choose_schema(struct sql_context *cx, const char *name, uint32_t *schema_out)
+{
+    TRY(name != NULL ? securable_find(cx, ACL_SCHEMA, name, schema_out)
+                     : search_path_creation(cx, schema_out));
+    if (*schema_out == 0) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
+                         "no schema has been selected to create in");
+    }
+    return !schema_is_temporary(*schema_out)
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "an extension in a temporary schema is not supported");
+}
+
+static enum status
+add_function(struct sql_session *session, const struct extension_function *member,
+             struct installed_extension *installed)
+{
+    struct sql_context *cx = session_context(session);
+    struct user_function function = {.func = {.name = member->name,
+                                              .result = member->result,
+                                              .strict = !member->takes_nulls,
+                                              .volatility = member->volatility},
+                                     .kind = ROUTINE_FUNCTION,
+                                     .schema = installed->schema,
+                                     .library = installed->name,
+                                     .body = member->symbol,
+                                     .cost = 1,
+                                     .parallel = 's'};
+    struct user_parameter *parameters =
+        arena_array(cx->arena, struct user_parameter, FUNC_ARGS_DECLARED_MAX);
+    unsigned count = 0;
+    for (; count < FUNC_ARGS_DECLARED_MAX && member->args[count] != NULL; count++) {
+        const char *name = member->arg_names[count];
+        parameters[count] = (struct user_parameter){.name = name != NULL ? name : "",
+                                                    .type = member->args[count],
+                                                    .mode = PARAMETER_IN};
+    }
+    user_function_set_parameters(&function, parameters, count, cx->arena);
+    if (installed->schema == SCHEMA_PG_CATALOG &&
+        builtin_proc_is_in_postgres(member->name, function.func.args, count)) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_FUNCTION,
+                         "function \"%s\" already exists with same argument types",
+                         member->name);
+    }
+    TRY(ddl__store_routine(session, false, &function));
+    installed->members[installed->member_count++] = function.func.oid;
+    return STATUS_OK;
+}
+
+static enum status
+add_members(struct sql_session *session, const struct extension *extension, uint32_t owner,
+            struct installed_extension *installed)
+{
+    struct sql_context *cx = session_context(session);
+    const struct acting before = cx->acting;
+    enum status status = STATUS_OK;
+    installed->members = arena_array(cx->arena, uint32_t, extension->function_count + 1);
+    cx->acting.role = owner;
+    for (unsigned i = 0; status == STATUS_OK && i < extension->function_count; i++) {
+        status = add_function(session, &extension->functions[i], installed);
+    }
+    cx->acting = before;
+    return status;
+}
+
+/* The row is written before the members, so that a second creator waits for it. */
+static enum status
+install(struct sql_session *session, const struct extension *extension, uint32_t schema)
+{
+    struct sql_context *cx = session_context(session);
+    struct installed_extension installed = {
+        .name = extension->name, .version = extension->version, .schema = schema};
+    uint32_t owner;
+    TRY(check_privilege(cx, extension, &owner));
+    TRY(catalog_require_extensions(cx, "CREATE EXTENSION"));
+    TRY(catalog_put_extension(cx, &installed));
+    TRY(add_members(session, extension, owner, &installed));
+    TRY(catalog_put_extension(cx, &installed));
+    const struct comment_place place = {installed.id, COMMENT_ON_EXTENSION, 0};
+    return catalog_set_comment(cx, &place, extension->comment);
+}
+
+/* Release 0.6.0 answers each such statement with a notice, so none of them fails here: not a
+ * repeated one, one with another schema or version, or one before finalize. */
+static enum status
+install_built_in(struct sql_session *session, const struct ast_extension *ast,
+                 const struct extension *extension, struct sql_sink *sink)
+{
+    struct sql_context *cx = session_context(session);
+    struct installed_extension *old;
+    bool can_store;
+    TRY(catalog_extension_by_name(cx, ast->name, &old));
+    TRY(catalog_can_store_extensions(cx, &can_store));
+    if (old != NULL || !can_store) {
+        session_notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_OBJECT,
+                       "extension \"%s\" is built in, skipping", ast->name);
+        return STATUS_OK;
+    }
+    TRY(install(session, extension, SCHEMA_PG_CATALOG));
+    if ((ast->schema != NULL && strcmp(ast->schema, "pg_catalog") != 0) ||
+        (ast->version != NULL && strcmp(ast->version, extension->version) != 0)) {
+        session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                       "extension \"%s\" is built in, with version %s in schema pg_catalog",
+                       ast->name, extension->version);
+    }
+    return STATUS_OK;
+}
+
+/* CASCADE has nothing to do, because no extension that is built requires another. */
+enum status
+statement_create_extension(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                           struct sql_result *result)
+{
+    UNUSED(result);
+    const struct ast_extension *ast = &run->compiled->ast->extension;
+    const struct extension *extension = extension_by_name(ast->name);
+    struct sql_context *cx = session_context(session);
+    struct installed_extension *old;
+    uint32_t schema;
+    TRY(catalog_extension_by_name(cx, ast->name, &old));
+    if (old != NULL && ast->if_exists) {
+        session_notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_OBJECT,
+                       "extension \"%s\" already exists, skipping", ast->name);
+        return STATUS_OK;
+    }
+    if (extension == NULL) {
+        return refuse_name(cx, ast->name);
+    }
+    if (extension->is_built_in && extension->fixed_id == 0) {
+        return install_built_in(session, ast, extension, sink);
+    }
+    if (old != NULL) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                         "extension \"%s\" already exists", ast->name);
+    }
+    if (ast->version != NULL && strcmp(ast->version, extension->version) != 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "extension \"%s\" has no installation script nor update path for "
+                         "version \"%s\"",
+                         ast->name, ast->version);
+    }
+    TRY(choose_schema(cx, ast->schema, &schema));
+    return install(session, extension, schema);
+}

@@ -1,0 +1,39 @@
+/* extension.c: see extension.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/extensions/extension.h"
+
+#define EXTENSION(folder) extern const struct extension extension_##folder;
+#include "sql/extensions/folders.def"
+#undef EXTENSION
+
+const struct extension *
+extension_at(unsigned no)
+{
+    static const struct extension *const all[] = {
+#define EXTENSION(folder) &extension_##folder,
+#include "sql/extensions/folders.def"
+#undef EXTENSION
+        NULL};
+    return all[MIN(no, ARRAY_SIZE(all) - 1)];
+}
+
+const struct extension *
+extension_by_name(const char *name)
+{
+    const struct extension *one = extension_at(0);
+    for (unsigned no = 1; one != NULL && strcmp(one->name, name) != 0; no++) {
+        one = extension_at(no);
+    }
+    return one;
+}
+
+extension_fn *
+extension_code(const char *extension, const char *symbol)
+{
+    const struct extension *owner = extension_by_name(extension);
+    for (unsigned i = 0; owner != NULL && i < owner->function_count; i++) {
+        if (strcmp(owner->functions[i].symbol, symbol) == 0) {
+            return owner->functions[i].run;
+        }
+    }
+    return NULL;
+}

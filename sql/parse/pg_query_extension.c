@@ -1,0 +1,81 @@
+/* pg_query_extension.c: reads CREATE, ALTER and DROP EXTENSION, and COMMENT ON EXTENSION.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/parse/pg_query_adapter.h"
+
+static enum status
+read_options(struct reader *reader, size_t count, PgQuery__Node **options,
+             struct ast_extension *extension)
+{
+    for (size_t i = 0; i < count; i++) {
+        const PgQuery__DefElem *option = options[i]->def_elem;
+        const char **text = strcmp(option->defname, "schema") == 0        ? &extension->schema
+                            : strcmp(option->defname, "new_version") == 0 ? &extension->version
+                                                                          : NULL;
+        if (text != NULL ? *text != NULL : extension->cascade) {
+            diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                      "conflicting or redundant options");
+            diag_position(reader->diag, parse__position(reader, option->location));
+            return STATUS_INVALID;
+        }
+        if (text != NULL) {
+            *text = parse__string(reader, option->arg);
+        } else {
+            extension->cascade = true;
+        }
+    }
+    return STATUS_OK;
+}
+
+/* The nodes that other kinds of objects have, too. */
+static enum status
+read_general_form(struct reader *reader, const PgQuery__Node *node,
+                  struct ast_statement *statement)
+{
+    const PgQuery__ObjectType type = PG_QUERY__OBJECT_TYPE__OBJECT_EXTENSION;
+    struct ast_extension *extension = &statement->extension;
+    if (node->node_case == PG_QUERY__NODE__NODE_DROP_STMT &&
+        node->drop_stmt->remove_type == type) {
+        const PgQuery__DropStmt *drop = node->drop_stmt;
+        statement->kind = AST_DROP_EXTENSION;
+        extension->dropped = parse__names(reader, drop->n_objects, drop->objects);
+        extension->if_exists = drop->missing_ok;
+        extension->cascade = drop->behavior == PG_QUERY__DROP_BEHAVIOR__DROP_CASCADE;
+    } else if (node->node_case == PG_QUERY__NODE__NODE_COMMENT_STMT &&
+               node->comment_stmt->objtype == type) {
+        statement->kind = AST_COMMENT_EXTENSION;
+        extension->name = parse__string(reader, node->comment_stmt->object);
+        extension->comment = parse__text(reader, node->comment_stmt->comment);
+    } else if (node->node_case == PG_QUERY__NODE__NODE_ALTER_OBJECT_SCHEMA_STMT &&
+               node->alter_object_schema_stmt->object_type == type) {
+        statement->kind = AST_ALTER_EXTENSION;
+        extension->name = parse__string(reader, node->alter_object_schema_stmt->object);
+        extension->schema = parse__text(reader, node->alter_object_schema_stmt->newschema);
+    } else {
+        return STATUS_NOT_FOUND;
+    }
+    return STATUS_OK;
+}
+
+enum status
+parse__extension_statement(struct reader *reader, const PgQuery__Node *node,
+                           struct ast_statement *statement)
+{
+    struct ast_extension *extension = &statement->extension;
+    switch (node->node_case) {
+    case PG_QUERY__NODE__NODE_CREATE_EXTENSION_STMT:
+        statement->kind = AST_CREATE_EXTENSION;
+        extension->name = parse__text(reader, node->create_extension_stmt->extname);
+        extension->if_exists = node->create_extension_stmt->if_not_exists;
+        return read_options(reader, node->create_extension_stmt->n_options,
+                            node->create_extension_stmt->options, extension);
+    case PG_QUERY__NODE__NODE_ALTER_EXTENSION_STMT:
+        statement->kind = AST_ALTER_EXTENSION;
+        extension->name = parse__text(reader, node->alter_extension_stmt->extname);
+        return read_options(reader, node->alter_extension_stmt->n_options,
+                            node->alter_extension_stmt->options, extension);
+    case PG_QUERY__NODE__NODE_ALTER_EXTENSION_CONTENTS_STMT:
+        return parse__unsupported(reader, "ALTER EXTENSION with ADD or DROP", -1);
+    default:
+        return read_general_form(reader, node, statement);
+    }
+}

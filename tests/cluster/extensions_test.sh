@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# extensions_test.sh: an extension belongs to one database, works through a replica, and outlives a dump, a template and a restart.
+# What is not built is refused.
+source "$(dirname "$0")/lib.sh"
+dump_of() { pg_dump -p "$R" --schema-only "$1" | grep -v '^\\'; }
+extensions_of() { PGDATABASE=$1 must "$R" "SELECT string_agg(extname || ':' || extnamespace::regnamespace, ' ' ORDER BY extname) FROM pg_extension"; }
+works_in() {
+    equal "extensions of $1" "pg_stat_statements:pg_catalog plpgsql:pg_catalog uuid-ossp:e" "$(extensions_of "$1")"
+    equal "a default in $1" t "$(PGDATABASE=$1 must "$R" "INSERT INTO t DEFAULT VALUES RETURNING id <> e.uuid_nil()")"
+    equal "a member of $1" 2BP01 "$(PGDATABASE=$1 sqlstate_of "$R" "DROP FUNCTION e.uuid_nil()")"
+}
+up 3
+wait_for 30 all_healthy
+R=$(all_ports | grep -vx "$(port_of "$(primary_name)")" | head -1)
+
+say "through a replica"
+must "$R" "CREATE DATABASE shop"
+must "$R" "CREATE DATABASE restored"
+PGDATABASE=shop must "$R" "CREATE SCHEMA e; CREATE EXTENSION \"uuid-ossp\" SCHEMA e; CREATE EXTENSION pg_stat_statements;
+    COMMENT ON EXTENSION \"uuid-ossp\" IS 'keys'; REVOKE ALL ON FUNCTION e.uuid_ns_oid() FROM PUBLIC;
+    CREATE TABLE t (id uuid DEFAULT e.uuid_generate_v4()); CREATE VIEW v AS SELECT e.uuid_generate_v5(id, 'a') FROM t"
+works_in shop
+equal "another database" plpgsql:pg_catalog "$(extensions_of postgres)"
+
+say "a dump and a template"
+dump_of shop >"$WORK/dump"
+equal "statements of the dump" "2 0" "$(grep -c '^CREATE EXTENSION' "$WORK/dump") $(grep -c '^CREATE FUNCTION' "$WORK/dump")"
+psql -Xq -v ON_ERROR_STOP=1 -p "$R" -f "$WORK/dump" restored >/dev/null || fail "restore"
+must "$R" "CREATE DATABASE copied TEMPLATE shop"
+for name in restored copied; do
+    equal "dump of $name" "$(cat "$WORK/dump")" "$(dump_of $name)"
+    works_in $name
+done
+PGDATABASE=copied must "$R" 'DROP EXTENSION "uuid-ossp", pg_stat_statements CASCADE' 2>/dev/null
+equal "functions after DROP" 0 "$(PGDATABASE=copied must "$R" "SELECT count(*) FROM pg_proc WHERE proname ~ '^uuid_gen'")"
+must "$R" "DROP DATABASE restored"
+
+say "two sessions create one extension"
+open_session 1 "$R"
+ask 1 'BEGIN; CREATE EXTENSION "uuid-ossp"' >/dev/null
+equal "the second waits" 55P03 "$(sqlstate_of "$R" 'SET lock_timeout = 100; CREATE EXTENSION "uuid-ossp" SCHEMA pg_catalog')"
+ask 1 ROLLBACK >/dev/null
+close_session 1
+
+say "pg_stat_statements, as release 0.6.0 accepts it"
+must "$R" "TABLE pg_stat_statements; CREATE EXTENSION pg_stat_statements SCHEMA public VERSION '1.9'; CREATE EXTENSION pg_stat_statements;
+    DROP EXTENSION pg_stat_statements; TABLE pg_stat_statements" >/dev/null 2>&1
+
+say "what is not built"
+for statement in "CREATE EXTENSION postgis" "DROP EXTENSION plpgsql" "COMMENT ON EXTENSION plpgsql IS 'other'" \
+    'ALTER EXTENSION "uuid-ossp" ADD TABLE t' 'ALTER EXTENSION "uuid-ossp" SET SCHEMA pg_catalog' \
+    "ALTER FUNCTION e.uuid_generate_v5 CALLED ON NULL INPUT" "CREATE OR REPLACE FUNCTION e.uuid_nil() RETURNS uuid LANGUAGE sql AS 'SELECT NULL::uuid'" \
+    "CREATE INDEX ON t (e.uuid_generate_v5(id, 'a'))" "CREATE FUNCTION f() RETURNS uuid LANGUAGE c AS 'uuid-ossp uuid_nil'"; do
+    equal "$statement" 0A000 "$(PGDATABASE=shop sqlstate_of "$R" "$statement")"
+done
+
+say "a restart"
+expect_one_hash
+for name in $(node_names); do
+    kill_node "$name"
+done
+up_again
+wait_for 30 all_healthy
+works_in shop
