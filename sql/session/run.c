@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
 #include "sql/copy/copy.h"
+#include "sql/define/define.h"
 #include "sql/exec/spool.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/maintenance/maintenance.h"
@@ -526,6 +527,14 @@ report_slow(struct sql_session *session, const struct sql_prepared *prepared,
     }
 }
 
+/* Before the statement: nothing else is running, and it needs no transaction without writes. */
+static bool
+may_change_definitions(const struct sql_session *session, const struct ast_statement *ast)
+{
+    return list_empty(&session->transaction.open_runs) && session->routines.call == NULL &&
+           !statement__commits_itself(ast);
+}
+
 static enum status
 start(struct sql_session *session, const struct ast_statement *ast, int64_t start_us,
       struct sql_result *result)
@@ -550,6 +559,8 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
         TRY(session_snapshot(session, &result->diag));
         session->transaction.has_read = true;
         TRY(session__read_maintenance(session, &result->diag));
+        TRY(may_change_definitions(session, ast) ? ddl_finish_cascades(session, &result->diag)
+                                                 : STATUS_OK);
     }
     return run__reads_for_client(ast) /* before any row is sent */
                ? session__confirm_snapshot(session, ast, STATUS_OK, &result->diag)

@@ -71,7 +71,8 @@ struct reference {
     uint32_t object; /* 0: none, or one that no other session can drop */
     uint32_t attribute_no;
     bool is_type;
-    bool is_constant; /* a regclass or regnamespace in a stored text */
+    bool is_constant;                /* a regclass or regnamespace in a stored text */
+    const struct object_kind *named; /* of a constant; NULL: it never named an object */
 };
 
 uint32_t
@@ -487,6 +488,12 @@ collect_of_text(struct sql_context *cx, struct slice stored, struct buf *out)
     }
 }
 
+static bool
+begins_with(const char *text, const char *start)
+{
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
 /* The same for constants such as '16390'::regclass. */
 static void
 collect_constants(struct sql_context *cx, struct slice stored, struct buf *out)
@@ -496,7 +503,10 @@ collect_constants(struct sql_context *cx, struct slice stored, struct buf *out)
         char *end;
         struct reference one = reference_to(cx, (uint32_t)strtoul(++at, &end, 10), false);
         one.is_constant = true;
-        if (one.object != 0 && strncmp(end, "'::reg", strlen("'::reg")) == 0) {
+        one.named = begins_with(end, "'::regclass")       ? &relation_kind
+                    : begins_with(end, "'::regnamespace") ? &schema_kind
+                                                          : NULL;
+        if (one.object != 0 && begins_with(end, "'::reg")) {
             buf_append(out, &one, sizeof(one));
         }
     }
@@ -544,6 +554,68 @@ replace_published(struct catalogs *catalogs, struct temporary *temporary, struct
     mutex_unlock(&catalogs->mu);
     buf_deinit(&before);
     temporary->may_refer = references.size > 0;
+    temporary->checked_csn = 0;
+}
+
+static enum status
+is_lost(struct sql_context *cx, struct reference one, bool *is_lost_out)
+{
+    const struct snapshot seen = {catalog_seen_csn(cx), txn_newest_snapshot(cx->txn).command};
+    uint32_t found = one.object;
+    TRY(one.named != NULL ? read_oid(cx, seen, one.named->index, one, &found) : STATUS_OK);
+    *is_lost_out = found == 0;
+    return STATUS_OK;
+}
+
+static bool
+was_named(const struct temporary *temporary, struct reference wanted)
+{
+    const struct reference *all = (const void *)temporary->references.data;
+    for (size_t i = 0; i < temporary->references.size / sizeof(*all); i++) {
+        if (all[i].object == wanted.object && all[i].named == wanted.named) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A constant may be any number. One that names nothing from the start depends on nothing. */
+static enum status
+forget_bare_numbers(struct sql_context *cx, struct buf *references)
+{
+    struct reference *all = (void *)references->data;
+    for (size_t i = 0; i < references->size / sizeof(*all); i++) {
+        bool is_bare;
+        TRY(is_lost(cx, all[i], &is_bare));
+        all[i].named = is_bare && !was_named(cx->temporary, all[i]) ? NULL : all[i].named;
+    }
+    return STATUS_OK;
+}
+
+enum status
+references_find_lost(struct sql_context *cx, struct lost_constant **lost_out)
+{
+    struct temporary *temporary = cx->temporary;
+    const struct reference *all = (const void *)temporary->references.data;
+    const uint64_t newest = store_catalog_csn(cx->store);
+    *lost_out = NULL;
+    if (temporary->checked_csn == newest) {
+        return STATUS_OK;
+    }
+    for (size_t i = 0; i < temporary->references.size / sizeof(*all); i++) {
+        bool is_gone;
+        TRY(is_lost(cx, all[i], &is_gone));
+        if (is_gone) {
+            struct lost_constant *lost = arena_new(cx->arena, struct lost_constant);
+            *lost =
+                (struct lost_constant){*lost_out, all[i].object, all[i].named == &schema_kind};
+            *lost_out = lost;
+        }
+    }
+    if (*lost_out == NULL && sees_newest_catalog(cx)) {
+        temporary->checked_csn = newest;
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -558,6 +630,7 @@ references_publish(struct sql_context *cx)
     for (size_t i = 0; status == STATUS_OK && i < ARRAY_SIZE(mentioning_tables); i++) {
         status = collect_of_texts(cx, mentioning_tables[i], &references);
     }
+    status = status == STATUS_OK ? forget_bare_numbers(cx, &references) : status;
     if (status != STATUS_OK) {
         buf_deinit(&references);
         return status;

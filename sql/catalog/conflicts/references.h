@@ -36,10 +36,20 @@ void references_withdraw(struct catalogs *catalogs,
  * (`attribute_no` not 0). Only its own session can drop it, so CASCADE does not help. */
 MUST_CHECK enum status references_check_others(struct sql_context *cx, uint32_t object,
                                                unsigned attribute_no, const char *name);
-/* The same for a regclass or regnamespace constant, which a DROP with CASCADE may leave behind.
+/* The same for a regclass or regnamespace constant. A DROP with CASCADE need not ask: the other
+ * session learns of it by references_find_lost().
  * `what` is "table t" or the like. */
 MUST_CHECK enum status references_check_constants(struct sql_context *cx, uint32_t object,
                                                   const char *what);
+struct lost_constant {
+    struct lost_constant *next;
+    uint32_t object;
+    bool is_schema; /* else a relation */
+};
+/* Lists, in cx->arena, the dropped objects that constants in the session's committed temporary
+ * objects name. It looks again only after a change of definitions, or if it found some. */
+MUST_CHECK enum status references_find_lost(struct sql_context *cx,
+                                            struct lost_constant **lost_out);
 /* Does a temporary object of any session need a permanent object of a user? */
 bool references_are_published(struct sql_context *cx);
 /* Before a change of a type that concerns its stored values: 2BP01 or 40001 if a hidden

@@ -33,7 +33,8 @@ struct temporary {
     struct temporary_copy copies[TEMPORARY_COPIES_MAX];
     struct buf objects; /* struct object_id: what storage may have of it */
     /* references.c; the last two are guarded by catalogs->mu */
-    bool may_refer; /* to permanent objects of users */
+    bool may_refer;       /* to permanent objects of users */
+    uint64_t checked_csn; /* at this catalog CSN, all that their constants name was there */
     struct buf references;
     struct list link;
 };

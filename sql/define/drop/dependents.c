@@ -300,8 +300,6 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
     return status;
 }
 
-static enum status add_constant_users(struct dependents *d, uint32_t id, const char *needs);
-
 /* `column_no`: only if that column owns the sequence. */
 static enum status
 add_sequence_users(struct dependents *d, struct object_id id, unsigned column_no)
@@ -347,8 +345,8 @@ dependents__add_views(struct dependents *d, const struct table_def *const *relat
     dependents__turn_around(d->items + first, d->count - first);
     for (unsigned i = 0; i < count; i++) {
         TRY(add_row_users(d, relations[i], ANY_COLUMN, NULL));
-        TRY(add_constant_users(d, relations[i]->id.v,
-                               with_kind(session_context(d->session), relations[i])));
+        TRY(dependents__add_constant_users(
+            d, relations[i]->id.v, with_kind(session_context(d->session), relations[i])));
         TRY(add_users_of_owned(d, relations[i], ANY_COLUMN));
         for (unsigned k = 0; k < relations[i]->index_count; k++) {
             TRY(dependents__add_index(d, relations[i], &relations[i]->indexes[k]));
@@ -470,7 +468,7 @@ dependents__add_index(struct dependents *d, const struct table_def *table,
     TRY(walk_views(d, index->id, 0,
                    dependents__index_name(session_context(d->session), table, index)));
     dependents__turn_around(d->items + first, d->count - first);
-    TRY(add_constant_users(d, index->id.v, needs));
+    TRY(dependents__add_constant_users(d, index->id.v, needs));
     return each_attached(d, table, index, dependents__add_index);
 }
 
@@ -819,9 +817,8 @@ add_partitioned(void *arg, struct sql_context *cx, const struct table_def *table
     return goes ? STATUS_OK : add_going_relation(names, table);
 }
 
-/* What names the relation in a constant. */
-static enum status
-add_constant_users(struct dependents *d, uint32_t id, const char *needs)
+enum status
+dependents__add_constant_users(struct dependents *d, uint32_t id, const char *needs)
 {
     struct sql_context *cx = session_context(d->session);
     const char *text = arena_printf(cx->arena, "'%u'::regclass", id);

@@ -121,6 +121,9 @@ MUST_CHECK enum status dependents__add_triggers_naming(struct dependents *d,
 MUST_CHECK enum status dependents__function_name(struct sql_context *cx,
                                                  const struct user_function *function,
                                                  const char **name_out);
+/* What names the relation in a constant. */
+MUST_CHECK enum status dependents__add_constant_users(struct dependents *d, uint32_t id,
+                                                      const char *needs);
 /* The types and functions of a schema that is dropped; `needs`: "schema s". */
 MUST_CHECK enum status dependents__add_types_of(struct dependents *d, uint32_t schema,
                                                 const char *needs);

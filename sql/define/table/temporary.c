@@ -106,30 +106,63 @@ act_all(struct sql_session *session)
         items[kept++] = items[i];
     }
     actions->size = kept * sizeof(*items);
-    return STATUS_OK;
+    return references_publish(cx);
 }
 
-enum status
-ddl_run_on_commit(struct sql_session *session, struct diag *diag)
+/* For work that belongs to no statement. */
+static enum status
+run_between_statements(struct sql_session *session, enum status (*work)(struct sql_session *),
+                       struct diag *diag)
 {
     struct sql_context *cx = session_context(session);
-    if ((session_on_commit(session)->size == 0 && !cx->temporary->may_refer) ||
-        !txn_has_writes(session_txn(session))) {
-        return STATUS_OK;
-    }
     struct diag *before = cx->diag;
     cx->diag = diag;
     struct arena *arena = cx->arena; /* of a portal that is closed by now */
     cx->arena = session_txn_arena(session);
     session_keep_catalogs(session); /* what is dropped is read while others go */
-    enum status status = act_all(session);
-    if (status == STATUS_OK) {
-        status = references_publish(cx);
-    }
+    enum status status = work(session);
     session_drop_catalogs(session);
     cx->diag = before;
     cx->arena = arena;
     return status;
+}
+
+enum status
+ddl_run_on_commit(struct sql_session *session, struct diag *diag)
+{
+    if ((session_on_commit(session)->size == 0 &&
+         !session_context(session)->temporary->may_refer) ||
+        !txn_has_writes(session_txn(session))) {
+        return STATUS_OK;
+    }
+    return run_between_statements(session, act_all, diag);
+}
+
+/* It completes the DROP of another session, so a read-only transaction does it, too. */
+static enum status
+drop_users_of_lost(struct sql_session *session)
+{
+    struct sql_context *cx = session_context(session);
+    struct dependents dependents = {.session = session, .cascade = true};
+    struct lost_constant *lost;
+    TRY(references_find_lost(cx, &lost));
+    for (; lost != NULL; lost = lost->next) {
+        TRY(lost->is_schema ? dependents__add_types_of(&dependents, lost->object, "")
+                            : dependents__add_constant_users(&dependents, lost->object, ""));
+    }
+    const bool is_read_only = txn_read_only(cx->txn);
+    txn_set_read_only(cx->txn, false);
+    enum status status = dependents__release(&dependents, NULL, NULL);
+    txn_set_read_only(cx->txn, is_read_only);
+    return status;
+}
+
+enum status
+ddl_finish_cascades(struct sql_session *session, struct diag *diag)
+{
+    return session_context(session)->temporary->references.size == 0
+               ? STATUS_OK
+               : run_between_statements(session, drop_users_of_lost, diag);
 }
 
 /* catalog_each_fn */
