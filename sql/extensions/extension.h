@@ -22,7 +22,14 @@ struct extension_function {
     const struct type *args[FUNC_ARGS_DECLARED_MAX]; /* up to the first NULL */
     const char *arg_names[FUNC_ARGS_DECLARED_MAX];   /* NULL: it has none */
     bool takes_nulls;                                /* it is not strict */
+    /* Not 0: it returns a set, and so many of the last `args` are its columns. No such function
+     * has code yet. */
+    unsigned column_count;
 };
+/* The fields that each one has. Types of arguments come last; NULL stands for none. */
+#define EXTENSION_FUNCTION(sql_name, stored_symbol, code, kind, result_type, ...)              \
+    .name = (sql_name), .symbol = (stored_symbol), .run = (code),                              \
+    .volatility = VOLATILITY_##kind, .result = (result_type), .args = {__VA_ARGS__}
 
 struct extension {
     const char *name, *version, *comment;

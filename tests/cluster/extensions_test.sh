@@ -54,6 +54,13 @@ for statement in "CREATE EXTENSION postgis" "DROP EXTENSION plpgsql" "COMMENT ON
     equal "$statement" 0A000 "$(PGDATABASE=shop sqlstate_of "$R" "$statement")"
 done
 
+must "$R" "CREATE EXTENSION pgcrypto"
+for call in "pgp_sym_encrypt('a', 'k')" "pgp_armor_headers('')" "encrypt('a', 'k', 'bf')" "crypt('a', gen_salt('bf', 18))" \
+    "crypt(repeat('a', 512), gen_salt('md5'))" "crypt('a', 'aä')"; do
+    equal "$call" 0A000 "$(sqlstate_of "$R" "SELECT $call")"
+done
+equal "a slow hash is cancelled" 57014 "$(PGOPTIONS="-c statement_timeout=20" sqlstate_of "$R" "SELECT crypt('a', gen_salt('bf', 13))")"
+
 say "a restart"
 expect_one_hash
 for name in $(node_names); do

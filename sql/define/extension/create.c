@@ -67,6 +67,7 @@ add_function(struct sql_session *session, const struct extension_function *membe
                                      .schema = installed->schema,
                                      .library = installed->name,
                                      .body = member->symbol,
+                                     .returns_set = member->column_count > 0,
                                      .cost = 1,
                                      .parallel = 's'};
     struct user_parameter *parameters =
@@ -78,9 +79,13 @@ add_function(struct sql_session *session, const struct extension_function *membe
                                                     .type = member->args[count],
                                                     .mode = PARAMETER_IN};
     }
+    for (unsigned i = count - member->column_count; i < count; i++) {
+        parameters[i].mode = PARAMETER_OUT;
+    }
     user_function_set_parameters(&function, parameters, count, cx->arena);
     if (installed->schema == SCHEMA_PG_CATALOG &&
-        builtin_proc_is_in_postgres(member->name, function.func.args, count)) {
+        builtin_proc_is_in_postgres(member->name, function.func.args,
+                                    function.func.arg_count)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_FUNCTION,
                          "function \"%s\" already exists with same argument types",
                          member->name);

@@ -96,10 +96,10 @@ generate_v4(struct func_call *call, const struct value *v, struct value *out)
     return STATUS_OK;
 }
 
-#define ROW(sql_name, code, kind)                                                              \
-    .name = (sql_name), .symbol = (sql_name), .run = (code), .volatility = VOLATILITY_##kind,  \
-    .result = TYPE_UUID
-#define OF_NAME .args = {TYPE_UUID, TYPE_TEXT}, .arg_names = {"namespace", "name"}
+#define ROW(name, run, kind) EXTENSION_FUNCTION(name, name, run, kind, TYPE_UUID, NULL)
+#define OF_NAME(name, run)                                                                     \
+    EXTENSION_FUNCTION(name, name, run, IMMUTABLE, TYPE_UUID, TYPE_UUID, TYPE_TEXT),           \
+        .arg_names = {"namespace", "name"}
 static const struct extension_function functions[] = {
     {ROW("uuid_nil", generate_nil, IMMUTABLE)},
     {ROW("uuid_ns_dns", name_space_dns, IMMUTABLE)},
@@ -108,9 +108,9 @@ static const struct extension_function functions[] = {
     {ROW("uuid_ns_x500", name_space_x500, IMMUTABLE)},
     {ROW("uuid_generate_v1", generate_from_time, VOLATILE)},
     {ROW("uuid_generate_v1mc", generate_from_time, VOLATILE)},
-    {ROW("uuid_generate_v3", generate_v3, IMMUTABLE), OF_NAME},
+    {OF_NAME("uuid_generate_v3", generate_v3)},
     {ROW("uuid_generate_v4", generate_v4, VOLATILE)},
-    {ROW("uuid_generate_v5", generate_v5, IMMUTABLE), OF_NAME},
+    {OF_NAME("uuid_generate_v5", generate_v5)},
 };
 
 const struct extension extension_uuid_ossp = {

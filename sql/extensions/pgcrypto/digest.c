@@ -1,0 +1,50 @@
+/* digest.c: digest() and hmac(), with any digest that OpenSSL knows by name.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/extensions/pgcrypto/pgcrypto.h"
+
+#include <openssl/err.h>
+#include <openssl/evp.h>
+#include <openssl/hmac.h>
+
+enum status
+pgcrypto__refuse_name(struct func_call *call, struct slice name, const char *reason)
+{
+    ERR_clear_error();
+    return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                     "Cannot use \"%.*s\": %s", (int)name.size, (const char *)name.data,
+                     reason);
+}
+
+/* `key` NULL: a plain digest. */
+static enum status
+compute(struct func_call *call, struct slice data, const struct slice *key, struct slice name,
+        struct value *out)
+{
+    const EVP_MD *method =
+        EVP_get_digestbyname(arena_strndup(call->arena, name.data, name.size));
+    if (method == NULL) {
+        return pgcrypto__refuse_name(call, name, "No such hash algorithm");
+    }
+    uint8_t hash[EVP_MAX_MD_SIZE];
+    unsigned size = 0;
+    bool good = key == NULL ? EVP_Digest(data.data, data.size, hash, &size, method, NULL) == 1
+                            : HMAC(method, key->size > 0 ? (const void *)key->data : "",
+                                   (int)key->size, data.data, data.size, hash, &size) != NULL;
+    if (!good) {
+        return pgcrypto__refuse_name(call, name, "Cipher cannot be initialized");
+    }
+    out->bytes = arena_copy(call->arena, (struct slice){hash, size});
+    return STATUS_OK;
+}
+
+enum status
+pgcrypto__digest(struct func_call *call, const struct value *v, struct value *out)
+{
+    return compute(call, v[0].bytes, NULL, v[1].bytes, out);
+}
+
+enum status
+pgcrypto__hmac(struct func_call *call, const struct value *v, struct value *out)
+{
+    return compute(call, v[0].bytes, &v[1].bytes, v[2].bytes, out);
+}
