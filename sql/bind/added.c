@@ -5,6 +5,7 @@
 #include "storage/page/pages_versions.h"
 
 #define VOID_CASTS_SINCE RELEASE_NUMBER(0, 6, 1)
+#define REFCURSOR_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SUBQUERY_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1)
 
 static const struct {
@@ -54,6 +55,14 @@ note_name(struct addition *newest, const char *name, bool is_relation)
     }
 }
 
+static void
+note_type(struct addition *newest, const struct type *type)
+{
+    if (type == TYPE_REFCURSOR || type == TYPE_REFCURSOR_ARRAY) {
+        note(newest, "the type refcursor", REFCURSOR_SINCE);
+    }
+}
+
 /* NULL: the expression calls no built-in function. */
 static const struct func *
 builtin_of(const struct expr *expr)
@@ -78,6 +87,7 @@ note_expr(void *newest_io, struct expr *expr, unsigned depth)
     struct addition *newest = newest_io;
     const struct func *func = builtin_of(expr);
     UNUSED(depth);
+    note_type(newest, expr->type);
     if (func != NULL) {
         note_name(newest, func->name, false);
     }
@@ -101,6 +111,9 @@ note_beside_walk(void *newest_io, struct query *query)
         const struct table_def *table = query->ranges[i].table;
         if (table != NULL && table->id.v < CATALOG_OBJECT_ID_END) {
             note_name(newest_io, table->name, true);
+        }
+        for (unsigned no = 0; no < query->ranges[i].column_count; no++) {
+            note_type(newest_io, query->ranges[i].columns[no].type);
         }
     }
     for (unsigned i = 0; i < query->with_count; i++) {
@@ -161,5 +174,13 @@ added_check_function(struct sql_context *cx, const struct func *func)
     if (func->oid < CATALOG_OBJECT_ID_END) {
         note_name(&newest, func->name, false);
     }
+    return refuse_addition(cx, newest);
+}
+
+enum status
+added_check_type(struct sql_context *cx, const struct type *type)
+{
+    struct addition newest = no_addition(cx);
+    note_type(&newest, type);
     return refuse_addition(cx, newest);
 }

@@ -2,8 +2,9 @@
  *
  * Until finalize the cluster can go back to an earlier binary, which must be able to bind all
  * definitions. The additions are the functions and system relations of sql/func/added.def,
- * casts of void, and fields of a record that a scalar sub-query gives. What that binary accepts
- * in a definition is no addition, even if it cannot run it, as with some regular expressions.
+ * the type refcursor, casts of void, and fields of a record that a scalar sub-query gives. What
+ * that binary accepts in a definition is no addition, even if it cannot run it, as with some
+ * regular expressions.
  *
  * Thread: the session's.
  * Fails:  0A000, with a hint that names finalize.
@@ -17,3 +18,4 @@ MUST_CHECK enum status added_check_expr(struct sql_context *cx, const struct exp
 MUST_CHECK enum status added_check_query(struct sql_context *cx, const struct query *query);
 /* For a definition that keeps the function's number. */
 MUST_CHECK enum status added_check_function(struct sql_context *cx, const struct func *func);
+MUST_CHECK enum status added_check_type(struct sql_context *cx, const struct type *type);

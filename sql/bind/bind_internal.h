@@ -170,6 +170,9 @@ MUST_CHECK enum status bind__check_arg_names(struct binder *b, const struct ast_
 
 /* ---- bind_variable.c ---- */
 struct row_shape;
+/* WHERE CURRENT OF `name`, which may be a variable or a parameter; NULL: there is none. */
+MUST_CHECK enum status bind__current_of(struct binder *b, struct scope *scope,
+                                        const char *name);
 /* An AST_COLUMN, with or without a star. */
 MUST_CHECK enum status bind__column_or_variable(struct binder *b, struct scope *scope,
                                                 const struct ast_expr *ast,

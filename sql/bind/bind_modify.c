@@ -647,7 +647,7 @@ bind__update(struct binder *b, struct scope *parent, const struct ast_update *as
     TRY(bind__assignments(b, &scope, &ast->set, &query->assignments, &query->assignment_count));
     TRY(stored_bind_checks(b->cx, query->table, &query->checks, &query->check_count));
     scope.clause = CLAUSE_WHERE;
-    query->current_of = ast->current_of;
+    TRY(bind__current_of(b, &scope, ast->current_of));
     TRY(bind__condition(b, &scope, ast->where, "WHERE", &query->where));
     TRY(bind__view_conditions(b, query));
     return bind_returning(b, &scope, &ast->returning);
@@ -663,7 +663,7 @@ bind__delete(struct binder *b, struct scope *parent, const struct ast_delete *as
     TRY(bind__push_with(b, &scope, &ast->with));
     TRY(bind_changed_from(b, &scope, &ast->table, &ast->using_from));
     scope.clause = CLAUSE_WHERE;
-    query->current_of = ast->current_of;
+    TRY(bind__current_of(b, &scope, ast->current_of));
     TRY(bind__condition(b, &scope, ast->where, "WHERE", &query->where));
     TRY(bind__view_conditions(b, query));
     return bind_returning(b, &scope, &ast->returning);

@@ -127,6 +127,25 @@ bind_use(struct binder *b, struct scope *scope, struct variable_use use, struct 
     return STATUS_OK;
 }
 
+enum status
+bind__current_of(struct binder *b, struct scope *scope, const char *name)
+{
+    scope->query->current_of = name;
+    if (name == NULL || b->params == NULL) {
+        return STATUS_OK;
+    }
+    struct ast_expr column = {.kind = AST_COLUMN, .column = {.name_count = 1, .names = {name}}};
+    const struct variable_use use = find_use(b, &column);
+    const struct ast_expr *param =
+        use.variable != NULL ? as_parameter(b, use, false) : bind__named_parameter(b, &column);
+    if (param == NULL || b->params->types[param->param_no - 1] != TYPE_REFCURSOR) {
+        return STATUS_OK;
+    }
+    struct expr *used;
+    scope->query->cursor_param_no = param->param_no;
+    return bind__expr(b, scope, param, &used);
+}
+
 static enum status
 ambiguous(struct binder *b, const struct ast_expr *ast)
 {

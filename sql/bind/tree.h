@@ -427,7 +427,8 @@ struct query {
     struct expr **defaults;   /* INSERT: by column_no; NULL: the source's value, or NULL */
     unsigned assignment_count;
     struct assignment *assignments;
-    const char *current_of; /* UPDATE, DELETE: of range 0 the row where this cursor stands */
+    const char *current_of;   /* UPDATE, DELETE: of range 0 the row where this cursor stands */
+    unsigned cursor_param_no; /* that has the name of that cursor; 0: it is `current_of` */
     struct conflict_clause *conflict; /* INSERT; NULL: 23505 */
     unsigned check_count;             /* INSERT, UPDATE */
     struct row_check *checks;

@@ -4,6 +4,7 @@
 #include "sql/catalog/views/views.h"
 #include "sql/cursor/cursor_internal.h"
 #include "sql/session/monitor/crash_scope.h"
+#include "sql/session/routine/routine.h"
 
 #include <stdio.h>
 
@@ -74,9 +75,8 @@ check_query(const struct ast_declare *declare, const struct query *query, struct
 
 static void
 make_cursor(struct sql_session *session, struct portal *portal,
-            const struct ast_statement *statement)
+            const struct ast_declare *declare)
 {
-    const struct ast_declare *declare = &statement->declare;
     const struct query *query = portal->run.unit->query;
     struct cursor *cursor = arena_new(&portal->arena, struct cursor);
     bool is_said = declare->scroll == AST_CHOICE_YES;
@@ -117,6 +117,36 @@ take_params(struct portal *portal, const struct run *run)
     return STATUS_OK;
 }
 
+/* `run` has the planned query and its parameters. */
+static enum status
+open_cursor(struct sql_session *session, const struct ast_declare *declare,
+            const struct run *run, struct sql_result *result)
+{
+    TRY(check_query(declare, run->compiled->unit->query, &result->diag));
+    if (portal_find(session, declare->name) != NULL) {
+        return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_CURSOR,
+                         "cursor \"%s\" already exists", declare->name);
+    }
+    struct portal *portal = portal_new(session, declare->name);
+    run_init(&portal->run, session, run->prepared, run->compiled, &portal->arena);
+    portal->run.keeps_snapshot = run->keeps_snapshot;
+    portal->routine = routine_ref_running(session);
+    enum status status = take_params(portal, run);
+    if (status == STATUS_OK) {
+        portal->is_active = true;
+        status = run_open(session, &portal->run, result);
+        portal->is_active = false;
+    }
+    if (status == STATUS_OK) {
+        make_cursor(session, portal, declare);
+        status = portal_take_bytes(session, portal, &result->diag);
+    }
+    if (status != STATUS_OK) {
+        portal_close(session, portal);
+    }
+    return status;
+}
+
 enum status
 statement_declare(struct sql_session *session, struct run *run, struct sql_sink *sink,
                   struct sql_result *result)
@@ -131,31 +161,13 @@ statement_declare(struct sql_session *session, struct run *run, struct sql_sink 
                          "invalid cursor name: must not be empty");
     }
     TRY(prepared_compile(session, run->prepared, run->compiled, &result->diag));
-    TRY(check_query(declare, run->compiled->unit->query, &result->diag));
-    if (portal_find(session, declare->name) != NULL) {
-        return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_CURSOR,
-                         "cursor \"%s\" already exists", declare->name);
-    }
     UNUSED(sink);
-    struct portal *portal = portal_new(session, declare->name);
-    run_init(&portal->run, session, run->prepared, run->compiled, &portal->arena);
-    enum status status = take_params(portal, run);
-    if (status == STATUS_OK) {
-        status = run_open(session, &portal->run, result);
-    }
-    if (status == STATUS_OK) {
-        make_cursor(session, portal, run->compiled->ast);
-        status = portal_take_bytes(session, portal, &result->diag);
-    }
-    if (status != STATUS_OK) {
-        portal_close(session, portal);
-    }
-    return status;
+    return open_cursor(session, declare, run, result);
 }
 
 /* ---- FETCH, MOVE, CLOSE ---- */
-static enum status
-find_cursor(struct sql_session *session, const char *name, struct portal **portal_out,
+enum status
+cursor_find(struct sql_session *session, const char *name, struct portal **portal_out,
             struct diag *diag)
 {
     *portal_out = portal_find(session, name);
@@ -185,7 +197,7 @@ make_cursor_of_portal(struct sql_session *session, struct portal *portal,
             "FETCH or MOVE in a portal that is not a plain SELECT is not supported");
     }
     run->cx.diag = &result->diag;
-    if (run->failed) {
+    if (run->failed || portal_is_active(session, portal)) {
         return refuse_to_run(portal, &result->diag);
     }
     enum status status = run->started ? STATUS_OK : run_open(session, run, result);
@@ -210,6 +222,27 @@ make_cursor_of_portal(struct sql_session *session, struct portal *portal,
     return STATUS_OK;
 }
 
+/* As in PostgreSQL, a cursor's query runs with the role and the search path of its reader. */
+static void
+enter(struct sql_session *session, struct portal *portal, struct sql_result *result)
+{
+    const struct sql_context *reader = session_context(session);
+    struct run *run = &portal->run;
+    run->cx.acting = reader->acting;
+    run->cx.search_path = reader->search_path;
+    run->cx.refilled = reader->refilled;
+    run->cx.trigger_depth = reader->trigger_depth;
+    portal->is_active = true;
+    run_enter(session, run, result);
+}
+
+static void
+leave(struct sql_session *session, struct portal *portal)
+{
+    run_leave(session);
+    portal->is_active = false;
+}
+
 /* An error ends the cursor, but for its name: it may have lost rows. */
 static enum status
 fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch *fetch,
@@ -218,7 +251,7 @@ fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch
     struct run *run = &portal->run;
     struct cursor *cursor = portal->cursor;
     bool reads = run->execution != NULL;
-    if (!reads && !cursor->rows.ended) {
+    if ((!reads && !cursor->rows.ended) || portal->is_active) {
         return refuse_to_run(portal, &result->diag);
     }
     run->cx.diag = &result->diag;
@@ -226,14 +259,14 @@ fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch
     enum status status = STATUS_OK;
     if (reads) {
         crash_scope_of_cursor(session, run, &scope);
-        run_enter(session, run, result);
+        enter(session, portal, result);
         status = crash_scope_admit(session, &result->diag);
     }
     if (status == STATUS_OK) {
         status = cursor__fetch(cursor, fetch->direction, fetch->count, sink, count_out);
     }
     if (reads) {
-        run_leave(session);
+        leave(session, portal);
         crash_context_leave(&scope);
     }
     if (status != STATUS_OK) {
@@ -243,22 +276,31 @@ fetch(struct sql_session *session, struct portal *portal, const struct ast_fetch
     return status;
 }
 
-enum status
-statement_fetch(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                struct sql_result *result)
+static enum status
+fetch_by_name(struct sql_session *session, const struct ast_fetch *ast, struct sql_sink *sink,
+              struct sql_result *result, uint64_t *count_out)
 {
-    const struct ast_fetch *ast = &run->compiled->ast->fetch;
     struct portal *portal = NULL;
-    uint64_t count = 0;
-    TRY(find_cursor(session, ast->name, &portal, &result->diag));
+    *count_out = 0;
+    TRY(cursor_find(session, ast->name, &portal, &result->diag));
     TRY(portal->cursor != NULL ? STATUS_OK : make_cursor_of_portal(session, portal, result));
     if (!ast->is_move) {
         sink->binary = portal->cursor->is_binary && !run_replaces_execute(session);
         sink->columns(sink, portal->run.unit->columns, portal->run.unit->column_count);
     }
     enum status status =
-        fetch(session, portal, ast, ast->is_move ? NULL : sink, result, &count);
+        fetch(session, portal, ast, ast->is_move ? NULL : sink, result, count_out);
     sink->binary = false;
+    return status;
+}
+
+enum status
+statement_fetch(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                struct sql_result *result)
+{
+    const struct ast_fetch *ast = &run->compiled->ast->fetch;
+    uint64_t count;
+    enum status status = fetch_by_name(session, ast, sink, result, &count);
     snprintf(result->tag, sizeof(result->tag), "%s %llu", ast->is_move ? "MOVE" : "FETCH",
              (unsigned long long)count);
     return status;
@@ -275,24 +317,79 @@ cursor_send_next(struct sql_session *session, struct portal *portal, uint64_t ro
     return fetch(session, portal, &forward, sink, result, count_out);
 }
 
+static enum status
+check_unpinned(const struct portal *portal, struct diag *diag)
+{
+    return portal->is_pinned ? diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_CURSOR_STATE,
+                                         "cannot drop pinned portal \"%s\"", portal->named.name)
+                             : STATUS_OK;
+}
+
+enum status
+cursor_close(struct sql_session *session, const char *name, struct diag *diag)
+{
+    struct portal *portal = NULL;
+    TRY(cursor_find(session, name, &portal, diag));
+    TRY(check_unpinned(portal, diag));
+    if (portal_is_active(session, portal)) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_CURSOR_STATE,
+                         "cannot drop active portal \"%s\"", name);
+    }
+    portal_close(session, portal);
+    return STATUS_OK;
+}
+
 enum status
 statement_close(struct sql_session *session, struct run *run, struct sql_sink *sink,
                 struct sql_result *result)
 {
     UNUSED(sink);
     const char *name = run->compiled->ast->close.name;
-    struct portal *portal = NULL;
-    if (name == NULL) {
-        portal_close_others(session, run);
-        return STATUS_OK;
+    if (name != NULL) {
+        return cursor_close(session, name, &result->diag);
     }
-    TRY(find_cursor(session, name, &portal, &result->diag));
-    if (&portal->run == run) {
-        return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_INVALID_CURSOR_STATE,
-                         "cannot drop active portal \"%s\"", name);
+    for (struct portal *portal = NULL; (portal = portal_next(session, portal)) != NULL;) {
+        TRY(check_unpinned(portal, &result->diag));
     }
-    portal_close(session, portal);
+    portal_close_others(session, run);
     return STATUS_OK;
+}
+
+/* ---- for PL/pgSQL ---- */
+/* A run points the session at the diag of `result`. */
+static enum status
+pass_error(struct sql_session *session, enum status status, const struct sql_result *result,
+           struct diag *diag)
+{
+    session_context(session)->diag = diag;
+    if (status != STATUS_OK) {
+        *diag = result->diag;
+    }
+    return status;
+}
+
+enum status
+cursor_open(struct sql_session *session, const struct ast_declare *declare,
+            const struct run *run)
+{
+    struct diag *diag = session_context(session)->diag;
+    struct sql_result result;
+    diag_clear(&result.diag);
+    return pass_error(session, open_cursor(session, declare, run, &result), &result, diag);
+}
+
+enum status
+cursor_fetch(struct sql_session *session, const struct ast_fetch *fetch, struct sql_sink *sink,
+             uint64_t *count_out)
+{
+    struct diag *diag = session_context(session)->diag;
+    struct saved_context saved;
+    struct sql_result result;
+    diag_clear(&result.diag);
+    saved_context__save(session, &saved);
+    enum status status = fetch_by_name(session, fetch, sink, &result, count_out);
+    saved_context__restore(session, &saved);
+    return pass_error(session, status, &result, diag);
 }
 
 /* ---- at COMMIT ---- */
@@ -308,10 +405,10 @@ hold(struct sql_session *session, struct portal *portal, struct diag *diag)
         struct crash_context scope;
         crash_scope_of_cursor(session, run, &scope);
         scope.is_admitted = true; /* a commit is never refused */
-        run_enter(session, run, &result);
+        enter(session, portal, &result);
         status =
             cursor_rows__keep_rest(&cursor->rows, cursor->scrolls ? 1 : cursor->position + 1);
-        run_leave(session);
+        leave(session, portal);
         crash_context_leave(&scope);
     }
     if (status != STATUS_OK) {
@@ -327,9 +424,10 @@ cursors_hold(struct sql_session *session, struct diag *diag)
 {
     for (struct portal *portal = NULL; (portal = portal_next(session, portal)) != NULL;) {
         const struct cursor *cursor = portal->cursor;
-        if (cursor != NULL && cursor->with_hold && !cursor->is_held) {
+        if (cursor != NULL && cursor->with_hold && !cursor->is_held && !portal->awaits_commit) {
             TRY(hold(session, portal, diag));
             portal_hold(session, portal);
+            portal = NULL; /* a function in its query may have opened or closed others */
         }
     }
     return STATUS_OK;
@@ -390,7 +488,7 @@ cursor_row_of(struct sql_context *cx, const char *name, const struct table_def *
     struct portal *portal = NULL;
     *found_out = false;
     *row_out = (struct row_id){0};
-    TRY(find_cursor(cx->session, name, &portal, cx->diag));
+    TRY(cursor_find(cx->session, name, &portal, cx->diag));
     struct cursor *cursor = portal->cursor;
     if (cursor == NULL) {
         return fail_state(cx->diag, "is not a simply updatable scan of", name, table->name);

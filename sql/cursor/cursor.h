@@ -10,8 +10,11 @@
 #include "sql/context.h"
 #include "sql/sql.h"
 
+struct ast_declare;
+struct ast_fetch;
 struct cursor;
 struct portal;
+struct run;
 struct table_def;
 struct view_rows;
 
@@ -20,6 +23,20 @@ void cursor_delete(struct cursor *cursor); /* NULL is fine; the struct lies in i
 bool cursor_is_held(const struct cursor *cursor);
 /* Returns whether the cursor stands after its last row. */
 bool cursor_is_at_end(const struct cursor *cursor);
+
+/* Fails with 34000. */
+MUST_CHECK enum status cursor_find(struct sql_session *session, const char *name,
+                                   struct portal **portal_out, struct diag *diag);
+/* Fails with 24000 if the cursor is being read. */
+MUST_CHECK enum status cursor_close(struct sql_session *session, const char *name,
+                                    struct diag *diag);
+/* OPEN of PL/pgSQL. The cursor takes the plan and the parameters of `run`, and the session's
+ * snapshot. This function and the next fail in the diag of session_context(). */
+MUST_CHECK enum status cursor_open(struct sql_session *session,
+                                   const struct ast_declare *declare, const struct run *run);
+/* FETCH or MOVE of PL/pgSQL. The routine goes on with the snapshot that it had. */
+MUST_CHECK enum status cursor_fetch(struct sql_session *session, const struct ast_fetch *fetch,
+                                    struct sql_sink *sink, uint64_t *count_out);
 
 /* Sends the next `row_limit` rows (0: all) of a portal's cursor, for the protocol's Execute. */
 MUST_CHECK enum status cursor_send_next(struct sql_session *session, struct portal *portal,

@@ -32,6 +32,24 @@ cursor_row_close(struct node *node)
 }
 
 static enum status
+cursor_name(struct node *node, const char **name_out)
+{
+    struct sql_context *cx = node->ex->cx;
+    unsigned no = node->plan->scan.cursor_param_no;
+    *name_out = node->plan->scan.cursor;
+    if (no == 0) {
+        return STATUS_OK;
+    }
+    const struct value *name = &cx->params[no - 1];
+    if (name->is_null) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
+                         "no value found for parameter %u", no);
+    }
+    *name_out = arena_strndup(&node->scratch.arena, name->bytes.data, name->bytes.size);
+    return STATUS_OK;
+}
+
+static enum status
 cursor_row_next(struct node *node, struct batch **batch_out)
 {
     struct cursor_row_node *row = (struct cursor_row_node *)node;
@@ -43,7 +61,10 @@ cursor_row_next(struct node *node, struct batch **batch_out)
     row->given = true;
     struct row_view view = {0};
     bool found = false, any = false;
-    TRY(cx->session_hooks->cursor_row(cx, node->plan->scan.cursor, table, &view.row, &found));
+    const char *name;
+    scratch__reset(&node->scratch);
+    TRY(cursor_name(node, &name));
+    TRY(cx->session_hooks->cursor_row(cx, name, table, &view.row, &found));
     if (found) {
         TRY(table_fetch(cx->txn, table->id, view.row, &row->tuple, &found, cx->diag));
     }
@@ -52,7 +73,6 @@ cursor_row_next(struct node *node, struct batch **batch_out)
     }
     view.tuple = buf_slice(&row->tuple);
     struct arena *arena = &node->scratch.arena;
-    scratch__reset(&node->scratch);
     decoder__begin(&row->decoder, node->plan, 1, node->out.columns, arena);
     node->out.row_count = decoder__add(&row->decoder, &view, 1, 0, 1, node->out.columns, arena);
     TRY(decoder__filter(&row->decoder, node, &any));

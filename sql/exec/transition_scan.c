@@ -49,7 +49,11 @@ transition_scan_next(struct node *node, struct batch **batch_out)
 {
     struct transition_scan *scan = (struct transition_scan *)node;
     struct sql_context *cx = node->ex->cx;
-    ASSERT(cx->trigger != NULL);
+    if (cx->trigger == NULL) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "a cursor over a transition table is not supported after its trigger "
+                         "has returned");
+    }
     const struct record_log *rows =
         cx->trigger->transitions[node->plan->scan.table->transition_side].rows;
     bool any = false;

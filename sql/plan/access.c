@@ -476,6 +476,7 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
                                                             : PLAN_SEQ_SCAN;
     struct plan_node *node = access__begin_scan(request, kind, rel_out);
     node->scan.cursor = cursor;
+    node->scan.cursor_param_no = pl->query->cursor_param_no;
     node->scan.index = path.index;
     if (path.index != NULL) {
         struct scanned_index *scanned = arena_new(pl->cx->arena, struct scanned_index);

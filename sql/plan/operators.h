@@ -258,7 +258,8 @@ struct plan_node {
     union {
         struct { /* scans */
             const struct table_def *table;
-            const char *cursor; /* CURSOR_ROW */
+            const char *cursor;       /* CURSOR_ROW */
+            unsigned cursor_param_no; /* that has its name instead; 0: none */
             const struct index_def *index;
             struct index_bounds *bounds;
             const struct gin_search *search; /* GIN_SEARCH, GIN_FETCH */

@@ -95,6 +95,33 @@ struct pl_rows {
 };
 MUST_CHECK enum status pl__each_row(struct pl_frame *f, struct pl_rows *rows);
 
+/* Makes a record of one row. `batch` NULL: it has NULL in each column. */
+struct pl_columns {
+    const struct sql_column *items;
+    unsigned count;
+};
+MUST_CHECK enum status pl__make_row(struct pl_frame *f, struct pl_columns columns,
+                                    const struct batch *batch, unsigned row,
+                                    struct typed_value *row_out);
+/* typed_value.collated of the rows of a plan, if the target of `s` is a `record` variable. */
+const struct row_shape *pl__collations_of_rows(struct pl_frame *f, const struct pl_statement *s,
+                                               const struct plan_unit *unit);
+/* Opens the query of a static statement, with copies of the variables if `copies`. After a
+ * failure there is nothing to close. */
+MUST_CHECK enum status pl__open_static(struct pl_frame *f, struct pl_sql *sql, bool copies,
+                                       struct routine_query *query);
+/* Parses the text of an EXECUTE, with a reference, and computes its USING into `rows`. */
+MUST_CHECK enum status pl__read_dynamic(struct pl_frame *f, struct pl_rows *rows,
+                                        struct sql_prepared **prepared_out);
+/* Adds a line for the statement to the CONTEXT of an error. */
+enum status pl__name_statement(struct pl_frame *f, enum status status, const char *noun,
+                               const char *text);
+
+/* ---- run_loops.c ---- */
+/* One round of a loop. *is_over_out: the loop is being left. */
+MUST_CHECK enum status pl__run_round(struct pl_frame *f, const struct pl_statement *loop,
+                                     bool *is_over_out);
+
 /* ---- run.c ---- */
 MUST_CHECK enum status pl__run_list(struct pl_frame *f, const struct pl_statement *list);
 /* Gives an error its line of CONTEXT, once. `where` is "at RAISE" or the like. */

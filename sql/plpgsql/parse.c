@@ -93,6 +93,9 @@ read_integer_range(struct pl_parser *p, const char *name, struct pl_statement *s
 static enum status
 read_for(struct pl_parser *p, struct pl_statement *s)
 {
+    if (pl__is_cursor_loop(p)) {
+        return pl__read_cursor_loop(p, s);
+    }
     if (pl__is(pl__find(p->at, ".. LOOP"), "..")) {
         const char *name;
         TRY(pl__name(p, &name));
@@ -282,8 +285,7 @@ static enum status
 refuse(struct pl_parser *p, struct pl_statement *s)
 {
     UNUSED(s);
-    return pl__unsupported(p, pl__is(p->at, "COMMIT ROLLBACK") ? "transaction control"
-                                                               : "a cursor variable");
+    return pl__unsupported(p, "transaction control");
 }
 
 static bool
@@ -312,7 +314,10 @@ reader_of(const struct pl_token *token)
         {"GET", pl__read_diagnostics},
         {"PERFORM", pl__read_perform},
         {"EXECUTE", pl__read_execute},
-        {"OPEN FETCH MOVE CLOSE COMMIT ROLLBACK", refuse},
+        {"OPEN", pl__read_open},
+        {"FETCH MOVE", pl__read_fetch},
+        {"CLOSE", pl__read_close},
+        {"COMMIT ROLLBACK", refuse},
     };
     if (is_assignment(token)) {
         return pl__read_assignment;

@@ -1,4 +1,5 @@
 /* parse_declare.c: parameters and DECLARE. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/added.h"
 #include "sql/plpgsql/parser.h"
 
 static void
@@ -122,7 +123,8 @@ find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
 static enum status
 read_type(struct pl_parser *p, struct type_field *out)
 {
-    const struct pl_token *first = p->at, *end = pl__find(first, "COLLATE NOT DEFAULT := = %");
+    const struct pl_token *first = p->at,
+                          *end = pl__find(first, "COLLATE NOT DEFAULT := = % , )");
     const char *names[3];
     unsigned count;
     struct ast_expr *cast;
@@ -149,6 +151,19 @@ read_type(struct pl_parser *p, struct type_field *out)
     return bind_type_name(session_context(p->session), &cast->type, &out->type, &out->typmod);
 }
 
+enum status
+pl__type(struct pl_parser *p, const char *name, struct type_field *out)
+{
+    TRY(read_type(p, out));
+    const struct type *type = out->type;
+    if (type != TYPE_RECORD && (type_named(type)->category == 'P' || type == TYPE_UNKNOWN)) {
+        return pl__fail(p, SQLSTATE_FEATURE_NOT_SUPPORTED, "variable \"%s\" has pseudo-type %s",
+                        name, type->sql_name);
+    }
+    out->name = name;
+    return STATUS_OK;
+}
+
 /* ---- declarations ---- */
 
 static enum status
@@ -172,12 +187,8 @@ static enum status
 read_variable(struct pl_parser *p, const char *name)
 {
     struct pl_variable read = {.line = p->at[-1].line, .is_constant = pl__take(p, "CONSTANT")};
-    TRY(read_type(p, &read.declared));
+    TRY(pl__type(p, name, &read.declared));
     const struct type *type = read.declared.type;
-    if (type != TYPE_RECORD && (type_named(type)->category == 'P' || type == TYPE_UNKNOWN)) {
-        return pl__fail(p, SQLSTATE_FEATURE_NOT_SUPPORTED, "variable \"%s\" has pseudo-type %s",
-                        name, type->sql_name);
-    }
     if (pl__is(p->at, "COLLATE")) {
         return pl__unsupported(p, "COLLATE of a variable");
     }
@@ -192,7 +203,6 @@ read_variable(struct pl_parser *p, const char *name)
     struct pl_variable *variable = pl__add_variable(p, name, type);
     read.no = variable->no;
     read.is_dynamic = variable->is_dynamic;
-    read.declared.name = name;
     *variable = read;
     return STATUS_OK;
 }
@@ -219,22 +229,27 @@ check_shadowing(struct pl_parser *p, const char *name)
     return STATUS_OK;
 }
 
-static enum status
-read_declaration(struct pl_parser *p, const struct variable_name *outer)
+enum status
+pl__new_name(struct pl_parser *p, const struct variable_name *outer, const char **name_out)
 {
-    const char *name;
-    TRY(pl__name(p, &name));
+    TRY(pl__name(p, name_out));
     for (const struct variable_name *one = p->names; one != outer; one = one->outer) {
-        if (strcmp(one->name, name) == 0) {
+        if (strcmp(one->name, *name_out) == 0) {
             p->at--;
             return pl__syntax_error(p, "duplicate declaration");
         }
     }
-    TRY(check_shadowing(p, name));
-    if (pl__is(p->at, "CURSOR SCROLL NO")) {
-        return pl__unsupported(p, "a cursor variable");
-    }
-    TRY(pl__take(p, "ALIAS") ? read_alias(p, name) : read_variable(p, name));
+    return check_shadowing(p, *name_out);
+}
+
+static enum status
+read_declaration(struct pl_parser *p, const struct variable_name *outer)
+{
+    const char *name;
+    TRY(pl__new_name(p, outer, &name));
+    TRY(pl__is(p->at, "CURSOR SCROLL NO") ? pl__declare_cursor(p, name)
+        : pl__take(p, "ALIAS")            ? read_alias(p, name)
+                                          : read_variable(p, name));
     return pl__expect(p, ";");
 }
 
@@ -249,6 +264,10 @@ pl__declarations(struct pl_parser *p, struct pl_block *block)
             TRY(read_declaration(p, outer));
             TRY(pl__check_size(p));
         }
+    }
+    for (const struct pl_variable *one = *first; p->routine->is_checked && one != NULL;
+         one = one->next) {
+        TRY(added_check_type(session_context(p->session), one->declared.type));
     }
     block->variables = *first;
     block->variable_count = p->program->variable_count - count_before;

@@ -316,12 +316,18 @@ pl__read_execute(struct pl_parser *p, struct pl_statement *s)
 }
 
 enum status
-pl__rows(struct pl_parser *p, const char *end, struct pl_statement *s)
+pl__query(struct pl_parser *p, const char *end, struct pl_sql **sql_out)
 {
     const struct pl_token *first = p->at;
-    if (!pl__is(first, "EXECUTE")) {
-        TRY(skip_to(p, end, "statement"));
-        return add_sql(p, first, pl__text(p, first, p->at), &s->sql);
+    TRY(skip_to(p, end, "statement"));
+    return add_sql(p, first, pl__text(p, first, p->at), sql_out);
+}
+
+enum status
+pl__rows(struct pl_parser *p, const char *end, struct pl_statement *s)
+{
+    if (!pl__is(p->at, "EXECUTE")) {
+        return pl__query(p, end, &s->sql);
     }
     TRY(read_dynamic_text(p, arena_printf(p->arena, "%s USING", end), s));
     return pl__take(p, "USING")

@@ -64,6 +64,7 @@ MUST_CHECK enum status pl__expressions(struct pl_parser *p, const char *ends,
 /* `operand` IN (the expressions before THEN) */
 MUST_CHECK enum status pl__case_test(struct pl_parser *p, const struct pl_variable *operand,
                                      struct pl_sql **sql_out);
+MUST_CHECK enum status pl__query(struct pl_parser *p, const char *end, struct pl_sql **sql_out);
 /* A query, or EXECUTE with its USING, before `end`. */
 MUST_CHECK enum status pl__rows(struct pl_parser *p, const char *end, struct pl_statement *s);
 MUST_CHECK enum status pl__target(struct pl_parser *p, struct pl_target **target_out);
@@ -78,8 +79,19 @@ struct pl_variable *pl__add_variable(struct pl_parser *p, const char *name,
                                      const struct type *type);
 const struct pl_variable *pl__variable(const struct pl_parser *p, unsigned no);
 void pl__add_parameters(struct pl_parser *p);
+/* The name in a declaration. It may repeat only those from `outer` on. */
+MUST_CHECK enum status pl__new_name(struct pl_parser *p, const struct variable_name *outer,
+                                    const char **name_out);
+MUST_CHECK enum status pl__type(struct pl_parser *p, const char *name, struct type_field *out);
 /* All up to BEGIN. */
 MUST_CHECK enum status pl__declarations(struct pl_parser *p, struct pl_block *block);
+
+/* ---- parse_cursor.c ---- */
+/* The declaration of a bound cursor, after its name. */
+MUST_CHECK enum status pl__declare_cursor(struct pl_parser *p, const char *name);
+/* After FOR: does it loop over a cursor variable? */
+bool pl__is_cursor_loop(struct pl_parser *p);
+pl_read_fn pl__read_cursor_loop, pl__read_open, pl__read_fetch, pl__read_close;
 
 /* ---- parse_errors.c ---- */
 pl_read_fn pl__read_raise, pl__read_assert, pl__read_diagnostics;

@@ -18,13 +18,22 @@ struct pl_sql {
     struct bind_variables variables; /* the arrays are made when it first runs */
 };
 
+/* What the declaration of a bound cursor gives. */
+struct pl_bound_cursor {
+    struct pl_sql *query;
+    enum ast_choice scroll;
+    const struct pl_variable *arguments; /* the first of them in the program's list */
+    unsigned argument_count;
+};
+
 struct pl_variable {
     struct pl_variable *next;
     unsigned no;
     struct type_field declared;
     bool is_dynamic; /* it takes the type of each value: a record, the operand of CASE */
     bool is_constant, not_null;
-    struct pl_sql *initial; /* NULL: it starts as NULL */
+    struct pl_sql *initial;              /* NULL: it starts as NULL */
+    const struct pl_bound_cursor *bound; /* NULL: it is no bound cursor */
     int line;
 };
 
@@ -101,13 +110,21 @@ struct pl_raise {
     const char *format;               /* NULL: none */
 };
 
+/* Of OPEN, FETCH, MOVE, CLOSE and FOR over a cursor. */
+struct pl_cursor_use {
+    const struct pl_variable *variable;
+    enum ast_choice scroll;
+    enum ast_fetch_direction direction;
+    int64_t count; /* unless pl_statement.sql gives it */
+};
+
 struct pl_statement {
     struct pl_statement *next;
     enum pl_kind kind;
     int line;
     struct pl_sql *sql; /* its expression, condition or query; NULL: none */
-    struct pl_sql
-        *arguments; /* USING; the values of RAISE; the rest of FOR; ASSERT's message */
+    /* USING; the values of RAISE or of a bound cursor; the rest of FOR; ASSERT's message */
+    struct pl_sql *arguments;
     struct pl_target *targets; /* of :=, INTO and loops; the operand of CASE */
     struct pl_statement *body;
     bool is_dynamic; /* `sql` gives the text of the statement */
@@ -117,6 +134,7 @@ struct pl_statement {
         struct pl_block block;
         struct pl_branch *branches;
         struct pl_raise raise;
+        struct pl_cursor_use cursor;
         unsigned slice_dimensions;       /* of FOREACH; 0: it takes elements */
         const struct pl_statement *left; /* the loop or block of EXIT and CONTINUE */
     };

@@ -129,6 +129,10 @@ static enum status
 initialize(struct pl_frame *f, const struct pl_variable *variable)
 {
     struct typed_value value = {TYPE_TEXT, {.is_null = true}, NULL};
+    if (variable->bound != NULL) {
+        value = (struct typed_value){
+            TYPE_REFCURSOR, {.bytes = slice_from_text(variable->declared.name)}, NULL};
+    }
     TRY(variable->initial != NULL ? pl__evaluate(f, variable->initial, &value) : STATUS_OK);
     return pl__set(f, variable, value);
 }

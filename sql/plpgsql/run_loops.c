@@ -1,9 +1,8 @@
 /* run_loops.c: loops, EXIT and CONTINUE. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plpgsql/frame.h"
 
-/* One round. *is_over_out: the loop is being left. */
-static enum status
-run_round(struct pl_frame *f, const struct pl_statement *loop, bool *is_over_out)
+enum status
+pl__run_round(struct pl_frame *f, const struct pl_statement *loop, bool *is_over_out)
 {
     *is_over_out = true;
     TRY(txn_check(f->cx->txn, f->cx->diag)); /* the body may be empty */
@@ -32,7 +31,7 @@ pl__run_while(struct pl_frame *f, const struct pl_statement *s)
         if (!holds) {
             break;
         }
-        TRY(run_round(f, s, &is_over));
+        TRY(pl__run_round(f, s, &is_over));
     }
     return STATUS_OK;
 }
@@ -66,7 +65,7 @@ pl__run_for_integers(struct pl_frame *f, const struct pl_statement *s)
     for (; !is_over && (s->is_reverse ? at >= last : at <= last);
          at += s->is_reverse ? -step : step) {
         f->values[s->targets->variable->no] = (struct value){.i32 = (int32_t)at};
-        TRY(run_round(f, s, &is_over));
+        TRY(pl__run_round(f, s, &is_over));
     }
     pl__set_found(f, at != first);
     return STATUS_OK;
@@ -77,7 +76,7 @@ static enum status
 run_with_row(struct pl_frame *f, struct pl_rows *rows, struct typed_value row)
 {
     TRY(pl__store_row(f, rows->statement->targets, row));
-    return run_round(f, rows->statement, &rows->is_done);
+    return pl__run_round(f, rows->statement, &rows->is_done);
 }
 
 enum status
@@ -191,7 +190,7 @@ pl__run_foreach(struct pl_frame *f, const struct pl_statement *s)
         TRY(s->targets->next != NULL ? pl__store_row(f, s->targets, part)
                                      : pl__store(f, s->targets, part));
         arena_rewind(&f->scratch, mark);
-        TRY(run_round(f, s, &is_over));
+        TRY(pl__run_round(f, s, &is_over));
     }
     pl__set_found(f, elements.count > 0);
     return STATUS_OK;

@@ -106,9 +106,10 @@ renew_variables(struct pl_frame *f)
 }
 
 /* The plan of a query tells which variables need to be converted, and opening it has no effect.
- * A utility statement has run by then. After a failure there is nothing to close. */
-static enum status
-open_static(struct pl_frame *f, struct pl_sql *sql, bool copies, struct routine_query *query)
+ * A utility statement has run by then. */
+enum status
+pl__open_static(struct pl_frame *f, struct pl_sql *sql, bool copies,
+                struct routine_query *query)
 {
     struct compiled *compiled = &sql->prepared->statements[0];
     bool is_query = statement_is_query(compiled->ast);
@@ -128,8 +129,8 @@ open_static(struct pl_frame *f, struct pl_sql *sql, bool copies, struct routine_
 }
 
 /* As in PostgreSQL, an error with a position gets no line for its statement. */
-static enum status
-name_statement(struct pl_frame *f, enum status status, const char *noun, const char *text)
+enum status
+pl__name_statement(struct pl_frame *f, enum status status, const char *noun, const char *text)
 {
     if (status != STATUS_OK && f->cx->diag->position == 0) {
         routine__add_context(f->cx->diag, "%s \"%s\"", noun, text);
@@ -197,13 +198,13 @@ pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_o
     TRY(check_room(f, f->scratch.used_bytes));
     bool reads_rows = compiled->ast->kind == AST_SELECT && compiled->ast->select.from.count > 0;
     f->asked = (struct pl_asked){sql->noun, reads_rows ? sql->text : NULL, sql};
-    enum status status = open_static(f, sql, false, &query);
+    enum status status = pl__open_static(f, sql, false, &query);
     if (status == STATUS_OK) {
         status = read_value(f, &query, value_out);
         routine_query__close(&query);
     }
     f->asked = (struct pl_asked){0};
-    return reads_rows ? name_statement(f, status, sql->noun, sql->text) : status;
+    return reads_rows ? pl__name_statement(f, status, sql->noun, sql->text) : status;
 }
 
 enum status
@@ -257,33 +258,37 @@ ask(struct pl_frame *f, const struct pl_statement *s, const char *text)
     f->asked = (struct pl_asked){"SQL statement", is_loop ? NULL : text, NULL};
 }
 
-/* typed_value.collated of the rows of a statement, if a `record` variable takes them. */
-static const struct row_shape *
-collations_of_rows(struct pl_frame *f, const struct pl_statement *s,
-                   const struct routine_query *query)
+const struct row_shape *
+pl__collations_of_rows(struct pl_frame *f, const struct pl_statement *s,
+                       const struct plan_unit *unit)
 {
-    if (s->targets == NULL || !s->targets->variable->is_dynamic || query->run.unit == NULL) {
+    if (s->targets == NULL || !s->targets->variable->is_dynamic || unit == NULL) {
         return NULL;
     }
-    struct row_shape *shape = new_shape(f, query->column_count);
+    struct row_shape *shape = new_shape(f, unit->column_count);
     for (unsigned i = 0; i < shape->count; i++) {
-        shape->fields[i].collation = query_column_collation(query->run.unit->query, i);
+        shape->fields[i].collation = query_column_collation(unit->query, i);
     }
     return shape;
 }
 
-/* `batch` NULL: NULL in each column. */
-static enum status
-make_row(struct pl_frame *f, const struct routine_query *query, const struct batch *batch,
-         unsigned row, struct typed_value *row_out)
+static struct pl_columns
+columns_of(const struct routine_query *query)
+{
+    return (struct pl_columns){query->columns, query->column_count};
+}
+
+enum status
+pl__make_row(struct pl_frame *f, struct pl_columns columns, const struct batch *batch,
+             unsigned row, struct typed_value *row_out)
 {
     struct record_builder builder;
     enum status status = STATUS_OK;
     record_begin(&builder, TYPE_RECORD);
-    for (unsigned i = 0; status == STATUS_OK && i < query->column_count; i++) {
-        struct record_field field = {.name = slice_from_text(query->columns[i].name),
-                                     .type = query->columns[i].type,
-                                     .typmod = query->columns[i].typmod,
+    for (unsigned i = 0; status == STATUS_OK && i < columns.count; i++) {
+        struct record_field field = {.name = slice_from_text(columns.items[i].name),
+                                     .type = columns.items[i].type,
+                                     .typmod = columns.items[i].typmod,
                                      .value.is_null = true};
         if (batch != NULL) {
             vector_get(&batch->columns[i], row, &field.value);
@@ -302,7 +307,7 @@ take_batch(struct pl_frame *f, struct pl_rows *rows, const struct routine_query 
     for (unsigned i = 0; !rows->is_done && i < batch->row_count; i++) {
         struct arena_mark mark = arena_mark(&f->scratch);
         struct typed_value row;
-        TRY(make_row(f, query, batch, i, &row));
+        TRY(pl__make_row(f, columns_of(query), batch, i, &row));
         row.collated = rows->collated;
         TRY(rows->take(f, rows, row));
         rows->taken_count++;
@@ -338,8 +343,8 @@ fetch_rows(struct pl_frame *f, struct fetch *fetch, unsigned wanted)
             fetch->has_ended = true;
             break;
         }
-        TRY(make_row(f, fetch->query, fetch->batch, fetch->next_row++,
-                     &fetch->rows[fetch->count]));
+        TRY(pl__make_row(f, columns_of(fetch->query), fetch->batch, fetch->next_row++,
+                         &fetch->rows[fetch->count]));
     }
     return STATUS_OK;
 }
@@ -355,8 +360,8 @@ take_fetches(struct pl_frame *f, struct pl_rows *rows, struct routine_query *que
     while (!rows->is_done && !fetch.has_ended) {
         struct arena_mark mark = arena_mark(&f->scratch);
         unsigned wanted = rows->taken_count == 0 ? FETCH_FIRST : FETCH_NEXT;
-        TRY(name_statement(f, fetch_rows(f, &fetch, reads_ahead ? wanted : 1), "SQL statement",
-                           text));
+        TRY(pl__name_statement(f, fetch_rows(f, &fetch, reads_ahead ? wanted : 1),
+                               "SQL statement", text));
         for (unsigned i = 0; !rows->is_done && i < fetch.count; i++) {
             struct arena_mark round = arena_mark(&f->scratch);
             fetch.rows[i].collated = rows->collated;
@@ -378,7 +383,7 @@ take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
     rows->changes = routine_query__changes_rows(query);
     rows->taken_count = 0;
     rows->is_done = false;
-    rows->collated = collations_of_rows(f, rows->statement, query);
+    rows->collated = pl__collations_of_rows(f, rows->statement, query->run.unit);
     bool runs_to_end = rows->changes || rows->statement->kind == PL_EXECUTE;
     bool is_paced = false;
     if (rows->take != NULL &&
@@ -387,7 +392,7 @@ take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
     }
     TRY(is_paced ? take_fetches(f, rows, query, text) : STATUS_OK);
     for (struct batch *batch; !is_paced && (!rows->is_done || runs_to_end);) {
-        TRY(name_statement(f, routine_query__next(query, &batch), "SQL statement", text));
+        TRY(pl__name_statement(f, routine_query__next(query, &batch), "SQL statement", text));
         if (batch == NULL) {
             break;
         }
@@ -395,7 +400,7 @@ take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
     }
     rows->row_count = rows->is_done && !runs_to_end ? rows->taken_count : query->row_count;
     TRY(rows->take != NULL && rows->taken_count == 0
-            ? make_row(f, query, NULL, 0, &rows->no_row)
+            ? pl__make_row(f, columns_of(query), NULL, 0, &rows->no_row)
             : STATUS_OK);
     rows->no_row.collated = rows->collated;
     return STATUS_OK;
@@ -408,8 +413,8 @@ run_statement(struct pl_frame *f, struct pl_rows *rows, struct sql_prepared *pre
     struct routine_query query;
     ask(f, rows->statement, prepared->text);
     enum status status =
-        name_statement(f, routine_query__open(&query, f->call, prepared, compiled, params),
-                       "SQL statement", prepared->text);
+        pl__name_statement(f, routine_query__open(&query, f->call, prepared, compiled, params),
+                           "SQL statement", prepared->text);
     if (status == STATUS_OK) {
         status = take_rows(f, rows, &query, prepared->text);
     }
@@ -423,8 +428,8 @@ run_static(struct pl_frame *f, struct pl_rows *rows)
     struct pl_sql *sql = rows->statement->sql;
     struct routine_query query;
     ask(f, rows->statement, sql->prepared->text);
-    TRY(name_statement(f, open_static(f, sql, rows->statement->targets != NULL, &query),
-                       "SQL statement", sql->prepared->text));
+    TRY(pl__name_statement(f, pl__open_static(f, sql, rows->statement->targets != NULL, &query),
+                           "SQL statement", sql->prepared->text));
     enum status status = take_rows(f, rows, &query, sql->prepared->text);
     routine_query__close(&query);
     return status;
@@ -452,12 +457,11 @@ read_arguments(struct pl_frame *f, struct pl_sql *list, struct bind_params *para
     return STATUS_OK;
 }
 
-/* The text may hold several statements; the rows are those of the last. */
-static enum status
-run_dynamic(struct pl_frame *f, struct pl_rows *rows)
+enum status
+pl__read_dynamic(struct pl_frame *f, struct pl_rows *rows, struct sql_prepared **prepared_out)
 {
     const char *text;
-    struct sql_prepared *prepared;
+    *prepared_out = NULL;
     TRY(pl__evaluate_text(f, rows->statement->sql, &text));
     if (text == NULL) {
         return pl__error(f, "null_value_not_allowed",
@@ -465,7 +469,15 @@ run_dynamic(struct pl_frame *f, struct pl_rows *rows)
     }
     TRY(read_arguments(f, rows->statement->arguments, &rows->arguments,
                        &rows->argument_values));
-    TRY(prepared_read(f->call->session, text, NULL, 0, &prepared, f->cx->diag));
+    return prepared_read(f->call->session, text, NULL, 0, prepared_out, f->cx->diag);
+}
+
+/* The text may hold several statements; the rows are those of the last. */
+static enum status
+run_dynamic(struct pl_frame *f, struct pl_rows *rows)
+{
+    struct sql_prepared *prepared;
+    TRY(pl__read_dynamic(f, rows, &prepared));
     enum status status = STATUS_OK;
     for (unsigned i = 0; status == STATUS_OK && i < prepared->count; i++) {
         struct pl_rows skipped = {.statement = rows->statement};

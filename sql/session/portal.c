@@ -8,6 +8,7 @@
 #include "sql/func/value_text.h"
 #include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/crash_scope.h"
+#include "sql/session/routine/routine.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
@@ -39,9 +40,29 @@ portal_find(struct sql_session *session, const char *name)
     return named == NULL ? NULL : CONTAINER_OF(named, struct portal, named);
 }
 
+const char *
+portal_unused_name(struct sql_session *session, struct arena *arena)
+{
+    const char *name;
+    do {
+        name = arena_printf(arena, "<unnamed portal %u>", ++session->unnamed_cursor_count);
+    } while (portal_find(session, name) != NULL);
+    return name;
+}
+
+bool
+portal_is_active(const struct sql_session *session, const struct portal *portal)
+{
+    return portal->is_active || portal == session->driven_portal ||
+           &portal->run == session->copying;
+}
+
 void
 portal_close(struct sql_session *session, struct portal *portal)
 {
+    if (session->driven_portal == portal) {
+        session->driven_portal = NULL;
+    }
     if (session->copying == &portal->run) {
         session->copying = NULL;
     }
@@ -52,6 +73,8 @@ portal_close(struct sql_session *session, struct portal *portal)
     portal->cursor = NULL;
     portal->awaits_commit = portal->is_superseded = portal->is_aborted = false;
     run_close(&portal->run);
+    routine__unref(portal->routine);
+    portal->routine = NULL;
     if (session->spare_portal == NULL && portal->named.name[0] == 0) {
         arena_reset(&portal->arena); /* the unnamed one comes again at once */
         session->spare_portal = portal;
@@ -118,7 +141,7 @@ portal_close_others(struct sql_session *session, const struct run *run)
          named = next) {
         struct portal *portal = CONTAINER_OF(named, struct portal, named);
         next = names_next(&session->portals, named);
-        if (&portal->run != run) {
+        if (&portal->run != run && !portal_is_active(session, portal)) {
             portal_close(session, portal);
         }
     }
@@ -137,7 +160,7 @@ void
 portal__close_superseded(struct sql_session *session)
 {
     struct portal *portal = portal_find(session, "");
-    if (portal != NULL && portal->is_superseded) {
+    if (portal != NULL && portal->is_superseded && !portal->is_active) {
         portal_close(session, portal);
     }
 }
@@ -422,7 +445,7 @@ bind_prepared(struct sql_session *session, const char *portal_name, const char *
     if (there != NULL) {
         portal_close(session, there);
     }
-    struct portal *portal = portal_new(session, portal_name);
+    struct portal *portal = session->driven_portal = portal_new(session, portal_name);
     run_init(&portal->run, session, prepared, compiled, &portal->arena);
     if (compiled != NULL) {
         status = bind_params(session, portal, params, param_count, diag);
@@ -477,6 +500,7 @@ sql_bind(struct sql_session *session, const char *portal_name, const char *prepa
         (void)run__start_clock(session);
     }
     enum status status = bind(session, portal_name, prepared_name, params, param_count, diag);
+    session->driven_portal = NULL;
     session->read_gate = READ_GATE_SHUT;
     sql_stop_clock(session);
     return status;
@@ -779,7 +803,9 @@ sql_portal_run(struct sql_session *session, const char *portal_name, uint64_t ro
     bool discards = is_discard_all(portal->run.compiled->ast); /* VACUUM ends the portal */
     bool begins = portal->run.compiled->ast->kind != AST_TRANSACTION && !discards;
     session->query = portal->run.prepared->text;
+    session->driven_portal = portal;
     run_statement(session, portal, row_limit, sink, result);
+    session->driven_portal = NULL;
     if (discards && result->state == SQL_DONE) {
         result->state = session__commit(session, result->tag, &result->diag);
     }

@@ -11,14 +11,18 @@
 #include "sql/session/run.h"
 
 struct cursor; /* sql/cursor/cursor.h */
+struct routine;
 
 struct portal {
-    struct named named;    /* its name is owned */
-    uint64_t savepoint;    /* within which it was opened; 0: none */
-    bool awaits_commit;    /* WITH HOLD, of the transaction that is ending */
-    bool is_superseded;    /* unnamed, and a Query has come since its last use */
-    bool is_aborted;       /* an error has undone the transaction or savepoint that made it */
-    struct cursor *cursor; /* made by DECLARE, or by the first FETCH or MOVE; or NULL */
+    struct named named;      /* its name is owned */
+    uint64_t savepoint;      /* within which it was opened; 0: none */
+    bool awaits_commit;      /* WITH HOLD, of the transaction that is ending */
+    bool is_superseded;      /* unnamed, and a Query has come since its last use */
+    bool is_aborted;         /* an error has undone the transaction or savepoint that made it */
+    bool is_active;          /* its cursor is being opened or read */
+    bool is_pinned;          /* a FOR loop reads it */
+    struct routine *routine; /* that opened it, whose names its plan borrows; a reference */
+    struct cursor *cursor;   /* made by DECLARE, OPEN, or by the first FETCH or MOVE; or NULL */
     int64_t created_us;
     size_t bytes; /* charged to the session */
     struct arena arena;
@@ -32,8 +36,12 @@ struct portal {
 
 /* Creates a portal. The name must be unused, or "". */
 struct portal *portal_new(struct sql_session *session, const char *name);
+/* Returns "<unnamed portal N>" in `arena`. */
+const char *portal_unused_name(struct sql_session *session, struct arena *arena);
 void portal_close(struct sql_session *session, struct portal *portal);
-/* Closes all portals except that of `run`, which runs CLOSE ALL or DISCARD ALL. */
+/* Returns whether the running statement is that of the portal, or is called by it. */
+bool portal_is_active(const struct sql_session *session, const struct portal *portal);
+/* Closes all portals except the active ones and that of `run`: CLOSE ALL and DISCARD ALL. */
 void portal_close_others(struct sql_session *session, const struct run *run);
 /* Charges the portal's growth to the session; 53200 if that exceeds the session's budget. */
 MUST_CHECK enum status portal_take_bytes(struct sql_session *session, struct portal *portal,

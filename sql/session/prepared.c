@@ -423,7 +423,7 @@ bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
     if (compiled->ast->kind == AST_CALL) {
         bind_as_call(cx, unit->query);
     }
-    if (compiled->ast->kind == AST_DECLARE) {
+    if (compiled->ast->kind == AST_DECLARE || compiled->is_cursor) {
         bind_as_cursor(cx, unit->query);
     }
     return query_authorize(cx, unit->query);

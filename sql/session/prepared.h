@@ -58,6 +58,7 @@ struct compiled {
     const struct ast_statement *ast;
     struct bind_params params; /* types in the owner's arena, once bound */
     uint64_t fingerprint;      /* of its normalized text; 0: not computed yet */
+    bool is_cursor;            /* OPEN of PL/pgSQL reads the query */
     bool described;            /* columns of a utility statement are known */
     struct plan_unit *unit;    /* of the query, or of the one that EXPLAIN shows; else NULL */
     unsigned column_count;     /* of utility statements that return rows */

@@ -209,9 +209,11 @@ struct sql_session {
     struct session_accounts accounts;
 
     struct names portals;
-    bool holds_uncommitted;      /* some portal awaits_commit */
-    size_t named_bytes;          /* that portals and named statements take */
-    struct portal *spare_portal; /* the unnamed one, between two uses */
+    struct portal *driven_portal;  /* of the running Bind or Execute; or NULL */
+    unsigned unnamed_cursor_count; /* portal_unused_name() */
+    bool holds_uncommitted;        /* some portal awaits_commit */
+    size_t named_bytes;            /* that portals and named statements take */
+    struct portal *spare_portal;   /* the unnamed one, between two uses */
     struct sql_script script;
     struct run script_run;
     struct run *copying; /* whose COPY FROM takes input */

@@ -460,8 +460,9 @@ session__commit_telling(struct sql_session *session, const char *tag,
     ASSERT(session->transaction.commit == NULL);
     bool held = cursors_hold(session, diag) == STATUS_OK;
     portal__close_all(session);
-    if (!held || run_deferred(session, diag) != STATUS_OK ||
-        ddl_run_on_commit(session, diag) != STATUS_OK) {
+    bool is_checked = held && run_deferred(session, diag) == STATUS_OK;
+    portal__close_all(session); /* those that deferred triggers have opened */
+    if (!is_checked || ddl_run_on_commit(session, diag) != STATUS_OK) {
         STATUS_IGNORED(session__confirm_snapshot(session, NULL, diag->status, diag));
         session__abort(session, BLOCK_NONE);
         return SQL_FAILED;

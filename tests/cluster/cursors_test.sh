@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# cursors_test.sh: cursors through a replica: psql's FETCH_COUNT, WITH HOLD beyond the end of its
-# block, and a primary that dies with it: the client's connection ends, for it must not go on without.
+# cursors_test.sh: cursors through a replica: psql's FETCH_COUNT, those of functions, WITH HOLD beyond
+# its block, and a primary that dies with it: the client's connection ends, for it must not go on without.
 source "$(dirname "$0")/lib.sh"
 up 3
 must "$P" "CREATE TABLE numbers AS SELECT n FROM generate_series(1, 5000) n"
@@ -8,6 +8,18 @@ replica=$(port_of "$(node_names | grep -vx "$(primary_name)" | head -n 1)")
 
 equal "FETCH_COUNT at a replica" "5000 12502500" \
     "$(timeout 30 psql -XAtq -p "$replica" -v FETCH_COUNT=300 -c 'SELECT n FROM numbers' | awk '{s += $1} END {print NR, s}')"
+
+must "$P" "CREATE FUNCTION above(c refcursor, low int) RETURNS refcursor LANGUAGE plpgsql AS
+               'BEGIN OPEN c FOR SELECT n FROM numbers WHERE n > low ORDER BY n; RETURN c; END';
+           CREATE FUNCTION locked() RETURNS refcursor LANGUAGE plpgsql AS
+               'DECLARE c CURSOR FOR SELECT n FROM numbers WHERE n = 7 FOR UPDATE; BEGIN OPEN c; RETURN c; END'"
+at_replica() { timeout 30 psql -XAtq -p "$replica" "$@" 2>&1 | xargs; }
+for begin in "BEGIN" "BEGIN READ ONLY"; do
+    equal "the cursor of a function after $begin" "c 4999 5000" \
+        "$(at_replica -c "$begin" -c "SELECT above('c', 4998)" -c "FETCH ALL IN c" -c COMMIT)"
+done
+equal "the cursor of a function in one query" "c 5000" "$(at_replica -c "SELECT above('c', 4999); FETCH ALL IN c")"
+equal "a cursor that locks" "c 7" "$(at_replica -c "SELECT locked(); FETCH ALL IN c")"
 
 mkfifo "$WORK/in"
 timeout 60 psql -XAtq -p "$replica" <"$WORK/in" >"$WORK/session.log" 2>&1 &

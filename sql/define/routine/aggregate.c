@@ -31,6 +31,7 @@ read_steps(struct sql_context *cx, const struct ast_aggregate *ast,
     TRY(bind_type_name(cx, &ast->state_type, &steps->state_type, &ignored));
     TRY(ddl__refuse_pseudo_type(cx, steps->state_type));
     TRY(access_require_type(cx, steps->state_type, RIGHT_USAGE));
+    TRY(added_check_type(cx, steps->state_type));
     TRY(find_step(cx, function, &ast->transition, false, &step));
     if (step.result->oid != steps->state_type->oid) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,

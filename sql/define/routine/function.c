@@ -1,6 +1,7 @@
 /* function.c: CREATE FUNCTION and PROCEDURE, and what all routines share: names and DROP.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/define/routine/function.h"
+#include "sql/bind/added.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/temporary.h"
@@ -298,6 +299,10 @@ ddl__store_routine(struct sql_session *session, bool may_replace,
         TRY(access_require_type(cx, func->args[i], RIGHT_USAGE));
     }
     TRY(access_require_type(cx, func->result, RIGHT_USAGE));
+    TRY(added_check_type(cx, func->result));
+    for (unsigned i = 0; i < function->parameter_count; i++) {
+        TRY(added_check_type(cx, function->parameters[i].type));
+    }
     TRY(find_replaced(session, may_replace, function));
     return catalog_put_function(cx, function);
 }

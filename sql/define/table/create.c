@@ -1,5 +1,6 @@
 /* create.c: CREATE TABLE, TRUNCATE. SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/bind/added.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/stamp.h"
@@ -96,6 +97,7 @@ enum status
 ddl__check_new_column(struct sql_context *cx, const struct new_column *columns, unsigned no)
 {
     TRY(access_require_type(cx, columns[no].type, RIGHT_USAGE));
+    TRY(added_check_type(cx, columns[no].type));
     const struct new_column *column = &columns[no];
     if (type_named(column->type)->category == 'P') {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TABLE_DEFINITION,
@@ -121,6 +123,7 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
     TRY(ddl__check_column_name(cx, column->name));
     TRY(bind_type_name(cx, &column->type, &type, &typmod));
     TRY(access_require_type(cx, type, RIGHT_USAGE));
+    TRY(added_check_type(cx, type));
     TRY(catalog_hold_domains(cx, type));
     TRY(bind_check_collation_of(type, NULL, column->collation, cx->diag));
     const struct type *info = type;

@@ -1,6 +1,7 @@
 /* domain.c: CREATE DOMAIN, ALTER DOMAIN. To the binder a domain is a table whose only column is
  * the value (catalog_domain()): its constraints are made as those of tables are.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/added.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/define/common.h"
@@ -236,6 +237,7 @@ statement_create_domain(struct sql_session *session, struct run *run, struct sql
             ? copy_default(cx, &domain)
             : ddl__store_default(cx, statement->default_expr, &domain));
     TRY(access_require_type(cx, domain.type, RIGHT_USAGE));
+    TRY(added_check_type(cx, domain.type));
     TRY(catalog_add_domain(cx, schema, &domain, &oid));
     for (unsigned i = 0; i < statement->check_count; i++) {
         const struct type *type;

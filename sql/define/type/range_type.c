@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <string.h>
 
+#include "sql/bind/added.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/define/common.h"
@@ -24,6 +25,7 @@ find_subtype(struct sql_context *cx, const struct ast_type_name *name,
     }
     TRY(bind_type_name(cx, name, type_out, &typmod));
     TRY(access_require_type(cx, *type_out, RIGHT_USAGE));
+    TRY(added_check_type(cx, *type_out));
     const struct type *type = *type_out, *named = type_named(type);
     if (type->column_kind == 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,

@@ -8,6 +8,7 @@
 #include "sql/exec/builtin_trigger.h"
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/monitor/audited.h"
+#include "sql/session/portal.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
 #include "sql/session/statements.h"
@@ -397,6 +398,17 @@ routine__call(struct func_call *call, uint32_t oid, const struct value *args,
     return status;
 }
 
+/* Transition tables end with the call, and a cursor that it has opened may not. */
+static void
+detach_cursors(struct sql_session *session, const struct trigger_call *call)
+{
+    for (struct portal *portal = NULL; (portal = portal_next(session, portal)) != NULL;) {
+        if (portal->run.cx.trigger == call) {
+            portal->run.cx.trigger = NULL;
+        }
+    }
+}
+
 enum status
 routine__call_trigger(struct sql_context *cx, struct trigger_call *call)
 {
@@ -409,6 +421,9 @@ routine__call_trigger(struct sql_context *cx, struct trigger_call *call)
     TRY(get_routine(cx, call->trigger->function, false, user, &inner.routine));
     enum status status =
         visit(cx, &inner, cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
+    if (trigger_has_transitions(call->trigger)) {
+        detach_cursors(cx->session, call);
+    }
     routine__unref(inner.routine);
     return status;
 }
@@ -492,6 +507,16 @@ bool
 routine_is_running(const struct sql_session *session)
 {
     return session->routines.call != NULL;
+}
+
+struct routine *
+routine_ref_running(const struct sql_session *session)
+{
+    if (session->routines.call == NULL) {
+        return NULL;
+    }
+    session->routines.call->routine->reference_count++;
+    return session->routines.call->routine;
 }
 
 const char *

@@ -81,6 +81,8 @@ MUST_CHECK enum status routine__give(struct routine_call *call, const struct val
 void routine__add_context(struct diag *diag, const char *format, ...) PRINTF_LIKE(2, 3);
 /* Returns whether the running statement belongs to a routine. */
 bool routine_is_running(const struct sql_session *session);
+/* Returns that routine with a reference, or NULL. */
+struct routine *routine_ref_running(const struct sql_session *session);
 /* Names what has led to the running call besides queries and PL/pgSQL; NULL: nothing has. */
 const char *routine_other_caller(const struct sql_session *session);
 /* Is it a DO or CALL outside a transaction block, with only such calls around it? */

@@ -125,17 +125,22 @@ static void
 keep_columns(struct sql_sink *sink, const struct sql_column *columns, unsigned count)
 {
     struct routine_query *query = CONTAINER_OF(sink, struct routine_query, sink);
+    struct sql_column *copy = arena_array(&query->arena, struct sql_column, count + 1);
+    for (unsigned i = 0; i < count; i++) { /* a cursor may be closed before they are read */
+        copy[i] = columns[i];
+        copy[i].name = arena_strdup(&query->arena, columns[i].name);
+    }
     query->has_result = true;
-    query->columns = columns;
+    query->columns = copy;
     query->column_count = count;
 }
 
-/* SHOW and EXPLAIN give texts. */
 static enum status
 keep_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
 {
-    UNUSED(diag);
     struct routine_query *query = CONTAINER_OF(sink, struct routine_query, sink);
+    struct sql_context cx = query->run.cx;
+    cx.diag = diag;
     for (unsigned row = 0; row < batch->row_count; row++) {
         struct kept_row *kept = arena_new(&query->arena, struct kept_row);
         kept->batch =
@@ -144,13 +149,18 @@ keep_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
         for (unsigned i = 0; i < batch->column_count; i++) {
             struct value value;
             vector_get(&batch->columns[i], row, &value);
-            value.bytes = value.is_null ? value.bytes : arena_copy(&query->arena, value.bytes);
+            if (!value.is_null && batch->columns[i].type->physical == PHYSICAL_BYTES) {
+                value.bytes = arena_copy(&query->arena, value.bytes);
+            }
             vector_set_constant(&kept->batch.columns[i], batch->columns[i].type, &value,
                                 &query->arena);
         }
         *query->kept_end = kept;
         query->kept_end = &kept->next;
         query->row_count++;
+        if (cx.memory_limit_bytes != 0 && query->arena.used_bytes > cx.memory_limit_bytes) {
+            return sql_out_of_memory(&cx);
+        }
     }
     return STATUS_OK;
 }
@@ -181,13 +191,12 @@ refused_name(const struct ast_statement *ast)
         return ast->set.kind == AST_SET_RESET_ALL ? "RESET ALL" : NULL;
     case AST_EXECUTE:
         return "EXECUTE of a prepared statement";
+    case AST_DECLARE: /* its query would run at COMMIT, as the session's role */
+        return ast->declare.with_hold ? "DECLARE CURSOR WITH HOLD" : NULL;
     case AST_COPY:
     case AST_PREPARE:
     case AST_DEALLOCATE:
     case AST_DISCARD:
-    case AST_DECLARE:
-    case AST_FETCH:
-    case AST_CLOSE:
     case AST_SET_CONSTRAINTS:
         return statement_kind(ast->kind)->tag;
     default:

@@ -21,6 +21,12 @@ class Jdbc {
             upsert.setTimestamp(2, Timestamp.valueOf("2024-07-0" + day + " 12:00:00"));
             upsert.execute();
         }
+        plain.execute("CREATE FUNCTION visits() RETURNS refcursor LANGUAGE plpgsql AS"
+                      + " 'DECLARE c refcursor; BEGIN OPEN c FOR SELECT count(*) FROM visit; RETURN c; END'");
+        CallableStatement visits = db.prepareCall("{? = call visits()}");
+        visits.registerOutParameter(1, Types.REF_CURSOR);
+        visits.execute();
+        expect((ResultSet) visits.getObject(1), "count", "1");
         db.setAutoCommit(true);
         expect(plain.executeQuery("SELECT at FROM visit"), "at", "2024-07-08 12:00:00+02");
         DatabaseMetaData meta = db.getMetaData();
