@@ -115,9 +115,13 @@ user_function_is_visible(struct sql_context *cx, const struct user_function *fun
                                            .of_operators = function->kind == ROUTINE_OPERATOR};
     TRY(user_functions_find(cx, &search, &found));
     found = user_function_like(found, func);
-    *visible_out =
-        found != NULL && found->func.oid == func->oid &&
-        (!search.of_operators || found->hides_builtin || builtin_operator_like(func) == NULL);
+    *visible_out = found != NULL && found->func.oid == func->oid;
+    if (*visible_out && !found->hides_builtin) {
+        *visible_out =
+            search.of_operators
+                ? builtin_operator_like(func) == NULL
+                : !builtin_proc_is_in_postgres(func->name, func->args, func->arg_count);
+    }
     return STATUS_OK;
 }
 
