@@ -26,6 +26,8 @@ unsigned ddl_column_no(const struct table_def *table, const char *name);
 MUST_CHECK enum status ddl_find_column(struct sql_session *session, struct object_id table,
                                        const char *name, const struct table_def **table_out,
                                        unsigned *no_out);
+/* Is it a CREATE EXTENSION that a read-only transaction answers with a notice? */
+bool ddl_skips_extension(struct sql_session *session, const struct ast_statement *ast);
 
 /* ---- locking ---- */
 /* Locks a table. From mode SHARE on it locks the partitions, too. */

@@ -637,7 +637,8 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     if (is_exempt) {
         txn_set_read_only(session->transaction.txn, false);
     }
-    bool defines = (statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0;
+    bool defines = (statement_kind(ast->kind)->flags & STATEMENT_WRITES) != 0 &&
+                   !ddl_skips_extension(session, ast);
     if (defines) {
         status = session_forbid_read_only(session, ast->tag);
         if (status == STATUS_OK) {

@@ -81,7 +81,7 @@ must "$P" "CREATE VIEW first_field AS SELECT (ROW(1, timeofday())).f1" # a view 
 must "$P" "ALTER SYSTEM RESET wal.mark_sync_interval_ms"
 must "$P" "ALTER SYSTEM SET turn_timeout = 77"
 must "$P" "SELECT pg_database_size('postgres')" >/dev/null
-equal "extensions" plpgsql "$(must "$P" "CREATE EXTENSION pg_stat_statements; SELECT extname FROM pg_extension" 2>/dev/null)"
+equal "extensions" plpgsql "$(must "$P" "DROP EXTENSION IF EXISTS other, plpgsql; CREATE EXTENSION pg_stat_statements; SELECT extname FROM pg_extension" 2>/dev/null)"
 must "$P" "VACUUM ANALYZE"
 equal "a catalog table that waits" 42P01 "$(sqlstate_of "$P" "TABLE rustydb_node_setting")"
 for statement in "${ACCEPTED[@]}"; do

@@ -45,6 +45,27 @@ close_session 1
 say "pg_stat_statements, as release 0.6.0 accepts it"
 must "$R" "TABLE pg_stat_statements; CREATE EXTENSION pg_stat_statements SCHEMA public VERSION '1.9'; CREATE EXTENSION pg_stat_statements;
     DROP EXTENSION pg_stat_statements; TABLE pg_stat_statements" >/dev/null 2>&1
+for port in $(all_ports); do
+    must "$port" "BEGIN READ ONLY; CREATE EXTENSION pg_stat_statements; CREATE EXTENSION IF NOT EXISTS pg_stat_statements; COMMIT" 2>/dev/null
+    PGOPTIONS="-c default_transaction_read_only=on" must "$port" "CREATE EXTENSION pg_stat_statements" 2>/dev/null
+    equal "another extension, read-only" 25006 "$(sqlstate_of "$port" "BEGIN READ ONLY; CREATE EXTENSION pgcrypto")"
+done
+equal "after read-only transactions" plpgsql:pg_catalog "$(extensions_of postgres)"
+must "$R" "CREATE ROLE installer SUPERUSER; CREATE ROLE plain"
+open_session 1 "$R"
+ask 1 "BEGIN; SET LOCAL ROLE installer; CREATE EXTENSION pg_stat_statements" >/dev/null
+psql -Xq -p "$R" -c "CREATE EXTENSION pg_stat_statements" 2>"$WORK/second" &
+second=$!
+one_waits() { [ "$(must "$(port_of "$(primary_name)")" "SELECT count(*) FROM pg_locks WHERE NOT granted")" = 1 ]; }
+wait_for 30 one_waits
+ask 1 COMMIT >/dev/null
+close_session 1
+wait "$second" || fail "the second creator: $(cat "$WORK/second")"
+must "$R" "DROP ROLE installer; DROP EXTENSION IF EXISTS plpgsql, other; SET ROLE plain; DROP EXTENSION IF EXISTS pg_stat_statements" 2>/dev/null
+equal "after skipped drops" "pg_stat_statements:pg_catalog plpgsql:pg_catalog" "$(extensions_of postgres)"
+equal "a drop by another role" 42501 "$(sqlstate_of "$R" "SET ROLE plain; DROP EXTENSION pg_stat_statements")"
+must "$R" "DROP EXTENSION IF EXISTS pg_stat_statements"
+equal "after a drop" plpgsql:pg_catalog "$(extensions_of postgres)"
 
 say "what is not built"
 for statement in "CREATE EXTENSION postgis" "DROP EXTENSION plpgsql" "COMMENT ON EXTENSION plpgsql IS 'other'" \
@@ -56,7 +77,7 @@ done
 
 must "$R" "CREATE EXTENSION pgcrypto"
 for call in "pgp_sym_encrypt('a', 'k')" "pgp_armor_headers('')" "encrypt('a', 'k', 'bf')" "crypt('a', gen_salt('bf', 18))" \
-    "crypt(repeat('a', 512), gen_salt('md5'))" "crypt('a', 'aä')"; do
+    "crypt(repeat('a', 512), gen_salt('md5'))" "crypt('a', 'aä')" "hmac('a', 'k', 'shake128')"; do
     equal "$call" 0A000 "$(sqlstate_of "$R" "SELECT $call")"
 done
 equal "a slow hash is cancelled" 57014 "$(PGOPTIONS="-c statement_timeout=20" sqlstate_of "$R" "SELECT crypt('a', gen_salt('bf', 13))")"

@@ -98,6 +98,12 @@ catalog_extension_of_member(struct sql_context *cx, uint32_t member,
     return STATUS_OK;
 }
 
+uint32_t
+catalog_extension_table(void)
+{
+    return RUSTYDB_EXTENSION_OID;
+}
+
 enum status
 catalog_can_store_extensions(struct sql_context *cx, bool *can_out)
 {

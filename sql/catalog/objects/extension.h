@@ -38,3 +38,5 @@ MUST_CHECK enum status catalog_put_extension(struct sql_context *cx,
                                              struct installed_extension *extension);
 /* With its members. */
 MUST_CHECK enum status catalog_drop_extension(struct sql_context *cx, uint32_t id);
+/* The id of the catalog table, for locking it. */
+uint32_t catalog_extension_table(void);

@@ -44,13 +44,36 @@ refuse_fixed(struct sql_context *cx, const char *what, const char *name)
 }
 
 static enum status
-move_function(struct sql_session *session, uint32_t oid, const char *schema)
+refuse_moving(struct sql_context *cx, const char *name)
+{
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "extension \"%s\" does not support SET SCHEMA", name);
+}
+
+static enum status
+refuse_stray(struct sql_context *cx, const struct installed_extension *installed,
+             const struct user_function *function)
+{
+    const char *name, *schema;
+    TRY(securable_name(cx, (struct object_ref){ACL_SCHEMA, installed->schema, 0}, &schema));
+    TRY(dependents__function_name(cx, function, &name));
+    enum status status = refuse_moving(cx, installed->name);
+    diag_detail(cx->diag, "%s is not in the extension's schema \"%s\"", name, schema);
+    return status;
+}
+
+static enum status
+move_function(struct sql_session *session, const struct installed_extension *installed,
+              uint32_t oid, const char *schema)
 {
     struct sql_context *cx = session_context(session);
     struct user_function *function;
     TRY(ddl_lock_object(session, oid, TABLE_LOCK_EXCLUSIVE));
     TRY(access_require(cx, ACL_FUNCTION, oid, RIGHT_OWNER));
     TRY(user_function_get(cx, oid, &function));
+    if (function->schema != installed->schema) {
+        return refuse_stray(cx, installed, function);
+    }
     TRY(ddl__move_routine(session, &(struct ast_relation){.schema = schema}, function));
     return catalog_put_function(cx, function);
 }
@@ -67,15 +90,14 @@ set_schema(struct sql_session *session, struct installed_extension *installed, c
         return STATUS_OK;
     }
     if (extension == NULL || extension->is_built_in) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "extension \"%s\" does not support SET SCHEMA", installed->name);
+        return refuse_moving(cx, installed->name);
     }
     if (schema == SCHEMA_PG_CATALOG) {
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "moving an extension into pg_catalog is not supported");
     }
     for (unsigned i = 0; i < installed->member_count; i++) {
-        TRY(move_function(session, installed->members[i], name));
+        TRY(move_function(session, installed, installed->members[i], name));
     }
     installed->schema = schema;
     return catalog_put_extension(cx, installed);
@@ -133,6 +155,35 @@ statement_comment_extension(struct sql_session *session, struct run *run, struct
                : refuse_fixed(cx, "another comment on", ast->name);
 }
 
+/* Release 0.6.0 answers each DROP EXTENSION IF EXISTS with a notice. So the statement skips a
+ * built-in extension that the current role cannot drop. */
+static enum status
+is_kept(struct sql_context *cx, const char *name, bool *is_kept_out)
+{
+    const struct extension *extension = extension_by_name(name);
+    struct installed_extension *installed;
+    uint32_t rights = 0;
+    TRY(catalog_extension_by_name(cx, name, &installed));
+    *is_kept_out = installed != NULL && extension != NULL && extension->is_built_in;
+    if (*is_kept_out && extension->fixed_id == 0) {
+        TRY(access_rights(cx, sql_role(cx),
+                          (struct object_ref){ACL_EXTENSION, installed->id, 0}, &rights));
+        *is_kept_out = (rights & RIGHT_OWNER) == 0;
+    }
+    return STATUS_OK;
+}
+
+static void
+add_once(struct securable_list *list, uint32_t id)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        if (list->items[i].ref.id == id) {
+            return;
+        }
+    }
+    list->items[list->count++].ref = (struct object_ref){ACL_EXTENSION, id, 0};
+}
+
 enum status
 statement_drop_extension(struct sql_session *session, struct run *run, struct sql_sink *sink,
                          struct sql_result *result)
@@ -146,6 +197,13 @@ statement_drop_extension(struct sql_session *session, struct run *run, struct sq
     for (unsigned i = 0; i < ast->dropped.count; i++) {
         const char *name = ast->dropped.items[i].name;
         struct installed_extension *installed;
+        bool skips = false;
+        TRY(ast->if_exists ? is_kept(cx, name, &skips) : STATUS_OK);
+        if (skips) {
+            session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
+                           "extension \"%s\" is built in, skipping", name);
+            continue;
+        }
         TRY(lock_if_exists(session, name, &installed));
         if (installed == NULL) {
             TRY(ast->if_exists ? STATUS_OK : refuse_missing(cx, name));
@@ -156,7 +214,7 @@ statement_drop_extension(struct sql_session *session, struct run *run, struct sq
         if (installed->id < CATALOG_OBJECT_ID_END) {
             return refuse_fixed(cx, "dropping", name);
         }
-        list.items[list.count++].ref = (struct object_ref){ACL_EXTENSION, installed->id, 0};
+        add_once(&list, installed->id);
     }
     struct dependents dependents = {.session = session, .cascade = ast->cascade};
     return dependents__drop_together(&dependents, &list, sink);

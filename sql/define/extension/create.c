@@ -128,23 +128,59 @@ install(struct sql_session *session, const struct extension *extension, uint32_t
     return catalog_set_comment(cx, &place, extension->comment);
 }
 
+static bool
+is_only_listed(const struct extension *extension)
+{
+    return extension != NULL && extension->is_built_in && extension->fixed_id == 0;
+}
+
+bool
+ddl_skips_extension(struct sql_session *session, const struct ast_statement *ast)
+{
+    return ast->kind == AST_CREATE_EXTENSION && txn_read_only(session_context(session)->txn) &&
+           is_only_listed(extension_by_name(ast->extension.name));
+}
+
+/* The lock makes a second creator wait and then find the row, instead of failing with 23505. */
+static enum status
+lock_if_missing(struct sql_session *session, const char *name, bool *missing_out)
+{
+    struct sql_context *cx = session_context(session);
+    struct installed_extension *old;
+    bool can_store;
+    *missing_out = false;
+    TRY(catalog_extension_by_name(cx, name, &old));
+    TRY(catalog_can_store_extensions(cx, &can_store));
+    if (old != NULL || !can_store || txn_read_only(cx->txn)) {
+        return STATUS_OK;
+    }
+    TRY(check_privilege(cx, extension_by_name(name), &(uint32_t){0}));
+    TRY(ddl_lock_object(session, catalog_extension_table(), TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
+    TRY(catalog_extension_by_name(cx, name, &old));
+    *missing_out = old == NULL;
+    return STATUS_OK;
+}
+
 /* Release 0.6.0 answers each such statement with a notice, so none of them fails here: not a
- * repeated one, one with another schema or version, or one before finalize. */
+ * repeated one, one with another schema or version, a read-only one, or one before finalize.
+ * The bootstrap role owns the extension, so that its creator can still be dropped. */
 static enum status
 install_built_in(struct sql_session *session, const struct ast_extension *ast,
                  const struct extension *extension, struct sql_sink *sink)
 {
     struct sql_context *cx = session_context(session);
-    struct installed_extension *old;
-    bool can_store;
-    TRY(catalog_extension_by_name(cx, ast->name, &old));
-    TRY(catalog_can_store_extensions(cx, &can_store));
-    if (old != NULL || !can_store) {
+    bool is_missing;
+    TRY(lock_if_missing(session, ast->name, &is_missing));
+    if (!is_missing) {
         session_notice(session, sink, "NOTICE", SQLSTATE_DUPLICATE_OBJECT,
                        "extension \"%s\" is built in, skipping", ast->name);
         return STATUS_OK;
     }
-    TRY(install(session, extension, SCHEMA_PG_CATALOG));
+    const struct acting before = cx->acting;
+    cx->acting.role = BOOTSTRAP_ROLE;
+    enum status status = install(session, extension, SCHEMA_PG_CATALOG);
+    cx->acting = before;
+    TRY(status);
     if ((ast->schema != NULL && strcmp(ast->schema, "pg_catalog") != 0) ||
         (ast->version != NULL && strcmp(ast->version, extension->version) != 0)) {
         session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
@@ -174,7 +210,7 @@ statement_create_extension(struct sql_session *session, struct run *run, struct 
     if (extension == NULL) {
         return refuse_name(cx, ast->name);
     }
-    if (extension->is_built_in && extension->fixed_id == 0) {
+    if (is_only_listed(extension)) {
         return install_built_in(session, ast, extension, sink);
     }
     if (old != NULL) {

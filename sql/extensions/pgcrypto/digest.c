@@ -1,6 +1,7 @@
 /* digest.c: digest() and hmac(), with any digest that OpenSSL knows by name.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/extensions/pgcrypto/pgcrypto.h"
+#include "sql/func/implement.h"
 
 #include <openssl/err.h>
 #include <openssl/evp.h>
@@ -24,6 +25,9 @@ compute(struct func_call *call, struct slice data, const struct slice *key, stru
         EVP_get_digestbyname(arena_strndup(call->arena, name.data, name.size));
     if (method == NULL) {
         return pgcrypto__refuse_name(call, name, "No such hash algorithm");
+    }
+    if (key != NULL && (EVP_MD_get_flags(method) & EVP_MD_FLAG_XOF) != 0) {
+        return func__unsupported(call, "hmac() with a SHAKE digest");
     }
     uint8_t hash[EVP_MAX_MD_SIZE];
     unsigned size = 0;

@@ -68,6 +68,18 @@ CREATE EXTENSION "uuid-ossp" SCHEMA pg_catalog;
 SELECT uuid_nil(), pg_catalog.uuid_nil();
 DROP EXTENSION "uuid-ossp";
 
+-- A member in another schema, a member that a built-in function hides, and a repeated name.
+CREATE EXTENSION pgcrypto;
+CREATE SCHEMA e;
+ALTER FUNCTION crypt SET SCHEMA e;
+ALTER EXTENSION pgcrypto SET SCHEMA e;
+CREATE TABLE t (a uuid DEFAULT public.gen_random_uuid(), b uuid DEFAULT gen_random_uuid());
+\d t
+SELECT oid::regprocedure, pg_function_is_visible(oid) FROM pg_proc WHERE proname = 'gen_random_uuid' ORDER BY oid;
+DROP EXTENSION pgcrypto, pgcrypto CASCADE;
+DROP TABLE t;
+DROP SCHEMA e;
+
 -- Privileges, in a database of their own.
 CREATE DATABASE ext_db;
 \c ext_db
