@@ -153,6 +153,7 @@ effect_encode(struct buf *out, const struct effect *effect)
         buf_bytes(out, effect->bytes);
         break;
     case EFFECT_DISCARD:
+    case EFFECT_MESSAGE:
         buf_bytes(out, effect->bytes);
         break;
     case EFFECT_DROP:
@@ -253,6 +254,7 @@ read_effect_body(struct reader *reader, struct effect *effect)
         effect->bytes = read_bytes(reader);
         break;
     case EFFECT_DISCARD:
+    case EFFECT_MESSAGE:
         effect->bytes = read_bytes(reader);
         break;
     case EFFECT_DROP:
@@ -269,7 +271,7 @@ effect_decode(struct reader *reader, struct effect *effect_out, struct diag *dia
         return STATUS_NOT_FOUND;
     }
     uint8_t kind = read_u8(reader);
-    if (reader->failed || kind < EFFECT_INSERT || kind > EFFECT_DISCARD) {
+    if (reader->failed || kind < EFFECT_INSERT || kind > EFFECT_MESSAGE) {
         return corrupt(diag, "unknown effect");
     }
     effect_out->kind = (enum effect_kind)kind;

@@ -56,6 +56,7 @@ enum effect_kind {
                                 the value any more */
     EFFECT_INSERT_ROWS = 11, /* object, row = the first, number of rows, their tuples */
     EFFECT_DISCARD = 12,     /* object, bytes: the values of some columns leave the state */
+    EFFECT_MESSAGE = 13, /* object 0, bytes: for the sessions of all nodes; no state changes */
 };
 
 enum generation_reason {

@@ -99,6 +99,8 @@ struct sql_session_options {
     void (*submitting)(void *arg);
     /* Any thread: pg_terminate_backend() of this session. NULL: it is refused. */
     void (*terminate)(void *arg);
+    /* Any thread: sql_has_notifications() has become true. NULL: the session receives none. */
+    void (*notified)(void *arg);
     /* Session's thread: runs a query for one number in the session that a router keeps for this
      * one on the primary; `may_connect`: or in a new one. False: there is no such session, or
      * it failed. NULL is fine. */

@@ -53,6 +53,7 @@ MUST_CHECK enum status store_apply(struct store *store, uint64_t index, uint64_t
  * them will need. Returns how many entries that covered, at least one. Changes nothing. */
 unsigned store_prefetch(struct store *store, const struct slice *entries, unsigned count);
 uint64_t store_applied_index(struct store *store);
+uint64_t store_visible_csn(struct store *store); /* a snapshot taken now would have it */
 uint64_t store_applied_term(struct store *store);
 int64_t
 store_applied_commit_time_us(struct store *store); /* of the newest applied transaction */
@@ -73,6 +74,13 @@ bool store_has_many_locks(struct store *store);
 /* ---- in doubt ---- */
 enum txn_outcome { OUTCOME_UNKNOWN, OUTCOME_IN_PROGRESS, OUTCOME_COMMITTED, OUTCOME_ABORTED };
 enum txn_outcome store_txn_outcome(struct store *store, struct gtid gtid);
+
+/* ---- messages of transactions: txn_add_message() ---- */
+/* Apply thread: the entry at `csn` is visible, and no session has heard of its commits yet.
+ * `messages` are its messages in their order, each as by buf_bytes(). */
+typedef void (*store_receive_fn)(void *arg, struct csn csn, struct slice messages);
+/* Only while no entry is applied. NULL: messages are dropped. */
+void store_set_receiver(struct store *store, store_receive_fn receive, void *arg);
 
 /* ---- sequences: a value reaches a client only after its range's entry is committed ---- */
 /* Proposes an entry and returns when it is applied here; set by node. Without a waiter it

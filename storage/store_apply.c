@@ -44,6 +44,7 @@ store__apply_deinit(struct store *store)
     foreign_free(&a->entry);
     buf_deinit(&a->old);
     buf_deinit(&a->part);
+    buf_deinit(&a->messages);
     free(a->mine);
     free(a->gtids);
     free(a->rolled_back);
@@ -99,6 +100,7 @@ prepare_txns(struct store *store, struct slice payload, struct diag *diag)
         if (txn != NULL) {
             GROW(a->mine, a->mine_count, a->mine_capacity);
             a->mine[a->mine_count++] = txn;
+            store__take_messages(a, txn_changes(txn).messages);
         } else {
             TRY(store__apply_record(store, &record, diag));
         }
@@ -157,6 +159,7 @@ reset(struct apply_scratch *a)
 {
     a->entry.xid.v = 0;
     a->entry.delta_count = a->mine_count = a->gtid_count = 0;
+    buf_clear(&a->messages);
     a->commit_time_us = 0;
     a->cluster_version = 0;
     a->sequence_marks = slice_make(NULL, 0);
@@ -352,6 +355,12 @@ static void
 tell_sessions(struct store *store, uint64_t index)
 {
     struct apply_scratch *a = store->apply;
+    if (UNLIKELY(a->messages.size > 0)) {
+        if (store->receive != NULL) {
+            store->receive(store->receive_arg, (struct csn){index}, buf_slice(&a->messages));
+        }
+        buf_deinit(&a->messages);
+    }
     for (size_t i = 0; i < a->mine_count; i++) {
         txn_tell_committed(a->mine[i], (struct csn){index});
     }

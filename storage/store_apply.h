@@ -16,6 +16,7 @@ struct foreign {
     struct txn_delta *deltas;
     size_t delta_count, delta_capacity;
     struct ddl_list ddl;
+    struct buf messages; /* of the transaction in hand */
 };
 
 /* A large transaction that has not committed: its parts are applied as they arrive (walk H). */
@@ -42,6 +43,7 @@ struct apply_scratch {
     size_t gtid_count, gtid_capacity;
     uint64_t *rolled_back; /* sorted; of the record in hand */
     size_t rolled_back_count, rolled_back_capacity;
+    struct buf messages; /* of all its records */
     int64_t commit_time_us;
     uint32_t cluster_version; /* 0: it stays */
     struct slice sequence_marks;
@@ -67,6 +69,14 @@ store__is_own(const struct store *store, struct gtid gtid)
 {
     return gtid.origin == store->options.origin &&
            gtid.incarnation == store->options.incarnation;
+}
+
+static inline void
+store__take_messages(struct apply_scratch *a, struct slice messages)
+{
+    if (UNLIKELY(messages.size > 0)) {
+        buf_append(&a->messages, messages.data, messages.size);
+    }
 }
 
 /* ---- store_effects.c ---- */

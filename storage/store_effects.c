@@ -216,6 +216,9 @@ apply_effect(struct store *store, const struct effect *effect, int64_t *patience
                      : sequence_apply_set(store, a->into->xid, effect, diag);
         gate_leave(store->pages);
         return diverged(status, effect, diag);
+    case EFFECT_MESSAGE:
+        buf_bytes(&a->into->messages, effect->bytes);
+        break;
     case EFFECT_SAVEPOINT:
         break;
     }
@@ -348,7 +351,10 @@ store__apply_record(struct store *store, const struct txn_record *record, struct
         a->into->xid = xids_assign(&store->xids);
     }
     TRY(apply_parts(store, record, early == NULL ? 0 : early->part_count, diag));
-    return store__apply_effects(store, record->effects, diag);
+    TRY(store__apply_effects(store, record->effects, diag));
+    store__take_messages(a, buf_slice(&a->into->messages));
+    buf_deinit(&a->into->messages);
+    return STATUS_OK;
 }
 
 /* ---- undoing it ---- */
@@ -383,6 +389,7 @@ foreign_undo(struct store *store, struct foreign *foreign)
     }
     foreign->xid.v = 0;
     foreign->delta_count = 0;
+    buf_deinit(&foreign->messages);
 }
 
 void
@@ -390,4 +397,5 @@ foreign_free(struct foreign *foreign)
 {
     free(foreign->ddl.items);
     free(foreign->deltas);
+    buf_deinit(&foreign->messages);
 }

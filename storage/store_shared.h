@@ -90,6 +90,8 @@ struct store {
 
     store_propose_fn propose;
     void *propose_arg;
+    store_receive_fn receive;
+    void *receive_arg;
     struct apply_scratch *apply;     /* store_apply.c: buffers kept between entries */
     _Atomic(uint64_t) room_bytes;    /* see store_room.h; 0: no limit was set */
     _Atomic(bool) checkpoint_failed; /* the last one that was not cancelled */

@@ -69,11 +69,24 @@ store_has_many_locks(struct store *store)
     return atomic_load(&store->row_locks.held_count) > ROW_LOCKS_FEW;
 }
 
+uint64_t
+store_visible_csn(struct store *store)
+{
+    return atomic_load(&store->visible_csn);
+}
+
 void
 store_set_propose(struct store *store, store_propose_fn propose, void *arg)
 {
     store->propose = propose;
     store->propose_arg = arg;
+}
+
+void
+store_set_receiver(struct store *store, store_receive_fn receive, void *arg)
+{
+    store->receive = receive;
+    store->receive_arg = arg;
 }
 
 /* ---- in doubt: walks C and D ---- */

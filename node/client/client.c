@@ -178,6 +178,9 @@ after_run(struct client *client)
         end_shut_down(client); /* in one write: after ReadyForQuery a client reads no more */
         return;
     }
+    if (client_awaits_notifications(client) && unsent_bytes(client) <= CLIENT_OUT_BYTES_MAX) {
+        client_pass_notifications(client);
+    }
     if (!client_is(client, CLIENT_WAITING)) {
         send_out(client); /* else one write for all, with what is awaited */
     }
@@ -194,6 +197,7 @@ after_run(struct client *client)
         stream_ping(client->stream);
     }
     client_limit(client);
+    client->has_more = client->has_more || client_awaits_notifications(client);
     client->reads_late = client->has_more && unsent_bytes(client) > CLIENT_OUT_BYTES_MAX;
     if (client->answered || (client->has_more && !client->reads_late)) {
         lane_make_ready(client->lane, client);
@@ -516,6 +520,7 @@ client_accept_logged_in(struct frontend *frontend, struct stream *stream, uint32
     loop_call_init(&client->answered_call, client_answered, client);
     loop_call_init(&client->flush_call, client_flush, client);
     loop_call_init(&client->terminate_call, client_end_asked, client);
+    loop_call_init(&client->notified_call, client_heed_notifications, client);
     loop_call_init(&client->free_call, client_free, client);
     clients_add(&frontend->clients, client);
     loop_post(client->lane->loop, &client->start_call);

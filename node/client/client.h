@@ -19,6 +19,7 @@
 #include "node/client/wire.h"
 #include "node/services/services.h"
 #include "sql/monitor.h"
+#include "sql/sql_notify.h"
 #include "sql/sql_text.h"
 
 #define CLIENT_OUT_BYTES_MAX ((size_t)1 << 20)
@@ -44,7 +45,7 @@ struct client {
     struct address machine;  /* of the other end; fixed */
     enum client_place place; /* guarded by the mutex of struct clients */
     struct loop_call start_call, finished_call, answered_call, flush_call, terminate_call,
-        free_call;
+        notified_call, free_call;
 
     /* A message that there was no memory for: the rest of it is dropped as it comes. */
     struct {
@@ -107,6 +108,7 @@ struct client {
     size_t customs_told;             /* how many of the custom settings the router knows */
     bool keeps_told;                 /* to it: sql_session_keeps() */
     struct sql_series series_there;  /* what the other session of this client has */
+    uint64_t channels_there;         /* the sql_channels_version() that it agrees with */
     struct sql_series query_series;  /* before the latest Query that ran here */
     int64_t rest_start_us;           /* of the text whose rest the next Query is; 0: none */
     _Atomic(uint64_t) router_id;     /* whose; any thread reads it */
@@ -152,6 +154,8 @@ client_is(const struct client *client, uint32_t states)
     return (FROM(client->state) & states) != 0;
 }
 
+/* Nothing of the session is under way, here or on the primary. */
+bool client_is_at_rest(const struct client *client);
 /* Runner: processes one step; false when nothing can go on now. What it awaits is known. */
 bool client_step(struct client *client);
 bool client_step_startup(struct client *client);
@@ -191,6 +195,17 @@ void client_say_ready(struct client *client, enum sql_txn_status txn_status);
 void client_report_settings(struct client *client);
 /* The same before a ReadyForQuery that the router passes on. */
 void client_report_parameters(struct client *client, const struct parameters *of_primary);
+
+/* ---- notifications.c ---- */
+/* Runner: if `out` ends with ReadyForQuery outside a block, notifications go before that. */
+void client_notify_before_ready(struct client *client);
+/* Lane, client not busy: is it at rest, and has notifications to come? */
+bool client_awaits_notifications(const struct client *client);
+/* Lane, if so: adds some of them to `out`, or a FATAL error if it has missed one. */
+void client_pass_notifications(struct client *client);
+/* sql_session_options.notified, which posts client_heed_notifications() to the lane. */
+void client_notified(void *arg);
+void client_heed_notifications(void *arg);
 
 /* ---- client_tls.c ---- */
 /* Runner: an SSLRequest has come, and the node has TLS. */

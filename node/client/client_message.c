@@ -735,9 +735,8 @@ client_step_refused(struct client *client)
     }
 }
 
-/* Nothing of the session is under way: a hold may keep it here. */
-static bool
-is_at_rest(const struct client *client)
+bool
+client_is_at_rest(const struct client *client)
 {
     return client->state == CLIENT_IDLE && client->at_unit_end &&
            sql_txn_status(client->session) == SQL_TXN_IDLE && !relay_in_block(client);
@@ -805,7 +804,7 @@ client_step(struct client *client)
     if (client->relay != NULL) {
         relay_note_activity(client);
     }
-    if (is_at_rest(client)) {
+    if (client_is_at_rest(client)) { /* a hold may keep it here */
         hold_leave(client);
     }
     return go_on && !client_is(client, CLIENT_WAITING);

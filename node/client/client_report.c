@@ -46,4 +46,5 @@ client_say_ready(struct client *client, enum sql_txn_status txn_status)
 {
     client_report_settings(client);
     wire_ready(&client->out, txn_status);
+    client_notify_before_ready(client);
 }

@@ -310,6 +310,8 @@ open_session(struct client *client, const struct startup *startup, struct diag *
                                           .committed = client_committed,
                                           .submitting = client_submitting,
                                           .terminate = client_terminate,
+                                          .notified =
+                                              startup->router_id != 0 ? NULL : client_notified,
                                           .ask_primary = relay_ask_primary,
                                           .arg = client,
                                           .session_no = client->pid,

@@ -300,6 +300,7 @@ relay_delete(struct relay *relay)
     buf_deinit(&relay->copy_query);
     buf_deinit(&relay->prepared);
     buf_deinit(&relay->literals);
+    buf_deinit(&relay->channels);
     buf_deinit(&relay->signatures);
     relay__forget_session(relay);
     buf_deinit(&relay->in);

@@ -3,6 +3,7 @@
  *
  *   'R'  the place in the series of setseed() (16 bytes), which comes back as rustydb.random
  *   'S'  the statement_timestamp() of the next Query, which is the rest of a text (8 bytes)
+ *   'L'  the channels of LISTEN (sql_describe_channels()), which come back as rustydb.channels
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 #include "node/router/relay_internal.h"
@@ -10,6 +11,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+
+#define CHANNELS_PENDING "?" /* as rustydb.channels: the commit of the block will change them */
+#define OWN_NOTIFICATIONS_WAIT_NS (INT64_C(1000) * 1000 * 1000)
 
 /* True: the other session lacks client->series_there, and the caller must tell it. */
 static bool
@@ -54,11 +58,49 @@ relay__write_rest_start(struct relay *relay, struct buf *out)
     return true;
 }
 
+/* True: the other session lacks the channels, and the caller must tell it. */
+static bool
+note_channels(struct client *client)
+{
+    uint64_t version = sql_channels_version(client->session);
+    bool differs = version != client->channels_there;
+    client->channels_there = version;
+    return differs;
+}
+
+bool
+relay__write_channels(struct relay *relay, struct buf *out)
+{
+    if (!note_channels(relay->client)) {
+        return false;
+    }
+    struct buf record = BUF_EMPTY;
+    buf_u8(&record, 'L');
+    sql_describe_channels(relay->client->session, &record);
+    relay__write_record(out, buf_slice(&record));
+    buf_deinit(&record);
+    return true;
+}
+
+static void
+adopt_channels(struct client *client, const char *text)
+{
+    sql_adopt_channels(client->session, text);
+    client->channels_there = sql_channels_version(client->session);
+}
+
 bool
 relay__take_carried(struct client *client, struct slice record)
 {
     struct reader reader = reader_make(record);
     char kind = (char)read_u8(&reader);
+    if (kind == 'L') {
+        const char *text = read_cstring(&reader);
+        if (reader_done(&reader)) {
+            adopt_channels(client, text);
+        }
+        return reader_done(&reader);
+    }
     uint64_t first = read_be64(&reader), second = kind == 'R' ? read_be64(&reader) : 0;
     if ((kind != 'R' && kind != 'S') || !reader_done(&reader)) {
         return false;
@@ -90,4 +132,52 @@ relay__adopt_series(struct client *client, const char *value)
     client->series_there.words[0] = strtoull(value, &second, 16);
     client->series_there.words[1] = strtoull(second, NULL, 16);
     sql_set_series(client->session, client->series_there);
+}
+
+void
+relay__tell_channels(struct client *client)
+{
+    if (note_channels(client)) {
+        struct buf text = BUF_EMPTY;
+        sql_describe_channels(client->session, &text);
+        wire_parameter(&client->out, "rustydb.channels", (const char *)text.data);
+        buf_deinit(&text);
+    }
+    if (sql_changes_channels(client->session)) {
+        wire_parameter(&client->out, "rustydb.channels", CHANNELS_PENDING);
+    }
+}
+
+void
+relay__hear_channels(struct relay *relay, const char *value)
+{
+    if (strcmp(value, CHANNELS_PENDING) == 0) {
+        relay->changes_channels = true;
+    } else {
+        buf_clear(&relay->channels);
+        wire_cstring(&relay->channels, value);
+    }
+}
+
+void
+relay__adopt_channels(struct relay *relay)
+{
+    if (relay->channels.size > 0) {
+        adopt_channels(relay->client, (const char *)relay->channels.data);
+        buf_deinit(&relay->channels);
+    }
+}
+
+void
+relay__notify_before_ready(struct client *client)
+{
+    if (!sql_listens(client->session)) {
+        return;
+    }
+    struct log_waits *waits = client->services->log_waits;
+    struct diag ignored = {0}; /* they come later, then */
+    int64_t now_ns = clock_monotonic_ns(client->services->env.clock);
+    STATUS_IGNORED(log_waits_await(waits, log_waits_seen_index(waits), &client->waiter,
+                                   now_ns + OWN_NOTIFICATIONS_WAIT_NS, &ignored));
+    client_notify_before_ready(client);
 }

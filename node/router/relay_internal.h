@@ -61,6 +61,8 @@ struct relay {
     bool lacks_role;           /* the session here could not take the role that is set there */
     bool keeps;                /* it has what lives only there: everything goes there */
     bool lost_kept;            /* that is gone: the client's session ends, too */
+    bool changes_channels;     /* the commit of the block there will */
+    struct buf channels;       /* the value of rustydb.channels, until it is adopted */
     struct buf literals;       /* the values of rustydb.literals in the answers to the unit */
     struct buf prepared;       /* the values of rustydb.prepared in the answers to the unit */
     struct buf copy_query;     /* the text of that unit, if it is a Query */
@@ -316,6 +318,14 @@ bool relay__write_series(struct relay *relay, struct buf *out);
 bool relay__write_rest_start(struct relay *relay, struct buf *out);
 /* On the primary. False: the record is of another kind. */
 bool relay__take_carried(struct client *client, struct slice record);
+/* The channels of LISTEN: to the primary (false: it has them), and back. What the router has
+ * heard is adopted at the end of the unit, after the statements that it runs here again. */
+bool relay__write_channels(struct relay *relay, struct buf *out);
+void relay__tell_channels(struct client *client);
+void relay__hear_channels(struct relay *relay, const char *value);
+void relay__adopt_channels(struct relay *relay);
+/* A listener gets its own notifications before ReadyForQuery, if this node has them soon. */
+void relay__notify_before_ready(struct client *client);
 void relay__tell_series(struct client *client); /* on the primary, before ReadyForQuery */
 void relay__adopt_series(struct client *client, const char *value);
 

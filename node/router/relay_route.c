@@ -652,6 +652,7 @@ relay_tell_position(struct client *client)
     if (client->router_repeats) {
         relay__tell_literals(client);
         relay__tell_series(client);
+        relay__tell_channels(client);
     }
     bool keeps = sql_session_keeps(client->session);
     if (keeps != client->keeps_told) {

@@ -209,6 +209,8 @@ relay__untell(struct relay *relay)
     relay->roles[0] = '\0';
     relay->customs_told = 0;
     relay->client->series_there = (struct sql_series){0};
+    relay->client->channels_there = 0;
+    relay->changes_channels = false;
     parameters_deinit(&relay->parameters);
     forget_notes(&relay->bound_texts);
     if (relay->executed != NULL && relay->executed->ran_there) {

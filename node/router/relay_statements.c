@@ -491,6 +491,9 @@ relay__send_unit(struct relay *relay, struct slice unit)
     if (relay__write_series(relay, &sending.bytes)) {
         count_message(&sending, true);
     }
+    if (relay__write_channels(relay, &sending.bytes)) {
+        count_message(&sending, true);
+    }
     add_placeholders(&sending, unit);
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
         char type = walk.message.type;

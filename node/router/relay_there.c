@@ -203,6 +203,8 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         snprintf(relay->roles, sizeof(relay->roles), "%s", value);
     } else if (message_is(message, "rustydb.random")) {
         relay__adopt_series(relay->client, value);
+    } else if (message_is(message, "rustydb.channels")) {
+        relay__hear_channels(relay, value);
     } else if (message_is(message, "rustydb.keeps")) {
         relay->keeps = relay->lacks_role || strcmp(value, "on") == 0;
     } else if (message_is(message, "rustydb.configured")) {
@@ -353,7 +355,7 @@ pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
         status = relay_receive(relay, RELAY_WAIT_ANSWER, &message, diag);
         if (status == STATUS_OK) {
             take_answer(relay, &message, attempt);
-            if (relay->client->out.size > PUSH_BYTES) {
+            if (relay->client->out.size > PUSH_BYTES && !attempt->ended) {
                 attempt->pushed = true;
                 status = client_push(relay->client);
             }
@@ -435,6 +437,11 @@ note_unit(struct client *client, const struct attempt *attempt)
         relay__adopt_roles(client->relay);
     }
     relay__adopt_literals(client->relay);
+    relay__adopt_channels(client->relay);
+    if (client->relay->txn_status == SQL_TXN_IDLE) {
+        client->relay->changes_channels = false;
+        relay__notify_before_ready(client);
+    }
 }
 
 /* The client relies on the answers that it gets, although the session there is gone. */
@@ -524,6 +531,8 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     bool in_doubt = !refused && may_commit(attempt, said) &&
                     (attempt->goes_on || attempt->block != SQL_TXN_IDLE ||
                      !unit_only_reads(client, attempt->unit));
+    relay->lost_kept |= in_doubt && relay->changes_channels;
+    relay__adopt_channels(relay);
     relay_hang_up(relay);
     bool one_commit = relay__has_one_commit(attempt->unit, attempt->block, said);
     /* The client must see which part was committed. */
@@ -577,7 +586,8 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
     UNUSED(diag_fail(&end, STATUS_IO, SQLSTATE_ADMIN_SHUTDOWN,
                      "terminating connection because the primary has changed"));
     diag_detail(&end,
-                "The session's held cursors, temporary tables and advisory locks are gone.");
+                "The session's held cursors, temporary tables and advisory locks are gone, "
+                "and so is a LISTEN of its last transaction.");
     client_fail(client, "FATAL", &end);
     return UNIT_TOLD;
 }

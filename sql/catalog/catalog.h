@@ -295,3 +295,7 @@ const struct type *catalog_known_type(struct catalogs *catalogs, uint32_t databa
 /* The error is about this table: its schema and name for the client. */
 void catalog_name_table(struct diag *diag, const struct table_def *table);
 uint64_t catalog_version(struct sql_context *cx);
+
+/* 0A000 for `what` until the cluster version has reached `release`. */
+MUST_CHECK enum status catalog_require_release(struct sql_context *cx, uint32_t release,
+                                               const char *what);

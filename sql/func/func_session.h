@@ -90,6 +90,10 @@ struct func_session_hooks {
     /* *done_out: the lock was taken, or released. */
     enum status (*advisory)(struct sql_context *cx, const struct advisory_request *request,
                             bool *done_out);
+    enum status (*notify)(struct sql_context *cx, struct slice channel, struct slice payload);
+    /* pg_listening_channels(): the one after `channel`, or the first for NULL; NULL: none. */
+    const char *(*next_channel)(struct sql_context *cx, const char *channel);
+    double (*queue_usage)(struct sql_context *cx); /* pg_notification_queue_usage() */
     /* Runs the body of a user's function for one row of arguments. */
     enum status (*call_function)(struct func_call *call, uint32_t oid, const struct value *args,
                                  struct value *result_out);

@@ -814,6 +814,10 @@ struct ast_set_constraints {
     struct ast_relation_list names; /* empty: ALL */
     bool deferred;
 };
+struct ast_notify {
+    const char *channel; /* NULL for UNLISTEN * */
+    const char *payload; /* NULL: none */
+};
 struct ast_show {
     const char *name; /* "all" for SHOW ALL */
 };
@@ -978,6 +982,7 @@ struct ast_statement {
         struct ast_close close;
         struct ast_deallocate deallocate;
         struct ast_discard discard;
+        struct ast_notify notify;
         struct ast_lock lock;
         struct ast_snapshot snapshot;
         const struct diag *unsupported; /* copy it: *diag = *statement->unsupported */

@@ -404,6 +404,15 @@ read_prepared_statement(struct reader *reader, const PgQuery__Node *node,
     }
 }
 
+static enum status
+read_channel(struct reader *reader, enum ast_statement_kind kind, const char *channel,
+             struct ast_statement *statement)
+{
+    statement->kind = kind;
+    statement->notify.channel = parse__text(reader, channel);
+    return STATUS_OK;
+}
+
 enum status
 parse__session(struct reader *reader, const PgQuery__Node *node,
                struct ast_statement *statement)
@@ -450,9 +459,14 @@ parse__session(struct reader *reader, const PgQuery__Node *node,
     case PG_QUERY__NODE__NODE_CHECK_POINT_STMT:
         statement->kind = AST_CHECKPOINT;
         return STATUS_OK;
+    case PG_QUERY__NODE__NODE_LISTEN_STMT:
+        return read_channel(reader, AST_LISTEN, node->listen_stmt->conditionname, statement);
     case PG_QUERY__NODE__NODE_UNLISTEN_STMT:
-        statement->kind = AST_UNLISTEN;
-        return STATUS_OK;
+        return read_channel(reader, AST_UNLISTEN, node->unlisten_stmt->conditionname,
+                            statement);
+    case PG_QUERY__NODE__NODE_NOTIFY_STMT:
+        statement->notify.payload = parse__text(reader, node->notify_stmt->payload);
+        return read_channel(reader, AST_NOTIFY, node->notify_stmt->conditionname, statement);
     case PG_QUERY__NODE__NODE_DISCARD_STMT:
         statement->kind = AST_DISCARD;
         read_discard(node->discard_stmt->target, statement);

@@ -64,6 +64,8 @@ sql_engine_open(const struct sql_options *options, struct sql_engine **engine_ou
     list_init(&engine->sessions);
     list_init(&engine->left);
     advisory_locks_init(&engine->advisory);
+    channels_init(&engine->channels, (struct csn){store_visible_csn(options->store)});
+    store_set_receiver(options->store, channels_publish, &engine->channels);
     *engine_out = engine;
     return STATUS_OK;
 }
@@ -83,6 +85,8 @@ sql_engine_close(struct sql_engine *engine)
     zones_close(engine->zones);
     accounting_delete(engine->accounting);
     advisory_locks_deinit(&engine->advisory);
+    store_set_receiver(engine->options.store, NULL, NULL);
+    channels_deinit(&engine->channels);
     mutex_deinit(&engine->sessions_mu);
     free(engine);
 }

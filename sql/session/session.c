@@ -166,6 +166,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     list_init(&session->cache.texts);
     list_init(&session->routines.cached);
     advisory_owner_init(&session->advisory, session->waiter, session->session_no);
+    notify_init(session, options->notified);
     names_init(&session->cache.names);
     names_init(&session->portals);
     rng_seed(&session->rng, engine->options.env->seed ^ hash_word(options->session_no + 1) ^
@@ -215,6 +216,7 @@ sql_session_close(struct sql_session *session)
     session__abort(session, BLOCK_NONE);
     portal__close_held(session);
     advisory_release_session(session);
+    notify_deinit(session);
     portal__free_spare(session);
     prepared__close_all(session);
     sql_prepared_close(session, "");
@@ -701,6 +703,9 @@ session__hooks(void)
         .list_temp_files = monitored_temp_files,
         .sleep = hook_sleep,
         .advisory = advisory_run,
+        .notify = notify_send,
+        .next_channel = notify_next_channel,
+        .queue_usage = notify_queue_usage,
         .end = hook_end,
         .cursor_row = cursor_row_of,
     };

@@ -15,6 +15,7 @@
 #include "sql/session/advisory.h"
 #include "sql/session/monitor/accounted.h"
 #include "sql/session/monitor/activity.h"
+#include "sql/session/notify/notify.h"
 #include "sql/session/run.h"
 #include "sql/session/transaction.h"
 #include "sql/settings/settings.h"
@@ -33,6 +34,7 @@ struct sql_engine {
     struct zones *zones;
     struct accounting *accounting;
     struct advisory_locks advisory;
+    struct channels channels;
     struct mutex sessions_mu; /* rank SESSIONS; below it: sessions */
     struct list sessions;
     uint64_t retired_counters[SQL_COUNTERS]; /* of sessions that have ended */
@@ -203,6 +205,7 @@ struct sql_session {
     struct buf on_commit; /* define/table/temporary.c */
 
     struct advisory_owner advisory;
+    struct session_notify notify;
     struct sql_sink *sink; /* of the statement that runs, for warnings of functions; or NULL */
     struct foreign_keys foreign_keys;
     struct access_cache access_cache;

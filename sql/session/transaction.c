@@ -274,6 +274,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     foreign_keys_forget(&session->foreign_keys);
     literals_end_transaction(session);
     advisory_release_since(session, 0);
+    notify_undo_since(session, 0);
     arena_reset(&session->transaction.arena);
     forget_catalog_ahead(session);
     if (session->cx.catalog != NULL && catalog_is_private(session->cx.catalog)) {
@@ -462,7 +463,8 @@ session__commit_telling(struct sql_session *session, const char *tag,
     portal__close_all(session);
     bool is_checked = held && run_deferred(session, diag) == STATUS_OK;
     portal__close_all(session); /* those that deferred triggers have opened */
-    if (!is_checked || ddl_run_on_commit(session, diag) != STATUS_OK) {
+    if (!is_checked || ddl_run_on_commit(session, diag) != STATUS_OK ||
+        notify_before_commit(session, diag) != STATUS_OK) {
         STATUS_IGNORED(session__confirm_snapshot(session, NULL, diag->status, diag));
         session__abort(session, BLOCK_NONE);
         return SQL_FAILED;
@@ -479,6 +481,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
             atomic_store(&session->temporary.used, false);
         }
         portal__settle_held(session, true);
+        notify_committed(session, (struct csn){0});
         settings_commit(&session->settings);
         audited_transaction_end(session, "committed");
         count_transaction(session, true);
@@ -561,7 +564,9 @@ finish_known(struct sql_session *session, struct pending_commit *commit,
              struct sql_result *result)
 {
     struct csn csn;
-    if (commit_fate(commit, &csn) != COMMIT_COMMITTED) {
+    if (commit_fate(commit, &csn) == COMMIT_COMMITTED) {
+        notify_committed(session, csn);
+    } else {
         result->state = SQL_FAILED;
         diag_fail(&result->diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
                   "could not commit: the primary changed before the transaction was agreed");
@@ -644,97 +649,6 @@ session_forbid_block(struct sql_session *session, const char *what, struct diag 
                          "%s cannot be executed within a pipeline", what);
     }
     return STATUS_OK;
-}
-
-static enum status
-refuse_mode(struct diag *diag, const char *message)
-{
-    return diag_fail(diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION, "%s", message);
-}
-
-void
-session__set_repeatable_read(struct sql_session *session, bool repeatable_read)
-{
-    txn_set_isolation(session->transaction.txn,
-                      repeatable_read ? ISOLATION_REPEATABLE_READ : ISOLATION_READ_COMMITTED);
-    session->transaction.repeatable_read = repeatable_read;
-}
-
-static enum status
-set_isolation(struct sql_session *session, enum ast_isolation isolation, struct diag *diag)
-{
-    if (isolation == AST_ISOLATION_SERIALIZABLE) {
-        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "isolation level SERIALIZABLE is not supported");
-    }
-    bool repeatable_read = isolation == AST_ISOLATION_REPEATABLE_READ;
-    if (isolation == AST_ISOLATION_DEFAULT) {
-        return STATUS_OK;
-    }
-    session->transaction.says_uncommitted = isolation == AST_ISOLATION_READ_UNCOMMITTED;
-    if (repeatable_read == session->transaction.repeatable_read) {
-        return STATUS_OK;
-    }
-    if (session->transaction.snapshot_taken) {
-        return refuse_mode(diag,
-                           "SET TRANSACTION ISOLATION LEVEL must be called before any query");
-    }
-    if (session->transaction.savepoints != NULL) {
-        return refuse_mode(
-            diag, "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
-    }
-    session__set_repeatable_read(session, repeatable_read);
-    return STATUS_OK;
-}
-
-/* A READ ONLY block of a replica runs there, and no other does: it stays READ ONLY. */
-static enum status
-check_read_write(struct sql_session *session, struct diag *diag)
-{
-    if (!txn_read_only(session->transaction.txn)) {
-        return STATUS_OK;
-    }
-    if (session->transaction.savepoints != NULL) {
-        return refuse_mode(
-            diag, "cannot set transaction read-write mode inside a read-only transaction");
-    }
-    if (session->transaction.snapshot_taken) {
-        return refuse_mode(diag, "transaction read-write mode must be set before any query");
-    }
-    if (!session__in_recovery(&session->cx)) {
-        return STATUS_OK;
-    }
-    diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "cannot set transaction read-write mode during recovery");
-    diag_hint(diag, "A transaction that begins with BEGIN READ WRITE runs on the primary.");
-    return STATUS_UNSUPPORTED;
-}
-
-enum status
-session__set_modes(struct sql_session *session, const struct ast_transaction_modes *modes,
-                   struct diag *diag)
-{
-    TRY(set_isolation(session, modes->isolation, diag));
-    if (modes->read_only == AST_CHOICE_NO) {
-        TRY(check_read_write(session, diag));
-    }
-    if (modes->read_only != AST_CHOICE_DEFAULT) {
-        txn_set_read_only(session->transaction.txn, modes->read_only == AST_CHOICE_YES);
-    }
-    if (modes->deferrable != AST_CHOICE_DEFAULT && session->transaction.savepoints != NULL) {
-        return refuse_mode(diag, "SET TRANSACTION [NOT] DEFERRABLE cannot be called within a "
-                                 "subtransaction");
-    }
-    if (modes->deferrable != AST_CHOICE_DEFAULT && session->transaction.snapshot_taken) {
-        return refuse_mode(diag,
-                           "SET TRANSACTION [NOT] DEFERRABLE must be called before any query");
-    }
-    /* As in PostgreSQL, the mode changes nothing below SERIALIZABLE. */
-    return modes->deferrable == AST_CHOICE_DEFAULT
-               ? STATUS_OK
-               : settings_set(&session->settings, "transaction_deferrable",
-                              modes->deferrable == AST_CHOICE_YES ? "on" : "off", true, true,
-                              diag);
 }
 
 static void
@@ -903,6 +817,7 @@ session__rollback_to(struct sql_session *session, struct savepoint *savepoint,
     portal__close_since(session, savepoint->number);
     txn_rollback_to(session->transaction.txn, savepoint->number);
     advisory_release_since(session, savepoint->number);
+    notify_undo_since(session, savepoint->number);
     large_objects__close_since(session, savepoint->number);
     foreign_keys_rollback_to(&session->foreign_keys, savepoint->keys_mark, savepoint->number);
     settings_rollback(&session->settings, savepoint->settings_mark);

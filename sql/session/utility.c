@@ -449,6 +449,7 @@ statement_discard(struct sql_session *session, struct run *run, struct sql_sink 
         prepared__close_all(session);
         portal_close_others(session, run);
         advisory_release_session(session);
+        TRY(notify_unlisten(session, NULL));
         session->sequence_count = 0;
         session->last_sequence = 0;
         return ddl_discard_temporary(session);
@@ -462,19 +463,6 @@ statement_discard(struct sql_session *session, struct run *run, struct sql_sink 
     case AST_DISCARD_TEMP:
         return ddl_discard_temporary(session);
     }
-    return STATUS_OK;
-}
-
-/* ---- UNLISTEN ---- */
-/* Pools send it when a client leaves. LISTEN is refused: nobody listens to anything. */
-enum status
-statement_unlisten(struct sql_session *session, struct run *run, struct sql_sink *sink,
-                   struct sql_result *result)
-{
-    UNUSED(session);
-    UNUSED(run);
-    UNUSED(sink);
-    UNUSED(result);
     return STATUS_OK;
 }
 

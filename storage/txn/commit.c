@@ -48,7 +48,8 @@ txn_note_part(struct store *store, uint64_t number, uint64_t index)
 struct txn_changes
 txn_changes(const struct txn *txn)
 {
-    return (struct txn_changes){&txn->ddl, txn->deltas, txn->delta_count};
+    return (struct txn_changes){&txn->ddl, txn->deltas, txn->delta_count,
+                                buf_slice(&txn->messages)};
 }
 
 void

@@ -22,6 +22,7 @@ struct txn_changes {
     const struct ddl_list *ddl;
     const struct txn_delta *deltas;
     size_t delta_count;
+    struct slice messages; /* as for store_receive_fn */
 };
 
 /* The tables of transactions and of locks, when the store opens and closes. */

@@ -203,6 +203,19 @@ txn_log_effect(struct txn *txn, const struct effect *effect)
     effect_encode(redo_for(txn, effect->bytes.size + EFFECT_HEAD_MAX), effect);
 }
 
+enum status
+txn_add_message(struct txn *txn, struct slice message, struct diag *diag)
+{
+    bool read_only = txn_read_only(txn);
+    txn_set_read_only(txn, false);
+    enum status status = txn_write_nothing(txn, diag);
+    txn_set_read_only(txn, read_only);
+    TRY(status);
+    txn_log_effect(txn, &(struct effect){.kind = EFFECT_MESSAGE, .bytes = message});
+    buf_bytes(&txn->messages, message);
+    return txn_ship_if_large(txn, diag);
+}
+
 /* ---- shipping ---- */
 
 static enum status
@@ -291,6 +304,7 @@ redo_reset(struct txn *txn)
         buf_deinit(&txn->rolled_back);
     }
     buf_clear(&txn->rolled_back);
+    buf_deinit(&txn->messages);
     txn->redo_number = 0;
     txn->shipped = txn->ship_failed = false;
 }

@@ -96,6 +96,10 @@ MUST_CHECK enum status txn_end_local(struct txn *txn, struct csn csn, struct dia
 void txn_abort(struct txn *txn);
 /* Makes the transaction a writer, so that it can be submitted without changes. */
 MUST_CHECK enum status txn_write_nothing(struct txn *txn, struct diag *diag);
+/* Adds bytes that every node hands to its store_receive_fn at the commit, also to a read-only
+ * transaction. No rollback to a savepoint may follow. */
+MUST_CHECK enum status txn_add_message(struct txn *txn, struct slice message,
+                                       struct diag *diag);
 /* Point of no return: the record to propose, appended to `record_out` (txn_record_encode), and
  * `done` called once its fate is known: on the apply thread, after its effects are visible and
  * its locks gone (COMMITTED), or when a newer term dropped it (ABORTED). STATUS_NOT_LEADER with

@@ -97,6 +97,7 @@ struct txn {
 
     /* redo: chunks[0..chunk_count) are full, redo is growing */
     struct buf redo;
+    struct buf messages; /* those in the redo, for apply on this node */
     struct buf *chunks;
     size_t chunk_count, chunk_capacity;
     uint64_t redo_number;   /* savepoint number last said in redo */

@@ -23,6 +23,8 @@ WAITING=(
     "CREATE FUNCTION f6(OUT c refcursor, OUT n int) LANGUAGE plpgsql AS 'BEGIN END'"
     "CREATE FUNCTION f7() RETURNS void LANGUAGE plpgsql AS 'DECLARE c CURSOR FOR SELECT 1; BEGIN END'"
     "CREATE DATABASE shop"
+    "LISTEN news"
+    "SELECT pg_notify('news', '')"
     "CREATE FUNCTION tf() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'"
     "CREATE TRIGGER tg AFTER INSERT ON t EXECUTE FUNCTION tf()"
     "COMMENT ON DATABASE postgres IS 'first'"

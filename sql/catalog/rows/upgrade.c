@@ -49,6 +49,14 @@ catalog__refuse_until(struct sql_context *cx, uint32_t release, const char *what
 }
 
 enum status
+catalog_require_release(struct sql_context *cx, uint32_t release, const char *what)
+{
+    return pages_versions(store_pages(cx->store)).cluster >= release
+               ? STATUS_OK
+               : catalog__refuse_until(cx, release, what);
+}
+
+enum status
 catalog__require_table(struct sql_context *cx, uint32_t table, uint32_t release,
                        const char *what)
 {

@@ -17,6 +17,9 @@ needs_primary(struct sql_session *session, struct sql_prepared *prepared)
     }
     for (unsigned i = 0; i < prepared->count; i++) {
         const struct plan_unit *unit = prepared->statements[i].unit;
+        if (prepared->statements[i].ast->kind == AST_UNLISTEN && sql_listens(session)) {
+            return true; /* it would be lost if its transaction moved there later */
+        }
         if (unit != NULL && !unit->query->reads_only &&
             statement__config_set(prepared->statements[i].ast) == NULL) {
             return true;

@@ -101,6 +101,7 @@ static const struct effect effects[] = {
      .bytes = {(void *)"def", 3}},
     {.kind = EFFECT_DROP, .object = {6}},
     {.kind = EFFECT_DISCARD, .object = {6}, .bytes = {(const uint8_t *)"any", 3}},
+    {.kind = EFFECT_MESSAGE, .bytes = {(const uint8_t *)"news", 4}},
     {.kind = EFFECT_BUILD_INDEX, .object = {7}, .table = {5}, .bytes = {(void *)"idx", 3}},
     {.kind = EFFECT_SAVEPOINT, .number = 300},
     {.kind = EFFECT_PIECE, .object = {3}, .row = {77}, .bytes = {(void *)"piece", 5}},

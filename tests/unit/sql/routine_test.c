@@ -34,7 +34,6 @@ body__not_built__0a000(void **state)
         "BEGIN COPY t TO STDOUT; END",
         "BEGIN PREPARE p AS SELECT 1; END",
         "BEGIN DISCARD PLANS; END",
-        "BEGIN LISTEN x; END",
         "BEGIN RESET ALL; END",
         "BEGIN RAISE SQLSTATE 'RN001'; END",
         "BEGIN RAISE admin_shutdown; END",

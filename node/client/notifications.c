@@ -1,0 +1,73 @@
+/* notifications.c: NotificationResponse for a client that listens.
+ *
+ * As in PostgreSQL, notifications go out between transactions only: before a ReadyForQuery, and
+ * to a client that is at rest. They stay in the session's queue while the client does not read.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "node/client/client.h"
+
+/* sql_notification_fn */
+static bool
+write_notification(void *arg, const struct sql_notification *notification)
+{
+    struct buf *out = arg;
+    size_t start = wire_begin(out, 'A');
+    buf_be32(out, notification->pid);
+    wire_cstring(out, notification->channel);
+    wire_cstring(out, notification->payload);
+    wire_end(out, start);
+    return out->size <= CLIENT_OUT_BYTES_MAX;
+}
+
+void
+client_notify_before_ready(struct client *client)
+{
+    static const uint8_t ready[] = {'Z', 0, 0, 0, 5, SQL_TXN_IDLE};
+    struct buf *out = &client->out;
+    if (!sql_has_notifications(client->session) || out->size < sizeof(ready) ||
+        memcmp(out->data + out->size - sizeof(ready), ready, sizeof(ready)) != 0) {
+        return;
+    }
+    out->size -= sizeof(ready);
+    /* A listener that has missed one hears of that when it is at rest. */
+    UNUSED(sql_take_notifications(client->session, write_notification, out));
+    buf_append(out, ready, sizeof(ready));
+}
+
+bool
+client_awaits_notifications(const struct client *client)
+{
+    return client->session != NULL && sql_has_notifications(client->session) &&
+           client_is_at_rest(client);
+}
+
+void
+client_pass_notifications(struct client *client)
+{
+    if (sql_take_notifications(client->session, write_notification, &client->out)) {
+        return;
+    }
+    struct diag diag = {0};
+    diag_fail(&diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+              "terminating connection because it has missed notifications");
+    diag_detail(&diag, "They came faster than the client took them, and the queue was full.");
+    diag_hint(&diag, "Connect and LISTEN again. A listener must not stay in a transaction.");
+    client_fail(client, "FATAL", &diag);
+}
+
+void
+client_notified(void *arg)
+{
+    struct client *client = arg;
+    loop_post(client->lane->loop, &client->notified_call);
+}
+
+void
+client_heed_notifications(void *arg)
+{
+    struct client *client = arg;
+    if (client->stream != NULL && !client->busy && !client->reads_late &&
+        client_awaits_notifications(client)) {
+        lane_make_ready(client->lane, client);
+    }
+}

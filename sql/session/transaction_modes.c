@@ -1,0 +1,97 @@
+/* transaction_modes.c: isolation level, READ ONLY and DEFERRABLE, as BEGIN and SET TRANSACTION
+ * give them.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/session_control.h"
+#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
+
+static enum status
+refuse_mode(struct diag *diag, const char *message)
+{
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION, "%s", message);
+}
+
+void
+session__set_repeatable_read(struct sql_session *session, bool repeatable_read)
+{
+    txn_set_isolation(session->transaction.txn,
+                      repeatable_read ? ISOLATION_REPEATABLE_READ : ISOLATION_READ_COMMITTED);
+    session->transaction.repeatable_read = repeatable_read;
+}
+
+static enum status
+set_isolation(struct sql_session *session, enum ast_isolation isolation, struct diag *diag)
+{
+    if (isolation == AST_ISOLATION_SERIALIZABLE) {
+        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "isolation level SERIALIZABLE is not supported");
+    }
+    bool repeatable_read = isolation == AST_ISOLATION_REPEATABLE_READ;
+    if (isolation == AST_ISOLATION_DEFAULT) {
+        return STATUS_OK;
+    }
+    session->transaction.says_uncommitted = isolation == AST_ISOLATION_READ_UNCOMMITTED;
+    if (repeatable_read == session->transaction.repeatable_read) {
+        return STATUS_OK;
+    }
+    if (session->transaction.snapshot_taken) {
+        return refuse_mode(diag,
+                           "SET TRANSACTION ISOLATION LEVEL must be called before any query");
+    }
+    if (session->transaction.savepoints != NULL) {
+        return refuse_mode(
+            diag, "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
+    }
+    session__set_repeatable_read(session, repeatable_read);
+    return STATUS_OK;
+}
+
+/* A READ ONLY block of a replica runs there, and no other does: it stays READ ONLY. */
+static enum status
+check_read_write(struct sql_session *session, struct diag *diag)
+{
+    if (!txn_read_only(session->transaction.txn)) {
+        return STATUS_OK;
+    }
+    if (session->transaction.savepoints != NULL) {
+        return refuse_mode(
+            diag, "cannot set transaction read-write mode inside a read-only transaction");
+    }
+    if (session->transaction.snapshot_taken) {
+        return refuse_mode(diag, "transaction read-write mode must be set before any query");
+    }
+    if (!session__in_recovery(&session->cx)) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "cannot set transaction read-write mode during recovery");
+    diag_hint(diag, "A transaction that begins with BEGIN READ WRITE runs on the primary.");
+    return STATUS_UNSUPPORTED;
+}
+
+enum status
+session__set_modes(struct sql_session *session, const struct ast_transaction_modes *modes,
+                   struct diag *diag)
+{
+    TRY(set_isolation(session, modes->isolation, diag));
+    if (modes->read_only == AST_CHOICE_NO) {
+        TRY(check_read_write(session, diag));
+    }
+    if (modes->read_only != AST_CHOICE_DEFAULT) {
+        txn_set_read_only(session->transaction.txn, modes->read_only == AST_CHOICE_YES);
+    }
+    if (modes->deferrable != AST_CHOICE_DEFAULT && session->transaction.savepoints != NULL) {
+        return refuse_mode(diag, "SET TRANSACTION [NOT] DEFERRABLE cannot be called within a "
+                                 "subtransaction");
+    }
+    if (modes->deferrable != AST_CHOICE_DEFAULT && session->transaction.snapshot_taken) {
+        return refuse_mode(diag,
+                           "SET TRANSACTION [NOT] DEFERRABLE must be called before any query");
+    }
+    /* As in PostgreSQL, the mode changes nothing below SERIALIZABLE. */
+    return modes->deferrable == AST_CHOICE_DEFAULT
+               ? STATUS_OK
+               : settings_set(&session->settings, "transaction_deferrable",
+                              modes->deferrable == AST_CHOICE_YES ? "on" : "off", true, true,
+                              diag);
+}
