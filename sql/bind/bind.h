@@ -48,7 +48,7 @@ MUST_CHECK enum status row_security_applies(struct sql_context *cx, uint32_t rol
 /* For a cursor: rows of tables that are given out as they are carry their row ids, as hidden
  * targets behind all others, so that WHERE CURRENT OF finds them. */
 void bind_as_cursor(struct sql_context *cx, struct query *query);
-/* For the query of a CALL: its targets become the oid of the procedure and the arguments. */
+/* For the query of a CALL: its targets become the oid of the procedure and its inputs. */
 void bind_as_call(struct sql_context *cx, struct query *query);
 /* A default or similar: no columns, no parameters, cast to `type` by assignment. `default_of`
  * names its column, or is NULL. */

@@ -170,6 +170,10 @@ MUST_CHECK enum status bind__check_arg_names(struct binder *b, const struct ast_
 
 /* ---- bind_variable.c ---- */
 struct row_shape;
+/* For a CALL in PL/pgSQL: the variables or fields that are the arguments of its outputs. */
+MUST_CHECK enum status bind__call_targets(struct binder *b, const struct ast_expr *ast,
+                                          const struct expr *call,
+                                          struct variable_field **list_out);
 /* WHERE CURRENT OF `name`, which may be a variable or a parameter; NULL: there is none. */
 MUST_CHECK enum status bind__current_of(struct binder *b, struct scope *scope,
                                         const char *name);

@@ -363,6 +363,22 @@ refuse_kind(struct binder *b, const struct ast_expr *ast, struct expr *const *ar
     return bind__fail_at(b, ast->position, STATUS_INVALID);
 }
 
+/* The resolver has set an error that speaks of functions. */
+static enum status
+refuse_unresolved(struct binder *b, const struct ast_expr *ast, struct expr *const *args,
+                  enum status status)
+{
+    struct diag *diag = b->cx->diag;
+    if (ast->op.of_procedure && strcmp(diag->sqlstate, SQLSTATE_AMBIGUOUS_FUNCTION) == 0) {
+        diag_clear(diag);
+        diag_fail(diag, status, SQLSTATE_AMBIGUOUS_FUNCTION, "procedure %s is not unique",
+                  written_call(b, ast, args));
+        diag_hint(diag, "Could not choose a best candidate procedure. You might need to add "
+                        "explicit type casts.");
+    }
+    return bind__fail_at(b, ast->position, status);
+}
+
 enum status
 bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                 const struct user_function *list, struct expr **args, struct expr **expr_out)
@@ -401,7 +417,7 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
                                                   : STATUS_OK;
     }
     if (status != STATUS_OK) {
-        return bind__fail_at(b, ast->position, status);
+        return refuse_unresolved(b, ast, args, status);
     }
     if (match.func == NULL || match.func->oid < CATALOG_OBJECT_ID_END) {
         return ast->op.of_procedure ? refuse_kind(b, ast, args) : STATUS_OK;
@@ -414,6 +430,30 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     return call_chosen(b, scope, chosen, ast, args, expr_out);
 }
 
+/* In a CALL, each parameter of a procedure takes an argument. */
+static struct user_function *
+as_called(struct binder *b, const struct user_function *list)
+{
+    struct user_function *first = NULL;
+    for (struct user_function **end = &first; list != NULL; list = list->next) {
+        struct user_function *copy = *end = arena_new(b->arena, struct user_function);
+        const unsigned count = list->parameter_count;
+        *copy = *list;
+        end = &copy->next;
+        if (list->kind == ROUTINE_PROCEDURE) {
+            const struct type **args = arena_array(b->arena, const struct type *, count + 2);
+            copy->inputs = arena_array(b->arena, const struct user_parameter *, count + 1);
+            for (unsigned i = 0; i < count; i++) {
+                copy->inputs[i] = &list->parameters[i];
+                args[i] = list->parameters[i].type;
+            }
+            copy->func.args = args;
+            copy->func.arg_count = count;
+        }
+    }
+    return first;
+}
+
 enum status
 bind__procedure_call(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                      struct expr **expr_out)
@@ -423,10 +463,17 @@ bind__procedure_call(struct binder *b, struct scope *scope, const struct ast_exp
     enum clause outer = scope->clause;
     TRY(bind__user_functions(b, ast, &list));
     scope->clause = CLAUSE_CALL;
-    enum status status = bind__user_call(b, scope, ast, list, args, expr_out);
+    enum status status = bind__user_call(b, scope, ast, as_called(b, list), args, expr_out);
     scope->clause = outer;
-    if (status != STATUS_OK || *expr_out != NULL) {
-        return status;
+    TRY(status);
+    if (*expr_out != NULL && b->function != NULL &&
+        expr_function_with_outputs(*expr_out) != NULL) {
+        return diag_fail(
+            b->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            "calling procedures with output arguments is not supported in SQL functions");
+    }
+    if (*expr_out != NULL) {
+        return bind__call_targets(b, ast, *expr_out, &scope->query->call_targets);
     }
     diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
               "procedure %s does not exist", written_call(b, ast, args));
@@ -439,10 +486,14 @@ void
 bind_as_call(struct sql_context *cx, struct query *query)
 {
     const struct expr *call = query->targets[0].expr;
-    query->target_count = call->arg_count;
+    query->procedure = call->op.user_call->function;
+    query->target_count = 0;
     query->targets = arena_array(cx->arena, struct target, call->arg_count);
     for (unsigned i = 0; i < call->arg_count; i++) {
-        query->targets[i] = (struct target){.expr = call->args[i], .name = "?column?"};
+        if (i == 0 || parameter_is_input(query->procedure->parameters[i - 1].mode)) {
+            query->targets[query->target_count++] =
+                (struct target){.expr = call->args[i], .name = "?column?"};
+        }
     }
 }
 
@@ -553,6 +604,9 @@ cast_result(struct binder *b, struct query *query)
     const struct user_function *function = b->function;
     const struct type *type = function->func.result;
     struct expr *lone = query->target_count == 1 ? query->targets[0].expr : NULL, *cast = NULL;
+    if (function->kind == ROUTINE_PROCEDURE) {
+        return make_result_row(b, query, function->outputs, function->output_count);
+    }
     if (lone != NULL && type != TYPE_RECORD) {
         TRY(bind__try_coerce(b, lone, type, -1, CAST_ASSIGNMENT, &cast));
     }

@@ -146,6 +146,58 @@ bind__current_of(struct binder *b, struct scope *scope, const char *name)
     return bind__expr(b, scope, param, &used);
 }
 
+/* NULL: the argument of parameter `no` is absent, needs a cast, or is no variable or field. */
+static struct variable_field *
+call_target(struct binder *b, const struct ast_expr *ast, const struct expr *call, unsigned no)
+{
+    const struct user_call *placed = call->op.user_call;
+    const struct expr *value = call->args[no + 1];
+    const struct ast_expr *written = NULL;
+    for (unsigned i = 0; i < placed->count; i++) {
+        written = placed->places[i] == no ? ast->args.items[i] : written;
+    }
+    written = written != NULL && written->kind == AST_NAMED ? written->args.items[0] : written;
+    if (written == NULL || (written->kind != AST_COLUMN && written->kind != AST_PARAM) ||
+        (value->kind != EXPR_PARAM && !expr_calls(value, "record_field"))) {
+        return NULL;
+    }
+    struct variable_field *target = arena_new(b->arena, struct variable_field);
+    if (written->kind == AST_PARAM) {
+        target->no = written->param_no - 1;
+        return target;
+    }
+    const struct variable_use use = find_use(b, written);
+    if (use.variable == NULL) {
+        return NULL;
+    }
+    *target = (struct variable_field){.no = use.variable->no, .name = use.field};
+    return target;
+}
+
+enum status
+bind__call_targets(struct binder *b, const struct ast_expr *ast, const struct expr *call,
+                   struct variable_field **list_out)
+{
+    const struct user_function *procedure = call->op.user_call->function;
+    for (unsigned no = 0; variables_of(b) != NULL && no < procedure->parameter_count; no++) {
+        const struct user_parameter *one = &procedure->parameters[no];
+        if (!parameter_is_output(one->mode)) {
+            continue;
+        }
+        *list_out = call_target(b, ast, call, no);
+        if (*list_out == NULL) {
+            diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
+                      "procedure parameter %s is an output parameter but corresponding "
+                      "argument is not writable",
+                      one->name[0] != '\0' ? arena_printf(b->arena, "\"%s\"", one->name)
+                                           : arena_printf(b->arena, "%u", no + 1));
+            return bind__fail_at(b, ast->position, STATUS_INVALID);
+        }
+        list_out = &(*list_out)->next;
+    }
+    return STATUS_OK;
+}
+
 static enum status
 ambiguous(struct binder *b, const struct ast_expr *ast)
 {

@@ -362,6 +362,8 @@ struct merge_action {
     struct assignment *assignments;
 };
 
+struct variable_field;
+
 /* show_query.c writes each field of a SELECT, for views are kept as text. */
 struct query {
     enum query_kind kind;
@@ -372,8 +374,10 @@ struct query {
     const struct with_query *recursion; /* the recursive WITH query whose UNION this is */
     unsigned with_count;
     struct with_query **with;
-    bool may_recurse;    /* WITH RECURSIVE */
-    bool is_cursor;      /* its last rows may never be fetched */
+    bool may_recurse;                      /* WITH RECURSIVE */
+    bool is_cursor;                        /* its last rows may never be fetched */
+    const struct user_function *procedure; /* that a CALL runs; else NULL */
+    struct variable_field *call_targets; /* in PL/pgSQL: the variables that take its outputs */
     uint32_t view_owner; /* whose privileges count for its tables; 0: the current role's */
     bool is_authorized;  /* query_authorize() has seen it */
     const struct diag

@@ -47,7 +47,8 @@ user_function_set_parameters(struct user_function *function, struct user_paramet
             function->variadic_element = one->type->element_type;
         }
     }
-    for (unsigned i = 0; function->output_count > 1 && i < function->output_count; i++) {
+    for (unsigned i = 0; user_function_has_output_row(function) && i < function->output_count;
+         i++) {
         if (function->outputs[i].name[0] == '\0') {
             function->outputs[i].name = arena_printf(arena, "column%u", i + 1);
         }

@@ -96,7 +96,14 @@ routine_is_called(const struct user_function *function, char kind)
            (kind == ROUTINE_FUNCTION && function->kind == ROUTINE_AGGREGATE);
 }
 
-/* Once for each function. */
+/* Is the result a record of the output parameters? A procedure gives one even for a single. */
+static inline bool
+user_function_has_output_row(const struct user_function *function)
+{
+    return function->output_count > (function->kind == ROUTINE_PROCEDURE ? 0U : 1U);
+}
+
+/* Once for each function, after its kind is set. */
 void user_function_set_parameters(struct user_function *function,
                                   struct user_parameter *parameters, unsigned count,
                                   struct arena *arena);

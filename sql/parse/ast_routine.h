@@ -8,7 +8,8 @@ struct ast_signature {
     struct ast_relation name;
     struct ast_field_list parameters; /* a name may be NULL */
     bool is_name_only;
-    char kind; /* the statement's word for it, as pg_proc.prokind; 0: ROUTINE */
+    bool has_modes; /* IN, OUT or their like is written; `parameters` has only the inputs */
+    char kind;      /* the statement's word for it, as pg_proc.prokind; 0: ROUTINE */
 };
 
 struct ast_aggregate {

@@ -24,6 +24,11 @@ parse__signature(struct reader *reader, PgQuery__ObjectType type,
     parse__last_names(reader, node->n_objname, node->objname, &signature_out->name);
     signature_out->kind = parse__routine_kind(type);
     signature_out->is_name_only = node->args_unspecified;
+    signature_out->has_modes = false;
+    for (size_t i = 0; i < node->n_objfuncargs; i++) {
+        signature_out->has_modes |= node->objfuncargs[i]->function_parameter->mode !=
+                                    PG_QUERY__FUNCTION_PARAMETER_MODE__FUNC_PARAM_DEFAULT;
+    }
     list->count = 0;
     list->items = arena_array(reader->arena, struct ast_column_def, node->n_objargs + 1);
     for (size_t i = 0; i < node->n_objargs; i++) {

@@ -84,6 +84,7 @@ MUST_CHECK enum status pl__evaluate_text(struct pl_frame *f, struct pl_sql *sql,
 struct pl_rows {
     const struct pl_statement *statement;
     enum status (*take)(struct pl_frame *f, struct pl_rows *rows, struct typed_value row);
+    const struct plan_unit *unit; /* while `take` runs; NULL: the statement has no plan */
     bool is_done;                 /* set by `take` */
     bool has_result, changes;     /* set before the first row */
     uint64_t taken_count;         /* before this row */

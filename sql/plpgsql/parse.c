@@ -239,9 +239,9 @@ static const char *
 without_value(const struct user_function *function, const struct pl_statement *s)
 {
     return s->kind == PL_RETURN && function->returns_set ? "function returning set"
+           : function->output_count > 0                  ? "function with OUT parameters"
            : function->kind == ROUTINE_PROCEDURE         ? "a procedure"
            : function->func.result == TYPE_VOID          ? "function returning void"
-           : function->output_count > 0                  ? "function with OUT parameters"
                                                          : NULL;
 }
 
@@ -269,8 +269,9 @@ read_return(struct pl_parser *p, struct pl_statement *s)
         return STATUS_OK;
     }
     pl__fail(p,
-             function->kind == ROUTINE_PROCEDURE ? SQLSTATE_SYNTAX_ERROR
-                                                 : SQLSTATE_DATATYPE_MISMATCH,
+             function->kind == ROUTINE_PROCEDURE && function->output_count == 0
+                 ? SQLSTATE_SYNTAX_ERROR
+                 : SQLSTATE_DATATYPE_MISMATCH,
              "RETURN%s cannot have a parameter in %s", s->kind == PL_RETURN ? "" : " NEXT",
              reason);
     if (s->kind == PL_RETURN && function->returns_set) {

@@ -84,7 +84,7 @@ variable_at(struct pl_parser *p, const struct pl_token *at, const struct pl_toke
     }
     const struct variable_name *found = variable_find(p->names, names, count, &taken);
     *end_out = at + (taken == 2 ? 3 : 1);
-    return found != NULL ? pl__variable(p, found->no) : NULL;
+    return found != NULL ? pl__variable(p->program, found->no) : NULL;
 }
 
 static enum status
@@ -127,10 +127,11 @@ read_argument(struct pl_parser *p, const struct pl_variable *cursor, unsigned no
         }
     }
     if (values[no] != NULL) {
-        return pl__fail(p, SQLSTATE_SYNTAX_ERROR,
-                        "value for parameter \"%s\" of cursor \"%s\" specified more than once",
-                        pl__variable(p, cursor->bound->arguments->no + no)->declared.name,
-                        cursor->declared.name);
+        return pl__fail(
+            p, SQLSTATE_SYNTAX_ERROR,
+            "value for parameter \"%s\" of cursor \"%s\" specified more than once",
+            pl__variable(p->program, cursor->bound->arguments->no + no)->declared.name,
+            cursor->declared.name);
     }
     return pl__expression(p, ", )", &values[no]);
 }

@@ -25,13 +25,23 @@ pl__add_variable(struct pl_parser *p, const char *name, const struct type *type)
 }
 
 const struct pl_variable *
-pl__variable(const struct pl_parser *p, unsigned no)
+pl__variable(const struct pl_program *program, unsigned no)
 {
-    const struct pl_variable *variable = p->program->variables;
+    const struct pl_variable *variable = program->variables;
     while (variable->no != no) {
         variable = variable->next;
     }
     return variable;
+}
+
+enum status
+pl__check_assignable(struct diag *diag, const struct pl_variable *variable)
+{
+    return !variable->is_constant
+               ? STATUS_OK
+               : diag_fail(diag, STATUS_INVALID,
+                           pl__condition_code("error_in_assignment", NULL),
+                           "variable \"%s\" is declared CONSTANT", variable->declared.name);
 }
 
 static void
@@ -98,7 +108,7 @@ find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
     const struct variable_name *variable = variable_find(p->names, names, count, &taken);
     const struct table_def *table;
     if (variable != NULL && taken == count) {
-        *out = pl__variable(p, variable->no)->declared;
+        *out = pl__variable(p->program, variable->no)->declared;
         return STATUS_OK;
     }
     if (count == 1) {

@@ -152,7 +152,7 @@ read_target(struct pl_parser *p, struct pl_target **target_out)
     struct pl_target *target = *target_out = arena_new(p->arena, struct pl_target);
     TRY(pl__names(p, names, ARRAY_SIZE(names), &count));
     const struct variable_name *found = variable_find(p->names, names, count, &taken);
-    target->variable = found != NULL ? pl__variable(p, found->no) : NULL;
+    target->variable = found != NULL ? pl__variable(p->program, found->no) : NULL;
     target->field = count > taken ? names[taken] : NULL;
     if (found == NULL || (target->field != NULL &&
                           !type_is_row(type_without_domain(target->variable->declared.type)))) {
@@ -163,10 +163,7 @@ read_target(struct pl_parser *p, struct pl_target **target_out)
         p->at -= 2; /* the dot and the third name */
     }
     TRY(note_fields(p, first, NULL));
-    return !target->variable->is_constant
-               ? STATUS_OK
-               : pl__fail(p, pl__condition_code("error_in_assignment", NULL),
-                          "variable \"%s\" is declared CONSTANT", found->name);
+    return pl__check_assignable(p->diag, target->variable);
 }
 
 enum status
@@ -263,7 +260,7 @@ pl__read_sql(struct pl_parser *p, struct pl_statement *s)
     s->kind = pl__is(first, "CALL") ? PL_CALL : pl__is(first, "DO") ? PL_DO : PL_SQL;
     TRY(skip_to(p, ";", "statement"));
     char *text = pl__text(p, first, end);
-    for (p->at = first + 1; p->at < end;) {
+    for (p->at = s->kind == PL_CALL ? end : first + 1; p->at < end;) {
         const struct pl_token *into = p->at;
         if (!pl__is(into, "INTO") || pl__is(into - 1, "INSERT MERGE . AS")) {
             p->at++;

@@ -170,6 +170,12 @@ struct pl_program {
     struct variable_field *fields; /* if so: those that it names, each once, in that order */
 };
 
+/* ---- parse_declare.c ---- */
+const struct pl_variable *pl__variable(const struct pl_program *program, unsigned no);
+/* 22005 if the variable is CONSTANT. */
+MUST_CHECK enum status pl__check_assignable(struct diag *diag,
+                                            const struct pl_variable *variable);
+
 /* ---- conditions.c ---- */
 /* The code after `previous` (NULL: the first) that has this name; NULL: there is no more. */
 const char *pl__condition_code(const char *name, const char *previous);

@@ -101,10 +101,7 @@ open_portal(struct pl_frame *f, const struct pl_statement *s, const char **name_
     if (given != NULL && portal_find(f->call->session, given) != NULL) {
         return pl__error(f, "duplicate_cursor", "cursor \"%s\" already in use", given);
     }
-    if (given == NULL && variable->is_constant) {
-        return pl__error(f, "error_in_assignment", "variable \"%s\" is declared CONSTANT",
-                         variable->declared.name);
-    }
+    TRY(given == NULL ? pl__check_assignable(f->cx->diag, variable) : STATUS_OK);
     if (given == NULL || given[0] == '\0') { /* the empty name is the protocol's */
         *name_out = portal_unused_name(f->call->session, &f->scratch);
     }

@@ -85,7 +85,8 @@ give_outputs(struct pl_frame *f)
         }
     }
     /* Without outputs the zeroed value is that of type void. */
-    return function->output_count > 1 ? give_record(f, values) : routine__give(f->call, values);
+    return user_function_has_output_row(function) ? give_record(f, values)
+                                                  : routine__give(f->call, values);
 }
 
 static enum status

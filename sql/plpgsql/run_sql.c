@@ -379,6 +379,7 @@ static enum status
 take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
           const char *text)
 {
+    rows->unit = query->run.unit;
     rows->has_result = query->has_result;
     rows->changes = routine_query__changes_rows(query);
     rows->taken_count = 0;
@@ -579,6 +580,28 @@ pl__run_sql(struct pl_frame *f, const struct pl_statement *s)
         pl__set_found(f, f->row_count > 0);
     }
     return STATUS_OK;
+}
+
+/* pl_rows.take, of CALL. */
+static enum status
+take_outputs(struct pl_frame *f, struct pl_rows *rows, struct typed_value row)
+{
+    struct record fields = record_open(TYPE_RECORD, row.value.bytes);
+    struct record_field field;
+    for (const struct variable_field *one = rows->unit->query->call_targets;
+         one != NULL && record_next(&fields, &field); one = one->next) {
+        const struct pl_target target = {.variable = pl__variable(f->program, one->no),
+                                         .field = one->name};
+        TRY(pl__check_assignable(f->cx->diag, target.variable));
+        TRY(pl__store(f, &target, (struct typed_value){field.type, field.value, NULL}));
+    }
+    return STATUS_OK;
+}
+
+enum status
+pl__run_call(struct pl_frame *f, const struct pl_statement *s)
+{
+    return pl__each_row(f, &(struct pl_rows){.statement = s, .take = take_outputs});
 }
 
 enum status

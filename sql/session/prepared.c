@@ -12,6 +12,7 @@
 #include "sql/session/monitor/crash_scope.h"
 #include "sql/session/notice.h"
 #include "sql/session/route/statement_route.h"
+#include "sql/session/routine/routine.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
@@ -422,6 +423,7 @@ bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
     TRY(literals_note_bound(cx, compiled->unit, keeps, unit));
     if (compiled->ast->kind == AST_CALL) {
         bind_as_call(cx, unit->query);
+        unit->outputs = routine_output_columns(unit->query->procedure, &unit->arena);
     }
     if (compiled->ast->kind == AST_DECLARE || compiled->is_cursor) {
         bind_as_cursor(cx, unit->query);
@@ -974,6 +976,9 @@ sql_prepared_describe(struct sql_prepared *prepared, const struct type *const **
                statement_is_query(compiled->ast)) {
         *columns_out = compiled->unit->columns;
         *column_count_out = compiled->unit->column_count;
+    } else if (compiled->unit != NULL && compiled->unit->outputs != NULL) {
+        *columns_out = compiled->unit->outputs;
+        *column_count_out = compiled->unit->query->procedure->output_count;
     }
 }
 

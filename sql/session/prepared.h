@@ -51,6 +51,7 @@ struct plan_unit {
     bool has_result;          /* it returns rows, possibly without columns */
     unsigned column_count;
     struct sql_column *columns;
+    struct sql_column *outputs; /* of the procedure of a CALL; NULL: it has none */
 };
 
 /* One statement of a text. */

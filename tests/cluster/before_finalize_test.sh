@@ -22,6 +22,7 @@ WAITING=(
     "CREATE VIEW v8 AS SELECT s::refcursor::text FROM t"
     "CREATE FUNCTION f6(OUT c refcursor, OUT n int) LANGUAGE plpgsql AS 'BEGIN END'"
     "CREATE FUNCTION f7() RETURNS void LANGUAGE plpgsql AS 'DECLARE c CURSOR FOR SELECT 1; BEGIN END'"
+    "CREATE PROCEDURE p1(OUT n int) LANGUAGE sql AS 'SELECT 1'"
     "CREATE DATABASE shop"
     "LISTEN news"
     "SELECT pg_notify('news', '')"

@@ -24,6 +24,14 @@ equal "an error after a local COMMIT" "ERROR: 22012 crew crew" "$(play "$replica
 
 equal "a procedure that writes" called "$(play "$replica" -c "CREATE PROCEDURE visit(name) LANGUAGE sql AS 'INSERT INTO visits VALUES (\$1)'" \
     -c "CALL visit('called')" -c "SELECT who FROM visits WHERE who = 'called'")"
+must "$replica" "CREATE PROCEDURE halve(INOUT n int, OUT rest int) LANGUAGE sql AS 'SELECT n / 2, n % 2'"
+equal "Describe of a CALL" "n|integer rest|integer" "$(play "$replica" -f - <<<'CALL halve(7, NULL) \gdesc')"
+for mode in extended prepared; do
+    timeout 60 pgbench -n -M $mode -t 2 -D given=7 -p "$replica" -f - >"$WORK/called" 2>&1 <<'SQL' || fail "$(cat "$WORK/called")"
+CALL halve(:given, NULL) \gset
+\set checked 1 / CASE WHEN :n = 3 AND :rest = 1 THEN 1 ELSE 0 END
+SQL
+done
 must "$replica" "CREATE FUNCTION add_visit(name) RETURNS name LANGUAGE sql AS 'INSERT INTO visits VALUES (\$1) RETURNING who';
     CREATE FUNCTION is_here() RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN pg_is_in_recovery(); END'; CREATE VIEW hidden AS SELECT add_visit('hidden')"
 equal "functions that read, and that write" "t f f hidden 3" "$(play "$replica" -c "SET rustydb.read_consistency = strong" -c "SELECT FROM visits LIMIT 0" -c "SELECT is_here()" \

@@ -3,6 +3,7 @@
 #include "sql/define/routine/function.h"
 #include "sql/bind/added.h"
 #include "sql/bind/stored.h"
+#include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
@@ -88,6 +89,23 @@ check_parameter(struct sql_context *cx, const struct user_parameter *first,
     return STATUS_OK;
 }
 
+/* A CALL has an argument for each OUT parameter, too. */
+static enum status
+check_procedure_parameter(struct sql_context *cx, const struct user_parameter *first,
+                          const struct user_parameter *one)
+{
+    for (const struct user_parameter *before = first; before < one; before++) {
+        if (before->mode == PARAMETER_VARIADIC) {
+            return invalid(cx, "VARIADIC parameter must be the last parameter");
+        }
+        if (before->default_sql != NULL && one->default_sql == NULL) {
+            return invalid(
+                cx, "procedure OUT parameters cannot appear after one with a default value");
+        }
+    }
+    return STATUS_OK;
+}
+
 /* `modes` NULL: all parameters are IN. */
 static enum status
 read_signature(struct sql_context *cx, const struct ast_signature *ast, const char *modes,
@@ -95,7 +113,8 @@ read_signature(struct sql_context *cx, const struct ast_signature *ast, const ch
 {
     unsigned count = ast->parameters.count, input_count = 0;
     for (unsigned i = 0; i < count; i++) {
-        input_count += modes == NULL || parameter_is_input((enum parameter_mode)modes[i]);
+        input_count += modes == NULL || ast->kind == ROUTINE_PROCEDURE ||
+                       parameter_is_input((enum parameter_mode)modes[i]);
     }
     if (input_count > FUNC_ARGS_MAX) {
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_ARGUMENTS,
@@ -114,6 +133,8 @@ read_signature(struct sql_context *cx, const struct ast_signature *ast, const ch
         TRY(one->default_expr == NULL ? STATUS_OK
                                       : read_default(cx, one->default_expr, &all[i]));
         TRY(check_parameter(cx, all, &all[i]));
+        TRY(ast->kind == ROUTINE_PROCEDURE ? check_procedure_parameter(cx, all, &all[i])
+                                           : STATUS_OK);
     }
     out->func.name = ast->name.name;
     user_function_set_parameters(out, all, count, cx->arena);
@@ -140,11 +161,10 @@ read_result(struct sql_context *cx, const struct ast_create_function *ast,
 {
     out->returns_set = ast->returns_set;
     if (out->kind == ROUTINE_PROCEDURE) {
-        out->func.result = TYPE_VOID;
-        return out->output_count == 0
-                   ? STATUS_OK
-                   : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                               "a procedure with output parameters is not supported");
+        out->func.result = out->output_count > 0 ? TYPE_RECORD : TYPE_VOID;
+        return out->output_count > 0
+                   ? catalog_require_routines(cx, "a procedure with output parameters")
+                   : STATUS_OK;
     }
     int32_t ignored;
     if (out->output_count == 0) {
@@ -188,7 +208,10 @@ compare_signatures(struct sql_context *cx, const struct user_function *old,
 {
     bool same_result =
         old->func.result->oid == new->func.result->oid && old->returns_set == new->returns_set;
-    if (!same_result || (old->output_count > 1 && !same_outputs(old, new))) {
+    if (!same_result && new->kind == ROUTINE_PROCEDURE) {
+        return invalid(cx, "cannot change whether a procedure has output parameters");
+    }
+    if (!same_result || (user_function_has_output_row(old) && !same_outputs(old, new))) {
         enum status status = invalid(cx, "cannot change return type of existing function");
         if (same_result) {
             diag_detail(cx->diag, "Row type defined by OUT parameters is different.");
@@ -402,7 +425,9 @@ ddl__refuse_ambiguous(struct sql_context *cx, const struct ast_signature *ast)
     const char *noun = routine_kind_name(ast->kind);
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_AMBIGUOUS_FUNCTION,
               "%s name \"%s\" is not unique", noun, ast->name.name);
-    diag_hint(cx->diag, "Specify the argument list to select the %s unambiguously.", noun);
+    if (ast->is_name_only) {
+        diag_hint(cx->diag, "Specify the argument list to select the %s unambiguously.", noun);
+    }
     return STATUS_INVALID;
 }
 
@@ -441,6 +466,29 @@ find_by_name(struct sql_context *cx, const struct ast_signature *ast, bool missi
                            "could not find a %s named \"%s\"", noun, ast->name.name);
 }
 
+/* A list without modes may also name the OUT parameters of a procedure. */
+static enum status
+find_by_types(struct sql_context *cx, const struct ast_signature *ast,
+              const struct func *wanted, struct user_function **function_io)
+{
+    struct user_function *one = *function_io;
+    bool counts_outputs = !ast->has_modes && (ast->kind == ROUTINE_PROCEDURE || ast->kind == 0);
+    *function_io = user_function_like(one, wanted);
+    for (; counts_outputs && one != NULL; one = one->next) {
+        bool fits = one != *function_io && one->parameter_count == wanted->arg_count &&
+                    one->func.arg_count < one->parameter_count &&
+                    routine_is_called(one, ast->kind);
+        for (unsigned i = 0; fits && i < wanted->arg_count; i++) {
+            fits = one->parameters[i].type->oid == wanted->args[i]->oid;
+        }
+        if (fits && *function_io != NULL) {
+            return ddl__refuse_ambiguous(cx, ast);
+        }
+        *function_io = fits ? one : *function_io;
+    }
+    return STATUS_OK;
+}
+
 enum status
 ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool missing_ok,
                    struct user_function **function_out)
@@ -465,7 +513,7 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
         return STATUS_OK;
     }
     TRY(status);
-    *function_out = user_function_like(*function_out, &wanted.func);
+    TRY(find_by_types(cx, ast, &wanted.func, function_out));
     if (search.of_operators && search.schema == NULL &&
         builtin_operator_like(&wanted.func) != NULL &&
         (*function_out == NULL || !(*function_out)->hides_builtin)) {

@@ -12,6 +12,7 @@
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
 #include "sql/session/statements.h"
+#include "sql/types/record.h"
 
 #include <stdio.h>
 
@@ -467,7 +468,7 @@ statement_do(struct sql_session *session, struct run *run, struct sql_sink *sink
     return visit_once(session, block, run_body);
 }
 
-/* The query of a CALL has one row: the oid of the procedure, then its arguments. */
+/* The query of a CALL has one row: the oid of the procedure, then its inputs. */
 static enum status
 read_arguments(struct sql_session *session, struct run *run, struct sql_result *result,
                struct value *values_out)
@@ -489,18 +490,55 @@ read_arguments(struct sql_session *session, struct run *run, struct sql_result *
     return STATUS_OK;
 }
 
+struct sql_column *
+routine_output_columns(const struct user_function *procedure, struct arena *arena)
+{
+    const unsigned count = procedure->output_count;
+    struct sql_column *columns =
+        count == 0 ? NULL : arena_array(arena, struct sql_column, count);
+    for (unsigned i = 0; i < count; i++) {
+        const struct type_field *output = &procedure->outputs[i];
+        columns[i] =
+            (struct sql_column){.name = output->name, .type = output->type, .typmod = -1};
+    }
+    return columns;
+}
+
+static enum status
+send_outputs(struct run *run, const struct value *row, struct sql_sink *sink)
+{
+    const unsigned count = run->unit->query->procedure->output_count;
+    if (row->is_null) {
+        return diag_fail(run->cx.diag, STATUS_INVALID, SQLSTATE_INTERNAL_ERROR,
+                         "procedure returned null record");
+    }
+    const struct batch batch = {1, count, arena_array(run->cx.arena, struct vector, count)};
+    struct record fields = record_open(TYPE_RECORD, row->bytes);
+    struct record_field field;
+    for (unsigned i = 0; i < count; i++) {
+        if (!record_next(&fields, &field) ||
+            field.type->oid != run->unit->outputs[i].type->oid) {
+            return diag_fail(run->cx.diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                             "procedure result does not match its output parameters");
+        }
+        vector_set_constant(&batch.columns[i], field.type, &field.value, run->cx.arena);
+    }
+    sink->columns(sink, run->unit->outputs, count);
+    return run_sink_status(&run->cx, sink->rows(sink, &batch, run->cx.diag));
+}
+
 enum status
 statement_call(struct sql_session *session, struct run *run, struct sql_sink *sink,
                struct sql_result *result)
 {
-    UNUSED(sink);
-    struct value *values = arena_array(run->cx.arena, struct value, FUNC_ARGS_MAX + 1), ignored;
+    struct value *values = arena_array(run->cx.arena, struct value, FUNC_ARGS_MAX + 1), row;
     TRY(read_arguments(session, run, result, values));
     struct func_call call = {.cx = &session->cx, .arena = run->cx.arena};
     for (unsigned i = 0; i < run->unit->column_count; i++) {
         call.is_ascii |= query_column_is_ascii(run->unit->query, i);
     }
-    return routine__call(&call, values[0].u32, values + 1, &ignored);
+    TRY(routine__call(&call, values[0].u32, values + 1, &row));
+    return run->unit->outputs != NULL ? send_outputs(run, &row, sink) : STATUS_OK;
 }
 
 bool

@@ -79,6 +79,9 @@ MUST_CHECK enum status routine__add_text(struct sql_session *session, struct rou
 MUST_CHECK enum status routine__give(struct routine_call *call, const struct value *value);
 /* Adds a line to the CONTEXT of an error, and forgets a position in the routine's text. */
 void routine__add_context(struct diag *diag, const char *format, ...) PRINTF_LIKE(2, 3);
+/* Returns the columns of the row that a CALL gives; NULL if it gives none. */
+struct sql_column *routine_output_columns(const struct user_function *procedure,
+                                          struct arena *arena);
 /* Returns whether the running statement belongs to a routine. */
 bool routine_is_running(const struct sql_session *session);
 /* Returns that routine with a reference, or NULL. */

@@ -27,6 +27,10 @@ class Jdbc {
         visits.registerOutParameter(1, Types.REF_CURSOR);
         visits.execute();
         expect((ResultSet) visits.getObject(1), "count", "1");
+        plain.execute("CREATE PROCEDURE halve(INOUT n int, OUT rest int) LANGUAGE sql AS 'SELECT n / 2, n % 2'");
+        CallableStatement halve = db.prepareCall("CALL halve(?, NULL)");
+        halve.setInt(1, 7);
+        expect(halve.executeQuery(), "rest", "1");
         db.setAutoCommit(true);
         expect(plain.executeQuery("SELECT at FROM visit"), "at", "2024-07-08 12:00:00+02");
         DatabaseMetaData meta = db.getMetaData();
