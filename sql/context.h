@@ -46,6 +46,8 @@ struct acting {
     uint32_t exempt[2];
     bool finds_keys; /* that query looks for the keys that rows refer to */
     bool is_definer; /* only SECURITY DEFINER routines have overridden the role */
+    /* In the query of a cursor: the role that opened it, which needs EXECUTE; else 0. */
+    uint32_t opener;
 };
 
 /* The enable_* settings that are off, of those that the planner follows. */

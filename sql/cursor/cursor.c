@@ -229,6 +229,7 @@ enter(struct sql_session *session, struct portal *portal, struct sql_result *res
     const struct sql_context *reader = session_context(session);
     struct run *run = &portal->run;
     run->cx.acting = reader->acting;
+    run->cx.acting.opener = run->unit->acting.role;
     run->cx.search_path = reader->search_path;
     run->cx.refilled = reader->refilled;
     run->cx.trigger_depth = reader->trigger_depth;

@@ -348,9 +348,13 @@ run_tracked(struct routine_call *call)
 static enum status
 check_privilege(const struct func_call *call, struct routine *routine)
 {
-    if (!routine->may_execute && call->aggregate == NULL) {
-        TRY(access_require(call->cx, ACL_FUNCTION, routine->function->func.oid, RIGHT_EXECUTE));
-        routine->may_execute = true;
+    const uint32_t opener = call->cx->acting.opener;
+    const uint32_t role = opener != 0 ? opener : sql_role(call->cx);
+    if (routine->allowed_role != role && call->aggregate == NULL) {
+        struct sql_context cx = *call->cx;
+        cx.acting.role = role;
+        TRY(access_require(&cx, ACL_FUNCTION, routine->function->func.oid, RIGHT_EXECUTE));
+        routine->allowed_role = role;
     }
     return STATUS_OK;
 }

@@ -40,7 +40,7 @@ struct routine {
     const char *search_path; /* the caller's */
     bool is_ascii;           /* its arguments have a collation such as "C" (bind/collate.h) */
     bool is_checked;         /* it is read by CREATE FUNCTION */
-    bool may_execute;        /* the caller is known to have the privilege */
+    uint32_t allowed_role;   /* is known to have the privilege EXECUTE; 0: none is */
 };
 
 struct routine_call {

@@ -123,6 +123,21 @@ SET LOCAL ROLE cursor_reader;
 SELECT lend();
 FETCH c;
 COMMIT;
+CREATE FUNCTION private() RETURNS name LANGUAGE plpgsql AS 'BEGIN RETURN current_user; END';
+REVOKE EXECUTE ON FUNCTION private FROM PUBLIC;
+CREATE FUNCTION lend_private(c refcursor) RETURNS refcursor SECURITY DEFINER LANGUAGE plpgsql AS
+    'BEGIN OPEN c FOR SELECT public.private(); RETURN c; END';
+BEGIN;
+SET LOCAL ROLE cursor_reader;
+SELECT lend_private('c');
+FETCH c;
+SELECT private();
+ROLLBACK;
+ALTER FUNCTION lend_private OWNER TO cursor_reader;
+\set VERBOSITY sqlstate
+SELECT lend_private('c');
+\set VERBOSITY default
+DROP FUNCTION private, lend_private;
 DROP ROLE cursor_reader;
 
 -- a handler closes the cursors of its block, and undoes no move of another
