@@ -25,10 +25,12 @@ enum relation_kind { /* pg_class.relkind */
                      RELATION_COMPOSITE =
                          'c', /* CREATE TYPE .. AS (..): columns, but no rows */
                      RELATION_MATERIALIZED = 'm', /* a view with stored rows */
+                     RELATION_TOAST = 't',        /* only a row of pg_class: toast.h */
                      RELATION_DOMAIN = 'd',       /* none of pg_class: catalog_domain() */
 };
 
 #define SCHEMA_PG_CATALOG 11
+#define SCHEMA_TOAST 99    /* it has no row, so no name finds what lies in it */
 #define SCHEMA_PUBLIC 2200 /* of the database `postgres` */
 #define SCHEMA_PUBLIC_OF_TEMPLATE0 16310
 #define SCHEMA_PUBLIC_OF_TEMPLATE1 16311

@@ -583,13 +583,8 @@ view_definition(struct sql_context *cx, uint32_t oid, bool pretty, struct buf *o
         *found_out = view != NULL && view->system_query != NULL;
         return *found_out ? cx->catalog->catalogs->show_view(cx, view, pretty, out) : STATUS_OK;
     }
-    const struct index_def *index;
-    TRY(catalog_index_by_id(cx, oid, &view, &index));
-    if (index != NULL) {
-        return STATUS_OK;
-    }
-    TRY(catalog_table_by_id(cx, (struct object_id){oid}, &view));
-    *found_out = view->view_query != NULL;
+    TRY(catalog_find_table_by_id(cx, (struct object_id){oid}, &view));
+    *found_out = view != NULL && view->view_query != NULL;
     return *found_out ? cx->catalog->catalogs->show_view(cx, view, pretty, out) : STATUS_OK;
 }
 

@@ -125,6 +125,14 @@ refuse_parameter(struct sql_context *cx, const struct ast_option *option, bool i
                                 "unrecognized parameter \"%s\"", option->name);
 }
 
+/* What follows "toast."; NULL: the option is the table's own. */
+static const char *
+toast_name(const struct ast_option *option)
+{
+    size_t length = strlen(TOAST_PREFIX);
+    return strncmp(option->name, TOAST_PREFIX, length) == 0 ? option->name + length : NULL;
+}
+
 /* *kept_out false: OIDS = false, which says what is so. */
 static enum status
 check_option(struct sql_context *cx, const struct ast_option *option, enum options_owner owner,
@@ -141,9 +149,8 @@ check_option(struct sql_context *cx, const struct ast_option *option, enum optio
                    : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                                "tables declared WITH OIDS are not supported");
     }
-    /* "toast." names the table of long values, which RustyDB has not: checked and dropped. */
-    *kept_out = is_index || strncmp(option->name, "toast.", 6) != 0;
-    const char *name = option->name + (*kept_out ? 0 : 6);
+    *kept_out = is_index || toast_name(option) == NULL; /* see toast_options() */
+    const char *name = *kept_out ? option->name : toast_name(option);
     for (unsigned i = 0; i < ARRAY_SIZE(parameters); i++) {
         if (parameters[i].owner == owner && strcmp(parameters[i].name, name) == 0) {
             return check_parameter(cx, &parameters[i], text);
@@ -152,7 +159,16 @@ check_option(struct sql_context *cx, const struct ast_option *option, enum optio
     return refuse_parameter(cx, option, is_index);
 }
 
-/* Appends option `no` to "{a=1,b=2}". Its name and value have been checked. */
+/* Appends to "{a=1,b=2}", or to NULL. */
+static const char *
+append_option(struct arena *arena, const char *text, const char *name, const char *value)
+{
+    const char *before =
+        text == NULL ? "{" : arena_printf(arena, "%.*s,", (int)strlen(text) - 1, text);
+    return arena_printf(arena, "%s%s=%s}", before, name, value == NULL ? "true" : value);
+}
+
+/* Appends option `no`. Its name and value have been checked. */
 static enum status
 keep_option(struct sql_context *cx, const struct ast_option_list *options, unsigned no,
             const char **text)
@@ -164,10 +180,7 @@ keep_option(struct sql_context *cx, const struct ast_option_list *options, unsig
                              "parameter \"%s\" specified more than once", option->name);
         }
     }
-    const char *before =
-        *text == NULL ? "{" : arena_printf(cx->arena, "%.*s,", (int)strlen(*text) - 1, *text);
-    *text = arena_printf(cx->arena, "%s%s=%s}", before, option->name,
-                         option->value == NULL ? "true" : option->value);
+    *text = append_option(cx->arena, *text, option->name, option->value);
     return STATUS_OK;
 }
 
@@ -184,6 +197,25 @@ storage_options(struct sql_context *cx, const struct ast_option_list *options,
         }
     }
     return STATUS_OK;
+}
+
+/* A TOAST table has only the parameters of vacuum. PostgreSQL refuses the others, and one that
+ * is given twice. Release 0.6.0 took both, so they are left out: a dump must load anywhere. */
+const char *
+toast_options(struct arena *arena, const struct ast_option_list *options)
+{
+    const char *text = NULL;
+    for (unsigned i = 0; i < options->count; i++) {
+        const struct ast_option *option = &options->items[i];
+        const char *name = toast_name(option);
+        bool is_kept =
+            name != NULL && strstr(name, "vacuum") != NULL && strstr(name, "analyze") == NULL;
+        for (unsigned k = i + 1; is_kept && k < options->count; k++) {
+            is_kept = strcmp(options->items[k].name, option->name) != 0;
+        }
+        text = is_kept ? append_option(arena, text, name, option->value) : text;
+    }
+    return text;
 }
 
 static enum status

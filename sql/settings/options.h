@@ -32,7 +32,11 @@ options_of_index(enum index_method method)
 MUST_CHECK enum status storage_options(struct sql_context *cx,
                                        const struct ast_option_list *options,
                                        enum options_owner owner, const char **text_out);
-/* The same of a view. */
+#define TOAST_PREFIX "toast."
+/* Those of a table that begin with TOAST_PREFIX, without it, as the same kind of text.
+ * storage_options() has checked them, and leaves them out of its own text. */
+const char *toast_options(struct arena *arena, const struct ast_option_list *options);
+/* As storage_options(), of a view. */
 MUST_CHECK enum status view_options(struct sql_context *cx,
                                     const struct ast_option_list *options,
                                     const char **text_out);

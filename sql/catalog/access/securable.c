@@ -9,6 +9,7 @@
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/objects/toast.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/func/func.h"
@@ -301,6 +302,10 @@ hand_over_parts(struct sql_context *cx, const struct table_def *table, uint32_t 
     for (unsigned i = 0; i < table->index_count; i++) {
         TRY(hand_over(cx, (struct object_ref){ACL_RELATION, table->indexes[i].id.v, 0}, owner));
     }
+    struct object_id toast;
+    TRY(catalog_toast_of(cx, table->id, &toast));
+    TRY(toast.v != 0 ? hand_over(cx, (struct object_ref){ACL_RELATION, toast.v, 0}, owner)
+                     : STATUS_OK);
     TRY(hand_over(cx, (struct object_ref){ACL_TYPE, table->id.v, 0}, owner));
     struct buf sequences = BUF_EMPTY;
     enum status status =

@@ -218,7 +218,8 @@ catalog_relation_name(struct sql_context *cx, uint32_t id, const char **schema_o
                                   scan.values[COL_PG_CLASS_RELNAME].bytes.size);
     }
     catalog__scan_close(&scan);
-    if (status != STATUS_OK || schema == 0) {
+    *schema_out = schema == SCHEMA_TOAST ? "pg_toast" : NULL;
+    if (status != STATUS_OK || schema == 0 || schema == SCHEMA_TOAST) {
         return status;
     }
     key = value_oid(schema);

@@ -209,7 +209,7 @@ load_bounds(struct sql_context *cx, struct cached_table *table, const struct buf
         TRY(read_required(cx, CLASS_OID_INDEX, catalog__id_at(ids, i).v, &row));
         struct slice text = row[COL_PG_CLASS_RELPARTBOUND].bytes;
         read_bound(p, arena_strndup(cx->arena, text.data, text.size), &table->arena, partition);
-        partition->is_partitioned = row[COL_PG_CLASS_RELKIND].b != catalog__kind_of(row);
+        partition->is_partitioned = catalog__is_partitioned(row);
         partition->is_detaching = says_detaching(text);
         partition->is_parted = has_mark(text, PARTITION_PARTED_MARK);
         if (partition->is_detaching) {
@@ -454,7 +454,7 @@ catalog__partition_member(struct sql_context *cx, uint32_t oid, struct partition
         TRY(catalog__parent_of(cx, id, &parent));
     }
     out->parent = parent.v;
-    out->is_partitioned = row[COL_PG_CLASS_RELKIND].b != catalog__kind_of(row);
+    out->is_partitioned = catalog__is_partitioned(row);
     return out->is_partitioned && children != NULL
                ? catalog__collect_ids(cx, INHERIT_PARENT_INDEX, id,
                                       COL_RUSTYDB_INHERIT_INHRELID, 0, children)

@@ -9,6 +9,7 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/stamp.h"
+#include "sql/catalog/objects/toast.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/partition/partition_rows.h"
 #include "sql/catalog/rows/rows.h"
@@ -51,13 +52,14 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
     v[COL_PG_CLASS_RELNAME] = value_text(c->name);
     v[COL_PG_CLASS_RELNAMESPACE] = value_oid(c->schema);
     bool is_system = c->id < CATALOG_OBJECT_ID_END && c->kind != RELATION_INDEX;
-    if (is_system || catalog__has_row_type(c->id, c->kind)) {
+    bool is_part = c->kind == RELATION_INDEX || c->kind == RELATION_TOAST;
+    if (is_system || (!is_part && catalog__has_row_type(c->id, c->kind))) {
         v[COL_PG_CLASS_RELTYPE] = value_oid(c->id);
     }
     v[COL_PG_CLASS_RELOWNER] = value_oid(sql_role(cx));
     if (c->kind == RELATION_COMPOSITE) {
         TRY(catalog__add_securable(cx, ACL_TYPE, c->id, c->schema));
-    } else if (c->kind != RELATION_INDEX && c->id >= CATALOG_OBJECT_ID_END) {
+    } else if (!is_part && c->id >= CATALOG_OBJECT_ID_END) {
         TRY(catalog__new_acl(cx, c->kind == RELATION_SEQUENCE ? ACL_SEQUENCE : ACL_RELATION,
                              c->schema, &v[COL_PG_CLASS_RELACL]));
     }
@@ -686,6 +688,9 @@ enum status
 catalog__delete_relation_rows(struct sql_context *cx, uint32_t id)
 {
     struct value key = value_oid(id);
+    struct object_id toast;
+    TRY(catalog_toast_of(cx, (struct object_id){id}, &toast));
+    TRY(toast.v != 0 ? catalog__delete_relation_rows(cx, toast.v) : STATUS_OK);
     TRY(catalog__delete_where(cx, CLASS_OID_INDEX, &key, 1));
     TRY(catalog__delete_where(cx, ATTRIBUTE_INDEX, &key, 1));
     TRY(catalog__delete_statistics(cx, &key, 1));

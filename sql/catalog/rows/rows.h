@@ -111,14 +111,23 @@ struct class_row {
 #define RELKIND_PARTITIONED_TABLE 'p'
 #define RELKIND_PARTITIONED_INDEX 'I'
 
-/* Of a row of pg_class. Partitioned tables and indexes count as tables and indexes. */
+/* Of a row of pg_class. Partitioned tables and indexes count as tables and indexes. A TOAST row
+ * counts as an index: it is a part of its table, and has no definition of its own. */
 static inline enum relation_kind
 catalog__kind_of(const struct value *class_row)
 {
     uint8_t kind = class_row[COL_PG_CLASS_RELKIND].b;
-    return kind == RELKIND_PARTITIONED_TABLE   ? RELATION_TABLE
-           : kind == RELKIND_PARTITIONED_INDEX ? RELATION_INDEX
-                                               : (enum relation_kind)kind;
+    return kind == RELKIND_PARTITIONED_TABLE ? RELATION_TABLE
+           : kind == RELKIND_PARTITIONED_INDEX || kind == RELATION_TOAST
+               ? RELATION_INDEX
+               : (enum relation_kind)kind;
+}
+
+static inline bool
+catalog__is_partitioned(const struct value *class_row)
+{
+    uint8_t kind = class_row[COL_PG_CLASS_RELKIND].b;
+    return kind == RELKIND_PARTITIONED_TABLE || kind == RELKIND_PARTITIONED_INDEX;
 }
 
 /* Of a row of pg_class: has storage a table or a sequence with its id? */

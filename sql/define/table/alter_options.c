@@ -1,6 +1,7 @@
 /* alter_options.c: ALTER .. SET (..), RESET (..), SET STATISTICS and SET STORAGE.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored.h"
+#include "sql/catalog/objects/toast.h"
 #include "sql/define/define.h"
 #include "sql/define/table/table.h"
 #include "sql/define/view.h"
@@ -69,6 +70,31 @@ ddl__alter_column_options(struct sql_session *session, struct object_id relation
 }
 
 enum status
+ddl__keep_toast_options(struct sql_context *cx, struct object_id table,
+                        const struct ast_option_list *options)
+{
+    const char *text = toast_options(cx->arena, options);
+    return text == NULL ? STATUS_OK : catalog_set_toast_options(cx, table, text);
+}
+
+static enum status
+alter_toast_options(struct sql_context *cx, struct object_id table,
+                    const struct ast_alter_command *command)
+{
+    struct object_id toast;
+    struct ast_option_list all;
+    char **old = NULL;
+    unsigned old_count = 0;
+    TRY(catalog_toast_of(cx, table, &toast));
+    TRY(toast.v != 0 ? catalog_options(cx, toast, &old, &old_count) : STATUS_OK);
+    for (unsigned i = 0; i < old_count; i++) {
+        old[i] = arena_printf(cx->arena, TOAST_PREFIX "%s", old[i]);
+    }
+    TRY(merge_options(cx, old, old_count, command, &all));
+    return catalog_set_toast_options(cx, table, toast_options(cx->arena, &all));
+}
+
+enum status
 ddl__alter_options(struct sql_context *cx, struct object_id relation, enum relation_kind kind,
                    const struct ast_alter_command *command)
 {
@@ -94,7 +120,10 @@ ddl__alter_options(struct sql_context *cx, struct object_id relation, enum relat
                                           : options_of_index(index_method_of(index)),
                             &text));
     }
-    return catalog_set_options(cx, relation, text);
+    TRY(catalog_set_options(cx, relation, text));
+    return kind == RELATION_TABLE || kind == RELATION_MATERIALIZED
+               ? alter_toast_options(cx, relation, command)
+               : STATUS_OK;
 }
 
 enum status

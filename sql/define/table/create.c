@@ -415,6 +415,7 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
     struct object_id table;
     TRY(add_table(session, statement, schema, &table));
     TRY(partition__create(session, statement, table));
+    TRY(ddl__keep_toast_options(cx, table, &statement->options));
     TRY(add_constraints(session, statement, table, sink));
     TRY(ddl__finish_likes(session, statement, table, sink));
     return partition__add(session, table, statement->partitions, statement->partition_count);

@@ -141,6 +141,7 @@ create_from(struct sql_session *session, const struct ast_create_as *ast,
     TRY(catalog_add_table(cx, schema, ast->table.name, columns, count, options, tablespace,
                           &table));
     TRY(ddl__note_unlogged(cx, &ast->table, table));
+    TRY(ddl__keep_toast_options(cx, table, &ast->options));
     temporary__note(session, table, ast->on_commit);
     TRY(table_lock(cx->txn, table, TABLE_LOCK_ACCESS_EXCLUSIVE, LOCK_WAIT, cx->diag));
     if (ast->is_materialized) {

@@ -133,6 +133,9 @@ alter_command_fn ddl__alter_column_options, ddl__switch_user_triggers, ddl__swit
 MUST_CHECK enum status ddl__alter_options(struct sql_context *cx, struct object_id relation,
                                           enum relation_kind kind,
                                           const struct ast_alter_command *command);
+/* Stores the `toast.*` options of a new table. storage_options() has checked them. */
+MUST_CHECK enum status ddl__keep_toast_options(struct sql_context *cx, struct object_id table,
+                                               const struct ast_option_list *options);
 
 /* ---- alter_properties.c ---- */
 alter_command_fn ddl__set_replica_identity, ddl__set_cluster, ddl__set_logged;
