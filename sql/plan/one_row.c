@@ -66,16 +66,40 @@ value_behind(const struct giver *giver, const struct expr *column)
     return value != NULL && value->type == column->type ? value : NULL;
 }
 
+static struct expr *with_values(const struct giver *giver, struct expr *expr, bool is_term);
+
+/* `(a, b) IN (SELECT 1, 2)` is bound as `EXISTS (SELECT FROM (SELECT 1, 2) v (x, y) WHERE a = x
+ * AND b = y)`. Returns `a = 1 AND b = 2`; NULL if the query has another form. */
+static struct expr *
+fields_compared(const struct giver *giver, const struct query *query)
+{
+    if (!giver->gives_all || !query->compares_rows) {
+        return NULL;
+    }
+    const struct query *row = query->ranges[0].subquery;
+    const struct giver inner = {giver->arena, query, .gives_all = true};
+    if (row->where != NULL || only_value(&inner, row, 0) == NULL) {
+        return NULL;
+    }
+    struct expr *fields = with_values(&inner, query->where, false);
+    return expr__mask(fields) != 0 || expr__has_query_inside(fields)
+               ? NULL
+               : expr_move(giver->arena, fields, -1);
+}
+
 /* `a IN (SELECT 2)` is `a = 2`. Any other condition is returned as it is. */
 static struct expr *
 without_in(const struct giver *giver, struct expr *condition)
 {
     struct row_test test = expr__row_test(condition);
-    if (test.in == NULL || test.negated || test.query->where != NULL ||
-        !test.query->reads_only) {
+    if (test.query == NULL || test.negated || !test.query->reads_only) {
         return condition;
     }
-    struct expr *value = only_value(giver, test.query, 0);
+    if (test.in == NULL) {
+        struct expr *fields = fields_compared(giver, test.query);
+        return fields != NULL ? fields : condition;
+    }
+    struct expr *value = test.query->where == NULL ? only_value(giver, test.query, 0) : NULL;
     return value != NULL && value->type == test.query->targets[0].expr->type
                ? row_test__compare(giver->arena, &test, value)
                : condition;
