@@ -97,6 +97,9 @@ struct sql_session_options {
     void (*committed)(void *arg); /* apply thread: the pending commit's fate is known */
     /* Session's thread: a commit is about to be proposed; sql_gtid() names it. NULL is fine. */
     void (*submitting)(void *arg);
+    /* Session's thread: a CALL or DO is about to commit and go on. Whatever fails from here on,
+     * the statement must not be run again. NULL is fine. */
+    void (*commits_part)(void *arg);
     /* Any thread: pg_terminate_backend() of this session. NULL: it is refused. */
     void (*terminate)(void *arg);
     /* Any thread: sql_has_notifications() has become true. NULL: the session receives none. */
@@ -364,6 +367,7 @@ struct sql_part {
     struct slice name; /* of the setting, prepared statement or savepoint; empty: all of them */
     bool undoes;       /* a session that never had it need not be told */
     bool takes_snapshot;
+    bool is_call;         /* CALL or DO, which may commit */
     bool sets_isolation;  /* of this transaction or of later ones, without beginning a block */
     const char *executed; /* the name in an EXECUTE, also below EXPLAIN or CREATE; or NULL */
 };

@@ -384,6 +384,26 @@ client_answered(void *arg)
     }
 }
 
+/* The router hears of it before the commit is submitted, together with the gtid. */
+void
+client_commits_part(void *arg)
+{
+    struct client *client = arg;
+    if (client->is_relayed && !client->has_committed_part) {
+        wire_parameter(&client->out, "rustydb.commits_part", "on");
+    }
+    client->has_committed_part = true;
+}
+
+void
+client_describe_part(struct diag *diag)
+{
+    UNUSED(
+        diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
+                  "the procedure was interrupted, and may have committed a part of its work"));
+    diag_hint(diag, "Check what it has done before you call it again.");
+}
+
 void
 client_submitting(void *arg)
 {

@@ -31,6 +31,7 @@ ready_for_query(struct client *client, bool failed)
     }
     client->waits_since_ns = 0;
     client->at_unit_end = true;
+    client->has_committed_part = false;
     if (client->repeated.size > 0) {
         sql_repeat_prepare(client->session, NULL);
         buf_clear(&client->repeated);
@@ -92,7 +93,7 @@ static bool
 runs_anew(struct client *client, const struct diag *diag)
 {
     if (client->script == NULL || diag->status != STATUS_NOT_LEADER || client->is_relayed ||
-        client->calls_function || client->answers_sent ||
+        client->calls_function || client->answers_sent || client->has_committed_part ||
         sql_txn_status(client->session) != SQL_TXN_IDLE) {
         return false;
     }
@@ -123,7 +124,12 @@ static void
 report_failure(struct client *client, const struct diag *diag)
 {
     struct diag refusal;
-    if (diag->status == STATUS_NOT_LEADER) {
+    if (client->has_committed_part &&
+        (diag->status == STATUS_NOT_LEADER || diag->status == STATUS_OUTCOME_UNKNOWN)) {
+        diag_clear(&refusal);
+        client_describe_part(&refusal);
+        diag = &refusal;
+    } else if (diag->status == STATUS_NOT_LEADER) {
         bool by_router = client->is_relayed && sql_txn_status(client->session) == SQL_TXN_IDLE;
         refusal = *diag;
         memcpy(refusal.sqlstate,

@@ -309,6 +309,7 @@ open_session(struct client *client, const struct startup *startup, struct diag *
                                           .waiter = &client->waiter,
                                           .committed = client_committed,
                                           .submitting = client_submitting,
+                                          .commits_part = client_commits_part,
                                           .terminate = client_terminate,
                                           .notified =
                                               startup->router_id != 0 ? NULL : client_notified,

@@ -109,6 +109,29 @@ unit_only_reads(struct client *client, struct slice unit)
     return reads;
 }
 
+/* sql_part_fn */
+static void
+find_call(void *found, const struct sql_part *part)
+{
+    *(bool *)found |= part->is_call;
+}
+
+/* Does it bind a CALL or DO? That may commit without a Sync, and the word of it may be lost. */
+static bool
+unit_binds_call(struct client *client, struct slice unit)
+{
+    struct unit_walk walk;
+    bool found = false;
+    for (relay__walk_init(&walk, client->relay, unit); relay__walk_next(&walk);) {
+        const char *chars = walk.message.type == 'B' ? walk.text : NULL;
+        if (chars != NULL) {
+            sql_text_each_part(text_of(client, &walk.message, chars), find_call, &found);
+        }
+    }
+    relay__walk_deinit(&walk);
+    return found;
+}
+
 static bool
 binds_values(const struct wire_message *bind)
 {
@@ -162,6 +185,18 @@ may_commit(const struct attempt *attempt, unsigned said)
     }
 }
 
+/* The same, by a closer look at its texts. */
+static bool
+may_have_committed(struct client *client, const struct attempt *attempt, unsigned said)
+{
+    bool is_outside = attempt->block == SQL_TXN_IDLE;
+    if (!may_commit(attempt, said)) {
+        return is_outside && attempt->is_part && (said & SQL_SAYS_BEGIN) == 0 &&
+               unit_binds_call(client, attempt->unit);
+    }
+    return attempt->goes_on || !is_outside || !unit_only_reads(client, attempt->unit);
+}
+
 /* It only ends the block that the client is in. */
 static bool
 gives_up_block(const struct attempt *attempt, unsigned said)
@@ -191,6 +226,8 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         log_waits_note_seen(relay->client->services->log_waits, strtoull(value, NULL, 10));
     } else if (message_is(message, "rustydb.gtid")) {
         snprintf(relay->gtid, sizeof(relay->gtid), "%s", value);
+    } else if (message_is(message, "rustydb.commits_part")) {
+        relay->commits_part = true;
     } else if (message_is(message, "rustydb.signature") && !answers_own) {
         wire_cstring(&relay->signatures, value);
     } else if (message_is(message, "rustydb.prepared")) {
@@ -471,6 +508,10 @@ end_unit(struct relay *relay, bool is_part, enum sql_txn_status txn_status)
 static void
 describe_loss(const struct relay *relay, bool in_doubt, bool alone, struct diag *diag)
 {
+    if (relay->commits_part) {
+        client_describe_part(diag);
+        return;
+    }
     if (!in_doubt && alone) {
         UNUSED(diag_fail(diag, STATUS_IO, SQLSTATE_CONNECTION_FAILURE,
                          "the connection to the primary was lost while it ran the statement"));
@@ -528,13 +569,13 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     struct relay *relay = client->relay;
     bool cancelled = status == STATUS_CANCELLED || status == STATUS_LIMIT;
     bool refused = attempt->not_primary && !cancelled;
-    bool in_doubt = !refused && may_commit(attempt, said) &&
-                    (attempt->goes_on || attempt->block != SQL_TXN_IDLE ||
-                     !unit_only_reads(client, attempt->unit));
+    bool in_doubt =
+        relay->commits_part || (!refused && may_have_committed(client, attempt, said));
     relay->lost_kept |= in_doubt && relay->changes_channels;
     relay__adopt_channels(relay);
     relay_hang_up(relay);
-    bool one_commit = relay__has_one_commit(attempt->unit, attempt->block, said);
+    bool one_commit =
+        !relay->commits_part && relay__has_one_commit(attempt->unit, attempt->block, said);
     /* The client must see which part was committed. */
     bool takes_back = !attempt->pushed && (one_commit || !attempt->committed);
     if (takes_back) {
@@ -621,6 +662,7 @@ try_unit(struct client *client, struct slice unit)
                               .out_size = client->out.size};
     enum status status = STATUS_OK;
     if (!attempt.goes_on) {
+        relay->commits_part = false;
         status = relay_ready_link(relay, relay->patience_end_ns, &diag);
     } else if (!relay_is_up(relay)) {
         status = STATUS_CONFLICT; /* and with it what it had begun */

@@ -434,6 +434,19 @@ cursors_hold(struct sql_session *session, struct diag *diag)
     return STATUS_OK;
 }
 
+enum status
+cursors_hold_pinned(struct sql_session *session, struct diag *diag)
+{
+    for (struct portal *portal = NULL; (portal = portal_next(session, portal)) != NULL;) {
+        if (portal->is_pinned && !portal->cursor->is_held &&
+            (portal->run.execution != NULL || portal->cursor->rows.ended)) {
+            TRY(hold(session, portal, diag));
+            portal = NULL; /* as above */
+        }
+    }
+    return STATUS_OK;
+}
+
 /* ---- WHERE CURRENT OF ---- */
 /* The hidden column with the row ids of `table`; -1: none. */
 static int

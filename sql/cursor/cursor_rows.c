@@ -34,32 +34,6 @@ cursor_rows__deinit(struct cursor_rows *rows)
     rows->capacity = 0;
 }
 
-/* Row `from` of a batch and those behind it, copied whole. */
-static void
-copy_rows(struct arena *arena, const struct batch *batch, unsigned from, struct batch *out)
-{
-    unsigned count = batch->row_count - from;
-    *out = (struct batch){.row_count = count, .column_count = batch->column_count};
-    out->columns = arena_array(arena, struct vector, MAX(batch->column_count, 1U));
-    for (unsigned c = 0; c < batch->column_count; c++) {
-        const struct vector *column = &batch->columns[c];
-        bool is_bytes = column->type->physical == PHYSICAL_BYTES;
-        vector_init(&out->columns[c], column->type, count, arena);
-        for (unsigned row = 0; row < count; row++) {
-            if (vector_is_null(column, from + row)) {
-                vector_nulls(&out->columns[c], count, arena)[row] = true;
-                continue;
-            }
-            struct value value;
-            vector_get(column, from + row, &value);
-            if (is_bytes) {
-                value.bytes = arena_copy(arena, value.bytes);
-            }
-            vector_set(&out->columns[c], row, &value);
-        }
-    }
-}
-
 static void
 add_chunk(struct cursor_rows *rows, const struct batch *batch, unsigned from, uint64_t first_no)
 {
@@ -67,7 +41,7 @@ add_chunk(struct cursor_rows *rows, const struct batch *batch, unsigned from, ui
     arena_init(&arena);
     struct cursor_chunk *chunk = arena_new(&arena, struct cursor_chunk);
     chunk->first_no = first_no;
-    copy_rows(&arena, batch, from, &chunk->batch);
+    run_copy_batch(&arena, batch, from, &chunk->batch);
     chunk->arena = arena;
     if (rows->count == rows->capacity) {
         rows->capacity = rows->capacity * 2 + 4;

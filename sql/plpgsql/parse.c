@@ -283,10 +283,15 @@ read_return(struct pl_parser *p, struct pl_statement *s)
 /* ---- all statements ---- */
 
 static enum status
-refuse(struct pl_parser *p, struct pl_statement *s)
+read_commit(struct pl_parser *p, struct pl_statement *s)
 {
-    UNUSED(s);
-    return pl__unsupported(p, "transaction control");
+    s->kind = pl__is(p->at++, "COMMIT") ? PL_COMMIT : PL_ROLLBACK;
+    if (pl__take(p, "AND")) {
+        s->chains = !pl__take(p, "NO");
+        TRY(pl__expect(p, "CHAIN"));
+    }
+    return p->routine->is_checked ? routine_require_commits(session_context(p->session))
+                                  : STATUS_OK;
 }
 
 static bool
@@ -318,7 +323,7 @@ reader_of(const struct pl_token *token)
         {"OPEN", pl__read_open},
         {"FETCH MOVE", pl__read_fetch},
         {"CLOSE", pl__read_close},
-        {"COMMIT ROLLBACK", refuse},
+        {"COMMIT ROLLBACK", read_commit},
     };
     if (is_assignment(token)) {
         return pl__read_assignment;

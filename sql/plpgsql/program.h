@@ -135,6 +135,7 @@ struct pl_statement {
         struct pl_branch *branches;
         struct pl_raise raise;
         struct pl_cursor_use cursor;
+        bool chains;                     /* COMMIT or ROLLBACK AND CHAIN */
         unsigned slice_dimensions;       /* of FOREACH; 0: it takes elements */
         const struct pl_statement *left; /* the loop or block of EXIT and CONTINUE */
     };

@@ -179,6 +179,12 @@ pl__run_case(struct pl_frame *f, const struct pl_statement *s)
     return pl__run_branches(f, s);
 }
 
+enum status
+pl__run_commit(struct pl_frame *f, const struct pl_statement *s)
+{
+    return routine_end_transaction(f->call, s->kind == PL_COMMIT, s->chains);
+}
+
 static enum status
 run_program(struct pl_frame *f)
 {

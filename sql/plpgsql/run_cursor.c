@@ -212,7 +212,6 @@ run_rounds(struct pl_frame *f, const struct pl_statement *s, const char *name)
     return STATUS_OK;
 }
 
-/* After an error, the rollback closes the portal. */
 enum status
 pl__run_for_cursor(struct pl_frame *f, const struct pl_statement *s)
 {
@@ -224,8 +223,8 @@ pl__run_for_cursor(struct pl_frame *f, const struct pl_statement *s)
     portal->is_pinned = true;
     enum status status = run_rounds(f, s, name);
     portal->is_pinned = false;
-    TRY(status);
     portal_close(f->call->session, portal);
+    TRY(status);
     return was_null ? pl__set(f, s->cursor.variable,
                               (struct typed_value){TYPE_REFCURSOR, {.is_null = true}, NULL})
                     : STATUS_OK;

@@ -355,7 +355,7 @@ static enum status
 take_fetches(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
              const char *text)
 {
-    const bool reads_ahead = !routine_is_outside_block(f->call);
+    const bool reads_ahead = !f->call->may_commit;
     struct fetch fetch = {.query = query};
     while (!rows->is_done && !fetch.has_ended) {
         struct arena_mark mark = arena_mark(&f->scratch);
@@ -389,7 +389,7 @@ take_rows(struct pl_frame *f, struct pl_rows *rows, struct routine_query *query,
     bool is_paced = false;
     if (rows->take != NULL &&
         (rows->statement->kind == PL_FOR_QUERY || rows->statement->kind == PL_FOR_EXECUTE)) {
-        TRY(routine_query__pace(query, &is_paced));
+        TRY(routine_query__begin_loop(query, &is_paced));
     }
     TRY(is_paced ? take_fetches(f, rows, query, text) : STATUS_OK);
     for (struct batch *batch; !is_paced && (!rows->is_done || runs_to_end);) {

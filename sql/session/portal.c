@@ -99,7 +99,10 @@ close_those(struct sql_session *session, uint64_t since, bool held)
          named = next) {
         struct portal *portal = CONTAINER_OF(named, struct portal, named);
         next = names_next(&session->portals, named);
-        if (is_held(portal) == held && portal->savepoint >= since) {
+        /* A procedure that commits goes on with its own portal and with those of its loops. */
+        bool is_in_use = session->routines.call != NULL &&
+                         (portal->is_pinned || portal == session->driven_portal);
+        if (is_held(portal) == held && portal->savepoint >= since && !is_in_use) {
             portal_close(session, portal);
         }
     }

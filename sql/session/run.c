@@ -254,6 +254,31 @@ run_cut_batch(struct arena *arena, const struct batch *batch, unsigned first, un
     return cut;
 }
 
+void
+run_copy_batch(struct arena *arena, const struct batch *batch, unsigned from, struct batch *out)
+{
+    unsigned count = batch->row_count - from;
+    *out = (struct batch){.row_count = count, .column_count = batch->column_count};
+    out->columns = arena_array(arena, struct vector, MAX(batch->column_count, 1U));
+    for (unsigned c = 0; c < batch->column_count; c++) {
+        const struct vector *column = &batch->columns[c];
+        bool is_bytes = column->type->physical == PHYSICAL_BYTES;
+        vector_init(&out->columns[c], column->type, count, arena);
+        for (unsigned row = 0; row < count; row++) {
+            if (vector_is_null(column, from + row)) {
+                vector_nulls(&out->columns[c], count, arena)[row] = true;
+                continue;
+            }
+            struct value value;
+            vector_get(column, from + row, &value);
+            if (is_bytes) {
+                value.bytes = arena_copy(arena, value.bytes);
+            }
+            vector_set(&out->columns[c], row, &value);
+        }
+    }
+}
+
 enum status
 run_sink_status(const struct sql_context *cx, enum status status)
 {

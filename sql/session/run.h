@@ -76,6 +76,9 @@ MUST_CHECK enum status run_plan_query(struct sql_session *session,
 /* Returns rows [first, first + count) of a batch as a new batch in `arena`. */
 struct batch *run_cut_batch(struct arena *arena, const struct batch *batch, unsigned first,
                             unsigned count);
+/* Copies the rows of a batch from `from` on, with their bytes. */
+void run_copy_batch(struct arena *arena, const struct batch *batch, unsigned from,
+                    struct batch *out);
 /* Turns a sink's refusal of rows into the statement's error: 57014, 57P01, 53200 or 08006. */
 MUST_CHECK enum status run_sink_status(const struct sql_context *cx, enum status status);
 /* Returns whether the running statement has taken the place of the EXECUTE that names it. */

@@ -151,6 +151,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     session->waiter = options->waiter;
     session->committed = options->committed;
     session->submitting = options->submitting;
+    session->commits_part = options->commits_part;
     session->ask_primary = options->ask_primary;
     session->terminate = options->terminate;
     session->node_arg = options->arg;

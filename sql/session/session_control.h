@@ -31,6 +31,10 @@ bool session__catch_up(struct sql_session *session);
 MUST_CHECK enum status session__begin(struct sql_session *session, enum block block,
                                       struct diag *diag);
 void session__set_repeatable_read(struct sql_session *session, bool repeatable_read);
+/* AND CHAIN: the modes of the transaction that ends, and how the next one gets them. */
+struct transaction_modes session__modes_for_chain(const struct session_transaction *transaction,
+                                                  bool rolls_back);
+void session__take_modes(struct sql_session *session, struct transaction_modes modes);
 /* The next statement is the transaction's first again. */
 void session__forget_snapshot(struct sql_session *session);
 /* The same, but `committed` is called in the place of the session's. */

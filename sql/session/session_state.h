@@ -175,9 +175,10 @@ struct sql_session {
     struct waiter *waiter;
     void (*committed)(void *arg);
     void (*submitting)(void *arg);
+    void (*commits_part)(void *arg);
     void (*terminate)(void *arg);
     bool (*ask_primary)(void *arg, const char *query, bool may_connect, int64_t *number_out);
-    void *node_arg; /* of the four */
+    void *node_arg; /* of these functions */
     struct sql_end client, server;
     struct rng rng, sampling_rng; /* of random(), and of ANALYZE */
     bool rng_is_seeded;           /* by setseed() */

@@ -412,6 +412,15 @@ session__step_back(struct sql_session *session, const struct aside *aside)
     transaction->first_modes = aside->first_modes;
 }
 
+void
+session__take_modes(struct sql_session *session, struct transaction_modes modes)
+{
+    session->transaction.first_modes = modes;
+    session__set_repeatable_read(session, modes.repeatable_read);
+    session->transaction.says_uncommitted = modes.says_uncommitted;
+    txn_set_read_only(session->transaction.txn, modes.read_only);
+}
+
 static enum sql_state
 start_next_of_chain(struct sql_session *session, struct diag *diag)
 {
@@ -423,11 +432,7 @@ start_next_of_chain(struct sql_session *session, struct diag *diag)
         STATUS_OK) {
         return SQL_FAILED;
     }
-    const struct transaction_modes modes = session->transaction.chain_modes;
-    session->transaction.first_modes = modes;
-    session__set_repeatable_read(session, modes.repeatable_read);
-    session->transaction.says_uncommitted = modes.says_uncommitted;
-    txn_set_read_only(session->transaction.txn, modes.read_only);
+    session__take_modes(session, session->transaction.chain_modes);
     return SQL_DONE;
 }
 
@@ -690,8 +695,8 @@ run_begin(struct sql_session *session, const struct ast_transaction *statement,
 
 /* As in PostgreSQL, a rollback first undoes what was set within savepoints. An error outside
  * savepoints has undone all but the modes that the transaction began with. */
-static struct transaction_modes
-modes_for_chain(const struct session_transaction *transaction, bool rolls_back)
+struct transaction_modes
+session__modes_for_chain(const struct session_transaction *transaction, bool rolls_back)
 {
     if (transaction->txn == NULL) {
         return transaction->first_modes;
@@ -712,7 +717,8 @@ end_block(struct sql_session *session, bool commits, bool chain, const char *tag
 {
     session->transaction.chain = chain;
     if (chain) {
-        session->transaction.chain_modes = modes_for_chain(&session->transaction, !commits);
+        session->transaction.chain_modes =
+            session__modes_for_chain(&session->transaction, !commits);
     }
     if (commits) {
         enum sql_state state = session__commit(session, tag, diag);

@@ -23,6 +23,7 @@ WAITING=(
     "CREATE FUNCTION f6(OUT c refcursor, OUT n int) LANGUAGE plpgsql AS 'BEGIN END'"
     "CREATE FUNCTION f7() RETURNS void LANGUAGE plpgsql AS 'DECLARE c CURSOR FOR SELECT 1; BEGIN END'"
     "CREATE PROCEDURE p1(OUT n int) LANGUAGE sql AS 'SELECT 1'"
+    "DO 'BEGIN COMMIT; END'"
     "CREATE DATABASE shop"
     "LISTEN news"
     "SELECT pg_notify('news', '')"

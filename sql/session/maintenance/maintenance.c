@@ -260,23 +260,29 @@ await_fate(struct sql_session *session, struct commit_wait *wait)
     }
 }
 
-static enum status
-commit_and_wait(struct sql_session *session)
+enum status
+session__commit_and_wait(struct sql_session *session)
 {
-    struct sql_context *cx = &session->cx;
+    struct diag *diag = session->cx.diag;
     struct commit_wait wait = {.waiter = session->waiter};
-    enum sql_state state =
-        session__commit_telling(session, "", wake_committer, &wait, cx->diag);
-    arena_reset(&session->statement);
-    cx->arena = &session->statement;
+    enum sql_state state = session__commit_telling(session, "", wake_committer, &wait, diag);
     if (state == SQL_COMMITTING) {
         struct sql_result result;
         await_fate(session, &wait);
         sql_commit_finish(session, NULL, &result);
         state = result.state;
-        *cx->diag = result.diag;
+        *diag = result.diag;
     }
-    return state == SQL_DONE ? STATUS_OK : cx->diag->status;
+    return state == SQL_DONE ? STATUS_OK : diag->status;
+}
+
+static enum status
+commit_and_wait(struct sql_session *session)
+{
+    enum status status = session__commit_and_wait(session);
+    arena_reset(&session->statement);
+    session->cx.arena = &session->statement;
+    return status;
 }
 
 enum status

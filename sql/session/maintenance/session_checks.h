@@ -21,3 +21,6 @@ MUST_CHECK enum status session__check_maintenance(struct sql_session *session,
 /* ---- maintenance.c ---- */
 /* May the statement end its transaction, and so its own portal, before it returns? */
 bool statement__commits_itself(const struct ast_statement *ast);
+/* Commits in the middle of a statement, and waits for the log. Afterwards the session has no
+ * transaction. Fails in the diag of session_context(). */
+MUST_CHECK enum status session__commit_and_wait(struct sql_session *session);

@@ -254,6 +254,7 @@ part_of(const struct sql_prepared *prepared, const struct ast_statement *ast)
         .offset = ast->text_offset,
         .says = says(ast),
         .takes_snapshot = (statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) != 0,
+        .is_call = ast->kind == AST_CALL || ast->kind == AST_DO,
         .executed = executed_name(ast)};
     tell_own(ast, &part);
     if (ast->kind == AST_TRANSACTION && ast->transaction.kind >= AST_TXN_SAVEPOINT) {

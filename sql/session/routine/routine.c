@@ -111,9 +111,11 @@ take_settings(struct sql_context *cx, struct routine *routine, struct settings_c
 static void
 leave(struct sql_context *cx, const struct sql_context *before)
 {
-    struct catalog *catalog = cx->catalog;
+    const struct sql_context now = *cx;
     *cx = *before;
-    cx->catalog = catalog;
+    cx->catalog = now.catalog;
+    cx->txn = now.txn;
+    cx->txn_start_us = now.txn_start_us;
 }
 
 static enum status
@@ -299,16 +301,22 @@ visit(struct sql_context *caller, struct routine_call *call,
     session->cx.trigger = call->trigger;
     session->cx.trigger_depth += call->trigger != NULL;
     saved_context__save(session, &call->saved);
+    /* A COMMIT gives the saved context another catalog, and the body was read by this one. */
+    struct catalog *first_catalog = call->may_commit ? catalog_ref(session->cx.catalog) : NULL;
+    call->writer_term = call->may_commit ? store_writer_term(session->cx.store) : 0;
     struct settings_call settings;
     enum status status = take_settings(&session->cx, call->routine, &settings);
     session__pass_lock_timeout(session);
     status = status == STATUS_OK ? look_as_queued(call) : status;
     status = status == STATUS_OK ? body(call) : status;
     settings_end_call(&session->settings, &settings);
-    session__pass_lock_timeout(session);
+    if (session->transaction.txn != NULL) {
+        session__pass_lock_timeout(session);
+    }
     saved_context__restore(session, &call->saved);
     leave(&session->cx, &call->outer_cx);
     session->routines.call = call->outer;
+    catalog_unref(first_catalog);
     return status;
 }
 
@@ -373,14 +381,17 @@ run_code(struct func_call *call, struct routine_call *inner)
     return inner->routine->code(call, inner->args, &inner->result);
 }
 
-enum status
-routine__call(struct func_call *call, uint32_t oid, const struct value *args,
-              struct value *result_out)
+/* `run` is that of a CALL, or NULL. */
+static enum status
+call_by_oid(struct func_call *call, uint32_t oid, const struct value *args,
+            const struct run *run, struct value *result_out)
 {
     struct routine_call inner = {
         .args = args, .result_arena = call->arena, .result.is_null = true};
     TRY(routine__get(call->cx, oid, call->is_ascii, &inner.routine));
     const struct func *func = &inner.routine->function->func;
+    inner.may_commit =
+        run != NULL && routine__may_commit(call->cx->session, run, inner.routine->function);
     bool is_skipped = false;
     for (unsigned i = 0; func->strict && i < func->arg_count; i++) {
         is_skipped |= args[i].is_null;
@@ -401,6 +412,13 @@ routine__call(struct func_call *call, uint32_t oid, const struct value *args,
     routine__unref(inner.routine);
     *result_out = inner.result;
     return status;
+}
+
+enum status
+routine__call(struct func_call *call, uint32_t oid, const struct value *args,
+              struct value *result_out)
+{
+    return call_by_oid(call, oid, args, NULL, result_out);
 }
 
 /* Transition tables end with the call, and a cursor that it has opened may not. */
@@ -435,11 +453,12 @@ routine__call_trigger(struct sql_context *cx, struct trigger_call *call)
 
 /* For a routine that the session does not keep. `body` NULL: it is only read. */
 static enum status
-visit_once(struct sql_session *session, struct user_function function,
+visit_once(struct sql_session *session, struct user_function function, bool may_commit,
            enum status (*body)(struct routine_call *call))
 {
     struct sql_context *cx = &session->cx;
-    struct routine_call call = {.routine = routine_new(session), .result_arena = cx->arena};
+    struct routine_call call = {
+        .routine = routine_new(session), .result_arena = cx->arena, .may_commit = may_commit};
     call.routine->function = &function;
     call.routine->is_checked = body != run_body;
     enum status status = read_body(cx, call.routine);
@@ -453,7 +472,8 @@ visit_once(struct sql_session *session, struct user_function function,
 enum status
 routine__check(struct sql_session *session, const struct user_function *function)
 {
-    return visit_once(session, *function, function->is_plpgsql ? NULL : routine_sql__check);
+    return visit_once(session, *function, false,
+                      function->is_plpgsql ? NULL : routine_sql__check);
 }
 
 enum status
@@ -469,7 +489,7 @@ statement_do(struct sql_session *session, struct run *run, struct sql_sink *sink
                                         .is_plpgsql = true,
                                         .body = run->compiled->ast->create_function.body};
     TRY(access_require(&session->cx, ACL_LANGUAGE, LANGUAGE_PLPGSQL_OID, RIGHT_USAGE));
-    return visit_once(session, block, run_body);
+    return visit_once(session, block, routine__may_commit(session, run, &block), run_body);
 }
 
 /* The query of a CALL has one row: the oid of the procedure, then its inputs. */
@@ -541,7 +561,7 @@ statement_call(struct sql_session *session, struct run *run, struct sql_sink *si
     for (unsigned i = 0; i < run->unit->column_count; i++) {
         call.is_ascii |= query_column_is_ascii(run->unit->query, i);
     }
-    TRY(routine__call(&call, values[0].u32, values + 1, &row));
+    TRY(call_by_oid(&call, values[0].u32, values + 1, run, &row));
     return run->unit->outputs != NULL ? send_outputs(run, &row, sink) : STATUS_OK;
 }
 

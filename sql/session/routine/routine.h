@@ -20,6 +20,7 @@
 
 struct pl_frame;
 struct pl_program;
+struct routine_query;
 struct trigger_call;
 
 struct routine {
@@ -53,6 +54,9 @@ struct routine_call {
     struct array_builder rows; /* of a set-returning function */
     struct object_id refilled; /* the caller's sql_context.refilled */
     struct routine_call *outer;
+    bool may_commit;              /* routine__may_commit() */
+    uint64_t writer_term;         /* if so: the term in which the call began */
+    struct routine_query *loops;  /* if so: the queries of its FOR loops, the innermost first */
     const struct pl_frame *frame; /* while a body in PL/pgSQL runs; else NULL */
     struct sql_context outer_cx;
     struct saved_context saved;
@@ -88,8 +92,6 @@ bool routine_is_running(const struct sql_session *session);
 struct routine *routine_ref_running(const struct sql_session *session);
 /* Names what has led to the running call besides queries and PL/pgSQL; NULL: nothing has. */
 const char *routine_other_caller(const struct sql_session *session);
-/* Is it a DO or CALL outside a transaction block, with only such calls around it? */
-bool routine_is_outside_block(const struct routine_call *call);
 /* Returns the arena for the texts of a raised error, which outlives the call that raises it.
  * The caller resets the arena first, because only the last error is kept. */
 struct arena *routine_error_arena(struct sql_session *session);
@@ -111,15 +113,20 @@ struct routine_query {
     uint64_t row_count; /* changed, or else given out so far */
     struct sql_sink sink;
     struct kept_row *kept, **kept_end; /* the result of a utility statement */
+    struct routine_query *outer_loop;  /* if it is among call->loops */
+    struct arena batch_arena; /* then it has a copy of the batch that was given out last */
 };
 /* 0A000 if the plan uses the table that a statement around the call has half changed, or one of
  * its partitions. It is asked of each plan that runs in the call, also of a foreign key's. */
 MUST_CHECK enum status routine_query__check_tables(const struct routine_call *call,
                                                    struct sql_context *cx,
                                                    const struct plan *plan);
-/* Makes an open query lock rows and call volatile functions only for the rows that are asked
- * for. *is_paced_out is false if it does neither. */
-MUST_CHECK enum status routine_query__pace(struct routine_query *query, bool *is_paced_out);
+/* A FOR loop reads the open query. It then locks rows and calls volatile functions only for the
+ * rows that are asked for. *is_paced_out is false if it does neither. */
+MUST_CHECK enum status routine_query__begin_loop(struct routine_query *query,
+                                                 bool *is_paced_out);
+/* Before the transaction ends: reads the rows that the loop has not had yet, and keeps them. */
+MUST_CHECK enum status routine_query__keep_rest(struct routine_query *query);
 /* `params` have the types of compiled->params, and stay as they are until the query is closed.
  * It must be closed after a failure, too. */
 MUST_CHECK enum status routine_query__open(struct routine_query *query,
@@ -134,6 +141,19 @@ bool routine_query__changes_rows(const struct routine_query *query);
 /* Skips the remaining rows. */
 MUST_CHECK enum status routine_query__finish(struct routine_query *query);
 void routine_query__close(struct routine_query *query);
+
+/* ---- routine_commit.c ---- */
+/* May the routine that `run`, a CALL or DO, is about to call end the transaction? */
+bool routine__may_commit(const struct sql_session *session, const struct run *run,
+                         const struct user_function *function);
+/* 0A000 until finalize: a router of release 0.6.0 could run a CALL again that has committed. */
+MUST_CHECK enum status routine_require_commits(struct sql_context *cx);
+/* COMMIT or ROLLBACK [AND CHAIN], after which a new transaction has begun. 2D000 where the call
+ * may not. After another failure the session may have no transaction. */
+MUST_CHECK enum status routine_end_transaction(struct routine_call *call, bool commits,
+                                               bool chains);
+/* Takes the first snapshot of that transaction, also for the calls around the running one. */
+MUST_CHECK enum status routine__renew_snapshot(struct sql_session *session, struct diag *diag);
 
 /* ---- routine_sql.c: bodies in SQL ---- */
 MUST_CHECK enum status routine_sql__read(struct sql_session *session, struct routine *routine);

@@ -1,6 +1,7 @@
 /* routine_query.c: one SQL statement of a routine; see routine.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/partition/partition.h"
+#include "sql/exec/spool.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/maintenance/session_checks.h"
 #include "sql/session/monitor/audited.h"
@@ -252,6 +253,17 @@ run_utility(struct routine_query *query, struct sql_result *result)
     return status;
 }
 
+/* A SET behind a COMMIT comes before the snapshot, so that it may set the isolation level. */
+static enum status
+run_early_set(struct routine_query *query, struct sql_result *result)
+{
+    struct sql_session *session = query->call->session;
+    session__forget_snapshot(session);
+    enum status status = run_utility(query, result);
+    enum status renewed = routine__renew_snapshot(session, &result->diag);
+    return status != STATUS_OK ? status : renewed;
+}
+
 /* ---- both ---- */
 
 static enum status
@@ -264,6 +276,12 @@ open_statement(struct routine_query *query, struct sql_result *result)
         return STATUS_UNSUPPORTED;
     }
     TRY(txn_check(session->transaction.txn, &result->diag));
+    if (query->call->may_commit && !session->transaction.has_read) {
+        if (ast->kind == AST_SET && session->transaction.savepoints == NULL) {
+            return run_early_set(query, result);
+        }
+        session->transaction.has_read = true;
+    }
     if (is_volatile(query->call)) {
         TRY(session_snapshot(session, &result->diag));
         TRY(session__read_maintenance(session, &result->diag));
@@ -301,10 +319,15 @@ routine_query__open(struct routine_query *query, struct routine_call *call,
 }
 
 enum status
-routine_query__pace(struct routine_query *query, bool *is_paced_out)
+routine_query__begin_loop(struct routine_query *query, bool *is_paced_out)
 {
     struct run *run = &query->run;
     *is_paced_out = false;
+    if (query->call->may_commit) {
+        arena_init(&query->batch_arena);
+        query->outer_loop = query->call->loops;
+        query->call->loops = query;
+    }
     if (run->execution == NULL || routine_query__changes_rows(query)) {
         return STATUS_OK;
     }
@@ -314,15 +337,38 @@ routine_query__pace(struct routine_query *query, bool *is_paced_out)
     return STATUS_OK;
 }
 
-bool
-routine_is_outside_block(const struct routine_call *call)
+enum status
+routine_query__keep_rest(struct routine_query *query)
 {
-    bool is_outside = !session_client_in_block(call->session);
-    for (; is_outside && call != NULL; call = call->outer) {
-        const struct user_function *function = call->routine->function;
-        is_outside = function->func.oid == 0 || function->kind == ROUTINE_PROCEDURE;
+    struct run *run = &query->run;
+    struct diag *diag = query->call->session->cx.diag;
+    if (routine_query__changes_rows(query)) {
+        return diag_fail(
+            diag, STATUS_INVALID, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+            "cannot perform transaction commands inside a cursor loop that is not read-only");
     }
-    return is_outside;
+    for (struct batch *batch; run->execution != NULL;) {
+        TRY(next_of_query(query, &batch));
+        if (batch != NULL) {
+            run->spool = run->spool != NULL ? run->spool : spool_new(&run->cx, batch);
+            TRY(spool_add(run->spool, batch));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* A COMMIT may end the execution while its loop is in the middle of a batch. */
+static enum status
+next_of_loop(struct routine_query *query, struct batch **batch_out)
+{
+    struct batch *lent;
+    TRY(next_of_query(query, &lent));
+    arena_reset(&query->batch_arena);
+    if (lent != NULL) {
+        *batch_out = arena_new(&query->batch_arena, struct batch);
+        run_copy_batch(&query->batch_arena, lent, 0, *batch_out);
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -330,7 +376,12 @@ routine_query__next(struct routine_query *query, struct batch **batch_out)
 {
     *batch_out = NULL;
     if (query->run.execution != NULL) {
-        return next_of_query(query, batch_out);
+        return query->call->loops == query ? next_of_loop(query, batch_out)
+                                           : next_of_query(query, batch_out);
+    }
+    if (query->run.spool != NULL) {
+        query->run.cx.diag = query->call->session->cx.diag;
+        return spool_next(query->run.spool, batch_out);
     }
     if (query->kept != NULL) {
         *batch_out = &query->kept->batch;
@@ -356,6 +407,10 @@ routine_query__close(struct routine_query *query)
     if (compiled->unit != NULL && compiled->unit->now_was_read) {
         plan_unit_unref(compiled->unit);
         compiled->unit = NULL;
+    }
+    if (query->call->loops == query) {
+        query->call->loops = query->outer_loop;
+        arena_deinit(&query->batch_arena);
     }
     run_close(&query->run);
     arena_deinit(&query->arena);

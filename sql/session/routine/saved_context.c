@@ -52,9 +52,23 @@ saved_context__save(struct sql_session *session, struct saved_context *saved_out
 }
 
 void
-saved_context__restore(struct sql_session *session, struct saved_context *saved)
+saved_context__renew_all(struct sql_session *session)
 {
-    ASSERT(session->routines.saved == saved);
+    for (struct saved_context *one = session->routines.saved; one != NULL; one = one->outer) {
+        catalog_unref(one->catalog);
+        one->catalog = catalog_ref(session->cx.catalog);
+        one->catalog_seen = session->transaction.catalog_seen;
+        one->definition_count = session->routines.definition_count;
+        one->snapshot = txn_snapshot(session->transaction.txn);
+        one->command = txn_command_id(session->transaction.txn);
+        one->looks_at_newest = one->looks_back = false;
+        one->keys_size = 0;
+    }
+}
+
+static void
+restore_snapshot(struct sql_session *session, struct saved_context *saved)
+{
     if (saved->looks_back || saved->definition_count != session->routines.definition_count) {
         saved_context__look_back(session, saved->catalog);
         catalog_unref(saved->catalog);
@@ -70,6 +84,17 @@ saved_context__restore(struct sql_session *session, struct saved_context *saved)
         txn_look_through(session->transaction.txn, saved->snapshot);
     }
     txn_resume_command(session->transaction.txn, saved->command);
+}
+
+void
+saved_context__restore(struct sql_session *session, struct saved_context *saved)
+{
+    ASSERT(session->routines.saved == saved);
+    if (session->transaction.txn != NULL) {
+        restore_snapshot(session, saved);
+    } else { /* the COMMIT of a procedure has failed */
+        catalog_unref(saved->catalog);
+    }
     key_events_forget_pending(&session->foreign_keys.events);
     buf_deinit(&session->foreign_keys.events.pending);
     session->foreign_keys.events.pending = saved->pending_keys;

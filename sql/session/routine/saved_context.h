@@ -29,6 +29,8 @@ struct saved_context {
 
 void saved_context__save(struct sql_session *session, struct saved_context *saved_out);
 void saved_context__restore(struct sql_session *session, struct saved_context *saved);
+/* A routine has begun a new transaction: all saved contexts take its snapshot and catalog. */
+void saved_context__renew_all(struct sql_session *session);
 /* The session uses `catalog` until the next snapshot or saved_context__look_ahead(). */
 void saved_context__look_back(struct sql_session *session, struct catalog *catalog);
 void saved_context__look_ahead(struct sql_session *session);

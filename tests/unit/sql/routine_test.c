@@ -28,7 +28,6 @@ body__not_built__0a000(void **state)
          "CREATE FUNCTION via() RETURNS text LANGUAGE sql AS 'SELECT 1; SELECT stack()'; "
          "PERFORM via(); END"),
         "#option dump\nBEGIN END",
-        "BEGIN COMMIT; END",
         "BEGIN SAVEPOINT s; END",
         "BEGIN EXECUTE 'ROLLBACK'; END",
         "BEGIN COPY t TO STDOUT; END",

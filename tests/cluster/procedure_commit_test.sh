@@ -1,0 +1,74 @@
+#!/usr/bin/env bash
+# procedure_commit_test.sh: a procedure that commits, by both protocols and through a replica. When its primary hands over,
+# stops or dies after the first commit, the client gets 08007 and no node runs the CALL again.
+source "$(dirname "$0")/lib.sh"
+up 3
+must "$P" "CREATE TABLE steps (run text, step int); CREATE TABLE go (run text);
+    CREATE PROCEDURE work(name text, INOUT done int DEFAULT 0) LANGUAGE plpgsql AS \$\$
+    BEGIN
+        INSERT INTO steps VALUES (name, 1);
+        COMMIT;
+        WHILE NOT EXISTS (SELECT FROM go WHERE run = name) LOOP PERFORM pg_sleep(0.01); ROLLBACK; END LOOP;
+        INSERT INTO steps VALUES (name, 2);
+        done := 2;
+    END \$\$"
+replica_port() { port_of "$(node_names | grep -vx "$(primary_name)" | head -n 1)"; }
+steps_of() { sql "$1" "SELECT string_agg(step::text, ' ' ORDER BY step) FROM steps WHERE run = '$2'"; }
+has_begun() { [ "$(steps_of "$1" "$2")" = 1 ]; }
+
+must "$P" "INSERT INTO go VALUES ('simple'), ('extended'), ('prepared')"
+equal "the output of a CALL at a replica" 2 "$(sql "$(replica_port)" "CALL work('simple')")"
+for mode in extended prepared; do
+    echo "CALL work('$mode')" | timeout 60 pgbench -n -M "$mode" -t 2 -f - -p "$(replica_port)" >"$WORK/bench" 2>&1 || fail "$(cat "$WORK/bench")"
+    equal "the steps in mode $mode" "1 1 2 2" "$(PGOPTIONS="-c rustydb.read_consistency=strong" steps_of "$(replica_port)" "$mode")"
+done
+
+# What was committed before an error stays: notifications and settings, too.
+open_session 1 "$(replica_port)"
+ask 1 "LISTEN news"
+ask 1 "DO \$\$ BEGIN NOTIFY news, 'one'; SET work_mem = '7MB'; COMMIT; NOTIFY news, 'two'; ROLLBACK;
+    NOTIFY news, 'three'; COMMIT; NOTIFY news, 'four'; SET work_mem = '8MB'; RAISE 'stop'; END \$\$"
+heard=$GOT
+expect 1 "SHOW work_mem" "work_mem; 7MB"
+heard+=$GOT
+has_heard() { ask 1 "SELECT" && heard+=$GOT && [[ $heard == *'payload "three"'* ]]; }
+wait_for 30 has_heard
+equal "the notifications" '"one" "three"' "$(grep -o 'payload "[a-z]*"' <<<"$heard" | cut -d' ' -f2 | paste -sd' ')"
+close_session 1
+
+# The session needs no more memory after 100,000 commits than after 1,000.
+must "$P" "CREATE PROCEDURE batch(i int) LANGUAGE plpgsql AS
+    'BEGIN IF i % 100 = 0 THEN UPDATE go SET run = run; END IF; COMMIT; END';
+    CREATE VIEW used AS SELECT used_bytes FROM v\$memory_usage WHERE component = 'sessions'"
+must "$P" "DO 'DECLARE early bigint; BEGIN
+    FOR i IN 1..100000 LOOP
+        CALL batch(i);
+        IF i = 1000 THEN early := (TABLE used); END IF;
+    END LOOP;
+    ASSERT (TABLE used) < early + 500000; END'"
+
+# interrupted NAME PORT COMMAND..: COMMAND takes the primary away between the two steps of a CALL at PORT.
+interrupted() {
+    local name=$1 port=$2 caller
+    shift 2
+    sqlstate_of "$port" "CALL work('$name')" >"$WORK/state" &
+    caller=$!
+    wait_for 30 has_begun "$port" "$name"
+    "$@" >"$WORK/said" 2>&1 || fail "$name: $(cat "$WORK/said")"
+    wait_for 30 sql "$port" "INSERT INTO go VALUES ('$name')"
+    wait "$caller"
+    equal "the answer to '$name'" 08007 "$(cat "$WORK/state")"
+    equal "the steps of '$name'" 1 "$(steps_of "$port" "$name")"
+}
+hand_over() { cluster switchover --from "$(primary_name)" --to "$(node_names | grep -vx "$(primary_name)" | tail -n 1)"; }
+stop_primary() {
+    local name
+    name=$(primary_name)
+    kill -TERM "$(node_pid "$name")" && wait_for 60 stopped "$name"
+}
+interrupted "switchover, at the primary" "$(port_of "$(primary_name)")" hand_over
+interrupted "switchover, at a replica" "$(replica_port)" hand_over
+interrupted "stop" "$(replica_port)" stop_primary
+up_again
+wait_for 30 all_healthy
+interrupted "kill" "$(replica_port)" kill_node "$(primary_name)"
