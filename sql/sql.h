@@ -18,6 +18,7 @@
 #pragma once
 
 #include "sql/host.h"
+#include "sql/types/encoding_map.h"
 
 struct sql_options {
     struct store *store;
@@ -416,6 +417,15 @@ void sql_each_reported_setting(struct sql_session *session,
                                void *arg);
 /* Differs from its last result whenever one of those may have changed. Never 0. */
 uint64_t sql_settings_version(struct sql_session *session);
+/* The conversion for an encoding, lent until the session ends; NULL: it needs none. */
+const struct encoding_map *sql_encoding_map(struct sql_session *session,
+                                            const struct encoding *encoding);
+/* The same for client_encoding. `session` may be NULL. */
+const struct encoding_map *sql_client_map(struct sql_session *session);
+/* backslash_quote = safe_encoding: 22P06 for \' in a client's text, if a character of its
+ * encoding can swallow the backslash that the client has put before a quote. */
+MUST_CHECK enum status sql_check_quotes(const struct sql_session *session, const char *text,
+                                        struct diag *diag);
 /* Calls `each` for the settings that the start-up packet brought. */
 void sql_each_startup_setting(const struct sql_session *session,
                               void (*each)(void *arg, const char *name, const char *value),

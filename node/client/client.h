@@ -59,11 +59,12 @@ struct client {
     struct services *services;
     struct memory_account *memory; /* all that is below, and its session */
     struct waiter waiter;
-    enum client_state state;          /* changed by client_move() alone */
-    struct buf in;                    /* lane reads into it, and only while not busy */
-    size_t in_used;                   /* of `in`: taken in this run */
-    bool has_more;                    /* it may go on as soon as there is room for answers */
-    bool wants_tls;                   /* the lane answers its SSLRequest after this run */
+    enum client_state state; /* changed by client_move() alone */
+    struct buf in;           /* lane reads into it, and only while not busy */
+    size_t in_used;          /* of `in`: taken in this run */
+    size_t in_decoded;       /* of the rest: put back, and so past client_decode_message() */
+    bool has_more;           /* it may go on as soon as there is room for answers */
+    bool wants_tls;          /* the lane answers its SSLRequest after this run */
     uint8_t encryption_request_count; /* SSLRequest and GSSENCRequest */
     struct buf out;
     struct client_login *login; /* from its start-up packet to its session; else NULL */
@@ -88,6 +89,8 @@ struct client {
     struct buf repeated;    /* a signature, for a router's next Parse or PREPARE; else empty */
     struct parameters told; /* by ParameterStatus */
     uint64_t told_version;  /* sql_settings_version() that `told` agrees with; 0: none */
+    const struct encoding_map *told_map; /* of the client_encoding in `told` */
+    bool lacks_name; /* `diag` says which column of the running statement cannot be named */
     struct sql_sink sink;
     struct diag diag;
     struct sql_result result;
@@ -200,6 +203,26 @@ void client_say_ready(struct client *client, enum sql_txn_status txn_status);
 void client_report_settings(struct client *client);
 /* The same before a ReadyForQuery that the router passes on. */
 void client_report_parameters(struct client *client, const struct parameters *of_primary);
+
+/* ---- client_encoding.c; runner ---- */
+/* Converts the SQL text and the names of a message to UTF8. It may then lie in `copy`. */
+void client_decode_message(struct client *client, struct wire_message *message,
+                           struct buf *copy);
+/* Fails with 22021 or 22P05 for a SQL text that could not be converted, and as
+ * sql_check_quotes() does. */
+MUST_CHECK enum status client_check_text(struct client *client, const char *text,
+                                         struct diag *diag);
+/* Converts the last message of `out`, which begins at `start`, from byte `offset` of its body
+ * on. A character that the encoding lacks becomes "?". `map` may be NULL. */
+void client_encode_message(struct client *client, const struct encoding_map *map, size_t start,
+                           size_t offset);
+void client_say_notice(struct client *client, const char *severity, const struct diag *diag);
+/* As in PostgreSQL, an error that cannot be converted is replaced by 22P05. */
+void client_say_error(struct client *client, const char *severity, const struct diag *diag);
+/* Converts the names, in message_arena. After 22P05 they have "?" for what cannot be said. */
+MUST_CHECK enum status client_encode_columns(struct client *client,
+                                             const struct sql_column **columns_io,
+                                             unsigned count, struct diag *diag);
 
 /* ---- notifications.c ---- */
 /* Runner: if `out` ends with ReadyForQuery outside a block, notifications go before that. */

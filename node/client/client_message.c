@@ -295,6 +295,10 @@ simple_query(struct client *client, struct reader *body)
         message_failed(client, &diag);
         return;
     }
+    if (client_check_text(client, text, &diag) != STATUS_OK) {
+        message_failed(client, &diag);
+        return;
+    }
     client->row_format_count = 0;
     client->query_series = sql_series(client->session);
     open_script(client, text);
@@ -321,6 +325,7 @@ next_of_script(struct client *client)
     client->script_left--;
     diag_clear(&client->result.diag);
     sql_script_run_next(client->script, &client->sink, &client->result);
+    client->lacks_name = false;
     client->script_left += client->result.state == SQL_READING;
     client_statement_ended(client);
 }
@@ -348,6 +353,10 @@ parse(struct client *client, struct reader *body, struct diag *diag)
     unsigned count = read_be16(body);
     if (name == NULL || text == NULL || reader_left(body) != count * (size_t)4) {
         return message_short(diag, "Parse");
+    }
+    if (client_check_text(client, text, diag) != STATUS_OK) {
+        sql_fail(client->session);
+        return diag->status;
     }
     uint32_t few[16];
     uint32_t *types = count <= ARRAY_SIZE(few) ? few : malloc(count * sizeof(*types));
@@ -464,15 +473,23 @@ bind_portal(struct client *client, struct reader *body, struct diag *diag)
     return status;
 }
 
-static void
-describe_columns(struct client *client, const struct sql_column *columns, unsigned count)
+static enum status
+describe_columns(struct client *client, const struct sql_column *columns, unsigned count,
+                 struct diag *diag)
 {
     if (columns == NULL) {
         wire_empty(&client->out, 'n');
-    } else {
+        return STATUS_OK;
+    }
+    enum status status = client_encode_columns(client, &columns, count, diag);
+    if (status == STATUS_OK) {
         wire_row_description(&client->out, columns, count, client->row_formats,
                              client->row_format_count);
+    } else {
+        sql_fail(client->session);
     }
+    arena_reset(&client->message_arena);
+    return status;
 }
 
 static enum status
@@ -498,8 +515,7 @@ describe(struct client *client, struct reader *body, struct diag *diag)
         wire_parameter_description(&client->out, params, param_count);
         client->row_format_count = 0;
     }
-    describe_columns(client, columns, count);
-    return STATUS_OK;
+    return describe_columns(client, columns, count, diag);
 }
 
 static enum status
@@ -748,6 +764,20 @@ client_is_at_rest(const struct client *client)
            sql_txn_status(client->session) == SQL_TXN_IDLE && !relay_in_block(client);
 }
 
+static bool
+route_message(struct client *client, const struct wire_message *message, bool *comes_again_out)
+{
+    relay_move_chained_block(client);
+    if (relay_takes(client, message)) {
+        bool go_on = relay_step(client, message);
+        client->at_unit_end = !relay_in_block(client);
+        return go_on;
+    }
+    bool go_on = !relay_parse_named(client, message) || client_step_message(client, message);
+    *comes_again_out = client->state == CLIENT_PORTAL_READ;
+    return go_on;
+}
+
 /* The next whole message of the input, if there is one. */
 static bool
 step_input(struct client *client)
@@ -775,16 +805,21 @@ step_input(struct client *client)
     if (message.type != 'X' && !hold_admits(client)) {
         return false; /* hold_release() makes the client ready again */
     }
-    client->in_used += size;
-    relay_move_chained_block(client);
-    if (relay_takes(client, &message)) {
-        bool go_on = relay_step(client, &message);
-        client->at_unit_end = !relay_in_block(client);
-        return go_on;
+    const size_t decoded_size = MIN(client->in_decoded, size);
+    struct buf copy = BUF_EMPTY;
+    if (decoded_size == 0) {
+        client_decode_message(client, &message, &copy);
     }
-    bool go_on = !relay_parse_named(client, &message) || client_step_message(client, &message);
-    if (client->state == CLIENT_PORTAL_READ) {
-        client->in_used -= size; /* it stays in the input until its read is admitted */
+    client->in_used += size;
+    client->in_decoded -= decoded_size;
+    bool comes_again = false;
+    bool go_on = route_message(client, &message, &comes_again);
+    if (comes_again) { /* it stays in the input until its read is admitted */
+        client->in_used -= size;
+        client->in_decoded += decoded_size;
+    }
+    if (copy.data != NULL) {
+        buf_deinit(&copy);
     }
     return go_on;
 }

@@ -9,10 +9,18 @@ static bool
 report(struct client *client, const char *name, const char *value)
 {
     bool is_new = parameters_put(&client->told, name, value);
-    if (is_new) {
-        wire_parameter(&client->out, name, value);
+    if (!is_new) {
+        return false;
     }
-    return is_new;
+    if (strcmp(name, "client_encoding") == 0 && !client->is_relayed) {
+        const struct encoding *encoding = encoding_find(slice_from_text(value));
+        client->told_map =
+            encoding == NULL ? NULL : sql_encoding_map(client->session, encoding);
+    }
+    const size_t start = client->out.size;
+    wire_parameter(&client->out, name, value);
+    client_encode_message(client, client->told_map, start, 0);
+    return true;
 }
 
 static void

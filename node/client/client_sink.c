@@ -23,7 +23,11 @@ sink_columns(struct sql_sink *sink, const struct sql_column *columns, unsigned c
     struct client *client = of(sink);
     if (client->state == CLIENT_SCRIPT && !client->calls_function) {
         static const uint16_t binary = 1;
+        diag_clear(&client->diag);
+        client->lacks_name =
+            client_encode_columns(client, &columns, count, &client->diag) != STATUS_OK;
         wire_row_description(&client->out, columns, count, &binary, sink->binary);
+        arena_reset(&client->message_arena);
     }
 }
 
@@ -32,9 +36,14 @@ sink_rows(struct sql_sink *sink, const struct batch *batch, struct diag *diag)
 {
     struct client *client = of(sink);
     static const uint16_t binary = 1;
-    struct wire_cells cells = {client->row_formats, client->row_format_count, client->session};
+    struct wire_cells cells = {client->row_formats, client->row_format_count, client->session,
+                               sql_client_map(client->session)};
     if (sink->drops_rows) {
         return STATUS_OK;
+    }
+    if (UNLIKELY(client->lacks_name)) {
+        *diag = client->diag;
+        return diag->status;
     }
     if (client->calls_function) {
         return wire_function_result(&client->out, batch, &cells, diag);
@@ -82,7 +91,7 @@ static void
 sink_notice(struct sql_sink *sink, const char *severity, const struct diag *diag)
 {
     struct client *client = of(sink);
-    wire_report(&client->out, 'N', severity, diag);
+    client_say_notice(client, severity, diag);
     enum status status = push_if_large(client); /* a loop may raise notices without end */
     if (status != STATUS_OK && status != STATUS_CANCELLED) {
         waiter_cancel_for(&client->waiter,

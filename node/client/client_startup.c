@@ -35,7 +35,7 @@ void
 client_fail(struct client *client, const char *severity, const struct diag *diag)
 {
     bool fatal = severity[0] == 'F' || strcmp(diag->sqlstate, SQLSTATE_ADMIN_SHUTDOWN) == 0;
-    wire_report(&client->out, 'E', fatal ? "FATAL" : severity, diag);
+    client_say_error(client, fatal ? "FATAL" : severity, diag);
     if (fatal) {
         client_move(client, CLIENT_ON_FATAL);
     } else if (client->session != NULL) {

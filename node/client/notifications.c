@@ -10,12 +10,14 @@
 static bool
 write_notification(void *arg, const struct sql_notification *notification)
 {
-    struct buf *out = arg;
+    struct client *client = arg;
+    struct buf *out = &client->out;
     size_t start = wire_begin(out, 'A');
     buf_be32(out, notification->pid);
     wire_cstring(out, notification->channel);
     wire_cstring(out, notification->payload);
     wire_end(out, start);
+    client_encode_message(client, sql_client_map(client->session), start - 1, 4);
     return out->size <= CLIENT_OUT_BYTES_MAX;
 }
 
@@ -30,7 +32,7 @@ client_notify_before_ready(struct client *client)
     }
     out->size -= sizeof(ready);
     /* A listener that has missed one hears of that when it is at rest. */
-    UNUSED(sql_take_notifications(client->session, write_notification, out));
+    UNUSED(sql_take_notifications(client->session, write_notification, client));
     buf_append(out, ready, sizeof(ready));
 }
 
@@ -44,7 +46,7 @@ client_awaits_notifications(const struct client *client)
 void
 client_pass_notifications(struct client *client)
 {
-    if (sql_take_notifications(client->session, write_notification, &client->out)) {
+    if (sql_take_notifications(client->session, write_notification, client)) {
         return;
     }
     struct diag diag = {0};

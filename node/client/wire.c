@@ -251,7 +251,7 @@ cell_text(struct buf *out, const struct vector *vector, unsigned row,
 
 static enum status
 cell(struct buf *out, const struct vector *vector, unsigned row, uint16_t format,
-     struct sql_session *session, struct diag *diag)
+     const struct wire_cells *cells, struct diag *diag)
 {
     if (vector_is_null(vector, row)) {
         buf_be32(out, UINT32_MAX);
@@ -260,11 +260,14 @@ cell(struct buf *out, const struct vector *vector, unsigned row, uint16_t format
     size_t start = out->size;
     buf_be32(out, 0);
     if (format == 0) {
-        TRY(cell_text(out, vector, row, session, diag));
+        TRY(cell_text(out, vector, row, cells->session, diag));
+        if (UNLIKELY(cells->map != NULL)) {
+            TRY(encoding_encode_tail(cells->map, out, start + 4, diag));
+        }
     } else {
         struct value value;
         vector_get(vector, row, &value);
-        TRY(value_to_binary(vector->type, &value, out, diag));
+        TRY(value_send(vector->type, &value, cells->map, out, diag));
     }
     put_be32(out->data + start, (uint32_t)(out->size - start - 4));
     return STATUS_OK;
@@ -297,8 +300,7 @@ wire_rows(struct buf *out, const struct batch *batch, unsigned *row_io,
         buf_be16(out, (uint16_t)batch->column_count);
         for (unsigned i = 0; i < batch->column_count; i++) {
             uint16_t format = format_of(cells->formats, cells->format_count, i);
-            enum status status =
-                cell(out, &batch->columns[i], row, format, cells->session, diag);
+            enum status status = cell(out, &batch->columns[i], row, format, cells, diag);
             if (status != STATUS_OK) {
                 out->size = start - 1; /* half a message is none: the error comes next */
                 return status;
@@ -315,8 +317,7 @@ wire_function_result(struct buf *out, const struct batch *batch, const struct wi
 {
     TRY(value_make_room(out, out->size, row_bytes(batch, 0), diag));
     size_t start = wire_begin(out, 'V');
-    enum status status =
-        cell(out, &batch->columns[0], 0, cells->formats[0], cells->session, diag);
+    enum status status = cell(out, &batch->columns[0], 0, cells->formats[0], cells, diag);
     if (status != STATUS_OK) {
         out->size = start - 1;
         return status;

@@ -67,7 +67,8 @@ void wire_copy_response(struct buf *out, char type, unsigned column_count, bool 
 struct wire_cells {
     const uint16_t *formats; /* as Bind has them: none = text, one = for all */
     unsigned format_count;
-    struct sql_session *session; /* knows names (regclass); NULL: they are numbers */
+    struct sql_session *session;    /* knows names (regclass); NULL: they are numbers */
+    const struct encoding_map *map; /* of the client's encoding; NULL: it needs none */
 };
 /* DataRow for each row of a batch from *row on, until WIRE_PART_BYTES are written: large rows
  * are sent before the next ones are made. *row is the one to go on with. 54000 for a row above

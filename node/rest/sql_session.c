@@ -147,9 +147,9 @@ write_escaped(struct buf *out, const char *text)
 static void
 write_startup(struct buf *out, const struct rest_call *call)
 {
-    const char *const texts[] = {"user",         call->user,         "database",
-                                 call->database, "application_name", "rusty-db-rest",
-                                 "options"};
+    const char *const texts[] = {
+        "user",          call->user,        "database", call->database, "application_name",
+        "rusty-db-rest", "client_encoding", "UTF8",     "options"};
     buf_be32(out, 0);
     buf_be32(out, WIRE_PROTOCOL_3);
     for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {

@@ -606,13 +606,19 @@ skip_to_ready(struct relay *relay, struct diag *diag)
     return status;
 }
 
+/* The primary has written the error in the client's encoding. */
 static enum status
-repeat_error(const struct buf *message, struct diag *diag)
+repeat_error(struct client *client, const struct buf *message, struct diag *diag)
 {
     struct slice body = slice_make(message->data + HEADER_BYTES, message->size - HEADER_BYTES);
-    UNUSED(diag_fail(diag, STATUS_INVALID, wire_report_field(body, 'C'), "%s",
-                     wire_report_field(body, 'M')));
-    diag_hint(diag, "%s", wire_report_field(body, 'H'));
+    struct slice text = slice_from_text(wire_report_field(body, 'M')),
+                 hint = slice_from_text(wire_report_field(body, 'H'));
+    TRY(encoding_decode(sql_client_map(client->session), &text, &client->message_arena, diag));
+    TRY(encoding_decode(sql_client_map(client->session), &hint, &client->message_arena, diag));
+    UNUSED(diag_fail(diag, STATUS_INVALID, wire_report_field(body, 'C'), "%.*s", (int)text.size,
+                     (const char *)text.data));
+    diag_hint(diag, "%.*s", (int)hint.size, (const char *)hint.data);
+    arena_reset(&client->message_arena);
     return STATUS_INVALID;
 }
 
@@ -637,7 +643,7 @@ relay__run_own_part(struct relay *relay, struct slice messages, unsigned *succee
     if (failed) {
         relay__send_empty(relay, 'S');
         status = skip_to_ready(relay, diag);
-        status = status == STATUS_OK ? repeat_error(&message, diag) : status;
+        status = status == STATUS_OK ? repeat_error(relay->client, &message, diag) : status;
     }
     buf_deinit(&message);
     return status;

@@ -157,6 +157,7 @@ put_back(struct client *client, struct slice bytes)
     buf_deinit(&client->in);
     client->in = in;
     client->in_used = 0;
+    client->in_decoded += bytes.size;
 }
 
 static void

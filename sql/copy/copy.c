@@ -118,7 +118,7 @@ append_row(struct copy_out *copy, const struct batch *batch, unsigned row)
     struct sql_context *cx = copy->cx;
     struct buf *line = &copy->line, *field = &copy->field;
     if (copy->options.format == COPY_BINARY) {
-        return copy_binary__row(cx, batch, row, field, line);
+        return copy_binary__row(cx, copy->options.map, batch, row, field, line);
     }
     for (unsigned i = 0; i < batch->column_count; i++) {
         const struct vector *vector = &batch->columns[i];
@@ -144,9 +144,9 @@ static enum status
 send_line(struct copy_out *copy)
 {
     struct slice line = buf_slice(&copy->line);
-    if (copy->options.map.encoding != NULL) {
+    if (copy->options.map != NULL && copy->options.format != COPY_BINARY) {
         buf_clear(&copy->field);
-        TRY(encoding_from_utf8(&copy->options.map, line, &copy->field, copy->cx->diag));
+        TRY(encoding_from_utf8(copy->options.map, line, &copy->field, copy->cx->diag));
         line = buf_slice(&copy->field);
     }
     enum status status = copy->sink->copy_out(copy->sink, line);

@@ -29,8 +29,8 @@ copy_binary__trailer(struct buf *out)
 }
 
 enum status
-copy_binary__row(struct sql_context *cx, const struct batch *batch, unsigned row,
-                 struct buf *field, struct buf *out)
+copy_binary__row(struct sql_context *cx, const struct encoding_map *map,
+                 const struct batch *batch, unsigned row, struct buf *field, struct buf *out)
 {
     buf_be16(out, (uint16_t)batch->column_count);
     for (unsigned i = 0; i < batch->column_count; i++) {
@@ -42,7 +42,7 @@ copy_binary__row(struct sql_context *cx, const struct batch *batch, unsigned row
         struct value value;
         vector_get(vector, row, &value);
         buf_clear(field);
-        TRY(value_to_binary(vector->type, &value, field, cx->diag));
+        TRY(value_send(vector->type, &value, map, field, cx->diag));
         TRY(value_make_room(out, 0, 4 + field->size, cx->diag));
         buf_be32(out, (uint32_t)field->size);
         buf_append(out, field->data, field->size);
@@ -110,10 +110,10 @@ read_value(struct copy_in *copy, unsigned no, struct slice bytes, struct value *
     const struct column_def *column = &copy->table->columns[no];
     struct diag *diag = copy->cx->diag;
     TRY(memory_check_room(bytes.size, diag));
-    bytes = arena_copy(&copy->line_arena, bytes);
-    enum status status = value_from_binary(type_without_domain(column->type),
-                                           type_base_typmod(column->type, column->typmod),
-                                           bytes, &copy->line_arena, value_out, diag);
+    const struct binary_source source = {
+        type_without_domain(column->type), type_base_typmod(column->type, column->typmod),
+        arena_copy(&copy->line_arena, bytes), copy->options.map};
+    enum status status = value_receive(&source, &copy->line_arena, value_out, diag);
     if (status == STATUS_OK && column->typmod >= 0) {
         status = value_apply_typmod(column->type, column->typmod, false, value_out,
                                     &copy->line_arena, diag);

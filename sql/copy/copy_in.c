@@ -29,6 +29,7 @@ copy_in_close(struct copy_in *copy)
     buf_deinit(&copy->pending);
     buf_deinit(&copy->field);
     buf_deinit(&copy->converted);
+    buf_deinit(&copy->cut);
     arena_deinit(&copy->line_arena);
     free(copy);
 }
@@ -667,7 +668,7 @@ take_encoded(struct copy_in *copy, struct slice data)
 {
     struct diag failure = {0};
     buf_clear(&copy->converted);
-    enum status status = encoding_to_utf8(&copy->options.map, data, &copy->converted, &failure);
+    enum status status = encoding_to_utf8(copy->options.map, data, &copy->converted, &failure);
     TRY(take_text(copy, buf_slice(&copy->converted)));
     if (status == STATUS_OK || copy->ended) {
         return STATUS_OK;
@@ -676,6 +677,24 @@ take_encoded(struct copy_in *copy, struct slice data)
     copy->line_no += copy->inner_lines;
     copy_in_add_context(copy, copy->cx->diag);
     return status;
+}
+
+/* A character may lie in several pieces. */
+static enum status
+take_characters(struct copy_in *copy, struct slice data)
+{
+    const struct encoding_map *map = copy->options.map;
+    size_t at = 0;
+    while (copy->cut.size > 0 && at < data.size) {
+        buf_u8(&copy->cut, data.data[at++]);
+        if (encoding_whole_size(map, buf_slice(&copy->cut)) > 0) {
+            TRY(take_encoded(copy, buf_slice(&copy->cut)));
+            buf_clear(&copy->cut);
+        }
+    }
+    const size_t size = encoding_whole_size(map, slice_make(data.data + at, data.size - at));
+    buf_append(&copy->cut, data.data + at + size, data.size - at - size);
+    return take_encoded(copy, slice_make(data.data + at, size));
 }
 
 /* Between two pieces the client may have been silent for long. As with PostgreSQL, what ends
@@ -703,13 +722,13 @@ copy_in_take(struct copy_in *copy, struct slice data)
     if (copy->options.format == COPY_BINARY) {
         return copy_binary__take(copy, data);
     }
-    return copy->options.map.encoding != NULL ? take_encoded(copy, data)
-                                              : take_text(copy, data);
+    return copy->options.map != NULL ? take_characters(copy, data) : take_text(copy, data);
 }
 
 enum status
 copy_in_finish(struct copy_in *copy)
 {
+    TRY(copy->cut.size > 0 ? take_encoded(copy, buf_slice(&copy->cut)) : STATUS_OK);
     if (copy->options.format == COPY_BINARY) {
         TRY(copy_binary__finish(copy));
     } else if (copy->after_return) {

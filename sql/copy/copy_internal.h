@@ -8,7 +8,7 @@
 #include "sql/func/value_text.h"
 #include "sql/session/monitor/activity.h"
 #include "sql/session/statements.h"
-#include "sql/types/encoding.h"
+#include "sql/types/encoding_map.h"
 
 enum copy_format { COPY_TEXT, COPY_CSV, COPY_BINARY };
 /* FORCE_QUOTE and its like. */
@@ -22,7 +22,7 @@ struct copy_options {
     char quote, escape; /* CSV */
     struct slice null_text;
     bool header, header_match, freeze;
-    struct encoding_map map; /* of ENCODING; its encoding is NULL if nothing is converted */
+    const struct encoding_map *map; /* of ENCODING or client_encoding; NULL: none is needed */
     struct copy_columns force_quote, force_not_null, force_null; /* CSV */
 };
 
@@ -41,6 +41,7 @@ struct copy_in {
     struct value *values; /* by column_no */
     struct buf pending, field;
     struct buf converted; /* the piece of input at hand, in UTF8 */
+    struct buf cut;       /* the start of a character that the last piece ended within */
     struct arena line_arena;
     struct copy_report progress;
     uint64_t line_no;
@@ -94,8 +95,9 @@ MUST_CHECK enum status copy_binary__take(struct copy_in *copy, struct slice data
 MUST_CHECK enum status copy_binary__finish(struct copy_in *copy);
 void copy_binary__header(struct buf *out);
 void copy_binary__trailer(struct buf *out);
-MUST_CHECK enum status copy_binary__row(struct sql_context *cx, const struct batch *batch,
-                                        unsigned row, struct buf *field, struct buf *out);
+MUST_CHECK enum status copy_binary__row(struct sql_context *cx, const struct encoding_map *map,
+                                        const struct batch *batch, unsigned row,
+                                        struct buf *field, struct buf *out);
 
 MUST_CHECK enum status copy__read_options(struct sql_context *cx,
                                           const struct ast_copy *statement,

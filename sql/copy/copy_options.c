@@ -288,9 +288,11 @@ copy__read_options(struct sql_context *cx, const struct ast_copy *statement,
         return unfit(cx, "COPY freeze cannot be used with COPY TO");
     }
     /* As in PostgreSQL, the binary format has its texts in the client's encoding. */
-    if (found.encoding != NULL && found.encoding->kind == ENCODING_SINGLE_BYTE &&
-        options->format != COPY_BINARY) {
-        return encoding_map_load(found.encoding, &options->map, cx->diag);
+    if (found.encoding == NULL || options->format == COPY_BINARY) {
+        options->map = sql_client_map(cx->session);
+        return STATUS_OK;
     }
+    TRY(encoding_require_map(found.encoding, cx->diag));
+    options->map = sql_encoding_map(cx->session, found.encoding);
     return STATUS_OK;
 }

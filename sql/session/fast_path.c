@@ -9,10 +9,11 @@ append_argument(struct sql_session *session, const struct type *type,
 {
     struct buf text = BUF_EMPTY;
     struct value value;
+    struct binary_source source = {type, -1, arg->bytes, sql_client_map(session)};
     if (arg->is_null) {
         buf_append_text(out, "NULL");
     } else if (arg->binary) {
-        TRY(value_from_binary(type, -1, arg->bytes, &session->statement, &value, diag));
+        TRY(value_receive(&source, &session->statement, &value, diag));
         value_to_text(type, &value, &text);
         func_quote_literal(buf_slice(&text), out);
         buf_deinit(&text);
@@ -20,7 +21,8 @@ append_argument(struct sql_session *session, const struct type *type,
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CHARACTER_NOT_IN_REPERTOIRE,
                          "invalid byte sequence for encoding \"UTF8\": 0x00");
     } else {
-        func_quote_literal(arg->bytes, out);
+        TRY(encoding_decode(source.map, &source.bytes, &session->statement, diag));
+        func_quote_literal(source.bytes, out);
     }
     buf_append_text(out, "::pg_catalog.");
     catalog_quote_identifier(type->name, out);

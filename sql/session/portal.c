@@ -272,9 +272,13 @@ read_param(struct sql_session *session, struct portal *portal, const struct type
     /* The bytes are the client's buffer: values keep a copy. */
     TRY(memory_check_room(param->bytes.size, diag));
     struct value_source source = {type, -1, arena_copy(&portal->arena, param->bytes)};
-    return param->binary
-               ? value_from_binary(type, -1, source.text, &portal->arena, value_out, diag)
-               : value_read(&session->cx, &source, &portal->arena, value_out, diag);
+    const struct encoding_map *map = sql_client_map(session);
+    if (param->binary) {
+        return value_receive(&(struct binary_source){type, -1, source.text, map},
+                             &portal->arena, value_out, diag);
+    }
+    TRY(encoding_decode(map, &source.text, &portal->arena, diag));
+    return value_read(&session->cx, &source, &portal->arena, value_out, diag);
 }
 
 static enum status

@@ -18,6 +18,7 @@
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "sql/types/encoding_map.h"
 #include "sql/types/zone.h"
 
 #include <stdio.h>
@@ -186,6 +187,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
         .reserved_connections = engine->options.reserved_connections,
         .has_tls = engine->options.env->tls != NULL,
         .zones = zones_open_own(engine->zones),
+        .store = engine->options.store,
     };
     settings_init(&session->settings, &facts);
     fill_context(session);
@@ -237,6 +239,7 @@ sql_session_close(struct sql_session *session)
     arena_deinit(&session->routines.raised);
     zones_close(session->settings.facts.zones);
     settings_deinit(&session->settings);
+    encoding_maps_delete(session->encoding_maps);
     arena_deinit(&session->statement);
     arena_deinit(&session->transaction.arena);
     commit_delete(session->transaction.spare_commit);

@@ -200,6 +200,7 @@ struct sql_session {
     bool read_awaited;        /* it or its message has waited for a fresh enough state */
 
     struct settings settings;
+    struct encoding_map *encoding_maps; /* those that it has needed */
     struct temp_use temp_use;
     struct temporary temporary;
     struct own_changes changes;

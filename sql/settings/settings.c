@@ -2,6 +2,7 @@
 #include "sql/settings/settings.h"
 #include "base/errors.h"
 #include "base/memory.h"
+#include "base/release.h"
 #include "sql/catalog/columns.h"
 #include "sql/settings/settings_number.h"
 #include "sql/types/postgres_names.h"
@@ -276,6 +277,13 @@ note_change(struct settings *settings)
         (struct session_roles){role_in(set_value(settings, SETTING_SESSION_AUTHORIZATION)).id,
                                current_role(settings).id};
     settings->search_path = value_of(settings, SETTING_SEARCH_PATH);
+    const char *encoding = set_value(settings, SETTING_CLIENT_ENCODING);
+    if (encoding == NULL) {
+        settings->client_encoding = NULL;
+    } else if (settings->client_encoding == NULL ||
+               strcmp(settings->client_encoding->name, encoding) != 0) {
+        settings->client_encoding = encoding_find(slice_from_text(encoding));
+    }
     settings->change_count++;
     note_style(settings);
     note_disabled_methods(settings);
@@ -408,6 +416,17 @@ keep_shown(const struct settings *settings, size_t slot, const char *value, stru
                      "parameter \"%s\" cannot be changed", setting->name);
 }
 
+/* A router and its primary each convert a part of the messages, and 0.6.0 converts none. */
+static enum status
+require_conversions(const struct settings *settings, const char *encoding, struct diag *diag)
+{
+    struct sql_context cx = {.store = settings->facts.store, .diag = diag};
+    return encoding_find(slice_from_text(encoding))->iconv_name == NULL
+               ? STATUS_OK
+               : catalog_require_release(&cx, RELEASE_NUMBER(0, 6, 1),
+                                         "a client_encoding other than UTF8 or SQL_ASCII");
+}
+
 enum status
 settings_set(struct settings *settings, const char *name, const char *value, bool is_local,
              bool in_transaction, struct diag *diag)
@@ -421,6 +440,8 @@ settings_set(struct settings *settings, const char *name, const char *value, boo
     char normal[SETTING_VALUE_MAX];
     if (value != NULL && slot < SETTING_COUNT) {
         TRY(setting_check((enum setting_id)slot, &settings->style, &value, normal, diag));
+        TRY(slot == SETTING_CLIENT_ENCODING ? require_conversions(settings, value, diag)
+                                            : STATUS_OK);
     }
     if (in_transaction && settings->undo_count >= UNDO_COUNT_FREE &&
         !memory_has_room(MEMORY_TINY_BYTES)) {

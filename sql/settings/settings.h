@@ -14,6 +14,7 @@
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/settings/settings_value.h"
+#include "sql/types/encoding.h"
 #include "sql/types/routine_setting.h"
 
 /* A value of the session. The first SETTING_COUNT are those of settings.def, in its order;
@@ -38,6 +39,7 @@ struct settings_facts {
     bool has_tls;
     char collate[16], ctype[16]; /* of the database; "": the setting's default */
     struct zones *zones;
+    struct store *store; /* has the cluster's version */
 };
 
 /* Of the session as it is now: settings that change by themselves. */
@@ -76,6 +78,7 @@ struct settings {
     struct session_roles roles;
     const char *search_path; /* borrowed from its slot */
     struct text_style style;
+    const struct encoding *client_encoding; /* NULL: the default */
     struct disabled_methods disabled;
     bool read_only, repeatable_read, says_uncommitted;
     bool tracks_plpgsql, tracks_sql;       /* track_functions */

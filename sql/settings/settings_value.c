@@ -3,7 +3,7 @@
 #include "base/errors.h"
 #include "sql/settings/settings_number.h"
 #include "sql/types/datetime.h"
-#include "sql/types/encoding.h"
+#include "sql/types/encoding_map.h"
 #include "sql/types/name_list.h"
 #include "sql/types/zone.h"
 
@@ -197,7 +197,7 @@ check_date_style(const struct text_style *style, const char **value,
     return STATUS_OK;
 }
 
-/* Only encodings that need no conversion are served. Input in SQL_ASCII must be valid UTF8. */
+/* Input in SQL_ASCII is not converted, and must be valid UTF8. */
 static enum status
 check_encoding(const char **value, struct diag *diag)
 {
@@ -206,11 +206,11 @@ check_encoding(const char **value, struct diag *diag)
     if (encoding == NULL) {
         return bad_value(setting, *value, diag);
     }
-    if (encoding->kind != ENCODING_UNICODE && encoding->kind != ENCODING_RAW) {
+    if (encoding->kind == ENCODING_UNSUPPORTED) {
         return not_supported(setting, *value, diag);
     }
     *value = encoding->name;
-    return STATUS_OK;
+    return encoding_require_map(encoding, diag);
 }
 
 static enum status

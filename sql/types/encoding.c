@@ -2,15 +2,13 @@
 #include "sql/types/encoding.h"
 #include "base/errors.h"
 #include "sql/types/type_internal.h"
-#include "sql/types/utf8.h"
 
 #include <ctype.h>
-#include <iconv.h>
 #include <stdio.h>
 #include <string.h>
 
 #define NAME_BYTES_MAX 63U
-#define PIECE_BYTES ((size_t)4096) /* of input, for which room is made at once */
+#define SHOWN_BYTES 32U /* of the hexadecimal form of a character */
 
 static const struct encoding encodings[] = {
 #define ENCODING(name, kind, iconv_name, aliases)                                              \
@@ -55,24 +53,106 @@ encoding_number(const struct encoding *encoding)
     return (int32_t)(encoding - encodings);
 }
 
-static enum status
-fail_zero_byte(const struct encoding *encoding, struct diag *diag)
+static const char *
+show_bytes(struct slice character, char shown[SHOWN_BYTES])
 {
-    return diag_fail(diag, STATUS_INVALID, SQLSTATE_CHARACTER_NOT_IN_REPERTOIRE,
-                     "invalid byte sequence for encoding \"%s\": 0x00", encoding->name);
+    for (size_t i = 0; i < character.size; i++) {
+        (void)snprintf(shown + i * 5, SHOWN_BYTES - i * 5, " 0x%02x", character.data[i]);
+    }
+    return shown;
 }
 
-static enum status
-fail_untranslatable(const char *from, struct slice character, const char *to, struct diag *diag)
+enum status
+encoding_fail_untranslatable(const char *from, struct slice character, const char *to,
+                             struct diag *diag)
 {
-    char shown[32] = "";
-    for (size_t i = 0; i < character.size; i++) {
-        (void)snprintf(shown + i * 5, sizeof(shown) - i * 5, " 0x%02x", character.data[i]);
-    }
+    char shown[SHOWN_BYTES] = "";
     return diag_fail(diag, STATUS_INVALID, SQLSTATE_UNTRANSLATABLE_CHARACTER,
                      "character with byte sequence%s in encoding \"%s\" has no equivalent in "
                      "encoding \"%s\"",
-                     shown, from, to);
+                     show_bytes(character, shown), from, to);
+}
+
+static bool
+is_within(uint8_t byte, uint8_t low, uint8_t high)
+{
+    return byte >= low && byte <= high;
+}
+
+static bool
+is_katakana(uint8_t byte)
+{
+    return is_within(byte, 0xa1, 0xdf);
+}
+
+bool
+encoding_hides_ascii(const struct encoding *encoding)
+{
+    return encoding->kind == ENCODING_DOUBLE_BYTE || encoding->kind == ENCODING_SJIS ||
+           encoding->kind == ENCODING_GB18030;
+}
+
+size_t
+encoding_character_size(const struct encoding *encoding, struct slice text)
+{
+    const uint8_t first = text.data[0];
+    if (first < ENCODING_ASCII_END) {
+        return 1;
+    }
+    switch (encoding->kind) {
+    case ENCODING_DOUBLE_BYTE:
+    case ENCODING_EUC:
+        return 2;
+    case ENCODING_EUC_JP:
+        return first == 0x8f ? 3 : 2;
+    case ENCODING_SJIS:
+        return is_katakana(first) ? 1 : 2;
+    case ENCODING_GB18030:
+        return text.size > 1 && is_within(text.data[1], '0', '9') ? 4 : 2;
+    default:
+        return 1;
+    }
+}
+
+static bool
+is_euc(const uint8_t *at)
+{
+    return is_within(at[0], 0xa1, 0xfe) && is_within(at[1], 0xa1, 0xfe);
+}
+
+/* `at` has the `size` bytes of a character that needs more than one. */
+static bool
+is_well_formed(enum encoding_kind kind, const uint8_t *at, size_t size)
+{
+    switch (kind) {
+    case ENCODING_EUC:
+        return is_euc(at);
+    case ENCODING_EUC_JP:
+        return at[0] == 0x8e ? is_katakana(at[1]) : is_euc(at + size - 2);
+    case ENCODING_SJIS:
+        return (is_within(at[0], 0x81, 0x9f) || is_within(at[0], 0xe0, 0xfc)) &&
+               is_within(at[1], 0x40, 0xfc) && at[1] != 0x7f;
+    case ENCODING_GB18030:
+        return is_within(at[0], 0x81, 0xfe) &&
+               (size == 4 ? is_within(at[2], 0x81, 0xfe) && is_within(at[3], '0', '9')
+                          : is_within(at[1], 0x40, 0xfe) && at[1] != 0x7f);
+    default: /* PostgreSQL reserves the second pair as one that is invalid in every encoding */
+        return at[1] != 0 && (at[0] != 0x8d || at[1] != ' ');
+    }
+}
+
+enum status
+encoding_check_character(const struct encoding *encoding, struct slice text, struct diag *diag)
+{
+    const size_t size = encoding_character_size(encoding, text);
+    if (size == 1 ? text.data[0] != 0
+                  : size <= text.size && is_well_formed(encoding->kind, text.data, size)) {
+        return STATUS_OK;
+    }
+    char shown[SHOWN_BYTES] = "";
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_CHARACTER_NOT_IN_REPERTOIRE,
+                     "invalid byte sequence for encoding \"%s\":%s", encoding->name,
+                     show_bytes(slice_make(text.data, MIN(size, text.size)), shown));
 }
 
 enum status
@@ -81,94 +161,10 @@ encoding_check(const struct encoding *encoding, struct slice text, struct diag *
     if (encoding->kind == ENCODING_UNICODE) {
         return type__check_utf8(text, diag);
     }
-    bool has_zero = text.size > 0 && memchr(text.data, 0, text.size) != NULL;
-    return has_zero ? fail_zero_byte(encoding, diag) : STATUS_OK;
-}
-
-/* Returns the code point of a byte, or 0. Each byte is converted alone, because iconv would
- * compose a letter of WIN1255 or WIN1258 with the accent after it, and PostgreSQL does not. */
-static uint16_t
-code_of_byte(iconv_t converter, uint8_t byte)
-{
-    uint8_t utf8[8] = {0};
-    char *in = (char *)&byte, *out = (char *)utf8;
-    size_t in_left = 1, out_left = sizeof(utf8);
-    if (iconv(converter, &in, &in_left, &out, &out_left) == (size_t)-1 ||
-        iconv(converter, NULL, NULL, &out, &out_left) == (size_t)-1) {
-        return 0;
-    }
-    return (uint16_t)utf8_decode(utf8);
-}
-
-enum status
-encoding_map_load(const struct encoding *encoding, struct encoding_map *map_out,
-                  struct diag *diag)
-{
-    ASSERT(encoding->kind == ENCODING_SINGLE_BYTE);
-    *map_out = (struct encoding_map){.encoding = encoding};
-    iconv_t converter = iconv_open("UTF-8", encoding->iconv_name);
-    if ((intptr_t)converter == -1) {
-        diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                  "could not load the conversion for encoding \"%s\"", encoding->name);
-        diag_hint(diag, "Install the C library's iconv module for %s on the server.",
-                  encoding->iconv_name);
-        return STATUS_UNSUPPORTED;
-    }
-    for (unsigned i = 0; i < ARRAY_SIZE(map_out->codes); i++) {
-        map_out->codes[i] = code_of_byte(converter, (uint8_t)(ENCODING_ASCII_END + i));
-    }
-    (void)iconv_close(converter);
-    return STATUS_OK;
-}
-
-enum status
-encoding_to_utf8(const struct encoding_map *map, struct slice text, struct buf *out,
-                 struct diag *diag)
-{
-    for (size_t i = 0; i < text.size; i++) {
-        if (i % PIECE_BYTES == 0) { /* a character has at most three bytes in UTF8 */
-            TRY(value_make_room(out, 0, 3 * MIN(text.size - i, PIECE_BYTES), diag));
-        }
-        uint8_t byte = text.data[i];
-        if (byte == 0) {
-            return fail_zero_byte(map->encoding, diag);
-        }
-        uint32_t code =
-            byte < ENCODING_ASCII_END ? byte : map->codes[byte - ENCODING_ASCII_END];
-        if (code == 0) {
-            return fail_untranslatable(map->encoding->name, slice_make(&byte, 1), "UTF8", diag);
-        }
-        out->size += utf8_encode(code, out->data + out->size);
-    }
-    return STATUS_OK;
-}
-
-/* Returns the byte of a code point beyond ASCII, or 0. */
-static uint8_t
-byte_of_code(const struct encoding_map *map, uint32_t code)
-{
-    for (unsigned i = 0; i < ARRAY_SIZE(map->codes); i++) {
-        if (map->codes[i] == code) {
-            return (uint8_t)(ENCODING_ASCII_END + i);
-        }
-    }
-    return 0;
-}
-
-enum status
-encoding_from_utf8(const struct encoding_map *map, struct slice text, struct buf *out,
-                   struct diag *diag)
-{
-    TRY(type__check_utf8(text, diag));
-    TRY(value_make_room(out, 0, text.size, diag));
-    for (size_t i = 0; i < text.size; i += utf8_size(text.data[i])) {
-        const uint8_t *at = text.data + i;
-        uint8_t byte = *at < ENCODING_ASCII_END ? *at : byte_of_code(map, utf8_decode(at));
-        if (byte == 0) {
-            return fail_untranslatable("UTF8", slice_make(at, utf8_size(*at)),
-                                       map->encoding->name, diag);
-        }
-        buf_u8(out, byte);
+    for (size_t at = 0; at < text.size;) {
+        const struct slice rest = slice_make(text.data + at, text.size - at);
+        TRY(encoding_check_character(encoding, rest, diag));
+        at += encoding_character_size(encoding, rest);
     }
     return STATUS_OK;
 }

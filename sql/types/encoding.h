@@ -1,9 +1,7 @@
-/* encoding.h: PostgreSQL's character encodings, and conversion between UTF8 and the
- * single-byte ones.
+/* encoding.h: PostgreSQL's character encodings, by name and by number.
  *
- * Promises: a conversion has no state, so a single-byte text may be cut anywhere.
- * Does not: serve index keys: the mappings come from the C library's iconv.
  * Thread:   any.
+ * See:      encoding_map.h, which converts texts.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -13,24 +11,24 @@
 
 #define ENCODING_ASCII_END 128U
 
+/* In all of them, a character that begins with a byte of ASCII is that character of ASCII. */
 enum encoding_kind {
     ENCODING_UNICODE,     /* UTF8, the server's encoding */
     ENCODING_RAW,         /* SQL_ASCII: bytes pass without conversion */
-    ENCODING_SINGLE_BYTE, /* ASCII, and up to 128 more characters */
-    ENCODING_UNSUPPORTED, /* the other multi-byte encodings */
+    ENCODING_SINGLE_BYTE, /* up to 128 more characters */
+    ENCODING_DOUBLE_BYTE, /* every other character has two bytes */
+    ENCODING_EUC,         /* the same, and both are from 0xa1 to 0xfe */
+    ENCODING_EUC_JP,      /* like EUC, with the prefixes 0x8e and 0x8f */
+    ENCODING_SJIS,        /* one or two bytes */
+    ENCODING_GB18030,     /* two or four bytes */
+    ENCODING_UNSUPPORTED,
 };
 
 struct encoding {
     const char *name;
     enum encoding_kind kind;
-    const char *iconv_name; /* of a single-byte encoding */
+    const char *iconv_name; /* NULL: texts are not converted */
     const char *aliases;
-};
-
-/* The characters of a single-byte encoding. */
-struct encoding_map {
-    const struct encoding *encoding;
-    uint16_t codes[ENCODING_ASCII_END]; /* of the bytes from 0x80 on; 0: not assigned */
 };
 
 /* Returns NULL for an unknown name. As in PostgreSQL, only letters and digits are compared. */
@@ -39,16 +37,17 @@ const struct encoding *encoding_find(struct slice name);
 const struct encoding *encoding_of_number(int32_t number);
 int32_t encoding_number(const struct encoding *encoding);
 
-/* Fails with 22021 for a zero byte, and in UTF8 for an invalid sequence. */
+/* May a later byte of a character be one of ASCII? */
+bool encoding_hides_ascii(const struct encoding *encoding);
+/* Returns the bytes of the first character of a text that is not empty. The result is above
+ * text.size if that character is cut. Not for UTF8. */
+size_t encoding_character_size(const struct encoding *encoding, struct slice text);
+/* Fails with 22021 unless the text begins with a well-formed character other than zero. */
+MUST_CHECK enum status encoding_check_character(const struct encoding *encoding,
+                                                struct slice text, struct diag *diag);
+/* The same for all characters, also in UTF8. */
 MUST_CHECK enum status encoding_check(const struct encoding *encoding, struct slice text,
                                       struct diag *diag);
-
-/* Fails with 0A000 if the C library lacks the single-byte encoding. */
-MUST_CHECK enum status encoding_map_load(const struct encoding *encoding,
-                                         struct encoding_map *map_out, struct diag *diag);
-/* Appends `text` as UTF8. After 22021 or 22P05, `out` holds what precedes the bad byte. */
-MUST_CHECK enum status encoding_to_utf8(const struct encoding_map *map, struct slice text,
-                                        struct buf *out, struct diag *diag);
-/* Appends UTF8 text in the map's encoding. Fails with 22P05 for a character that it lacks. */
-MUST_CHECK enum status encoding_from_utf8(const struct encoding_map *map, struct slice text,
-                                          struct buf *out, struct diag *diag);
+/* Fails with 22P05. */
+MUST_CHECK enum status encoding_fail_untranslatable(const char *from, struct slice character,
+                                                    const char *to, struct diag *diag);

@@ -91,6 +91,20 @@ enum type_names {
 };
 
 /* What a type can do with its values, none of which is NULL. */
+struct encoding_map;
+
+/* A binary form with its texts in a client's encoding. */
+struct binary_source {
+    const struct type *type;
+    int32_t typmod;
+    struct slice bytes;
+    const struct encoding_map *map; /* NULL: they are UTF8 */
+};
+
+/* Appends a text in another encoding: encoding_to_utf8() or encoding_from_utf8(). */
+typedef enum status recode_fn(const struct encoding_map *map, struct slice text,
+                              struct buf *out, struct diag *diag);
+
 struct type_ops {
     enum status (*read)(const struct styled_text *source, struct arena *arena,
                         struct value *value_out, struct diag *diag);
@@ -102,6 +116,16 @@ struct type_ops {
                            struct arena *arena, struct value *value_out, struct diag *diag);
     enum status (*send)(const struct type *type, const struct value *value, struct buf *out,
                         struct diag *diag);
+    /* Appends a binary form, with its texts converted by `each`. NULL: it has no texts. It
+     * copies what is malformed, which `receive` then refuses. */
+    enum status (*recode)(const struct binary_source *source, recode_fn *each, struct buf *out,
+                          struct diag *diag);
+    /* In place of the last three, for a type whose values consist of other values. */
+    enum status (*receive_parts)(const struct binary_source *source, struct arena *arena,
+                                 struct value *value_out, struct diag *diag);
+    enum status (*send_parts)(const struct type *type, const struct value *value,
+                              const struct encoding_map *map, struct buf *out,
+                              struct diag *diag);
     /* ORDER_OWN only: below, equal to or above 0; equal values have equal hashes. */
     int (*compare)(const struct type *type, const struct value *a, const struct value *b);
     uint64_t (*hash)(const struct type *type, const struct value *value);
@@ -312,6 +336,15 @@ MUST_CHECK enum status value_from_binary(const struct type *type, int32_t typmod
                                          struct value *value_out, struct diag *diag);
 MUST_CHECK enum status value_to_binary(const struct type *type, const struct value *value,
                                        struct buf *out, struct diag *diag);
+/* The same two with texts in a client's encoding. `map` NULL: that is UTF8. */
+MUST_CHECK enum status value_receive(const struct binary_source *source, struct arena *arena,
+                                     struct value *value_out, struct diag *diag);
+MUST_CHECK enum status value_send(const struct type *type, const struct value *value,
+                                  const struct encoding_map *map, struct buf *out,
+                                  struct diag *diag);
+/* type_ops.recode of a binary form that is a text, perhaps behind a version below 128. */
+MUST_CHECK enum status type_recode_text(const struct binary_source *source, recode_fn *each,
+                                        struct buf *out, struct diag *diag);
 /* Applies a length or precision: explicit casts cut, assignments fail (22001). */
 MUST_CHECK enum status value_apply_typmod(const struct type *type, int32_t typmod,
                                           bool is_explicit, struct value *value,

@@ -51,8 +51,8 @@ array_show(const struct type *type, const struct value *value, const struct text
  * binary form ---- */
 
 static enum status
-array_send(const struct type *type, const struct value *value, struct buf *out,
-           struct diag *diag)
+array_send(const struct type *type, const struct value *value, const struct encoding_map *map,
+           struct buf *out, struct diag *diag)
 {
     struct array array = array_open(type, value->bytes);
     buf_be32(out, array.shape.dimensions);
@@ -67,7 +67,7 @@ array_send(const struct type *type, const struct value *value, struct buf *out,
         size_t start = out->size;
         buf_be32(out, SIZE_OF_NULL);
         if (!element.is_null) {
-            TRY(value_to_binary(array.element, &element, out, diag));
+            TRY(value_send(array.element, &element, map, out, diag));
             put_be32(out->data + start, (uint32_t)(out->size - start - 4));
         }
     }
@@ -122,9 +122,11 @@ receive_shape(const struct type *type, struct reader *reader, struct array_shape
 }
 
 static enum status
-array_receive(const struct type *type, int32_t typmod, struct slice bytes, struct arena *arena,
-              struct value *out, struct diag *diag)
+array_receive(const struct binary_source *source, struct arena *arena, struct value *out,
+              struct diag *diag)
 {
+    const struct type *type = source->type;
+    const struct slice bytes = source->bytes;
     struct reader reader = reader_make(bytes);
     struct array_shape shape;
     uint64_t count = 0;
@@ -136,10 +138,10 @@ array_receive(const struct type *type, int32_t typmod, struct slice bytes, struc
         uint32_t size = read_be32(&reader);
         struct value value = {.is_null = true};
         if (size != SIZE_OF_NULL) {
-            struct slice element = read_slice(&reader, size);
+            const struct binary_source element = {type->element_type, source->typmod,
+                                                  read_slice(&reader, size), source->map};
             status = reader.failed ? type__short_binary(bytes, diag)
-                                   : value_from_binary(type->element_type, typmod, element,
-                                                       arena, &value, diag);
+                                   : value_receive(&element, arena, &value, diag);
         } else if (reader.failed) {
             status = type__short_binary(bytes, diag);
         }
@@ -236,8 +238,8 @@ array_apply_typmod(const struct type *type, int32_t typmod, bool is_explicit,
 
 const struct type_ops type_array_ops = {.read = array_read,
                                         .show = array_show,
-                                        .receive = array_receive,
-                                        .send = array_send,
+                                        .receive_parts = array_receive,
+                                        .send_parts = array_send,
                                         .compare = type__compare_elements,
                                         .hash = type__hash_elements,
                                         .apply_typmod = array_apply_typmod};
@@ -289,7 +291,7 @@ vector_show(const struct type *type, const struct value *value, const struct tex
 
 const struct type_ops type_vector_ops = {.read = vector_read,
                                          .show = vector_show,
-                                         .receive = array_receive,
-                                         .send = array_send,
+                                         .receive_parts = array_receive,
+                                         .send_parts = array_send,
                                          .compare = type__compare_elements,
                                          .hash = type__hash_elements};

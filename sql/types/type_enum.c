@@ -57,8 +57,11 @@ enum_send(const struct type *type, const struct value *value, struct buf *out,
     return STATUS_OK;
 }
 
-const struct type_ops type_enum_ops = {
-    .read = enum_read, .show = enum_show, .receive = enum_receive, .send = enum_send};
+const struct type_ops type_enum_ops = {.read = enum_read,
+                                       .show = enum_show,
+                                       .receive = enum_receive,
+                                       .send = enum_send,
+                                       .recode = type_recode_text};
 
 void
 type__make_array(const struct type_description *of, const struct type *element,

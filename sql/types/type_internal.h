@@ -33,6 +33,10 @@ MUST_CHECK enum status type__short_binary(struct slice bytes, struct diag *diag)
 MUST_CHECK enum status type__receive_fixed(enum physical physical, struct slice bytes,
                                            struct value *value_out, struct diag *diag);
 void type__put_big(struct buf *out, uint64_t value, unsigned size);
+/* For type_ops.recode: converts a C string, or copies up to `size` bytes. */
+MUST_CHECK enum status type__recode_word(const struct encoding_map *map, struct reader *in,
+                                         recode_fn *each, struct buf *out, struct diag *diag);
+void type__copy_bytes(struct reader *in, size_t size, struct buf *out);
 /* 22023 "invalid type modifier" and its like */
 MUST_CHECK enum status type__bad_typmod(struct diag *diag, const char *message);
 

@@ -43,8 +43,11 @@ json_send(const struct type *type, const struct value *value, struct buf *out,
     return STATUS_OK;
 }
 
-const struct type_ops type_json_ops = {
-    .read = json_read, .show = json_show, .receive = json_receive, .send = json_send};
+const struct type_ops type_json_ops = {.read = json_read,
+                                       .show = json_show,
+                                       .receive = json_receive,
+                                       .send = json_send,
+                                       .recode = type_recode_text};
 
 /* ---- jsonb ---- */
 
@@ -122,5 +125,6 @@ const struct type_ops type_jsonb_ops = {.read = jsonb_read,
                                         .show = jsonb_show,
                                         .receive = jsonb_receive,
                                         .send = jsonb_send,
+                                        .recode = type_recode_text,
                                         .compare = jsonb_compare,
                                         .hash = jsonb_hash};

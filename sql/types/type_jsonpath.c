@@ -294,4 +294,5 @@ jsonpath_send(const struct type *type, const struct value *value, struct buf *ou
 const struct type_ops type_jsonpath_ops = {.read = jsonpath_read,
                                            .show = jsonpath_show,
                                            .receive = jsonpath_receive,
-                                           .send = jsonpath_send};
+                                           .send = jsonpath_send,
+                                           .recode = type_recode_text};

@@ -563,18 +563,21 @@ multirange_show(const struct type *type, const struct value *value,
  * the number of ranges, and each with its size ---- */
 
 static enum status
-receive_sized(const struct type *type, int32_t typmod, struct reader *reader,
+receive_sized(const struct type *type, const struct binary_source *whole, struct reader *reader,
               struct arena *arena, struct value *out, struct diag *diag)
 {
-    struct slice bytes = read_slice(reader, read_be32(reader));
+    const struct binary_source source = {type, whole->typmod,
+                                         read_slice(reader, read_be32(reader)), whole->map};
     return reader->failed ? type__short_binary(slice_make("", 1), diag)
-                          : value_from_binary(type, typmod, bytes, arena, out, diag);
+                          : value_receive(&source, arena, out, diag);
 }
 
 static enum status
-range_receive(const struct type *type, int32_t typmod, struct slice bytes, struct arena *arena,
-              struct value *out, struct diag *diag)
+range_receive(const struct binary_source *source, struct arena *arena, struct value *out,
+              struct diag *diag)
 {
+    const struct type *type = source->type;
+    const struct slice bytes = source->bytes;
     struct reader reader = reader_make(bytes);
     unsigned flags = read_u8(&reader);
     struct span span = {.lower = {.is_lower = true,
@@ -587,10 +590,10 @@ range_receive(const struct type *type, int32_t typmod, struct slice bytes, struc
     }
     bool is_empty = (flags & SPAN_EMPTY) != 0;
     if (!is_empty && !span.lower.infinite) {
-        TRY(receive_sized(type->element_type, typmod, &reader, arena, &span.lower.value, diag));
+        TRY(receive_sized(type->element_type, source, &reader, arena, &span.lower.value, diag));
     }
     if (!is_empty && !span.upper.infinite) {
-        TRY(receive_sized(type->element_type, typmod, &reader, arena, &span.upper.value, diag));
+        TRY(receive_sized(type->element_type, source, &reader, arena, &span.upper.value, diag));
     }
     return reader_left(&reader) != 0
                ? type__bad_binary(diag)
@@ -598,42 +601,44 @@ range_receive(const struct type *type, int32_t typmod, struct slice bytes, struc
 }
 
 static enum status
-send_sized(const struct type *type, const struct value *value, struct buf *out,
-           struct diag *diag)
+send_sized(const struct type *type, const struct value *value, const struct encoding_map *map,
+           struct buf *out, struct diag *diag)
 {
     size_t start = out->size;
     buf_be32(out, 0);
-    TRY(value_to_binary(type, value, out, diag));
+    TRY(value_send(type, value, map, out, diag));
     put_be32(out->data + start, (uint32_t)(out->size - start - 4));
     return STATUS_OK;
 }
 
 static enum status
-range_send(const struct type *type, const struct value *value, struct buf *out,
-           struct diag *diag)
+range_send(const struct type *type, const struct value *value, const struct encoding_map *map,
+           struct buf *out, struct diag *diag)
 {
     struct span span;
     bool any = span_open(type, value->bytes, &span);
     buf_u8(out, (uint8_t)flags_of(any ? &span : NULL));
     if (any && !span.lower.infinite) {
-        TRY(send_sized(type->element_type, &span.lower.value, out, diag));
+        TRY(send_sized(type->element_type, &span.lower.value, map, out, diag));
     }
     return any && !span.upper.infinite
-               ? send_sized(type->element_type, &span.upper.value, out, diag)
+               ? send_sized(type->element_type, &span.upper.value, map, out, diag)
                : STATUS_OK;
 }
 
 static enum status
-multirange_receive(const struct type *type, int32_t typmod, struct slice bytes,
-                   struct arena *arena, struct value *out, struct diag *diag)
+multirange_receive(const struct binary_source *source, struct arena *arena, struct value *out,
+                   struct diag *diag)
 {
+    const struct type *type = source->type;
+    const struct slice bytes = source->bytes;
     const struct type *range = type->element_type;
     struct reader reader = reader_make(bytes);
     struct span_list list = {0};
     uint32_t count = read_be32(&reader);
     for (uint32_t i = 0; i < count && !reader.failed; i++) {
         struct value value = {0};
-        TRY(receive_sized(range, typmod, &reader, arena, &value, diag));
+        TRY(receive_sized(range, source, &reader, arena, &value, diag));
         struct span *next = add_span(&list, arena);
         list.spans.count += span_open(range, value.bytes, next);
     }
@@ -644,28 +649,28 @@ multirange_receive(const struct type *type, int32_t typmod, struct slice bytes,
 }
 
 static enum status
-multirange_send(const struct type *type, const struct value *value, struct buf *out,
-                struct diag *diag)
+multirange_send(const struct type *type, const struct value *value,
+                const struct encoding_map *map, struct buf *out, struct diag *diag)
 {
     struct array ranges = array_open(type, value->bytes);
     struct value range;
     buf_be32(out, ranges.count);
     while (array_next(&ranges, &range)) {
-        TRY(send_sized(type->element_type, &range, out, diag));
+        TRY(send_sized(type->element_type, &range, map, out, diag));
     }
     return STATUS_OK;
 }
 
 const struct type_ops type_range_ops = {.read = range_read,
                                         .show = range_show,
-                                        .receive = range_receive,
-                                        .send = range_send,
+                                        .receive_parts = range_receive,
+                                        .send_parts = range_send,
                                         .compare = range_compare,
                                         .hash = range_hash};
 /* Arrays order by their elements, then by their number: so do multiranges. */
 const struct type_ops type_multirange_ops = {.read = multirange_read,
                                              .show = multirange_show,
-                                             .receive = multirange_receive,
-                                             .send = multirange_send,
+                                             .receive_parts = multirange_receive,
+                                             .send_parts = multirange_send,
                                              .compare = type__compare_elements,
                                              .hash = type__hash_elements};

@@ -184,8 +184,8 @@ record_read(const struct styled_text *source, struct arena *arena, struct value 
 /* ---- the wire's binary form: the number of fields; of each its type, size, own form ---- */
 
 static enum status
-receive_field(struct reader *in, struct record_field *field, struct record_builder *builder,
-              struct arena *arena, struct diag *diag)
+receive_field(struct reader *in, const struct encoding_map *map, struct record_field *field,
+              struct record_builder *builder, struct arena *arena, struct diag *diag)
 {
     const struct type *sent = type_by_oid(read_be32(in));
     uint32_t size = read_be32(in);
@@ -202,18 +202,20 @@ receive_field(struct reader *in, struct record_field *field, struct record_build
             builder->count + 1);
     }
     if (size != SIZE_OF_NULL) {
-        TRY(value_from_binary(type_without_domain(field->type), field->typmod, bytes, arena,
-                              &field->value, diag));
+        const struct binary_source source = {type_without_domain(field->type), field->typmod,
+                                             bytes, map};
+        TRY(value_receive(&source, arena, &field->value, diag));
     }
     record_add(builder, field);
     return STATUS_OK;
 }
 
 static enum status
-record_receive(const struct type *type, int32_t typmod, struct slice bytes, struct arena *arena,
-               struct value *out, struct diag *diag)
+record_receive(const struct binary_source *source, struct arena *arena, struct value *out,
+               struct diag *diag)
 {
-    UNUSED(typmod);
+    const struct type *type = source->type;
+    const struct slice bytes = source->bytes;
     TRY(check_composite(type, diag));
     struct reader in = reader_make(bytes);
     uint32_t count = read_be32(&in);
@@ -231,7 +233,7 @@ record_receive(const struct type *type, int32_t typmod, struct slice bytes, stru
     enum status status = STATUS_OK;
     record_begin(&builder, type);
     while (status == STATUS_OK && record_next(&shape, &field)) {
-        status = receive_field(&in, &field, &builder, arena, diag);
+        status = receive_field(&in, source->map, &field, &builder, arena, diag);
     }
     if (status == STATUS_OK && reader_left(&in) > 0) {
         status = type__bad_binary(diag);
@@ -240,8 +242,8 @@ record_receive(const struct type *type, int32_t typmod, struct slice bytes, stru
 }
 
 static enum status
-record_send(const struct type *type, const struct value *value, struct buf *out,
-            struct diag *diag)
+record_send(const struct type *type, const struct value *value, const struct encoding_map *map,
+            struct buf *out, struct diag *diag)
 {
     struct record record = record_open(type, value->bytes);
     struct record_field field;
@@ -251,7 +253,7 @@ record_send(const struct type *type, const struct value *value, struct buf *out,
         size_t start = out->size;
         buf_be32(out, SIZE_OF_NULL);
         if (!field.value.is_null) {
-            TRY(value_to_binary(field.type, &field.value, out, diag));
+            TRY(value_send(field.type, &field.value, map, out, diag));
             put_be32(out->data + start, (uint32_t)(out->size - start - 4));
         }
     }
@@ -295,7 +297,7 @@ record_hash(const struct type *type, const struct value *value)
 
 const struct type_ops type_record_ops = {.read = record_read,
                                          .show = record_show,
-                                         .receive = record_receive,
-                                         .send = record_send,
+                                         .receive_parts = record_receive,
+                                         .send_parts = record_send,
                                          .compare = record_compare,
                                          .hash = record_hash};

@@ -45,8 +45,11 @@ text_send(const struct type *type, const struct value *value, struct buf *out,
     return STATUS_OK;
 }
 
-const struct type_ops type_text_ops = {
-    .read = text_read, .show = text_show, .receive = text_receive, .send = text_send};
+const struct type_ops type_text_ops = {.read = text_read,
+                                       .show = text_show,
+                                       .receive = text_receive,
+                                       .send = text_send,
+                                       .recode = type_recode_text};
 
 /* ---- with a length ---- */
 
@@ -148,6 +151,7 @@ const struct type_ops type_varchar_ops = {.read = limited_read,
                                           .show = text_show,
                                           .receive = text_receive,
                                           .send = text_send,
+                                          .recode = type_recode_text,
                                           .read_typmod = varchar_read_typmod,
                                           .apply_typmod = limited_apply,
                                           .format = limited_format};
@@ -155,6 +159,7 @@ const struct type_ops type_bpchar_ops = {.read = limited_read,
                                          .show = text_show,
                                          .receive = text_receive,
                                          .send = text_send,
+                                         .recode = type_recode_text,
                                          .read_typmod = bpchar_read_typmod,
                                          .apply_typmod = limited_apply,
                                          .format = limited_format};
@@ -176,8 +181,11 @@ name_read(const struct styled_text *source, struct arena *arena, struct value *o
     return type__check_utf8(text, diag);
 }
 
-const struct type_ops type_name_ops = {
-    .read = name_read, .show = text_show, .receive = text_receive, .send = text_send};
+const struct type_ops type_name_ops = {.read = name_read,
+                                       .show = text_show,
+                                       .receive = text_receive,
+                                       .send = text_send,
+                                       .recode = type_recode_text};
 
 static bool
 is_octal(const uint8_t *p)

@@ -226,7 +226,26 @@ tsquery_receive(const struct type *type, int32_t typmod, struct slice bytes,
     return STATUS_OK;
 }
 
+static enum status
+tsquery_recode(const struct binary_source *source, recode_fn *each, struct buf *out,
+               struct diag *diag)
+{
+    struct reader in = reader_make(source->bytes);
+    type__copy_bytes(&in, WORDS_HEADER_BYTES, out);
+    while (reader_left(&in) > 0) {
+        if (in.next[0] == TSQUERY_TAG_WORD) {
+            type__copy_bytes(&in, 3, out);
+            TRY(type__recode_word(source->map, &in, each, out, diag));
+        } else {
+            bool has_distance = reader_left(&in) > 1 && in.next[1] == TSQUERY_PHRASE;
+            type__copy_bytes(&in, has_distance ? 4 : 2, out);
+        }
+    }
+    return STATUS_OK;
+}
+
 const struct type_ops type_tsquery_ops = {.read = tsquery_read,
                                           .show = tsquery_show,
                                           .receive = tsquery_receive,
-                                          .send = type__send_words};
+                                          .send = type__send_words,
+                                          .recode = tsquery_recode};

@@ -243,6 +243,20 @@ tsvector_receive(const struct type *type, int32_t typmod, struct slice bytes,
     return finish(&r, receive_words(&r), out);
 }
 
+static enum status
+tsvector_recode(const struct binary_source *source, recode_fn *each, struct buf *out,
+                struct diag *diag)
+{
+    struct reader in = reader_make(source->bytes);
+    type__copy_bytes(&in, WORDS_HEADER_BYTES, out);
+    while (reader_left(&in) > 0) {
+        TRY(type__recode_word(source->map, &in, each, out, diag));
+        type__copy_bytes(&in, reader_left(&in) < 2 ? 1 : 2 + (size_t)2 * get_be16(in.next),
+                         out);
+    }
+    return STATUS_OK;
+}
+
 enum status
 type__send_words(const struct type *type, const struct value *value, struct buf *out,
                  struct diag *diag)
@@ -314,5 +328,6 @@ const struct type_ops type_tsvector_ops = {.read = tsvector_read,
                                            .show = tsvector_show,
                                            .receive = tsvector_receive,
                                            .send = type__send_words,
+                                           .recode = tsvector_recode,
                                            .compare = tsvector_compare,
                                            .hash = tsvector_hash};

@@ -4,6 +4,7 @@
 #include "base/errors.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "sql/types/encoding_map.h"
 #include "sql/types/number_text.h"
 #include "sql/types/type_internal.h"
 #include "sql/types/utf8.h"
@@ -139,13 +140,69 @@ type__receive_fixed(enum physical physical, struct slice bytes, struct value *ou
 }
 
 enum status
+type_recode_text(const struct binary_source *source, recode_fn *each, struct buf *out,
+                 struct diag *diag)
+{
+    return each(source->map, source->bytes, out, diag);
+}
+
+enum status
+type__recode_word(const struct encoding_map *map, struct reader *in, recode_fn *each,
+                  struct buf *out, struct diag *diag)
+{
+    const char *word = read_cstring(in);
+    if (word == NULL) {
+        return type__bad_binary(diag);
+    }
+    TRY(each(map, slice_from_text(word), out, diag));
+    buf_u8(out, 0);
+    return STATUS_OK;
+}
+
+void
+type__copy_bytes(struct reader *in, size_t size, struct buf *out)
+{
+    const struct slice bytes = read_slice(in, MIN(size, reader_left(in)));
+    buf_append(out, bytes.data, bytes.size);
+}
+
+static enum status
+decode_texts(const struct binary_source *source, struct arena *arena, struct slice *bytes_out,
+             struct diag *diag)
+{
+    struct buf utf8 = BUF_EMPTY;
+    enum status status = source->type->ops->recode(source, encoding_to_utf8, &utf8, diag);
+    status = status == STATUS_OK ? memory_check_room(utf8.size, diag) : status;
+    if (status == STATUS_OK) {
+        *bytes_out = arena_copy(arena, buf_slice(&utf8));
+    }
+    buf_deinit(&utf8);
+    return status;
+}
+
+enum status
+value_receive(const struct binary_source *source, struct arena *arena, struct value *out,
+              struct diag *diag)
+{
+    const struct type *type = source->type;
+    struct slice bytes = source->bytes;
+    *out = (struct value){0};
+    if (type->ops->receive_parts != NULL) {
+        return type->ops->receive_parts(source, arena, out, diag);
+    }
+    if (source->map != NULL && type->ops->recode != NULL && !utf8_is_ascii(bytes)) {
+        TRY(decode_texts(source, arena, &bytes, diag));
+    }
+    return type->ops->receive == NULL
+               ? type__receive_fixed(type->physical, bytes, out, diag)
+               : type->ops->receive(type, source->typmod, bytes, arena, out, diag);
+}
+
+enum status
 value_from_binary(const struct type *type, int32_t typmod, struct slice bytes,
                   struct arena *arena, struct value *out, struct diag *diag)
 {
-    *out = (struct value){0};
-    return type->ops->receive == NULL
-               ? type__receive_fixed(type->physical, bytes, out, diag)
-               : type->ops->receive(type, typmod, bytes, arena, out, diag);
+    return value_receive(&(struct binary_source){type, typmod, bytes, NULL}, arena, out, diag);
 }
 
 void
@@ -157,11 +214,38 @@ type__put_big(struct buf *out, uint64_t value, unsigned size)
     }
 }
 
+static enum status
+send_encoded(const struct type *type, const struct value *value, const struct encoding_map *map,
+             struct buf *out, struct diag *diag)
+{
+    struct buf utf8 = BUF_EMPTY;
+    enum status status = type->ops->send(type, value, &utf8, diag);
+    if (status == STATUS_OK) {
+        const struct binary_source source = {type, -1, buf_slice(&utf8), map};
+        status = type->ops->recode(&source, encoding_from_utf8, out, diag);
+    }
+    buf_deinit(&utf8);
+    return status;
+}
+
 enum status
 value_to_binary(const struct type *type, const struct value *value, struct buf *out,
                 struct diag *diag)
 {
+    return value_send(type, value, NULL, out, diag);
+}
+
+enum status
+value_send(const struct type *type, const struct value *value, const struct encoding_map *map,
+           struct buf *out, struct diag *diag)
+{
     ASSERT(!value->is_null);
+    if (type->ops->send_parts != NULL) {
+        return type->ops->send_parts(type, value, map, out, diag);
+    }
+    if (map != NULL && type->ops->recode != NULL) {
+        return send_encoded(type, value, map, out, diag);
+    }
     if (type->ops->send != NULL) {
         return type->ops->send(type, value, out, diag);
     }

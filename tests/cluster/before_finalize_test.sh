@@ -24,6 +24,7 @@ WAITING=(
     "CREATE FUNCTION f7() RETURNS void LANGUAGE plpgsql AS 'DECLARE c CURSOR FOR SELECT 1; BEGIN END'"
     "CREATE PROCEDURE p1(OUT n int) LANGUAGE sql AS 'SELECT 1'"
     "DO 'BEGIN COMMIT; END'"
+    "SET client_encoding = latin1"
     "CREATE DATABASE shop"
     "LISTEN news"
     "SELECT pg_notify('news', '')"

@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
-# client_encoding_test.sh: a client in SQL_ASCII reads and writes through every node, and its input is still validated.
+# client_encoding_test.sh: clients in other encodings read and write through every node. Input in SQL_ASCII is still validated.
 source "$(dirname "$0")/lib.sh"
 up 2
+for port in $(all_ports); do
+    said=$(timeout 120 python3 "$ROOT/tests/cluster/encoding_client.py" "$port" 2>&1) || fail "port $port: $said"
+done
 must "$P" "CREATE TABLE t (a text)"
 in_c_locale() { LC_ALL=C PGCLIENTENCODING=auto psql -XqAt "$@"; }
 for port in $(all_ports); do

@@ -5,7 +5,7 @@
 #include "sql/func/func.h"
 #include "sql/func/func_session.h"
 #include "sql/func/implement.h"
-#include "sql/types/encoding.h"
+#include "sql/types/encoding_map.h"
 #include "sql/types/number_text.h"
 #include "sql/types/utf8.h"
 
@@ -39,7 +39,8 @@ convert_bytes(struct func_call *call, struct slice text, struct conversion names
     const struct encoding *from, *to;
     TRY(find_encoding(call, names.from, "source", &from));
     TRY(find_encoding(call, names.to, "destination", &to));
-    TRY(encoding_check(from, text, call->diag));
+    bool decodes = to->kind == ENCODING_UNICODE && from->iconv_name != NULL;
+    TRY(decodes && !utf8_is_ascii(text) ? STATUS_OK : encoding_check(from, text, call->diag));
     if (from->kind == ENCODING_RAW) {
         TRY(encoding_check(to, text, call->diag));
     }
@@ -49,18 +50,19 @@ convert_bytes(struct func_call *call, struct slice text, struct conversion names
         out->bytes = arena_copy(call->arena, text);
         return STATUS_OK;
     }
-    if (from->kind == to->kind) {
+    if (from->iconv_name != NULL && to->iconv_name != NULL) {
         diag_fail(call->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                   "conversion from \"%s\" to \"%s\" is not supported", from->name, to->name);
         diag_hint(call->diag, "Convert to UTF8 first.");
         return STATUS_UNSUPPORTED;
     }
-    bool decodes = to->kind == ENCODING_UNICODE;
-    struct encoding_map map;
-    TRY(encoding_map_load(decodes ? from : to, &map, call->diag));
+    TRY(encoding_require_map(decodes ? from : to, call->diag));
+    struct encoding_map *maps = NULL;
+    const struct encoding_map *map = encoding_maps_get(&maps, decodes ? from : to);
     struct buf result = BUF_EMPTY;
-    enum status status = decodes ? encoding_to_utf8(&map, text, &result, call->diag)
-                                 : encoding_from_utf8(&map, text, &result, call->diag);
+    enum status status = decodes ? encoding_to_utf8(map, text, &result, call->diag)
+                                 : encoding_from_utf8(map, text, &result, call->diag);
+    encoding_maps_delete(maps);
     return func__take_text(call, status, &result, out);
 }
 

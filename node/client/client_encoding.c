@@ -1,0 +1,165 @@
+/* client_encoding.c: the messages of a client whose encoding is not UTF8.
+ *
+ * The node that the client is connected to converts SQL texts and names as they come, so that
+ * sessions and routers see only UTF8. It also converts ParameterStatus and notifications.
+ * Parameters, rows, COPY data and reports are converted by the session that runs the statement,
+ * which knows their types and can fail; a router passes them on as they are.
+ *
+ * A SQL text that cannot be converted must fail where it would have run, perhaps in a block on
+ * the primary. So it goes on as it is, behind a mark, and client_check_text() finds the error.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/client/client.h"
+#include "node/router/relay.h"
+#include "sql/types/utf8.h"
+
+#define UNCONVERTED_MARK 0xffU /* no text in UTF8 has this byte */
+#define HEADER_BYTES 5U
+
+/* Where a message of a client has its strings. */
+static const struct layout {
+    char type;
+    uint8_t offset, count;
+} layouts[] = {{'Q', 0, 1}, {'P', 0, 2}, {'B', 0, 2}, {'E', 0, 1},
+               {'D', 1, 1}, {'C', 1, 1}, {'f', 0, 1}};
+
+static void
+append_decoded(const struct encoding_map *map, struct slice text, struct buf *out)
+{
+    const size_t start = out->size;
+    struct diag ignored;
+    diag_clear(&ignored);
+    if (encoding_to_utf8(map, text, out, &ignored) != STATUS_OK ||
+        out->size > WIRE_MESSAGE_BYTES_MAX) {
+        out->size = start;
+        buf_u8(out, UNCONVERTED_MARK);
+        buf_append(out, text.data, text.size);
+    }
+    buf_u8(out, 0);
+}
+
+/* Returns the bytes of the message's strings. There are none if the message is malformed. */
+static struct slice
+find_strings(const struct wire_message *message)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(layouts); i++) {
+        if (layouts[i].type == message->type) {
+            struct reader body = reader_make(message->body);
+            UNUSED(read_slice(&body, layouts[i].offset));
+            const uint8_t *start = body.next;
+            bool is_whole = !body.failed;
+            for (unsigned k = 0; is_whole && k < layouts[i].count; k++) {
+                is_whole = read_cstring(&body) != NULL;
+            }
+            return slice_make(start, is_whole ? (size_t)(body.next - start) : 0);
+        }
+    }
+    return slice_make("", 0);
+}
+
+void
+client_decode_message(struct client *client, struct wire_message *message, struct buf *copy)
+{
+    /* This session hears of a SET on the primary only when the block has ended. */
+    const struct encoding_map *map =
+        relay_in_block(client) ? client->told_map : sql_client_map(client->session);
+    if (LIKELY(map == NULL) || client->is_relayed) {
+        return;
+    }
+    const struct slice strings = find_strings(message), body = message->body;
+    if (utf8_is_ascii(strings)) {
+        return;
+    }
+    const size_t start = wire_begin(copy, message->type),
+                 offset = (size_t)(strings.data - body.data);
+    buf_append(copy, body.data, offset);
+    for (struct reader reader = reader_make(strings); reader_left(&reader) > 0;) {
+        append_decoded(map, slice_from_text(read_cstring(&reader)), copy);
+    }
+    buf_append(copy, strings.data + strings.size, body.size - offset - strings.size);
+    wire_end(copy, start);
+    message->body = slice_make(copy->data + HEADER_BYTES, copy->size - HEADER_BYTES);
+}
+
+enum status
+client_check_text(struct client *client, const char *text, struct diag *diag)
+{
+    const struct encoding_map *map = sql_client_map(client->session);
+    if (LIKELY(map == NULL) || client->repeated.size > 0) {
+        return STATUS_OK; /* a text that a router repeats was checked when it came */
+    }
+    if ((uint8_t)text[0] != UNCONVERTED_MARK) {
+        return sql_check_quotes(client->session, text, diag);
+    }
+    struct buf utf8 = BUF_EMPTY;
+    enum status status = encoding_to_utf8(map, slice_from_text(text + 1), &utf8, diag);
+    buf_deinit(&utf8);
+    return status; /* if it is fine now, the parser refuses the mark */
+}
+
+void
+client_encode_message(struct client *client, const struct encoding_map *map, size_t start,
+                      size_t offset)
+{
+    if (map != NULL) {
+        STATUS_IGNORED(
+            encoding_encode_tail(map, &client->out, start + HEADER_BYTES + offset, NULL));
+        wire_end(&client->out, start + 1);
+    }
+}
+
+void
+client_say_notice(struct client *client, const char *severity, const struct diag *diag)
+{
+    const size_t start = client->out.size;
+    wire_report(&client->out, 'N', severity, diag);
+    client_encode_message(client, sql_client_map(client->session), start, 0);
+}
+
+void
+client_say_error(struct client *client, const char *severity, const struct diag *diag)
+{
+    const struct encoding_map *map = sql_client_map(client->session);
+    struct buf *out = &client->out;
+    const size_t start = out->size;
+    wire_report(out, 'E', severity, diag);
+    if (map == NULL) {
+        return;
+    }
+    struct diag failure = {0};
+    if (encoding_encode_tail(map, out, start + HEADER_BYTES, &failure) == STATUS_OK) {
+        wire_end(out, start + 1);
+    } else if (diag->status == STATUS_NOT_LEADER || diag->status == STATUS_OUTCOME_UNKNOWN) {
+        client_encode_message(client, map, start, 0); /* its SQLSTATE decides about a retry */
+    } else {
+        out->size = start;
+        wire_report(out, 'E', severity, &failure);
+    }
+}
+
+enum status
+client_encode_columns(struct client *client, const struct sql_column **columns_io,
+                      unsigned count, struct diag *diag)
+{
+    const struct encoding_map *map = sql_client_map(client->session);
+    if (LIKELY(map == NULL)) {
+        return STATUS_OK;
+    }
+    struct sql_column *copy = arena_array(&client->message_arena, struct sql_column, count + 1);
+    struct buf name = BUF_EMPTY;
+    enum status status = STATUS_OK;
+    for (unsigned i = 0; i < count; i++) {
+        copy[i] = (*columns_io)[i];
+        const struct slice text = slice_from_text(copy[i].name);
+        status = status == STATUS_OK ? encoding_from_utf8(map, text, &name, diag) : status;
+        if (status != STATUS_OK) {
+            buf_clear(&name);
+            STATUS_IGNORED(encoding_from_utf8(map, text, &name, NULL));
+        }
+        buf_u8(&name, 0);
+        copy[i].name = arena_strdup(&client->message_arena, (const char *)name.data);
+        buf_clear(&name);
+    }
+    buf_deinit(&name);
+    *columns_io = copy;
+    return status;
+}

@@ -1,0 +1,36 @@
+/* encoding_map.h: conversion between UTF8 and another encoding.
+ *
+ * Promises: a conversion keeps no state, so a text may be cut between any two characters.
+ * Does not: serve index keys: the mappings come from the C library's iconv.
+ * Thread:   one at a time for each map.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/arena.h"
+#include "sql/types/encoding.h"
+
+struct encoding_map;
+
+/* `maps` is a list that begins as NULL. Returns the map of an encoding, which it loads at the
+ * first call and lends until the list is deleted. NULL: the encoding needs no conversion. */
+const struct encoding_map *encoding_maps_get(struct encoding_map **maps,
+                                             const struct encoding *encoding);
+void encoding_maps_delete(struct encoding_map *maps);
+/* Fails with 0A000 if the C library lacks the encoding. Its map would then know only ASCII. */
+MUST_CHECK enum status encoding_require_map(const struct encoding *encoding, struct diag *diag);
+
+/* Returns the size of a text without its last character if that is cut. */
+size_t encoding_whole_size(const struct encoding_map *map, struct slice text);
+/* Appends `text` as UTF8. After 22021 or 22P05, `out` holds what precedes the bad character. */
+MUST_CHECK enum status encoding_to_utf8(const struct encoding_map *map, struct slice text,
+                                        struct buf *out, struct diag *diag);
+/* The same into an arena. ASCII stays where it is, and so does any text if `map` is NULL. */
+MUST_CHECK enum status encoding_decode(const struct encoding_map *map, struct slice *text_io,
+                                       struct arena *arena, struct diag *diag);
+/* Appends UTF8 text in the map's encoding; zero bytes pass. Fails with 22P05 for a character
+ * that the encoding lacks, or writes "?" for it if `diag` is NULL. */
+MUST_CHECK enum status encoding_from_utf8(const struct encoding_map *map, struct slice text,
+                                          struct buf *out, struct diag *diag);
+/* The same in place, for the bytes of `out` from `start` on. */
+MUST_CHECK enum status encoding_encode_tail(const struct encoding_map *map, struct buf *out,
+                                            size_t start, struct diag *diag);
