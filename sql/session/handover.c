@@ -10,12 +10,14 @@
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "storage/txn/serial/serial.h"
 
 enum mode_flag {
     MODE_REPEATABLE_READ = 1,
     MODE_SAYS_UNCOMMITTED = 2,
     MODE_READ_ONLY = 4,
-    MODE_KEEPS_SNAPSHOT = 8
+    MODE_KEEPS_SNAPSHOT = 8,
+    MODE_SERIALIZABLE = 16
 };
 
 enum value_flag { VALUE_IS_LOCAL = 1, VALUE_IS_DEFAULT = 2, VALUE_IS_CONFIGURED = 4 };
@@ -52,6 +54,7 @@ sql_describe_transaction(struct sql_session *session, struct buf *record)
     buf_be64(record, (uint64_t)session->cx.txn_start_us);
     buf_be64(record, keeps_snapshot ? txn_snapshot_csn(transaction->txn).v : 0);
     buf_u8(record, (transaction->repeatable_read ? MODE_REPEATABLE_READ : 0) |
+                       (txn_is_serializable(transaction->txn) ? MODE_SERIALIZABLE : 0) |
                        (transaction->says_uncommitted ? MODE_SAYS_UNCOMMITTED : 0) |
                        (txn_read_only(transaction->txn) ? MODE_READ_ONLY : 0) |
                        (keeps_snapshot ? MODE_KEEPS_SNAPSHOT : 0));
@@ -125,6 +128,7 @@ apply_transaction(struct sql_session *session, struct reader *record, struct dia
     }
     TRY(session__begin_at(session, BLOCK_IMPLICIT, start_us, diag));
     session__set_repeatable_read(session, (modes & MODE_REPEATABLE_READ) != 0);
+    txn_set_serializable(session->transaction.txn, (modes & MODE_SERIALIZABLE) != 0);
     session->transaction.says_uncommitted = (modes & MODE_SAYS_UNCOMMITTED) != 0;
     txn_set_read_only(session->transaction.txn, (modes & MODE_READ_ONLY) != 0);
     foreign_keys_read_timing(session, record);

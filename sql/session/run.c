@@ -582,6 +582,7 @@ start(struct sql_session *session, const struct ast_statement *ast, int64_t star
     if ((statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) != 0) {
         TRY(session__await_read(session, ast, &result->diag));
         TRY(session_snapshot(session, &result->diag));
+        TRY(session__defer_snapshot(session, &result->diag));
         session->transaction.has_read = true;
         TRY(session__read_maintenance(session, &result->diag));
         TRY(may_change_definitions(session, ast) ? ddl_finish_cascades(session, &result->diag)

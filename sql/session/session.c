@@ -20,6 +20,7 @@
 #include "sql/session/session_state.h"
 #include "sql/types/encoding_map.h"
 #include "sql/types/zone.h"
+#include "storage/txn/serial/serial.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -282,9 +283,10 @@ session__current_settings(struct sql_session *session)
                                  .reads_strong =
                                      session__read_level(session) == SETTINGS_READS_STRONG};
     if (session->transaction.txn != NULL) {
-        now->isolation = session->transaction.repeatable_read    ? "repeatable read"
-                         : session->transaction.says_uncommitted ? "read uncommitted"
-                                                                 : "read committed";
+        now->isolation = txn_is_serializable(session->transaction.txn) ? "serializable"
+                         : session->transaction.repeatable_read        ? "repeatable read"
+                         : session->transaction.says_uncommitted       ? "read uncommitted"
+                                                                       : "read committed";
         now->read_only = txn_read_only(session->transaction.txn) ? "on" : "off";
     }
     return &session->settings;

@@ -87,7 +87,7 @@ enum read_gate {
 };
 
 struct transaction_modes {
-    bool repeatable_read, says_uncommitted, read_only;
+    bool repeatable_read, serializable, says_uncommitted, read_only;
 };
 
 /* A transaction statement that the SQL command EXECUTE has run. As in PostgreSQL, it is
@@ -102,7 +102,7 @@ struct executed_control {
 struct session_transaction {
     struct txn *txn; /* NULL between transactions */
     enum block block;
-    bool repeatable_read;
+    bool repeatable_read;  /* also under SERIALIZABLE: see txn_is_serializable() */
     bool says_uncommitted; /* READ COMMITTED was asked for as READ UNCOMMITTED */
     bool in_pipeline;      /* it is implicit, an Execute has run in it, and no Sync has come */
     struct arena arena;    /* reset when the transaction ends */

@@ -27,6 +27,7 @@
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "storage/txn/serial/serial.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -56,6 +57,7 @@ session__begin_at(struct sql_session *session, enum block block, int64_t start_u
     session->transaction.says_uncommitted = session->settings.says_uncommitted;
     session->transaction.first_modes =
         (struct transaction_modes){.repeatable_read = session->settings.repeatable_read,
+                                   .serializable = session->settings.serializable,
                                    .says_uncommitted = session->settings.says_uncommitted,
                                    .read_only = session->settings.read_only};
     struct txn_options options = {
@@ -67,6 +69,7 @@ session__begin_at(struct sql_session *session, enum block block, int64_t start_u
         .usage = &session->accounts.usage,
     };
     TRY(txn_begin(session->cx.store, &options, &session->transaction.txn, diag));
+    txn_set_serializable(session->transaction.txn, session->settings.serializable);
     session__pass_lock_timeout(session);
     session->transaction.block = block;
     session->transaction.snapshot_taken = false;
@@ -417,6 +420,7 @@ session__take_modes(struct sql_session *session, struct transaction_modes modes)
 {
     session->transaction.first_modes = modes;
     session__set_repeatable_read(session, modes.repeatable_read);
+    txn_set_serializable(session->transaction.txn, modes.serializable);
     session->transaction.says_uncommitted = modes.says_uncommitted;
     txn_set_read_only(session->transaction.txn, modes.read_only);
 }
@@ -469,7 +473,8 @@ session__commit_telling(struct sql_session *session, const char *tag,
     bool is_checked = held && run_deferred(session, diag) == STATUS_OK;
     portal__close_all(session); /* those that deferred triggers have opened */
     if (!is_checked || ddl_run_on_commit(session, diag) != STATUS_OK ||
-        notify_before_commit(session, diag) != STATUS_OK) {
+        notify_before_commit(session, diag) != STATUS_OK ||
+        txn_certify(session->transaction.txn, diag) != STATUS_OK) {
         STATUS_IGNORED(session__confirm_snapshot(session, NULL, diag->status, diag));
         session__abort(session, BLOCK_NONE);
         return SQL_FAILED;
@@ -702,6 +707,7 @@ session__modes_for_chain(const struct session_transaction *transaction, bool rol
         return transaction->first_modes;
     }
     struct transaction_modes modes = {.repeatable_read = transaction->repeatable_read,
+                                      .serializable = txn_is_serializable(transaction->txn),
                                       .says_uncommitted = transaction->says_uncommitted,
                                       .read_only = txn_read_only(transaction->txn)};
     for (const struct savepoint *one = transaction->savepoints; rolls_back && one != NULL;

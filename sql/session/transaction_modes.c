@@ -1,9 +1,15 @@
 /* transaction_modes.c: isolation level, READ ONLY and DEFERRABLE, as BEGIN and SET TRANSACTION
  * give them.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "storage/txn/serial/serial.h"
+
+#include <strings.h>
+
+#define SERIALIZABLE_SINCE RELEASE_NUMBER(0, 6, 1)
 
 static enum status
 refuse_mode(struct diag *diag, const char *message)
@@ -22,16 +28,14 @@ session__set_repeatable_read(struct sql_session *session, bool repeatable_read)
 static enum status
 set_isolation(struct sql_session *session, enum ast_isolation isolation, struct diag *diag)
 {
-    if (isolation == AST_ISOLATION_SERIALIZABLE) {
-        return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "isolation level SERIALIZABLE is not supported");
-    }
-    bool repeatable_read = isolation == AST_ISOLATION_REPEATABLE_READ;
+    const bool serializable = isolation == AST_ISOLATION_SERIALIZABLE;
+    const bool repeatable_read = serializable || isolation == AST_ISOLATION_REPEATABLE_READ;
     if (isolation == AST_ISOLATION_DEFAULT) {
         return STATUS_OK;
     }
     session->transaction.says_uncommitted = isolation == AST_ISOLATION_READ_UNCOMMITTED;
-    if (repeatable_read == session->transaction.repeatable_read) {
+    if (repeatable_read == session->transaction.repeatable_read &&
+        serializable == txn_is_serializable(session->transaction.txn)) {
         return STATUS_OK;
     }
     if (session->transaction.snapshot_taken) {
@@ -42,7 +46,17 @@ set_isolation(struct sql_session *session, enum ast_isolation isolation, struct 
         return refuse_mode(
             diag, "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
     }
+    if (serializable && session->transaction.block == BLOCK_OPEN &&
+        txn_read_only(session->transaction.txn) && session__in_recovery(&session->cx)) {
+        diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "cannot use serializable mode in a hot standby");
+        diag_hint(diag,
+                  "A transaction that begins with BEGIN ISOLATION LEVEL SERIALIZABLE runs "
+                  "on the primary.");
+        return STATUS_UNSUPPORTED;
+    }
     session__set_repeatable_read(session, repeatable_read);
+    txn_set_serializable(session->transaction.txn, serializable);
     return STATUS_OK;
 }
 
@@ -94,4 +108,32 @@ session__set_modes(struct sql_session *session, const struct ast_transaction_mod
                : settings_set(&session->settings, "transaction_deferrable",
                               modes->deferrable == AST_CHOICE_YES ? "on" : "off", true, true,
                               diag);
+}
+
+enum status
+session__defer_snapshot(struct sql_session *session, struct diag *diag)
+{
+    struct txn *txn = session->transaction.txn;
+    if (session->transaction.has_read || !txn_is_serializable(txn) || !txn_read_only(txn) ||
+        strcmp(settings_get(&session->settings, "transaction_deferrable"), "on") != 0) {
+        return STATUS_OK;
+    }
+    for (;;) {
+        bool is_safe;
+        TRY(session_snapshot(session, diag));
+        TRY(txn_await_safe_snapshot(txn, &is_safe, diag));
+        if (is_safe) {
+            return STATUS_OK;
+        }
+        session__forget_snapshot(session);
+    }
+}
+
+enum status
+session_check_stored_value(struct sql_context *cx, const char *name, const char *value)
+{
+    return value != NULL && strcasecmp(name, "default_transaction_isolation") == 0 &&
+                   strcasecmp(value, "serializable") == 0
+               ? catalog_require_release(cx, SERIALIZABLE_SINCE, "a default of SERIALIZABLE")
+               : STATUS_OK;
 }

@@ -65,15 +65,12 @@ set_statement_text(struct arena *arena, const struct ast_set *set)
 static enum status
 set_defaults(struct sql_session *session, const struct ast_transaction_modes *modes)
 {
-    if (modes->isolation == AST_ISOLATION_SERIALIZABLE) {
-        return diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "isolation level SERIALIZABLE is not supported");
-    }
     if (modes->isolation != AST_ISOLATION_DEFAULT) {
         const char *level =
-            modes->isolation == AST_ISOLATION_REPEATABLE_READ  ? "repeatable read"
-            : modes->isolation == AST_ISOLATION_READ_COMMITTED ? "read committed"
-                                                               : "read uncommitted";
+            modes->isolation == AST_ISOLATION_SERIALIZABLE      ? "serializable"
+            : modes->isolation == AST_ISOLATION_REPEATABLE_READ ? "repeatable read"
+            : modes->isolation == AST_ISOLATION_READ_COMMITTED  ? "read committed"
+                                                                : "read uncommitted";
         TRY(apply_setting(session, "default_transaction_isolation", level, false));
     }
     if (modes->deferrable != AST_CHOICE_DEFAULT) {

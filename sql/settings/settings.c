@@ -248,7 +248,10 @@ note_change(struct settings *settings)
 {
     settings->read_only = !is_off(settings, SETTING_DEFAULT_TRANSACTION_READ_ONLY);
     const char *isolation = value_of(settings, SETTING_DEFAULT_TRANSACTION_ISOLATION);
-    settings->repeatable_read = strcmp(isolation, "repeatable read") == 0;
+    const bool serializable = strcmp(isolation, "serializable") == 0;
+    settings->serializable_changes += serializable != settings->serializable;
+    settings->serializable = serializable;
+    settings->repeatable_read = serializable || strcmp(isolation, "repeatable read") == 0;
     settings->says_uncommitted = strcmp(isolation, "read uncommitted") == 0;
     const char *tracked = value_of(settings, SETTING_TRACK_FUNCTIONS);
     settings->tracks_plpgsql = strcmp(tracked, "none") != 0;

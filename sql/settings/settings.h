@@ -70,8 +70,9 @@ struct settings {
     /* Counts changes of what a statement's meaning or plan depends on: search_path, the style
      * of texts, and `disabled`. A plan made before such a change is made anew. */
     uint64_t meaning_changes;
-    uint64_t style_changes; /* those of them that only change how a literal is read */
-    uint64_t detour_count;  /* see settings_begin_call() */
+    uint64_t serializable_changes; /* of the field `serializable` */
+    uint64_t style_changes;        /* those of them that only change how a literal is read */
+    uint64_t detour_count;         /* see settings_begin_call() */
     uint64_t role_changes;
     uint64_t change_count; /* rises when any value may have changed */
     /* read on every statement */
@@ -80,7 +81,8 @@ struct settings {
     struct text_style style;
     const struct encoding *client_encoding; /* NULL: the default */
     struct disabled_methods disabled;
-    bool read_only, repeatable_read, says_uncommitted;
+    bool read_only, says_uncommitted, serializable;
+    bool repeatable_read;                  /* also under SERIALIZABLE */
     bool tracks_plpgsql, tracks_sql;       /* track_functions */
     bool is_replica;                       /* session_replication_role */
     bool checks_asserts;                   /* plpgsql.check_asserts */

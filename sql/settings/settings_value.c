@@ -86,8 +86,6 @@ words_of_hint(const struct setting *setting)
         const char *name, *words;
     } elsewhere[] = {
         {"synchronous_commit", "local,remote_write,remote_apply,on,off"},
-        {"default_transaction_isolation",
-         "serializable,repeatable read,read committed,read uncommitted"},
         {"client_min_messages", "debug5,debug4,debug3,debug2,debug1,log,notice,warning,error"},
     };
     for (unsigned i = 0; i < ARRAY_SIZE(elsewhere); i++) {

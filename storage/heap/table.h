@@ -136,7 +136,7 @@ MUST_CHECK enum status table_scan_open(struct txn *txn, struct object_id table,
 MUST_CHECK enum status table_scan_next(struct table_scan *scan, struct row_view *rows,
                                        unsigned capacity, unsigned *count_out,
                                        struct diag *diag);
-/* For ANALYZE, which is no use of the table (txn/usage.h). */
+/* For ANALYZE, which is no use of the table (txn/usage.h) and no serializable read. */
 void table_scan_leave_uncounted(struct table_scan *scan);
 void table_scan_close(struct table_scan *scan); /* takes scan; NULL is fine */
 
@@ -176,7 +176,7 @@ MUST_CHECK enum status index_scan_reopen(struct txn *txn, struct object_id index
 void index_scan_close(struct index_scan *scan);
 
 /* The version of one row that the snapshot sees. *found_out false: none. The tuple is copied to
- * `copy_out`. */
+ * `copy_out`. SERIALIZABLE notes no read: the caller has written the row, or scanned it. */
 MUST_CHECK enum status table_fetch(struct txn *txn, struct object_id table, struct row_id row,
                                    struct buf *copy_out, bool *found_out, struct diag *diag);
 

@@ -12,6 +12,7 @@
 #include "storage/heap/place.h"
 #include "storage/heap/row_access.h"
 #include "storage/heap/row_map.h"
+#include "storage/heap/serial_keys.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
 #include "storage/store_room.h"
@@ -442,6 +443,17 @@ no_such_table(struct object_id table, struct diag *diag)
                      "table %u does not exist", table.v);
 }
 
+/* While the old version is pinned. */
+static enum status
+note_serial(const struct change *change, enum status status, struct change_result *result,
+            struct diag *diag)
+{
+    const struct row_versions row = {change->old_tuple, change->tuple};
+    return change->claimed && serial_is_watched(change->txn)
+               ? serial_write_row(change->txn, change->view, row, status, result, diag)
+               : status;
+}
+
 /* change->access has its txn, kind, read and what the kind needs. */
 static enum status
 run(struct change *change, struct object_id table, struct buf *newest_out,
@@ -469,6 +481,7 @@ run(struct change *change, struct object_id table, struct buf *newest_out,
         status = try_once(change, newest_out, result, &done, diag);
     }
     row_lock_end(&change->access.lock);
+    status = note_serial(change, status, result, diag);
     struct buf ended = BUF_EMPTY;
     if (status == STATUS_OK && change->claimed &&
         UNLIKELY(!tuple_is_plain(change->old_tuple))) {

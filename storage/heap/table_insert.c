@@ -7,6 +7,7 @@
 #include "storage/heap/long_value.h"
 #include "storage/heap/place.h"
 #include "storage/heap/row_map.h"
+#include "storage/heap/serial_keys.h"
 #include "storage/heap/walk.h"
 #include "storage/store_shared.h"
 #include "storage/txn/usage.h"
@@ -227,6 +228,18 @@ insert_long(struct insertion *in, struct slice tuple, struct change_result *resu
 }
 
 static enum status
+find_or_insert(struct insertion *in, struct slice tuple, struct change_result *result,
+               struct diag *diag)
+{
+    TRY(find_taken(in, result, diag));
+    bool is_small = row_is_small(tuple);
+    TRY(LIKELY(is_small) ? STATUS_OK : check_own(in, tuple, diag));
+    return !is_small && row_can_shrink(in->txn, in->view, tuple)
+               ? insert_long(in, tuple, result, diag)
+               : insert_small(in, tuple, result, diag);
+}
+
+static enum status
 insert(struct insertion *in, struct object_id table, struct slice tuple,
        struct change_result *result_out, struct diag *diag)
 {
@@ -242,12 +255,11 @@ insert(struct insertion *in, struct object_id table, struct slice tuple,
     in->heap = heap_of(txn_store(txn), in->view->table);
     in->version =
         (struct version){.cmin = txn_command_id(txn), .prev = VERSION_AT_NONE, .tuple = tuple};
-    TRY(find_taken(in, result_out, diag));
-    bool is_small = row_is_small(tuple);
-    TRY(LIKELY(is_small) ? STATUS_OK : check_own(in, tuple, diag));
-    TRY(!is_small && row_can_shrink(txn, in->view, tuple)
-            ? insert_long(in, tuple, result_out, diag)
-            : insert_small(in, tuple, result_out, diag));
+    enum status status = find_or_insert(in, tuple, result_out, diag);
+    TRY(serial_is_watched(txn)
+            ? serial_write_row(txn, in->view, (struct row_versions){.new = tuple}, status,
+                               result_out, diag)
+            : status);
     usage_add(txn, table, USAGE_INSERTED, 1);
     return STATUS_OK;
 }

@@ -3,6 +3,7 @@
 #include "storage/heap/index/keys.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/new_rows.h"
+#include "storage/heap/serial_keys.h"
 #include "storage/heap/walk.h"
 #include "storage/store_shared.h"
 #include "storage/txn/usage.h"
@@ -25,6 +26,20 @@ log_rows(const struct new_rows *rows, struct diag *diag)
     }
     gate_leave(rows->heap->pages);
     return status;
+}
+
+static enum status
+note_serial(const struct new_rows *rows, enum status status, struct diag *diag)
+{
+    if (status != STATUS_OK) {
+        const struct row_versions row = {.new = rows->tuples[rows->failed]};
+        return serial_write_row(rows->txn, rows->view, row, status, rows->result, diag);
+    }
+    for (unsigned i = 0; i < rows->count; i++) {
+        const struct row_versions row = {.new = rows->tuples[i]};
+        TRY(serial_write_row(rows->txn, rows->view, row, status, rows->result, diag));
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -54,6 +69,7 @@ table_insert_rows(struct txn *txn, struct object_id table, const struct slice *t
     if (status == STATUS_OK) {
         status = log_rows(&rows, diag);
     }
+    status = serial_is_watched(txn) ? note_serial(&rows, status, diag) : status;
     if (status != STATUS_OK) { /* they lie there, for vacuum */
         atomic_fetch_add_explicit(&heap.body->dead_rows, count, memory_order_relaxed);
     } else {

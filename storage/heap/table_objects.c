@@ -5,6 +5,7 @@
 #include "base/errors.h"
 #include "storage/heap/index/index_build.h"
 #include "storage/heap/index/keys.h"
+#include "storage/heap/serial_keys.h"
 #include "storage/heap/version.h"
 #include "storage/page/pages_versions.h"
 #include "storage/page/tablespaces.h"
@@ -55,6 +56,7 @@ table_truncate(struct txn *txn, struct object_id table, struct diag *diag)
 {
     struct store *store = txn_store(txn);
     struct xid xid;
+    TRY(serial_is_watched(txn) ? serial_write_table(txn, table, diag) : STATUS_OK);
     TRY(enter_writing(txn, &xid, diag));
     enum status status = objects_replace_table(store, txn, xid, table, diag);
     if (status == STATUS_OK) {
@@ -169,6 +171,7 @@ object_drop(struct txn *txn, struct object_id object, struct diag *diag)
 {
     struct store *store = txn_store(txn);
     struct xid xid;
+    TRY(serial_is_watched(txn) ? serial_write_table(txn, object, diag) : STATUS_OK);
     TRY(enter_writing(txn, &xid, diag));
     enum status status = objects_drop(store, txn, xid, object, diag);
     if (status == STATUS_OK) {

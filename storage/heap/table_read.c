@@ -7,6 +7,7 @@
 #include "storage/heap/heap_memory.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/scan_value.h"
+#include "storage/heap/serial_keys.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
 #include "storage/store_shared.h"
@@ -23,6 +24,7 @@ struct table_scan {
     uint32_t page_count; /* later pages hold nothing that the snapshot sees */
     uint32_t next_page;
     unsigned pin_flags;
+    bool must_note;    /* SERIALIZABLE has not been told of it yet */
     struct page *page; /* what the rows lent lie on */
     struct scan_usage usage;
     unsigned found_count, found_next;
@@ -49,8 +51,10 @@ table_scan_open(struct txn *txn, struct object_id table, struct table_scan **sca
     size_t rows = heap_page_rows_max(pages_page_size(store->pages));
     struct table_scan *scan = malloc(sizeof(*scan) + rows * sizeof(scan->found[0]));
     ASSERT(scan != NULL);
-    *scan = (struct table_scan){
-        .txn = txn, .generation = view->table, .usage = usage_begin_scan(txn)};
+    *scan = (struct table_scan){.txn = txn,
+                                .generation = view->table,
+                                .must_note = serial_is_watched(txn),
+                                .usage = usage_begin_scan(txn)};
     generation_pin(scan->generation);
     scan->heap = heap_of(store, scan->generation);
     heap_memory_begin_scan(scan->heap.memory);
@@ -104,6 +108,10 @@ table_scan_next(struct table_scan *scan, struct row_view *rows, unsigned capacit
                 unsigned *count_out, struct diag *diag)
 {
     *count_out = 0;
+    if (scan->must_note) {
+        TRY(serial_read_table(scan->txn, scan->generation, diag));
+        scan->must_note = false;
+    }
     while (scan->found_next == scan->found_count) {
         if (scan->next_page >= scan->page_count) {
             return STATUS_OK;
@@ -126,6 +134,7 @@ void
 table_scan_leave_uncounted(struct table_scan *scan)
 {
     scan->usage.sink = NULL;
+    scan->must_note = false;
 }
 
 enum status

@@ -1,6 +1,7 @@
 /* commit.c: see commit.h. SPDX-License-Identifier: Apache-2.0 */
 #include "storage/txn/commit.h"
 #include "storage/store_shared.h"
+#include "storage/txn/serial/serial.h"
 #include "storage/txn/txn_internal.h"
 #include "storage/txn/txn_state.h"
 
@@ -68,6 +69,9 @@ void
 txn_commit_changes(struct txn *txn, struct csn csn)
 {
     struct store *store = txn->store;
+    if (txn->serial != NULL) {
+        serial_committed(txn, csn);
+    }
     for (size_t i = 0; i < txn->xid_count; i++) {
         xids_set(&store->xids, txn->xids[i].xid, XID_VALUE_COMMITTED(csn.v));
     }

@@ -4,6 +4,7 @@
 #include "base/errors.h"
 #include "storage/store_shared.h"
 #include "storage/txn/locks/txn_locks.h"
+#include "storage/txn/serial/serial.h"
 #include "storage/txn/txn_state.h"
 #include "storage/txn/txn_table.h"
 
@@ -31,7 +32,8 @@ txn_take_snapshot(struct txn *txn)
         first = MIN(first, txn->keep_from);
     }
     atomic_store(&txn->announced, MAX(first, 1));
-    txn->snapshot.csn.v = atomic_load(&store->visible_csn);
+    txn->snapshot.csn.v =
+        txn->is_serializable ? serial_take_snapshot(txn).v : atomic_load(&store->visible_csn);
     txn->first_csn = txn->has_snapshot ? txn->first_csn : txn->snapshot.csn.v;
     txn->has_snapshot = true;
 }

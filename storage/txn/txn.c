@@ -10,6 +10,7 @@
 #include "storage/txn/commit.h"
 #include "storage/txn/locks/txn_locks.h"
 #include "storage/txn/objects/txn_objects.h"
+#include "storage/txn/serial/serial.h"
 #include "storage/txn/snapshot.h"
 #include "storage/txn/txn_internal.h"
 #include "storage/txn/txn_state.h"
@@ -29,6 +30,7 @@ txns_init(struct store *store)
     store->txns.next_number = 1;
     list_init(&store->txns.writers);
     atomic_init(&store->txns.all, NULL);
+    store->txns.serial = serial_set_new();
 }
 
 void
@@ -50,6 +52,7 @@ txns_deinit(struct store *store)
         free(txn);
         txn = next;
     }
+    serial_set_delete(store->txns.serial);
     mutex_deinit(&store->txns.mu);
 }
 
@@ -99,7 +102,7 @@ txn_begin(struct store *store, const struct txn_options *options, struct txn **t
     txn->isolation = options->isolation;
     txn->read_only = options->read_only;
     txn->usage = options->usage;
-    txn->has_snapshot = txn->may_use_reserve = false;
+    txn->has_snapshot = txn->may_use_reserve = txn->is_serializable = false;
     txn->own_csn = txn->keep_from = 0;
     buf_clear(&txn->left_tables);
     txn->lock_timeout_ns = 0;
@@ -563,6 +566,9 @@ txn__release(struct txn *txn)
     struct txns *txns = &txn->store->txns;
     if (UNLIKELY(txn->is_only_writer)) { /* first, for those who wake up next */
         txn__readmit_writers(txn);
+    }
+    if (txn->serial != NULL) {
+        serial_end(txn);
     }
     locks__release(txn, 0);
     if (txn->in_running || txn->gtid.number != 0) {

@@ -7,6 +7,7 @@
 #include "storage/txn/snapshot.h"
 
 struct lock_request;
+struct serial;
 struct txn_delta;
 
 #define FAST_LOCKS 16u  /* weak table locks kept in the transaction */
@@ -71,6 +72,8 @@ struct txn {
     bool in_use;
     _Atomic(enum isolation) isolation; /* locks__holds_up() reads that of others */
     bool read_only, has_snapshot, has_ddl;
+    bool is_serializable;
+    struct serial *serial; /* NULL: its reads and writes are not watched */
     bool may_use_reserve;  /* txn_grant_reserve() */
     struct waiter *waiter; /* written under txns.mu; NULL: SUBMITTED, or not in use */
     int64_t lock_timeout_ns;

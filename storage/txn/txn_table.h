@@ -5,6 +5,7 @@
 #include "base/list.h"
 #include "base/lock.h"
 
+struct serial_set;
 struct txn;
 
 #define TXN_BUCKETS 1024u
@@ -21,4 +22,5 @@ struct txns {
     /* every txn struct ever made; pushed under mu, walked by anyone (rule 7) */
     _Atomic(struct txn *) all;
     _Atomic(uint64_t) last_rank; /* see txn_rank_of() */
+    struct serial_set *serial;   /* has its own mutex */
 };

@@ -30,7 +30,7 @@ from schedules import report
 
 NOT_SUPPORTED = "0A000"
 ENDS_SESSION = "pg_terminate_backend"  # To a schedule, a lost connection means that the server has failed.
-SHAPES_TRANSACTION = re.compile(r"\b(SERIALIZABLE|PREPARE\s+TRANSACTION)\b"
+SHAPES_TRANSACTION = re.compile(r"\bPREPARE\s+TRANSACTION\b"
                                 r"|^\s*(BEGIN|START|COMMIT|ROLLBACK)\b[^;]*;?\s*$", re.I)
 SEED = "SELECT setseed(0)"  # So that random() gives both servers the same rows.
 PAUSE_SECONDS = 0.002

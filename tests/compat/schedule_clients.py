@@ -138,7 +138,8 @@ class Clients:
         client that waits for an idle one stays, and each further round of equal answers proves the same of the next
         client in the chain.
         """
-        calls = [f"pg_blocking_pids({self._connections[client].pid})" for client in clients]
+        calls = [f"pg_blocking_pids({pid}) || pg_safe_snapshot_blocking_pids({pid})"
+                 for pid in (self._connections[client].pid for client in clients)]
         (answers,) = self._monitor.run("SELECT " + ", ".join(calls * len(clients)))
         if "{}" in answers or answers != answers[:len(clients)] * len(clients):
             return None

@@ -12,6 +12,7 @@
 #include "sql/types/array.h"
 #include "sql/types/postgres_names.h"
 #include "storage/txn/locks/lock_list.h"
+#include "storage/txn/serial/serial.h"
 
 #define SLEEP_SECONDS_MAX 1e9 /* 30 years: what nanoseconds hold */
 
@@ -213,6 +214,23 @@ DEFINE_ROWS(blocking_pids, 1)
     }
     out->bytes = array_finish(&pids, call->arena);
     buf_deinit(&locks);
+    return STATUS_OK;
+}
+DEFINE_ROWS(safe_snapshot_blocking_pids, 1)
+{
+    if (call->cx->store == NULL) {
+        return func__unsupported(call, "to list transactions");
+    }
+    struct buf owners = BUF_EMPTY;
+    struct array_builder pids;
+    serial_list_blockers(call->cx->store, (uint64_t)v[0].i32, &owners);
+    array_begin(&pids, TYPE_INT4);
+    for (size_t i = 0; i < owners.size / sizeof(uint64_t); i++) {
+        const uint64_t *all = (const void *)owners.data;
+        array_add(&pids, &(struct value){.i32 = (int32_t)all[i]});
+    }
+    out->bytes = array_finish(&pids, call->arena);
+    buf_deinit(&owners);
     return STATUS_OK;
 }
 DEFINE_ROWS(sleep_seconds, 1)

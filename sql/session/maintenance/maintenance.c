@@ -10,6 +10,7 @@
 #include "sql/session/session_state.h"
 #include "sql/session/statements.h"
 #include "sql/sql_text.h"
+#include "storage/txn/serial/serial.h"
 
 #include <stdio.h>
 
@@ -290,13 +291,15 @@ maintenance_commit(struct maintenance *m)
 {
     struct sql_session *session = m->session;
     bool is_read_only = txn_read_only(session->transaction.txn),
-         repeatable_read = session->transaction.repeatable_read;
+         repeatable_read = session->transaction.repeatable_read,
+         serializable = txn_is_serializable(session->transaction.txn);
     add_follow_ups(m, buf_slice(&session->transaction.follow_ups));
     buf_clear(&session->transaction.follow_ups);
     TRY(commit_and_wait(session));
     TRY(session__begin(session, BLOCK_IMPLICIT, session->cx.diag));
     txn_set_read_only(session->transaction.txn, is_read_only);
     session__set_repeatable_read(session, repeatable_read);
+    txn_set_serializable(session->transaction.txn, serializable);
     return STATUS_OK;
 }
 

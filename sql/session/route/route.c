@@ -1,5 +1,6 @@
 /* route.c: which statements only the primary may run, as far as their text tells.
- * A block runs where it began: BEGIN READ ONLY here, every other BEGIN on the primary.
+ * A block runs where it began: BEGIN READ ONLY here unless it is SERIALIZABLE, every other
+ * BEGIN on the primary.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/route/route.h"
 #include "sql/func/func.h"
@@ -143,7 +144,8 @@ statement__suits_local_reader(const struct ast_statement *statement)
 {
     if (statement->kind == AST_TRANSACTION) {
         return ast_opens_block(&statement->transaction) &&
-               statement->transaction.modes.read_only != AST_CHOICE_NO;
+               statement->transaction.modes.read_only != AST_CHOICE_NO &&
+               statement->transaction.modes.isolation != AST_ISOLATION_SERIALIZABLE;
     }
     const struct ast_expr *call = set_config_call(statement);
     if (call == NULL) {
@@ -178,7 +180,11 @@ route__needs_primary(struct route_walk *walk, const struct ast_statement *statem
                select_needs(walk, &statement->select);
     case AST_TRANSACTION:
         return ast_opens_block(&statement->transaction) &&
-               statement->transaction.modes.read_only != AST_CHOICE_YES;
+               (statement->transaction.modes.read_only != AST_CHOICE_YES ||
+                statement->transaction.modes.isolation == AST_ISOLATION_SERIALIZABLE);
+    case AST_SET:
+        return statement->set.kind == AST_SET_TRANSACTION &&
+               statement->set.modes.isolation == AST_ISOLATION_SERIALIZABLE;
     case AST_COPY:
         return statement->copy.from || (statement->copy.query != NULL &&
                                         route__needs_primary(walk, statement->copy.query));

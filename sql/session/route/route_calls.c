@@ -170,5 +170,5 @@ sql_routing_version(const struct sql_session *session)
 {
     const struct settings *settings = &session->settings;
     return 1 + store_catalog_csn(session->cx.store) + settings->meaning_changes +
-           settings->role_changes;
+           settings->role_changes + settings->serializable_changes;
 }

@@ -6,6 +6,7 @@
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
 #include "sql/sql_text.h"
+#include "storage/txn/serial/serial.h"
 
 #include <stdio.h>
 
@@ -30,6 +31,25 @@ needs_primary(struct sql_session *session, struct sql_prepared *prepared)
     bool calls_writer = prepared__calls_writer(session, prepared);
     crash_context_leave(&scope);
     return calls_writer;
+}
+
+/* Does default_transaction_isolation make a statement read in a SERIALIZABLE transaction? */
+static bool
+is_serializable_by_default(const struct sql_session *session,
+                           const struct sql_prepared *prepared)
+{
+    for (unsigned i = 0; session->settings.serializable && i < prepared->count; i++) {
+        const struct ast_statement *ast = prepared->statements[i].ast;
+        if (ast->kind == AST_TRANSACTION && ast_opens_block(&ast->transaction)) {
+            if (ast->transaction.modes.isolation == AST_ISOLATION_DEFAULT) {
+                return true;
+            }
+        } else if ((statement_kind(ast->kind)->flags & STATEMENT_SNAPSHOT) != 0 &&
+                   statement__config_set(ast) == NULL) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool
@@ -63,6 +83,7 @@ sql_name_needs_primary(struct sql_session *session, const char *name)
     const struct named_prepared *named = prepared__find(session, name);
     return named == NULL || named->prepared->count == 0 ||
            prepared__is_invalid(named->prepared) || needs_primary(session, named->prepared) ||
+           is_serializable_by_default(session, named->prepared) ||
            named->prepared->statements[0].ast->kind == AST_EXECUTE;
 }
 
@@ -83,7 +104,8 @@ sql_text_needs_primary(struct sql_text *text)
     if (prepared == NULL) {
         return false; /* the error is the same anywhere */
     }
-    bool needs = needs_primary(session, text->parsed);
+    bool needs =
+        is_serializable_by_default(session, prepared) || needs_primary(session, text->parsed);
     for (unsigned i = 0; i < prepared->count; i++) {
         const struct ast_statement *ast = prepared->statements[i].ast;
         needs |= ast->kind == AST_EXECUTE && sql_name_needs_primary(session, ast->execute.name);
@@ -97,7 +119,8 @@ sql_text_stays_here(struct sql_text *text)
     const struct sql_prepared *prepared = parsed(text);
     return text->session->settings.read_only &&
            text->session->settings.reads == SETTINGS_READS_LOCAL && prepared != NULL &&
-           prepared->count == 1 && statement__suits_local_reader(prepared->statements[0].ast);
+           prepared->count == 1 && statement__suits_local_reader(prepared->statements[0].ast) &&
+           !is_serializable_by_default(text->session, prepared);
 }
 
 bool
@@ -177,7 +200,7 @@ static bool
 sets_isolation(const struct ast_set *set)
 {
     if (set->kind == AST_SET_TRANSACTION || set->kind == AST_SET_SESSION_CHARACTERISTICS) {
-        return set->modes.isolation == AST_ISOLATION_REPEATABLE_READ;
+        return set->modes.isolation >= AST_ISOLATION_REPEATABLE_READ;
     }
     return set->kind == AST_SET_VALUE && holds_isolation(set->name);
 }
@@ -317,7 +340,9 @@ sql_block_begin_statement(const struct sql_session *session)
         session->transaction.savepoints != NULL || txn_read_only(session->transaction.txn)) {
         return NULL;
     }
-    return session->transaction.repeatable_read
+    return txn_is_serializable(session->transaction.txn)
+               ? "BEGIN ISOLATION LEVEL SERIALIZABLE, READ WRITE"
+           : session->transaction.repeatable_read
                ? "BEGIN ISOLATION LEVEL REPEATABLE READ, READ WRITE"
            : session->transaction.says_uncommitted
                ? "BEGIN ISOLATION LEVEL READ UNCOMMITTED, READ WRITE"

@@ -280,6 +280,7 @@ open_statement(struct routine_query *query, struct sql_result *result)
         if (ast->kind == AST_SET && session->transaction.savepoints == NULL) {
             return run_early_set(query, result);
         }
+        TRY(session__defer_snapshot(session, &result->diag));
         session->transaction.has_read = true;
     }
     if (is_volatile(query->call)) {

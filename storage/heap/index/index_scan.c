@@ -6,6 +6,7 @@
 #include "storage/btree/key.h"
 #include "storage/heap/index/keys.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/serial_keys.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
 #include "storage/store_shared.h"
@@ -39,6 +40,8 @@ struct index_scan {
     struct snapshot remembered_for;
     struct scan_usage usage;
     struct page_counts all_pages; /* of the index and of the table */
+    uint64_t layout;              /* serial_layout(); 0: what it reads is not noted */
+    struct buf from, to;          /* with a layout: the bounds that the cursor began with */
 };
 
 /* A tree that was rebuilt or dropped since the snapshot does not get the transaction's entries.
@@ -103,6 +106,12 @@ start(struct index_scan *scan, const struct index_range *range)
     scan->tree = btree_of(scan->heap.store, scan->index); /* a rebuild may have replaced it */
     btree_cursor_start(&scan->cursor, &scan->tree, low, high, range->backward);
     scan->next_entry = 0;
+    if (scan->layout != 0) {
+        buf_clear(&scan->from);
+        buf_append(&scan->from, scan->cursor.from.data, scan->cursor.from.size);
+        buf_clear(&scan->to);
+        buf_append(&scan->to, scan->cursor.to.data, scan->cursor.to.size);
+    }
 }
 
 /* A REPEATABLE READ transaction may have made an index over a column that others have added
@@ -141,6 +150,7 @@ index_scan_reopen(struct txn *txn, struct object_id index, const struct index_ra
     ASSERT(scan != NULL && scan->txn == NULL);
     scan->txn = txn;
     scan->index = found;
+    scan->layout = serial_is_watched(txn) ? serial_layout(view) : 0;
     scan->table = with_newest_columns(txn, view->table);
     generation_pin(scan->table);
     scan->heap = heap_of(txn_store(txn), scan->table);
@@ -272,6 +282,24 @@ next_leaf(struct index_scan *scan, struct diag *diag)
     return STATUS_OK;
 }
 
+/* A scan that stops early, as under LIMIT, has read only up to its last entry. */
+static enum status
+note_progress(struct index_scan *scan, struct diag *diag)
+{
+    const struct btree_cursor *cursor = &scan->cursor;
+    struct key_range range = {.index = scan->index->id,
+                              .from = buf_slice(&scan->from),
+                              .to = buf_slice(&scan->to),
+                              .includes_to = scan->to.size == 0};
+    if (scan->next_entry > 0 && (scan->next_entry < cursor->count || !cursor->done)) {
+        struct slice last = btree_cursor_entry(cursor, scan->next_entry - 1).key;
+        range.from = cursor->backward ? last : range.from;
+        range.to = cursor->backward ? range.to : last;
+        range.includes_to |= !cursor->backward;
+    }
+    return serial_read_range(scan->txn, scan->table->id, scan->layout, &range, diag);
+}
+
 enum status
 index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacity,
                 unsigned *count_out, struct diag *diag)
@@ -306,6 +334,7 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
             rows[count++].tuple.size = scan->tuples.size - before;
         }
     }
+    TRY(scan->layout != 0 ? note_progress(scan, diag) : STATUS_OK);
     place_rows(scan, rows, count);
     scan->usage.fetched += count;
     page_counts_add_since(&scan->all_pages, pages_before);
@@ -329,6 +358,8 @@ free_buffers(struct index_scan *scan)
     btree_cursor_deinit(&scan->cursor);
     buf_deinit(&scan->tuples);
     buf_deinit(&scan->key);
+    buf_deinit(&scan->from);
+    buf_deinit(&scan->to);
 }
 
 void

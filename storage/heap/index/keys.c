@@ -10,6 +10,7 @@
 #include "storage/heap/index/key_claims.h"
 #include "storage/heap/index/row_keys.h"
 #include "storage/heap/long_value.h"
+#include "storage/heap/serial_keys.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
 #include "storage/store_shared.h"
@@ -508,7 +509,11 @@ table_check_key(struct txn *txn, const struct index_definition *index, struct ro
                                               .tuple = tuple,
                                               .never_waits = !waits,
                                               .result = result_out};
-            return key_find(&writer, view->indexes[i], diag);
+            enum status status = key_find(&writer, view->indexes[i], diag);
+            return status != STATUS_OK && waits && serial_is_watched(txn)
+                       ? serial_write_row(txn, view, (struct row_versions){.new = tuple},
+                                          status, result_out, diag)
+                       : status;
         }
     }
     return STATUS_OK; /* the index has been dropped */

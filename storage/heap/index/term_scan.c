@@ -10,6 +10,7 @@
 #include "base/memory.h"
 #include "storage/heap/heap.h"
 #include "storage/heap/index/keys.h"
+#include "storage/heap/serial_keys.h"
 #include "storage/txn/usage.h"
 
 #define REQUIRED_TERMS_MAX ((size_t)32) /* of one query; the others are left to the recheck */
@@ -71,6 +72,30 @@ add_query(struct term_scan *scan, const struct term_query *query)
     }
 }
 
+static enum status
+note_group(struct txn *txn, const struct generation *index, const struct group *group,
+           struct diag *diag)
+{
+    const struct table_view *view = objects_table_read(txn, index->table);
+    uint64_t layout = view == NULL ? 0 : serial_layout(view);
+    for (size_t i = 0; i < group->count; i++) {
+        struct slice key = group->streams[i]->key;
+        const struct key_range range = {index->id, key, key, .includes_to = true};
+        TRY(serial_read_range(txn, index->table, layout, &range, diag));
+    }
+    return STATUS_OK;
+}
+
+/* Every row that the scan could give has one of these terms. */
+static enum status
+note_terms(struct txn *txn, const struct term_scan *scan, struct diag *diag)
+{
+    for (const struct group *group = scan->groups; group != NULL; group = group->next) {
+        TRY(note_group(txn, scan->index, group, diag));
+    }
+    return note_group(txn, scan->index, scan->overflow, diag);
+}
+
 enum status
 term_scan_open(struct txn *txn, struct object_id index, const struct term_query *queries,
                unsigned query_count, struct term_scan **scan_out, struct diag *diag)
@@ -91,6 +116,9 @@ term_scan_open(struct txn *txn, struct object_id index, const struct term_query 
     enum status status = scan->groups != NULL
                              ? STATUS_OK
                              : table_scan_open(txn, found->table, &scan->all_rows, diag);
+    if (status == STATUS_OK && serial_is_watched(txn)) {
+        status = note_terms(txn, scan, diag);
+    }
     if (status != STATUS_OK) {
         term_scan_close(scan);
         return status;

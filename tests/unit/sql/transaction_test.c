@@ -101,9 +101,8 @@ isolation__other_commits__seen_as_asked(void **state)
         "BEGIN\n[?column?]\n1\nSELECT 1\nERROR 25001: SET TRANSACTION ISOLATION LEVEL must be "
         "called before any query\n");
     expect(&f->a, "ROLLBACK", "ROLLBACK\n");
-    expect(&f->a, "BEGIN ISOLATION LEVEL SERIALIZABLE",
-           "ERROR 0A000: isolation level SERIALIZABLE is not supported\n");
-    expect(&f->a, "SELECT 1 AS one", "[one]\n1\nSELECT 1\n"); /* no block has begun */
+    expect(&f->a, "BEGIN ISOLATION LEVEL SERIALIZABLE; SHOW transaction_isolation; COMMIT",
+           "BEGIN\n[transaction_isolation]\nserializable\nSHOW\nCOMMIT\n");
 }
 
 #define REPEATABLE_BEGIN "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1 AS one"
