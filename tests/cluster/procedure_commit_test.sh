@@ -51,7 +51,7 @@ must "$P" "DO 'DECLARE early bigint; BEGIN
 interrupted() {
     local name=$1 port=$2 caller
     shift 2
-    sqlstate_of "$port" "CALL work('$name')" >"$WORK/state" &
+    "${CALLER:-sqlstate_of}" "$port" "CALL work('$name')" >"$WORK/state" &
     caller=$!
     wait_for 30 has_begun "$port" "$name"
     "$@" >"$WORK/said" 2>&1 || fail "$name: $(cat "$WORK/said")"
@@ -59,6 +59,20 @@ interrupted() {
     wait "$caller"
     equal "the answer to '$name'" 08007 "$(cat "$WORK/state")"
     equal "the steps of '$name'" 1 "$(steps_of "$port" "$name")"
+}
+# by_messages PORT TEXT: the SQLSTATE by the extended protocol. $LAST is the message behind Execute: Sync or Flush.
+by_messages() {
+    PYTHONPATH=$ROOT/tests/cluster timeout 60 python3 -B - "$1" "$2" "$LAST" <<'END'
+import sys
+from protocol_client import Client, fields
+client = Client(int(sys.argv[1]))
+parse = b"\0" + sys.argv[2].encode() + bytes(3)
+for kind, body in (("P", parse), ("B", bytes(8)), ("E", bytes(5)), (sys.argv[3], b"")):
+    client.send(kind, body)
+while (message := client.message())[0] not in "EC":
+    pass
+print(fields(message[1])["C"] if message[0] == "E" else "done")
+END
 }
 hand_over() { cluster switchover --from "$(primary_name)" --to "$(node_names | grep -vx "$(primary_name)" | tail -n 1)"; }
 stop_primary() {
@@ -68,6 +82,13 @@ stop_primary() {
 }
 interrupted "switchover, at the primary" "$(port_of "$(primary_name)")" hand_over
 interrupted "switchover, at a replica" "$(replica_port)" hand_over
+for LAST in S H; do
+    CALLER=by_messages interrupted "switchover, at the primary, $LAST" "$(port_of "$(primary_name)")" hand_over
+    CALLER=by_messages interrupted "switchover, at a replica, $LAST" "$(replica_port)" hand_over
+    CALLER=by_messages interrupted "kill, $LAST" "$(replica_port)" kill_node "$(primary_name)"
+    up_again
+    wait_for 30 all_healthy
+done
 interrupted "stop" "$(replica_port)" stop_primary
 up_again
 wait_for 30 all_healthy
