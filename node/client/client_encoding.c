@@ -62,7 +62,7 @@ client_decode_message(struct client *client, struct wire_message *message, struc
     /* This session hears of a SET on the primary only when the block has ended. */
     const struct encoding_map *map =
         relay_in_block(client) ? client->told_map : sql_client_map(client->session);
-    if (LIKELY(map == NULL) || client->is_relayed) {
+    if (map == NULL || client->is_relayed) {
         return;
     }
     const struct slice strings = find_strings(message), body = message->body;

@@ -807,7 +807,8 @@ step_input(struct client *client)
     }
     const size_t decoded_size = MIN(client->in_decoded, size);
     struct buf copy = BUF_EMPTY;
-    if (decoded_size == 0) {
+    if (UNLIKELY(client->told_map != NULL || sql_client_map(client->session) != NULL) &&
+        decoded_size == 0) {
         client_decode_message(client, &message, &copy);
     }
     client->in_used += size;

@@ -277,7 +277,7 @@ read_param(struct sql_session *session, struct portal *portal, const struct type
         return value_receive(&(struct binary_source){type, -1, source.text, map},
                              &portal->arena, value_out, diag);
     }
-    TRY(encoding_decode(map, &source.text, &portal->arena, diag));
+    TRY(map == NULL ? STATUS_OK : encoding_decode(map, &source.text, &portal->arena, diag));
     return value_read(&session->cx, &source, &portal->arena, value_out, diag);
 }
 

@@ -242,6 +242,16 @@ note_disabled_methods(struct settings *settings)
     settings->disabled = disabled;
 }
 
+static void
+note_encoding(struct settings *settings)
+{
+    const char *name = set_value(settings, SETTING_CLIENT_ENCODING);
+    const struct encoding *encoding =
+        name == NULL || strcmp(name, "UTF8") == 0 ? NULL : encoding_find(slice_from_text(name));
+    settings->client_encoding =
+        encoding != NULL && encoding->iconv_name != NULL ? encoding : NULL;
+}
+
 /* What statements read without a look-up. */
 static void
 note_change(struct settings *settings)
@@ -280,13 +290,7 @@ note_change(struct settings *settings)
         (struct session_roles){role_in(set_value(settings, SETTING_SESSION_AUTHORIZATION)).id,
                                current_role(settings).id};
     settings->search_path = value_of(settings, SETTING_SEARCH_PATH);
-    const char *encoding = set_value(settings, SETTING_CLIENT_ENCODING);
-    if (encoding == NULL) {
-        settings->client_encoding = NULL;
-    } else if (settings->client_encoding == NULL ||
-               strcmp(settings->client_encoding->name, encoding) != 0) {
-        settings->client_encoding = encoding_find(slice_from_text(encoding));
-    }
+    note_encoding(settings);
     settings->change_count++;
     note_style(settings);
     note_disabled_methods(settings);

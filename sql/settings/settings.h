@@ -79,7 +79,7 @@ struct settings {
     struct session_roles roles;
     const char *search_path; /* borrowed from its slot */
     struct text_style style;
-    const struct encoding *client_encoding; /* NULL: the default */
+    const struct encoding *client_encoding; /* NULL: it needs no conversion */
     struct disabled_methods disabled;
     bool read_only, says_uncommitted, serializable;
     bool repeatable_read;                  /* also under SERIALIZABLE */
