@@ -422,7 +422,8 @@ start(struct hash_join_node *join)
 {
     enum join_kind kind = join->node.plan->join.kind;
     bool is_split;
-    if (is_test(join) && !join_input__is_on_part(&join->input)) {
+    bool right_waits = is_test(join) || join->node.plan->join.waiting == JOIN_SIDE_RIGHT;
+    if (right_waits && !join_input__is_on_part(&join->input)) {
         TRY(next_left(join));
         if (!join->has_left) {
             join->state = HASH_ENDED;

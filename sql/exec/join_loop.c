@@ -240,6 +240,10 @@ nest_loop_next(struct node *node, struct batch **batch_out)
     struct nest_loop_node *loop = (struct nest_loop_node *)node;
     uint64_t full = MIN(node->bound, (uint64_t)batch_rows(node));
     start_batch(node);
+    if (node->plan->join.waiting == JOIN_SIDE_LEFT && !loop->kept) {
+        TRY(keep_inner(loop));
+        loop->ended = loop->inner.count == 0;
+    }
     while (!loop->ended && node->out.row_count < full) {
         if (loop->selected_at < loop->selected_count) {
             unsigned count = MIN(loop->selected_count - loop->selected_at,

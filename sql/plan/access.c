@@ -728,28 +728,6 @@ with_leaf(struct planner *pl, unsigned range_no, struct rel *rel)
     return plan__with(pl, &pl->query->ranges[range_no], &rel->node);
 }
 
-static enum status
-filter_leaf(struct planner *pl, const struct conjuncts *conjuncts, struct rel *rel)
-{
-    if (conjuncts->count == 0) {
-        return STATUS_OK;
-    }
-    const struct expr **exprs =
-        arena_array(pl->cx->arena, const struct expr *, conjuncts->count);
-    struct plan_node *node = plan__node(pl, PLAN_FILTER);
-    node->rows = rel->node->rows;
-    for (unsigned i = 0; i < conjuncts->count; i++) {
-        exprs[i] = conjuncts->list[i].expr;
-        node->rows = MAX(node->rows * plan__selectivity(pl, exprs[i]), 1);
-    }
-    node->left = rel->node;
-    node->cost = rel->node->cost + rel->node->rows * 0.1;
-    plan__set_types(pl, node, rel->layout.count);
-    memcpy(node->types, rel->node->types, node->column_count * sizeof(*node->types));
-    rel->node = node;
-    return plan__conjunction(pl, exprs, conjuncts->count, &rel->layout, &node->filter);
-}
-
 uint64_t
 range__depends(const struct range *range)
 {
@@ -808,7 +786,7 @@ plan__leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts,
         add_all_columns(pl, range_no, &rel_out->layout);
         plan__working(pl, range, &rel_out->node);
         pl->loop = loop;
-        return filter_leaf(pl, conjuncts, rel_out);
+        return plan__filter(pl, conjuncts->list, conjuncts->count, rel_out);
     }
     enum status status = range->kind == RANGE_SUBQUERY
                              ? subquery_leaf(pl, range_no, conjuncts, rel_out)
@@ -818,5 +796,5 @@ plan__leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts,
     pl->loop = loop;
     TRY(status);
     pl->total_rows[range_no] = rel_out->node->rows;
-    return filter_leaf(pl, conjuncts, rel_out);
+    return plan__filter(pl, conjuncts->list, conjuncts->count, rel_out);
 }

@@ -147,7 +147,7 @@ plan__fold(struct sql_context *cx, struct px *px)
     }
     px->kind = EXPR_CONST;
     px->constant = value;
-    px->arg_count = 0;
+    px->arg_count = px->slot_count = 0;
     px->is_safe = true;
 }
 

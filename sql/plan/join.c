@@ -181,6 +181,9 @@ make_join(const struct join_request *request, const struct path *path, struct re
         break;
     }
     TRY(status);
+    if (path->method != JOIN_BY_ASKING) {
+        rel_out->node->join.waiting = plan__waiting_side(rel_out->node);
+    }
     rel_out->node->rows = path->rows;
     rel_out->node->cost = path->cost;
     rel_out->ordered = path->ordered;
@@ -211,6 +214,35 @@ make_path(struct planner *pl, const struct path *path, const struct conjuncts *c
     return make_join(&request, path, rel_out);
 }
 
+/* The terms of rel's filter that are the same for all rows become a filter of their own. If
+ * they fail, nothing below it runs. */
+static void
+ask_constants_once(struct planner *pl, struct rel *rel)
+{
+    struct plan_node *node = rel->node;
+    bool is_and = node->filter->kind == EXPR_AND;
+    unsigned count = is_and ? node->filter->arg_count : 1, once_count = 0, other_count = 0;
+    struct px **terms = is_and ? node->filter->args : &node->filter;
+    struct px **once = arena_array(pl->cx->arena, struct px *, count);
+    struct px **others = arena_array(pl->cx->arena, struct px *, count);
+    for (unsigned i = 0; i < count; i++) {
+        if (terms[i]->slot_count == 0 && !terms[i]->is_volatile) {
+            once[once_count++] = terms[i];
+        } else {
+            others[other_count++] = terms[i];
+        }
+    }
+    if (once_count == 0) {
+        return;
+    }
+    if (other_count > 0) {
+        node->filter = plan__all_of(pl, others, other_count);
+        rel->node = plan__filter_above(pl, node, NULL);
+    }
+    rel->node->filter = plan__all_of(pl, once, once_count);
+    rel->node->filters_once = true;
+}
+
 enum status
 plan__filter(struct planner *pl, const struct conjunct *conds, unsigned count, struct rel *rel)
 {
@@ -230,7 +262,9 @@ plan__filter(struct planner *pl, const struct conjunct *conds, unsigned count, s
     memcpy(node->types, rel->node->types, rel->layout.count * sizeof(*node->types));
     rel->node = node;
     rel->is_leaf = false; /* its own conditions alone no longer tell its rows */
-    return plan__conjunction(pl, exprs, count, &rel->layout, &node->filter);
+    TRY(plan__conjunction(pl, exprs, count, &rel->layout, &node->filter));
+    ask_constants_once(pl, rel);
+    return STATUS_OK;
 }
 
 /* Conditions of `from` on nothing but `mask` move to `to`. */
@@ -428,35 +462,6 @@ join_parts(struct planner *pl, const struct rel *parts, unsigned count,
     return STATUS_OK;
 }
 
-/* The terms of rel's filter that are the same for all rows become a filter of their own. If
- * they fail, nothing below it runs. */
-static void
-ask_constants_once(struct planner *pl, struct rel *rel)
-{
-    struct plan_node *node = rel->node;
-    bool is_and = node->filter->kind == EXPR_AND;
-    unsigned count = is_and ? node->filter->arg_count : 1, once_count = 0, other_count = 0;
-    struct px **terms = is_and ? node->filter->args : &node->filter;
-    struct px **once = arena_array(pl->cx->arena, struct px *, count);
-    struct px **others = arena_array(pl->cx->arena, struct px *, count);
-    for (unsigned i = 0; i < count; i++) {
-        if (terms[i]->slot_count == 0 && !terms[i]->is_volatile) {
-            once[once_count++] = terms[i];
-        } else {
-            others[other_count++] = terms[i];
-        }
-    }
-    if (once_count == 0) {
-        return;
-    }
-    if (other_count > 0) {
-        node->filter = plan__all_of(pl, others, other_count);
-        rel->node = plan__filter_above(pl, node, NULL);
-    }
-    rel->node->filter = plan__all_of(pl, once, once_count);
-    rel->node->filters_once = true;
-}
-
 static enum status
 plan_group(struct planner *pl, struct from_item *const *items, unsigned item_count,
            struct conjuncts *conds, struct rel *rel_out)
@@ -489,11 +494,7 @@ plan_group(struct planner *pl, struct from_item *const *items, unsigned item_cou
     }
     struct conjunct *rest;
     unsigned rest_count = unplaced(pl, conds, UINT64_MAX, &rest);
-    TRY(plan__filter(pl, rest, rest_count, rel_out));
-    if (rest_count > 0) {
-        ask_constants_once(pl, rel_out);
-    }
-    return STATUS_OK;
+    return plan__filter(pl, rest, rest_count, rel_out);
 }
 
 enum status

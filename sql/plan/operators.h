@@ -44,6 +44,8 @@ struct plan_with {
     struct sequence_use sequences;
 };
 
+enum join_side { JOIN_SIDE_NONE, JOIN_SIDE_LEFT, JOIN_SIDE_RIGHT };
+
 /* Slots whose row depends on a locked one: the nullable side of an outer join, or a LATERAL
  * sub-query. They get their new values if the condition holds, else NULL. */
 struct recheck_step {
@@ -294,6 +296,7 @@ struct plan_node {
             bool depends;           /* right depends on parameters: no keeping of its rows */
             struct px *on;          /* what the keys do not say */
             bool is_paced;          /* one pair of rows at a time */
+            enum join_side waiting; /* it runs only if the other side has a row */
             unsigned key_count;
             struct px **left_keys, **right_keys;
         } join;

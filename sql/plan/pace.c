@@ -71,6 +71,20 @@ runs_volatile(const struct plan_node *node)
                             runs_volatile(node->left) || runs_volatile(node->right));
 }
 
+enum join_side
+plan__waiting_side(const struct plan_node *join)
+{
+    bool left_locks = plan__locks_rows(join->left);
+    if (left_locks == plan__locks_rows(join->right) || join->join.depends ||
+        runs_volatile(left_locks ? join->right : join->left)) {
+        return JOIN_SIDE_NONE;
+    }
+    if (left_locks) {
+        return join->join.kind == JOIN_INNER ? JOIN_SIDE_LEFT : JOIN_SIDE_NONE;
+    }
+    return join->join.kind != JOIN_FULL ? JOIN_SIDE_RIGHT : JOIN_SIDE_NONE;
+}
+
 /* Does it give rows before it has read all of its left input? */
 static bool
 streams(const struct plan_node *node)

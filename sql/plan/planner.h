@@ -379,6 +379,9 @@ void plan__order_terms(struct planner *pl, struct px **terms, unsigned count);
 /* In an AND or OR, constants and parameters come first: they may decide it. */
 void plan__order_operands(struct px *px);
 bool plan__locks_rows(const struct plan_node *node); /* it or an operator below it */
+/* The side of a join that locks rows, if the join has no rows without some of the other side,
+ * and that side has no effects. */
+enum join_side plan__waiting_side(const struct plan_node *join);
 /* The same, and *root gives single rows. */
 void plan__pace_rows(struct planner *pl, struct plan_node **root);
 
