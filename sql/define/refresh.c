@@ -6,6 +6,7 @@
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/maintenance/maintenance.h"
 #include "sql/session/routine/nested.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
@@ -87,5 +88,7 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
     cx->refilled.v = 0;
     cx->acting = before;
     keys->is_restricted = was_restricted;
-    return status;
+    return status != STATUS_OK || ast->concurrently || view->index_count == 0
+               ? status
+               : maintenance_count_indexed(session, view, (struct object_id){0});
 }

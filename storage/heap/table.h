@@ -336,7 +336,7 @@ struct object_size {
     uint64_t live_rows, dead_rows; /* estimates */
 };
 /* As the transaction sees the table, which it may have made or filled itself; without
- * indexes. */
+ * indexes. Of an index, only index_bytes. */
 struct object_size table_size(struct txn *txn, struct object_id table);
 /* Of what is committed. */
 MUST_CHECK enum status object_size(struct store *store, struct object_id object,

@@ -315,6 +315,8 @@ table_size(struct txn *txn, struct object_id table)
         measure_table(txn_store(txn), view->table->body, &size);
         int64_t rows = (int64_t)size.live_rows + txn_added_rows(txn, view->table->body);
         size.live_rows = (uint64_t)MAX(0, rows);
+    } else if (view != NULL && view->table->kind == OBJECT_INDEX) {
+        size.index_bytes = space_bytes(txn_store(txn)->pages, body_tree(view->table->body));
     }
     return size;
 }

@@ -26,6 +26,7 @@ edit_partitioned(struct value *values, const void *arg)
     values[COL_PG_CLASS_RELKIND] =
         value_char(is_table ? RELKIND_PARTITIONED_TABLE : RELKIND_PARTITIONED_INDEX);
     values[COL_PG_CLASS_RELFILENODE] = value_oid(0);
+    values[COL_PG_CLASS_RELPAGES] = value_i32(0);
     values[COL_PG_CLASS_RELAM].u32 *= !is_table;
 }
 

@@ -68,7 +68,8 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
                   : c->kind == RELATION_INDEX ? index_methods[METHOD_BTREE].oid
                                               : 0u);
     v[COL_PG_CLASS_RELFILENODE] = value_oid(c->kind == RELATION_VIEW ? 0 : c->id);
-    v[COL_PG_CLASS_RELTUPLES].f32 = -1;
+    v[COL_PG_CLASS_RELTUPLES].f32 = c->kind == RELATION_INDEX ? 0 : -1;
+    v[COL_PG_CLASS_RELPAGES] = value_i32(c->kind == RELATION_INDEX);
     /* the catalogs have all theirs from the start; others get them one by one */
     v[COL_PG_CLASS_RELHASINDEX] =
         value_bool(c->kind == RELATION_TABLE && c->id < CATALOG_OBJECT_ID_END);
@@ -847,6 +848,23 @@ catalog_set_counts(struct sql_context *cx, struct object_id table, double rows, 
     if (before != NULL && (float)before->row_count == (float)rows) {
         writer.changed = NULL; /* the same count is no change for prepared statements */
     }
+    TRY(catalog__edit_row(&writer, CLASS_OID_INDEX, &key, 1, edit_counts, &counts));
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog_set_index_counts(struct sql_context *cx, struct object_id index, double rows,
+                         int32_t pages)
+{
+    struct counts counts = {rows, pages};
+    struct value key = value_oid(index.v), *row;
+    struct sql_context writer = *cx;
+    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
+    if (row == NULL || (row[COL_PG_CLASS_RELTUPLES].f32 == (float)rows &&
+                        row[COL_PG_CLASS_RELPAGES].i32 == pages)) {
+        return STATUS_OK;
+    }
+    writer.changed = NULL; /* no plan reads these */
     TRY(catalog__edit_row(&writer, CLASS_OID_INDEX, &key, 1, edit_counts, &counts));
     return catalog__finish_change(cx);
 }

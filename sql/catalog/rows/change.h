@@ -378,6 +378,9 @@ MUST_CHECK enum status catalog_read_sequence(struct sql_context *cx, struct obje
 /* pg_class.reltuples and relpages of a table: ANALYZE, VACUUM and CREATE INDEX. */
 MUST_CHECK enum status catalog_set_counts(struct sql_context *cx, struct object_id table,
                                           double rows, int32_t pages);
+/* The same of an index. It writes nothing if they are as they were. */
+MUST_CHECK enum status catalog_set_index_counts(struct sql_context *cx, struct object_id index,
+                                                double rows, int32_t pages);
 
 /* ---- the first transaction of a cluster ---- */
 /* Creates the catalog tables and fills them. cx->txn is open with a snapshot; not committed. */

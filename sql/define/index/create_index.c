@@ -315,12 +315,12 @@ create_index(struct sql_session *session, const struct ast_create_index *stateme
     struct work work = {.kind = WORK_BUILD_INDEX_CONCURRENTLY, .table = m->table->id};
     if (job == NULL) {
         TRY(catalog_add_index(cx, m->table, &m->index, &work.index));
-        return maintenance_count_indexed(session, m->table);
+        return maintenance_count_indexed(session, m->table, work.index);
     }
     maintenance_begin_work(job, work);
     TRY(catalog_add_index(cx, m->table, &m->index, &work.index));
     maintenance_add(job, (struct work){WORK_AWAIT_INDEX, work.table, work.index});
-    return maintenance_count_indexed(session, m->table);
+    return maintenance_count_indexed(session, m->table, work.index);
 }
 
 enum status

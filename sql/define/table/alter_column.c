@@ -19,6 +19,7 @@
 #include "sql/define/type/user_type.h"
 #include "sql/exec/rewrite.h"
 #include "sql/parse/parse.h"
+#include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
 #include "sql/session/session.h"
 
@@ -521,6 +522,7 @@ restore_indexes(struct type_change *change, struct sql_sink *sink)
         struct object_id id;
         TRY(catalog_table_by_id(cx, change->old->id, &table));
         TRY(catalog_add_index(cx, table, &index, &id));
+        TRY(maintenance_count_indexed(change->session, table, id));
     }
     return STATUS_OK;
 }

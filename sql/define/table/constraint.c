@@ -377,7 +377,7 @@ add_key(struct sql_session *session, struct object_id table_id,
     TRY(ddl__check_constraint_name(cx, table, index.name));
     struct object_id id;
     TRY(catalog_add_index(cx, table, &index, &id));
-    TRY(maintenance_count_indexed(session, table));
+    TRY(maintenance_count_indexed(session, table, id));
     for (unsigned i = 0; primary && i < index.column_count; i++) {
         TRY(ddl__set_not_null(session, table_id, index.columns[i].column_no));
     }

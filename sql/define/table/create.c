@@ -603,6 +603,18 @@ fire_triggers(const struct emptied *emptied, bool is_before)
     return STATUS_OK;
 }
 
+static enum status
+forget_counts(struct sql_context *cx, const struct table_def *table)
+{
+    if (table->partitioning != NULL) {
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < table->index_count; i++) {
+        TRY(catalog_set_index_counts(cx, table->indexes[i].id, -1, 0));
+    }
+    return table->row_count >= 0 ? catalog_set_counts(cx, table->id, -1, 0) : STATUS_OK;
+}
+
 enum status
 statement_truncate(struct sql_session *session, struct run *run, struct sql_sink *sink,
                    struct sql_result *result)
@@ -636,9 +648,8 @@ statement_truncate(struct sql_session *session, struct run *run, struct sql_sink
     for (unsigned i = 0; i < emptied.count; i++) {
         const struct table_def *table;
         TRY(catalog_table_by_id(cx, emptied.tables[i], &table));
-        bool is_counted = table->row_count >= 0 && table->partitioning == NULL;
         TRY(catalog_truncate(cx, emptied.tables[i]));
-        TRY(is_counted ? catalog_set_counts(cx, emptied.tables[i], -1, 0) : STATUS_OK);
+        TRY(forget_counts(cx, table));
         if (statement->restart_identity) {
             TRY(catalog_each_table(cx, restart_sequence, &emptied.tables[i]));
         }

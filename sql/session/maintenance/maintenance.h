@@ -74,10 +74,12 @@ void maintenance_open_way_back(struct sql_session *session);
 /* Another statement joins the transaction. */
 void maintenance_close_way_back(struct sql_session *session);
 
-/* Sets reltuples and relpages of a locked table that has got an index, unless another
- * transaction holds its row of pg_class. As in PostgreSQL, a new, empty table stays at -1. */
+/* Sets reltuples and relpages of an index that was built (0: all) and of its locked table,
+ * unless another transaction holds their rows of pg_class. As in PostgreSQL, a new, empty table
+ * stays at -1. */
 MUST_CHECK enum status maintenance_count_indexed(struct sql_session *session,
-                                                 const struct table_def *table);
+                                                 const struct table_def *table,
+                                                 struct object_id index);
 
 /* The name as it was written, for the target of a job. */
 const char *maintenance_name(struct arena *arena, const struct ast_relation *relation);

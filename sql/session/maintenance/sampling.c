@@ -5,19 +5,24 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/maintenance/sampling.h"
 #include "base/progress.h"
+#include "sql/bind/stored_index.h"
 #include "sql/catalog/objects/statistics.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/database_rows.h"
+#include "sql/catalog/rows/stored_value.h"
+#include "sql/exec/key_program.h"
 #include "sql/func/func.h"
 #include "sql/session/session_state.h"
 
 #include <float.h>
+#include <limits.h>
 #include <math.h>
 #include <stdlib.h>
 
 #define SAMPLE_ROWS_MIN 30000U
 #define ROWS_PER_TARGET 300U
-#define WIDE_BYTES 1024U /* longer values are counted, and not kept */
+#define CONDITION_SAMPLE_ROWS 30000U /* as many as ANALYZE takes by default */
+#define WIDE_BYTES 1024U             /* longer values are counted, and not kept */
 
 struct sampled {
     struct value value;
@@ -32,13 +37,20 @@ struct column_sample {
     struct sampled *items; /* neither NULL nor wide */
 };
 
+struct condition_sample {        /* of a partial index */
+    struct key_program *program; /* NULL: the index is not wanted, or has all rows */
+    struct index_exprs exprs;    /* for the columns that the program reads */
+    unsigned held_count;         /* rows of the sample that are in the index */
+};
+
 struct sample {
     struct arena arena;
     unsigned capacity, row_count;
     double distance; /* between rows taken, on average */
     double next;     /* the number of the next row to take */
     uint64_t seen;
-    struct column_sample *columns; /* by column of the table; items NULL: not wanted */
+    struct column_sample *columns;       /* by column of the table; items NULL: not wanted */
+    struct condition_sample *conditions; /* by index of the table; NULL: it is partitioned */
 };
 
 /* ---- taking rows ---- */
@@ -66,18 +78,51 @@ add_value(struct sample *sample, struct column_sample *column,
     }
 }
 
-/* `map` has the sample's column for each column of `table`. */
-static void
-add_row(struct sample *sample, const struct table_def *table, const uint16_t *map,
-        struct slice tuple, struct column_value *values)
+/* A row for which the program fails is in no index: only an old snapshot still shows it. */
+static enum status
+test_condition(struct sql_context *cx, struct object_id table,
+               const struct column_value *values, struct condition_sample *condition)
 {
-    table_decode_row(&table->storage, tuple, table->column_count, values);
+    struct arena arena;
+    struct buf bytes = BUF_EMPTY;
+    struct column_value keys[INDEX_COLUMNS_MAX];
+    struct diag ignored;
+    enum status status = STATUS_OK;
+    bool holds = false;
+    arena_init(&arena);
+    diag_clear(&ignored);
+    struct column_value *reads =
+        arena_array(&arena, struct column_value, condition->exprs.read_count + 1);
+    for (unsigned i = 0; status == STATUS_OK && i < condition->exprs.read_count; i++) {
+        reads[i] = values[condition->exprs.reads[i]];
+        status = reads[i].is_null ? STATUS_OK : stored_value_load(cx, table, &reads[i], &arena);
+    }
+    condition->held_count += status == STATUS_OK &&
+                             sql_key_programs.run(condition->program, reads, &bytes, keys,
+                                                  &holds, &ignored) == STATUS_OK &&
+                             holds;
+    buf_deinit(&bytes);
+    arena_deinit(&arena);
+    return status;
+}
+
+/* `map` has the sample's column for each column of `table`. */
+static enum status
+add_row(struct sql_context *cx, struct sample *sample, const struct table_def *table,
+        const uint16_t *map, const struct column_value *values)
+{
+    for (unsigned i = 0; sample->conditions != NULL && i < table->index_count; i++) {
+        struct condition_sample *condition = &sample->conditions[i];
+        TRY(condition->program == NULL ? STATUS_OK
+                                       : test_condition(cx, table->id, values, condition));
+    }
     for (unsigned i = 0; i < table->column_count; i++) {
         if (map[i] != COLUMN_ABSENT && sample->columns[map[i]].items != NULL) {
             add_value(sample, &sample->columns[map[i]], &values[i]);
         }
     }
     sample->row_count++;
+    return STATUS_OK;
 }
 
 static enum status
@@ -96,9 +141,10 @@ take_rows(struct sql_context *cx, const struct table_def *whole, const struct ta
     do {
         status = table_scan_next(scan, rows, ARRAY_SIZE(rows), &count, cx->diag);
         unsigned own = status == STATUS_OK ? catalog_keep_own_rows(cx, table, rows, count) : 0;
-        for (unsigned i = 0; i < own; i++, sample->seen++) {
+        for (unsigned i = 0; status == STATUS_OK && i < own; i++, sample->seen++) {
             if ((double)sample->seen >= sample->next && sample->row_count < sample->capacity) {
-                add_row(sample, table, map, rows[i].tuple, values);
+                table_decode_row(&table->storage, rows[i].tuple, table->column_count, values);
+                status = add_row(cx, sample, table, map, values);
                 sample->next += sample->distance <= 1
                                     ? 1
                                     : 1 + rng_double(&cx->session->sampling_rng) * 2 *
@@ -347,6 +393,72 @@ rows_to_take(const struct sql_context *cx, const struct sample *sample, unsigned
     return MAX(MIN(rows, cx->memory_limit_bytes / row_bytes), (uint64_t)SAMPLE_ROWS_MIN);
 }
 
+static bool
+is_sampled_index(const struct index_def *index, struct object_id only)
+{
+    return index->condition != NULL && (only.v == 0 || only.v == index->id.v);
+}
+
+static enum status
+open_conditions(struct sql_context *cx, const struct table_def *table, struct object_id only,
+                struct sample *sample)
+{
+    if (table->partitioning != NULL) {
+        return STATUS_OK;
+    }
+    sample->conditions =
+        arena_array(&sample->arena, struct condition_sample, table->index_count + 1);
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        struct condition_sample *condition = &sample->conditions[i];
+        const struct slice code = is_sampled_index(index, only)
+                                      ? index_program_bytes(cx->txn, index->id)
+                                      : (struct slice){0};
+        if (code.size > 0) {
+            TRY(sql_key_programs.open(code, &condition->program, cx->diag));
+            TRY(stored_bind_index(cx, table, index, &condition->exprs));
+        }
+    }
+    return STATUS_OK;
+}
+
+/* Returns the shares of struct sample_counts. */
+static const double *
+close_conditions(struct sql_context *cx, const struct table_def *table, struct sample *sample)
+{
+    double *shares = arena_array(cx->arena, double, table->index_count + 1);
+    for (unsigned i = 0; sample->conditions != NULL && i < table->index_count; i++) {
+        const struct condition_sample *condition = &sample->conditions[i];
+        shares[i] = (double)condition->held_count / MAX(sample->row_count, 1U);
+        sql_key_programs.close(condition->program);
+    }
+    return shares;
+}
+
+enum status
+statistics_index_shares(struct sql_context *cx, const struct table_def *table,
+                        struct object_id only, const double **shares_out)
+{
+    const uint64_t live_rows = table_size(cx->txn, table->id).live_rows;
+    struct sample sample = {.capacity = UINT_MAX,
+                            .distance = (double)live_rows / CONDITION_SAMPLE_ROWS};
+    bool is_needed = false;
+    for (unsigned i = 0; i < table->index_count; i++) {
+        is_needed |= is_sampled_index(&table->indexes[i], only);
+    }
+    *shares_out = NULL;
+    if (!is_needed) {
+        return STATUS_OK;
+    }
+    arena_init(&sample.arena);
+    sample.columns = arena_array(&sample.arena, struct column_sample, table->column_count + 1);
+    enum status status = open_conditions(cx, table, only, &sample);
+    status = status == STATUS_OK ? take_rows(cx, table, table, &sample) : status;
+    *shares_out = close_conditions(cx, table, &sample);
+    arena_deinit(&sample.arena);
+    return status;
+}
+
 enum status
 statistics_collect(struct sql_context *cx, const struct partition_tree *tree,
                    const bool *wanted, unsigned default_target,
@@ -378,13 +490,14 @@ statistics_collect(struct sql_context *cx, const struct partition_tree *tree,
         }
     }
     progress_begin(txn_waiter(cx->txn), PHASE_SAMPLING, live_rows);
-    enum status status = STATUS_OK;
+    enum status status = open_conditions(cx, table, (struct object_id){0}, &sample);
     for (unsigned i = 0; status == STATUS_OK && i < tree->count; i++) {
-        const struct sample_counts before = {sample.seen, sample.row_count};
+        const struct sample_counts before = {.rows = sample.seen, .sampled = sample.row_count};
         status = take_rows(cx, table, tree->tables[i], &sample);
         counts_out[i] = (struct sample_counts){.rows = sample.seen - before.rows,
                                                .sampled = sample.row_count - before.sampled};
     }
+    counts_out[0].index_shares = close_conditions(cx, table, &sample);
     if (status == STATUS_OK) {
         status = write_columns(cx, table, &sample);
     }

@@ -7,6 +7,8 @@
 
 struct sample_counts {
     uint64_t rows, sampled;
+    /* Of the first table, by index: the part of the rows that a partial index holds, 0 to 1. */
+    const double *index_shares;
 };
 /* Takes one sample of all tables of the tree, and writes what it finds for the first
  * (sql/catalog/objects/statistics.h). `wanted` by its columns, NULL: all. `counts_out` has a
@@ -15,3 +17,9 @@ MUST_CHECK enum status statistics_collect(struct sql_context *cx,
                                           const struct partition_tree *tree, const bool *wanted,
                                           unsigned default_target,
                                           struct sample_counts *counts_out);
+/* Only the index_shares of an unpartitioned table, in cx->arena. `only` is one of its indexes,
+ * or 0 for all. It reads nothing and gives NULL if none of them is partial. */
+MUST_CHECK enum status statistics_index_shares(struct sql_context *cx,
+                                               const struct table_def *table,
+                                               struct object_id only,
+                                               const double **shares_out);

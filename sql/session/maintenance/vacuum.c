@@ -12,6 +12,7 @@
 #include "sql/settings/options.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -33,16 +34,17 @@ struct analyzing {
 };
 
 static uint64_t
-pages_of(const struct sql_context *cx, const struct table_def *table)
+pages_of(const struct sql_context *cx, struct object_id relation)
 {
-    return (table_size(cx->txn, table->id).heap_bytes + RELPAGE_BYTES - 1) / RELPAGE_BYTES;
+    const struct object_size size = table_size(cx->txn, relation);
+    return (size.heap_bytes + size.index_bytes + RELPAGE_BYTES - 1) / RELPAGE_BYTES;
 }
 
 static void
 report(const struct analyzing *a, const struct table_def *table,
        const struct sample_counts *counts)
 {
-    const uint64_t pages = pages_of(&a->session->cx, table);
+    const uint64_t pages = pages_of(&a->session->cx, table->id);
     const struct object_size size = table_size(a->session->cx.txn, table->id);
     session_notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
                    "\"%s\": scanned %" PRIu64 " of %" PRIu64 " pages, containing %" PRIu64
@@ -82,37 +84,86 @@ lock_or_skip(struct sql_session *session, struct object_id id, bool skips_locked
     return STATUS_OK;
 }
 
-/* A GRANT holds the table's row of pg_class without a lock on the table. */
-static enum status
-try_set_counts(struct sql_session *session, const struct table_def *table, uint64_t rows,
-               bool waits, bool *is_set_out)
+struct counted {
+    const struct table_def *table;
+    uint64_t rows;
+    struct object_id only;      /* the one index that is counted; 0: all */
+    const double *index_shares; /* sampling.h; NULL: partial indexes keep their counts */
+};
+
+static int32_t
+relpages_of(const struct sql_context *cx, struct object_id relation)
 {
-    struct sql_context *cx = &session->cx;
-    int64_t own_ns = session->settings.lock_timeout_ns;
-    int32_t pages = table->partitioning != NULL
-                        ? -1
-                        : (int32_t)MIN(pages_of(cx, table), (uint64_t)INT32_MAX);
-    txn_set_lock_timeout(cx->txn, waits ? own_ns : 1);
-    enum status status = catalog_set_counts(cx, table->id, (double)rows, pages);
-    txn_set_lock_timeout(cx->txn, own_ns);
-    *is_set_out = status == STATUS_OK;
-    if (*is_set_out || waits || strcmp(cx->diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) != 0) {
+    return (int32_t)MIN(pages_of(cx, relation), (uint64_t)INT32_MAX);
+}
+
+/* Returns STATUS_OK in place of the error that a lock was not available. */
+static enum status
+pass_over_lock(struct sql_context *cx, enum status status)
+{
+    if (status == STATUS_OK || strcmp(cx->diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) != 0) {
         return status;
     }
     diag_clear(cx->diag);
     return STATUS_OK;
 }
 
-enum status
-maintenance_count_indexed(struct sql_session *session, const struct table_def *table)
+/* A GRANT holds the table's row of pg_class without a lock on the table. */
+static enum status
+try_set_counts(struct sql_session *session, const struct counted *c, bool waits,
+               bool *is_set_out)
 {
-    const uint64_t rows = table_size(session->cx.txn, table->id).live_rows;
-    bool is_set;
-    if (table->partitioning != NULL || (rows == 0 && table->row_count < 0) ||
-        (float)rows == (float)table->row_count) {
+    struct sql_context *cx = &session->cx;
+    int64_t own_ns = session->settings.lock_timeout_ns;
+    int32_t pages = c->table->partitioning != NULL ? -1 : relpages_of(cx, c->table->id);
+    txn_set_lock_timeout(cx->txn, waits ? own_ns : 1);
+    enum status status = catalog_set_counts(cx, c->table->id, (double)c->rows, pages);
+    txn_set_lock_timeout(cx->txn, own_ns);
+    *is_set_out = status == STATUS_OK;
+    return waits ? status : pass_over_lock(cx, status);
+}
+
+/* An index whose row of pg_class another transaction holds keeps its counts. */
+static enum status
+set_index_counts(struct sql_session *session, const struct counted *c)
+{
+    struct sql_context *cx = &session->cx;
+    enum status status = STATUS_OK;
+    if (c->table->partitioning != NULL || c->table->id.v < CATALOG_OBJECT_ID_END) {
         return STATUS_OK;
     }
-    return try_set_counts(session, table, rows, false, &is_set);
+    txn_set_lock_timeout(cx->txn, 1);
+    for (unsigned i = 0; status == STATUS_OK && i < c->table->index_count; i++) {
+        const struct index_def *index = &c->table->indexes[i];
+        bool is_known = index->condition == NULL || c->index_shares != NULL;
+        if (is_known && (c->only.v == 0 || c->only.v == index->id.v)) {
+            double share = index->condition != NULL ? c->index_shares[i] : 1;
+            status = pass_over_lock(
+                cx, catalog_set_index_counts(cx, index->id, round(share * (double)c->rows),
+                                             MAX(relpages_of(cx, index->id), 1)));
+        }
+    }
+    txn_set_lock_timeout(cx->txn, session->settings.lock_timeout_ns);
+    return status;
+}
+
+enum status
+maintenance_count_indexed(struct sql_session *session, const struct table_def *table,
+                          struct object_id index)
+{
+    struct counted c = {.rows = table_size(session->cx.txn, table->id).live_rows,
+                        .only = index};
+    bool is_set;
+    if (table->partitioning != NULL || table->id.v < CATALOG_OBJECT_ID_END ||
+        (c.rows == 0 && table->row_count < 0)) {
+        return STATUS_OK;
+    }
+    TRY(catalog_table_by_id(&session->cx, table->id, &c.table));
+    TRY(statistics_index_shares(&session->cx, c.table, index, &c.index_shares));
+    TRY(set_index_counts(session, &c));
+    return (float)c.rows == (float)c.table->row_count
+               ? STATUS_OK
+               : try_set_counts(session, &c, false, &is_set);
 }
 
 /* The table, which is locked, and its partitions. Those may change until they are locked.
@@ -172,7 +223,10 @@ analyze_tree(const struct analyzing *a, const struct partition_tree *tree, const
     accounting_note_analyze(cx->engine->accounting, cx->database_id, table->id,
                             a->session->is_of_node);
     bool is_set;
-    TRY(try_set_counts(a->session, table, rows, !a->skips_locked, &is_set));
+    const struct counted c = {
+        .table = table, .rows = rows, .index_shares = counts[0].index_shares};
+    TRY(try_set_counts(a->session, &c, !a->skips_locked, &is_set));
+    TRY(set_index_counts(a->session, &c));
     if (!is_set) {
         warn_of_skip(a->session, "the row count", table->name);
     }
@@ -555,20 +609,22 @@ count_vacuumed(struct sql_session *session, struct object_id id)
     bool is_set;
     enum status status =
         table_lock(cx->txn, id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE, LOCK_NOWAIT, cx->diag);
-    if (status != STATUS_OK && strcmp(cx->diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) == 0) {
-        diag_clear(cx->diag);
-        return STATUS_OK;
+    if (status != STATUS_OK) {
+        return pass_over_lock(cx, status);
     }
-    TRY(status);
     TRY(session_refresh_latest(session, cx->diag));
     TRY(catalog_find_table_by_id(cx, id, &table));
+    if (table == NULL) {
+        return STATUS_OK;
+    }
+    struct counted c = {.table = table, .rows = table_size(cx->txn, id).live_rows};
     txn_grant_reserve(cx->txn); /* VACUUM must run on a full disk */
-    return table == NULL ? STATUS_OK
-                         : try_set_counts(session, table, table_size(cx->txn, id).live_rows,
-                                          false, &is_set);
+    TRY(try_set_counts(session, &c, false, &is_set));
+    return set_index_counts(session, &c);
 }
 
-/* The counts are committed before the work on each node, which no switchover waits for. */
+/* The counts are committed before the work on each node, which no switchover waits for. VACUUM
+ * FULL changes the pages, so it counts afterwards, if its node is still the primary. */
 static enum status
 count_tables(struct sql_session *session, const struct buf *tasks)
 {
@@ -607,11 +663,16 @@ vacuum_tables(struct maintenance *m, const struct ast_vacuum *vacuum, struct buf
     if (options.full && task_count(tasks) > 0) { /* it costs every node a checkpoint */
         maintenance_add(m, (struct work){.kind = WORK_RELEASE_SPACE});
     }
-    TRY(options.analyze ? STATUS_OK : count_tables(session, tasks));
+    TRY(options.analyze || options.full ? STATUS_OK : count_tables(session, tasks));
     TRY(maintenance_commit(m)); /* the statement's own snapshot would hold dead rows back */
     TRY(maintenance_on_each_node(m));
     const struct analyzing a = {session, options.verbose, options.skips_locked, m, true};
-    return options.analyze ? analyze_tables(&a, tasks) : STATUS_OK;
+    if (options.analyze) {
+        return analyze_tables(&a, tasks);
+    }
+    return options.full && store_writer_term(session->cx.store) != 0
+               ? count_tables(session, tasks)
+               : STATUS_OK;
 }
 
 enum status
