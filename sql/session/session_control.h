@@ -35,6 +35,8 @@ void session__set_repeatable_read(struct sql_session *session, bool repeatable_r
 struct transaction_modes session__modes_for_chain(const struct session_transaction *transaction,
                                                   bool rolls_back);
 void session__take_modes(struct sql_session *session, struct transaction_modes modes);
+MUST_CHECK enum status session__set_deferrable(struct sql_session *session,
+                                               enum ast_choice choice, struct diag *diag);
 /* SERIALIZABLE READ ONLY DEFERRABLE: replaces the first snapshot until it is a safe one. */
 MUST_CHECK enum status session__defer_snapshot(struct sql_session *session, struct diag *diag);
 /* The next statement is the transaction's first again. */

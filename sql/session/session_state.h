@@ -88,6 +88,7 @@ enum read_gate {
 
 struct transaction_modes {
     bool repeatable_read, serializable, says_uncommitted, read_only;
+    enum ast_choice deferrable;
 };
 
 /* A transaction statement that the SQL command EXECUTE has run. As in PostgreSQL, it is
@@ -102,10 +103,11 @@ struct executed_control {
 struct session_transaction {
     struct txn *txn; /* NULL between transactions */
     enum block block;
-    bool repeatable_read;  /* also under SERIALIZABLE: see txn_is_serializable() */
-    bool says_uncommitted; /* READ COMMITTED was asked for as READ UNCOMMITTED */
-    bool in_pipeline;      /* it is implicit, an Execute has run in it, and no Sync has come */
-    struct arena arena;    /* reset when the transaction ends */
+    bool repeatable_read;       /* also under SERIALIZABLE: see txn_is_serializable() */
+    bool says_uncommitted;      /* READ COMMITTED was asked for as READ UNCOMMITTED */
+    enum ast_choice deferrable; /* as BEGIN or SET TRANSACTION gave it */
+    bool in_pipeline;   /* it is implicit, an Execute has run in it, and no Sync has come */
+    struct arena arena; /* reset when the transaction ends */
     struct list open_runs;
     struct savepoint *savepoints;                /* innermost first */
     struct large_descriptors *large_descriptors; /* in `arena`; NULL: none was opened */

@@ -55,6 +55,7 @@ session__begin_at(struct sql_session *session, enum block block, int64_t start_u
     ASSERT(session->transaction.block == BLOCK_NONE);
     session->transaction.repeatable_read = session->settings.repeatable_read;
     session->transaction.says_uncommitted = session->settings.says_uncommitted;
+    session->transaction.deferrable = AST_CHOICE_DEFAULT;
     session->transaction.first_modes =
         (struct transaction_modes){.repeatable_read = session->settings.repeatable_read,
                                    .serializable = session->settings.serializable,
@@ -421,6 +422,7 @@ session__take_modes(struct sql_session *session, struct transaction_modes modes)
     session->transaction.first_modes = modes;
     session__set_repeatable_read(session, modes.repeatable_read);
     txn_set_serializable(session->transaction.txn, modes.serializable);
+    STATUS_IGNORED(session__set_deferrable(session, modes.deferrable, NULL));
     session->transaction.says_uncommitted = modes.says_uncommitted;
     txn_set_read_only(session->transaction.txn, modes.read_only);
 }
@@ -708,6 +710,7 @@ session__modes_for_chain(const struct session_transaction *transaction, bool rol
     }
     struct transaction_modes modes = {.repeatable_read = transaction->repeatable_read,
                                       .serializable = txn_is_serializable(transaction->txn),
+                                      .deferrable = transaction->deferrable,
                                       .says_uncommitted = transaction->says_uncommitted,
                                       .read_only = txn_read_only(transaction->txn)};
     for (const struct savepoint *one = transaction->savepoints; rolls_back && one != NULL;

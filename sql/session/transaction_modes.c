@@ -83,6 +83,18 @@ check_read_write(struct sql_session *session, struct diag *diag)
     return STATUS_UNSUPPORTED;
 }
 
+/* As in PostgreSQL, the mode changes nothing below SERIALIZABLE. */
+enum status
+session__set_deferrable(struct sql_session *session, enum ast_choice choice, struct diag *diag)
+{
+    if (choice == AST_CHOICE_DEFAULT) {
+        return STATUS_OK;
+    }
+    session->transaction.deferrable = choice;
+    return settings_set(&session->settings, "transaction_deferrable",
+                        choice == AST_CHOICE_YES ? "on" : "off", true, true, diag);
+}
+
 enum status
 session__set_modes(struct sql_session *session, const struct ast_transaction_modes *modes,
                    struct diag *diag)
@@ -102,12 +114,7 @@ session__set_modes(struct sql_session *session, const struct ast_transaction_mod
         return refuse_mode(diag,
                            "SET TRANSACTION [NOT] DEFERRABLE must be called before any query");
     }
-    /* As in PostgreSQL, the mode changes nothing below SERIALIZABLE. */
-    return modes->deferrable == AST_CHOICE_DEFAULT
-               ? STATUS_OK
-               : settings_set(&session->settings, "transaction_deferrable",
-                              modes->deferrable == AST_CHOICE_YES ? "on" : "off", true, true,
-                              diag);
+    return session__set_deferrable(session, modes->deferrable, diag);
 }
 
 enum status
