@@ -90,6 +90,9 @@ struct func_session_hooks {
     /* *done_out: the lock was taken, or released. */
     enum status (*advisory)(struct sql_context *cx, const struct advisory_request *request,
                             bool *done_out);
+    /* pg_export_snapshot(): the identifier lies in `arena`. */
+    enum status (*export_snapshot)(struct sql_context *cx, struct arena *arena,
+                                   const char **identifier_out);
     enum status (*notify)(struct sql_context *cx, struct slice channel, struct slice payload);
     /* pg_listening_channels(): the one after `channel`, or the first for NULL; NULL: none. */
     const char *(*next_channel)(struct sql_context *cx, const char *channel);

@@ -796,6 +796,7 @@ enum ast_set_kind {
     AST_SET_RESET,
     AST_SET_RESET_ALL,
     AST_SET_TRANSACTION,            /* SET TRANSACTION modes */
+    AST_SET_SNAPSHOT,               /* SET TRANSACTION SNAPSHOT value */
     AST_SET_SESSION_CHARACTERISTICS /* .. AS TRANSACTION modes */
 };
 struct ast_set_value {

@@ -138,7 +138,7 @@ read_set_multi(struct reader *reader, const PgQuery__VariableSetStmt *node, stru
     } else if (strcmp(node->name, "SESSION CHARACTERISTICS") == 0) {
         set->kind = AST_SET_SESSION_CHARACTERISTICS;
     } else {
-        return parse__unsupported(reader, "SET TRANSACTION SNAPSHOT", -1);
+        return parse__unsupported(reader, "SET TRANSACTION SNAPSHOT as a stored setting", -1);
     }
     return read_modes(reader, node->n_args, node->args, &set->modes);
 }
@@ -178,6 +178,20 @@ parse__set(struct reader *reader, const PgQuery__VariableSetStmt *node, struct a
         set->kind = AST_SET_RESET_ALL;
         return STATUS_OK;
     }
+}
+
+static enum status
+read_set_statement(struct reader *reader, const PgQuery__VariableSetStmt *node,
+                   struct ast_set *set)
+{
+    if (node->kind != PG_QUERY__VARIABLE_SET_KIND__VAR_SET_MULTI ||
+        strcmp(node->name, "TRANSACTION SNAPSHOT") != 0) {
+        return parse__set(reader, node, set);
+    }
+    set->kind = AST_SET_SNAPSHOT;
+    set->name = setting_name(reader, node->name);
+    set->local = node->is_local;
+    return read_set_values(reader, node, set);
 }
 
 /* ---- COPY, VACUUM, EXPLAIN ---- */
@@ -423,7 +437,7 @@ parse__session(struct reader *reader, const PgQuery__Node *node,
         return read_transaction(reader, node->transaction_stmt, &statement->transaction);
     case PG_QUERY__NODE__NODE_VARIABLE_SET_STMT:
         statement->kind = AST_SET;
-        TRY(parse__set(reader, node->variable_set_stmt, &statement->set));
+        TRY(read_set_statement(reader, node->variable_set_stmt, &statement->set));
         statement->tag =
             statement->set.kind == AST_SET_RESET || statement->set.kind == AST_SET_RESET_ALL
                 ? "RESET"

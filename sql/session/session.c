@@ -709,6 +709,7 @@ session__hooks(void)
         .list_temp_files = monitored_temp_files,
         .sleep = hook_sleep,
         .advisory = advisory_run,
+        .export_snapshot = session__export_snapshot,
         .notify = notify_send,
         .next_channel = notify_next_channel,
         .queue_usage = notify_queue_usage,

@@ -234,3 +234,12 @@ struct sql_prepared *prepared__retyped(const struct sql_prepared *prepared,
 MUST_CHECK enum status prepared__check_executed(struct sql_session *session,
                                                 struct sql_prepared *prepared,
                                                 struct diag *diag);
+
+/* Is the transaction SERIALIZABLE, READ ONLY and DEFERRABLE? */
+bool session__is_deferrable(struct sql_session *session);
+
+/* ---- exported_snapshots.c ---- */
+MUST_CHECK enum status session__export_snapshot(struct sql_context *cx, struct arena *arena,
+                                                const char **identifier_out);
+MUST_CHECK enum status session__import_snapshot(struct sql_session *session,
+                                                const char *identifier);

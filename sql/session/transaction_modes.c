@@ -117,12 +117,19 @@ session__set_modes(struct sql_session *session, const struct ast_transaction_mod
     return session__set_deferrable(session, modes->deferrable, diag);
 }
 
+bool
+session__is_deferrable(struct sql_session *session)
+{
+    const struct txn *txn = session->transaction.txn;
+    return txn_is_serializable(txn) && txn_read_only(txn) &&
+           strcmp(settings_get(&session->settings, "transaction_deferrable"), "on") == 0;
+}
+
 enum status
 session__defer_snapshot(struct sql_session *session, struct diag *diag)
 {
     struct txn *txn = session->transaction.txn;
-    if (session->transaction.has_read || !txn_is_serializable(txn) || !txn_read_only(txn) ||
-        strcmp(settings_get(&session->settings, "transaction_deferrable"), "on") != 0) {
+    if (session->transaction.has_read || !session__is_deferrable(session)) {
         return STATUS_OK;
     }
     for (;;) {

@@ -85,14 +85,19 @@ set_defaults(struct sql_session *session, const struct ast_transaction_modes *mo
 }
 
 static enum status
-set_transaction(struct sql_session *session, const struct ast_transaction_modes *modes,
-                struct sql_sink *sink)
+set_transaction(struct sql_session *session, const struct ast_set *set, struct sql_sink *sink)
 {
+    if (set->kind == AST_SET_SNAPSHOT && set->local) {
+        return diag_fail(session->cx.diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "SET LOCAL TRANSACTION SNAPSHOT is not implemented");
+    }
     if (!session_in_block(session)) {
         session_notice(session, sink, "WARNING", SQLSTATE_NO_ACTIVE_SQL_TRANSACTION,
                        "SET TRANSACTION can only be used in transaction blocks");
     }
-    return session__set_modes(session, modes, session->cx.diag);
+    return set->kind == AST_SET_SNAPSHOT
+               ? session__import_snapshot(session, set->values[0].text)
+               : session__set_modes(session, &set->modes, session->cx.diag);
 }
 
 static enum status
@@ -201,7 +206,8 @@ statement_set(struct sql_session *session, struct run *run, struct sql_sink *sin
         settings_reset_all(&session->settings, true);
         return STATUS_OK;
     case AST_SET_TRANSACTION:
-        return set_transaction(session, &set->modes, sink);
+    case AST_SET_SNAPSHOT:
+        return set_transaction(session, set, sink);
     case AST_SET_SESSION_CHARACTERISTICS:
         return set_defaults(session, &set->modes);
     }

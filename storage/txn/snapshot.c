@@ -31,6 +31,9 @@ txn_take_snapshot(struct txn *txn)
     if (UNLIKELY(txn->keep_from != 0)) {
         first = MIN(first, txn->keep_from);
     }
+    if (UNLIKELY(txn->exported_from != 0)) {
+        first = MIN(first, txn->exported_from);
+    }
     atomic_store(&txn->announced, MAX(first, 1));
     txn->snapshot.csn.v =
         txn->is_serializable ? serial_take_snapshot(txn).v : atomic_load(&store->visible_csn);
@@ -159,8 +162,8 @@ txn_snapshot_csn(const struct txn *txn)
     return txn->snapshot.csn;
 }
 
-struct csn
-store_horizon(struct store *store)
+static struct csn
+oldest_announced(struct store *store)
 {
     uint64_t horizon = atomic_load(&store->visible_csn);
     uint64_t hold = atomic_load(&store->snapshots.hold_csn); /* set before its CSN is visible */
@@ -173,6 +176,19 @@ store_horizon(struct store *store)
         }
     }
     return (struct csn){horizon};
+}
+
+/* An import hands an old CSN to a transaction that the walk may have passed already. */
+struct csn
+store_horizon(struct store *store)
+{
+    for (;;) {
+        const uint64_t import_count = atomic_load(&store->txns.import_count);
+        const struct csn horizon = oldest_announced(store);
+        if (import_count == atomic_load(&store->txns.import_count)) {
+            return horizon;
+        }
+    }
 }
 
 bool

@@ -8,6 +8,7 @@
 #include "base/errors.h"
 #include "storage/store_shared.h"
 #include "storage/txn/commit.h"
+#include "storage/txn/exported.h"
 #include "storage/txn/locks/txn_locks.h"
 #include "storage/txn/objects/txn_objects.h"
 #include "storage/txn/serial/serial.h"
@@ -125,6 +126,7 @@ recycle(struct txn *txn)
     ASSERT(txn->ddl.count == 0);
     memory_unclaim(&txn->made);
     txn->part_count = 0;
+    txn_withdraw_exports(txn);
     atomic_store_explicit(&txn->announced, 0, memory_order_release);
     atomic_store(&txn->term, 0);
     mutex_lock(&store->txns.mu);

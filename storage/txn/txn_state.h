@@ -83,6 +83,7 @@ struct txn {
     uint64_t own_csn;         /* while it looks at the newest (snapshot.h); else 0 */
     uint64_t first_csn;       /* of its first snapshot; only with has_snapshot */
     uint64_t keep_from;       /* oldest CSN that it will look through again; 0: none */
+    uint64_t exported_from;   /* oldest CSN of `exports`; 0: none */
     uint32_t command;         /* what it writes carries it */
     uint32_t last_command;    /* the newest; see txn_resume_command() */
     uint32_t locking_command; /* that took the newest of `row_locks` */
@@ -120,6 +121,7 @@ struct txn {
     uint64_t owner;
     uint64_t life_no;    /* tells the transactions apart that have used this struct */
     bool is_only_writer; /* read without the mutex by whoever ends the transaction */
+    struct buf exports;  /* struct exported_snapshot */
     struct list end_waiters;
     struct txn *free_next;
     txn_done_fn done;

@@ -19,8 +19,10 @@ struct txns {
     struct list writers;       /* transactions with an xid, until they are released */
     struct txn *only_writer;   /* txn_shut_out_writers(); or NULL */
     uint64_t writers_from_csn; /* the commit of the last such transaction */
+    uint64_t last_export_no;
     /* every txn struct ever made; pushed under mu, walked by anyone (rule 7) */
     _Atomic(struct txn *) all;
-    _Atomic(uint64_t) last_rank; /* see txn_rank_of() */
-    struct serial_set *serial;   /* has its own mutex */
+    _Atomic(uint64_t) last_rank;    /* see txn_rank_of() */
+    _Atomic(uint64_t) import_count; /* see txn_import_snapshot() */
+    struct serial_set *serial;      /* has its own mutex */
 };

@@ -213,7 +213,8 @@ tell_own(const struct ast_statement *ast, struct sql_part *part)
     switch (ast->kind) {
     case AST_SET:
         part->sets_isolation = sets_isolation(&ast->set);
-        if (ast->set.local || ast->set.kind == AST_SET_TRANSACTION) {
+        if (ast->set.local || ast->set.kind == AST_SET_TRANSACTION ||
+            ast->set.kind == AST_SET_SNAPSHOT) {
             return;
         }
         part->own = SQL_OWN_SETTING;

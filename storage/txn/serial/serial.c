@@ -85,6 +85,17 @@ is_blank(const struct serial *serial)
     return serial->reads.count == 0 && serial->writes.count == 0;
 }
 
+static struct serial *
+serial_new(const struct txn *txn)
+{
+    struct serial *serial = calloc(1, sizeof(*serial));
+    ASSERT(serial != NULL);
+    list_init(&serial->link);
+    serial->owner = txn->owner;
+    serial->earliest = serial->first_out = NEVER;
+    return serial;
+}
+
 static void
 serial_delete(struct serial *serial)
 {
@@ -300,11 +311,7 @@ serial_take_snapshot(struct txn *txn)
     struct serial_set *set = set_of(txn);
     struct serial *serial = txn->serial;
     if (serial == NULL) {
-        serial = txn->serial = calloc(1, sizeof(*serial));
-        ASSERT(serial != NULL);
-        list_init(&serial->link);
-        serial->owner = txn->owner;
-        serial->earliest = serial->first_out = NEVER;
+        serial = txn->serial = serial_new(txn);
     }
     bool is_safe = false;
     mutex_lock(&set->mu);
@@ -324,6 +331,30 @@ serial_take_snapshot(struct txn *txn)
         serial_end(txn);
     }
     return csn;
+}
+
+/* The exporter has kept the transactions that have ended since its snapshot. */
+bool
+serial_share_snapshot(struct txn *txn, uint64_t owner, struct csn snapshot)
+{
+    struct serial_set *set = set_of(txn);
+    ASSERT(txn->serial == NULL);
+    mutex_lock(&set->mu);
+    LIST_EACH(it, &set->open)
+    {
+        const struct serial *exporter = serial_at(it);
+        if (exporter->owner == owner && exporter->snapshot == snapshot.v) {
+            struct serial *serial = txn->serial = serial_new(txn);
+            serial->term = exporter->term;
+            serial->snapshot = serial->seen = snapshot.v;
+            serial->is_read_only = txn->read_only;
+            serial->is_unsafe = exporter->is_unsafe;
+            list_push_back(it, &serial->link); /* before the exporter */
+            break;
+        }
+    }
+    mutex_unlock(&set->mu);
+    return txn->serial != NULL;
 }
 
 static enum status

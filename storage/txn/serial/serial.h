@@ -44,6 +44,8 @@ struct serial_set *serial_set_new(void);
 void serial_set_delete(struct serial_set *set);
 /* Begins the watch, and returns the CSN for the snapshot. */
 struct csn serial_take_snapshot(struct txn *txn);
+/* Begins the watch at the snapshot of the transaction of `owner`; false if that has ended. */
+bool serial_share_snapshot(struct txn *txn, uint64_t owner, struct csn snapshot);
 /* Before the CSN is visible. Takes no lock. */
 void serial_committed(struct txn *txn, struct csn csn);
 /* After an abort, or after the commit has become visible. Any thread. */
