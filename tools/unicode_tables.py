@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints sql/types/unicode.def from the locale C.UTF-8 of this machine's C library.
+"""Prints base/unicode.def from the locale C.UTF-8 of this machine's C library.
 
 Indexes hold results that depend on these tables. A release that changes them must therefore add the functions that use
 them to sql/func/key_basis.def, and keep the earlier tables for existing indexes.

@@ -153,6 +153,7 @@ check_schema(struct binder *b, const char *schema, const char *name, int positio
                                    "operator does not exist: %s.%s", schema, name));
 }
 
+/* Keeps the operator of an extension that `match_out` has already. */
 static enum status
 resolve_operator(struct binder *b, const char *name, struct expr **args, unsigned count,
                  int position, struct func_match *match_out)
@@ -161,7 +162,9 @@ resolve_operator(struct binder *b, const char *name, struct expr **args, unsigne
     for (unsigned i = 0; i < count; i++) {
         types[i] = args[i]->type;
     }
-    enum status status = operator_resolve(name, types, count, match_out, b->cx->diag);
+    enum status status = match_out->func != NULL
+                             ? STATUS_OK
+                             : operator_resolve(name, types, count, match_out, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, position, status);
     }
@@ -176,17 +179,17 @@ enum status
 bind__operator(struct binder *b, const char *schema, const char *name, struct expr *left,
                struct expr *right, int position, struct expr **expr_out)
 {
+    struct func_match match = {0};
     TRY(left == NULL ? STATUS_OK
-                     : bind__refuse_user_operator(b, schema, name,
-                                                  (struct expr *[]){left, right}, position));
-    TRY(check_schema(b, schema, name, position));
+                     : bind__member_operator(b, schema, name, (struct expr *[]){left, right},
+                                             position, &match));
+    TRY(match.func != NULL ? STATUS_OK : check_schema(b, schema, name, position));
     unsigned count = left == NULL ? 1 : 2;
     struct expr **args = arena_array(b->arena, struct expr *, count);
     args[0] = left == NULL ? right : left;
     if (count == 2) {
         args[1] = right;
     }
-    struct func_match match = {0};
     TRY(resolve_operator(b, name, args, count, position, &match));
     struct expr *expr =
         bind__new(b, EXPR_FUNC, match.result, bind__leftmost(position, count, args));
@@ -203,7 +206,7 @@ bind__operator_of(struct binder *b, const char *name, struct expr **left, struct
 {
     struct expr *args[2] = {*left, *right};
     struct func_match match = {0};
-    TRY(bind__refuse_user_operator(b, NULL, name, args, position));
+    TRY(bind__member_operator(b, NULL, name, args, position, &match));
     TRY(resolve_operator(b, name, args, 2, position, &match));
     *left = args[0];
     *right = args[1];
@@ -627,6 +630,28 @@ bind_in_rows(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     return STATUS_OK;
 }
 
+/* The "=" of an IN list. Where the search path does not lead to the operator of an extension's
+ * type, the list gets the type of the operator that is found. */
+static enum status
+resolve_list_operator(struct binder *b, const struct ast_expr *ast, struct expr *const *args,
+                      const struct type **common_io, struct func_match *match_out)
+{
+    struct expr common = {.type = *common_io}, *pair[] = {&common, &common};
+    bool is_member = common.type->extras != NULL;
+    TRY(bind__member_operator(b, NULL, ast->op.negated && !is_member ? "<>" : "=",
+                              is_member ? pair : args, ast->position, match_out));
+    if (is_member && match_out->func != NULL) {
+        return STATUS_OK;
+    }
+    enum status status =
+        operator_resolve("=", FUNC_TYPES(common.type, common.type), 2, match_out, b->cx->diag);
+    if (status != STATUS_OK) {
+        return bind__fail_at(b, ast->position, status);
+    }
+    *common_io = is_member ? match_out->arg_types[0] : common.type;
+    return STATUS_OK;
+}
+
 static enum status
 bind_in_list(struct binder *b, struct scope *scope, const struct ast_expr *ast,
              struct expr **expr_out)
@@ -657,12 +682,7 @@ bind_in_list(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         TRY(bind__coerce(b, args[i], common, -1, CAST_EXPLICIT, ast->position, &args[i]));
     }
     common = widens ? TYPE_FLOAT8 : common;
-    const struct type *pair[2] = {common, common};
-    TRY(bind__refuse_user_operator(b, NULL, ast->op.negated ? "<>" : "=", args, ast->position));
-    enum status status = operator_resolve("=", pair, 2, &match, b->cx->diag);
-    if (status != STATUS_OK) {
-        return bind__fail_at(b, ast->position, status);
-    }
+    TRY(resolve_list_operator(b, ast, args, &common, &match));
     for (unsigned i = 0; i < count; i++) {
         /* A literal is read as the common type, such as regclass, not as the operator's. */
         if (i > 0 && args[i]->type == TYPE_UNKNOWN && common->category != 'S') {
@@ -715,11 +735,15 @@ bind__any_of_array(struct binder *b, const struct ast_expr *ast, struct expr *le
     const struct type *element;
     TRY(element_type(b, array, ast, &element));
     struct expr *operands[] = {left, &(struct expr){.type = element}};
-    TRY(bind__refuse_user_operator(b, ast->op.schema, ast->op.name, operands, ast->position));
-    TRY(check_schema(b, ast->op.schema, ast->op.name, ast->position));
-    const struct type *pair[2] = {left->type, element};
     struct func_match match = {0};
-    enum status status = operator_resolve(ast->op.name, pair, 2, &match, b->cx->diag);
+    TRY(bind__member_operator(b, ast->op.schema, ast->op.name, operands, ast->position,
+                              &match));
+    TRY(match.func != NULL ? STATUS_OK
+                           : check_schema(b, ast->op.schema, ast->op.name, ast->position));
+    const struct type *pair[2] = {left->type, element};
+    enum status status = match.func != NULL
+                             ? STATUS_OK
+                             : operator_resolve(ast->op.name, pair, 2, &match, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
     }

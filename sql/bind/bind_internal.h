@@ -212,11 +212,11 @@ MUST_CHECK enum status bind__user_call(struct binder *b, struct scope *scope,
 MUST_CHECK enum status bind__user_operator(struct binder *b, struct scope *scope,
                                            const struct ast_expr *ast, struct expr **args,
                                            struct expr **expr_out);
-/* IN, ANY, CASE and their like work with built-in operators only. 0A000 if the operator of a
- * user fits the two operands better. */
-MUST_CHECK enum status bind__refuse_user_operator(struct binder *b, const char *schema,
-                                                  const char *name, struct expr *const *args,
-                                                  int position);
+/* For comparisons that are not written as an operator between its operands. match_out->func
+ * is the operator of an extension, or NULL if a built-in one is meant. 0A000 for a user's. */
+MUST_CHECK enum status bind__member_operator(struct binder *b, const char *schema,
+                                             const char *name, struct expr *const *args,
+                                             int position, struct func_match *match_out);
 /* The call that follows the word CALL. */
 MUST_CHECK enum status bind__procedure_call(struct binder *b, struct scope *scope,
                                             const struct ast_expr *ast, struct expr **expr_out);

@@ -55,7 +55,14 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
     struct user_function *list;
     struct expr *cast;
     TRY(bind__user_functions(b, ast, &list));
-    if (func_is_aggregate(ast->op.name) || !bind__means_user_aggregate(list, ast)) {
+    bool is_built_in = func_is_aggregate(ast->op.name);
+    for (const struct user_function *one = list; one != NULL; one = one->next) {
+        /* An extension may extend min() and its like to its own type. */
+        is_built_in &= count != 1 || one->func.arg_count != 1 ||
+                       args[0]->type->extras == NULL ||
+                       one->func.args[0] != type_without_domain(args[0]->type);
+    }
+    if (is_built_in || !bind__means_user_aggregate(list, ast)) {
         return bind__resolve_call(b, ast, args, count, match_out, &cast);
     }
     const struct type **types = arena_array(b->arena, const struct type *, count + 1);

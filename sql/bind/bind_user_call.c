@@ -2,10 +2,12 @@
  *
  * A call becomes user_call_stable(oid, arguments) or user_call_volatile(..). The body is bound
  * when the call first runs (sql/session/routine/routine.c), so a function may call itself.
+ * A member of an extension that has code for batches is bound as a built-in function is.
  * The call of a set-returning function is the argument of user_function_rows.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
+#include "sql/extensions/extension.h"
 #include "sql/types/span.h"
 
 #include <stdlib.h>
@@ -216,11 +218,52 @@ make_call(struct binder *b, struct scope *scope, const struct candidate *chosen,
     return STATUS_OK;
 }
 
+/* NULL: the function or operator is not bound as a built-in one. */
+static const struct func *
+batch_func(struct binder *b, const struct user_function *member)
+{
+    const struct extension_function *code =
+        member->library == NULL ? NULL : extension_function(member->library, member->body);
+    if (code == NULL || code->batch == NULL) {
+        return NULL;
+    }
+    bool is_operator = member->kind == ROUTINE_OPERATOR;
+    struct func_origin *origin = arena_new(b->arena, struct func_origin);
+    struct func *func = arena_new(b->arena, struct func);
+    *origin = (struct func_origin){member->library, member->body, member->func.oid,
+                                   is_operator ? member->func.name : NULL};
+    *func = member->func;
+    func->oid = is_operator ? member->parts.function : func->oid;
+    func->run = code->batch;
+    func->origin = origin;
+    return func;
+}
+
+static enum status
+make_batch_call(struct binder *b, const struct func *func, const struct func_match *match,
+                int position, struct expr *const *args, struct expr **expr_out)
+{
+    struct expr *call = *expr_out = bind__new(b, EXPR_FUNC, match->result, position);
+    call->op.func = func;
+    call->arg_count = func->arg_count;
+    call->args = arena_array(b->arena, struct expr *, func->arg_count + 1);
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        TRY(bind__coerce(b, args[i], match->arg_types[i], -1, CAST_IMPLICIT, position,
+                         &call->args[i]));
+    }
+    return STATUS_OK;
+}
+
 /* An operator becomes the call of its function. */
 static enum status
 call_chosen(struct binder *b, struct scope *scope, const struct candidate *chosen,
-            const struct ast_expr *ast, struct expr **args, struct expr **expr_out)
+            const struct func_match *match, const struct ast_expr *ast, struct expr **args,
+            struct expr **expr_out)
 {
+    const struct func *func = batch_func(b, chosen->call.function);
+    if (func != NULL) {
+        return make_batch_call(b, func, match, ast->position, args, expr_out);
+    }
     if (scope != NULL &&
         (scope->clause == CLAUSE_TABLE_EXPR || scope->clause == CLAUSE_INDEX_WHERE ||
          scope->clause == CLAUSE_GENERATED || scope->clause == CLAUSE_PARTITION_KEY)) {
@@ -238,6 +281,12 @@ call_chosen(struct binder *b, struct scope *scope, const struct candidate *chose
     inner->call.by_operator = chosen->call.function;
     inner->call.function = function;
     return make_call(b, scope, inner, ast, args, expr_out);
+}
+
+static bool
+has_builtins(const char *schema)
+{
+    return schema == NULL || strcmp(schema, "pg_catalog") == 0;
 }
 
 /* ---- operators ---- */
@@ -258,14 +307,23 @@ fits_domains(const struct func *func, const struct type *const *types)
 /* *chosen_out NULL: a built-in operator is meant, or none. */
 static enum status
 choose_operator(struct binder *b, const struct ast_expr *ast, struct expr *const *args,
-                const struct candidate **chosen_out)
+                const struct candidate **chosen_out, struct func_match *match)
 {
-    const struct function_search search = {
-        .schema = ast->op.schema, .name = ast->op.name, .of_operators = true};
+    /* A stored text has the operators of users as calls, and does not depend on a path. */
+    bool of_extensions =
+        b->no_positions ||
+        (ast->op.schema != NULL && strcmp(ast->op.schema, MEMBER_OPERATORS_SCHEMA) == 0);
+    const struct function_search search = {.schema = of_extensions ? NULL : ast->op.schema,
+                                           .name = ast->op.name,
+                                           .of_operators = true,
+                                           .of_extensions = of_extensions};
     const struct type *types[] = {args[0]->type, args[ast->args.count - 1]->type};
     struct user_function *list = NULL;
     *chosen_out = NULL;
-    TRY(b->no_positions ? STATUS_OK : user_functions_find(b->cx, &search, &list));
+    bool may_be_member =
+        types[0]->extras != NULL || types[1]->extras != NULL || type_is_text(types[0]);
+    TRY(of_extensions && !may_be_member ? STATUS_OK
+                                        : user_functions_find(b->cx, &search, &list));
     for (const struct user_function *one = list; one != NULL; one = one->next) {
         if (one->func.arg_count == ast->args.count && fits_domains(&one->func, types)) {
             *chosen_out = make_candidate(b, one, ast, args);
@@ -273,20 +331,19 @@ choose_operator(struct binder *b, const struct ast_expr *ast, struct expr *const
         }
     }
     const struct func_choices choices = {.name = search.name,
-                                         .with_builtins = search.schema == NULL,
+                                         .with_builtins = has_builtins(search.schema),
                                          .of_operators = true,
                                          .of_users = list_candidates(b, list, ast, args)};
-    struct func_match match;
     if (choices.of_users == NULL) {
         return STATUS_OK;
     }
     enum status status =
-        func_resolve_among(&choices, types, ast->args.count, &match, b->cx->diag);
+        func_resolve_among(&choices, types, ast->args.count, match, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
     }
-    if (match.func->oid >= CATALOG_OBJECT_ID_END) {
-        *chosen_out = CONTAINER_OF(match.func, const struct candidate, seen.func);
+    if (match->func->oid >= CATALOG_OBJECT_ID_END) {
+        *chosen_out = CONTAINER_OF(match->func, const struct candidate, seen.func);
     }
     return STATUS_OK;
 }
@@ -296,14 +353,16 @@ bind__user_operator(struct binder *b, struct scope *scope, const struct ast_expr
                     struct expr **args, struct expr **expr_out)
 {
     const struct candidate *chosen;
+    struct func_match match = {0};
     *expr_out = NULL;
-    TRY(choose_operator(b, ast, args, &chosen));
-    return chosen == NULL ? STATUS_OK : call_chosen(b, scope, chosen, ast, args, expr_out);
+    TRY(choose_operator(b, ast, args, &chosen, &match));
+    return chosen == NULL ? STATUS_OK
+                          : call_chosen(b, scope, chosen, &match, ast, args, expr_out);
 }
 
 enum status
-bind__refuse_user_operator(struct binder *b, const char *schema, const char *name,
-                           struct expr *const *args, int position)
+bind__member_operator(struct binder *b, const char *schema, const char *name,
+                      struct expr *const *args, int position, struct func_match *match_out)
 {
     struct ast_expr operand = {.kind = AST_COLUMN}, *operands[] = {&operand, &operand};
     const struct ast_expr ast = {.kind = AST_OPERATOR,
@@ -311,8 +370,9 @@ bind__refuse_user_operator(struct binder *b, const char *schema, const char *nam
                                  .op = {.schema = schema, .name = name},
                                  .args = {2, operands}};
     const struct candidate *chosen;
-    TRY(choose_operator(b, &ast, args, &chosen));
-    if (chosen == NULL) {
+    TRY(choose_operator(b, &ast, args, &chosen, match_out));
+    match_out->func = chosen == NULL ? NULL : batch_func(b, chosen->call.function);
+    if (chosen == NULL || match_out->func != NULL) {
         return STATUS_OK;
     }
     diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -385,7 +445,7 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
 {
     const struct type **types = arena_array(b->arena, const struct type *, ast->args.count + 1);
     struct func_choices choices = {.name = ast->op.name,
-                                   .with_builtins = ast->op.schema == NULL};
+                                   .with_builtins = has_builtins(ast->op.schema)};
     struct func_match match;
     bool has_names;
     *expr_out = NULL;
@@ -404,7 +464,7 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
         }
     }
     choices.of_users = list_candidates(b, list, ast, args);
-    if (ast->op.schema != NULL) { /* for messages */
+    if (ast->op.schema != NULL && !choices.with_builtins) { /* for messages */
         choices.name = arena_printf(b->arena, "%s.%s", ast->op.schema, ast->op.name);
     }
     enum status status =
@@ -427,7 +487,7 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     if (ast->op.of_procedure != (chosen->seen.kind == ROUTINE_PROCEDURE)) {
         return refuse_kind(b, ast, args);
     }
-    return call_chosen(b, scope, chosen, ast, args, expr_out);
+    return call_chosen(b, scope, chosen, &match, ast, args, expr_out);
 }
 
 /* In a CALL, each parameter of a procedure takes an argument. */

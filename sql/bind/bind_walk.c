@@ -180,11 +180,12 @@ op_equal(const struct expr *a, const struct expr *b)
     bool same_aggregate = a->op.aggregate == b->op.aggregate ||
                           (aggregate_is_of_user(a->op.aggregate) && b->op.aggregate != NULL &&
                            a->op.aggregate->oid == b->op.aggregate->oid);
-    return same_filter && order_equal(a, b) && a->op.func == b->op.func && same_aggregate &&
-           a->op.window_no == b->op.window_no && a->op.window_func == b->op.window_func &&
-           a->op.set_func == b->op.set_func && a->op.set_column == b->op.set_column &&
-           a->op.negated == b->op.negated && a->op.distinct == b->op.distinct && same_query &&
-           a->op.is_ascii == b->op.is_ascii && may_cut(a) == may_cut(b);
+    return same_filter && order_equal(a, b) && func_is_same(a->op.func, b->op.func) &&
+           same_aggregate && a->op.window_no == b->op.window_no &&
+           a->op.window_func == b->op.window_func && a->op.set_func == b->op.set_func &&
+           a->op.set_column == b->op.set_column && a->op.negated == b->op.negated &&
+           a->op.distinct == b->op.distinct && same_query && a->op.is_ascii == b->op.is_ascii &&
+           may_cut(a) == may_cut(b);
 }
 
 const struct value *

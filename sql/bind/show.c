@@ -299,6 +299,9 @@ find_rival(struct shower *s, struct function_search search, const struct func *f
         is_exact = args[i]->type == func->args[i];
     }
     const struct user_function *twin = user_function_like(rivals, func);
+    while (search.of_operators && rivals != NULL && rivals->library != NULL) {
+        rivals = rivals->next; /* no role chooses what the operator of an extension does */
+    }
     *has_rival_out = is_exact ? twin != NULL && twin->hides_builtin : rivals != NULL;
     return STATUS_OK;
 }
@@ -308,7 +311,17 @@ static enum status
 qualify_sign(struct shower *s, const struct expr *expr, const char **sign_io)
 {
     const struct user_function *own = user_operator_of(expr);
+    const struct func_origin *origin = expr->op.func->origin;
     bool is_visible = true, has_rival = false;
+    if (origin != NULL && s->form == EXPR_TEXT_STORED) {
+        buf_printf(s->out, "/* " STORED_FUNCTION_FORMAT " */", origin->member);
+        return s->cx->catalog_hooks->hold_function(s->cx, origin->member);
+    }
+    if (origin != NULL) {
+        struct user_function *member;
+        TRY(user_function_get(s->cx, origin->member, &member));
+        own = member;
+    }
     TRY(own != NULL
             ? user_function_is_visible(s->cx, own, &is_visible)
             : find_rival(s, (struct function_search){.name = *sign_io, .of_operators = true},
@@ -565,6 +578,15 @@ show_user_call(struct shower *s, const struct expr *expr)
 }
 
 static enum status
+show_arguments(struct shower *s, const struct expr *call)
+{
+    buf_append_text(s->out, "(");
+    TRY(show__list(s, call->args, call->arg_count));
+    buf_append_text(s->out, ")");
+    return STATUS_OK;
+}
+
+static enum status
 show_call(struct shower *s, const struct expr *expr)
 {
     const char *sign = sign_of(expr);
@@ -577,6 +599,10 @@ show_call(struct shower *s, const struct expr *expr)
     }
     if (expr->op.sql_syntax) {
         return show_sql_form(s, expr);
+    }
+    if (expr->op.func->origin != NULL && (sign == NULL || s->form == EXPR_TEXT_STORED)) {
+        TRY(show__routine(s, expr->op.func->origin->member, NULL));
+        return show_arguments(s, expr);
     }
     if (sign != NULL && (s->form != EXPR_TEXT_STORED || user_operator_of(expr) == NULL)) {
         return show_operator(s, expr, sign);
@@ -610,10 +636,7 @@ show_call(struct shower *s, const struct expr *expr)
     } else {
         TRY(show_builtin_name(s, expr->op.func, expr->args, expr->arg_count));
     }
-    buf_append_text(s->out, "(");
-    TRY(show__list(s, expr->args, expr->arg_count));
-    buf_append_text(s->out, ")");
-    return STATUS_OK;
+    return show_arguments(s, expr);
 }
 
 static enum status
@@ -707,8 +730,15 @@ show_in_list(struct shower *s, const struct expr *expr)
     bool converts = is_array && wanted != type && wanted->category != 'P';
     open_form(s);
     TRY(show_inside(s, expr->args[0], is_array, expr));
-    buf_append_text(s->out, is_array ? (negated ? " <> ALL (" : " = ANY (")
-                                     : (negated ? " NOT IN (" : " IN ("));
+    const char *sign = negated ? "<>" : "=";
+    TRY(expr->op.func->origin != NULL ? qualify_sign(s, expr, &sign) : STATUS_OK);
+    buf_printf(s->out, " %s %s(",
+               is_array  ? sign
+               : negated ? "NOT IN"
+                         : "IN",
+               !is_array ? ""
+               : negated ? "ALL "
+                         : "ANY ");
     buf_append_text(s->out, converts && s->form == EXPR_TEXT_PLAIN ? "(" : "");
     buf_append_text(s->out, is_array ? "ARRAY[" : "");
     for (unsigned i = 1; i < expr->arg_count; i++) {

@@ -3,11 +3,13 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/codec.h"
 #include "sql/exec/key_program_internal.h"
+#include "sql/extensions/extension.h"
 
 _Static_assert(EXPR_ARRAY == 30 && CAST_DOMAIN == 4, "these numbers are stored");
 
 /* Enums have numbers that only the catalog knows. To compare their values none is needed. */
-enum { TYPE_NONE_HERE, TYPE_BUILT_IN, TYPE_ENUM_HERE };
+enum { TYPE_NONE_HERE, TYPE_BUILT_IN, TYPE_ENUM_HERE, TYPE_MEMBER, TYPE_MEMBER_ARRAY };
+enum { FUNC_NONE_HERE, FUNC_BUILT_IN, FUNC_MEMBER };
 
 static const struct enum_labels no_labels;
 static _Atomic(const struct enum_labels *) no_labels_pointer = &no_labels;
@@ -29,6 +31,11 @@ write_type(const struct type *type, struct buf *out)
     if (type != NULL && type_is_array(type) && type->element_type->labels != NULL) {
         type = TYPE_INT8_ARRAY; /* it has the same bytes and order */
     }
+    if (type != NULL && type_named(type)->extras != NULL) {
+        buf_u8(out, type_is_array(type) ? TYPE_MEMBER_ARRAY : TYPE_MEMBER);
+        buf_bytes(out, slice_from_text(type_model(type_named(type))->name));
+        return true;
+    }
     bool is_built_in = type != NULL && type_by_oid(type->oid) == type;
     bool is_enum = type != NULL && !is_built_in && type->labels != NULL;
     buf_u8(out, is_built_in ? TYPE_BUILT_IN : is_enum ? TYPE_ENUM_HERE : TYPE_NONE_HERE);
@@ -41,12 +48,19 @@ write_type(const struct type *type, struct buf *out)
 static bool
 write_func(const struct func *func, struct buf *out)
 {
-    buf_u8(out, func != NULL);
+    buf_u8(out, func == NULL           ? FUNC_NONE_HERE
+                : func->origin != NULL ? FUNC_MEMBER
+                                       : FUNC_BUILT_IN);
     if (func == NULL) {
         return true;
     }
-    buf_u32(out, func->oid);
-    buf_bytes(out, slice_from_text(func->name));
+    if (func->origin != NULL) {
+        buf_bytes(out, slice_from_text(func->origin->extension));
+        buf_bytes(out, slice_from_text(func->origin->symbol));
+    } else {
+        buf_u32(out, func->oid);
+        buf_bytes(out, slice_from_text(func->name));
+    }
     buf_u8(out, (uint8_t)func->arg_count);
     bool good = write_type(func->result, out);
     for (unsigned i = 0; i < func->arg_count; i++) {
@@ -125,10 +139,39 @@ struct reading {
     bool failed;
 };
 
+static const char *
+read_name(struct reading *r)
+{
+    struct slice name = read_bytes(&r->in);
+    return arena_strndup(r->arena, name.data, name.size);
+}
+
+static const struct type *
+read_member_type(struct reading *r, bool is_array)
+{
+    const char *name = read_name(r);
+    const struct type_description of = {.name = name,
+                                        .sql_name = name,
+                                        .array_name = name,
+                                        .array_sql_name = name,
+                                        .model = extension_model(name)};
+    if (of.model == NULL) {
+        r->failed = true;
+        return NULL;
+    }
+    struct type *both = arena_array(r->arena, struct type, 2);
+    type_make_from_model(&of, &both[0], &both[1]);
+    return &both[is_array];
+}
+
 static const struct type *
 read_type(struct reading *r)
 {
-    switch (read_u8(&r->in)) {
+    unsigned form = read_u8(&r->in);
+    switch (form) {
+    case TYPE_MEMBER:
+    case TYPE_MEMBER_ARRAY:
+        return read_member_type(r, form == TYPE_MEMBER_ARRAY);
     case TYPE_NONE_HERE:
         return NULL;
     case TYPE_ENUM_HERE:
@@ -181,15 +224,31 @@ find_func(const struct func *wanted)
 }
 
 static const struct func *
-read_func(struct reading *r)
+find_member(struct reading *r, const char *extension, const struct func *wanted)
 {
-    if (read_u8(&r->in) == 0) {
+    const struct extension_function *code = extension_function(extension, wanted->name);
+    if (code == NULL) {
         return NULL;
     }
-    const struct type *args[FUNC_ARGS_DECLARED_MAX] = {0};
-    struct func wanted = {.oid = read_u32(&r->in), .args = args};
-    struct slice name = read_bytes(&r->in);
-    wanted.name = arena_strndup(r->arena, name.data, name.size);
+    struct func *func = arena_new(r->arena, struct func);
+    *func = *wanted;
+    func->strict = !code->takes_nulls;
+    func->run = code->batch;
+    return func;
+}
+
+static const struct func *
+read_func(struct reading *r)
+{
+    unsigned form = read_u8(&r->in);
+    if (form == FUNC_NONE_HERE) {
+        return NULL;
+    }
+    const struct type **args =
+        arena_array(r->arena, const struct type *, FUNC_ARGS_DECLARED_MAX);
+    const char *extension = form == FUNC_MEMBER ? read_name(r) : NULL;
+    struct func wanted = {.oid = extension == NULL ? read_u32(&r->in) : 0, .args = args};
+    wanted.name = read_name(r);
     wanted.arg_count = read_u8(&r->in);
     if (wanted.arg_count > FUNC_ARGS_DECLARED_MAX) {
         r->failed = true;
@@ -199,7 +258,9 @@ read_func(struct reading *r)
     for (unsigned i = 0; i < wanted.arg_count; i++) {
         args[i] = read_type(r);
     }
-    const struct func *func = r->failed || r->in.failed ? NULL : find_func(&wanted);
+    const struct func *func = r->failed || r->in.failed ? NULL
+                              : extension != NULL       ? find_member(r, extension, &wanted)
+                                                        : find_func(&wanted);
     r->failed = r->failed || func == NULL || func->run == NULL;
     return func;
 }

@@ -26,13 +26,25 @@ extension_by_name(const char *name)
     return one;
 }
 
-extension_fn *
-extension_code(const char *extension, const char *symbol)
+const struct extension_function *
+extension_function(const char *extension, const char *symbol)
 {
     const struct extension *owner = extension_by_name(extension);
     for (unsigned i = 0; owner != NULL && i < owner->function_count; i++) {
         if (strcmp(owner->functions[i].symbol, symbol) == 0) {
-            return owner->functions[i].run;
+            return &owner->functions[i];
+        }
+    }
+    return NULL;
+}
+
+const struct type *
+extension_model(const char *name)
+{
+    const struct extension *one;
+    for (unsigned no = 0; (one = extension_at(no)) != NULL; no++) {
+        if (one->type != NULL && strcmp(one->type->name, name) == 0) {
+            return one->type;
         }
     }
     return NULL;

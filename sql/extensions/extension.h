@@ -7,6 +7,7 @@
 #pragma once
 
 #include "sql/func/func.h"
+#include "sql/func/operator_class.h"
 
 /* Computes one result. `v` are the arguments; a strict function sees no NULL. */
 typedef enum status extension_fn(struct func_call *call, const struct value *v,
@@ -16,20 +17,48 @@ typedef enum status extension_fn(struct func_call *call, const struct value *v,
 struct extension_function {
     const char *name;
     const char *symbol; /* pg_proc.prosrc. It is stored and finds `run`, so it never changes. */
-    extension_fn *run;  /* NULL: a call answers 0A000 */
+    /* It has one of these three; with none, a call answers 0A000. */
+    extension_fn *run; /* is called as a user's function is */
+    func_fn batch;     /* is called as a built-in function is, so an index can hold it */
+    const char *sql;   /* a body in SQL */
     enum volatility volatility;
     const struct type *result;
     const struct type *args[FUNC_ARGS_DECLARED_MAX]; /* up to the first NULL */
     const char *arg_names[FUNC_ARGS_DECLARED_MAX];   /* NULL: it has none */
     bool takes_nulls;                                /* it is not strict */
-    /* Not 0: it returns a set, and so many of the last `args` are its columns. No such function
-     * has code yet. */
-    unsigned column_count;
+    bool returns_set;                                /* then it has no code in C */
+    unsigned column_count; /* so many of the last `args` are its OUT parameters */
+    const char *signs[2];  /* of the operators that it computes with `batch` */
+    const char *aggregate; /* of which it is the transition function; NULL: none */
 };
 /* The fields that each one has. Types of arguments come last; NULL stands for none. */
 #define EXTENSION_FUNCTION(sql_name, stored_symbol, code, kind, result_type, ...)              \
     .name = (sql_name), .symbol = (stored_symbol), .run = (code),                              \
     .volatility = VOLATILITY_##kind, .result = (result_type), .args = {__VA_ARGS__}
+
+/* The same for an immutable function with `batch`. */
+#define EXTENSION_BATCH(sql_name, stored_symbol, code, result_type, ...)                       \
+    EXTENSION_FUNCTION(sql_name, stored_symbol, NULL, IMMUTABLE, result_type, __VA_ARGS__),    \
+        .batch = (code)
+/* The same for an immutable function in SQL. */
+#define EXTENSION_SQL(sql_name, body, result_type, ...)                                        \
+    EXTENSION_FUNCTION(sql_name, "", NULL, IMMUTABLE, result_type, __VA_ARGS__), .sql = (body)
+/* DEFINE_ROWS() for a static function with any number of arguments. */
+#define EXTENSION_ROWS(name)                                                                   \
+    static PROTOTYPE(name);                                                                    \
+    DEFINE_ROWS(name, call->arg_count)
+/* A row of type_extras.casts. Its code is that of the function with this symbol. */
+#define EXTENSION_CAST(from_, to_, context_, extension, symbol, code)                          \
+    {                                                                                          \
+        (from_), (to_), CAST_##context_, CAST_FUNC,                                            \
+        {                                                                                      \
+            .name = (symbol), .result = (to_), .arg_count = 1, .args = FUNC_TYPES(from_),      \
+            .strict = true, .run = (code), .origin = &(const struct func_origin)               \
+            {                                                                                  \
+                (extension), (symbol), 0, NULL                                                 \
+            }                                                                                  \
+        }                                                                                      \
+    }
 
 struct extension {
     const char *name, *version, *comment;
@@ -40,11 +69,18 @@ struct extension {
     const char *language; /* a built-in language that is its member; NULL: none */
     const struct extension_function *functions;
     unsigned function_count;
+    /* The model of its type, which acts as itself; NULL: none. The model's name is stored. */
+    const struct type *type;
+    const struct operator_class *classes;
+    unsigned class_count;
+    /* Its indexes know the letters of Unicode, which a database with LC_CTYPE "C" does not. */
+    bool needs_unicode;
 };
 
 /* In the order of their folders, from 0. NULL: there are no more. */
 const struct extension *extension_at(unsigned no);
 /* NULL: it is not built. */
 const struct extension *extension_by_name(const char *name);
-/* The code of a function of that extension; NULL: it is not built. */
-extension_fn *extension_code(const char *extension, const char *symbol);
+/* NULL: it is not built. */
+const struct extension_function *extension_function(const char *extension, const char *symbol);
+const struct type *extension_model(const char *name);

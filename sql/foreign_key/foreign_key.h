@@ -67,3 +67,5 @@ void foreign_keys_deinit(struct foreign_keys *keys);
 /* The cast that makes a referring value compare as the key's index does: "::pg_catalog.bpchar",
  * or "" if none is needed. */
 const char *foreign_keys_cast(const struct type *child, const struct type *parent);
+/* The operator that compares with a key of this type, whatever the search path is. */
+const char *foreign_keys_equals(const struct type *parent);

@@ -37,6 +37,13 @@ foreign_keys_cast(const struct type *child, const struct type *parent)
                                                                   : cast_of(child);
 }
 
+const char *
+foreign_keys_equals(const struct type *parent)
+{
+    return parent->extras != NULL ? "OPERATOR(\"" MEMBER_OPERATORS_SCHEMA "\".=)"
+                                  : "OPERATOR(pg_catalog.=)";
+}
+
 /* WHERE "id" OPERATOR(pg_catalog.=) $1 AND ..; of a referring table with the parameter first.
  * */
 static void
@@ -51,13 +58,14 @@ append_where(const struct key_tables *t, enum key_text kind, unsigned first_para
         const char *child_cast = foreign_keys_cast(child->type, parent->type);
         const char *param_cast =
             kind == KEY_TEXT_FIND_PARENT ? child_cast : cast_of(parent->type);
+        const char *equals = foreign_keys_equals(parent->type);
         buf_append_text(out, i == 0 ? " WHERE " : " AND ");
         if (of_parent) {
             append_quoted(parent->name, out);
-            buf_printf(out, "%s OPERATOR(pg_catalog.=) $%u%s", cast_of(parent->type),
-                       first_param + i, param_cast);
+            buf_printf(out, "%s %s $%u%s", cast_of(parent->type), equals, first_param + i,
+                       param_cast);
         } else {
-            buf_printf(out, "$%u%s OPERATOR(pg_catalog.=) ", first_param + i, param_cast);
+            buf_printf(out, "$%u%s %s ", first_param + i, param_cast, equals);
             append_quoted(child->name, out);
             buf_append_text(out, child_cast);
         }

@@ -64,6 +64,15 @@ enum func_flag {
 /* A statement that calls a function with one of these runs on the primary. */
 #define FUNC_NEEDS_PRIMARY (FUNC_WRITES | FUNC_READS_SEQUENCE | FUNC_ON_PRIMARY)
 
+/* Where a function comes from that an extension computes. */
+struct func_origin {
+    const char *extension, *symbol;
+    uint32_t member;  /* the id of the function or operator; 0 in a cast or a key program */
+    const char *sign; /* of an operator; else NULL */
+};
+/* OPERATOR("$".=) means a built-in operator, or that of an extension in any schema. */
+#define MEMBER_OPERATORS_SCHEMA "$"
+
 struct func {
     uint32_t
         oid; /* PostgreSQL's where it has one; 0: behind syntax, not to be called by name */
@@ -73,9 +82,18 @@ struct func {
     const struct type *const *args;
     bool strict, variadic; /* variadic: the last type repeats */
     enum volatility volatility;
-    unsigned flags; /* enum func_flag */
-    func_fn run;    /* NULL for a set-returning one */
+    unsigned flags;                   /* enum func_flag */
+    func_fn run;                      /* NULL for a set-returning one */
+    const struct func_origin *origin; /* NULL: it is built in, or has a body */
 };
+
+/* Each call of an extension's function has an object of its own. NULL is fine. */
+static inline bool
+func_is_same(const struct func *a, const struct func *b)
+{
+    return a == b || (a != NULL && b != NULL && a->origin != NULL && b->origin != NULL &&
+                      a->origin->member != 0 && a->origin->member == b->origin->member);
+}
 
 /* A function in FROM: generate_series. Rows come in batches. */
 struct set_func_call {
@@ -231,6 +249,12 @@ struct cast_entry {
     enum cast_context context;
     enum cast_method method;
     struct func func; /* of CAST_FUNC */
+};
+/* What comes with the type of an extension. Its types are models (type_model()). */
+struct type_extras {
+    const struct cast_entry *casts;
+    unsigned cast_count;
+    const char *send_symbol; /* of the function that pg_type.typsend names */
 };
 /* Has PUBLIC no EXECUTE on this built-in function until it is granted? pg_init_privs
  * (system_views.def) names the restricted ones for pg_dump. */

@@ -3,7 +3,7 @@
  * An index stores such results, so its key program records this basis. Two things can change
  * under an index: a release corrects a function, or the system gets another C library, whose
  * mathematical functions may round differently. Text functions need no basis, because they use
- * RustyDB's own tables (sql/types/unicode.h), and key programs use no time zone data.
+ * RustyDB's own tables (base/unicode.h), and key programs use no time zone data.
  *
  * Promises: a corrected function still gives its earlier results to a key program of an earlier
  *           release, and to partition keys until finalize: it asks func_follows_release().

@@ -171,6 +171,9 @@ func_by_oid(uint32_t oid)
 const char *
 func_operator_sign(const struct func *func)
 {
+    if (func != NULL && func->origin != NULL) {
+        return func->origin->sign;
+    }
     uintptr_t begin = (uintptr_t)&operators[0],
               end = (uintptr_t)(operators + ARRAY_SIZE(operators));
     uintptr_t at = (uintptr_t)func;
@@ -207,6 +210,9 @@ const struct func *
 operator_func(const char *name, const struct type *left, const struct type *right)
 {
     const struct type *a = left->acts_as, *b = right->acts_as;
+    if (a == b && a->extras != NULL) { /* the comparisons of arrays take values of any type */
+        a = b = TYPE_ANYARRAY;
+    }
     for (unsigned i = 0; i < ARRAY_SIZE(operators); i++) {
         const struct func *func = &operators[i].func;
         if (func->arg_count == 2 && func->args[0] == a && func->args[1] == b &&
@@ -230,6 +236,27 @@ array_cast(const struct type *from, const struct type *to, enum cast_context con
     return (struct cast){.method = same_bytes ? CAST_RELABEL : CAST_TEXT};
 }
 
+static const struct cast_entry *
+find_entry(const struct cast_entry *list, unsigned count, const struct type *from,
+           const struct type *to)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (list[i].from == from && list[i].to == to) {
+            return &list[i];
+        }
+    }
+    return NULL;
+}
+
+static const struct cast_entry *
+listed_cast(const struct type *from, const struct type *to)
+{
+    const struct type_extras *extras = from->extras != NULL ? from->extras : to->extras;
+    return extras == NULL || to->base != NULL ? find_entry(casts, ARRAY_SIZE(casts), from, to)
+                                              : find_entry(extras->casts, extras->cast_count,
+                                                           type_model(from), type_model(to));
+}
+
 struct cast
 cast_find(const struct type *from, const struct type *to, enum cast_context context)
 {
@@ -237,14 +264,16 @@ cast_find(const struct type *from, const struct type *to, enum cast_context cont
     if (from == to) {
         return (struct cast){.method = CAST_RELABEL};
     }
-    for (unsigned i = 0; i < ARRAY_SIZE(casts); i++) {
-        if (casts[i].from == from && casts[i].to == to) {
-            if (casts[i].context > context) {
-                return (struct cast){.method = CAST_NONE};
-            }
-            const struct func *func = casts[i].method == CAST_FUNC ? &casts[i].func : NULL;
-            return (struct cast){.method = casts[i].method, .func = func};
-        }
+    const struct cast_entry *entry = listed_cast(from, to);
+    if (entry != NULL && entry->context > context) {
+        return (struct cast){.method = CAST_NONE};
+    }
+    if (entry != NULL) {
+        /* The planner looks through a relabeling, but an extension's type has its own order. */
+        bool reorders =
+            entry->method == CAST_RELABEL && (from->extras != NULL || to->extras != NULL);
+        return (struct cast){.method = reorders ? CAST_TEXT : entry->method,
+                             .func = entry->method == CAST_FUNC ? &entry->func : NULL};
     }
     if (from->oid == to->oid) { /* two forms of a type, before and after ALTER TYPE */
         return (struct cast){.method = CAST_TEXT};

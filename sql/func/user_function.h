@@ -138,6 +138,7 @@ struct function_search {
     uint32_t oid;
     const char *schema, *name;
     bool of_operators;
+    bool of_extensions; /* by name: their members in any schema, and nothing else */
 };
 /* *list_out NULL: there is none, or no catalog. */
 MUST_CHECK enum status user_functions_find(struct sql_context *cx,

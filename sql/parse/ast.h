@@ -330,7 +330,7 @@ struct ast_select {
 struct ast_index_column {
     const char *name;      /* NULL: an expression */
     struct ast_expr *expr; /* NULL: a column */
-    const char *collation, *operator_class;
+    const char *collation, *operator_class, *class_schema;
     bool has_class_options;
     bool order_given, descending;
     bool nulls_given, nulls_first; /* nulls_first holds PostgreSQL's default when not given */

@@ -217,6 +217,9 @@ parse__index_column(struct reader *reader, const PgQuery__IndexElem *node,
     if (node->n_opclass > 0) {
         column->operator_class = parse__string(reader, node->opclass[node->n_opclass - 1]);
     }
+    if (node->n_opclass > 1) {
+        column->class_schema = parse__string(reader, node->opclass[node->n_opclass - 2]);
+    }
     column->has_class_options = node->n_opclassopts > 0;
     column->order_given = node->ordering > PG_QUERY__SORT_BY_DIR__SORTBY_DEFAULT;
     column->descending = node->ordering == PG_QUERY__SORT_BY_DIR__SORTBY_DESC;

@@ -97,7 +97,7 @@ read_side(const struct scan_request *request, const struct expr *expr,
     }
     struct prefix_range range;
     bool is_prefix = expr->kind == EXPR_FUNC && expr->arg_count == 2 &&
-                     type_is_text(key->type) && key->type != TYPE_BPCHAR &&
+                     type_is_text(key->type) && type_compares_bytes(key->type) &&
                      is_key(request, expr->args[0], key) &&
                      plan__prefix_range(request->pl, expr, &range);
     return is_prefix ? (struct key_comparison){side, side == '>',

@@ -10,7 +10,7 @@ pattern_of(const struct expr *expr)
                            ? func_operator_sign(expr->op.func)
                            : NULL;
     if (sign == NULL || strcmp(sign, "~~") != 0 || !type_is_text(expr->args[0]->type) ||
-        expr->args[0]->type == TYPE_BPCHAR) {
+        expr->args[0]->type == TYPE_BPCHAR || expr->op.func->origin != NULL) {
         return NULL;
     }
     const struct expr *pattern = expr->args[1];

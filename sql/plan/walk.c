@@ -84,9 +84,9 @@ expr__truth_test(const struct expr *expr, const struct expr **constant_out)
 static bool
 names_value_of(const struct expr *first, const struct expr *expr)
 {
-    return expr->kind == EXPR_FUNC && expr->arg_count == 2 && expr->op.func == first->op.func &&
-           expr->args[0]->kind == EXPR_COLUMN && expr->args[0]->column.level == 0 &&
-           expr_equal(first->args[0], expr->args[0]) &&
+    return expr->kind == EXPR_FUNC && expr->arg_count == 2 &&
+           func_is_same(expr->op.func, first->op.func) && expr->args[0]->kind == EXPR_COLUMN &&
+           expr->args[0]->column.level == 0 && expr_equal(first->args[0], expr->args[0]) &&
            first->args[1]->type == expr->args[1]->type && expr__mask(expr->args[1]) == 0;
 }
 

@@ -4,8 +4,8 @@
 
 #include "base/errors.h"
 #include "base/thread.h"
+#include "base/unicode.h"
 #include "sql/regex/pattern.h"
-#include "sql/types/unicode.h"
 #include "sql/types/utf8.h"
 
 #define NOWHERE SIZE_MAX

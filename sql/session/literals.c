@@ -62,6 +62,8 @@ add_named_by(void *arg, struct expr *expr, unsigned depth)
     } else if ((expr->kind == EXPR_FUNC || expr->kind == EXPR_SET_CALL) &&
                expr->op.user_call != NULL) {
         add_object(arg, expr->op.user_call->function->func.oid);
+    } else if (expr->kind == EXPR_FUNC && expr->op.func->origin != NULL) {
+        add_object(arg, expr->op.func->oid);
     }
 }
 

@@ -195,6 +195,7 @@ struct type {
     const struct type *multirange; /* of a user's range type */
     bool has_domain_field;         /* a field is a domain or contains one */
     unsigned depth; /* domains and composite types inside each other, this one included */
+    const struct type_extras *extras; /* of an extension's type (func/func.h); else NULL */
 };
 
 /* TYPE_INT4, TYPE_INT4_ARRAY ...: arrays of one object, so that the name is a pointer. */
@@ -216,11 +217,14 @@ struct type_description {
     const struct type_field *fields;           /* of a composite type, else NULL */
     const struct type *subtype;                /* of a range; of a multirange its range */
     const struct type_description *multirange; /* of a range */
+    const struct type *model; /* of an extension's type: the constant object that it acts as */
 };
 /* A range, or without `of->multirange` a multirange. */
 void type_make_range(const struct type_description *of, struct type *type, struct type *array);
 void type_make_composite(const struct type_description *of, struct type *type,
                          struct type *array);
+void type_make_from_model(const struct type_description *of, struct type *type,
+                          struct type *array);
 void type_make_enum(const struct type_description *of, struct type *type, struct type *array);
 /* A domain's values are its base type's. What they have to fulfil is the binder's affair. */
 void type_make_domain(const struct type_description *of, struct type *type, struct type *array);
@@ -257,6 +261,12 @@ static inline const struct type *
 type_named(const struct type *type)
 {
     return type->base == NULL && type_is_array(type) ? type->element_type : type;
+}
+/* The constant object by which an extension's code names its type; any other type itself. */
+static inline const struct type *
+type_model(const struct type *type)
+{
+    return type->extras != NULL ? type->acts_as : type;
 }
 static inline bool
 type_is_composite(const struct type *type)

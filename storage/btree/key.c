@@ -1,5 +1,6 @@
 /* key.c: see key.h. SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/unicode.h"
 #include "storage/btree/key_internal.h"
 
 enum { MARK_NULL_FIRST = 1, MARK_VALUE = 2, MARK_NULL_LAST = 3 };
@@ -152,6 +153,15 @@ encode_bits(struct buf *out, struct slice bytes)
     buf_be32(out, header == BITS_HEADER_BYTES ? get_u32(bytes.data) : 0);
 }
 
+static void
+encode_caseless(struct buf *out, struct slice text)
+{
+    struct buf lower = BUF_EMPTY;
+    unicode_append_lower(text, &lower);
+    key__encode_bytes(out, lower.size > 0 ? buf_slice(&lower) : slice_from_text(""));
+    buf_deinit(&lower);
+}
+
 void
 key__encode_value(struct buf *out, enum column_kind kind, struct slice bytes)
 {
@@ -184,6 +194,9 @@ key__encode_value(struct buf *out, enum column_kind kind, struct slice bytes)
         return;
     case COLUMN_BPCHAR:
         key__encode_bytes(out, without_trailing_spaces(bytes));
+        return;
+    case COLUMN_CASELESS:
+        encode_caseless(out, bytes);
         return;
     case COLUMN_NUMERIC:
         encode_numeric(out, bytes);

@@ -12,7 +12,7 @@ column_kind_size(enum column_kind kind)
         [COLUMN_DATE] = 4,      [COLUMN_TIMESTAMP] = 8, [COLUMN_FLOAT4] = 4,
         [COLUMN_INTERVAL] = 16, [COLUMN_UUID] = 16,     [COLUMN_TIMETZ] = 16,
         [COLUMN_BITS] = 0,      [COLUMN_ARRAY] = 0,     [COLUMN_JSONB] = 0,
-        [COLUMN_RANGE] = 0,     [COLUMN_COMPOSITE] = 0,
+        [COLUMN_RANGE] = 0,     [COLUMN_COMPOSITE] = 0, [COLUMN_CASELESS] = 0,
     };
     ASSERT((unsigned)kind < ARRAY_SIZE(sizes));
     return sizes[kind];

@@ -45,9 +45,10 @@ enum column_kind {
     COLUMN_JSONB = 18,
     COLUMN_RANGE = 19,     /* the same */
     COLUMN_COMPOSITE = 20, /* the same */
+    COLUMN_CASELESS = 21,  /* UTF-8 text that is compared in lower case */
 };
 
-#define COLUMN_KIND_LAST COLUMN_COMPOSITE
+#define COLUMN_KIND_LAST COLUMN_CASELESS
 
 /* Bytes of a fixed-size kind; 0 for a varying one. */
 unsigned column_kind_size(enum column_kind kind);

@@ -76,6 +76,7 @@ make_known(struct arena *arena, const struct type_description *given)
     }
     (given->fields != NULL ? type_make_composite
      : of.subtype != NULL  ? type_make_range
+     : of.model != NULL    ? type_make_from_model
      : of.base != NULL     ? type_make_domain
                            : type_make_enum)(&of, &known->type, &known->array);
     if (of.multirange != NULL) {
@@ -121,9 +122,11 @@ set_labels(struct arena *arena, struct known_type *known, const struct enum_labe
 static bool
 is_as_described(const struct type *type, const struct type_description *of)
 {
-    bool same = type->oid == of->oid && strcmp(type->name, of->name) == 0 &&
-                type->array_type->oid == of->array_oid && type->base == of->base &&
-                (of->base != NULL || type->field_count == of->field_count);
+    bool same =
+        type->oid == of->oid && strcmp(type->name, of->name) == 0 &&
+        type->array_type->oid == of->array_oid && type->base == of->base &&
+        (of->base != NULL || (type->extras != NULL ? type->acts_as : NULL) == of->model) &&
+        (of->base != NULL || type->field_count == of->field_count);
     if (same && of->multirange != NULL) {
         same = type->element_type == of->subtype && type->multirange != NULL &&
                is_as_described(type->multirange, of->multirange);

@@ -5,6 +5,7 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/object_rows.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/extensions/extension.h"
 #include "sql/types/array.h"
@@ -98,6 +99,30 @@ catalog_extension_of_member(struct sql_context *cx, uint32_t member,
     return STATUS_OK;
 }
 
+enum status
+catalog_extension_type(struct sql_context *cx, const struct installed_extension *extension,
+                       const struct type **type_out)
+{
+    *type_out = NULL;
+    return extension->member_count == 0
+               ? STATUS_OK
+               : catalog_type_by_oid(cx, extension->members[0], type_out);
+}
+
+enum status
+catalog_extension_symbol(struct sql_context *cx, const struct installed_extension *extension,
+                         const char *symbol, uint32_t *id_out)
+{
+    *id_out = 0;
+    for (unsigned i = 0; *id_out == 0 && i < extension->member_count; i++) {
+        struct user_function *one;
+        TRY(catalog_find_functions(cx, &(struct function_search){.oid = extension->members[i]},
+                                   &one));
+        *id_out = one != NULL && strcmp(one->body, symbol) == 0 ? one->func.oid : 0;
+    }
+    return STATUS_OK;
+}
+
 uint32_t
 catalog_extension_table(void)
 {
@@ -159,9 +184,12 @@ catalog_drop_extension(struct sql_context *cx, uint32_t id)
 {
     struct installed_extension *extension;
     TRY(catalog_extension_by_id(cx, id, &extension));
-    for (unsigned i = 0; extension != NULL && i < extension->member_count; i++) {
+    const struct type *type = NULL;
+    TRY(extension == NULL ? STATUS_OK : catalog_extension_type(cx, extension, &type));
+    for (unsigned i = type != NULL; extension != NULL && i < extension->member_count; i++) {
         TRY(catalog_drop_function(cx, extension->members[i]));
     }
+    TRY(type == NULL ? STATUS_OK : catalog_drop_type(cx, type));
     TRY(catalog__drop_securable(cx, id));
     TRY(catalog__drop_comments(cx, id));
     return delete_row(cx, id);

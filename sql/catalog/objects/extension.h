@@ -14,7 +14,7 @@ struct installed_extension {
     uint32_t id, schema;
     const char *name, *version;
     unsigned member_count;
-    uint32_t *members; /* ids of functions */
+    uint32_t *members; /* ids: that of its type first, then functions and operators */
 };
 
 /* Each finds the first extension that fits; NULL: none. */
@@ -27,6 +27,15 @@ MUST_CHECK enum status catalog_extension_of_member(struct sql_context *cx, uint3
 /* All of the database. */
 MUST_CHECK enum status catalog_extensions(struct sql_context *cx,
                                           struct installed_extension **list_out);
+
+/* The type of the extension; NULL: it has none. */
+MUST_CHECK enum status catalog_extension_type(struct sql_context *cx,
+                                              const struct installed_extension *extension,
+                                              const struct type **type_out);
+/* The id of the extension's function with this symbol; 0: none. */
+MUST_CHECK enum status catalog_extension_symbol(struct sql_context *cx,
+                                                const struct installed_extension *extension,
+                                                const char *symbol, uint32_t *id_out);
 
 /* False until the `finalize` of release 0.6.1. */
 MUST_CHECK enum status catalog_can_store_extensions(struct sql_context *cx, bool *can_out);

@@ -220,7 +220,8 @@ read_named(struct sql_context *cx, const struct function_search *search, uint32_
     TRY(read_functions(cx, FUNCTION_NAME_INDEX, keys, search->schema == NULL ? 1 : 2,
                        list_out));
     while (*list_out != NULL) {
-        if (((*list_out)->kind == ROUTINE_OPERATOR) == search->of_operators) {
+        if (((*list_out)->kind == ROUTINE_OPERATOR) == search->of_operators &&
+            (!search->of_extensions || (*list_out)->library != NULL)) {
             list_out = &(*list_out)->next;
         } else {
             *list_out = (*list_out)->next;
@@ -269,6 +270,9 @@ catalog_find_functions(struct sql_context *cx, const struct function_search *sea
     if (search->name == NULL) {
         struct value key = value_oid(search->oid);
         return read_functions(cx, FUNCTION_OID_INDEX, &key, search->oid != 0, list_out);
+    }
+    if (search->of_extensions) {
+        return read_named(cx, search, 0, list_out);
     }
     if (search->schema == NULL) {
         return find_along_path(cx, search, list_out);

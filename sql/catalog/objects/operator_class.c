@@ -1,6 +1,9 @@
 /* operator_class.c: see operator_class.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/operator_class.h"
 #include "base/wait.h"
+#include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/objects/extension.h"
+#include "sql/extensions/extension.h"
 #include "sql/func/func.h"
 #include "sql/types/collation.h"
 
@@ -12,7 +15,7 @@ const struct access_method index_methods[METHOD_COUNT] = {
 static const struct operator_class classes[] = {
 #define CLASS(oid, method, name, family, family_name, input, is_default, key, terms)           \
     {oid,        family,          name,          family_name, TYPE_##input,                    \
-     TYPE_##key, METHOD_##method, TERMS_##terms, is_default},
+     TYPE_##key, METHOD_##method, TERMS_##terms, is_default,  .extension = NULL},
 #include "sql/catalog/objects/operator_classes.def"
 #undef CLASS
 };
@@ -44,15 +47,58 @@ operator_class_table(unsigned *count_out)
     return classes;
 }
 
+/* The built-in classes, then those of all extensions. NULL: there are no more. */
+static const struct operator_class *
+class_at(unsigned no)
+{
+    if (no < ARRAY_SIZE(classes)) {
+        return &classes[no];
+    }
+    no -= (unsigned)ARRAY_SIZE(classes);
+    const struct extension *one = extension_at(0);
+    for (unsigned next = 1; one != NULL && no >= one->class_count; next++) {
+        no -= one->class_count;
+        one = extension_at(next);
+    }
+    return one == NULL ? NULL : &one->classes[no];
+}
+
 const struct operator_class *
 operator_class_by_oid(uint32_t oid)
 {
-    for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {
-        if (classes[i].oid == oid) {
-            return &classes[i];
-        }
+    const struct operator_class *class = class_at(0);
+    for (unsigned no = 1; class != NULL && class->oid != oid; no++) {
+        class = class_at(no);
     }
-    return NULL;
+    return class;
+}
+
+enum status
+operator_class_schema(struct sql_context *cx, const struct operator_class *class,
+                      uint32_t *schema_out)
+{
+    struct installed_extension *installed;
+    *schema_out = SCHEMA_PG_CATALOG;
+    if (class->extension != NULL) {
+        TRY(catalog_extension_by_name(cx, class->extension, &installed));
+        *schema_out = installed == NULL ? 0 : installed->schema;
+    }
+    return STATUS_OK;
+}
+
+enum status
+operator_class_is_visible(struct sql_context *cx, const struct operator_class *class,
+                          bool *visible_out)
+{
+    struct search_path_walk walk;
+    uint32_t schema;
+    TRY(operator_class_schema(cx, class, &schema));
+    TRY(search_path_first(cx, &walk));
+    while (walk.schema != 0 && walk.schema != schema) {
+        TRY(search_path_next(cx, &walk));
+    }
+    *visible_out = walk.schema != 0;
+    return STATUS_OK;
 }
 
 /* The input type of the classes that accept `type`: text for varchar, anyenum for an enum. */
@@ -75,10 +121,10 @@ accepts(const struct operator_class *class, const struct type *type)
 const struct operator_class *
 operator_class_default(enum index_method method, const struct type *type)
 {
-    for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {
-        if (classes[i].method == method && classes[i].is_default &&
-            accepts(&classes[i], type)) {
-            return &classes[i];
+    const struct operator_class *class;
+    for (unsigned no = 0; (class = class_at(no)) != NULL; no++) {
+        if (class->method == method && class->is_default && accepts(class, type)) {
+            return class;
         }
     }
     return NULL;
@@ -87,9 +133,10 @@ operator_class_default(enum index_method method, const struct type *type)
 static const struct operator_class *
 class_named(enum index_method method, const char *name)
 {
-    for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {
-        if (classes[i].method == method && strcmp(classes[i].name, name) == 0) {
-            return &classes[i];
+    const struct operator_class *class;
+    for (unsigned no = 0; (class = class_at(no)) != NULL; no++) {
+        if (class->method == method && strcmp(class->name, name) == 0) {
+            return class;
         }
     }
     return NULL;
@@ -121,8 +168,9 @@ report_missing(enum index_method method, const char *name, const struct type *ty
 static enum status
 report_mismatch(const struct operator_class *class, const struct type *type, struct diag *diag)
 {
+    enum cast_method cast = cast_find(type, class->input, CAST_IMPLICIT).method;
     if (class->input->column_kind != 0 &&
-        cast_find(type, class->input, CAST_IMPLICIT).method == CAST_RELABEL) {
+        (cast == CAST_RELABEL || (cast == CAST_TEXT && type->extras != NULL))) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "operator class \"%s\" is not supported for data type %s", class->name,
                          type->sql_name);
@@ -139,9 +187,11 @@ type_sorts_as_key(const struct type *type)
 }
 
 enum status
-operator_class_resolve(enum index_method method, const char *name, const struct type *type,
-                       const struct operator_class **class_out, struct diag *diag)
+operator_class_resolve(struct sql_context *cx, enum index_method method, const char *name,
+                       const struct type *type, const struct operator_class **class_out)
 {
+    struct diag *diag = cx->diag;
+    uint32_t schema = 0;
     const struct operator_class *class =
         name == NULL ? operator_class_default(method, type) : class_named(method, name);
     *class_out = class;
@@ -150,7 +200,8 @@ operator_class_resolve(enum index_method method, const char *name, const struct 
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "a B-tree index over tsvector or tsquery is not supported");
     }
-    if (class == NULL) {
+    TRY(class == NULL ? STATUS_OK : operator_class_schema(cx, class, &schema));
+    if (class == NULL || schema == 0) {
         return report_missing(method, name, type, diag);
     }
     if (!accepts(class, type)) {

@@ -1,13 +1,12 @@
 /* operator_class.h: access methods of indexes, and their operator classes.
  *
  * Promises: names, oids and errors are PostgreSQL 15's; what is not built is 0A000.
- * Thread:   any: the tables are constant.
+ * Thread:   any, as the tables are constant; with a context, the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "sql/catalog/catalog.h"
-
-enum index_method { METHOD_BTREE, METHOD_GIN, METHOD_COUNT };
+#include "sql/func/operator_class.h"
 
 struct access_method {
     uint32_t oid;
@@ -25,16 +24,7 @@ index_method_of(const struct index_def *index)
     return index_is_inverted(&index->storage) ? METHOD_GIN : METHOD_BTREE;
 }
 
-/* A row of operator_classes.def. */
-struct operator_class {
-    uint32_t oid, family;
-    const char *name, *family_name;
-    const struct type *input, *key_type; /* key_type NULL: the column's */
-    enum index_method method;
-    enum term_kind terms;
-    bool is_default;
-};
-
+/* The built-in ones. */
 const struct operator_class *operator_class_table(unsigned *count_out);
 /* Both give NULL if there is none. */
 const struct operator_class *operator_class_by_oid(uint32_t oid);
@@ -42,10 +32,17 @@ const struct operator_class *operator_class_default(enum index_method method,
                                                     const struct type *type);
 /* The class for an index column of `type`; `name` NULL: the default one. 42704, 42804,
  * 42883. */
-MUST_CHECK enum status operator_class_resolve(enum index_method method, const char *name,
-                                              const struct type *type,
-                                              const struct operator_class **class_out,
-                                              struct diag *diag);
+MUST_CHECK enum status operator_class_resolve(struct sql_context *cx, enum index_method method,
+                                              const char *name, const struct type *type,
+                                              const struct operator_class **class_out);
+/* The schema that has the class; 0: the database lacks its extension. */
+MUST_CHECK enum status operator_class_schema(struct sql_context *cx,
+                                             const struct operator_class *class,
+                                             uint32_t *schema_out);
+/* Does the search path lead to the class? */
+MUST_CHECK enum status operator_class_is_visible(struct sql_context *cx,
+                                                 const struct operator_class *class,
+                                                 bool *visible_out);
 /* The name that the definition of an index shows for a column; NULL: it has the default
  * class. */
 const char *index_class_name(const struct index_def *index, unsigned no);

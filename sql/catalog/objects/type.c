@@ -1,4 +1,4 @@
-/* type.c: enums, domains and ranges: rows of rustydb_type and pg_enum.
+/* type.c: enums, domains, ranges and extensions' types: rows of rustydb_type and pg_enum.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/catalog/access/access_rows.h"
@@ -8,6 +8,7 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/extensions/extension.h"
 
 #include <stdlib.h>
 
@@ -74,6 +75,7 @@ struct type_row {
     struct type_description of;
     uint32_t base, subtype, multirange;
     struct range_options options;
+    const char *code; /* of an extension's type, in place of a default: its model's name */
 };
 
 static enum status
@@ -98,6 +100,10 @@ read_row(struct sql_context *cx, uint32_t index, const struct value *keys, unsig
         out->multirange = v[COL_RUSTYDB_TYPE_TYPMULTIRANGE].is_null
                               ? 0
                               : v[COL_RUSTYDB_TYPE_TYPMULTIRANGE].u32;
+        if (out->base == 0 && !v[COL_RUSTYDB_TYPE_TYPDEFAULTBIN].is_null) {
+            struct slice code = v[COL_RUSTYDB_TYPE_TYPDEFAULTBIN].bytes;
+            out->code = arena_strndup(cx->arena, code.data, code.size);
+        }
         if (!v[COL_RUSTYDB_TYPE_RNGCOLLATION].is_null) {
             out->options = (struct range_options){v[COL_RUSTYDB_TYPE_RNGCOLLATION].u32,
                                                   v[COL_RUSTYDB_TYPE_RNGSUBDIFF].u32};
@@ -128,6 +134,11 @@ load_type(struct sql_context *cx, uint32_t index, const struct value *keys, unsi
     *type_out = NULL;
     TRY(read_row(cx, index, keys, key_count, &row));
     if (row.of.oid == 0) {
+        return STATUS_OK;
+    }
+    if (row.code != NULL) {
+        row.of.model = extension_model(row.code);
+        *type_out = row.of.model == NULL ? NULL : catalog__know_type(cx, &row.of, NULL);
         return STATUS_OK;
     }
     if (row.base == 0 && row.subtype == 0) {
@@ -352,6 +363,20 @@ catalog_add_domain(struct sql_context *cx, uint32_t schema, const struct new_col
     TRY(catalog__add_securable(cx, ACL_TYPE, row.values[COL_RUSTYDB_TYPE_OID].u32, schema));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, row.values));
     return catalog__finish_change(cx);
+}
+
+enum status
+catalog_add_member_type(struct sql_context *cx, uint32_t schema, const struct type *model,
+                        const struct type **type_out)
+{
+    struct catalog_row row;
+    TRY(begin_type(cx, schema, model->name, &row));
+    const uint32_t oid = row.values[COL_RUSTYDB_TYPE_OID].u32;
+    row.values[COL_RUSTYDB_TYPE_TYPDEFAULTBIN] = value_text(model->name);
+    TRY(catalog__add_securable(cx, ACL_TYPE, oid, schema));
+    TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, row.values));
+    TRY(catalog__finish_change(cx));
+    return catalog__named_type(cx, oid, type_out);
 }
 
 enum status

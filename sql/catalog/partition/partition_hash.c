@@ -27,8 +27,8 @@ is_number(const struct type *type)
 bool
 partition_hash_takes(const struct type *type)
 {
-    return is_number(type) || type_is_text(type) || type == TYPE_BYTEA || type == TYPE_UUID ||
-           type == TYPE_BOOL || type == TYPE_OID;
+    return is_number(type) || (type_is_text(type) && type->extras == NULL) ||
+           type == TYPE_BYTEA || type == TYPE_UUID || type == TYPE_BOOL || type == TYPE_OID;
 }
 
 static uint64_t

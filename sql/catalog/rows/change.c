@@ -356,8 +356,8 @@ resolve_classes(struct sql_context *cx, const struct table_def *table,
 {
     for (unsigned i = 0; i < definition->column_count; i++) {
         const struct type *type = new_key_type(table, index, &definition->columns[i], i);
-        TRY(operator_class_resolve(index->method, index->class_names[i], type, &classes_out[i],
-                                   cx->diag));
+        TRY(operator_class_resolve(cx, index->method, index->class_names[i], type,
+                                   &classes_out[i]));
     }
     return STATUS_OK;
 }

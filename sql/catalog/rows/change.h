@@ -459,6 +459,9 @@ MUST_CHECK enum status catalog_add_enum_label(struct sql_context *cx, const stru
 MUST_CHECK enum status catalog_rename_enum_label(struct sql_context *cx,
                                                  const struct type *type, unsigned place,
                                                  const char *label);
+MUST_CHECK enum status catalog_add_member_type(struct sql_context *cx, uint32_t schema,
+                                               const struct type *model,
+                                               const struct type **type_out);
 MUST_CHECK enum status catalog_drop_type(struct sql_context *cx, const struct type *type);
 /* A type of a user, in that schema. */
 MUST_CHECK enum status catalog_type_name_taken(struct sql_context *cx, uint32_t schema,

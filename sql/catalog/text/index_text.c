@@ -4,6 +4,25 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/text/constraint_text.h"
 
+static enum status
+append_class(struct sql_context *cx, const struct operator_class *class, struct buf *out)
+{
+    bool is_visible = true;
+    TRY(class->extension == NULL ? STATUS_OK
+                                 : operator_class_is_visible(cx, class, &is_visible));
+    buf_append_text(out, " ");
+    if (!is_visible) {
+        uint32_t schema;
+        const char *name;
+        TRY(operator_class_schema(cx, class, &schema));
+        TRY(catalog__schema_name(cx, schema, cx->arena, &name));
+        catalog_quote_identifier(name, out);
+        buf_append_text(out, ".");
+    }
+    buf_append_text(out, class->name);
+    return STATUS_OK;
+}
+
 enum status
 catalog_index_column(struct sql_context *cx, const struct table_def *table,
                      const struct index_def *index, unsigned no, bool pretty, struct buf *out)
@@ -85,10 +104,8 @@ catalog_index_definition(struct sql_context *cx, const struct table_def *table,
             buf_append_text(out, " COLLATE ");
             catalog_quote_identifier(collation, out);
         }
-        const char *class = index_class_name(index, i);
-        if (class != NULL) {
-            buf_printf(out, " %s", class);
-        }
+        TRY(index_class_name(index, i) == NULL ? STATUS_OK
+                                               : append_class(cx, index->classes[i], out));
         append_order(&index->storage.columns[i], out);
     }
     buf_append_text(out, ")");

@@ -4,6 +4,7 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/rows.h"
@@ -170,6 +171,14 @@ add_user_type(void *arg, const struct type *type, uint32_t schema)
     TRY(add_type(types->rows, type->array_type, schema));
     unsigned width = types->rows->column_count;
     struct value *both = &types->rows->values[(size_t)(types->rows->count - 2) * width];
+    if (type->extras != NULL && type->base == NULL) {
+        struct installed_extension *extension;
+        TRY(catalog_extension_of_member(types->cx, type->oid, &extension));
+        TRY(extension == NULL
+                ? STATUS_OK
+                : catalog_extension_symbol(types->cx, extension, type->extras->send_symbol,
+                                           &both[COL_PG_TYPE_TYPSEND].u32));
+    }
     TRY(catalog__show_securable(types->cx,
                                 (struct object_ref){ACL_TYPE, type_securable_id(type), 0},
                                 &both[COL_PG_TYPE_TYPOWNER], &both[COL_PG_TYPE_TYPACL]));

@@ -4,12 +4,15 @@
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/objects/extension.h"
+#include "sql/catalog/objects/functions.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
 #include "sql/extensions/extension.h"
 
 #define PG_LANGUAGE_OID 2612U
+#define PG_OPCLASS_OID 2616U
+#define PG_OPFAMILY_OID 2753U
 
 enum status
 view_extensions(const struct table_def *table, struct sql_context *cx,
@@ -95,6 +98,28 @@ add_dependency(struct view_rows *rows, struct address object, char kind, struct 
     v[COL_RUSTYDB_EXTENSION_DEPEND_DEPTYPE] = value_char(kind);
 }
 
+static enum status
+add_members(struct sql_context *cx, struct view_rows *rows,
+            const struct installed_extension *of)
+{
+    const struct extension *code = extension_by_name(of->name);
+    const struct address self = {COMMENT_ON_EXTENSION, of->id};
+    for (unsigned i = 0; i < of->member_count; i++) {
+        struct user_function *one;
+        TRY(catalog_find_functions(cx, &(struct function_search){.oid = of->members[i]}, &one));
+        uint32_t class_id = one == NULL                     ? COMMENT_ON_TYPE
+                            : one->kind == ROUTINE_OPERATOR ? COMMENT_ON_OPERATOR
+                                                            : COMMENT_ON_FUNCTION;
+        add_dependency(rows, (struct address){class_id, of->members[i]}, 'e', self);
+    }
+    for (unsigned i = 0; code != NULL && i < code->class_count; i++) {
+        const struct operator_class *class = &code->classes[i];
+        add_dependency(rows, (struct address){PG_OPCLASS_OID, class->oid}, 'e', self);
+        add_dependency(rows, (struct address){PG_OPFAMILY_OID, class->family}, 'e', self);
+    }
+    return STATUS_OK;
+}
+
 enum status
 view_extension_dependencies(const struct table_def *table, struct sql_context *cx,
                             struct value **values_out, unsigned *row_count_out)
@@ -114,10 +139,7 @@ view_extension_dependencies(const struct table_def *table, struct sql_context *c
             TRY(securable_find(cx, ACL_LANGUAGE, code->language, &language.id));
             add_dependency(&rows, language, 'e', self);
         }
-        for (unsigned i = 0; i < one->member_count; i++) {
-            add_dependency(&rows, (struct address){COMMENT_ON_FUNCTION, one->members[i]}, 'e',
-                           self);
-        }
+        TRY(add_members(cx, &rows, one));
     }
     return view_rows_give(&rows, values_out, row_count_out);
 }

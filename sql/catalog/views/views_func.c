@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
@@ -10,7 +11,8 @@
 #include "sql/func/func.h"
 #include "sql/types/array.h"
 
-#define CASTS_OID 10035u /* casts are numbered from here, in the order of casts.def */
+#define CASTS_OID 10035u        /* casts are numbered from here, in the order of casts.def */
+#define MEMBER_CASTS_OID 15500U /* and those of extensions from here */
 
 static const char *
 argument_types(struct arena *arena, const struct type *const *args, unsigned count)
@@ -232,26 +234,55 @@ view_operators(const struct table_def *table, struct sql_context *cx, struct val
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
+static void
+add_cast(struct view_rows *rows, uint32_t oid, const struct cast_entry *cast)
+{
+    static const char contexts[] = {
+        [CAST_IMPLICIT] = 'i', [CAST_ASSIGNMENT] = 'a', [CAST_EXPLICIT] = 'e'};
+    static const char methods[] = {[CAST_RELABEL] = 'b', [CAST_FUNC] = 'f', [CAST_TEXT] = 'i'};
+    struct value *v = view_rows_add(rows);
+    v[COL_PG_CAST_OID] = value_oid(oid);
+    v[COL_PG_CAST_CASTSOURCE] = value_oid(cast->from->oid);
+    v[COL_PG_CAST_CASTTARGET] = value_oid(cast->to->oid);
+    v[COL_PG_CAST_CASTFUNC] = value_oid(cast->method == CAST_FUNC ? cast->func.oid : 0);
+    v[COL_PG_CAST_CASTCONTEXT] = value_char(contexts[cast->context]);
+    v[COL_PG_CAST_CASTMETHOD] = value_char(methods[cast->method]);
+}
+
+static enum status
+add_member_casts(struct sql_context *cx, struct view_rows *rows)
+{
+    struct installed_extension *one;
+    uint32_t oid = MEMBER_CASTS_OID;
+    TRY(catalog_extensions(cx, &one));
+    for (; one != NULL; one = one->next) {
+        const struct type *type;
+        TRY(catalog_extension_type(cx, one, &type));
+        for (unsigned i = 0; type != NULL && i < type->extras->cast_count; i++) {
+            struct cast_entry cast = type->extras->casts[i];
+            cast.from = cast.from == type->acts_as ? type : cast.from;
+            cast.to = cast.to == type->acts_as ? type : cast.to;
+            if (cast.method == CAST_FUNC) {
+                TRY(catalog_extension_symbol(cx, one, cast.func.origin->symbol,
+                                             &cast.func.oid));
+            }
+            add_cast(rows, oid++, &cast);
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 view_casts(const struct table_def *table, struct sql_context *cx, struct value **values_out,
            unsigned *row_count_out)
 {
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
-    static const char contexts[] = {
-        [CAST_IMPLICIT] = 'i', [CAST_ASSIGNMENT] = 'a', [CAST_EXPLICIT] = 'e'};
-    static const char methods[] = {[CAST_RELABEL] = 'b', [CAST_FUNC] = 'f', [CAST_TEXT] = 'i'};
     unsigned count;
     const struct cast_entry *casts = cast_table(&count);
     for (unsigned i = 0; i < count; i++) {
-        bool has_func = casts[i].method == CAST_FUNC;
-        struct value *v = view_rows_add(&rows);
-        v[COL_PG_CAST_OID] = value_oid(CASTS_OID + i);
-        v[COL_PG_CAST_CASTSOURCE] = value_oid(casts[i].from->oid);
-        v[COL_PG_CAST_CASTTARGET] = value_oid(casts[i].to->oid);
-        v[COL_PG_CAST_CASTFUNC] = value_oid(has_func ? casts[i].func.oid : 0);
-        v[COL_PG_CAST_CASTCONTEXT] = value_char(contexts[casts[i].context]);
-        v[COL_PG_CAST_CASTMETHOD] = value_char(methods[casts[i].method]);
+        add_cast(&rows, CASTS_OID + i, &casts[i]);
     }
+    TRY(add_member_casts(cx, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
 }

@@ -1,8 +1,10 @@
 /* views_index.c: the rows of pg_am, pg_opclass and pg_opfamily.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
+#include "sql/extensions/extension.h"
 
 static void
 add_method(struct view_rows *rows, const struct access_method *method, char type)
@@ -40,6 +42,39 @@ add_named(struct view_rows *rows, uint32_t oid, const char *name, enum index_met
     return v;
 }
 
+static struct value *
+add_class(struct view_rows *rows, const struct operator_class *class)
+{
+    struct value *v = add_named(rows, class->oid, class->name, class->method);
+    v[COL_PG_OPCLASS_OPCFAMILY] = value_oid(class->family);
+    v[COL_PG_OPCLASS_OPCINTYPE] = value_oid(class->input->oid);
+    v[COL_PG_OPCLASS_OPCDEFAULT] = value_bool(class->is_default);
+    v[COL_PG_OPCLASS_OPCKEYTYPE] = value_oid(type_oid(class->key_type));
+    return v;
+}
+
+/* Each class of an extension has a family of its own. */
+static enum status
+add_members(struct sql_context *cx, struct view_rows *rows, bool as_families)
+{
+    struct installed_extension *one;
+    TRY(catalog_extensions(cx, &one));
+    for (; one != NULL; one = one->next) {
+        const struct extension *code = extension_by_name(one->name);
+        const struct type *type;
+        TRY(catalog_extension_type(cx, one, &type));
+        for (unsigned i = 0; code != NULL && i < code->class_count; i++) {
+            struct operator_class class = code->classes[i];
+            class.input = class.input == code->type ? type : class.input;
+            struct value *v =
+                as_families ? add_named(rows, class.family, class.family_name, class.method)
+                            : add_class(rows, &class);
+            v[COL_PG_OPCLASS_OPCNAMESPACE] = value_oid(one->schema);
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 view_operator_classes(const struct table_def *table, struct sql_context *cx,
                       struct value **values_out, unsigned *row_count_out)
@@ -49,14 +84,9 @@ view_operator_classes(const struct table_def *table, struct sql_context *cx,
     unsigned count;
     const struct operator_class *classes = operator_class_table(&count);
     for (unsigned i = 0; i < count; i++) {
-        const struct operator_class *class = &classes[i];
-        struct value *v = add_named(&rows, class->oid, class->name, class->method);
-        v[COL_PG_OPCLASS_OPCFAMILY] = value_oid(class->family);
-        v[COL_PG_OPCLASS_OPCINTYPE] = value_oid(class->input->oid);
-        v[COL_PG_OPCLASS_OPCDEFAULT] = value_bool(class->is_default);
-        v[COL_PG_OPCLASS_OPCKEYTYPE] =
-            value_oid(class->key_type == NULL ? 0 : class->key_type->oid);
+        (void)add_class(&rows, &classes[i]);
     }
+    TRY(add_members(cx, &rows, false));
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
@@ -78,5 +108,6 @@ view_operator_families(const struct table_def *table, struct sql_context *cx,
                             classes[i].method);
         }
     }
+    TRY(add_members(cx, &rows, true));
     return view_rows_give(&rows, values_out, row_count_out);
 }

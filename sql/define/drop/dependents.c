@@ -711,6 +711,9 @@ static enum status
 add_going_type(struct dependents *d, const struct type *type, const char *needs)
 {
     struct sql_context *cx = session_context(d->session);
+    if (type->extras != NULL && type->base == NULL) {
+        return dependents__add_extension_with(d, type->oid, needs);
+    }
     for (unsigned i = 0; i < d->count; i++) {
         if (d->items[i].type == type->oid) {
             return STATUS_OK;

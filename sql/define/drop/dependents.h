@@ -94,6 +94,9 @@ MUST_CHECK enum status dependents__add_routine(struct dependents *d,
                                                const char *needs);
 /* Locks an extension, and adds what needs one of its members. */
 MUST_CHECK enum status dependents__add_member_users(struct dependents *d, uint32_t extension);
+/* The extension that has this member. */
+MUST_CHECK enum status dependents__add_extension_with(struct dependents *d, uint32_t member,
+                                                      const char *needs);
 /* The extensions of a schema that is dropped. */
 MUST_CHECK enum status dependents__add_extensions_of(struct dependents *d, uint32_t schema,
                                                      const char *needs);

@@ -264,6 +264,7 @@ add_dependents_of(struct dependents *d, struct dependent one)
         return dependents__add_callers(d, one.function, one.text);
     }
     if (one.type != 0) {
+        TRY(dependents__refuse_member(d, one.type, one.text));
         TRY(catalog_type_by_oid(cx, one.type, &type));
         return dependents__add_type(d, type);
     }

@@ -1,7 +1,8 @@
-/* dependents_extension.c: routines and extensions that are dropped with another object. A
- * member of an extension goes only with all of it. See dependents.h.
+/* dependents_extension.c: routines, types and extensions that are dropped with another
+ * object. A member of an extension goes only with all of it. See dependents.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/extension.h"
+#include "sql/catalog/objects/operator_class.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/session/session.h"
 
@@ -15,14 +16,55 @@ is_listed(const struct dependents *d, uint32_t id)
     return found;
 }
 
+struct class_users {
+    struct dependents *d;
+    const char *extension;
+};
+
+/* catalog_each_fn. An index over the extension's type goes with its column or expression. */
+static enum status
+add_class_users(void *arg, struct sql_context *cx, const struct table_def *table)
+{
+    const struct class_users *of = arg;
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        for (unsigned k = 0; index->parent.v == 0 && k < index->storage.column_count; k++) {
+            const struct operator_class *class = index->classes[k];
+            if (class == NULL || class->extension == NULL || class->input->extras != NULL ||
+                strcmp(class->extension, of->extension) != 0) {
+                continue;
+            }
+            const struct dependent one = {
+                .text = dependents__index_name(cx, table, index),
+                .needs = arena_printf(cx->arena, "operator class %s for access method %s",
+                                      class->name, index_methods[class->method].name),
+                .table = table->id,
+                .index = index->id};
+            dependents__add(of->d, &one);
+            break;
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 dependents__add_member_users(struct dependents *d, uint32_t extension)
 {
     struct sql_context *cx = session_context(d->session);
     struct installed_extension *installed;
+    const struct type *type;
     TRY(ddl_lock_object(d->session, extension, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_extension_by_id(cx, extension, &installed));
-    for (unsigned i = 0; installed != NULL && i < installed->member_count; i++) {
+    if (installed == NULL) {
+        return STATUS_OK;
+    }
+    TRY(catalog_extension_type(cx, installed, &type));
+    if (type != NULL) {
+        TRY(ddl_lock_object(d->session, type->oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(dependents__add_type(d, type));
+    }
+    TRY(catalog_each_table(cx, add_class_users, &(struct class_users){d, installed->name}));
+    for (unsigned i = type != NULL; i < installed->member_count; i++) {
         struct user_function *function;
         const char *name;
         TRY(user_function_get(cx, installed->members[i], &function));
@@ -56,6 +98,14 @@ dependents__add_extensions_of(struct dependents *d, uint32_t schema, const char 
         TRY(one->schema == schema ? add_extension(d, one, needs) : STATUS_OK);
     }
     return STATUS_OK;
+}
+
+enum status
+dependents__add_extension_with(struct dependents *d, uint32_t member, const char *needs)
+{
+    struct installed_extension *extension;
+    TRY(catalog_extension_of_member(session_context(d->session), member, &extension));
+    return extension == NULL ? STATUS_OK : add_extension(d, extension, needs);
 }
 
 enum status

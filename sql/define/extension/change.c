@@ -4,6 +4,7 @@
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/routine/function.h"
+#include "sql/define/type/user_type.h"
 #include "sql/extensions/extension.h"
 #include "sql/session/statements.h"
 
@@ -35,6 +36,18 @@ refuse_missing(struct sql_context *cx, const char *name)
                      "extension \"%s\" does not exist", name);
 }
 
+static enum status
+lock_existing(struct sql_session *session, const char *name,
+              struct installed_extension **extension_out)
+{
+    TRY(lock_if_exists(session, name, extension_out));
+    if (*extension_out == NULL) {
+        (void)refuse_missing(session_context(session), name);
+        return STATUS_NOT_FOUND;
+    }
+    return STATUS_OK;
+}
+
 /* For an extension that every database has. */
 static enum status
 refuse_fixed(struct sql_context *cx, const char *what, const char *name)
@@ -52,11 +65,10 @@ refuse_moving(struct sql_context *cx, const char *name)
 
 static enum status
 refuse_stray(struct sql_context *cx, const struct installed_extension *installed,
-             const struct user_function *function)
+             const char *name)
 {
-    const char *name, *schema;
+    const char *schema;
     TRY(securable_name(cx, (struct object_ref){ACL_SCHEMA, installed->schema, 0}, &schema));
-    TRY(dependents__function_name(cx, function, &name));
     enum status status = refuse_moving(cx, installed->name);
     diag_detail(cx->diag, "%s is not in the extension's schema \"%s\"", name, schema);
     return status;
@@ -72,10 +84,28 @@ move_function(struct sql_session *session, const struct installed_extension *ins
     TRY(access_require(cx, ACL_FUNCTION, oid, RIGHT_OWNER));
     TRY(user_function_get(cx, oid, &function));
     if (function->schema != installed->schema) {
-        return refuse_stray(cx, installed, function);
+        const char *name;
+        TRY(dependents__function_name(cx, function, &name));
+        return refuse_stray(cx, installed, name);
     }
     TRY(ddl__move_routine(session, &(struct ast_relation){.schema = schema}, function));
     return catalog_put_function(cx, function);
+}
+
+static enum status
+move_type(struct sql_session *session, const struct installed_extension *installed,
+          const struct type *type, uint32_t schema)
+{
+    struct sql_context *cx = session_context(session);
+    uint32_t before;
+    TRY(ddl_lock_object(session, type->oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    TRY(access_require(cx, ACL_TYPE, type->oid, RIGHT_OWNER));
+    TRY(catalog_type_schema(cx, type, &before));
+    if (before != installed->schema) {
+        return refuse_stray(cx, installed, dependents__type_name(cx, type));
+    }
+    TRY(ddl__check_free_type(cx, schema, type->name));
+    return catalog_move_type(cx, type, schema, type->name);
 }
 
 static enum status
@@ -96,7 +126,10 @@ set_schema(struct sql_session *session, struct installed_extension *installed, c
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "moving an extension into pg_catalog is not supported");
     }
-    for (unsigned i = 0; i < installed->member_count; i++) {
+    const struct type *type;
+    TRY(catalog_extension_type(cx, installed, &type));
+    TRY(type == NULL ? STATUS_OK : move_type(session, installed, type, schema));
+    for (unsigned i = type != NULL; i < installed->member_count; i++) {
         TRY(move_function(session, installed, installed->members[i], name));
     }
     installed->schema = schema;
@@ -112,10 +145,7 @@ statement_alter_extension(struct sql_session *session, struct run *run, struct s
     const struct ast_extension *ast = &run->compiled->ast->extension;
     struct sql_context *cx = session_context(session);
     struct installed_extension *installed;
-    TRY(lock_if_exists(session, ast->name, &installed));
-    if (installed == NULL) {
-        return refuse_missing(cx, ast->name);
-    }
+    TRY(lock_existing(session, ast->name, &installed));
     if (ast->schema != NULL) {
         return set_schema(session, installed, ast->schema);
     }
@@ -140,10 +170,7 @@ statement_comment_extension(struct sql_session *session, struct run *run, struct
     const struct ast_extension *ast = &run->compiled->ast->extension;
     struct sql_context *cx = session_context(session);
     struct installed_extension *installed;
-    TRY(lock_if_exists(session, ast->name, &installed));
-    if (installed == NULL) {
-        return refuse_missing(cx, ast->name);
-    }
+    TRY(lock_existing(session, ast->name, &installed));
     if (installed->id >= CATALOG_OBJECT_ID_END) {
         const struct comment_place place = {installed->id, COMMENT_ON_EXTENSION, 0};
         return catalog_set_comment(cx, &place, ast->comment);

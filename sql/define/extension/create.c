@@ -2,8 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/objects/extension.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/routine/function.h"
+#include "sql/define/type/user_type.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/session/statements.h"
@@ -54,21 +56,73 @@ choose_schema(struct sql_context *cx, const char *name, uint32_t *schema_out)
                            "an extension in a temporary schema is not supported");
 }
 
-static enum status
-add_function(struct sql_session *session, const struct extension_function *member,
-             struct installed_extension *installed)
+struct installer {
+    struct sql_session *session;
+    const struct extension *extension;
+    struct installed_extension *installed;
+    const struct type *type; /* what the extension's model is in this database */
+};
+
+static const struct type *
+own_type(const struct installer *in, const struct type *type)
 {
-    struct sql_context *cx = session_context(session);
+    return type == in->extension->type ? in->type : type;
+}
+
+static enum status
+store_routine(const struct installer *in, struct user_function *routine)
+{
+    struct installed_extension *installed = in->installed;
+    routine->func.oid = 0;
+    TRY(ddl__store_routine(in->session, false, routine));
+    installed->members[installed->member_count++] = routine->func.oid;
+    return STATUS_OK;
+}
+
+/* The operators and the aggregate that `function` computes. */
+static enum status
+add_callers(const struct installer *in, const struct extension_function *member,
+            const struct user_function *function)
+{
+    struct sql_context *cx = session_context(in->session);
+    for (unsigned i = 0; i < ARRAY_SIZE(member->signs) && member->signs[i] != NULL; i++) {
+        struct user_function made = *function;
+        made.kind = ROUTINE_OPERATOR;
+        made.func.name = member->signs[i];
+        made.parts.function = function->func.oid;
+        TRY(store_routine(in, &made));
+        TRY(securable_set_owner(cx, (struct object_ref){ACL_FUNCTION, made.func.oid, 0},
+                                sql_role(cx)));
+    }
+    if (member->aggregate == NULL) {
+        return STATUS_OK;
+    }
+    struct user_function made = {
+        .func = {.name = member->aggregate, .result = function->func.result},
+        .kind = ROUTINE_AGGREGATE,
+        .steps = {.transition = function->func.oid, .state_type = function->func.result},
+        .schema = function->schema,
+        .body = "aggregate_dummy",
+        .parallel = 's'};
+    user_function_set_parameters(&made, function->parameters + 1, 1, cx->arena);
+    return store_routine(in, &made);
+}
+
+static enum status
+add_function(const struct installer *in, const struct extension_function *member)
+{
+    struct sql_context *cx = session_context(in->session);
+    const struct installed_extension *installed = in->installed;
     struct user_function function = {.func = {.name = member->name,
-                                              .result = member->result,
+                                              .result = own_type(in, member->result),
                                               .strict = !member->takes_nulls,
                                               .volatility = member->volatility},
                                      .kind = ROUTINE_FUNCTION,
                                      .schema = installed->schema,
-                                     .library = installed->name,
-                                     .body = member->symbol,
-                                     .returns_set = member->column_count > 0,
-                                     .cost = 1,
+                                     .library = member->sql == NULL ? installed->name : NULL,
+                                     .body = member->sql == NULL ? member->symbol : member->sql,
+                                     .returns_set = member->returns_set,
+                                     .cost = member->sql == NULL ? 1 : 0,
                                      .parallel = 's'};
     struct user_parameter *parameters =
         arena_array(cx->arena, struct user_parameter, FUNC_ARGS_DECLARED_MAX);
@@ -76,7 +130,7 @@ add_function(struct sql_session *session, const struct extension_function *membe
     for (; count < FUNC_ARGS_DECLARED_MAX && member->args[count] != NULL; count++) {
         const char *name = member->arg_names[count];
         parameters[count] = (struct user_parameter){.name = name != NULL ? name : "",
-                                                    .type = member->args[count],
+                                                    .type = own_type(in, member->args[count]),
                                                     .mode = PARAMETER_IN};
     }
     for (unsigned i = count - member->column_count; i < count; i++) {
@@ -90,8 +144,18 @@ add_function(struct sql_session *session, const struct extension_function *membe
                          "function \"%s\" already exists with same argument types",
                          member->name);
     }
-    TRY(ddl__store_routine(session, false, &function));
-    installed->members[installed->member_count++] = function.func.oid;
+    TRY(store_routine(in, &function));
+    return add_callers(in, member, &function);
+}
+
+static enum status
+add_type(struct installer *in)
+{
+    struct sql_context *cx = session_context(in->session);
+    struct installed_extension *installed = in->installed;
+    TRY(ddl__check_free_type(cx, installed->schema, in->extension->type->name));
+    TRY(catalog_add_member_type(cx, installed->schema, in->extension->type, &in->type));
+    installed->members[installed->member_count++] = in->type->oid;
     return STATUS_OK;
 }
 
@@ -100,12 +164,15 @@ add_members(struct sql_session *session, const struct extension *extension, uint
             struct installed_extension *installed)
 {
     struct sql_context *cx = session_context(session);
+    struct installer in = {session, extension, installed, NULL};
     const struct acting before = cx->acting;
-    enum status status = STATUS_OK;
-    installed->members = arena_array(cx->arena, uint32_t, extension->function_count + 1);
+    size_t most_of_each = 2 + ARRAY_SIZE(extension->functions->signs);
+    installed->members =
+        arena_array(cx->arena, uint32_t, most_of_each * extension->function_count + 1);
     cx->acting.role = owner;
+    enum status status = extension->type != NULL ? add_type(&in) : STATUS_OK;
     for (unsigned i = 0; status == STATUS_OK && i < extension->function_count; i++) {
-        status = add_function(session, &extension->functions[i], installed);
+        status = add_function(&in, &extension->functions[i]);
     }
     cx->acting = before;
     return status;
@@ -222,6 +289,11 @@ statement_create_extension(struct sql_session *session, struct run *run, struct 
                          "extension \"%s\" has no installation script nor update path for "
                          "version \"%s\"",
                          ast->name, ast->version);
+    }
+    if (extension->needs_unicode && cx->knows_ascii_only) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "extension \"%s\" is not supported in a database with LC_CTYPE \"C\"",
+                         ast->name);
     }
     TRY(choose_schema(cx, ast->schema, &schema));
     return install(session, extension, schema);

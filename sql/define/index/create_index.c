@@ -1,6 +1,7 @@
 /* create_index.c: CREATE INDEX. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind.h"
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/define/common.h"
 #include "sql/define/index/index.h"
 #include "sql/define/locked_names.h"
@@ -134,6 +135,33 @@ add_expression(struct index_maker *m, const struct ast_expr *ast, unsigned no,
     return STATUS_OK;
 }
 
+/* Checks that the written name leads to the class of an extension, and keeps DROP EXTENSION
+ * waiting until it can see the index. */
+static enum status
+use_member_class(struct index_maker *m, const struct ast_index_column *ast,
+                 const struct operator_class *class)
+{
+    struct sql_context *cx = session_context(m->session);
+    struct installed_extension *installed;
+    bool is_found = true;
+    TRY(catalog_extension_by_name(cx, class->extension, &installed));
+    if (ast->class_schema != NULL) {
+        uint32_t schema;
+        TRY(securable_find(cx, ACL_SCHEMA, ast->class_schema, &schema));
+        is_found = schema == installed->schema;
+    } else if (ast->operator_class != NULL) {
+        TRY(operator_class_is_visible(cx, class, &is_found));
+    }
+    if (!is_found) {
+        return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                         "operator class \"%s%s%s\" does not exist for access method \"%s\"",
+                         ast->class_schema != NULL ? ast->class_schema : "",
+                         ast->class_schema != NULL ? "." : "", class->name,
+                         index_methods[class->method].name);
+    }
+    return ddl_lock_object(m->session, installed->id, TABLE_LOCK_ACCESS_SHARE);
+}
+
 static enum status
 add_column(struct index_maker *m, unsigned no)
 {
@@ -155,7 +183,8 @@ add_column(struct index_maker *m, unsigned no)
     column->descending = ast->descending;
     column->nulls_first = ast->nulls_first;
     const struct operator_class *class;
-    TRY(operator_class_resolve(m->index.method, ast->operator_class, type, &class, cx->diag));
+    TRY(operator_class_resolve(cx, m->index.method, ast->operator_class, type, &class));
+    TRY(class->extension == NULL ? STATUS_OK : use_member_class(m, ast, class));
     if (ast->has_class_options) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "operator class %s has no options", class->name);

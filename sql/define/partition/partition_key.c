@@ -78,7 +78,7 @@ check_type(struct sql_context *cx, const struct partitioning *p, const struct ty
 {
     const struct operator_class *class;
     bool is_hash = p->strategy == PARTITION_BY_HASH;
-    TRY(operator_class_resolve(METHOD_BTREE, NULL, type, &class, cx->diag));
+    TRY(operator_class_resolve(cx, METHOD_BTREE, NULL, type, &class));
     if (!type_is_row(type_without_domain(type_named(type))) && type->column_kind != 0 &&
         (!is_hash || partition_hash_takes(type))) {
         return STATUS_OK;

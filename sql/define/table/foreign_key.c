@@ -150,7 +150,7 @@ family_of(const struct type *type)
     return type_is_integer(type)                                                     ? 1
            : type == TYPE_FLOAT4 || type == TYPE_FLOAT8                              ? 2
            : type == TYPE_DATE || type == TYPE_TIMESTAMP || type == TYPE_TIMESTAMPTZ ? 3
-           : type_is_text(type) && type != TYPE_BPCHAR                               ? 4
+           : type_is_text(type) && type_compares_bytes(type)                         ? 4
                                                                                      : 0;
 }
 
@@ -282,7 +282,8 @@ write_query(const struct orphan *orphan, struct buf *out)
         catalog_quote_identifier(child->columns[key->columns[i] - 1].name, &columns);
         buf_append_text(&joins, i == 0 ? "pk." : " AND pk.");
         catalog_quote_identifier(parent->columns[key->referenced_columns[i] - 1].name, &joins);
-        buf_append_text(&joins, " OPERATOR(pg_catalog.=) fk.");
+        buf_printf(&joins, " %s fk.",
+                   foreign_keys_equals(parent->columns[key->referenced_columns[i] - 1].type));
         catalog_quote_identifier(child->columns[key->columns[i] - 1].name, &joins);
         buf_append_text(
             &joins, foreign_keys_cast(child->columns[key->columns[i] - 1].type,

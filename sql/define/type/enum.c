@@ -199,6 +199,7 @@ ddl__drop_type(struct sql_session *session, const struct ast_drop *statement,
         return STATUS_INVALID;
     }
     struct dependents dependents = {.session = session, .cascade = statement->cascade};
+    TRY(dependents__refuse_member(&dependents, type->oid, dependents__type_name(cx, type)));
     TRY(dependents__add_type(&dependents, type));
     TRY(dependents__release(&dependents, dependents__type_name(cx, type), sink));
     return catalog_drop_type(cx, type);

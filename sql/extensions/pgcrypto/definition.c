@@ -85,7 +85,7 @@ static const struct extension_function functions[] = {
     {ROW("dearmor", "pg_dearmor", NULL, IMMUTABLE, BYTEA, TEXT)},
     {ROW("pgp_armor_headers", "pgp_armor_headers", NULL, IMMUTABLE, TYPE_RECORD, TEXT, TEXT,
          TEXT),
-     .arg_names = {NULL, "key", "value"}, .column_count = 2},
+     .arg_names = {NULL, "key", "value"}, .returns_set = true, .column_count = 2},
 };
 
 const struct extension extension_pgcrypto = {

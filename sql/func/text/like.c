@@ -5,10 +5,10 @@
  * its work is at most text times pattern.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/unicode.h"
 #include "sql/func/implement.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/func/text/text_func.h"
-#include "sql/types/unicode.h"
 #include "sql/types/utf8.h"
 
 /* What a pattern without _ and \ comes down to. */

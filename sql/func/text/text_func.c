@@ -2,10 +2,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/text/text_func.h"
 #include "base/errors.h"
+#include "base/unicode.h"
 #include "sql/func/implement.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/types/lookup3.h"
-#include "sql/types/unicode.h"
 #include "sql/types/utf8.h"
 
 static enum status

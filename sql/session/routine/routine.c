@@ -202,7 +202,7 @@ load(struct sql_context *caller, uint32_t oid, struct routine *routine)
     routine->search_path = arena_strdup(cx.arena, search_path_of(&cx));
     TRY(user_function_get(&cx, oid, &routine->function));
     if (routine->function->library != NULL) {
-        routine->code = extension_code(routine->function->library, routine->function->body);
+        routine->code = extension_function(routine->function->library, routine->function->body);
         return STATUS_OK;
     }
     return read_body(&cx, routine);
@@ -367,18 +367,49 @@ check_privilege(const struct func_call *call, struct routine *routine)
     return STATUS_OK;
 }
 
+/* For the steps of aggregates, and the operators of users. */
+static enum status
+run_batch_of_one(const struct func_call *outer, struct routine_call *inner)
+{
+    const struct func *func = &inner->routine->function->func;
+    struct func_call call = {.cx = outer->cx,
+                             .arena = outer->arena,
+                             .state_arena = outer->arena,
+                             .diag = outer->diag,
+                             .result_type = func->result,
+                             .arg_count = func->arg_count,
+                             .typmod = -1,
+                             .is_ascii = outer->is_ascii};
+    struct vector vectors[FUNC_ARGS_DECLARED_MAX + 1], *result = &vectors[func->arg_count];
+    for (unsigned i = 0; i < func->arg_count; i++) {
+        vector_init(&vectors[i], func->args[i], 1, call.arena);
+        if (inner->args[i].is_null) {
+            vector_nulls(&vectors[i], 1, call.arena);
+        }
+        vector_set(&vectors[i], 0, &inner->args[i]);
+    }
+    vector_init(result, func->result, 1, call.arena);
+    TRY(inner->routine->code->batch(&call, vectors, 1, result));
+    vector_get(result, 0, &inner->result);
+    return STATUS_OK;
+}
+
 /* A function of an extension runs no statement, so it needs no context of its own. */
 static enum status
 run_code(struct func_call *call, struct routine_call *inner)
 {
     const struct user_function *function = inner->routine->function;
-    if (inner->routine->code == NULL) {
+    const struct extension_function *code = inner->routine->code;
+    if (code != NULL && code->batch != NULL) {
+        return run_batch_of_one(call, inner);
+    }
+    if (code == NULL || code->run == NULL) {
         return diag_fail(call->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "function %s of extension \"%s\" is not supported",
                          function->func.name, function->library);
     }
     inner->result.is_null = false;
-    return inner->routine->code(call, inner->args, &inner->result);
+    return code->run(call, inner->args, &inner->result);
 }
 
 /* `run` is that of a CALL, or NULL. */

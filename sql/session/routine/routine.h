@@ -32,7 +32,7 @@ struct routine {
     struct buf texts;               /* struct sql_prepared *, each a reference */
     size_t text_bytes;
     struct pl_program *program; /* NULL: the language is SQL, and the body is the only text */
-    extension_fn *code; /* of a function of an extension, which has no texts; else NULL */
+    const struct extension_function *code; /* of a function in C, which has no texts */
     /* what it was read for */
     uint64_t catalog, meaning_changes;
     uint64_t detour; /* for settings_begin_call() */

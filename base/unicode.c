@@ -1,5 +1,5 @@
 /* unicode.c: see unicode.h. SPDX-License-Identifier: Apache-2.0 */
-#include "sql/types/unicode.h"
+#include "base/unicode.h"
 #include "base/macros.h"
 
 #include <stddef.h>
@@ -10,7 +10,7 @@ struct run {
     int32_t distance;
 };
 
-#include "sql/types/unicode.def"
+#include "base/unicode.def"
 
 static const struct run *
 find_run(const struct run *runs, size_t count, uint32_t code)
@@ -118,5 +118,57 @@ unicode_each_other_case(uint32_t first, uint32_t last, void (*each)(void *arg, u
                 each(arg, other);
             }
         }
+    }
+}
+
+uint32_t
+utf8_decode(const uint8_t *at)
+{
+    uint8_t c = at[0];
+    if (c < 0x80) {
+        return c;
+    }
+    if (c < 0xe0) {
+        return (uint32_t)(c & 0x1f) << 6 | (at[1] & 0x3f);
+    }
+    if (c < 0xf0) {
+        return (uint32_t)(c & 0x0f) << 12 | (uint32_t)(at[1] & 0x3f) << 6 | (at[2] & 0x3f);
+    }
+    return (uint32_t)(c & 0x07) << 18 | (uint32_t)(at[1] & 0x3f) << 12 |
+           (uint32_t)(at[2] & 0x3f) << 6 | (at[3] & 0x3f);
+}
+
+size_t
+utf8_encode(uint32_t code, uint8_t *at)
+{
+    if (code < 0x80) {
+        at[0] = (uint8_t)code;
+        return 1;
+    }
+    if (code < 0x800) {
+        at[0] = (uint8_t)(0xc0 | code >> 6);
+        at[1] = (uint8_t)(0x80 | (code & 0x3f));
+        return 2;
+    }
+    if (code < 0x10000) {
+        at[0] = (uint8_t)(0xe0 | code >> 12);
+        at[1] = (uint8_t)(0x80 | (code >> 6 & 0x3f));
+        at[2] = (uint8_t)(0x80 | (code & 0x3f));
+        return 3;
+    }
+    at[0] = (uint8_t)(0xf0 | code >> 18);
+    at[1] = (uint8_t)(0x80 | (code >> 12 & 0x3f));
+    at[2] = (uint8_t)(0x80 | (code >> 6 & 0x3f));
+    at[3] = (uint8_t)(0x80 | (code & 0x3f));
+    return 4;
+}
+
+void
+unicode_append_lower(struct slice text, struct buf *out)
+{
+    for (size_t at = 0; at < text.size && utf8_size(text.data[at]) <= text.size - at;
+         at += utf8_size(text.data[at])) {
+        uint8_t *end = buf_reserve(out, 4);
+        out->size += utf8_encode(unicode_lower(utf8_decode(text.data + at)), end);
     }
 }

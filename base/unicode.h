@@ -6,8 +6,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "base/codec.h"
 
 enum unicode_class {
     UNICODE_ALNUM,
@@ -33,3 +32,16 @@ uint32_t unicode_upper(uint32_t code);
 /* Calls `each` for the other cases of the characters in a range, if they lie outside it. */
 void unicode_each_other_case(uint32_t first, uint32_t last,
                              void (*each)(void *arg, uint32_t code), void *arg);
+
+/* Bytes of the character that starts with `first`; a byte that starts none stands alone. */
+static inline size_t
+utf8_size(uint8_t first)
+{
+    return first < 0xc0 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : first < 0xf8 ? 4 : 1;
+}
+/* The code point at `at` (a whole valid character). */
+uint32_t utf8_decode(const uint8_t *at);
+/* Writes up to 4 bytes and answers how many. */
+size_t utf8_encode(uint32_t code, uint8_t *at);
+/* Appends a valid UTF-8 text in lower case. */
+void unicode_append_lower(struct slice text, struct buf *out);
