@@ -43,7 +43,9 @@ search_start(struct search_node *search)
     for (unsigned i = 0; i < plan->count; i++) {
         struct value value;
         TRY(px__value(node->ex, plan->conditions[i].operand, &node->scratch.arena, &value));
-        term_query_make(&search->queries[i], &plan->conditions[i].terms,
+        struct term_condition terms = plan->conditions[i].terms;
+        terms.context = cx;
+        term_query_make(&search->queries[i], &terms,
                         &(struct column_value){.is_null = value.is_null, .bytes = value.bytes});
     }
     return term_scan_open(cx->txn, node->plan->scan.index->id, search->queries, plan->count,

@@ -5,6 +5,7 @@
  * run mostly allocates nothing.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/objects/operator_class.h"
 #include "sql/exec/key_program_internal.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/types/datetime.h"
@@ -372,4 +373,5 @@ program_run(struct key_program *program, const struct column_value *values, stru
 const struct key_program_ops sql_key_programs = {.open = program_open,
                                                  .close = program_close,
                                                  .run = program_run,
-                                                 .is_outdated = program_is_outdated};
+                                                 .is_outdated = program_is_outdated,
+                                                 .splitter = operator_class_splitter};

@@ -1,6 +1,8 @@
 /* extension.c: see extension.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/extensions/extension.h"
 
+#include <strings.h>
+
 #define EXTENSION(folder) extern const struct extension extension_##folder;
 #include "sql/extensions/folders.def"
 #undef EXTENSION
@@ -45,6 +47,20 @@ extension_model(const char *name)
     for (unsigned no = 0; (one = extension_at(no)) != NULL; no++) {
         if (one->type != NULL && strcmp(one->type->name, name) == 0) {
             return one->type;
+        }
+    }
+    return NULL;
+}
+
+const struct extension_setting *
+extension_setting(const char *name)
+{
+    const struct extension *one;
+    for (unsigned no = 0; (one = extension_at(no)) != NULL; no++) {
+        for (unsigned i = 0; i < one->setting_count; i++) {
+            if (strcasecmp(one->settings[i].name, name) == 0) {
+                return &one->settings[i];
+            }
         }
     }
     return NULL;

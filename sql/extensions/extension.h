@@ -60,6 +60,12 @@ struct extension_function {
         }                                                                                      \
     }
 
+/* A setting whose value is a number. Each session has it, as if the extension were loaded. */
+struct extension_setting {
+    const char *name, *value; /* the default */
+    double min, max;
+};
+
 struct extension {
     const char *name, *version, *comment;
     bool is_trusted; /* the privilege CREATE on the database is enough to create it */
@@ -73,6 +79,8 @@ struct extension {
     const struct type *type;
     const struct operator_class *classes;
     unsigned class_count;
+    const struct extension_setting *settings;
+    unsigned setting_count;
     /* Its indexes know the letters of Unicode, which a database with LC_CTYPE "C" does not. */
     bool needs_unicode;
 };
@@ -84,3 +92,4 @@ const struct extension *extension_by_name(const char *name);
 /* NULL: it is not built. */
 const struct extension_function *extension_function(const char *extension, const char *symbol);
 const struct type *extension_model(const char *name);
+const struct extension_setting *extension_setting(const char *name);

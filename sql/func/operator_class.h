@@ -8,6 +8,13 @@
 
 enum index_method { METHOD_BTREE, METHOD_GIN, METHOD_COUNT };
 
+/* A condition that the GIN class of an extension serves. */
+struct class_operator {
+    const char *sign, *commuted; /* with the key on the left; on the right, or "" */
+    const struct type *operand;  /* a model; text stands for all texts but char(n) */
+    term_search_fn *search;      /* its context is the statement's struct sql_context */
+};
+
 /* Indexes store the oid. Those of extensions are the same in each database, from 15000. */
 struct operator_class {
     uint32_t oid, family;
@@ -17,4 +24,9 @@ struct operator_class {
     enum term_kind terms;
     bool is_default;
     const char *extension; /* NULL: it is built in */
+    /* Of GIN, with `terms` from TERMS_SPLIT_FIRST on. That number is stored, and so are the
+     * parts that `split` gives. */
+    term_split_fn *split;
+    const struct class_operator *operators;
+    unsigned operator_count;
 };

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/implied.h"
 #include "sql/catalog/objects/statistics.h"
+#include "sql/func/operator_class.h"
 #include "sql/plan/access.h"
 
 #define TERM_SELECTIVITY 0.005      /* of one term, where nothing is known */
@@ -32,6 +33,34 @@ struct match {
 
 /* ---- matching ---- */
 
+static bool
+match_class_operator(const struct operator_class *class, const char *sign,
+                     const struct type *operand, struct match *match)
+{
+    bool is_text = type_is_text(operand) && operand != TYPE_BPCHAR;
+    for (unsigned i = 0; i < class->operator_count; i++) {
+        const struct class_operator *op = &class->operators[i];
+        if (strcmp(sign, match->operand_side == 1 ? op->sign : op->commuted) == 0 &&
+            op->operand == (is_text ? TYPE_TEXT : type_model(operand))) {
+            match->condition.terms.test = TERM_SEARCHED;
+            match->condition.terms.split = class->split;
+            match->condition.terms.search = op->search;
+            match->condition.sign = op->sign;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* An index over an extension's text also serves its cast to text, which has the same bytes. */
+static bool
+is_key(const struct expr *expr, unsigned range_no, const struct index_key *key)
+{
+    bool is_cast = expr->kind == EXPR_CAST && expr->type == TYPE_TEXT &&
+                   key->type->extras != NULL && type_is_text(key->type);
+    return plan__find_key(is_cast ? expr->args[0] : expr, range_no, key) != NULL;
+}
+
 /* Fills in the operator for the conjunct, side and column that `match` names, if there is
  * one. */
 static bool
@@ -42,13 +71,16 @@ match_operator(const struct scan_request *request, const struct index_keys *keys
     const struct index_key *key = &keys->columns[terms->column];
     const struct expr *expr = request->conjuncts[match->conjunct].expr;
     const struct expr *operand = expr->args[match->operand_side];
-    if (plan__find_key(expr->args[1 - match->operand_side], request->range_no, key) == NULL ||
+    if (!is_key(expr->args[1 - match->operand_side], request->range_no, key) ||
         (expr__mask(operand) & ~request->outer_mask) != 0 || expr__is_volatile(operand)) {
         return false;
     }
     const char *sign = func_operator_sign(expr->op.func);
     const struct type *type = type_without_domain(operand->type);
     terms->kind = keys->index->storage.columns[terms->column].terms;
+    if (sign != NULL && terms->kind >= TERMS_SPLIT_FIRST) {
+        return match_class_operator(keys->index->classes[terms->column], sign, type, match);
+    }
     for (unsigned i = 0; sign != NULL && i < ARRAY_SIZE(operators); i++) {
         const struct gin_operator *op = &operators[i];
         if (op->kind == terms->kind &&
@@ -154,7 +186,9 @@ estimate_match(const struct scan_request *request, const struct match *match, do
         *cost += LOOK_UP_COST;
         return TERM_SELECTIVITY;
     }
-    term_query_make(&query, &match->condition.terms, &operand);
+    struct term_condition terms = match->condition.terms;
+    terms.context = request->pl->cx;
+    term_query_make(&query, &terms, &operand);
     double count = (double)query.terms.count;
     double share = term_query_admits_all(&query) ? 1 : TERM_SELECTIVITY;
     const struct column_stats *stats =

@@ -4,6 +4,7 @@
 #include "base/memory.h"
 #include "base/release.h"
 #include "sql/catalog/columns.h"
+#include "sql/extensions/extension.h"
 #include "sql/settings/settings_number.h"
 #include "sql/types/postgres_names.h"
 #include "sql/types/zone.h"
@@ -372,14 +373,18 @@ const char *
 settings_get(const struct settings *settings, const char *name)
 {
     size_t slot = find_slot(settings, name);
-    return slot == NO_SLOT ? NULL : value_of(settings, slot);
+    bool is_unset =
+        slot == NO_SLOT || (slot >= SETTING_COUNT && set_value(settings, slot) == NULL);
+    const struct extension_setting *member = is_unset ? extension_setting(name) : NULL;
+    return member != NULL ? member->value : slot == NO_SLOT ? NULL : value_of(settings, slot);
 }
 
 const char *
 settings_name(const struct settings *settings, const char *name)
 {
     size_t slot = find_slot(settings, name);
-    return slot == NO_SLOT ? NULL : name_of(settings, slot);
+    const struct extension_setting *member = slot == NO_SLOT ? extension_setting(name) : NULL;
+    return member != NULL ? member->name : slot == NO_SLOT ? NULL : name_of(settings, slot);
 }
 
 static void
@@ -449,6 +454,11 @@ settings_set(struct settings *settings, const char *name, const char *value, boo
         TRY(setting_check((enum setting_id)slot, &settings->style, &value, normal, diag));
         TRY(slot == SETTING_CLIENT_ENCODING ? require_conversions(settings, value, diag)
                                             : STATUS_OK);
+    } else if (value != NULL && extension_setting(name) != NULL) {
+        const struct extension_setting *member = extension_setting(name);
+        const struct setting row = {
+            .name = member->name, .type = SETTING_REAL, .min = member->min, .max = member->max};
+        TRY(setting_check_number(&row, &value, normal, diag));
     }
     if (in_transaction && settings->undo_count >= UNDO_COUNT_FREE &&
         !memory_has_room(MEMORY_TINY_BYTES)) {

@@ -145,9 +145,9 @@ check_word(enum setting_id id, const char **value, char out[SETTING_VALUE_MAX],
 }
 
 /* ---- numbers ---- */
-static enum status
-check_number(const struct setting *setting, const char **value, char out[SETTING_VALUE_MAX],
-             struct diag *diag)
+enum status
+setting_check_number(const struct setting *setting, const char **value,
+                     char out[SETTING_VALUE_MAX], struct diag *diag)
 {
     double number;
     const char *hint, *unit = setting->choices;
@@ -379,7 +379,7 @@ setting_check(enum setting_id id, const struct text_style *style, const char **v
         return STATUS_OK;
     case SETTING_INT:
     case SETTING_REAL:
-        return check_number(setting, value, out, diag);
+        return setting_check_number(setting, value, out, diag);
     case SETTING_ENUM:
         return check_word(id, value, out, diag);
     case SETTING_TEXT:

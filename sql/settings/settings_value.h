@@ -51,6 +51,9 @@ extern const struct setting setting_table[SETTING_COUNT];
 MUST_CHECK enum status setting_check(enum setting_id id, const struct text_style *style,
                                      const char **value, char out[SETTING_VALUE_MAX],
                                      struct diag *diag);
+/* The same for a number, whose row need not be in the table. */
+MUST_CHECK enum status setting_check_number(const struct setting *setting, const char **value,
+                                            char out[SETTING_VALUE_MAX], struct diag *diag);
 /* Do both values mean the same? `shown` is in its normal spelling. */
 bool setting_means_same(const struct setting *setting, const char *shown, const char *value);
 /* "myapp.user_id": 42602 unless it is two or more identifiers with dots between. */

@@ -12,6 +12,7 @@ enum tag { TAG_ELEMENT = 1, TAG_NO_ELEMENT = 2, TAG_FIELD = 3, TAG_SCALAR = 4, T
 struct extractor {
     struct term_set *out;
     unsigned column;
+    term_split_fn *split; /* of the column; NULL: its kind is built in, or unknown */
     bool with_names;
     bool overflow;   /* some terms were left out */
     struct buf part; /* the bytes to be hashed */
@@ -39,6 +40,17 @@ add_name(struct extractor *x, struct slice name)
 {
     buf_append(begin_part(x, TAG_NAME), name.data, name.size);
     add_part(x, x->column);
+}
+
+struct term_sink {
+    struct extractor *x;
+};
+
+bool
+term_sink_add(struct term_sink *sink, struct slice part)
+{
+    add_name(sink->x, part);
+    return !sink->x->overflow;
 }
 
 /* ---- arrays ---- */
@@ -189,6 +201,13 @@ add_value(struct extractor *x, enum term_kind kind, struct slice bytes)
         }
         return;
     }
+    if (kind >= TERMS_SPLIT_FIRST) {
+        x->overflow |= x->split == NULL;
+        if (x->split != NULL) {
+            x->split(bytes, &(struct term_sink){x});
+        }
+        return;
+    }
     if (kind == TERMS_WORDS) {
         add_words(x, bytes);
         return;
@@ -227,6 +246,9 @@ terms_from_tuple(struct term_set *out, const struct index_definition *definition
                                                : &values[column->column_no];
         if (!value->is_null) {
             ASSERT(value->form == COLUMN_PLAIN); /* key_source.c */
+            x.split = column->terms >= TERMS_SPLIT_FIRST && definition->ops != NULL
+                          ? definition->ops->splitter(column->terms)
+                          : NULL;
             add_value(&x, column->terms, value->bytes);
         }
     }
@@ -275,6 +297,8 @@ add_operand(struct extractor *x, const struct term_condition *condition, struct 
         return true;
     case TERM_MATCHES:
         return add_query_words(x, operand);
+    case TERM_SEARCHED:
+        return condition->search(condition->context, operand, &(struct term_sink){x});
     case TERM_HAS_NAME:
         add_name(x, operand);
         return true;
@@ -305,7 +329,8 @@ term_query_admits(const struct term_query *query, const struct term_condition *c
                   struct slice value)
 {
     struct term_set terms = {0};
-    struct extractor x = {.out = &terms, .column = condition->column};
+    struct extractor x = {
+        .out = &terms, .column = condition->column, .split = condition->split};
     add_value(&x, condition->kind, value);
     finish(&x);
     size_t shared = 0;

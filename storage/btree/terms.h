@@ -28,13 +28,23 @@ enum term_test {
     TERM_HAS_NAME,     /* the operand is a text */
     TERM_HAS_ANY_NAME, /* this and the next: an array of texts */
     TERM_HAS_ALL_NAMES,
-    TERM_MATCHES, /* the operand is a tsquery */
+    TERM_MATCHES,  /* the operand is a tsquery */
+    TERM_SEARCHED, /* as the condition's `search` says */
 };
+
+/* Returns false if the sink takes no more. */
+bool term_sink_add(struct term_sink *sink, struct slice part);
+/* Gives the sink the parts to look for. Returns whether a row needs all of them, or one. */
+typedef bool term_search_fn(void *context, struct slice operand, struct term_sink *sink);
 
 struct term_condition {
     unsigned column; /* of the index */
     enum term_kind kind;
     enum term_test test;
+    /* From TERMS_SPLIT_FIRST on: */
+    term_split_fn *split;
+    term_search_fn *search;
+    void *context; /* of `search` */
 };
 
 struct term_query {

@@ -10,7 +10,7 @@
 #define INDEX_VERSION_COMPUTED 2  /* has a program */
 #define INDEX_VERSION_INVERTED 3  /* has terms, and a program that may be empty */
 #define INDEX_VERSION_KEY_FLAGS 4 /* as 2 with more flags; the program may be empty */
-#define INDEX_VERSION_WORDS 5     /* as 3, with TERMS_WORDS */
+#define INDEX_VERSION_WORDS 5     /* as 3, with TERMS_WORDS or a later kind */
 #define DEFINITION_PLACED 128     /* a tablespace follows, then a definition of any version */
 
 enum { INDEX_UNIQUE = 1, INDEX_DEFERRABLE = 2, INDEX_NULLS_NOT_DISTINCT = 4, INDEX_FLAGS = 7 };
@@ -157,7 +157,7 @@ index_definition_encode(struct buf *out, const struct index_definition *definiti
                       : definition->program.size > 0 ? INDEX_VERSION_COMPUTED
                                                      : DEFINITION_VERSION;
     for (unsigned i = 0; i < definition->column_count; i++) {
-        version = definition->columns[i].terms == TERMS_WORDS ? INDEX_VERSION_WORDS : version;
+        version = definition->columns[i].terms >= TERMS_WORDS ? INDEX_VERSION_WORDS : version;
     }
     put_tablespace(out, definition->tablespace);
     buf_u8(out, version);
@@ -195,8 +195,9 @@ terms_fit(const struct index_column *column, unsigned version)
     if (!has_terms(version)) {
         return column->terms == TERMS_NONE;
     }
-    if (column->terms == TERMS_WORDS) {
-        return version >= INDEX_VERSION_WORDS && column->kind == COLUMN_BYTES;
+    if (column->terms == TERMS_WORDS || column->terms >= TERMS_SPLIT_FIRST) {
+        return version >= INDEX_VERSION_WORDS &&
+               (column->kind == COLUMN_BYTES || column->kind == COLUMN_CASELESS);
     }
     return column->terms == TERMS_ELEMENTS
                ? column->kind == COLUMN_ARRAY

@@ -35,6 +35,29 @@ PGDATABASE=copied must "$R" 'DROP EXTENSION "uuid-ossp", pg_stat_statements CASC
 equal "functions after DROP" 0 "$(PGDATABASE=copied must "$R" "SELECT count(*) FROM pg_proc WHERE proname ~ '^uuid_gen'")"
 must "$R" "DROP DATABASE restored"
 
+say "types and operator classes"
+must "$R" "CREATE DATABASE typed"
+PGDATABASE=typed must "$R" "CREATE SCHEMA e; SET search_path = public, e; CREATE EXTENSION citext SCHEMA e; CREATE EXTENSION pg_trgm SCHEMA e;
+    CREATE TABLE u (name citext PRIMARY KEY CHECK (name NOT IN ('root', 'admin')), bio text DEFAULT 'Hello world');
+    CREATE INDEX ON u USING gin (bio gin_trgm_ops) WHERE name <> 'nobody'; INSERT INTO u VALUES ('Ann');
+    CREATE VIEW w AS SELECT max(name) FROM u WHERE name = 'ANN' AND name <> 'nobody' AND bio % 'hello word'"
+types_work_in() {
+    equal "a view of $1" Ann "$(PGDATABASE=$1 PGOPTIONS="-c enable_seqscan=off" must "$R" "TABLE w")"
+    equal "a key of $1" 23505 "$(PGDATABASE=$1 sqlstate_of "$R" "INSERT INTO u VALUES ('aNN')")"
+    equal "a check of $1" 23514 "$(PGDATABASE=$1 sqlstate_of "$R" "INSERT INTO u VALUES ('ROOT')")"
+}
+must "$R" "CREATE DATABASE typed_restored"
+must "$R" "CREATE DATABASE typed_copied TEMPLATE typed"
+pg_dump -p "$R" typed | psql -Xq -v ON_ERROR_STOP=1 -p "$R" typed_restored >/dev/null || fail "restore of types"
+equal "members in the dump" 0 "$(dump_of typed | grep -Ec '^CREATE (TYPE|FUNCTION|OPERATOR|CAST|AGGREGATE)')"
+for name in typed_restored typed_copied; do
+    equal "dump of $name" "$(dump_of typed)" "$(dump_of $name)"
+    types_work_in $name
+done
+psql -Xq -p "$R" typed -c "COPY u TO STDOUT BINARY" >"$WORK/binary"
+psql -Xq -v ON_ERROR_STOP=1 -p "$R" typed_copied -c "TRUNCATE u" -c "COPY u FROM STDIN BINARY" <"$WORK/binary" || fail "binary COPY"
+equal "after binary COPY" "$(PGDATABASE=typed must "$R" "TABLE u")" "$(PGDATABASE=typed_copied must "$R" "TABLE u")"
+
 say "two sessions create one extension"
 open_session 1 "$R"
 ask 1 'BEGIN; CREATE EXTENSION "uuid-ossp"' >/dev/null
@@ -90,3 +113,4 @@ done
 up_again
 wait_for 30 all_healthy
 works_in shop
+types_work_in typed

@@ -73,6 +73,16 @@ operator_class_by_oid(uint32_t oid)
     return class;
 }
 
+term_split_fn *
+operator_class_splitter(unsigned kind)
+{
+    const struct operator_class *class = class_at(ARRAY_SIZE(classes));
+    for (unsigned no = ARRAY_SIZE(classes) + 1; class != NULL && class->terms != kind; no++) {
+        class = class_at(no);
+    }
+    return class == NULL ? NULL : class->split;
+}
+
 enum status
 operator_class_schema(struct sql_context *cx, const struct operator_class *class,
                       uint32_t *schema_out)
@@ -115,7 +125,9 @@ static bool
 accepts(const struct operator_class *class, const struct type *type)
 {
     return class->input == input_for(type) ||
-           (class->method == METHOD_GIN && class->input == type_without_domain(type));
+           (class->method == METHOD_GIN && class->input == type_without_domain(type)) ||
+           (class->split != NULL && class->input == TYPE_TEXT && type_is_text(type) &&
+            type->extras != NULL);
 }
 
 const struct operator_class *

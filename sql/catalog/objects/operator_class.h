@@ -35,6 +35,8 @@ const struct operator_class *operator_class_default(enum index_method method,
 MUST_CHECK enum status operator_class_resolve(struct sql_context *cx, enum index_method method,
                                               const char *name, const struct type *type,
                                               const struct operator_class **class_out);
+/* For key_program_ops. */
+term_split_fn *operator_class_splitter(unsigned kind);
 /* The schema that has the class; 0: the database lacks its extension. */
 MUST_CHECK enum status operator_class_schema(struct sql_context *cx,
                                              const struct operator_class *class,

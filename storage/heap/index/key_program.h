@@ -16,6 +16,10 @@
 #include "storage/value/tuple.h"
 
 struct key_program;
+struct term_sink; /* storage/btree/terms.h */
+/* Gives each part of a value that an inverted index has an entry for to term_sink_add(). It is
+ * a pure function, like a program. */
+typedef void term_split_fn(struct slice value, struct term_sink *sink);
 
 struct key_program_ops {
     enum status (*open)(struct slice bytes, struct key_program **program_out,
@@ -31,4 +35,6 @@ struct key_program_ops {
     /* Does it call a function as an earlier release did, where queries now get corrected
      * results? Its index is kept up and enforces uniqueness, but it must not be searched. */
     bool (*is_outdated)(const struct key_program *program);
+    /* For a kind of terms from TERMS_SPLIT_FIRST on; NULL: it is unknown. */
+    term_split_fn *(*splitter)(unsigned kind);
 };
