@@ -40,6 +40,36 @@ bind_json_subscripts(struct binder *b, struct scope *scope, const struct ast_exp
     return bind__operator(b, "pg_catalog", "#>", document, path, ast->position, expr_out);
 }
 
+/* The type of an extension takes one subscript, which is a text. */
+static enum status
+bind_key_subscript(struct binder *b, struct scope *scope, const struct ast_expr *ast,
+                   struct expr *whole, struct expr *value, struct expr **expr_out)
+{
+    const struct type *type = type_without_domain(whole->type);
+    struct expr *key, **args = arena_array(b->arena, struct expr *, 3);
+    if (ast->kind == AST_SLICE || ast->args.count != 2) {
+        return bind__fail_at(b, ast->position,
+                             diag_fail(b->cx->diag, STATUS_INVALID,
+                                       SQLSTATE_FEATURE_NOT_SUPPORTED,
+                                       "%s allows only one subscript", type->name));
+    }
+    TRY(bind__expr(b, scope, ast->args.items[1], &key));
+    TRY(bind__try_coerce(b, key, TYPE_TEXT, -1, CAST_ASSIGNMENT, &args[1]));
+    if (args[1] == NULL) {
+        return bind__fail_at(b, key->position,
+                             diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                                       "%s subscript must have type text", type->name));
+    }
+    args[0] = whole;
+    args[2] = value;
+    struct expr *call = *expr_out =
+        bind__new(b, EXPR_FUNC, value != NULL ? type : TYPE_TEXT, whole->position);
+    call->op.func = value != NULL ? type->extras->assignment : type->extras->subscript;
+    call->arg_count = call->op.func->arg_count;
+    call->args = args;
+    return STATUS_OK;
+}
+
 /* The array, the new value of the part if there is one, and the subscripts; of a slice the
  * bounds that are given stand as bits before them. */
 static enum status
@@ -98,7 +128,8 @@ bind__check_subscripts(struct binder *b, const struct type *type, const struct a
         return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "this use of a subscript of a point is not supported");
     }
-    if (type->category == 'A' || type->acts_as == TYPE_JSONB) {
+    if (type->category == 'A' || type->acts_as == TYPE_JSONB ||
+        (type->extras != NULL && type->extras->subscript != NULL)) {
         return STATUS_OK;
     }
     return bind__fail_at(
@@ -113,6 +144,9 @@ bind__subscripts(struct binder *b, struct scope *scope, const struct ast_expr *a
                  struct expr *whole, struct expr *value, struct expr **expr_out)
 {
     TRY(bind__check_subscripts(b, whole->type, ast));
+    if (whole->type->extras != NULL) {
+        return bind_key_subscript(b, scope, ast, whole, value, expr_out);
+    }
     return whole->type->acts_as == TYPE_JSONB
                ? bind_json_subscripts(b, scope, ast, whole, value, expr_out)
                : bind_subscripts(b, scope, ast, whole, value, expr_out);

@@ -80,7 +80,8 @@ find_place(struct binder *b, const struct column_def *column, const struct ast_e
         }
         TRY(bind__check_subscripts(b, type, step->ast));
         step[1].of = step->of;
-        step[1].of.type = type->category != 'A'          ? TYPE_JSONB
+        step[1].of.type = type->extras != NULL           ? TYPE_TEXT
+                          : type->category != 'A'        ? TYPE_JSONB
                           : step->ast->kind == AST_SLICE ? type->element_type->array_type
                                                          : type->element_type;
     }

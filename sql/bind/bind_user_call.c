@@ -251,7 +251,8 @@ make_batch_call(struct binder *b, const struct func *func, const struct func_mat
         TRY(bind__coerce(b, args[i], match->arg_types[i], -1, CAST_IMPLICIT, position,
                          &call->args[i]));
     }
-    return STATUS_OK;
+    bool fills_row = func->result == TYPE_ANYELEMENT && type_is_composite(match->result);
+    return fills_row ? bind__check_filled_row(b, args[0], expr_out) : STATUS_OK;
 }
 
 /* An operator becomes the call of its function. */

@@ -600,6 +600,9 @@ show_call(struct shower *s, const struct expr *expr)
     if (expr->op.sql_syntax) {
         return show_sql_form(s, expr);
     }
+    if (expr->op.func->origin != NULL && expr->op.func->origin->member == 0) {
+        return show_subscript(s, expr, false); /* casts do not come here */
+    }
     if (expr->op.func->origin != NULL && (sign == NULL || s->form == EXPR_TEXT_STORED)) {
         TRY(show__routine(s, expr->op.func->origin->member, NULL));
         return show_arguments(s, expr);

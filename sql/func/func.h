@@ -67,7 +67,7 @@ enum func_flag {
 /* Where a function comes from that an extension computes. */
 struct func_origin {
     const char *extension, *symbol;
-    uint32_t member;  /* the id of the function or operator; 0 in a cast or a key program */
+    uint32_t member;  /* the id of the function or operator; 0 in a cast or a subscript */
     const char *sign; /* of an operator; else NULL */
 };
 /* OPERATOR("$".=) means a built-in operator, or that of an extension in any schema. */
@@ -255,6 +255,10 @@ struct type_extras {
     const struct cast_entry *casts;
     unsigned cast_count;
     const char *send_symbol; /* of the function that pg_type.typsend names */
+    /* x[key] and its assignment, both over texts: (x, key) and (x, key, value). NULL: none. */
+    const struct func *subscript, *assignment;
+    /* Appends what to_json() gives. NULL: that is a string. */
+    void (*append_json)(struct slice value, struct buf *out);
 };
 /* Has PUBLIC no EXECUTE on this built-in function until it is granted? pg_init_privs
  * (system_views.def) names the restricted ones for pg_dump. */

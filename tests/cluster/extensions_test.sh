@@ -38,7 +38,9 @@ must "$R" "DROP DATABASE restored"
 say "types and operator classes"
 must "$R" "CREATE DATABASE typed"
 PGDATABASE=typed must "$R" "CREATE SCHEMA e; SET search_path = public, e; CREATE EXTENSION citext SCHEMA e; CREATE EXTENSION pg_trgm SCHEMA e;
-    CREATE TABLE u (name citext PRIMARY KEY CHECK (name NOT IN ('root', 'admin')), bio text DEFAULT 'Hello world');
+    CREATE EXTENSION hstore SCHEMA e;
+    CREATE TABLE u (name citext PRIMARY KEY CHECK (name NOT IN ('root', 'admin')), bio text DEFAULT 'Hello world', h hstore DEFAULT 'a=>1, b=>NULL');
+    CREATE INDEX ON u USING gin (h); CREATE INDEX ON u ((h -> 'a'));
     CREATE INDEX ON u USING gin (bio gin_trgm_ops) WHERE name <> 'nobody'; INSERT INTO u VALUES ('Ann');
     CREATE VIEW w AS SELECT max(name) FROM u WHERE name = 'ANN' AND name <> 'nobody' AND bio % 'hello word'"
 types_work_in() {

@@ -67,6 +67,12 @@ is_plain_number(const struct type *type, struct slice text)
            last >= '0' && last <= '9';
 }
 
+static bool
+has_own_json(const struct type *type)
+{
+    return type->extras != NULL && type->extras->append_json != NULL;
+}
+
 /* ---- text ---- */
 
 static enum status
@@ -114,6 +120,10 @@ func__json_append(struct func_call *call, const struct type *type, const struct 
         return STATUS_OK;
     }
     type = type_without_domain(type);
+    if (has_own_json(type)) {
+        type->extras->append_json(value->bytes, out);
+        return STATUS_OK;
+    }
     if (is_json(type)) {
         value_to_text(type, value, out);
         return STATUS_OK;
@@ -219,6 +229,13 @@ func__json_node(struct func_call *call, const struct type *type, const struct va
         *out = json_node_of(call->arena, &document);
         return STATUS_OK;
     }
+    if (has_own_json(type)) {
+        struct buf own = BUF_EMPTY;
+        struct value json;
+        type->extras->append_json(value->bytes, &own);
+        TRY(func__take_text(call, STATUS_OK, &own, &json));
+        return json_parse(json.bytes, call->arena, out, call->diag);
+    }
     if (type == TYPE_JSON) {
         return json_parse(value->bytes, call->arena, out, call->diag);
     }
@@ -257,7 +274,7 @@ enum status
 func__json_key(struct func_call *call, const struct type *type, const struct value *value,
                struct slice *out)
 {
-    if (is_json(type) || type->category == 'A' || type_is_row(type)) {
+    if (is_json(type) || has_own_json(type) || type->category == 'A' || type_is_row(type)) {
         return func__invalid(call, "key value must be scalar, not array, composite, or json");
     }
     struct buf text = BUF_EMPTY;
