@@ -2,6 +2,7 @@
  * their visible versions and rechecks the conditions.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/scan.h"
+#include "sql/types/cross_type.h"
 #include "storage/heap/index/term_scan.h"
 #include "storage/txn/usage.h"
 
@@ -45,8 +46,16 @@ search_start(struct search_node *search)
         TRY(px__value(node->ex, plan->conditions[i].operand, &node->scratch.arena, &value));
         struct term_condition terms = plan->conditions[i].terms;
         terms.context = cx;
-        term_query_make(&search->queries[i], &terms,
-                        &(struct column_value){.is_null = value.is_null, .bytes = value.bytes});
+        uint8_t fixed[16];
+        struct column_value operand = {.is_null = value.is_null, .bytes = value.bytes};
+        if (terms.kind == TERMS_VALUE && !value.is_null) {
+            const struct type *key = plan->conditions[i].key_type;
+            value = cross_type_place(type_without_domain(plan->conditions[i].operand->type),
+                                     &value, key, NULL)
+                        .low;
+            value_to_column(key, &value, fixed, &operand);
+        }
+        term_query_make(&search->queries[i], &terms, &operand);
     }
     return term_scan_open(cx->txn, node->plan->scan.index->id, search->queries, plan->count,
                           &search->scan, cx->diag);

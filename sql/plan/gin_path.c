@@ -23,6 +23,7 @@ static const struct gin_operator {
     {TERMS_PATHS_AND_NAMES, TERM_HAS_NAME, "?", "", TYPE_TEXT},
     {TERMS_PATHS_AND_NAMES, TERM_HAS_ANY_NAME, "?|", "", TYPE_TEXT_ARRAY},
     {TERMS_PATHS_AND_NAMES, TERM_HAS_ALL_NAMES, "?&", "", TYPE_TEXT_ARRAY},
+    {TERMS_VALUE, TERM_EQUALS, "=", "=", NULL},
     {TERMS_WORDS, TERM_MATCHES, "@@", "@@", TYPE_TSQUERY},
 };
 
@@ -61,6 +62,14 @@ is_key(const struct expr *expr, unsigned range_no, const struct index_key *key)
     return plan__find_key(is_cast ? expr->args[0] : expr, range_no, key) != NULL;
 }
 
+/* Can the operand be brought into the form of the key? */
+static bool
+fits_key(const struct type *key, const struct type *operand)
+{
+    return key == operand || (type_is_integer(key) && type_is_integer(operand)) ||
+           (type_is_text(key) && key != TYPE_BPCHAR && operand == TYPE_TEXT);
+}
+
 /* Fills in the operator for the conjunct, side and column that `match` names, if there is
  * one. */
 static bool
@@ -78,6 +87,8 @@ match_operator(const struct scan_request *request, const struct index_keys *keys
     const char *sign = func_operator_sign(expr->op.func);
     const struct type *type = type_without_domain(operand->type);
     terms->kind = keys->index->storage.columns[terms->column].terms;
+    match->condition.key_type = type_without_domain(key->type);
+    terms->value_kind = key->type->column_kind;
     if (sign != NULL && terms->kind >= TERMS_SPLIT_FIRST) {
         return match_class_operator(keys->index->classes[terms->column], sign, type, match);
     }
@@ -85,7 +96,8 @@ match_operator(const struct scan_request *request, const struct index_keys *keys
         const struct gin_operator *op = &operators[i];
         if (op->kind == terms->kind &&
             strcmp(sign, match->operand_side == 1 ? op->sign : op->commuted) == 0 &&
-            (op->operand == NULL ? type == key->type : type->acts_as == op->operand->acts_as)) {
+            (op->operand == NULL ? fits_key(match->condition.key_type, type)
+                                 : type->acts_as == op->operand->acts_as)) {
             terms->test = op->test;
             match->condition.sign = op->sign;
             return true;
@@ -182,6 +194,10 @@ estimate_match(const struct scan_request *request, const struct match *match, do
     const struct expr *expr = request->conjuncts[match->conjunct].expr;
     struct column_value operand;
     struct term_query query = {0};
+    if (match->condition.terms.kind == TERMS_VALUE) {
+        *cost += LOOK_UP_COST;
+        return plan__selectivity(request->pl, expr);
+    }
     if (!fold_operand(request->pl, expr->args[match->operand_side], &operand)) {
         *cost += LOOK_UP_COST;
         return TERM_SELECTIVITY;

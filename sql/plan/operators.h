@@ -129,6 +129,7 @@ struct gin_search {
     unsigned count;
     struct gin_condition {
         struct term_condition terms;
+        const struct type *key_type;  /* without domains */
         const char *sign;             /* of the operator, with the key on its left */
         struct px *recheck, *operand; /* the whole condition; its side that is not the key */
     } conditions[GIN_CONDITIONS_MAX];

@@ -12,7 +12,8 @@ enum tag { TAG_ELEMENT = 1, TAG_NO_ELEMENT = 2, TAG_FIELD = 3, TAG_SCALAR = 4, T
 struct extractor {
     struct term_set *out;
     unsigned column;
-    term_split_fn *split; /* of the column; NULL: its kind is built in, or unknown */
+    term_split_fn *split;        /* of the column; NULL: its kind is built in, or unknown */
+    enum column_kind value_kind; /* of the column */
     bool with_names;
     bool overflow;   /* some terms were left out */
     struct buf part; /* the bytes to be hashed */
@@ -201,6 +202,11 @@ add_value(struct extractor *x, enum term_kind kind, struct slice bytes)
         }
         return;
     }
+    if (kind == TERMS_VALUE) {
+        key__encode_value(begin_part(x, TAG_ELEMENT), x->value_kind, bytes);
+        add_part(x, x->column);
+        return;
+    }
     if (kind >= TERMS_SPLIT_FIRST) {
         x->overflow |= x->split == NULL;
         if (x->split != NULL) {
@@ -249,6 +255,7 @@ terms_from_tuple(struct term_set *out, const struct index_definition *definition
             x.split = column->terms >= TERMS_SPLIT_FIRST && definition->ops != NULL
                           ? definition->ops->splitter(column->terms)
                           : NULL;
+            x.value_kind = column->kind;
             add_value(&x, column->terms, value->bytes);
         }
     }
@@ -314,7 +321,8 @@ void
 term_query_make(struct term_query *query, const struct term_condition *condition,
                 const struct column_value *operand)
 {
-    struct extractor x = {.out = &query->terms, .column = condition->column};
+    struct extractor x = {
+        .out = &query->terms, .column = condition->column, .value_kind = condition->value_kind};
     query->terms.count = 0;
     query->needs_all = !operand->is_null && add_operand(&x, condition, operand->bytes);
     if (x.overflow && !query->needs_all) { /* any row may have a term that was left out */
@@ -329,8 +337,10 @@ term_query_admits(const struct term_query *query, const struct term_condition *c
                   struct slice value)
 {
     struct term_set terms = {0};
-    struct extractor x = {
-        .out = &terms, .column = condition->column, .split = condition->split};
+    struct extractor x = {.out = &terms,
+                          .column = condition->column,
+                          .split = condition->split,
+                          .value_kind = condition->value_kind};
     add_value(&x, condition->kind, value);
     finish(&x);
     size_t shared = 0;

@@ -22,9 +22,9 @@ MUST_CHECK enum status terms_from_tuple(struct term_set *out,
 
 enum term_test {
     TERM_CONTAINS,  /* the operand has the type of the column */
-    TERM_CONTAINED, /* this and the next two: arrays only */
+    TERM_CONTAINED, /* this and the next: arrays only */
     TERM_OVERLAPS,
-    TERM_EQUALS,
+    TERM_EQUALS,       /* arrays, and TERMS_VALUE */
     TERM_HAS_NAME,     /* the operand is a text */
     TERM_HAS_ANY_NAME, /* this and the next: an array of texts */
     TERM_HAS_ALL_NAMES,
@@ -41,6 +41,7 @@ struct term_condition {
     unsigned column; /* of the index */
     enum term_kind kind;
     enum term_test test;
+    enum column_kind value_kind; /* of the column */
     /* From TERMS_SPLIT_FIRST on: */
     term_split_fn *split;
     term_search_fn *search;

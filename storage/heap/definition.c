@@ -195,6 +195,9 @@ terms_fit(const struct index_column *column, unsigned version)
     if (!has_terms(version)) {
         return column->terms == TERMS_NONE;
     }
+    if (column->terms == TERMS_VALUE) {
+        return version >= INDEX_VERSION_WORDS;
+    }
     if (column->terms == TERMS_WORDS || column->terms >= TERMS_SPLIT_FIRST) {
         return version >= INDEX_VERSION_WORDS &&
                (column->kind == COLUMN_BYTES || column->kind == COLUMN_CASELESS);

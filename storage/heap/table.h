@@ -49,6 +49,7 @@ enum term_kind {
     TERMS_PATHS = 2,           /* the scalars of a jsonb document, each with its path */
     TERMS_PATHS_AND_NAMES = 3, /* also its top-level names */
     TERMS_WORDS = 4,           /* of a tsvector */
+    TERMS_VALUE = 5,           /* the value as a whole */
     TERMS_SPLIT_FIRST = 16,    /* up to 63: as key_program_ops.splitter says */
 };
 

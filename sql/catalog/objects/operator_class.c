@@ -126,7 +126,7 @@ accepts(const struct operator_class *class, const struct type *type)
 {
     return class->input == input_for(type) ||
            (class->method == METHOD_GIN && class->input == type_without_domain(type)) ||
-           (class->split != NULL && class->input == TYPE_TEXT && type_is_text(type) &&
+           (class->method == METHOD_GIN && class->input == TYPE_TEXT && type_is_text(type) &&
             type->extras != NULL);
 }
 

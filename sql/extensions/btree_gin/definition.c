@@ -1,0 +1,51 @@
+/* definition.c: btree_gin, GIN classes for scalar types. Terms are hashes, so they serve "=".
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/extensions/extension.h"
+
+#define CLASS(id, text, type)                                                                  \
+    {                                                                                          \
+        .oid = (id), .family = (id), .name = (text), .family_name = (text),                    \
+        .input = TYPE_##type, .method = METHOD_GIN, .terms = TERMS_VALUE, .is_default = true,  \
+        .extension = "btree_gin"                                                               \
+    }
+/* The first that accepts a type is its default, so varchar and cidr precede text and inet. */
+static const struct operator_class classes[] = {
+    CLASS(15030, "varchar_ops", VARCHAR),
+    CLASS(15031, "cidr_ops", CIDR),
+    CLASS(15032, "int2_ops", INT2),
+    CLASS(15033, "int4_ops", INT4),
+    CLASS(15034, "int8_ops", INT8),
+    CLASS(15035, "float4_ops", FLOAT4),
+    CLASS(15036, "float8_ops", FLOAT8),
+    CLASS(15037, "money_ops", MONEY),
+    CLASS(15038, "oid_ops", OID),
+    CLASS(15039, "timestamp_ops", TIMESTAMP),
+    CLASS(15040, "timestamptz_ops", TIMESTAMPTZ),
+    CLASS(15041, "time_ops", TIME),
+    CLASS(15042, "timetz_ops", TIMETZ),
+    CLASS(15043, "date_ops", DATE),
+    CLASS(15044, "interval_ops", INTERVAL),
+    CLASS(15045, "macaddr_ops", MACADDR),
+    CLASS(15046, "macaddr8_ops", MACADDR8),
+    CLASS(15047, "inet_ops", INET),
+    CLASS(15048, "text_ops", TEXT),
+    CLASS(15049, "char_ops", CHAR),
+    CLASS(15050, "bytea_ops", BYTEA),
+    CLASS(15051, "bit_ops", BIT),
+    CLASS(15052, "varbit_ops", VARBIT),
+    CLASS(15053, "numeric_ops", NUMERIC),
+    CLASS(15054, "enum_ops", ANYENUM),
+    CLASS(15055, "uuid_ops", UUID),
+    CLASS(15056, "name_ops", NAME),
+    CLASS(15057, "bool_ops", BOOL),
+    CLASS(15058, "bpchar_ops", BPCHAR),
+};
+
+const struct extension extension_btree_gin = {
+    .name = "btree_gin",
+    .version = "1.3",
+    .comment = "support for indexing common datatypes in GIN",
+    .is_trusted = true,
+    .classes = classes,
+    .class_count = ARRAY_SIZE(classes),
+};

@@ -1,0 +1,28 @@
+-- btree_gin: scalar columns in GIN indexes.
+CREATE TYPE mood AS ENUM ('sad', 'glad');
+CREATE TABLE event (id bigint, small smallint, name varchar(9), code char(4), price numeric, day date, mood mood, flag bool, tags int[]);
+INSERT INTO event SELECT i, i % 100, 'n' || i, i % 9, i / 2.0, '2020-01-01'::date + i, enum_first(NULL::mood), i = 3, ARRAY[i % 7] FROM generate_series(1, 3000) i;
+CREATE INDEX ON event USING gin (id, tags);
+CREATE EXTENSION btree_gin;
+CREATE INDEX event_all ON event USING gin (id, small int2_ops, name, code, price, day, mood, flag, tags);
+CREATE INDEX event_computed ON event USING gin ((id + 1));
+INSERT INTO event (id, mood) VALUES (0, 'glad');
+ANALYZE event;
+SET enable_seqscan = off;
+EXPLAIN (COSTS OFF) SELECT name FROM event WHERE price = 7;
+SELECT name FROM event WHERE id = 7 AND tags @> '{0}';
+SELECT count(*) FROM event WHERE small = 5;
+SELECT count(*) FROM event WHERE small = 5000000000;
+SELECT count(*) FROM event WHERE code = '3 ';
+SELECT count(*) FROM event WHERE id < 10;
+SELECT id FROM event WHERE name = 'n9' AND price = 4.500 AND day = '2020-01-10' AND id + 1 = 10;
+SELECT id FROM event WHERE mood = 'glad';
+SELECT id FROM event WHERE flag = true;
+RESET enable_seqscan;
+SELECT indexdef FROM pg_indexes WHERE tablename = 'event' ORDER BY 1;
+SELECT count(*) FROM pg_opclass WHERE opcnamespace = 'public'::regnamespace;
+SET client_min_messages = warning;
+DROP EXTENSION btree_gin CASCADE;
+SELECT count(*) FROM pg_indexes WHERE tablename = 'event';
+DROP TABLE event;
+DROP TYPE mood;
