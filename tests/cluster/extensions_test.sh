@@ -56,8 +56,11 @@ for name in typed_restored typed_copied; do
     equal "dump of $name" "$(dump_of typed)" "$(dump_of $name)"
     types_work_in $name
 done
-psql -Xq -p "$R" typed -c "COPY u TO STDOUT BINARY" >"$WORK/binary"
-psql -Xq -v ON_ERROR_STOP=1 -p "$R" typed_copied -c "TRUNCATE u" -c "COPY u FROM STDIN BINARY" <"$WORK/binary" || fail "binary COPY"
+PGDATABASE=typed must "$R" "INSERT INTO u VALUES (U&'\\00c4rger', '', e.hstore(U&'\\00e4', U&'\\00f6'))"
+PGCLIENTENCODING=LATIN1 psql -Xq -p "$R" typed -c "COPY u TO STDOUT BINARY" >"$WORK/binary"
+equal "UTF-8 in binary COPY as LATIN1" 0 "$(LC_ALL=C tr -cd '\303' <"$WORK/binary" | wc -c)"
+PGCLIENTENCODING=LATIN1 psql -Xq -v ON_ERROR_STOP=1 -p "$R" typed_copied -c "TRUNCATE u" -c "COPY u FROM STDIN BINARY" <"$WORK/binary" ||
+    fail "binary COPY"
 equal "after binary COPY" "$(PGDATABASE=typed must "$R" "TABLE u")" "$(PGDATABASE=typed_copied must "$R" "TABLE u")"
 
 say "two sessions create one extension"

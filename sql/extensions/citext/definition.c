@@ -83,6 +83,7 @@ static const struct type_ops ops = {.read = citext_read,
                                     .show = citext_show,
                                     .receive = citext_receive,
                                     .send = citext_send,
+                                    .recode = type_recode_text,
                                     .compare = citext_compare,
                                     .hash = citext_hash};
 static const struct type_extras extras;

@@ -213,8 +213,34 @@ send_binary(const struct type *type, const struct value *value, struct buf *out,
     return STATUS_OK;
 }
 
-const struct type_ops pairs_type_ops = {
-    .read = read_text, .show = show_text, .receive = receive_binary, .send = send_binary};
+static enum status
+recode_binary(const struct binary_source *source, recode_fn *each, struct buf *out,
+              struct diag *diag)
+{
+    const uint8_t *at = source->bytes.data, *end = at + source->bytes.size;
+    for (bool is_count = true; end - at >= 4; is_count = false) {
+        int32_t size = is_count ? -1 : (int32_t)get_be32(at);
+        if (size > end - at - 4) {
+            break;
+        }
+        buf_append(out, at, 4);
+        at += 4;
+        if (size > 0) {
+            size_t begin = out->size;
+            TRY(each(source->map, slice_make(at, (size_t)size), out, diag));
+            put_be32(out->data + begin - 4, (uint32_t)(out->size - begin));
+            at += size;
+        }
+    }
+    buf_append(out, at, (size_t)(end - at));
+    return STATUS_OK;
+}
+
+const struct type_ops pairs_type_ops = {.read = read_text,
+                                        .show = show_text,
+                                        .receive = receive_binary,
+                                        .send = send_binary,
+                                        .recode = recode_binary};
 
 /* ---- JSON ---- */
 
