@@ -424,27 +424,6 @@ show_sql_form(struct shower *s, const struct expr *expr)
     return STATUS_OK;
 }
 
-static enum status
-show_subscript(struct shower *s, const struct expr *expr, bool is_slice)
-{
-    bool is_column =
-        expr->args[0]->kind == EXPR_COLUMN || expr_calls(expr->args[0], "record_field");
-    buf_append_text(s->out, is_column ? "" : "(");
-    TRY(show__expr(s, expr->args[0], true));
-    buf_append_text(s->out, is_column ? "" : ")");
-    unsigned first = is_slice ? 2 : 1;
-    for (unsigned i = first; i < expr->arg_count; i++) {
-        bool opens = !is_slice || (i - first) % 2 == 0;
-        bool given = !is_slice || (expr->args[1]->constant.i32 >> (i - first) & 1) != 0;
-        buf_append_text(s->out, opens ? "[" : ":");
-        if (given) {
-            TRY(show__expr(s, expr->args[i], false));
-        }
-        buf_append_text(s->out, opens && is_slice ? "" : "]");
-    }
-    return STATUS_OK;
-}
-
 /* With its schema if it has a rival. */
 static enum status
 show_builtin_name(struct shower *s, const struct func *func, struct expr *const *args,
@@ -578,15 +557,6 @@ show_user_call(struct shower *s, const struct expr *expr)
 }
 
 static enum status
-show_arguments(struct shower *s, const struct expr *call)
-{
-    buf_append_text(s->out, "(");
-    TRY(show__list(s, call->args, call->arg_count));
-    buf_append_text(s->out, ")");
-    return STATUS_OK;
-}
-
-static enum status
 show_call(struct shower *s, const struct expr *expr)
 {
     const char *sign = sign_of(expr);
@@ -601,11 +571,11 @@ show_call(struct shower *s, const struct expr *expr)
         return show_sql_form(s, expr);
     }
     if (expr->op.func->origin != NULL && expr->op.func->origin->member == 0) {
-        return show_subscript(s, expr, false); /* casts do not come here */
+        return show__subscript(s, expr, false); /* casts do not come here */
     }
     if (expr->op.func->origin != NULL && (sign == NULL || s->form == EXPR_TEXT_STORED)) {
         TRY(show__routine(s, expr->op.func->origin->member, NULL));
-        return show_arguments(s, expr);
+        return show__arguments(s, expr);
     }
     if (sign != NULL && (s->form != EXPR_TEXT_STORED || user_operator_of(expr) == NULL)) {
         return show_operator(s, expr, sign);
@@ -632,14 +602,14 @@ show_call(struct shower *s, const struct expr *expr)
     bool is_slice = strcmp(expr->op.func->name, "array_slice") == 0;
     if (is_slice || expr_calls(expr, "point_subscript") || expr_calls(expr, "name_subscript") ||
         strcmp(expr->op.func->name, "array_subscript") == 0) {
-        return show_subscript(s, expr, is_slice);
+        return show__subscript(s, expr, is_slice);
     }
     if (expr_calls(expr, "range_of_user") || expr_calls(expr, "multirange_of_user")) {
         TRY(show_constructor_name(s, expr->type));
     } else {
         TRY(show_builtin_name(s, expr->op.func, expr->args, expr->arg_count));
     }
-    return show_arguments(s, expr);
+    return show__arguments(s, expr);
 }
 
 static enum status

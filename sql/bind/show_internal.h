@@ -65,3 +65,8 @@ MUST_CHECK enum status show__row_order(struct shower *s, const struct expr *orde
 /* The name of a user's function or aggregate; `call` may be NULL. */
 MUST_CHECK enum status show__routine(struct shower *s, uint32_t oid,
                                      const struct user_call *call);
+
+/* ---- show_operands.c ---- */
+MUST_CHECK enum status show__arguments(struct shower *s, const struct expr *call);
+MUST_CHECK enum status show__subscript(struct shower *s, const struct expr *expr,
+                                       bool is_slice);

@@ -537,7 +537,7 @@ static const struct type_extras extras = {
     {                                                                                          \
         NAMED(symbol, code, TYPE_BOOL, HSTORE, HSTORE), .signs = { sign }                      \
     }
-/* A cast does not depend on the search path, as the name of a function of this extension does. */
+/* A cast does not depend on the search path, as the name of a member does. */
 #define EACH(name, columns, ...)                                                               \
     EXTENSION_SQL(name,                                                                        \
                   "SELECT " columns " FROM pg_catalog.json_each_text($1::pg_catalog.json)",    \

@@ -141,7 +141,7 @@ show_text(const struct type *type, const struct value *value, const struct text_
     }
 }
 
-/* ---- binary: the number of pairs, then each text behind its size, which is -1 for NULL ---- */
+/* ---- binary: the number of pairs, then each text behind its size (-1: NULL) ---- */
 
 static enum status
 take_bytes(struct reader *in, size_t size, struct slice *out, struct diag *diag)

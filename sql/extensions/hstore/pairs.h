@@ -1,8 +1,8 @@
 /* pairs.h: a value of hstore: pairs of a key and a text that may be NULL.
  *
- * Layout:   the keys and texts behind each other, a zero byte, the number of pairs, and for each
- *           key and text twice the offset of its end, plus 1 for NULL. Numbers are 4 bytes, the
- *           highest first. Keys are distinct, and sorted by size and then by bytes.
+ * Layout:   the keys and texts behind each other, a zero byte, the number of pairs, and for
+ *           each key and text twice the offset of its end, plus 1 for NULL. Numbers are 4
+ *           bytes, the highest first. Keys are distinct, and sorted by size and then by bytes.
  * Promises: memcmp() orders values as PostgreSQL does.
  * Thread:   pure functions.
  * SPDX-License-Identifier: Apache-2.0 */

@@ -46,7 +46,7 @@ measure_texts(struct func_call *call, enum measure measure, struct slice a, stru
     return func__row_done(call, a.size + b.size);
 }
 
-/* The operator and the distance of one measure. `word_no` is the argument that is searched for. */
+/* The operator and the distance of one measure. It searches for argument `word_no`. */
 #define DEFINE_OPERATORS(name, measure, word_no)                                               \
     EXTENSION_ROWS(name##_test)                                                                \
     {                                                                                          \

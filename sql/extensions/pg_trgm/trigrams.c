@@ -177,7 +177,7 @@ best_tail(struct run run, size_t last, const struct place *places, const struct 
     return best;
 }
 
-/* The search is greedy, as PostgreSQL's is: a beginning that was given up is not tried again. */
+/* The search is greedy, as PostgreSQL's is: it does not return to an earlier beginning. */
 float
 trigrams_word_similarity(struct slice word, struct slice text, bool is_strict,
                          struct arena *arena)
