@@ -98,7 +98,8 @@ operator_class__statement_is_cancelled__says_so(void **state)
     struct diag diag = {0};
     waiter_cancel(&f->a.waiter);
     waiter_set_current(&f->a.waiter);
-    enum status status = operator_class_resolve(METHOD_BTREE, NULL, TYPE_TEXT, &class, &diag);
+    enum status status = operator_class_resolve(&(struct sql_context){.diag = &diag},
+                                                METHOD_BTREE, NULL, TYPE_TEXT, &class);
     waiter_set_current(NULL);
     assert_int_equal(status, STATUS_CANCELLED);
 }
