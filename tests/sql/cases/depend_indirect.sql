@@ -52,3 +52,18 @@ CREATE INDEX ON lot (a) WHERE NULL::shapes.box IS NULL;
 DROP SCHEMA shapes CASCADE;
 \d lot
 DROP TABLE lot;
+-- What lies in a schema depends on it.
+CREATE SCHEMA shop;
+CREATE TABLE shop.item (id serial PRIMARY KEY);
+CREATE VIEW shop.items AS TABLE shop.item;
+CREATE TYPE shop.pair AS (a int, b int);
+CREATE TYPE shop.mood AS ENUM ('fine');
+CREATE TYPE shop.span AS RANGE (subtype = float8);
+CREATE DOMAIN shop.count AS int;
+CREATE FUNCTION shop.same(int) RETURNS int LANGUAGE sql AS 'SELECT $1';
+CREATE OPERATOR shop.@@@ (FUNCTION = shop.same, RIGHTARG = int);
+SELECT classid::regclass::text, coalesce(relname, typname, proname, oprname), deptype FROM pg_depend
+    LEFT JOIN pg_class c ON c.oid = objid LEFT JOIN pg_type t ON t.oid = objid LEFT JOIN pg_proc p ON p.oid = objid LEFT JOIN pg_operator o ON o.oid = objid
+    WHERE refobjid = 'shop'::regnamespace AND coalesce(proname, 'same') = 'same' ORDER BY 1, 2;
+SET client_min_messages = warning;
+DROP SCHEMA shop CASCADE;
