@@ -5,6 +5,7 @@
 #include "storage/page/pages_versions.h"
 
 #define VOID_CASTS_SINCE RELEASE_NUMBER(0, 6, 1)
+#define GENERATED_CALLS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define REFCURSOR_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SUBQUERY_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1)
 
@@ -182,5 +183,13 @@ added_check_type(struct sql_context *cx, const struct type *type)
 {
     struct addition newest = no_addition(cx);
     note_type(&newest, type);
+    return refuse_addition(cx, newest);
+}
+
+enum status
+added_check_generated_call(struct sql_context *cx)
+{
+    struct addition newest = no_addition(cx);
+    note(&newest, "a user-defined function in a generated column", GENERATED_CALLS_SINCE);
     return refuse_addition(cx, newest);
 }

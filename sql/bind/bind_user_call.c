@@ -5,6 +5,7 @@
  * A member of an extension that has code for batches is bound as a built-in function is.
  * The call of a set-returning function is the argument of user_function_rows.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/added.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
 #include "sql/extensions/extension.h"
@@ -267,11 +268,13 @@ call_chosen(struct binder *b, struct scope *scope, const struct candidate *chose
     }
     if (scope != NULL &&
         (scope->clause == CLAUSE_TABLE_EXPR || scope->clause == CLAUSE_INDEX_WHERE ||
-         scope->clause == CLAUSE_GENERATED || scope->clause == CLAUSE_PARTITION_KEY)) {
+         scope->clause == CLAUSE_PARTITION_KEY)) {
         return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "user-defined functions in %s are not supported",
                          bind__clause_name(scope->clause));
     }
+    TRY(scope != NULL && scope->clause == CLAUSE_GENERATED ? added_check_generated_call(b->cx)
+                                                           : STATUS_OK);
     if (chosen->seen.kind != ROUTINE_OPERATOR) {
         return make_call(b, scope, chosen, ast, args, expr_out);
     }

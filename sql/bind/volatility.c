@@ -70,6 +70,8 @@ visit(void *arg, struct expr *expr, unsigned depth)
     } else if (expr->kind == EXPR_CAST) {
         *is_immutable =
             *is_immutable && cast_is_immutable(expr->args[0]->type, expr->type, expr->op.cast);
+    } else if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
+        *is_immutable &= expr->op.user_call->function->func.volatility == VOLATILITY_IMMUTABLE;
     } else if (expr->kind != EXPR_CONST && expr->kind != EXPR_COLUMN && expr->op.func != NULL) {
         *is_immutable = *is_immutable && expr->op.func->volatility == VOLATILITY_IMMUTABLE &&
                         operator_is_immutable(expr);

@@ -386,10 +386,8 @@ void row_writer__set(struct row_writer *writer, unsigned column_no, const struct
                      unsigned row);
 void row_writer__set_value(struct row_writer *writer, unsigned column_no,
                            const struct value *value);
-/* Has the table generated columns, and what are they in the row that was encoded last? */
+/* Has the table generated columns? */
 bool row_writer__generates(const struct row_writer *writer);
-void row_writer__lend_generated(const struct row_writer *writer, unsigned column_no,
-                                struct arena *arena, struct vector *out);
 /* The row as a batch of one, by column_no, that borrows from the writer. It has room for one
  * more column. */
 void row_writer__lend(const struct row_writer *writer, struct arena *arena,

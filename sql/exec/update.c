@@ -272,9 +272,7 @@ add_returning(struct change_node *change, const struct batch *in, unsigned row,
     for (unsigned i = 0; (generates || may_differ) && i < slots->column_count; i++) {
         unsigned no = slots->columns[i].column_no;
         struct vector *column = &one.columns[slots->columns[i].slot];
-        if (slots->table->columns[no].generated) {
-            row_writer__lend_generated(writer, no, arena, column);
-        } else if (may_differ) {
+        if (may_differ || slots->table->columns[no].generated) {
             struct value *value = arena_new(arena, struct value);
             TRY(row_writer__value(writer, node->ex->cx, no, arena, value));
             *column = vector__borrow(slots->table->columns[no].type, value);

@@ -281,6 +281,21 @@ eval_check(struct row_writer *writer, struct sql_context *cx, const struct px *p
     return px__eval(checks->ex, px, &checks->row, &checks->scratch.arena, result_out);
 }
 
+/* An update leaves a generated column alone if it sets none of its inputs, and neither a
+ * trigger nor a move to another partition makes the row a new one. */
+static bool
+keeps_generated(const struct row_writer *writer, const struct plan_check *check)
+{
+    bool keeps =
+        writer->is_assigned != NULL && !writer->is_assigned[check->column_no] &&
+        (!writer->is_routed || writer->target->table == writer->source) &&
+        !table_has_trigger(writer->source, TRIGGER_ROW | TRIGGER_BEFORE | TRIGGER_UPDATE);
+    for (unsigned s = 0; keeps && s < check->condition->slot_count; s++) {
+        keeps = !writer->is_assigned[check->condition->slots[s]];
+    }
+    return keeps;
+}
+
 /* They come first; *next_out: the first CHECK. Their values lie in the scratch until the next
  * row. */
 static enum status
@@ -290,6 +305,9 @@ generate_columns(struct row_writer *writer, struct sql_context *cx, unsigned *ne
     unsigned i = 0;
     scratch__reset(&checks->scratch);
     for (; i < checks->count && checks->checks[i].constraint == NULL; i++) {
+        if (keeps_generated(writer, &checks->checks[i])) {
+            continue;
+        }
         struct vector *value = arena_new(&checks->scratch.arena, struct vector);
         TRY(eval_check(writer, cx, checks->checks[i].condition, value));
         row_writer__set(writer, checks->checks[i].column_no, value, 0);
@@ -359,19 +377,6 @@ bool
 row_writer__generates(const struct row_writer *writer)
 {
     return writer->checks.count > 0 && writer->checks.checks[0].constraint == NULL;
-}
-
-void
-row_writer__lend_generated(const struct row_writer *writer, unsigned column_no,
-                           struct arena *arena, struct vector *out)
-{
-    const struct type *type = writer->table->columns[column_no].type;
-    struct value *value = arena_new(arena, struct value);
-    value->is_null = writer->values[column_no].is_null;
-    if (!value->is_null) {
-        value_from_column(type, &writer->values[column_no], value);
-    }
-    *out = vector__borrow(type, value);
 }
 
 /* ---- partitions ---- */

@@ -336,9 +336,7 @@ plan__modify(struct planner *pl, struct plan_node **node_out)
     struct plan_node *node = plan__node(pl, change_kinds[query->kind]);
     node->modify.table = query->table;
     node->modify.is_given = given_columns(pl->cx->arena, query, false);
-    if (query->table->triggers != NULL || query->table->partitioning != NULL) {
-        node->modify.is_assigned = given_columns(pl->cx->arena, query, true);
-    }
+    node->modify.is_assigned = given_columns(pl->cx->arena, query, true);
     node->range = &query->ranges[0];
     *node_out = node;
     for (const struct changed_view *view = query->view; view != NULL; view = view->below) {

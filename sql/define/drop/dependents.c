@@ -540,7 +540,7 @@ dependents__type_name(struct sql_context *cx, const struct type *type)
     return arena_printf(cx->arena, "type %s", name);
 }
 
-static void
+static enum status
 add_columns_of_type(const struct type_mentions *names, const struct table_def *table)
 {
     struct arena *arena = session_context(names->d->session)->arena;
@@ -563,6 +563,9 @@ add_columns_of_type(const struct type_mentions *names, const struct table_def *t
                             : names->needs;
             one.text = dependents__column_name(session_context(names->d->session), table, i);
             dependents__add(names->d, &one);
+            TRY(type_named(column->type) == names->type
+                    ? STATUS_OK
+                    : dependents__add_column(names->d, table, i));
         } else if (names_type(names, column->default_sql)) {
             one.attribute_no = i + 1;
             one.text = arena_printf(
@@ -571,6 +574,7 @@ add_columns_of_type(const struct type_mentions *names, const struct table_def *t
             dependents__add(names->d, &one);
         }
     }
+    return STATUS_OK;
 }
 
 static enum status
@@ -685,7 +689,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
         if (uses) {
             return add_going_relation(names, table);
         }
-        add_columns_of_type(names, table); /* their defaults */
+        TRY(add_columns_of_type(names, table)); /* their defaults */
         return dependents__add_triggers_naming(names->d, table, names->numbers, names->needs);
     }
     bool is_in_key;
@@ -693,7 +697,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
     if (is_in_key && !is_known(names->d, table->id)) {
         return add_going_relation(names, table);
     }
-    add_columns_of_type(names, table);
+    TRY(add_columns_of_type(names, table));
     for (const struct policy_def *policy = table->policies; policy != NULL;
          policy = policy->next) {
         if (names_type(names, policy->conditions[POLICY_USING]) ||
