@@ -27,7 +27,7 @@ WAITING=(
     "DO 'BEGIN COMMIT; END'"
     "SET client_encoding = latin1"
     "CREATE DATABASE shop"
-    "ALTER ROLE postgres SET default_transaction_isolation = serializable"
+    "ALTER ROLE postgres SET default_transaction_isolation = serializable; ALTER ROLE postgres RESET ALL"
     "LISTEN news"
     "SELECT pg_notify('news', '')"
     "CREATE FUNCTION tf() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'"
