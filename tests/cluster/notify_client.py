@@ -1,5 +1,6 @@
 """notify_client.py PART ARGUMENT...: the sessions of notify_test.sh."""
 import os
+import signal
 import struct
 import sys
 import time
@@ -111,6 +112,37 @@ def overflow(port):
     assert len(fast.heard) == 9
 
 
+def limits(port):
+    """A transaction with too many notifications fails, and so does a listener that holds back its Sync."""
+    listener, sender = Listener(port), Listener(port)
+    flood = "SELECT count(pg_notify('a', lpad(n::text, 7999))) FROM generate_series(1, %d) n"
+    assert sender.query(flood % 17000) == "ERROR 54000 I"
+    for text in (b"BEGIN", b"LISTEN a", b"COMMIT"):
+        listener.send("P", b"\0" + text + b"\0\0\0")
+        listener.send("B", bytes(8))
+        listener.send("E", bytes(5))
+    listener.send("H")
+    while listener.message() != ("C", b"COMMIT\0"):
+        pass
+    sender.must(flood % 2200)
+    sender.must("SELECT FROM pg_class LIMIT 1")  # this waits until the replica has applied the commit
+    listener.send("S")
+    assert listener.until_ready() == "I"
+    assert listener.until_ready() == "FATAL 54000 end" and not listener.heard
+
+
+def left_behind(port, pid, primary_port):
+    """A listener whose node skips a part of the log loses its connection."""
+    listener = Listener(port)
+    listener.must("LISTEN b")
+    os.kill(int(pid), signal.SIGSTOP)
+    try:
+        overflow(primary_port)
+    finally:
+        os.kill(int(pid), signal.SIGCONT)
+    assert listener.until_ready() == "FATAL 57P01 end" and len(listener.heard) < 9
+
+
 def stream(work, *ports):
     """Sends numbered rows until the file `stop` is there. Each listener hears of exactly the committed ones."""
     listeners = [Listener(port) for port in ports]
@@ -131,4 +163,4 @@ def stream(work, *ports):
 
 
 if __name__ == "__main__":
-    {"dialogue": dialogue, "large": large, "overflow": overflow, "stream": stream}[sys.argv[1]](*sys.argv[2:])
+    {part.__name__: part for part in (dialogue, large, limits, left_behind, stream)}[sys.argv[1]](*sys.argv[2:])

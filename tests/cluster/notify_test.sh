@@ -5,6 +5,9 @@ source "$(dirname "$0")/postgres_lib.sh"
 sessions() { timeout 200 python3 "$ROOT/tests/cluster/notify_client.py" "$@" || fail "notify_client.py $*"; }
 
 up 3
+for name in $(node_names); do
+    restart_with "$name" wal 'keep_mb = 64' 'max_segment_mb = 16' 'checkpoint_interval_ms = 1000'
+done
 postgres_up
 read -r primary first second <<<"$(primary_name) $(node_names | grep -vx "$(primary_name)" | xargs)"
 sessions dialogue "$PG_PORT" "$PG_PORT" >"$WORK/expected"
@@ -14,7 +17,9 @@ for pair in "$primary $first" "$first $primary" "$first $second"; do
     diff -U3 "$WORK/expected" "$WORK/got" >&2 || fail "listener and sender at $pair differ from PostgreSQL"
     sessions large "${ports[@]}"
 done
-sessions overflow "$(port_of "$primary")"
+sessions limits "$(port_of "$first")"
+sessions left_behind "$(port_of "$second")" "$(node_pid "$second")" "$(port_of "$primary")"
+wait_for 60 all_healthy
 
 port=$(port_of "$second")
 must "$port" "CREATE TABLE sent (n int)"
