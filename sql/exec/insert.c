@@ -259,7 +259,7 @@ insert_next(struct node *node, struct batch **batch_out)
         TRY(txn_check(node->ex->cx->txn, node->ex->cx->diag));
         TRY(insert_batch(insert, in));
     }
-    returning__next(&insert->returning, node, batch_out);
+    TRY(returning__next(&insert->returning, node, batch_out));
     return STATUS_OK;
 }
 

@@ -130,7 +130,7 @@ instead_next(struct node *node, struct batch **batch_out)
             TRY(change_row(instead, in, (uint16_t)i));
         }
     }
-    returning__next(&instead->returning, node, batch_out);
+    TRY(returning__next(&instead->returning, node, batch_out));
     return STATUS_OK;
 }
 

@@ -4,20 +4,21 @@
 void
 returning__init(struct returning *returning, struct node *node)
 {
-    rows__init(&returning->rows, node->ex, node->plan->types, node->plan->column_count);
+    row_store__init(&returning->rows, node->ex, node->plan->types, node->plan->column_count);
 }
 
 void
 returning__deinit(struct returning *returning)
 {
-    rows__deinit(&returning->rows);
+    store_reader__deinit(&returning->reader);
+    row_store__deinit(&returning->rows);
     scratch__deinit(&returning->scratch);
 }
 
 void
 returning__restart(struct returning *returning)
 {
-    rows__reset(&returning->rows);
+    row_store__reset(&returning->rows);
     returning->next = 0;
 }
 
@@ -33,27 +34,24 @@ returning__add(struct returning *returning, struct node *node, const struct batc
     for (unsigned i = 0; i < node->plan->column_count; i++) {
         TRY(px__eval(node->ex, node->plan->modify.returning[i], in, arena, &columns[i]));
     }
-    return rows__append(&returning->rows, columns, in->row_count);
+    return row_store__add(&returning->rows, columns, in->row_count);
 }
 
 bool
 returning__is_due(const struct returning *returning, const struct node *node)
 {
-    return node->plan->modify.is_paced && returning->next < returning->rows.count;
+    return node->plan->modify.is_paced && returning->next < row_store__count(&returning->rows);
 }
 
-void
+enum status
 returning__next(struct returning *returning, struct node *node, struct batch **batch_out)
 {
-    unsigned count =
-        (unsigned)MIN(returning->rows.count - returning->next, (uint32_t)BATCH_ROWS_MAX);
-    if (node->plan->column_count == 0 || count == 0) {
-        return;
+    if (returning->next == row_store__count(&returning->rows)) {
+        return STATUS_OK;
     }
-    for (unsigned i = 0; i < node->plan->column_count; i++) {
-        rows__window(&returning->rows, i, returning->next, &node->out.columns[i]);
-    }
-    node->out.row_count = count;
-    returning->next += count;
+    TRY(row_store__lend(&returning->rows, &returning->reader, returning->next,
+                        node->out.columns, &node->out.row_count));
+    returning->next += node->out.row_count;
     *batch_out = &node->out;
+    return STATUS_OK;
 }

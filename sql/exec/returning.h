@@ -1,13 +1,15 @@
 /* returning.h: rows of RETURNING: kept until all changes are made (sql/exec only).
+ * Owns:   copies of the rows; beyond work_mem they are in a temporary file.
  * Thread: the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-#include "sql/exec/exec_internal.h"
+#include "sql/exec/spill.h"
 
 struct returning {
-    struct rows rows;
-    uint32_t next;
+    struct row_store rows;
+    struct store_reader reader;
+    uint64_t next; /* row to give */
     struct scratch scratch;
 };
 
@@ -20,4 +22,5 @@ MUST_CHECK enum status returning__add(struct returning *returning, struct node *
 /* Must a row be given out before the next one is changed? */
 bool returning__is_due(const struct returning *returning, const struct node *node);
 /* NULL at the end. */
-void returning__next(struct returning *returning, struct node *node, struct batch **batch_out);
+MUST_CHECK enum status returning__next(struct returning *returning, struct node *node,
+                                       struct batch **batch_out);

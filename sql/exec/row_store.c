@@ -134,3 +134,17 @@ row_store__find(const struct row_store *store, struct store_reader *reader, uint
     *at_out = (uint32_t)(number - block->first_row);
     return STATUS_OK;
 }
+
+enum status
+row_store__lend(const struct row_store *store, struct store_reader *reader, uint64_t number,
+                struct vector *columns_out, unsigned *count_out)
+{
+    const struct rows *rows;
+    uint32_t at;
+    TRY(row_store__find(store, reader, number, &rows, &at));
+    *count_out = (unsigned)MIN(rows->count - at, (uint32_t)BATCH_ROWS_MAX);
+    for (unsigned c = 0; c < store->column_count; c++) {
+        rows__window(rows, c, at, &columns_out[c]);
+    }
+    return STATUS_OK;
+}

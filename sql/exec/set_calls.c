@@ -8,6 +8,8 @@
  * ones are put together, for most calls give a few rows for each of many.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/spill.h"
+#include "sql/exec/user_rows.h"
+#include "sql/func/user_function.h"
 #include "sql/types/record.h"
 
 struct call_state {
@@ -18,7 +20,8 @@ struct call_state {
     struct vector *chunk;
     unsigned count, at; /* rows of the chunk, and how many of them are given out */
     bool ended;
-    struct { /* plan->keeps_rows */
+    struct user_rows of_user; /* if the function is a user's */
+    struct {                  /* plan->keeps_rows */
         struct row_store rows;
         struct store_reader reader;
         uint64_t next;            /* row to give */
@@ -56,6 +59,11 @@ set_calls_open(struct node *node)
         if (state->plan->is_beside && plan->sets.is_paced) {
             sets->rows_max = 1;
         }
+        if (state->plan->function == &user_function_rows) {
+            user_rows__init(&state->of_user, node->ex,
+                            state->plan->row != NULL ? &state->plan->row
+                                                     : &plan->types[column]);
+        }
         if (state->plan->keeps_rows) {
             row_store__init(&state->kept.rows, node->ex, &plan->types[column],
                             state->plan->column_count);
@@ -85,6 +93,7 @@ set_calls_close(struct node *node)
     for (unsigned i = 0; sets->calls != NULL && i < node->plan->sets.call_count; i++) {
         scratch__deinit(&sets->calls[i].memory);
         scratch__deinit(&sets->calls[i].rows);
+        user_rows__deinit(&sets->calls[i].of_user);
         if (sets->calls[i].plan->keeps_rows) {
             store_reader__deinit(&sets->calls[i].kept.reader);
             row_store__deinit(&sets->calls[i].kept.rows);
@@ -105,6 +114,9 @@ start_call(struct set_calls_node *sets, struct call_state *state,
     state->ended = false;
     scratch__reset(&state->memory);
     struct arena *arena = &state->memory.arena;
+    if (plan->function == &user_function_rows) {
+        return user_rows__call(&state->of_user, plan->args[0], sets->in, row, arena);
+    }
     struct value *args = arena_array(arena, struct value, MAX(plan->arg_count, 1U));
     const struct type **types =
         arena_array(arena, const struct type *, MAX(plan->arg_count, 1U));
@@ -147,16 +159,21 @@ run_call(struct set_calls_node *sets, struct call_state *state, const struct typ
         return px__eval_rows(sets->node.ex, plan->scalar, sets->in, &row, 1, arena,
                              &state->chunk[0]);
     }
-    for (unsigned c = 0; c < MAX(plan->function->column_count, 1U); c++) {
-        vector_init(&state->chunk[c], types[c], BATCH_ROWS_MAX, arena);
-    }
-    state->call.call.arena = arena;
     TRY(txn_check(sets->node.ex->cx->txn, sets->node.ex->cx->diag));
-    TRY(plan->function->next(&state->call, state->chunk, &state->count));
+    if (plan->function == &user_function_rows) {
+        TRY(user_rows__next(&state->of_user, state->chunk, &state->count));
+    } else {
+        for (unsigned c = 0; c < MAX(plan->function->column_count, 1U); c++) {
+            vector_init(&state->chunk[c], types[c], BATCH_ROWS_MAX, arena);
+        }
+        state->call.call.arena = arena;
+        TRY(plan->function->next(&state->call, state->chunk, &state->count));
+    }
     state->ended = state->count == 0;
-    return plan->check == NULL ? STATUS_OK
-                               : px__check_domain(sets->node.ex, plan->check, state->chunk,
-                                                  state->count, arena);
+    return plan->check == NULL || state->ended
+               ? STATUS_OK
+               : px__check_domain(sets->node.ex, plan->check, state->chunk, state->count,
+                                  arena);
 }
 
 /* A `record` has to be what the column definition list says. */
@@ -275,15 +292,9 @@ start_kept_call(struct set_calls_node *sets, struct call_state *state,
 static enum status
 next_kept_chunk(struct call_state *state)
 {
-    const struct rows *rows;
-    uint32_t first;
-    TRY(row_store__find(&state->kept.rows, &state->kept.reader, state->kept.next, &rows,
-                        &first));
     state->at = 0;
-    state->count = (unsigned)MIN(rows->count - first, (uint32_t)BATCH_ROWS_MAX);
-    for (unsigned c = 0; c < state->plan->column_count; c++) {
-        rows__window(rows, c, first, &state->chunk[c]);
-    }
+    TRY(row_store__lend(&state->kept.rows, &state->kept.reader, state->kept.next, state->chunk,
+                        &state->count));
     state->kept.next += state->count;
     state->ended = state->kept.next == row_store__count(&state->kept.rows);
     return STATUS_OK;

@@ -186,6 +186,11 @@ MUST_CHECK enum status row_store__add(struct row_store *store, const struct vect
 MUST_CHECK enum status row_store__find(const struct row_store *store,
                                        struct store_reader *reader, uint64_t number,
                                        const struct rows **rows_out, uint32_t *at_out);
+/* Up to BATCH_ROWS_MAX rows from row `number` on, at least one, as vectors. They are borrowed
+ * as those of row_store__find() are. */
+MUST_CHECK enum status row_store__lend(const struct row_store *store,
+                                       struct store_reader *reader, uint64_t number,
+                                       struct vector *columns_out, unsigned *count_out);
 /* Does it have the row in hand? */
 bool store_reader__holds(const struct store_reader *reader, uint64_t number);
 void store_reader__deinit(struct store_reader *reader);

@@ -51,13 +51,8 @@ spool_next(struct spool *spool, struct batch **batch_out)
     if (spool->next == row_store__count(&spool->rows)) {
         return STATUS_OK;
     }
-    const struct rows *rows;
-    uint32_t at;
-    TRY(row_store__find(&spool->rows, &spool->reader, spool->next, &rows, &at));
-    spool->out.row_count = (unsigned)MIN(rows->count - at, (uint32_t)BATCH_ROWS_MAX);
-    for (unsigned c = 0; c < spool->out.column_count; c++) {
-        rows__window(rows, c, at, &spool->out.columns[c]);
-    }
+    TRY(row_store__lend(&spool->rows, &spool->reader, spool->next, spool->out.columns,
+                        &spool->out.row_count));
     spool->next += spool->out.row_count;
     *batch_out = &spool->out;
     return STATUS_OK;

@@ -355,7 +355,7 @@ change_next(struct node *node, struct batch **batch_out)
             TRY(change_row(change, in, row));
         }
     }
-    returning__next(&change->returning, node, batch_out);
+    TRY(returning__next(&change->returning, node, batch_out));
     return STATUS_OK;
 }
 

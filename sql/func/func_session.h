@@ -45,6 +45,10 @@ struct large_request {
     struct slice bytes;
 };
 
+struct row_taker {
+    enum status (*take)(struct row_taker *taker, const struct value *row); /* copies the row */
+};
+
 struct func_session_hooks {
     /* 25006 if maintenance mode forbids `call`, such as "nextval()". May be NULL. */
     enum status (*sequence_check)(struct sql_context *cx, const char *call);
@@ -100,6 +104,9 @@ struct func_session_hooks {
     /* Runs the body of a user's function for one row of arguments. */
     enum status (*call_function)(struct func_call *call, uint32_t oid, const struct value *args,
                                  struct value *result_out);
+    /* The same for a set-returning function, whose rows go to `taker`. */
+    enum status (*call_set_function)(struct func_call *call, uint32_t oid,
+                                     const struct value *args, struct row_taker *taker);
     /* Runs the function of a trigger (sql/catalog/objects/trigger.h). */
     enum status (*call_trigger)(struct sql_context *cx, struct trigger_call *call);
     /* Gives the result of the function, which is zero at first. */

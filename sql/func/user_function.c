@@ -5,7 +5,6 @@
 #include "sql/func/func_session.h"
 #include "sql/func/implement.h"
 #include "sql/func/value_text.h"
-#include "sql/types/array.h"
 #include "sql/types/identifier.h"
 
 const char *
@@ -163,28 +162,10 @@ DEFINE_ROWS(user_call, call->arg_count)
     return hooks->call_function(call, v[0].u32, v + 1, out);
 }
 
-static enum status
-next_rows(struct set_func_call *call, struct vector *result, unsigned *count_out)
-{
-    struct array *rows = call->state;
-    if (rows == NULL) {
-        const struct type list = {.element_type = result->type}; /* arrays have no array type */
-        call->state = rows = arena_new(call->call.state_arena, struct array);
-        *rows = array_open(&list, call->args[0].bytes);
-    }
-    struct value row;
-    (void)vector_nulls(result, BATCH_ROWS_MAX, call->call.arena);
-    for (*count_out = 0; *count_out < BATCH_ROWS_MAX && array_next(rows, &row); ++*count_out) {
-        vector_set(result, *count_out, &row);
-    }
-    return STATUS_OK;
-}
-
 const struct set_func user_function_rows = {
     .func = {.name = "user_function_rows",
              .result = TYPE_ANY,
              .arg_count = 1,
              .args = FUNC_TYPES(TYPE_BYTEA),
              .strict = true},
-    .next = next_rows,
 };

@@ -118,8 +118,8 @@ user_function_has_other_settings(const struct user_function *function)
     return function->setting_count > (function->search_path != NULL ? 1U : 0U);
 }
 
-/* The call of a set-returning function gives all of its rows as one bytea, which has the form
- * of an array. This function takes that value apart. */
+/* Marks its argument as the call of a set-returning function. It has no `next`, because the
+ * executor runs that call itself (sql/exec/user_rows.h). */
 extern const struct set_func user_function_rows;
 
 /* pg_proc.provolatile */

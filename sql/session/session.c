@@ -694,6 +694,7 @@ session__hooks(void)
         .sequence_current = current_of_sequence,
         .sequence_last = last_of_sequences,
         .call_function = routine__call,
+        .call_set_function = routine__call_set,
         .call_trigger = routine__call_trigger,
         .large_object = large_objects__call,
         .now_us = hook_now_us,

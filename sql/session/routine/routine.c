@@ -6,6 +6,7 @@
 #include "sql/bind/collate.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/exec/builtin_trigger.h"
+#include "sql/func/func_session.h"
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/portal.h"
@@ -248,7 +249,6 @@ routine__get(struct sql_context *cx, uint32_t oid, bool is_ascii, struct routine
 enum status
 routine__give(struct routine_call *call, const struct value *value)
 {
-    struct sql_context *cx = &call->session->cx;
     const struct user_function *function = call->routine->function;
     if (!function->returns_set) {
         call->result = *value;
@@ -257,13 +257,11 @@ routine__give(struct routine_call *call, const struct value *value)
         }
         return STATUS_OK;
     }
-    TRY(array_check_count((uint64_t)call->rows.count + 1, cx->diag));
-    array_add(&call->rows, value);
-    size_t size = call->rows.bytes.size;
-    return size > TUPLE_VALUE_MAX ||
-                   (cx->memory_limit_bytes != 0 && size > cx->memory_limit_bytes)
-               ? sql_out_of_memory(cx)
-               : STATUS_OK;
+    return call->rows != NULL
+               ? call->rows->take(call->rows, value)
+               : diag_fail(call->session->cx.diag, STATUS_UNSUPPORTED,
+                           SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "set-valued function called in context that cannot accept a set");
 }
 
 /* A STABLE function of an AFTER trigger reads the rows as they were before its statement. */
@@ -320,21 +318,10 @@ visit(struct sql_context *caller, struct routine_call *call,
     return status;
 }
 
-/* The rows of a set-returning function become the argument of user_function_rows. */
 static enum status
 run_body(struct routine_call *call)
 {
-    const struct user_function *function = call->routine->function;
-    if (function->returns_set) {
-        array_begin(&call->rows, function->func.result);
-    }
-    enum status status = function->is_plpgsql ? plpgsql_run(call) : routine_sql__run(call);
-    if (function->returns_set && status == STATUS_OK) {
-        call->result = (struct value){.bytes = array_finish(&call->rows, call->result_arena)};
-    } else if (function->returns_set) {
-        array_abandon(&call->rows);
-    }
-    return status;
+    return call->routine->function->is_plpgsql ? plpgsql_run(call) : routine_sql__run(call);
 }
 
 /* run_body() under track_functions. */
@@ -412,13 +399,13 @@ run_code(struct func_call *call, struct routine_call *inner)
     return code->run(call, inner->args, &inner->result);
 }
 
-/* `run` is that of a CALL, or NULL. */
+/* `run` is that of a CALL, and `rows` is for a set-returning function; else they are NULL. */
 static enum status
 call_by_oid(struct func_call *call, uint32_t oid, const struct value *args,
-            const struct run *run, struct value *result_out)
+            const struct run *run, struct row_taker *rows, struct value *result_out)
 {
     struct routine_call inner = {
-        .args = args, .result_arena = call->arena, .result.is_null = true};
+        .args = args, .result_arena = call->arena, .result.is_null = true, .rows = rows};
     TRY(routine__get(call->cx, oid, call->is_ascii, &inner.routine));
     const struct func *func = &inner.routine->function->func;
     inner.may_commit =
@@ -449,7 +436,15 @@ enum status
 routine__call(struct func_call *call, uint32_t oid, const struct value *args,
               struct value *result_out)
 {
-    return call_by_oid(call, oid, args, NULL, result_out);
+    return call_by_oid(call, oid, args, NULL, NULL, result_out);
+}
+
+enum status
+routine__call_set(struct func_call *call, uint32_t oid, const struct value *args,
+                  struct row_taker *taker)
+{
+    struct value unused;
+    return call_by_oid(call, oid, args, NULL, taker, &unused);
 }
 
 /* Transition tables end with the call, and a cursor that it has opened may not. */
@@ -592,7 +587,7 @@ statement_call(struct sql_session *session, struct run *run, struct sql_sink *si
     for (unsigned i = 0; i < run->unit->column_count; i++) {
         call.is_ascii |= query_column_is_ascii(run->unit->query, i);
     }
-    TRY(call_by_oid(&call, values[0].u32, values + 1, run, &row));
+    TRY(call_by_oid(&call, values[0].u32, values + 1, run, NULL, &row));
     return run->unit->outputs != NULL ? send_outputs(run, &row, sink) : STATUS_OK;
 }
 

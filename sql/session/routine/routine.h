@@ -21,6 +21,7 @@
 struct pl_frame;
 struct pl_program;
 struct routine_query;
+struct row_taker;
 struct trigger_call;
 
 struct routine {
@@ -51,7 +52,7 @@ struct routine_call {
     struct trigger_call *trigger; /* in place of arguments and result; else NULL */
     struct arena *result_arena;
     struct value result;       /* NULL until routine__give() */
-    struct array_builder rows; /* of a set-returning function */
+    struct row_taker *rows;    /* of a set-returning function */
     struct object_id refilled; /* the caller's sql_context.refilled */
     struct routine_call *outer;
     bool may_commit;              /* routine__may_commit() */
@@ -66,6 +67,9 @@ struct routine_call {
 /* The hook call_function (func_session.h). It checks the privilege EXECUTE. */
 MUST_CHECK enum status routine__call(struct func_call *call, uint32_t oid,
                                      const struct value *args, struct value *result_out);
+/* The hook call_set_function. */
+MUST_CHECK enum status routine__call_set(struct func_call *call, uint32_t oid,
+                                         const struct value *args, struct row_taker *taker);
 /* The hook call_trigger. The privilege EXECUTE counts only at CREATE TRIGGER. */
 MUST_CHECK enum status routine__call_trigger(struct sql_context *cx, struct trigger_call *call);
 /* CREATE FUNCTION: reads the body, and plans the queries of a body in SQL. */

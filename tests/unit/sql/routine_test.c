@@ -141,7 +141,8 @@ routine__too_large__is_refused(void **state)
                  "repeat('DECLARE a int; BEGIN END;', 1001) || 'END'); END",
                  "54000");
     expect_state(&f->a, "SET rustydb.statement_memory = '2MB'", NULL);
-    expect_state(&f->a, "SELECT endless()", "53200");
+    expect_state(&f->a, "SET temp_file_limit = '4MB'", NULL);
+    expect_state(&f->a, "SELECT endless()", "53400");
     expect_block(&f->a,
                  "DECLARE a text := repeat('x', 800000); b text := a; c text := a; BEGIN END",
                  "53200");

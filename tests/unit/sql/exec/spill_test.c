@@ -27,6 +27,11 @@ setup(void **state)
                    "CREATE TABLE skewed (k int, v int);"
                    "INSERT INTO skewed SELECT CASE WHEN i % 5 = 0 THEN i % 4000 WHEN i % 7 = 0 "
                    "THEN NULL ELSE 42 END, i FROM generate_series(1, 12000) i");
+    lab_run(&f->a, "CREATE FUNCTION in_sql(upto int) RETURNS SETOF many LANGUAGE sql STABLE AS "
+                   "'SELECT * FROM many WHERE n <= upto';"
+                   "CREATE FUNCTION in_plpgsql() RETURNS SETOF text LANGUAGE plpgsql AS "
+                   "'BEGIN RETURN NEXT NULL; RETURN QUERY SELECT t FROM many; "
+                   "EXCEPTION WHEN OTHERS THEN RETURN; END'");
     *state = f;
     return 0;
 }
@@ -126,6 +131,35 @@ spill__any_operator__answers_as_in_memory(void **state)
     }
 }
 
+/* Goal: the same for the rows of RETURNING and of users' functions. */
+static void
+spill__returned_rows__as_in_memory(void **state)
+{
+    static const char *const queries[] = {
+        "INSERT INTO many SELECT * FROM many RETURNING *",
+        "UPDATE many SET k = n + 1 RETURNING t, k",
+        "WITH moved AS (DELETE FROM many RETURNING *) "
+        "INSERT INTO skewed SELECT k, length(t) FROM moved RETURNING *",
+        "SELECT * FROM in_sql(12000) WITH ORDINALITY",
+        "SELECT i, m.* FROM generate_series(0, 12000, 6000) i, in_sql(i) m",
+        "SELECT in_plpgsql(), in_sql(7000)",
+        "SELECT * FROM ROWS FROM (in_plpgsql(), in_plpgsql())",
+    };
+    struct fixture *f = *state;
+    for (size_t i = 0; i < ARRAY_SIZE(queries); i++) {
+        lab_run(&f->a, "BEGIN; SET work_mem = '1GB'");
+        char *within = strdup(lab_run(&f->a, queries[i]));
+        assert_true(strlen(within) > 12000);
+        lab_run(&f->a, "ROLLBACK; BEGIN; " LITTLE);
+        uint64_t before = files_made(f);
+        assert_string_equal(lab_run(&f->a, queries[i]), within);
+        assert_true(files_made(f) > before);
+        assert_no_files(f);
+        lab_run(&f->a, "ROLLBACK");
+        free(within);
+    }
+}
+
 /* Goal: what a statement has no room for costs that statement alone, and its files are gone.
  * Method: a limit of the session; a full disk; a query that fails while it reads. */
 static void
@@ -136,6 +170,9 @@ spill__statement_fails__files_gone(void **state)
     lab_run(&f->a, LITTLE "; SET temp_file_limit = '100kB'");
     assert_string_equal(lab_run(&f->a, sort), "ERROR 53400: temporary file size exceeds "
                                               "temp_file_limit (100kB)");
+    assert_no_files(f);
+    /* The function's handler catches the error, but a part of its rows is no answer. */
+    assert_non_null(strstr(lab_run(&f->a, "SELECT in_plpgsql()"), "ERROR 53400: "));
     assert_no_files(f);
     lab_run(&f->a, "RESET temp_file_limit");
     sim_vfs_limit(f->lab.sim, sim_vfs_used_bytes(f->lab.sim) + 50000);
@@ -154,6 +191,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(spill__any_operator__answers_as_in_memory, setup,
                                         teardown),
+        cmocka_unit_test_setup_teardown(spill__returned_rows__as_in_memory, setup, teardown),
         cmocka_unit_test_setup_teardown(spill__statement_fails__files_gone, setup, teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
