@@ -151,9 +151,9 @@ announce(struct jobs *jobs, struct known_index *index, const char *name)
     if (index->reason == STALE_FOREIGN) {
         char text[2 * JOB_TEXT_BYTES];
         snprintf(text, sizeof(text),
-                 "Index %s was built with another C library, so this node does not use it. The "
-                 "primary "
-                 "of a finalized cluster rebuilds it with its own.",
+                 "Index %s was built with another C library or other time zone data, so this "
+                 "node does not use it. The primary of a finalized cluster rebuilds it with "
+                 "its own.",
                  name);
         log_warning(&jobs->services->log, "maintenance", "%s", text);
         job__copy_text(index->trouble, text);

@@ -4,6 +4,7 @@
 #include "sql/bind/show.h"
 #include "sql/bind/stored.h"
 #include "sql/func/text/ascii_calls.h"
+#include "sql/types/zone.h"
 
 /* ---- CREATE INDEX ---- */
 static enum status
@@ -136,9 +137,11 @@ stored_index_staleness(struct sql_context *cx, const struct index_def *index,
         expr_add_key_basis(exprs->exprs[i], &here);
     }
     expr_add_key_basis(exprs->condition, &here);
-    return strcmp(stored.c_library, here.c_library) != 0 ? STALE_FOREIGN
-           : stored.release < here.release               ? STALE_OUTDATED
-                                                         : STALE_NOT;
+    bool is_foreign = strcmp(stored.c_library, here.c_library) != 0 ||
+                      !zones_agree(cx->style != NULL ? cx->style->zones : NULL, stored.zones);
+    return is_foreign                      ? STALE_FOREIGN
+           : stored.release < here.release ? STALE_OUTDATED
+                                           : STALE_NOT;
 }
 
 /* ---- shown ---- */

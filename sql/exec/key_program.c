@@ -8,7 +8,6 @@
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/exec/key_program_internal.h"
 #include "sql/func/text/ascii_calls.h"
-#include "sql/types/datetime.h"
 #include "sql/types/text_style.h"
 #include "sql/types/zone.h"
 #include "storage/page/pages_versions.h"
@@ -36,7 +35,8 @@ struct machine {
 struct key_program {
     struct arena arena;
     struct key_program_parts parts;
-    struct plan plan; /* of scalars alone */
+    struct plan plan;        /* of scalars alone */
+    struct text_style style; /* has the zones that the program carries, if any */
     bool is_outdated;
     _Atomic(struct machine *) idle[MACHINES_KEPT];
 };
@@ -69,38 +69,14 @@ with_calls(struct key_basis basis, const struct key_program_parts *parts)
 }
 
 /* ---- making ---- */
-static bool
-is_fixed_offset(struct sql_context *cx, const struct px *zone)
+enum status
+key_program__refuse_until_finalize(struct sql_context *cx, const char *what)
 {
-    if (zone->kind != EXPR_CONST || zone->constant.is_null) {
-        return false;
-    }
-    const char *name =
-        arena_strndup(cx->arena, zone->constant.bytes.data, zone->constant.bytes.size);
-    struct wall_clock clock;
-    int offset;
-    return wall_clock_find(cx->style != NULL ? cx->style->zones : NULL, name, &clock)
-               ? clock.zone == NULL
-               : zones_find(NULL, name, &clock.zone, &(struct diag){0}) == STATUS_OK ||
-                     zone_offset_from_text(name, &offset) == STATUS_OK;
-}
-
-/* Programs run without the tz data, which may differ between nodes and over time. */
-static enum status
-refuse_zone_rules(struct sql_context *cx, struct px *const *exprs, unsigned count)
-{
-    for (unsigned i = 0; i < count && exprs[i] != NULL; i++) {
-        const struct px *px = exprs[i];
-        if (px->kind == EXPR_FUNC && strcmp(px->func->name, "timezone") == 0 &&
-            px->func->args[0] == TYPE_TEXT && !is_fixed_offset(cx, px->args[0])) {
-            return diag_fail(
-                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                "AT TIME ZONE in an index is supported for UTC and fixed offsets only");
-        }
-        TRY(thread_check_stack(cx->diag));
-        TRY(refuse_zone_rules(cx, px->args, px->arg_count));
-    }
-    return STATUS_OK;
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "%s in an index needs cluster version %s", what,
+              release_text(KEY_BASIS_SINCE).text);
+    diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
+    return STATUS_UNSUPPORTED;
 }
 
 enum status
@@ -126,20 +102,15 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
     if (source->condition != NULL) {
         TRY(plan_over_columns(&folding, &over, source->condition, &parts.condition));
     }
-    TRY(refuse_zone_rules(cx, parts.exprs, parts.expr_count));
-    TRY(refuse_zone_rules(cx, &parts.condition, 1));
     struct key_basis wanted = with_calls(key_basis_first, &parts);
+    TRY(key_program__find_zones(&folding, source, &parts, &wanted.zones));
     for (unsigned i = 0; i < source->expr_count; i++) { /* also the calls that were folded */
         expr_add_key_basis(source->exprs[i], &wanted);
     }
     expr_add_key_basis(source->condition, &wanted);
     parts.basis = cx->store == NULL ? wanted : key_basis_at(wanted, folding.key_release);
     if (strcmp(parts.basis.c_library, wanted.c_library) != 0) {
-        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                  "this mathematical function in an index needs cluster version %s",
-                  release_text(KEY_BASIS_SINCE).text);
-        diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
-        return STATUS_UNSUPPORTED;
+        return key_program__refuse_until_finalize(cx, "this mathematical function");
     }
     struct buf out = BUF_EMPTY;
     struct key_program *opened = NULL;
@@ -167,6 +138,7 @@ machine_new(struct key_program *program)
     struct machine *machine = calloc(1, sizeof(*machine));
     ASSERT(machine != NULL);
     machine->cx.key_release = program->parts.basis.release;
+    machine->cx.style = program->style.zones != NULL ? &program->style : NULL;
     machine->ex = execution__make(&machine->cx, &program->plan);
     machine->columns =
         arena_array(&machine->ex->arena, struct vector, MAX(program->parts.read_count, 1U));
@@ -223,6 +195,7 @@ program_close(struct key_program *program)
     for (unsigned i = 0; i < MACHINES_KEPT; i++) {
         machine_delete(atomic_load(&program->idle[i]));
     }
+    zones_close(program->style.zones);
     arena_deinit(&program->arena);
     free(program);
 }
@@ -234,7 +207,12 @@ program_open(struct slice bytes, struct key_program **program_out, struct diag *
     struct key_program *program = calloc(1, sizeof(*program));
     ASSERT(program != NULL);
     arena_init(&program->arena);
-    if (!key_program__decode(bytes, &program->arena, &program->parts)) {
+    bool is_known = key_program__decode(bytes, &program->arena, &program->parts);
+    if (is_known && program->parts.basis.zones.size > 0) {
+        program->style.zones = zones_open_written(program->parts.basis.zones);
+        is_known = program->style.zones != NULL;
+    }
+    if (!is_known) {
         program_close(program);
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "an index computes what this version does not know");

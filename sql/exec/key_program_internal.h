@@ -21,3 +21,13 @@ bool key_program__encode(const struct key_program_parts *parts, struct buf *out)
 /* False: these bytes are no program of this version. */
 bool key_program__decode(struct slice bytes, struct arena *arena,
                          struct key_program_parts *parts_out);
+/* The rules of the zones that `source` names, for key_basis.zones, in cx->arena. `parts` has
+ * the compiled expressions. 0A000 if they compute a zone's name, or need rules before finalize;
+ * 22023 if this node does not know a zone. */
+MUST_CHECK enum status key_program__find_zones(struct sql_context *cx,
+                                               const struct key_program_source *source,
+                                               const struct key_program_parts *parts,
+                                               struct slice *zones_out);
+/* 0A000 for `what`, which a program of release 0.6.0 cannot record. */
+MUST_CHECK enum status key_program__refuse_until_finalize(struct sql_context *cx,
+                                                          const char *what);

@@ -6,7 +6,7 @@
 #include <gnu/libc-version.h>
 #include <string.h>
 
-enum { FORMAT_FIRST = 1, FORMAT_WITH_BASIS };
+enum { FORMAT_FIRST = 1, FORMAT_WITH_BASIS, FORMAT_WITH_ZONES };
 
 const struct key_basis key_basis_first = {.release = RELEASE_FIRST, .c_library = "2.36"};
 
@@ -45,7 +45,8 @@ key_basis_at(struct key_basis basis, uint32_t cluster_version)
 bool
 key_basis_equal(const struct key_basis *a, const struct key_basis *b)
 {
-    return a->release == b->release && strcmp(a->c_library, b->c_library) == 0;
+    return a->release == b->release && strcmp(a->c_library, b->c_library) == 0 &&
+           slice_equal(a->zones, b->zones);
 }
 
 void
@@ -55,22 +56,27 @@ key_basis_write(const struct key_basis *basis, struct buf *out)
         buf_u8(out, FORMAT_FIRST);
         return;
     }
-    buf_u8(out, FORMAT_WITH_BASIS);
+    buf_u8(out, basis->zones.size > 0 ? FORMAT_WITH_ZONES : FORMAT_WITH_BASIS);
     buf_u32(out, basis->release);
     buf_bytes(out, slice_from_text(basis->c_library));
+    if (basis->zones.size > 0) {
+        buf_bytes(out, basis->zones);
+    }
 }
 
 bool
 key_basis_read(struct reader *in, struct arena *arena, struct key_basis *basis_out)
 {
     unsigned format = read_u8(in);
-    if (format != FORMAT_WITH_BASIS) {
+    if (format != FORMAT_WITH_BASIS && format != FORMAT_WITH_ZONES) {
         *basis_out = key_basis_first;
         return format == FORMAT_FIRST;
     }
     basis_out->release = read_u32(in);
     struct slice version = read_bytes(in);
     basis_out->c_library = arena_strndup(arena, version.data, version.size);
+    basis_out->zones =
+        format == FORMAT_WITH_ZONES ? arena_copy(arena, read_bytes(in)) : (struct slice){0};
     return basis_out->release >= RELEASE_FIRST;
 }
 

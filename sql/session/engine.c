@@ -355,7 +355,10 @@ sql_engine_examine_index(struct sql_engine *engine, struct waiter *waiter,
     struct sql_context cx;
     arena_init(&arena);
     TRY(open_context(engine, waiter, &arena, &cx, diag));
+    const struct text_style style = {.zones = zones_open_own(engine->zones)};
+    cx.style = &style;
     enum status status = examine_index(&cx, index_io, name_out);
+    zones_close(style.zones);
     catalog_unref(cx.catalog);
     txn_abort(cx.txn);
     arena_deinit(&arena);

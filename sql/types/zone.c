@@ -16,7 +16,7 @@
 #define NO_BOUNDARY INT64_MAX
 
 struct zones {
-    struct vfs *vfs;
+    struct vfs *vfs; /* NULL: there are only the written zones */
     const char *directory;
     struct zones *shared; /* has the zones of files; NULL: these have them */
     struct mutex mu;      /* rank LEAF; below it: the rest */
@@ -331,6 +331,14 @@ find_loaded(const struct zones *zones, const char *name)
     return zone;
 }
 
+static void
+add_loaded(struct zones *zones, struct zone *zone)
+{
+    zone->next = zones->buckets[bucket_of(zone->name)];
+    zones->buckets[bucket_of(zone->name)] = zone;
+    zones->count++;
+}
+
 static enum status
 find_or_load(struct zones *zones, const char *name, load_fn load, const struct zone **zone_out,
              struct diag *diag)
@@ -348,9 +356,7 @@ find_or_load(struct zones *zones, const char *name, load_fn load, const struct z
         if (status != STATUS_OK) {
             arena_rewind(&zones->arena, mark);
         } else {
-            zone->next = zones->buckets[bucket_of(name)];
-            zones->buckets[bucket_of(name)] = zone;
-            zones->count++;
+            add_loaded(zones, zone);
         }
     }
     mutex_unlock(&zones->mu);
@@ -372,8 +378,8 @@ zones_find(struct zones *zones, const char *name, const struct zone **zone_out,
     mutex_lock(&zones->mu);
     *zone_out = find_loaded(zones, name);
     mutex_unlock(&zones->mu);
-    if (*zone_out != NULL) {
-        return STATUS_OK;
+    if (*zone_out != NULL || zones->vfs == NULL) {
+        return *zone_out != NULL ? STATUS_OK : STATUS_NOT_FOUND;
     }
     enum status status = find_or_load(zones->shared != NULL ? zones->shared : zones, name,
                                       load_by_file, zone_out, diag);
@@ -445,6 +451,21 @@ zones_open_own(struct zones *shared)
 {
     struct zones *zones = zones_open(shared->vfs, shared->directory);
     zones->shared = shared;
+    return zones;
+}
+
+struct zones *
+zones_open_written(struct slice written)
+{
+    struct zones *zones = zones_open(NULL, NULL);
+    for (struct reader in = reader_make(written); !reader_done(&in);) {
+        struct zone *zone = arena_new(&zones->arena, struct zone);
+        if (!zone__read_written(&in, &zones->arena, zone)) {
+            zones_close(zones);
+            return NULL;
+        }
+        add_loaded(zones, zone);
+    }
     return zones;
 }
 

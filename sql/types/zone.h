@@ -37,6 +37,13 @@ MUST_CHECK enum status zones_find(struct zones *zones, const char *name,
 /* Visits each zone of the tz data that zones_find() accepts. */
 typedef void zone_visit(void *arg, const struct zone *zone);
 void zones_each(struct zones *zones, zone_visit *visit, void *arg);
+/* Appends the name and the rules of a zone (docs/format/key_program.md). */
+void zone_write(const struct zone *zone, struct buf *out);
+/* Has the zones that were written one behind another, and UTC. It knows no tz data and no POSIX
+ * forms, and its zones have no abbreviations. NULL: the bytes are damaged. */
+struct zones *zones_open_written(struct slice written);
+/* Does `zones` have each of the written zones, with the same rules? */
+bool zones_agree(struct zones *zones, struct slice written);
 /* The name of a zone of a fixed offset: "<+02>-02", which zones_find() knows. */
 void zone_name_of_offset(int offset_seconds, char out[ZONE_NAME_MAX]);
 /* As it is written in the tz data: "Europe/Berlin". */

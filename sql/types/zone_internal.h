@@ -2,6 +2,7 @@
 #pragma once
 
 #include "base/arena.h"
+#include "base/codec.h"
 #include "sql/types/zone.h"
 
 struct zone_kind { /* a clock of the zone */
@@ -42,3 +43,5 @@ bool zone__read_rule(const char *text, struct arena *arena, struct zone_rule *ru
  * seconds. */
 MUST_CHECK enum status zone__read_file(const uint8_t *data, size_t size, struct arena *arena,
                                        struct zone *zone_out);
+/* The next zone that zone_write() has written; false when the bytes are none. */
+bool zone__read_written(struct reader *in, struct arena *arena, struct zone *zone_out);

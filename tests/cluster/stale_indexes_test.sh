@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# stale_indexes_test.sh: indexes whose keys a corrected function or another C library changes. No query reads stale keys, a
-# rollback to 0.6.0 finds its own, the indexes are rebuilt by themselves, and a duplicate is reported without the loss of a row.
+# stale_indexes_test.sh: indexes whose keys a corrected function, another C library or other tz data changes. No query
+# reads stale keys, a rollback to 0.6.0 finds its own, the indexes are rebuilt by themselves, and a duplicate is reported
+# without the loss of a row.
 "$(dirname "$0")/../releases/build_first.sh" || exit
 source "$(dirname "$0")/upgrade_lib.sh"
 ln -s "$(realpath "$BUILD/releases/0.6.0")" "$OPT/0.6.0"
@@ -49,6 +50,9 @@ for port in $(all_ports); do
     equal "before finalize" "1 2 3" "$(by_index "$port" "$(named Smith)")"
     uses "$port" by_lower "SELECT id FROM people WHERE lower(name) = 'x'" || fail "an index without a corrected function is not used"
 done
+must "$P" "CREATE TABLE visits (at timestamptz)"
+LOCAL="(at AT TIME ZONE 'Asia/Tokyo')"
+equal "a named zone before finalize" 0A000 "$(sqlstate_of "$P" "CREATE INDEX by_local ON visits ($LOCAL)")"
 equal "uniqueness by the earlier keys" 23505 "$(sqlstate_of "$P" "INSERT INTO members VALUES ('Mr  Smith')")"
 
 cluster upgrade --rollback >/dev/null || fail "rollback"
@@ -128,6 +132,53 @@ for port in $(all_ports); do
     equal "all nodes with the other library" 5 "$(by_index "$port" "$ROOTS")"
     wait_for 60 uses "$port" by_sum "$SUMS"
     equal "a constant after the rebuild" 1 "$(by_index "$port" "$SUMS")"
+    wait_for 30 health_says "$port" '^healthy'
+done
+
+say "other tz data"
+cc -shared -fPIC -o "$WORK/zones.so" -x c - <<'C' || fail "building the library that swaps a zone"
+#define _GNU_SOURCE
+#include <fcntl.h>
+#include <stdarg.h>
+#include <string.h>
+int open(const char *path, int flags, ...)
+{
+    va_list more;
+    va_start(more, flags);
+    int mode = va_arg(more, int);
+    va_end(more);
+    return openat(AT_FDCWD, strstr(path, "/Asia/Tokyo") ? "/usr/share/zoneinfo/Asia/Dubai" : path, flags, mode);
+}
+int open64(const char *path, int flags, ...) __attribute__((alias("open")));
+C
+VISIT="INSERT INTO visits VALUES ('2026-05-01 00:00+00')"
+MOMENT="('2026-05-01 00:00+00'::timestamptz AT TIME ZONE 'Asia/Tokyo')"
+VISITS="SELECT count(*) FROM visits WHERE $LOCAL = $MOMENT"
+EARLY="SELECT count(*) FROM visits WHERE at > '2000-01-01' AND at < (timestamp '2026-05-01 06:00' AT TIME ZONE 'Asia/Tokyo')"
+must "$P" "CREATE INDEX by_local ON visits ($LOCAL); $VISIT;
+           CREATE INDEX early ON visits (at) WHERE at < (timestamp '2026-05-01 06:00' AT TIME ZONE 'Asia/Tokyo')"
+replica=$(node_names | grep -vx "$(primary_name)" | head -n 1)
+port=$(port_of "$replica")
+restart "$replica" "$WORK/library.so $WORK/zones.so"
+must "$P" "$VISIT"
+equal "the other rules" "2026-05-01 04:00:00" "$(must "$port" "SELECT $MOMENT")"
+equal "a replica with the other rules" 2 "$(by_index "$port" "$VISITS")"
+equal "a constant of the other rules" 2 "$(by_index "$port" "$EARLY")"
+wait_for 30 health_says "$port" '^degraded.*other time zone data'
+
+restart "$replica" "$WORK/library.so"
+wait_for 60 uses "$port" by_local "$VISITS"
+equal "its keys have followed the rules of the index" 2 "$(by_index "$port" "$VISITS")"
+
+for name in $(node_names); do
+    restart "$name" "$WORK/library.so $WORK/zones.so"
+    must "$P" "$VISIT"
+done
+for port in $(all_ports); do
+    wait_for 60 uses "$port" by_local "$VISITS"
+    equal "all nodes with the other rules" 5 "$(by_index "$port" "$VISITS")"
+    wait_for 60 uses "$port" early "$EARLY"
+    equal "a constant after the rebuild" 5 "$(by_index "$port" "$EARLY")"
     wait_for 30 health_says "$port" '^healthy'
 done
 cluster scrub --wait >/dev/null || fail "scrub"

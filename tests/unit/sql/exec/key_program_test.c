@@ -1,5 +1,6 @@
 /* key_program_test.c: what indexes compute, as bytes. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/key_program_internal.h"
+#include "sql/types/zone.h"
 #include "tests/lib/unit.h"
 
 struct fixture {
@@ -94,12 +95,45 @@ key_program__damaged__refused(void **state)
     end(&f);
 }
 
+/* The rules of a zone that are changed in one place are refused, or can be evaluated. */
+static void
+written_zone__damaged__refused(void **state)
+{
+    UNUSED(state);
+    const char *name = "CET-1CEST,M3.5.0,M10.5.0/3";
+    const int64_t in_july = INT64_C(190) * 86400 * 1000000;
+    struct zones *here = zones_open(vfs_system(), "/nonexistent");
+    struct buf bytes = BUF_EMPTY;
+    struct diag diag = {0};
+    const struct zone *zone;
+    assert_int_equal(zones_find(here, name, &zone, &diag), STATUS_OK);
+    zone_write(zone, &bytes);
+    assert_true(zones_agree(here, buf_slice(&bytes)));
+    for (size_t size = 1; size < bytes.size; size++) {
+        assert_null(zones_open_written(slice_make(bytes.data, size)));
+    }
+    for (size_t bit = 8 * (strlen(name) + 1); bit < 8 * bytes.size; bit++) {
+        bytes.data[bit / 8] ^= (uint8_t)(1U << bit % 8);
+        assert_false(zones_agree(here, buf_slice(&bytes)));
+        struct zones *written = zones_open_written(buf_slice(&bytes));
+        if (written != NULL) {
+            assert_int_equal(zones_find(written, name, &zone, &diag), STATUS_OK);
+            (void)zone_from_local(zone, in_july);
+        }
+        zones_close(written);
+        bytes.data[bit / 8] ^= (uint8_t)(1U << bit % 8);
+    }
+    buf_deinit(&bytes);
+    zones_close(here);
+}
+
 int
 main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(key_program__opened_again__computes),
         cmocka_unit_test(key_program__damaged__refused),
+        cmocka_unit_test(written_zone__damaged__refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
