@@ -218,7 +218,7 @@ grant_on_named(struct sql_context *cx, const struct granting *g,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "language \"%s\" is not trusted", name->name);
     }
-    if (schema_is_temporary(ref.id)) {
+    if (ref.kind == ACL_SCHEMA && schema_is_temporary(ref.id)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_SCHEMA_NAME,
                          "schema \"%s\" does not exist", name->name);
     }

@@ -157,6 +157,16 @@ hold(struct sql_context *cx, const struct object_kind *kind, struct reference re
     return now == seen ? STATUS_OK : catalog__report_outdated(cx);
 }
 
+/* The definition would outlive the session that has the function. */
+static enum status
+refuse_temporary_function(struct sql_context *cx, uint32_t oid)
+{
+    return !object_is_temporary((struct object_id){oid})
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "a definition that uses a temporary function is not supported");
+}
+
 static bool
 takes_type_name(uint32_t table, const struct value *values)
 {
@@ -250,6 +260,9 @@ references_hold(struct sql_context *cx, uint32_t table, const struct value *valu
             (before != NULL && before[column->no].u32 == values[column->no].u32)) {
             continue;
         }
+        TRY(column->kind == &function_kind
+                ? refuse_temporary_function(cx, values[column->no].u32)
+                : STATUS_OK);
         struct reference reference = reference_of(cx, column, values);
         if (reference.object == 0) {
             continue;
@@ -281,6 +294,7 @@ references_hold_type(struct sql_context *cx, const struct type *type, unsigned a
 enum status
 references_hold_function(struct sql_context *cx, uint32_t oid)
 {
+    TRY(refuse_temporary_function(cx, oid));
     return hold(cx, &function_kind, (struct reference){.object = oid});
 }
 
@@ -512,7 +526,32 @@ collect_constants(struct sql_context *cx, struct slice stored, struct buf *out)
     }
 }
 
-/* Both, for all stored texts of the session's temporary objects in one catalog table. */
+/* Both, for a stored text or a list of them; and the types in a list of oids. */
+static void
+collect_of_value(struct sql_context *cx, const struct type *type, const struct value *value,
+                 struct buf *out)
+{
+    if (value->is_null) {
+        return;
+    }
+    if (type == TYPE_TEXT) {
+        collect_of_text(cx, value->bytes, out);
+        collect_constants(cx, value->bytes, out);
+    }
+    bool of_ids = type == TYPE_OID->array_type;
+    struct array list =
+        of_ids || type == TYPE_TEXT_ARRAY ? array_open(type, value->bytes) : (struct array){0};
+    for (struct value one; array_next(&list, &one);) {
+        if (!of_ids) {
+            collect_of_value(cx, TYPE_TEXT, &one, out);
+        } else if (!one.is_null && one.u32 >= CATALOG_OBJECT_ID_END) {
+            struct reference reference = {.object = catalog__type_owner_id(cx, one.u32)};
+            buf_append(out, &reference, sizeof(reference));
+        }
+    }
+}
+
+/* The same for all rows of the session's temporary objects in one catalog table. */
 static enum status
 collect_of_texts(struct sql_context *cx, uint32_t table, struct buf *out)
 {
@@ -527,10 +566,7 @@ collect_of_texts(struct sql_context *cx, uint32_t table, struct buf *out)
     scan.in_copy = true;
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
         for (unsigned i = 0; i < scan.table->column_count; i++) {
-            if (scan.table->columns[i].type == TYPE_TEXT && !scan.values[i].is_null) {
-                collect_of_text(cx, scan.values[i].bytes, out);
-                collect_constants(cx, scan.values[i].bytes, out);
-            }
+            collect_of_value(cx, scan.table->columns[i].type, &scan.values[i], out);
         }
     }
     catalog__scan_close(&scan);

@@ -8,6 +8,7 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/catalog/rows/temporary.h"
 #include "sql/types/array.h"
 
 #define FUNCTION_CONFIG_SINCE RELEASE_NUMBER(0, 6, 1)
@@ -230,6 +231,7 @@ read_named(struct sql_context *cx, const struct function_search *search, uint32_
     return STATUS_OK;
 }
 
+/* A temporary routine is found only by its schema's name, so that it hides no other one. */
 static enum status
 find_along_path(struct sql_context *cx, const struct function_search *search,
                 struct user_function **list_out)
@@ -241,7 +243,7 @@ find_along_path(struct sql_context *cx, const struct function_search *search,
     for (bool before_catalog = true; walk.schema != 0;) {
         before_catalog &= walk.schema != SCHEMA_PG_CATALOG;
         for (const struct user_function *one = all; one != NULL; one = one->next) {
-            if (one->schema == walk.schema &&
+            if (one->schema == walk.schema && !schema_is_temporary(one->schema) &&
                 user_function_like(*list_out, &one->func) == NULL) {
                 struct user_function *copy = arena_new(cx->arena, struct user_function);
                 *copy = *one;
@@ -385,7 +387,7 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
 {
     struct func *func = &function->func;
     struct object_id id = {func->oid};
-    TRY(id.v == 0 ? object_id_next(cx->txn, &id, cx->diag) : delete_row(cx, id.v));
+    TRY(id.v == 0 ? catalog__relation_id(cx, function->schema, &id) : delete_row(cx, id.v));
     TRY(func->oid == 0 && function->kind != ROUTINE_OPERATOR
             ? catalog__add_securable(cx, ACL_FUNCTION, id.v, function->schema)
             : STATUS_OK);

@@ -15,7 +15,7 @@
 
 #include <stdatomic.h>
 
-#define TEMPORARY_COPIES_MAX 24u /* catalog tables */
+#define TEMPORARY_COPIES_MAX 32u /* catalog tables */
 #define TEMPORARY_INDEXES_MAX 4u /* of one of them */
 
 struct temporary_copy {

@@ -1,6 +1,7 @@
 /* alter_routine.c: ALTER and COMMENT of functions, procedures, aggregates and operators. Views
  * and other definitions know a routine by its oid, so they follow a new name or schema.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/routine/function.h"
 #include "sql/session/statements.h"
@@ -21,6 +22,11 @@ ddl__move_routine(struct sql_session *session, const struct ast_relation *new,
                 function->kind == ROUTINE_AGGREGATE &&func_is_aggregate(to.name.name)
             ? ddl__schema(session, &to.name, &function->schema)
             : ddl__place_routine(session, &to, &function->schema));
+    if (new->schema != NULL &&
+        (schema_is_temporary(schema) || schema_is_temporary(function->schema))) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "cannot move objects into or out of temporary schemas");
+    }
     if (new->schema != NULL && function->schema == schema) {
         return STATUS_OK;
     }

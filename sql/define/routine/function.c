@@ -363,8 +363,12 @@ ddl__place_routine(struct sql_session *session, const struct ast_signature *ast,
 {
     struct sql_context *cx = session_context(session);
     TRY(ddl__schema(session, &ast->name, schema_out));
-    return schema_is_temporary(*schema_out) ? unsupported(cx, "in a temporary schema")
-                                            : check_name(cx, ast);
+    if (schema_is_temporary(*schema_out) &&
+        (ast->kind == ROUTINE_AGGREGATE || ast->kind == ROUTINE_OPERATOR)) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "aggregates and operators in a temporary schema are not supported");
+    }
+    return check_name(cx, ast);
 }
 
 enum status

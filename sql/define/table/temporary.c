@@ -5,6 +5,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/rows/temporary.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/functions.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/table/table.h"
 #include "sql/session/session.h"
@@ -176,6 +177,19 @@ note_temporary(void *arg, struct sql_context *cx, const struct table_def *table)
     return STATUS_OK;
 }
 
+/* No definition uses them, so nothing goes with them. */
+static enum status
+drop_routines(struct sql_context *cx)
+{
+    struct user_function *one;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
+    for (; one != NULL; one = one->next) {
+        TRY(schema_is_temporary(one->schema) ? catalog_drop_function(cx, one->func.oid)
+                                             : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
 enum status
 ddl_discard_temporary(struct sql_session *session)
 {
@@ -185,6 +199,7 @@ ddl_discard_temporary(struct sql_session *session)
     }
     struct buf ids = BUF_EMPTY;
     TRY(session_refresh_latest(session, cx->diag));
+    TRY(drop_routines(cx));
     enum status status = catalog_each_table(cx, note_temporary, &ids);
     size_t count = ids.size / sizeof(struct object_id);
     if (status == STATUS_OK && count > 0) {

@@ -1,5 +1,4 @@
 // orm_sequelize.js PORT: Sequelize makes and alters tables, inserts, queries, upserts and reflects.
-// Its findOrCreate() needs a temporary function and is left out.
 const { deepStrictEqual: same } = require("assert");
 const { Sequelize, DataTypes: T, Op } = require("sequelize");
 const db = new Sequelize(`postgres://postgres@127.0.0.1:${process.argv[2]}/postgres`, { logging: false });
@@ -31,6 +30,7 @@ async function main() {
   same((await Farm.findOne({ where, include: Field })).fields.length, 2);
   same(await Field.sum("area"), 4);
   same(await Farm.create({ name: "Dale" }).catch((error) => error.fields), { name: "Dale" });
+  for (const isNew of [true, false]) same((await Farm.findOrCreate({ where: { name: "Moor" } }))[1], isNew);
 
   const columns = await schema.describeTable("farms");
   same([columns.id.primaryKey, columns.facts.comment, columns.cattle], [true, "surveyed", undefined]);
