@@ -79,6 +79,7 @@ struct sql_context {
     const char *database;              /* the name of the session's */
     uint32_t database_id;              /* whose definitions it reads and writes */
     bool knows_ascii_only;             /* the LC_CTYPE of that database is "C" */
+    bool shows_for_parser;             /* see sql_context_of_reread_text() */
     const struct session_roles *roles; /* as they are now; NULL: the engine's own work */
     struct acting acting;
     struct access_cache *access_cache; /* sql/catalog/access/access.h; or NULL */
@@ -153,5 +154,6 @@ sql_context_of_reread_text(const struct sql_context *cx)
 {
     struct sql_context exact = *cx;
     exact.style = NULL;
+    exact.shows_for_parser = true;
     return exact;
 }

@@ -183,7 +183,9 @@ bind__operator(struct binder *b, const char *schema, const char *name, struct ex
     TRY(left == NULL ? STATUS_OK
                      : bind__member_operator(b, schema, name, (struct expr *[]){left, right},
                                              position, &match));
-    TRY(match.func != NULL ? STATUS_OK : check_schema(b, schema, name, position));
+    TRY(match.func != NULL || names_member_operators(schema)
+            ? STATUS_OK
+            : check_schema(b, schema, name, position));
     unsigned count = left == NULL ? 1 : 2;
     struct expr **args = arena_array(b->arena, struct expr *, count);
     args[0] = left == NULL ? right : left;
@@ -201,12 +203,12 @@ bind__operator(struct binder *b, const char *schema, const char *name, struct ex
 }
 
 enum status
-bind__operator_of(struct binder *b, const char *name, struct expr **left, struct expr **right,
-                  int position, const struct func **func_out)
+bind__operator_of(struct binder *b, const char *schema, const char *name, struct expr **left,
+                  struct expr **right, int position, const struct func **func_out)
 {
     struct expr *args[2] = {*left, *right};
     struct func_match match = {0};
-    TRY(bind__member_operator(b, NULL, name, args, position, &match));
+    TRY(bind__member_operator(b, schema, name, args, position, &match));
     TRY(resolve_operator(b, name, args, 2, position, &match));
     *left = args[0];
     *right = args[1];
@@ -482,11 +484,11 @@ bind_boolean_test(struct binder *b, struct scope *scope, const struct ast_expr *
 }
 
 static enum status
-new_distinct(struct binder *b, struct expr *left, struct expr *right, int position,
-             struct expr **expr_out)
+new_distinct(struct binder *b, const char *schema, struct expr *left, struct expr *right,
+             int position, struct expr **expr_out)
 {
     const struct func *func = NULL;
-    TRY(bind__operator_of(b, "=", &left, &right, position, &func));
+    TRY(bind__operator_of(b, schema, "=", &left, &right, position, &func));
     *expr_out = new_logic(b, EXPR_DISTINCT, left, right);
     (*expr_out)->op.func = func;
     return STATUS_OK;
@@ -497,7 +499,9 @@ static enum status
 bind_distinct(struct binder *b, struct scope *scope, const struct ast_expr *ast,
               struct expr **expr_out)
 {
-    const struct ast_expr *first = ast->args.items[0], *second = ast->args.items[1];
+    const char *schema;
+    const struct ast_expr *first = bind__compared(ast->args.items[0], &schema),
+                          *second = ast->args.items[1];
     struct expr *left = NULL, *right = NULL;
     if (first->kind == AST_ROW && second->kind == AST_ROW) {
         struct row_pair rows;
@@ -505,14 +509,14 @@ bind_distinct(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         struct logic_list any = {.kind = EXPR_OR};
         for (unsigned i = 0; i < rows.count; i++) {
             struct expr *one = NULL;
-            TRY(new_distinct(b, rows.left[i], rows.right[i], ast->position, &one));
+            TRY(new_distinct(b, schema, rows.left[i], rows.right[i], ast->position, &one));
             logic_list_add(&any, b->arena, one);
         }
         *expr_out = any.expr;
     } else {
         TRY(bind__expr(b, scope, first, &left));
         TRY(bind__expr(b, scope, second, &right));
-        enum status status = new_distinct(b, left, right, ast->position, expr_out);
+        enum status status = new_distinct(b, schema, left, right, ast->position, expr_out);
         if (status == STATUS_INVALID && (first->kind == AST_NULL || second->kind == AST_NULL)) {
             diag_clear(b->cx->diag); /* beside a plain NULL, no equality operator is needed */
             *expr_out =
@@ -775,7 +779,7 @@ bind__any_of_array(struct binder *b, const struct ast_expr *ast, struct expr *le
 
 static enum status
 bind_case_condition(struct binder *b, struct scope *scope, struct expr *operand,
-                    const struct ast_expr *ast, const struct ast_expr *when,
+                    const char *schema, const struct ast_expr *ast, const struct ast_expr *when,
                     struct expr **expr_out)
 {
     if (operand == NULL) {
@@ -783,7 +787,7 @@ bind_case_condition(struct binder *b, struct scope *scope, struct expr *operand,
     }
     struct expr *value = NULL;
     TRY(bind__expr(b, scope, when, &value));
-    return bind__operator(b, NULL, "=", operand, value, ast->position, expr_out);
+    return bind__operator(b, schema, "=", operand, value, ast->position, expr_out);
 }
 
 static enum status
@@ -793,10 +797,11 @@ bind_case(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     unsigned when_count = ast->args.count / 2;
     unsigned set_calls = scope != NULL ? scope->set_call_count : 0;
     struct expr *operand = NULL;
+    const char *schema = NULL;
     unsigned copies = b->copies;
     if (ast->case_of.operand != NULL) {
         TRY(begin_copies(b, when_count, ast->position, &copies));
-        TRY(bind__expr(b, scope, ast->case_of.operand, &operand));
+        TRY(bind__expr(b, scope, bind__compared(ast->case_of.operand, &schema), &operand));
         TRY(bind__resolve_unknown(b, &operand));
     }
     struct expr *expr = bind__new(b, EXPR_CASE, TYPE_INVALID, ast->position);
@@ -806,7 +811,7 @@ bind_case(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     /* Results in PostgreSQL's order: ELSE first. */
     struct expr **results = arena_array(b->arena, struct expr *, when_count + 1);
     for (unsigned i = 0; i < when_count; i++) {
-        TRY(bind_case_condition(b, scope, operand, ast, ast->args.items[2 * i],
+        TRY(bind_case_condition(b, scope, operand, schema, ast, ast->args.items[2 * i],
                                 &expr->args[2 * i]));
         TRY(bind__expr(b, scope, ast->args.items[2 * i + 1], &results[i + 1]));
     }
@@ -857,9 +862,10 @@ bind_nullif(struct binder *b, struct scope *scope, const struct ast_expr *ast,
 {
     struct expr *left = NULL, *right = NULL;
     const struct func *func = NULL;
-    TRY(bind__expr(b, scope, ast->args.items[0], &left));
+    const char *schema;
+    TRY(bind__expr(b, scope, bind__compared(ast->args.items[0], &schema), &left));
     TRY(bind__expr(b, scope, ast->args.items[1], &right));
-    TRY(bind__operator_of(b, "=", &left, &right, ast->position, &func));
+    TRY(bind__operator_of(b, schema, "=", &left, &right, ast->position, &func));
     *expr_out = new_logic(b, EXPR_NULLIF, left, right);
     (*expr_out)->type = left->type;
     (*expr_out)->typmod = left->typmod;

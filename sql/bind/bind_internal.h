@@ -335,9 +335,12 @@ struct expr *bind__logic(struct binder *b, enum expr_kind kind, struct expr *fir
 MUST_CHECK enum status bind__operator(struct binder *b, const char *schema, const char *name,
                                       struct expr *left, struct expr *right, int position,
                                       struct expr **expr_out);
+/* The first operand of CASE, NULLIF or IS DISTINCT FROM, without the mark of show__compared().
+ * *schema_out is that of their "="; NULL: the search path leads to it. */
+const struct ast_expr *bind__compared(const struct ast_expr *operand, const char **schema_out);
 /* The function of operator `name` over two types; both casted to its arguments. */
-MUST_CHECK enum status bind__operator_of(struct binder *b, const char *name, struct expr **left,
-                                         struct expr **right, int position,
+MUST_CHECK enum status bind__operator_of(struct binder *b, const char *schema, const char *name,
+                                         struct expr **left, struct expr **right, int position,
                                          const struct func **func_out);
 /* A statement that calls a function with effects, such as nextval(), does not only read. */
 void bind__note_call(struct binder *b, const struct func *func);

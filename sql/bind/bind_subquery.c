@@ -32,7 +32,7 @@ bind_in(struct binder *b, const struct ast_expr *ast, struct expr *left, struct 
     column->typmod = query->targets[0].expr->typmod;
     struct expr *as_operand = column;
     const struct func *func = NULL;
-    TRY(bind__operator_of(b, "=", &left, &as_operand, ast->position, &func));
+    TRY(bind__operator_of(b, NULL, "=", &left, &as_operand, ast->position, &func));
     if (as_operand != column) {
         if (!bind__targets_are_free(query)) {
             query = bind__wrap(b, query);

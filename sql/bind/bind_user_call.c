@@ -314,9 +314,7 @@ choose_operator(struct binder *b, const struct ast_expr *ast, struct expr *const
                 const struct candidate **chosen_out, struct func_match *match)
 {
     /* A stored text has the operators of users as calls, and does not depend on a path. */
-    bool of_extensions =
-        b->no_positions ||
-        (ast->op.schema != NULL && strcmp(ast->op.schema, MEMBER_OPERATORS_SCHEMA) == 0);
+    bool of_extensions = b->no_positions || names_member_operators(ast->op.schema);
     const struct function_search search = {.schema = of_extensions ? NULL : ast->op.schema,
                                            .name = ast->op.name,
                                            .of_operators = true,
@@ -362,6 +360,15 @@ bind__user_operator(struct binder *b, struct scope *scope, const struct ast_expr
     TRY(choose_operator(b, ast, args, &chosen, &match));
     return chosen == NULL ? STATUS_OK
                           : call_chosen(b, scope, chosen, &match, ast, args, expr_out);
+}
+
+const struct ast_expr *
+bind__compared(const struct ast_expr *operand, const char **schema_out)
+{
+    bool is_marked = operand->kind == AST_OPERATOR && operand->args.count == 1 &&
+                     names_member_operators(operand->op.schema);
+    *schema_out = is_marked ? MEMBER_OPERATORS_SCHEMA : NULL;
+    return is_marked ? operand->args.items[0] : operand;
 }
 
 enum status

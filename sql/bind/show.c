@@ -662,8 +662,11 @@ show_test(struct shower *s, const struct expr *expr)
     };
     bool of_null = expr->kind != EXPR_IS_TRUE && expr->kind != EXPR_IS_NOT_TRUE &&
                    expr->kind != EXPR_IS_FALSE && expr->kind != EXPR_IS_NOT_FALSE;
+    bool is_marked = false;
     open_form(s);
-    TRY(show_inside(s, expr->args[0], of_null, expr));
+    TRY(expr->kind == EXPR_DISTINCT ? show__compared(s, expr, expr->args[0], &is_marked)
+                                    : STATUS_OK);
+    TRY(is_marked ? STATUS_OK : show_inside(s, expr->args[0], of_null, expr));
     buf_append_text(s->out, words[expr->kind]);
     if (expr->kind == EXPR_DISTINCT) {
         TRY(show_inside(s, expr->args[1], true, expr));
@@ -781,11 +784,15 @@ show_case(struct shower *s, const struct expr *expr)
     s->indent += CASE_INDENT;
     if (has_operand) {
         buf_append_text(s->out, " ");
-        TRY(show__expr(s, show__without_implicit_casts(expr->args[0]->args[0]), true));
+        const struct expr *operand = show__without_implicit_casts(expr->args[0]->args[0]);
+        bool is_marked;
+        TRY(show__compared(s, expr, operand, &is_marked));
+        TRY(is_marked ? STATUS_OK : show__expr(s, operand, true));
     }
     for (unsigned i = 0; i + 1 < expr->arg_count; i += 2) {
         new_line(s, "WHEN ");
-        TRY(show__expr(s, has_operand ? expr->args[i]->args[1] : expr->args[i], false));
+        TRY(has_operand ? show__case_value(s, expr->args[i])
+                        : show__expr(s, expr->args[i], false));
         buf_append_text(s->out, " THEN ");
         TRY(show__expr(s, expr->args[i + 1], true));
     }
@@ -799,8 +806,12 @@ show_case(struct shower *s, const struct expr *expr)
 static enum status
 show_listed(struct shower *s, const struct expr *expr, const char *begin, const char *end)
 {
+    bool is_marked = false;
     buf_append_text(s->out, begin);
-    TRY(show__list(s, expr->args, expr->arg_count));
+    TRY(expr->kind == EXPR_NULLIF ? show__compared(s, expr, expr->args[0], &is_marked)
+                                  : STATUS_OK);
+    buf_append_text(s->out, is_marked ? ", " : "");
+    TRY(show__list(s, expr->args + is_marked, expr->arg_count - is_marked));
     buf_append_text(s->out, end);
     if (expr->kind == EXPR_ARRAY && expr->arg_count == 0) {
         TRY(append_type(s, expr->type, -1));

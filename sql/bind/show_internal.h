@@ -33,6 +33,13 @@ MUST_CHECK enum status show__expr(struct shower *s, const struct expr *expr, boo
 /* With its type in any case: a plain number in GROUP BY would be a position. */
 MUST_CHECK enum status show__typed_constant(struct shower *s, const struct expr *expr);
 const struct expr *show__without_implicit_casts(const struct expr *expr);
+/* `operand` is the first of `form`: a CASE, NULLIF or IS DISTINCT FROM. Their syntax cannot
+ * name a schema. So if the text is parsed again and their "=" is an extension's, the operand
+ * gets the mark OPERATOR("$".=). *is_marked_out false: it needs none, and nothing was shown. */
+MUST_CHECK enum status show__compared(struct shower *s, const struct expr *form,
+                                      const struct expr *operand, bool *is_marked_out);
+/* The value after WHEN, from its comparison with the operand of CASE. */
+MUST_CHECK enum status show__case_value(struct shower *s, const struct expr *comparison);
 /* A comma between them. */
 MUST_CHECK enum status show__list(struct shower *s, struct expr *const *args, unsigned count);
 MUST_CHECK enum status show__collated(struct shower *s, const struct expr *expr,

@@ -1,4 +1,4 @@
-/* show_operands.c: what follows the name of a function or an array: arguments and subscripts.
+/* show_operands.c: arguments, subscripts, and what CASE and its like compare.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/show_internal.h"
 
@@ -30,4 +30,42 @@ show__subscript(struct shower *s, const struct expr *expr, bool is_slice)
         buf_append_text(s->out, opens && is_slice ? "" : "]");
     }
     return STATUS_OK;
+}
+
+static bool
+compares_by_member(const struct expr *form)
+{
+    if (form->kind != EXPR_CASE) {
+        return form->op.func->origin != NULL;
+    }
+    bool found = false;
+    for (unsigned i = 0; i + 1 < form->arg_count; i += 2) {
+        found |= form->args[i]->op.func->origin != NULL;
+    }
+    return found;
+}
+
+enum status
+show__compared(struct shower *s, const struct expr *form, const struct expr *operand,
+               bool *is_marked_out)
+{
+    *is_marked_out =
+        s->cx->shows_for_parser && s->form != EXPR_TEXT_STORED && compares_by_member(form);
+    if (*is_marked_out) {
+        buf_append_text(s->out, "OPERATOR(\"" MEMBER_OPERATORS_SCHEMA "\".=) (");
+        TRY(show__expr(s, operand, true));
+        buf_append_text(s->out, ")");
+    }
+    return STATUS_OK;
+}
+
+/* Without its cast, a value of an extension's type could find that type's "=" next time. */
+enum status
+show__case_value(struct shower *s, const struct expr *comparison)
+{
+    const struct expr *value = comparison->args[1];
+    const struct type *own = type_without_domain(show__without_implicit_casts(value)->type);
+    bool is_parsed = s->form == EXPR_TEXT_STORED || s->cx->shows_for_parser;
+    return show__expr(s, value,
+                      is_parsed && own->extras != NULL && comparison->op.func->origin == NULL);
 }

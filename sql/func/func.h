@@ -72,6 +72,11 @@ struct func_origin {
 };
 /* OPERATOR("$".=) means a built-in operator, or that of an extension in any schema. */
 #define MEMBER_OPERATORS_SCHEMA "$"
+static inline bool
+names_member_operators(const char *schema)
+{
+    return schema != NULL && strcmp(schema, MEMBER_OPERATORS_SCHEMA) == 0;
+}
 
 struct func {
     uint32_t
