@@ -60,9 +60,10 @@ struct extension_function {
         }                                                                                      \
     }
 
-/* A setting whose value is a number. Each session has it, as if the extension were loaded. */
+/* A setting whose value is a number. Each session has it, but only a database with the
+ * extension checks new values. So a reader takes the default in place of a bad one. */
 struct extension_setting {
-    const char *name, *value; /* the default */
+    const char *extension, *name, *value; /* the default */
     double min, max;
 };
 

@@ -97,6 +97,7 @@ roles_store_setting(struct sql_session *session, const struct ast_role_setting *
         return access_deny(cx, "permission denied to set parameter \"%s\"", setting.name);
     }
     TRY(check_value(session, &setting));
+    TRY(settings_check_of_extension(cx, setting.name, &setting.value));
     TRY(session_check_stored_value(cx, setting.name, setting.value));
     return catalog_put_role_setting(cx, &setting);
 }

@@ -521,6 +521,7 @@ hook_set_setting(struct sql_context *cx, const char *name, const char *value, bo
     if (is_mode) {
         return STATUS_OK;
     }
+    TRY(settings_check_of_extension(cx, name, &value));
     enum status status = session__set(cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION);
     session__pass_lock_timeout(cx->session);
     if (settings_role_id(name) != SETTING_COUNT) {

@@ -6,6 +6,7 @@
 #include "sql/define/define.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/tablespace.h"
+#include "sql/extensions/extension.h"
 #include "sql/session/maintenance/session_checks.h"
 #include "sql/session/portal.h"
 #include "sql/session/route/statement_route.h"
@@ -29,7 +30,9 @@ apply_setting(struct sql_session *session, const char *name, const char *value, 
     bool names_role = value != NULL && settings_role_id(name) != SETTING_COUNT;
     TRY(names_role ? session_await_names(session) : STATUS_OK);
     TRY(ddl__check_default_tablespace(session, name, value));
-    TRY(session__guards_setting(name) ? session_begin_lookup(session, &is_first) : STATUS_OK);
+    bool looks_up = session__guards_setting(name) || extension_setting(name) != NULL;
+    TRY(looks_up ? session_begin_lookup(session, &is_first) : STATUS_OK);
+    TRY(settings_check_of_extension(&session->cx, name, &value));
     TRY(session__set(&session->cx, name, value, is_local ? SCOPE_LOCAL : SCOPE_SESSION));
     session_end_lookup(session, is_first);
     /* The router repeats the text of a SET. It does not see one in a routine. And 'ISO' keeps

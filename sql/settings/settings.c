@@ -4,6 +4,7 @@
 #include "base/memory.h"
 #include "base/release.h"
 #include "sql/catalog/columns.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/extensions/extension.h"
 #include "sql/settings/settings_number.h"
 #include "sql/types/postgres_names.h"
@@ -440,6 +441,22 @@ require_conversions(const struct settings *settings, const char *encoding, struc
 }
 
 enum status
+settings_check_of_extension(struct sql_context *cx, const char *name, const char **value_io)
+{
+    const struct extension_setting *member = *value_io != NULL ? extension_setting(name) : NULL;
+    struct installed_extension *installed = NULL;
+    TRY(member == NULL ? STATUS_OK
+                       : catalog_extension_by_name(cx, member->extension, &installed));
+    if (installed == NULL) {
+        return STATUS_OK;
+    }
+    const struct setting row = {
+        .name = member->name, .type = SETTING_REAL, .min = member->min, .max = member->max};
+    return setting_check_number(&row, value_io, arena_alloc(cx->arena, SETTING_VALUE_MAX),
+                                cx->diag);
+}
+
+enum status
 settings_set(struct settings *settings, const char *name, const char *value, bool is_local,
              bool in_transaction, struct diag *diag)
 {
@@ -454,11 +471,6 @@ settings_set(struct settings *settings, const char *name, const char *value, boo
         TRY(setting_check((enum setting_id)slot, &settings->style, &value, normal, diag));
         TRY(slot == SETTING_CLIENT_ENCODING ? require_conversions(settings, value, diag)
                                             : STATUS_OK);
-    } else if (value != NULL && extension_setting(name) != NULL) {
-        const struct extension_setting *member = extension_setting(name);
-        const struct setting row = {
-            .name = member->name, .type = SETTING_REAL, .min = member->min, .max = member->max};
-        TRY(setting_check_number(&row, &value, normal, diag));
     }
     if (in_transaction && settings->undo_count >= UNDO_COUNT_FREE &&
         !memory_has_room(MEMORY_TINY_BYTES)) {

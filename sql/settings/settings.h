@@ -163,3 +163,9 @@ const char *settings_name(const struct settings *settings, const char *name);
 /* Rows of pg_settings. */
 void settings_view(const struct settings *settings, bool with_restricted,
                    struct view_rows *rows);
+
+/* Checks the value of an extension's setting, and gives it its normal spelling, if the database
+ * has created that extension. Elsewhere the name is a custom setting. Needs a snapshot. */
+struct sql_context;
+MUST_CHECK enum status settings_check_of_extension(struct sql_context *cx, const char *name,
+                                                   const char **value_io);

@@ -48,6 +48,8 @@ types_work_in() {
     equal "a key of $1" 23505 "$(PGDATABASE=$1 sqlstate_of "$R" "INSERT INTO u VALUES ('aNN')")"
     equal "a check of $1" 23514 "$(PGDATABASE=$1 sqlstate_of "$R" "INSERT INTO u VALUES ('ROOT')")"
 }
+equal "a copy with another LC_CTYPE" 22023 "$(sqlstate_of "$R" "CREATE DATABASE ascii TEMPLATE typed LC_CTYPE 'C'")"
+equal "a bad threshold" 22023 "$(PGDATABASE=typed sqlstate_of "$R" "SET pg_trgm.similarity_threshold = 2")"
 must "$R" "CREATE DATABASE typed_restored"
 must "$R" "CREATE DATABASE typed_copied TEMPLATE typed"
 pg_dump -p "$R" typed | psql -Xq -v ON_ERROR_STOP=1 -p "$R" typed_restored >/dev/null || fail "restore of types"

@@ -37,6 +37,7 @@ read_setting(struct sql_session *session, const struct ast_set *ast,
     }
     TRY(settings_set(settings, ast->name, value, true, true, cx->diag)); /* a trial */
     settings_rollback(settings, mark);
+    TRY(settings_check_of_extension(cx, ast->name, &value));
     TRY(session_check_stored_value(cx, ast->name, value));
     *setting_out = (struct routine_setting){
         arena_strdup(cx->arena, settings_name(settings, ast->name)), value};

@@ -15,19 +15,24 @@
 
 enum measure { WHOLE, WORD, STRICT_WORD };
 static const struct extension_setting thresholds[] = {
-    [WHOLE] = {THRESHOLD, "0.3", 0, 1},
-    [WORD] = {"pg_trgm.word_similarity_threshold", "0.6", 0, 1},
-    [STRICT_WORD] = {"pg_trgm.strict_word_similarity_threshold", "0.5", 0, 1},
+    [WHOLE] = {"pg_trgm", THRESHOLD, "0.3", 0, 1},
+    [WORD] = {"pg_trgm", "pg_trgm.word_similarity_threshold", "0.6", 0, 1},
+    [STRICT_WORD] = {"pg_trgm", "pg_trgm.strict_word_similarity_threshold", "0.5", 0, 1},
 };
 
 static enum status
 read_threshold(struct sql_context *cx, enum measure measure, double *threshold_out)
 {
+    const struct extension_setting *setting = &thresholds[measure];
     const char *text = NULL;
     if (cx->session_hooks != NULL && cx->session_hooks->setting != NULL) {
-        TRY(cx->session_hooks->setting(cx, thresholds[measure].name, &text));
+        TRY(cx->session_hooks->setting(cx, setting->name, &text));
     }
-    *threshold_out = strtod(text != NULL ? text : thresholds[measure].value, NULL);
+    char *end = NULL;
+    double given = text != NULL ? strtod(text, &end) : 0;
+    bool is_valid = end != text && end[strspn(end, " ")] == '\0' && given >= setting->min &&
+                    given <= setting->max;
+    *threshold_out = is_valid ? given : strtod(setting->value, NULL);
     return STATUS_OK;
 }
 
@@ -78,6 +83,16 @@ DEFINE_MEASURE(strict_word, STRICT_WORD)
 DEFINE_OPERATORS(word_commuted, WORD, 1)
 DEFINE_OPERATORS(strict_word_commuted, STRICT_WORD, 1)
 
+static enum status
+show_limit(struct func_call *call, const struct value *v, struct value *out)
+{
+    UNUSED(v);
+    double threshold;
+    TRY(read_threshold(call->cx, WHOLE, &threshold));
+    out->f32 = (float)threshold;
+    return STATUS_OK;
+}
+
 EXTENSION_ROWS(show_trigrams)
 {
     TRY(func__check_room(call, call->arena, v[0].bytes.size * TRIGRAM_MEMORY_PER_BYTE));
@@ -109,8 +124,7 @@ EXTENSION_ROWS(show_trigrams)
 static const struct extension_function functions[] = {
     {EXTENSION_FUNCTION("set_limit", "", NULL, VOLATILE, TYPE_FLOAT4, TYPE_FLOAT4),
      .sql = "SELECT pg_catalog.set_config('" THRESHOLD "', $1::pg_catalog.text, false)::real"},
-    {EXTENSION_FUNCTION("show_limit", "", NULL, STABLE, TYPE_FLOAT4, NULL),
-     .sql = "SELECT pg_catalog.current_setting('" THRESHOLD "')::real"},
+    {EXTENSION_FUNCTION("show_limit", "show_limit", show_limit, STABLE, TYPE_FLOAT4, NULL)},
     {EXTENSION_BATCH("show_trgm", "show_trgm", show_trigrams, TYPE_TEXT_ARRAY, TYPE_TEXT)},
     {OF_TEXTS("similarity", whole, TYPE_FLOAT4)},
     {OF_TEXTS("word_similarity", word, TYPE_FLOAT4)},

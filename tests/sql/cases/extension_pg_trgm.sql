@@ -1,5 +1,11 @@
 -- pg_trgm: similarity, its settings, and searches by gin_trgm_ops.
+SET pg_trgm.similarity_threshold = 'high';
+SELECT set_config('pg_trgm.similarity_threshold', '7', false);
+SET client_min_messages = error;
 CREATE EXTENSION pg_trgm;
+SELECT show_limit(), 'word' % 'words';
+RESET ALL;
+SELECT set_limit(2);
 CREATE EXTENSION citext;
 SELECT show_trgm('a Cat, cat_1'), show_trgm(''), show_trgm('Größe 日本');
 SELECT similarity('word', 'two words'), word_similarity('word', 'two words'), strict_word_similarity('word', 'two words'), similarity('', '');
