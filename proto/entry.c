@@ -116,7 +116,7 @@ void
 effect_encode(struct buf *out, const struct effect *effect)
 {
     buf_u8(out, (uint8_t)effect->kind);
-    if (effect->kind == EFFECT_SAVEPOINT) {
+    if (effect->kind == EFFECT_SAVEPOINT || effect->kind == EFFECT_WRITER) {
         buf_varint(out, effect->number);
         return;
     }
@@ -158,6 +158,7 @@ effect_encode(struct buf *out, const struct effect *effect)
         break;
     case EFFECT_DROP:
     case EFFECT_SAVEPOINT:
+    case EFFECT_WRITER:
         break;
     }
 }
@@ -259,6 +260,7 @@ read_effect_body(struct reader *reader, struct effect *effect)
         break;
     case EFFECT_DROP:
     case EFFECT_SAVEPOINT:
+    case EFFECT_WRITER:
         break;
     }
 }
@@ -271,11 +273,11 @@ effect_decode(struct reader *reader, struct effect *effect_out, struct diag *dia
         return STATUS_NOT_FOUND;
     }
     uint8_t kind = read_u8(reader);
-    if (reader->failed || kind < EFFECT_INSERT || kind > EFFECT_MESSAGE) {
+    if (reader->failed || kind < EFFECT_INSERT || kind > EFFECT_WRITER) {
         return corrupt(diag, "unknown effect");
     }
     effect_out->kind = (enum effect_kind)kind;
-    if (effect_out->kind == EFFECT_SAVEPOINT) {
+    if (effect_out->kind == EFFECT_SAVEPOINT || effect_out->kind == EFFECT_WRITER) {
         effect_out->number = read_varint(reader);
     } else {
         effect_out->object = read_object(reader);

@@ -57,6 +57,7 @@ enum effect_kind {
     EFFECT_INSERT_ROWS = 11, /* object, row = the first, number of rows, their tuples */
     EFFECT_DISCARD = 12,     /* object, bytes: the values of some columns leave the state */
     EFFECT_MESSAGE = 13, /* object 0, bytes: for the sessions of all nodes; no state changes */
+    EFFECT_WRITER = 14,  /* number: the `writer` of the rows that follow */
 };
 
 enum generation_reason {
@@ -73,6 +74,7 @@ struct effect {
     struct row_id row;
     enum generation_reason reason;
     uint64_t number;    /* savepoint number, sequence value, count of pieces or of rows */
+    uint32_t writer;    /* not encoded: apply sets it from the last EFFECT_WRITER */
     struct slice bytes; /* tuple, piece or definition; INSERT_ROWS: `number` times bytes, which
                            read_bytes() takes one by one. Borrowed */
 };

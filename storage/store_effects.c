@@ -220,6 +220,7 @@ apply_effect(struct store *store, const struct effect *effect, int64_t *patience
         buf_bytes(&a->into->messages, effect->bytes);
         break;
     case EFFECT_SAVEPOINT:
+    case EFFECT_WRITER:
         break;
     }
     return status;
@@ -245,6 +246,7 @@ store__apply_effects(struct store *store, struct slice effects, struct diag *dia
 {
     struct reader in = reader_make(effects);
     bool skip = false;
+    uint32_t writer = 0;
     int64_t patience_ns = ROOM_PATIENCE_NS;
     for (;;) {
         struct effect effect;
@@ -255,7 +257,10 @@ store__apply_effects(struct store *store, struct slice effects, struct diag *dia
         TRY(status);
         if (effect.kind == EFFECT_SAVEPOINT) {
             skip = is_rolled_back(store->apply, effect.number);
+        } else if (effect.kind == EFFECT_WRITER) {
+            writer = (uint32_t)effect.number;
         } else if (!skip) {
+            effect.writer = writer;
             store_pause_for_room(store, &patience_ns);
             TRY(apply_effect(store, &effect, &patience_ns, diag));
         }

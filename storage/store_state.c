@@ -6,6 +6,7 @@
 #include "storage/store_apply.h"
 #include "storage/store_shared.h"
 #include "storage/txn/locks/lock_table.h"
+#include "storage/txn/txn_id.h"
 #include "storage/verify/verify.h"
 
 /* ---- position ---- */
@@ -45,6 +46,7 @@ store_admit_writers(struct store *store, uint64_t term)
     ASSERT(term != 0);
     mutex_lock(&store->state_mu);
     if (term >= store->newest_term) { /* else a newer term came meanwhile: rule 4 */
+        txn_ids_begin_term(store, store->applied_index);
         atomic_store(&store->writer_term, term);
     }
     mutex_unlock(&store->state_mu);

@@ -7,6 +7,7 @@
 #define VOID_CASTS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define GENERATED_CALLS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define REFCURSOR_SINCE RELEASE_NUMBER(0, 6, 1)
+#define TID_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SUBQUERY_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1)
 
 static const struct {
@@ -61,6 +62,9 @@ note_type(struct addition *newest, const struct type *type)
 {
     if (type == TYPE_REFCURSOR || type == TYPE_REFCURSOR_ARRAY) {
         note(newest, "the type refcursor", REFCURSOR_SINCE);
+    }
+    if (type == TYPE_TID || type == TYPE_TID_ARRAY) {
+        note(newest, "the type tid", TID_SINCE);
     }
 }
 

@@ -12,7 +12,7 @@ struct relation_need {
     uint32_t role, rights;
     uint32_t *columns; /* which of `rights` each column needs */
     unsigned range_no;
-    bool reads_tableoid; /* no privilege on a column covers that */
+    bool reads_system_column; /* no privilege on a column covers that */
 };
 
 static uint32_t
@@ -49,7 +49,7 @@ note_read(void *arg, struct expr *expr, unsigned depth)
     if (read->kind == EXPR_COLUMN && read->column.level == depth &&
         read->column.range_no == need->range_no && !read->column.is_assigned) {
         need_column(need, read->column.column_no, RIGHT_SELECT);
-        need->reads_tableoid |= is_tableoid || read->column.column_no == COLUMN_NO_PARTITION;
+        need->reads_system_column |= is_tableoid || column_is_system(read->column.column_no);
     }
 }
 
@@ -61,7 +61,7 @@ check_need(struct authorizer *a, const struct relation_need *need)
     const struct object_ref ref = {ACL_RELATION, need->table->id.v, 0};
     uint32_t held;
     TRY(access_rights(cx, need->role, ref, &held));
-    uint32_t missing = need->reads_tableoid ? RIGHT_SELECT & ~held : 0;
+    uint32_t missing = need->reads_system_column ? RIGHT_SELECT & ~held : 0;
     if (missing == 0 && (need->rights & ~held) == 0) {
         return STATUS_OK;
     }

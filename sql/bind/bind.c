@@ -138,7 +138,7 @@ open_row(struct binder *b, const struct table_def *table, enum clause clause,
     const struct ast_relation relation = {.name = table->name};
     unsigned range_no;
     TRY(bind__table_range(b, query, &relation, table, &range_no));
-    *scope_out = (struct scope){.query = query, .clause = clause};
+    *scope_out = (struct scope){.query = query, .clause = clause, .is_over_row = true};
     scope_out->names = bind__range_names(b, query, range_no, table->schema_name);
     return STATUS_OK;
 }

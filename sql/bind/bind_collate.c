@@ -198,7 +198,7 @@ calls_collation(const struct range *range, unsigned column_no)
 uint32_t
 range_column_collation(const struct range *range, unsigned column_no)
 {
-    if (type_collation(range->columns[column_no].type) == 0) {
+    if (type_collation(range_column(range, column_no)->type) == 0) {
         return 0;
     }
     if (range->table != NULL && column_no < range->table->column_count) { /* or a view */

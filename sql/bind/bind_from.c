@@ -44,7 +44,7 @@ struct expr *
 bind__range_column(struct binder *b, const struct query *query, unsigned range_no,
                    unsigned column_no)
 {
-    const struct range_column *column = &query->ranges[range_no].columns[column_no];
+    const struct range_column *column = range_column(&query->ranges[range_no], column_no);
     struct expr *expr = bind__new(b, EXPR_COLUMN, column->type, 0);
     expr->typmod = column->typmod;
     expr->column.range_no = range_no;

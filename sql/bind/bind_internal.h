@@ -117,9 +117,10 @@ struct scope {
     struct with_entry *with;
     enum clause clause;
     const struct ast_select *select; /* whose WINDOW clause names windows; NULL: none */
-    unsigned set_call_count;         /* of functions that give rows, met so far */
-    int set_call_position;           /* of the last one */
-    uint64_t optional_ranges;        /* that the outer joins bound so far may leave out */
+    bool is_over_row;         /* of a constraint or its like: the row may not be stored */
+    unsigned set_call_count;  /* of functions that give rows, met so far */
+    int set_call_position;    /* of the last one */
+    uint64_t optional_ranges; /* that the outer joins bound so far may leave out */
 };
 
 struct param_use { /* a $n whose type was not known when it was met */
@@ -690,3 +691,11 @@ MUST_CHECK enum status bind__insert_table_columns(struct binder *b,
 /* ---- bind_merge.c ---- */
 MUST_CHECK enum status bind__merge(struct binder *b, const struct ast_merge *ast,
                                    struct query **query_out);
+
+/* ---- bind_system_column.c: `table` is one of the names of `scope` itself ---- */
+bool bind__has_system_column(const struct scope *scope, const struct visible_table *table,
+                             const char *name);
+/* The column that `ast` names, at level 0. */
+MUST_CHECK enum status bind__system_column(struct binder *b, const struct scope *scope,
+                                           const struct visible_table *table,
+                                           const struct ast_expr *ast, struct expr **expr_out);

@@ -173,15 +173,12 @@ search_table(struct binder *b, struct scope *scope, const char *schema, const ch
 static enum status
 no_such_column(struct binder *b, const char *table, const char *name, int position)
 {
-    static const char *const system[] = {"tableoid", "ctid", "cmin", "xmin", "cmax", "xmax"};
     enum status status;
-    for (unsigned i = 0; i < ARRAY_SIZE(system); i++) {
-        if (strcmp(name, system[i]) == 0) {
-            return bind__fail_at(b, position,
-                                 diag_fail(b->cx->diag, STATUS_UNSUPPORTED,
-                                           SQLSTATE_FEATURE_NOT_SUPPORTED,
-                                           "system column \"%s\" is not supported", name));
-        }
+    if (strcmp(name, "tableoid") == 0) {
+        return bind__fail_at(b, position,
+                             diag_fail(b->cx->diag, STATUS_UNSUPPORTED,
+                                       SQLSTATE_FEATURE_NOT_SUPPORTED,
+                                       "system column \"%s\" is not supported", name));
     }
     if (table != NULL) {
         status = diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_COLUMN,
@@ -261,13 +258,56 @@ bind_tableoid(struct binder *b, const struct query *query, const struct visible_
                                    "supported"));
 }
 
-const struct query *
-bind__query_at(const struct scope *scope, unsigned level)
+static const struct scope *
+scope_at(const struct scope *scope, unsigned level)
 {
     for (; level > 0; level--) {
         scope = scope->parent;
     }
-    return scope->query;
+    return scope;
+}
+
+const struct query *
+bind__query_at(const struct scope *scope, unsigned level)
+{
+    return scope_at(scope, level)->query;
+}
+
+/* The scope whose only table a bare tableoid means, or NULL. Sub-queries in FROM have none. */
+static const struct scope *
+scope_of_tableoid(const struct scope *scope, unsigned *level_out)
+{
+    for (*level_out = 0; scope != NULL; scope = scope->parent, ++*level_out) {
+        const unsigned count = scope->names == NULL ? 0 : scope->names->table_count;
+        const struct visible_table *table = count == 1 ? scope->names->tables : NULL;
+        if (count > 1) {
+            return NULL;
+        }
+        if (table != NULL &&
+            (!table->is_range || scope->query->ranges[table->range_no].table != NULL)) {
+            return scope;
+        }
+    }
+    return NULL;
+}
+
+/* *expr_out NULL: no table of that scope has such a system column. */
+static enum status
+bare_system_column(struct binder *b, const struct scope *scope, const struct ast_expr *ast,
+                   struct expr **expr_out)
+{
+    const struct visible_table *found = NULL;
+    *expr_out = NULL;
+    for (unsigned i = 0; i < scope->names->table_count; i++) {
+        const struct visible_table *table = &scope->names->tables[i];
+        if (bind__has_system_column(scope, table, ast->column.names[0])) {
+            if (found != NULL) {
+                return ambiguous(b, ast->column.names[0], ast->position);
+            }
+            found = table;
+        }
+    }
+    return found == NULL ? STATUS_OK : bind__system_column(b, scope, found, ast, expr_out);
 }
 
 /* t.f is f(t.*) if t has no such column. */
@@ -312,6 +352,11 @@ qualified_column(struct binder *b, struct scope *scope, const struct ast_expr *a
     if (found == NULL && strcmp(name, "tableoid") == 0) {
         const struct query *query = bind__query_at(scope, level);
         return bind_tableoid(b, query, table, level, ast->position, expr_out);
+    }
+    if (found == NULL && bind__has_system_column(scope_at(scope, level), table, name)) {
+        TRY(bind__system_column(b, scope_at(scope, level), table, ast, expr_out));
+        (*expr_out)->column.level = level;
+        return STATUS_OK;
     }
     if (found == NULL) {
         return call_on_row(b, scope, ast, expr_out);
@@ -370,7 +415,8 @@ stored_column(struct binder *b, struct scope *scope, const char *name, struct ex
     }
     const struct query *query = scope == NULL ? NULL : scope->query;
     if (query == NULL || numbers[1] >= query->range_count ||
-        numbers[2] >= query->ranges[numbers[1]].column_count) {
+        (numbers[2] >= query->ranges[numbers[1]].column_count &&
+         !column_is_system(numbers[2]))) {
         return diag_fail(b->cx->diag, STATUS_CORRUPT, SQLSTATE_INTERNAL_ERROR,
                          "the stored text of a view does not fit what it reads");
     }
@@ -419,10 +465,19 @@ bind__column(struct binder *b, struct scope *scope, const struct ast_expr *ast,
             *expr_out = use_column(b, found, level, ast->position);
             return STATUS_OK;
         }
+        struct expr *system = NULL; /* a parameter of that name hides it */
+        TRY(param == NULL ? bare_system_column(b, at, ast, &system) : STATUS_OK);
+        if (system != NULL) {
+            system->column.level = level;
+            *expr_out = system;
+            return STATUS_OK;
+        }
     }
-    if (strcmp(name, "tableoid") == 0 && scope != NULL && scope->names != NULL &&
-        scope->names->table_count == 1) {
-        return bind_tableoid(b, scope->query, scope->names->tables, 0, ast->position, expr_out);
+    const struct scope *owner =
+        strcmp(name, "tableoid") == 0 ? scope_of_tableoid(scope, &level) : NULL;
+    if (owner != NULL) {
+        return bind_tableoid(b, owner->query, owner->names->tables, level, ast->position,
+                             expr_out);
     }
     const struct visible_column *only = column_of_function(scope, name, &level);
     if (only != NULL) {

@@ -49,7 +49,7 @@ note_origin(const struct query *query, struct target *target)
     const struct expr *expr = target->expr;
     if (expr->kind != EXPR_COLUMN || expr->column.level != 0 ||
         expr->column.range_no >= query->range_count ||
-        expr->column.column_no == COLUMN_NO_PARTITION) {
+        column_is_system(expr->column.column_no)) {
         return;
     }
     const struct range *range = &query->ranges[expr->column.range_no];

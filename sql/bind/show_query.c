@@ -81,8 +81,10 @@ count_named(const struct range_column *columns, unsigned count, const char *name
 static const char *
 column_name(const struct shower *s, const struct range *range, unsigned no)
 {
-    const char *name = range->columns[no].name;
-    unsigned before = s->form == EXPR_TEXT_STORED ? 0 : count_named(range->columns, no, name);
+    const char *name = range_column(range, no)->name;
+    unsigned before = s->form == EXPR_TEXT_STORED || column_is_system(no)
+                          ? 0
+                          : count_named(range->columns, no, name);
     for (unsigned suffix = before; before > 0; suffix += range->column_count) {
         const char *other = arena_printf(s->cx->arena, "%s_%u", name, suffix);
         if (count_named(range->columns, range->column_count, other) == 0) {
@@ -153,7 +155,7 @@ show__range_column(struct shower *s, const struct expr *expr)
     }
     if (s->form == EXPR_TEXT_STORED) {
         if (range->table != NULL) {
-            note_need(s, range->table->id, no + 1);
+            note_need(s, range->table->id, column_is_system(no) ? 0 : no + 1);
         }
         buf_printf(s->out, "\"$%u.%u.%u\"", level_in_text(s, frame), range_no, no);
         return STATUS_OK;
@@ -193,8 +195,8 @@ static const char *
 given_name(const struct range *range, unsigned no)
 {
     if (range->table != NULL) {
-        return no == COLUMN_NO_PARTITION ? range_column(range, no)->name
-                                         : range->table->columns[no].name;
+        return column_is_system(no) ? range_column(range, no)->name
+                                    : range->table->columns[no].name;
     }
     switch (range->kind) {
     case RANGE_WITH:

@@ -14,6 +14,17 @@
 #define COLUMN_NO_ROW_ID 0xfffffff0U
 /* Of a partitioned table: the oid of the partition that has the row. */
 #define COLUMN_NO_PARTITION 0xfffffff2U
+/* The other system columns follow it. Only RETURNING of an INSERT has xmax. */
+#define COLUMN_NO_CTID 0xfffffff3U
+#define COLUMN_NO_XMIN 0xfffffff4U
+#define COLUMN_NO_XMAX 0xfffffff5U
+#define SYSTEM_COLUMN_COUNT (COLUMN_NO_XMAX - COLUMN_NO_PARTITION + 1)
+
+static inline bool
+column_is_system(unsigned column_no)
+{
+    return column_no >= COLUMN_NO_PARTITION && column_no <= COLUMN_NO_XMAX;
+}
 
 enum expr_kind {
     EXPR_CONST,
@@ -226,12 +237,15 @@ struct range {
     unsigned row_count;
 };
 
-/* Also of COLUMN_NO_PARTITION. */
+/* Also of a system column. */
 static inline const struct range_column *
 range_column(const struct range *range, unsigned no)
 {
-    static const struct range_column partition = {"tableoid", TYPE_OID, -1};
-    return no == COLUMN_NO_PARTITION ? &partition : &range->columns[no];
+    static const struct range_column system[] = {{"tableoid", TYPE_OID, -1},
+                                                 {"ctid", TYPE_TID, -1},
+                                                 {"xmin", TYPE_XID, -1},
+                                                 {"xmax", TYPE_XID, -1}};
+    return column_is_system(no) ? &system[no - COLUMN_NO_PARTITION] : &range->columns[no];
 }
 
 static inline bool

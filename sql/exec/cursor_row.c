@@ -66,12 +66,11 @@ cursor_row_next(struct node *node, struct batch **batch_out)
     TRY(cursor_name(node, &name));
     TRY(cx->session_hooks->cursor_row(cx, name, table, &view.row, &found));
     if (found) {
-        TRY(table_fetch(cx->txn, table->id, view.row, &row->tuple, &found, cx->diag));
+        TRY(table_fetch_view(cx->txn, table->id, &view, &row->tuple, &found, cx->diag));
     }
     if (!found) {
         return STATUS_OK;
     }
-    view.tuple = buf_slice(&row->tuple);
     struct arena *arena = &node->scratch.arena;
     decoder__begin(&row->decoder, node->plan, 1, node->out.columns, arena);
     node->out.row_count = decoder__add(&row->decoder, &view, 1, 0, 1, node->out.columns, arena);

@@ -22,6 +22,7 @@ exec__ops_of(enum plan_kind kind)
         [PLAN_INDEX_SCAN] = &exec__index_scan_ops,
         [PLAN_GIN_SEARCH] = &exec__gin_search_ops,
         [PLAN_GIN_FETCH] = &exec__gin_fetch_ops,
+        [PLAN_TID_SCAN] = &exec__tid_scan_ops,
         [PLAN_CURSOR_ROW] = &exec__cursor_row_ops,
         [PLAN_APPEND] = &exec__append_ops,
         [PLAN_VIEW_SCAN] = &exec__view_scan_ops,

@@ -360,6 +360,7 @@ struct row_writer {
     bool updates; /* its rows replace others */
     /* The table whose stored row it has loaded, and where its long values lie. */
     const struct table_def *source;
+    struct row_id row; /* of the last row that an INSERT has written alone, or updated */
     struct row_writer *target;       /* it has encoded the last row: itself, or a partition's */
     struct partition_router *router; /* NULL: the table is not partitioned, and no partition */
     const struct row_writer
@@ -484,7 +485,7 @@ extern const struct node_ops exec__result_ops, exec__filter_ops, exec__project_o
     exec__transition_scan_ops, exec__with_scan_ops, exec__seq_scan_ops, exec__index_scan_ops,
     exec__nest_loop_ops, exec__hash_join_ops, exec__aggregate_ops, exec__sort_ops,
     exec__distinct_ops, exec__set_operation_ops, exec__lock_rows_ops, exec__insert_ops,
-    exec__update_ops, exec__delete_ops, exec__merge_ops, exec__cursor_row_ops, exec__window_ops,
-    exec__recursive_ops, exec__working_scan_ops;
+    exec__update_ops, exec__delete_ops, exec__merge_ops, exec__cursor_row_ops,
+    exec__tid_scan_ops, exec__window_ops, exec__recursive_ops, exec__working_scan_ops;
 extern const struct node_ops exec__gin_search_ops, exec__gin_fetch_ops, exec__append_ops;
 extern const struct node_ops exec__instead_ops;

@@ -133,14 +133,13 @@ fetch_views(struct fetch_node *fetch, const struct batch *ids)
     scratch__reset(&fetch->tuples);
     fetch->view_count = fetch->next_view = 0;
     for (unsigned i = 0; i < ids->row_count; i++) {
-        struct row_id row = {(uint64_t)VECTOR_AT(&ids->columns[0], int64_t, i)};
+        struct row_view view = {.row = {(uint64_t)VECTOR_AT(&ids->columns[0], int64_t, i)}};
         bool found = false;
-        TRY(table_fetch(cx->txn, fetch->node.plan->scan.table->id, row, &fetch->tuple, &found,
-                        cx->diag));
+        TRY(table_fetch_view(cx->txn, fetch->node.plan->scan.table->id, &view, &fetch->tuple,
+                             &found, cx->diag));
         if (found) {
-            fetch->views[fetch->view_count++] = (struct row_view){
-                .row = row,
-                .tuple = arena_copy(&fetch->tuples.arena, buf_slice(&fetch->tuple))};
+            view.tuple = arena_copy(&fetch->tuples.arena, view.tuple);
+            fetch->views[fetch->view_count++] = view;
         }
     }
     usage_add(cx->txn, fetch->node.plan->scan.index->id, USAGE_TUPLES_FETCHED,

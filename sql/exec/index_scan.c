@@ -205,13 +205,13 @@ compare_keys(const void *a, const void *b)
     return slice_compare(*(const struct slice *)a, *(const struct slice *)b);
 }
 
-static enum status
-list_values(struct index_scan_node *scan, const struct type **type_out,
-            struct value **values_out, unsigned *count_out)
+enum status
+scan__list_values(struct node *node, const struct type **type_out, struct value **values_out,
+                  unsigned *count_out)
 {
-    struct execution *ex = scan->node.ex;
-    struct arena *arena = &scan->node.scratch.arena;
-    const struct index_bounds *bounds = scan->node.plan->scan.bounds;
+    struct execution *ex = node->ex;
+    struct arena *arena = &node->scratch.arena;
+    const struct index_bounds *bounds = node->plan->scan.bounds;
     const struct px *any = bounds->equal[bounds->list_no];
     *type_out = any->args[1]->type;
     *count_out = 0;
@@ -237,7 +237,7 @@ make_keys(struct index_scan_node *scan)
     struct value *values = NULL;
     unsigned count, column_no = (unsigned)scan->node.plan->scan.bounds->list_no;
     const struct type *type;
-    TRY(list_values(scan, &type, &values, &count));
+    TRY(scan__list_values(&scan->node, &type, &values, &count));
     scratch__reset(&scan->key_room);
     struct arena *arena = &scan->key_room.arena;
     scan->keys = arena_array(arena, struct slice, MAX(count, 1U));

@@ -3,7 +3,9 @@
 #include "sql/bind/stored.h"
 #include "sql/exec/key_events.h"
 #include "sql/exec/returning.h"
+#include "sql/exec/system_columns.h"
 #include "sql/exec/triggers.h"
+#include "storage/txn/txn_id.h"
 
 #include <stdlib.h>
 
@@ -111,6 +113,7 @@ insert_row(struct row_writer *writer, struct sql_context *cx)
     TRY(row_writer__encode(writer, cx, &tuple));
     writer = writer->target;
     enum status status = table_insert(cx->txn, writer->table->id, tuple, &result, cx->diag);
+    writer->row = result.row;
     return status == STATUS_OK ? key_events__inserted(cx, writer->table, result.row, tuple)
                                : row_writer__refused(writer, cx, &result, status);
 }
@@ -143,6 +146,21 @@ insert_batched(struct insert_node *insert)
     return row_batch__add(&insert->rows, cx, tuple);
 }
 
+/* In PostgreSQL, the xmax of a row that ON CONFLICT has updated shows the lock on it. */
+static void
+add_system_columns(struct node *node, const struct row_writer *writer, struct batch *row)
+{
+    const struct txn *txn = node->ex->cx->txn;
+    struct arena *arena = &node->scratch.arena;
+    struct vector *column = &row->columns[row->column_count];
+    vector_set_constant(column++, TYPE_OID, &(struct value){.u32 = writer->target->table->id.v},
+                        arena);
+    vector__set_ctid(column++, tid_of_row(writer->target->row.v), arena);
+    vector__set_xid(column++, xmin_of_writer(txn_writer(txn)), arena);
+    vector__set_xid(column, writer->updates ? (uint32_t)txn_id(txn) : 0, arena);
+    row->column_count += SYSTEM_COLUMN_COUNT;
+}
+
 /* RETURNING of what a writer holds. */
 static enum status
 return_row(struct insert_node *insert, const struct row_writer *writer)
@@ -153,10 +171,8 @@ return_row(struct insert_node *insert, const struct row_writer *writer)
     }
     struct batch row;
     row_writer__lend(writer, &node->scratch.arena, &row);
-    if (writer->table->partitioning != NULL) { /* tableoid follows the columns */
-        vector_set_constant(&row.columns[row.column_count++], TYPE_OID,
-                            &(struct value){.u32 = writer->target->table->id.v},
-                            &node->scratch.arena);
+    if (node->plan->modify.system_columns != 0) {
+        add_system_columns(node, writer, &row);
     }
     return returning__add(&insert->returning, node, &row);
 }
@@ -187,7 +203,9 @@ insert_batch(struct insert_node *insert, const struct batch *in)
     const struct table_def *table = node->plan->modify.table;
     bool by_row = node->plan->column_count > 0 &&
                   (table->triggers != NULL || row_writer__generates(&insert->writer) ||
-                   table->partitioning != NULL);
+                   table->partitioning != NULL || node->plan->modify.system_columns != 0);
+    bool is_alone = in->row_count == 1 || (node->plan->modify.system_columns &
+                                           system_column_bit(COLUMN_NO_CTID)) != 0;
     scratch__reset(&node->scratch);
     TRY(eval_columns(insert, in));
     for (unsigned row = 0; row < in->row_count; row++) {
@@ -210,8 +228,7 @@ insert_batch(struct insert_node *insert, const struct batch *in)
             TRY(insert_or_update(insert));
             continue;
         }
-        TRY(in->row_count == 1 || fires ? insert_row(&insert->writer, ex->cx)
-                                        : insert_batched(insert));
+        TRY(is_alone || fires ? insert_row(&insert->writer, ex->cx) : insert_batched(insert));
         TRY(capture(&insert->writer, ex->cx));
         TRY(fires ? fire_after(&insert->writer, ex->cx) : STATUS_OK);
         TRY(row_writer__check_views(&insert->writer, ex->cx));

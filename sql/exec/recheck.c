@@ -3,6 +3,7 @@
 
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/stored_value.h"
+#include "sql/exec/system_columns.h"
 
 void
 recheck__begin(struct recheck *recheck, struct node *node, const struct batch *in, unsigned row)
@@ -15,13 +16,15 @@ recheck__begin(struct recheck *recheck, struct node *node, const struct batch *i
     struct vector *columns = arena_array(arena, struct vector, 2 * count + 1);
     memcpy(columns, read.columns, count * sizeof(*columns));
     memcpy(columns + count, read.columns, count * sizeof(*columns));
-    *recheck = (struct recheck){
-        .node = node, .row = {.row_count = 1, .column_count = count, .columns = columns}};
+    *recheck =
+        (struct recheck){.node = node,
+                         .row = {.row_count = 1, .column_count = count, .columns = columns},
+                         .ctid_slots = arena_array(arena, unsigned, count + 1)};
 }
 
 enum status
 recheck__put_version(struct recheck *recheck, const struct row_slots *slots,
-                     struct slice newest)
+                     struct slice newest, uint32_t writer)
 {
     struct sql_context *cx = recheck->node->ex->cx;
     struct arena *arena = &recheck->node->scratch.arena;
@@ -49,6 +52,12 @@ recheck__put_version(struct recheck *recheck, const struct row_slots *slots,
     }
     vector_set_constant(&columns[slots->tuple_slot], TYPE_BYTEA, &(struct value){.bytes = copy},
                         arena);
+    if (slots->xmin_slot >= 0) {
+        vector__set_xid(&columns[slots->xmin_slot], xmin_of_writer(writer), arena);
+    }
+    if (slots->ctid_slot >= 0) {
+        recheck->ctid_slots[recheck->ctid_count++] = (unsigned)slots->ctid_slot;
+    }
     return STATUS_OK;
 }
 
@@ -71,8 +80,8 @@ run_step(struct node *node, const struct recheck_step *step, struct batch *both)
     return STATUS_OK;
 }
 
-enum status
-recheck__judge(struct recheck *recheck, const struct plan_recheck *plan, bool *fits_out)
+static enum status
+judge(struct recheck *recheck, const struct plan_recheck *plan, bool *fits_out)
 {
     struct node *node = recheck->node;
     struct batch both = recheck->row;
@@ -85,4 +94,25 @@ recheck__judge(struct recheck *recheck, const struct plan_recheck *plan, bool *f
         TRY(run_step(node, &plan->steps[i], &both));
     }
     return px__holds(node->ex, plan->condition, &both, &node->scratch.arena, fits_out);
+}
+
+/* In PostgreSQL a new version has a new ctid, so a statement that has chosen a row by its ctid
+ * skips it once another transaction has changed it. While the row is judged, its ctid therefore
+ * has an offset that no row has. */
+enum status
+recheck__judge(struct recheck *recheck, const struct plan_recheck *plan, bool *fits_out)
+{
+    struct vector *columns = recheck->row.columns;
+    const struct vector *as_read = columns + recheck->row.column_count;
+    for (unsigned i = 0; i < recheck->ctid_count; i++) {
+        const unsigned slot = recheck->ctid_slots[i];
+        vector__set_ctid(&columns[slot],
+                         VECTOR_AT(&as_read[slot], int64_t, 0) + TID_ROWS_PER_BLOCK,
+                         &recheck->node->scratch.arena);
+    }
+    enum status status = judge(recheck, plan, fits_out);
+    for (unsigned i = 0; i < recheck->ctid_count; i++) {
+        columns[recheck->ctid_slots[i]] = as_read[recheck->ctid_slots[i]];
+    }
+    return status;
 }

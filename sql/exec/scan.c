@@ -7,6 +7,7 @@
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/exec/advice.h"
+#include "sql/exec/system_columns.h"
 
 #define COPIED_BYTES_MAX ((size_t)64 << 10) /* of a batch that is made of several pages */
 
@@ -31,6 +32,7 @@ decoder__init(struct decoder *decoder, const struct plan_node *plan, struct aren
     const struct table_def *table = plan->scan.table;
     decoder->source = table->id;
     decoder->row_slot = decoder->tuple_slot = decoder->partition_slot = -1;
+    decoder->ctid_slot = decoder->xmin_slot = -1;
     for (unsigned i = 0; i < plan->column_count; i++) {
         unsigned column_no = plan->scan.columns[i].column_no;
         if (column_no == COLUMN_NO_ROW_ID) {
@@ -39,6 +41,10 @@ decoder__init(struct decoder *decoder, const struct plan_node *plan, struct aren
             decoder->tuple_slot = (int)i;
         } else if (column_no == COLUMN_NO_PARTITION) {
             decoder->partition_slot = (int)i;
+        } else if (column_no == COLUMN_NO_CTID) {
+            decoder->ctid_slot = (int)i;
+        } else if (column_no == COLUMN_NO_XMIN) {
+            decoder->xmin_slot = (int)i;
         } else {
             decoder->count = MAX(decoder->count, column_no + 1);
         }
@@ -168,6 +174,18 @@ decoder__add(struct decoder *decoder, const struct row_view *views, unsigned cou
         int64_t *rows = columns[decoder->row_slot].data;
         for (unsigned i = 0; i < count; i++) {
             rows[first + i] = (int64_t)views[i].row.v;
+        }
+    }
+    if (decoder->ctid_slot >= 0) {
+        int64_t *tids = columns[decoder->ctid_slot].data;
+        for (unsigned i = 0; i < count; i++) {
+            tids[first + i] = tid_of_row(views[i].row.v);
+        }
+    }
+    if (decoder->xmin_slot >= 0) {
+        uint32_t *xids = columns[decoder->xmin_slot].data;
+        for (unsigned i = 0; i < count; i++) {
+            xids[first + i] = xmin_of_writer(views[i].writer);
         }
     }
     if (decoder->tuple_slot >= 0) {

@@ -24,7 +24,7 @@ struct decoder {
     unsigned count; /* leading columns that are looked at */
     struct decode_step *steps;
     struct value *missing; /* by column: its value in rows that are older than it */
-    int row_slot, tuple_slot, partition_slot; /* -1: not wanted */
+    int row_slot, tuple_slot, partition_slot, ctid_slot, xmin_slot; /* -1: not wanted */
     struct object_id source; /* whose rows they are: the table's, or a session's copy of it */
     struct txn *past;        /* reads a table AS OF SNAPSHOT; else NULL */
     /* of the batch in hand; in its arena */
@@ -57,3 +57,7 @@ void decoder__note_long(struct decoder *decoder, const struct long_cell *cell,
                         struct arena *arena);
 MUST_CHECK enum status decoder__filter_long(struct decoder *decoder, struct node *node,
                                             bool *any_out);
+
+/* The values of the list in the bounds of the node's scan, in the node's scratch. */
+MUST_CHECK enum status scan__list_values(struct node *node, const struct type **type_out,
+                                         struct value **values_out, unsigned *count_out);

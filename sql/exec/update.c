@@ -7,7 +7,9 @@
 #include "sql/exec/key_events.h"
 #include "sql/exec/recheck.h"
 #include "sql/exec/returning.h"
+#include "sql/exec/system_columns.h"
 #include "sql/exec/triggers.h"
+#include "storage/txn/txn_id.h"
 
 struct change_node {
     struct node node;
@@ -246,9 +248,29 @@ try_change(struct change_node *change, const struct batch *in, unsigned row,
                                : row_writer__refused(writer->target, cx, result, status);
 }
 
+static void
+renew_system_columns(struct change_node *change, const struct change_result *result,
+                     struct vector *columns)
+{
+    const struct row_slots *slots = &change->node.plan->modify.slots;
+    const struct table_def *target = change->writer.target->table;
+    struct arena *arena = &change->node.scratch.arena;
+    if (slots->table->partitioning != NULL) {
+        vector_set_constant(&columns[slots->partition_slot], TYPE_OID,
+                            &(struct value){.u32 = target->id.v}, arena);
+    }
+    if (slots->ctid_slot >= 0 && target != change->writer.source) {
+        vector__set_ctid(&columns[slots->ctid_slot], tid_of_row(result->row.v), arena);
+    }
+    if (slots->xmin_slot >= 0) {
+        vector__set_xid(&columns[slots->xmin_slot],
+                        xmin_of_writer(txn_writer(change->node.ex->cx->txn)), arena);
+    }
+}
+
 static enum status
 add_returning(struct change_node *change, const struct batch *in, unsigned row,
-              const struct vector *values)
+              const struct vector *values, const struct change_result *result)
 {
     struct node *node = &change->node;
     if (node->plan->column_count == 0) {
@@ -278,9 +300,8 @@ add_returning(struct change_node *change, const struct batch *in, unsigned row,
             *column = vector__borrow(slots->table->columns[no].type, value);
         }
     }
-    if (node->plan->kind == PLAN_UPDATE && slots->table->partitioning != NULL) {
-        vector_set_constant(&one.columns[slots->partition_slot], TYPE_OID,
-                            &(struct value){.u32 = change->writer.target->table->id.v}, arena);
+    if (node->plan->kind == PLAN_UPDATE) {
+        renew_system_columns(change, result, one.columns);
     }
     return returning__add(&change->returning, node, &one);
 }
@@ -298,7 +319,7 @@ change_row(struct change_node *change, const struct batch *in, unsigned row)
     if (result.outcome == ROW_CHANGED) {
         bool fits;
         recheck__begin(&recheck, node, in, row);
-        TRY(recheck__put_version(&recheck, slots, buf_slice(&change->newest)));
+        TRY(recheck__put_version(&recheck, slots, buf_slice(&change->newest), result.writer));
         TRY(recheck__judge(&recheck, &node->plan->modify.recheck, &fits));
         if (!fits) {
             return STATUS_OK;
@@ -318,7 +339,7 @@ change_row(struct change_node *change, const struct batch *in, unsigned row)
     }
     TRY(row_writer__check_views(&change->writer, node->ex->cx));
     TRY(note_change(change, in, row, &result));
-    return add_returning(change, in, row, values);
+    return add_returning(change, in, row, values, &result);
 }
 
 enum status

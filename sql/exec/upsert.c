@@ -178,6 +178,7 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
     }
     look_at(cx->txn, own);
     *changed_out = result.outcome == ROW_DONE;
+    upsert->writer.target->row = read.row;
     return status == STATUS_OK
                ? STATUS_OK
                : row_writer__refused(upsert->writer.target, cx, &result, status);
@@ -208,6 +209,7 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
         }
         if (result.outcome == ROW_DONE) {
             *row_out = writer;
+            target->row = result.row;
             return key_events__inserted(cx, target->table, result.row, tuple);
         }
         if (!plan->updates) {

@@ -115,9 +115,10 @@ row_writer__lend(const struct row_writer *writer, struct arena *arena, struct ba
 {
     unsigned count = writer->table->column_count;
     struct value *values = arena_array(arena, struct value, MAX(count, 1U));
-    *row_out = (struct batch){.row_count = 1,
-                              .column_count = count,
-                              .columns = arena_array(arena, struct vector, count + 1)};
+    *row_out = (struct batch){
+        .row_count = 1,
+        .column_count = count,
+        .columns = arena_array(arena, struct vector, count + SYSTEM_COLUMN_COUNT)};
     for (unsigned i = 0; i < count; i++) {
         const struct type *type = writer->table->columns[i].type;
         values[i].is_null = writer->values[i].is_null;

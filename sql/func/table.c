@@ -60,9 +60,9 @@ static const struct func functions[] = {
 #undef FUNCTION
 #undef VARIADIC_FUNCTION
 
-/* The router asks for each call, so the few volatile rows have a list of their own. */
+/* The router asks for each call, so the rows that may have flags have a list of their own. */
 #define ROW_IF_IMMUTABLE(name, flags)
-#define ROW_IF_STABLE(name, flags)
+#define ROW_IF_STABLE(name, flags) {(name), (flags)},
 #define ROW_IF_VOLATILE(name, flags) {(name), (flags)},
 #define FUNCTION(oid, name, result, run, volatility, strict, flags, ...)                       \
     ROW_IF_##volatility(name, flags)
@@ -70,7 +70,7 @@ static const struct func functions[] = {
 static const struct {
     const char *name;
     unsigned flags;
-} volatile_rows[] = {
+} flagged_rows[] = {
 #include "sql/func/functions.def"
 };
 #undef FUNCTION
@@ -79,8 +79,8 @@ static const struct {
 bool
 func_name_has_flag(const char *name, unsigned flags)
 {
-    for (size_t i = 0; i < ARRAY_SIZE(volatile_rows); i++) {
-        if ((volatile_rows[i].flags & flags) != 0 && strcmp(volatile_rows[i].name, name) == 0) {
+    for (size_t i = 0; i < ARRAY_SIZE(flagged_rows); i++) {
+        if ((flagged_rows[i].flags & flags) != 0 && strcmp(flagged_rows[i].name, name) == 0) {
             return true;
         }
     }

@@ -52,6 +52,7 @@ struct scan_path {
     int low, high;
     bool single, ordered, backward;
     bool is_gin;   /* it searches a GIN index, and has no bounds */
+    bool is_tid;   /* it has no index, and `keys` has ctid as the only column */
     bool has_null; /* a condition in `equal` is IS NULL */
     double look_ups, rows, cost;
 };
@@ -277,9 +278,10 @@ static bool
 is_disabled(const struct planner *pl, const struct scan_path *path)
 {
     struct disabled_methods disabled = access__disabled(pl);
-    return path->index == NULL ? disabled.seq_scan
-           : path->is_gin      ? disabled.bitmap_scan
-                               : disabled.index_scan;
+    return path->is_tid          ? false
+           : path->index == NULL ? disabled.seq_scan
+           : path->is_gin        ? disabled.bitmap_scan
+                                 : disabled.index_scan;
 }
 
 /* As in PostgreSQL, a disabled method still serves a scan that no enabled one can do. */
@@ -291,12 +293,58 @@ is_better(const struct planner *pl, const struct scan_path *path, const struct s
                                                      : path->cost < best->cost;
 }
 
+static bool
+needs_row_column(const struct planner *pl, unsigned range_no, unsigned column_no)
+{
+    return column_is_system(column_no)
+               ? (pl->system_columns[range_no] & system_column_bit(column_no)) != 0
+               : pl->needs_row[range_no] ||
+                     (column_no == COLUMN_NO_ROW_ID && pl->needs_id[range_no]);
+}
+
+static const struct index_keys *
+ctid_as_key(struct arena *arena, unsigned range_no)
+{
+    struct expr *ctid = arena_new(arena, struct expr);
+    struct index_keys *keys = arena_new(arena, struct index_keys);
+    *ctid = (struct expr){.kind = EXPR_COLUMN, .type = TYPE_TID, .typmod = -1};
+    ctid->column.range_no = range_no;
+    ctid->column.column_no = COLUMN_NO_CTID;
+    keys->columns = arena_new(arena, struct index_key);
+    keys->columns[0] = (struct index_key){COLUMN_COMPUTED, ctid, TYPE_TID, true};
+    return keys;
+}
+
+/* Replaces *path_io if a condition names rows by their ctid. Only a sequential scan reads
+ * tables of the past and catalog tables completely. */
+static void
+take_tid_path(const struct scan_request *request, struct scan_path *path_io)
+{
+    if (!needs_row_column(request->pl, request->range_no, COLUMN_NO_CTID) ||
+        request->table->as_of != NULL || request->table->id.v < CATALOG_OBJECT_ID_END) {
+        return;
+    }
+    struct scan_path path = {.keys = ctid_as_key(request->pl->cx->arena, request->range_no),
+                             .is_tid = true,
+                             .list_no = -1,
+                             .low = -1,
+                             .high = -1,
+                             .look_ups = 1};
+    path.single = take_equal(request, &path);
+    if (path.single ? !path.has_null : take_list(request, &path)) {
+        path.rows = path.look_ups;
+        path.cost = path.look_ups + sort_cost(request->pl, path.rows);
+        *path_io = path;
+    }
+}
+
 static struct scan_path
 best_path(const struct scan_request *request)
 {
     const struct planner *pl = request->pl;
     struct scan_path best = {.low = -1, .high = -1, .rows = request->table_rows};
     best.cost = best.rows + sort_cost(pl, best.rows);
+    take_tid_path(request, &best);
     for (unsigned i = 0; i < request->table->index_count; i++) {
         const struct index_keys *keys = plan__index_keys(request->pl, request->range_no, i);
         if (!index_keys__serve(request->pl, keys, request->conjuncts, request->count)) {
@@ -384,13 +432,20 @@ make_bounds(const struct scan_request *request, const struct scan_path *path, bo
     return make_side(request, path, '<', &bounds->high);
 }
 
+static const struct scan_column row_columns[] = {
+    {.column_no = COLUMN_NO_ROW_ID, .type = TYPE_INT8},
+    {.column_no = COLUMN_NO_TUPLE, .type = TYPE_BYTEA},
+    {.column_no = COLUMN_NO_PARTITION, .type = TYPE_OID},
+    {.column_no = COLUMN_NO_CTID, .type = TYPE_TID},
+    {.column_no = COLUMN_NO_XMIN, .type = TYPE_XID}};
+
 static void
 scan_columns(struct planner *pl, unsigned range_no, struct plan_node *node,
              struct layout *layout)
 {
     const struct range *range = &pl->query->ranges[range_no];
-    node->scan.columns =
-        arena_array(pl->cx->arena, struct scan_column, range->column_count + 3);
+    node->scan.columns = arena_array(pl->cx->arena, struct scan_column,
+                                     range->column_count + ARRAY_SIZE(row_columns));
     for (unsigned i = 0; i < range->column_count; i++) {
         if (pl->used[range_no][i]) {
             node->scan.columns[layout->count] =
@@ -398,14 +453,8 @@ scan_columns(struct planner *pl, unsigned range_no, struct plan_node *node,
             layout__add(pl, layout, (struct slot_ref){.range_no = range_no, .column_no = i});
         }
     }
-    static const struct scan_column row_columns[] = {
-        {.column_no = COLUMN_NO_ROW_ID, .type = TYPE_INT8},
-        {.column_no = COLUMN_NO_TUPLE, .type = TYPE_BYTEA},
-        {.column_no = COLUMN_NO_PARTITION, .type = TYPE_OID}};
-    const bool needed[] = {pl->needs_id[range_no] || pl->needs_row[range_no],
-                           pl->needs_row[range_no], pl->needs_partition[range_no]};
     for (unsigned i = 0; i < ARRAY_SIZE(row_columns); i++) {
-        if (!needed[i]) {
+        if (!needs_row_column(pl, range_no, row_columns[i].column_no)) {
             continue;
         }
         node->scan.columns[layout->count] = row_columns[i];
@@ -471,6 +520,7 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
                        : best_path(request);
     enum plan_kind kind = request->table->view_rows != NULL ? PLAN_VIEW_SCAN
                           : cursor != NULL                  ? PLAN_CURSOR_ROW
+                          : path.is_tid                     ? PLAN_TID_SCAN
                           : path.is_gin                     ? PLAN_GIN_FETCH
                           : path.index != NULL              ? PLAN_INDEX_SCAN
                                                             : PLAN_SEQ_SCAN;
@@ -490,7 +540,7 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     rel_out->ordered = path.ordered;
     node->rows = path.rows;
     node->cost = path.cost;
-    if (path.index != NULL) {
+    if (path.index != NULL || path.is_tid) {
         node->scan.bounds = path.is_gin ? NULL : arena_new(pl->cx->arena, struct index_bounds);
         struct outer_refs *loop = pl->loop;
         pl->loop = &rel_out->loop;
@@ -573,7 +623,7 @@ access__look_up_cost(const struct scan_request *request, double *cost_out)
         uses_outer = uses_outer || reads_outer(request, path.equal[i]);
     }
     *cost_out = path.cost;
-    return path.index != NULL && uses_outer;
+    return (path.index != NULL || path.is_tid) && uses_outer;
 }
 
 bool

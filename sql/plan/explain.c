@@ -82,6 +82,7 @@ add_subplans_of_node(struct children *children, const struct plan_node *node)
     struct explain_row row = {.left = node->left, .right = node->right};
     switch (node->kind) {
     case PLAN_INDEX_SCAN:
+    case PLAN_TID_SCAN:
         add_subplans_of_list(children, node->scan.bounds->equal, node->scan.bounds->equal_count,
                              &row);
         add_subplans_of_list(children, node->scan.bounds->low.values,

@@ -109,8 +109,9 @@ static void
 write_index_bounds(struct explainer *e, const struct plan_node *node, struct text_list *list)
 {
     const struct index_bounds *bounds = node->scan.bounds;
+    const bool is_tid = node->kind == PLAN_TID_SCAN;
     for (unsigned i = 0; i < bounds->equal_count; i++) {
-        const char *key = index_key(e, node, i);
+        const char *key = is_tid ? "ctid" : index_key(e, node, i);
         const struct explain_row row = {.rest = key};
         if (bounds->equal[i] == NULL) {
             add_comparison(e, list, key, "IS", "NULL");
@@ -122,7 +123,7 @@ write_index_bounds(struct explainer *e, const struct plan_node *node, struct tex
     }
     add_index_side(e, list, node, &bounds->low, bounds->low.inclusive ? ">=" : ">");
     add_index_side(e, list, node, &bounds->high, bounds->high.inclusive ? "<=" : "<");
-    write_conditions(e, "Index Cond", list);
+    write_conditions(e, is_tid ? "TID Cond" : "Index Cond", list);
 }
 
 static void
@@ -254,7 +255,7 @@ explain__details(struct explainer *e, const struct plan_node *top)
     const struct plan_counts *counts = e->options->counts;
     bool qualified = e->options->verbose || (node->range == NULL && e->plan->range_count > 1);
     struct text_list bounds = {0}, filters = {0}, once = {0};
-    if (node->kind == PLAN_INDEX_SCAN) {
+    if (node->kind == PLAN_INDEX_SCAN || node->kind == PLAN_TID_SCAN) {
         write_index_bounds(e, node, &bounds);
     } else if (node->kind == PLAN_GIN_SEARCH) {
         write_gin_search(e, node);

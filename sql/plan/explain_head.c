@@ -19,6 +19,7 @@ static const char *const node_types[] = {
     [PLAN_INDEX_SCAN] = "Index Scan",
     [PLAN_GIN_SEARCH] = "Bitmap Index Scan",
     [PLAN_GIN_FETCH] = "Bitmap Heap Scan",
+    [PLAN_TID_SCAN] = "Tid Scan",
     [PLAN_CURSOR_ROW] = "Tid Scan",
     [PLAN_APPEND] = "Append",
     [PLAN_VIEW_SCAN] = "View Scan",

@@ -11,6 +11,7 @@
 struct explain_row {
     const struct plan_node *left, *right;
     const struct table_def *table; /* instead: the columns of this table */
+    const struct range *system_of; /* its system columns follow those of `table` */
     const char *rest;              /* the text of every further slot */
     bool qualified;                /* t.a instead of a */
 };

@@ -157,7 +157,7 @@ range_output(struct explainer *e, const struct plan_node *node, unsigned column_
     const char *name =
         column_no == COLUMN_NO_ROW_ID  ? "row_id"
         : column_no == COLUMN_NO_TUPLE ? "stored_row"
-        : range != NULL && (column_no < range->column_count || column_no == COLUMN_NO_PARTITION)
+        : range != NULL && (column_no < range->column_count || column_is_system(column_no))
             ? range_column(range, column_no)->name
             : "?column?";
     return explain__column(e, explain__alias(node), name, qualified);
@@ -170,6 +170,11 @@ slot_text(struct explainer *e, const struct explain_row *row, unsigned slot)
     if (row->table != NULL && slot < row->table->column_count) {
         return explain__column(e, row->table->name, row->table->columns[slot].name,
                                row->qualified);
+    }
+    if (row->system_of != NULL && row->table != NULL) {
+        return range_column(row->system_of,
+                            COLUMN_NO_PARTITION + slot - row->table->column_count)
+            ->name;
     }
     for (unsigned i = 0; i < 2 && sides[i] != NULL; i++) {
         if (slot < sides[i]->column_count) {
@@ -192,6 +197,7 @@ explain__output(struct explainer *e, const struct plan_node *node, unsigned slot
     case PLAN_SEQ_SCAN:
     case PLAN_INDEX_SCAN:
     case PLAN_GIN_FETCH:
+    case PLAN_TID_SCAN:
     case PLAN_CURSOR_ROW:
     case PLAN_APPEND:
     case PLAN_VIEW_SCAN:
@@ -221,7 +227,7 @@ explain__output(struct explainer *e, const struct plan_node *node, unsigned slot
                    : set_call_output(e, node, slot - node->left->column_count, &row);
     case PLAN_INSERT:
         row.table = node->modify.table;
-        row.rest = "tableoid";
+        row.system_of = node->range;
         /* fall through */
     case PLAN_UPDATE:
     case PLAN_DELETE:

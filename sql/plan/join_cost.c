@@ -194,7 +194,8 @@ price_index(const struct join_sides *sides, struct path *path)
 static bool
 gives_one_row(const struct plan_node *node)
 {
-    return node->kind == PLAN_INDEX_SCAN && node->scan.bounds->is_single;
+    return (node->kind == PLAN_INDEX_SCAN || node->kind == PLAN_TID_SCAN) &&
+           node->scan.bounds->is_single;
 }
 
 /* Semi and anti joins. */

@@ -100,6 +100,7 @@ defer(struct sql_context *cx, struct plan_node *node, struct late *late)
     case PLAN_SEQ_SCAN:
     case PLAN_INDEX_SCAN:
     case PLAN_GIN_FETCH:
+    case PLAN_TID_SCAN:
     case PLAN_CURSOR_ROW:
         defer_scan(node, late);
         return;

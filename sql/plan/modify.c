@@ -19,6 +19,8 @@ plan__row_slots(struct planner *pl, unsigned range_no, const struct layout *layo
     slots_out->row_slot = (unsigned)row;
     slots_out->tuple_slot = (unsigned)tuple;
     slots_out->partition_slot = (unsigned)layout__find(layout, range_no, COLUMN_NO_PARTITION);
+    slots_out->ctid_slot = layout__find(layout, range_no, COLUMN_NO_CTID);
+    slots_out->xmin_slot = layout__find(layout, range_no, COLUMN_NO_XMIN);
     slots_out->columns =
         arena_alloc(pl->cx->arena, MAX(layout->count, 1U) * sizeof(*slots_out->columns));
     slots_out->column_count = 0;
@@ -181,8 +183,10 @@ plan_insert(struct planner *pl, struct plan_node *node)
     node->modify.by_row = px__needs_order(node->modify.values, table->column_count);
     TRY(plan_conflict(pl, node));
     struct layout row = plan__row_layout(pl, table);
-    if (table->partitioning != NULL) {
-        layout__add(pl, &row, (struct slot_ref){.column_no = COLUMN_NO_PARTITION});
+    node->modify.system_columns = pl->system_columns[0];
+    for (unsigned no = COLUMN_NO_PARTITION; pl->system_columns[0] != 0 && column_is_system(no);
+         no++) {
+        layout__add(pl, &row, (struct slot_ref){.column_no = no});
     }
     return plan_returning(pl, &row, node);
 }

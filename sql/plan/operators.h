@@ -72,6 +72,7 @@ enum plan_kind {
     PLAN_INDEX_SCAN,
     PLAN_GIN_SEARCH, /* ids of the rows that a GIN index has for some conditions */
     PLAN_GIN_FETCH,  /* these rows; its filter rechecks the conditions */
+    PLAN_TID_SCAN,   /* the rows whose ctid is in `bounds` */
     PLAN_CURSOR_ROW, /* the row where a cursor stands */
     PLAN_APPEND,     /* the scans of a partitioned table */
     PLAN_VIEW_SCAN,
@@ -215,8 +216,9 @@ struct plan_sort_key {
 struct row_slots {
     const struct table_def *table;
     unsigned row_slot, tuple_slot;
-    unsigned partition_slot; /* if `table` is partitioned */
-    unsigned column_count;   /* its columns among the slots */
+    unsigned partition_slot;  /* if `table` is partitioned */
+    int ctid_slot, xmin_slot; /* -1: the statement does not read it */
+    unsigned column_count;    /* its columns among the slots */
     struct {
         unsigned slot, column_no;
     } * columns;
@@ -345,6 +347,9 @@ struct plan_node {
         struct {
             const struct table_def *table;
             struct row_slots slots;
+            /* INSERT: system_column_bit() of those that RETURNING reads. Unless it is 0, all
+             * system columns follow the columns of the new row. */
+            unsigned system_columns;
             struct plan_recheck recheck;
             /* The lock of a row before its action is chosen, or a trigger sees it. */
             enum row_lock_mode row_lock;
@@ -418,3 +423,9 @@ struct plan {
     bool changes;            /* INSERT, UPDATE, DELETE */
     bool has_zoned_constant; /* see plan_has_zoned_constant() */
 };
+
+static inline unsigned
+system_column_bit(unsigned column_no)
+{
+    return 1U << (column_no - COLUMN_NO_PARTITION);
+}

@@ -76,8 +76,9 @@ visit_used(void *arg, struct expr *expr, unsigned depth)
             pl->needs_id[expr->column.range_no] = true;
             return;
         }
-        if (expr->column.column_no == COLUMN_NO_PARTITION) {
-            pl->needs_partition[expr->column.range_no] = true;
+        if (column_is_system(expr->column.column_no)) {
+            pl->system_columns[expr->column.range_no] |=
+                system_column_bit(expr->column.column_no);
             return;
         }
         pl->used[expr->column.range_no][expr->column.column_no] = true;
@@ -114,7 +115,7 @@ plan__note_ranges(struct planner *pl)
     pl->used = arena_array(pl->cx->arena, bool *, MAX(query->range_count, 1U));
     pl->needs_row = arena_array(pl->cx->arena, bool, MAX(query->range_count, 1U));
     pl->needs_id = arena_array(pl->cx->arena, bool, MAX(query->range_count, 1U));
-    pl->needs_partition = arena_array(pl->cx->arena, bool, MAX(query->range_count, 1U));
+    pl->system_columns = arena_array(pl->cx->arena, unsigned, MAX(query->range_count, 1U));
     pl->index_keys =
         arena_array(pl->cx->arena, struct index_keys **, MAX(query->range_count, 1U));
     pl->total_rows = arena_array(pl->cx->arena, double, MAX(query->range_count, 1U));
@@ -138,7 +139,9 @@ plan__note_ranges(struct planner *pl)
             continue;
         }
         pl->needs_id[i] = pl->needs_row[i] = locked || (changed && query->kind != QUERY_INSERT);
-        pl->needs_partition[i] = pl->needs_row[i] && range->table->partitioning != NULL;
+        if (pl->needs_row[i] && range->table->partitioning != NULL) {
+            pl->system_columns[i] = system_column_bit(COLUMN_NO_PARTITION);
+        }
         if (changed) {
             lock_domains(pl, range->table);
         }

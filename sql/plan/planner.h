@@ -104,13 +104,13 @@ struct planner {
     struct plan *plan;
     struct planner *parent;
     const struct query *query;
-    struct outer_refs outer; /* columns of queries around this one */
-    struct outer_refs *loop; /* while the inner side of a loop is compiled; NULL: none */
-    bool **used;             /* [range][column] */
-    bool *needs_id;          /* [range]: row id is wanted */
-    bool *needs_row;         /* [range]: and the stored row, too */
-    bool *needs_partition;   /* [range]: COLUMN_NO_PARTITION is wanted */
-    double *total_rows;      /* [range]: before any condition; once its leaf is planned */
+    struct outer_refs outer;  /* columns of queries around this one */
+    struct outer_refs *loop;  /* while the inner side of a loop is compiled; NULL: none */
+    bool **used;              /* [range][column] */
+    bool *needs_id;           /* [range]: row id is wanted */
+    bool *needs_row;          /* [range]: and the stored row, too */
+    unsigned *system_columns; /* [range]: system_column_bit() of those that are wanted */
+    double *total_rows;       /* [range]: before any condition; once its leaf is planned */
     struct index_keys ***index_keys; /* [range][index]; made when they are asked for */
     enum wanted_order wants_order;
     double rows_wanted;     /* of FROM, by LIMIT; 0: all, < 0: some, it is not known yet */

@@ -137,9 +137,12 @@ compile_column(struct planner *pl, const struct expr *expr, const struct layout 
         *px_out = plan__slot(pl, (unsigned)slot, expr->type, expr->typmod);
         return STATUS_OK;
     }
-    if (level == 0 && pl->loop == NULL && expr->column.column_no == COLUMN_NO_PARTITION) {
-        return diag_fail(pl->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "tableoid of a partitioned table is not supported here");
+    if (level == 0 && pl->loop == NULL && column_is_system(expr->column.column_no)) {
+        return diag_fail(
+            pl->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            "system column \"%s\" is not supported here",
+            range_column(&pl->query->ranges[expr->column.range_no], expr->column.column_no)
+                ->name);
     }
     if (level > 0) {
         *px_out = executor_param(pl, &pl->outer, expr, level);

@@ -49,6 +49,10 @@ double
 plan__distinct_values(const struct planner *pl, const struct expr *expr)
 {
     const struct column_stats *stats = plan__column_stats(pl, expr);
+    if (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
+        expr->column.column_no == COLUMN_NO_CTID) {
+        return pl->total_rows[expr->column.range_no];
+    }
     if (stats == NULL || stats->distinct == 0) {
         return 0;
     }

@@ -43,6 +43,7 @@ store_conditions(struct sql_context *cx, const struct ast_policy *ast,
             .kind = AST_SELECT, .select = {.from = {1, &from}, .where = ast->conditions[i]}};
         if (ast->conditions[i] != NULL) {
             TRY(bind_query(cx, &select, NULL, &query));
+            TRY(stored_check_row_condition(cx, query));
         } else if (policy->conditions[i] != NULL) {
             TRY(stored_bind_condition(cx, policy->conditions[i], &query));
         }

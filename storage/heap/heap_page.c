@@ -26,6 +26,9 @@ enum {
     V_FLAGS = 38,
     V_LOCK_MODE = 39,
 };
+/* The words of xmin and xmax each have one half of the writer above these bits. */
+#define XID_BITS 48
+#define XID_MASK ((UINT64_C(1) << XID_BITS) - 1)
 static_assert(V_LOCK_MODE + 1 == VERSION_HEADER_BYTES, "header is full");
 static_assert(PAGE_HEADER_BYTES <= AT_LINE_COUNT, "the pages' header comes first");
 
@@ -60,6 +63,13 @@ heap_page_line_count(const uint8_t *page)
     return get_u16(page + AT_LINE_COUNT);
 }
 
+static uint32_t
+writer_at(const uint8_t *at)
+{
+    return get_u16(at + V_XMIN + XID_BITS / 8) | (uint32_t)get_u16(at + V_XMAX + XID_BITS / 8)
+                                                     << 16;
+}
+
 bool
 heap_page_read(const uint8_t *page, uint32_t page_size, unsigned line,
                struct version *version_out)
@@ -75,8 +85,9 @@ heap_page_read(const uint8_t *page, uint32_t page_size, unsigned line,
     ASSERT(offset + size <= page_size && size >= VERSION_HEADER_BYTES);
     const uint8_t *at = page + offset;
     *version_out = (struct version){
-        .xmin = get_u64(at + V_XMIN),
-        .xmax = get_u64(at + V_XMAX),
+        .xmin = get_u64(at + V_XMIN) & XID_MASK,
+        .xmax = get_u64(at + V_XMAX) & XID_MASK,
+        .writer = writer_at(at),
         .row = {get_u64(at + V_ROW)},
         .cmin = get_u32(at + V_CMIN),
         .cmax = get_u32(at + V_CMAX),
@@ -170,6 +181,7 @@ heap_page_collect(const uint8_t *page, uint32_t page_size, struct version_test t
         if (passes) {
             rows_out[count++] = (struct row_view){
                 .row = {get_u64(at + V_ROW)},
+                .writer = writer_at(at),
                 .tuple = slice_make(at + VERSION_HEADER_BYTES, size - VERSION_HEADER_BYTES)};
         }
     }
@@ -204,8 +216,8 @@ heap_page_room_compacted(const uint8_t *page, uint32_t page_size)
 static void
 write_header(uint8_t *at, const struct version *version)
 {
-    put_u64(at + V_XMIN, version->xmin);
-    put_u64(at + V_XMAX, version->xmax);
+    put_u64(at + V_XMIN, version->xmin | (uint64_t)(version->writer & 0xffff) << XID_BITS);
+    put_u64(at + V_XMAX, version->xmax | (uint64_t)(version->writer >> 16) << XID_BITS);
     put_u64(at + V_ROW, version->row.v);
     put_u32(at + V_CMIN, version->cmin);
     put_u32(at + V_CMAX, version->cmax);

@@ -28,6 +28,7 @@ struct version {
     uint64_t xmin, xmax; /* xids, or CSNs by the flags; xmax 0: not superseded */
     struct row_id row;
     uint32_t cmin, cmax;
+    uint32_t writer;        /* txn_writer() of the transaction that made it; 0: not known */
     struct version_at prev; /* the version superseded; page PAGE_NO_NONE: none */
     uint8_t flags;
     uint8_t lock_mode; /* row lock that xmax stands for */

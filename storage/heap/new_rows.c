@@ -16,6 +16,7 @@
 #include "storage/heap/place.h"
 #include "storage/heap/row_map.h"
 #include "storage/heap/version.h"
+#include "storage/txn/txn_id.h"
 
 #include <stdlib.h>
 
@@ -96,6 +97,8 @@ place_step(struct placing *placing, unsigned from, unsigned count, unsigned *don
     struct xid xid;
     TRY(enter(rows, &xid, diag));
     struct version version = {.xmin = xid.v,
+                              .writer =
+                                  rows->txn == NULL ? rows->writer : txn_writer(rows->txn),
                               .cmin = rows->txn == NULL ? 0 : txn_command_id(rows->txn),
                               .row = row_at(rows, from),
                               .prev = VERSION_AT_NONE,

@@ -17,6 +17,7 @@ struct new_rows {
     const struct table_view *view;
     struct txn *txn; /* NULL at apply */
     struct xid xid;  /* of apply */
+    uint32_t writer; /* at apply */
     struct row_id first;
     const struct slice *tuples;
     unsigned count;

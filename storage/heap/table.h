@@ -129,6 +129,7 @@ MUST_CHECK enum status index_definition_decode(struct slice bytes,
 struct row_view {
     struct row_id row;
     struct slice tuple; /* borrowed until the scan moves on or closes */
+    uint32_t writer;    /* txn_writer() of the transaction that made this version */
 };
 
 struct table_scan;
@@ -181,6 +182,14 @@ void index_scan_close(struct index_scan *scan);
  * `copy_out`. SERIALIZABLE notes no read: the caller has written the row, or scanned it. */
 MUST_CHECK enum status table_fetch(struct txn *txn, struct object_id table, struct row_id row,
                                    struct buf *copy_out, bool *found_out, struct diag *diag);
+/* The same for view_io->row. The tuple of the view lies in `copy_out`. */
+MUST_CHECK enum status table_fetch_view(struct txn *txn, struct object_id table,
+                                        struct row_view *view_io, struct buf *copy_out,
+                                        bool *found_out, struct diag *diag);
+/* For a caller that fetches rows which no scan has found: SERIALIZABLE notes a read of the
+ * whole table. */
+MUST_CHECK enum status table_note_read(struct txn *txn, struct object_id table,
+                                       struct diag *diag);
 
 /* Rows may hold values in other forms than plain ones (tuple.h): compressed, or beside the row.
  * The size of the value itself; reads nothing. */
@@ -227,6 +236,7 @@ struct change_result {
     enum row_outcome outcome;
     struct row_id row;            /* insert: the new row */
     struct csn csn;               /* ROW_CHANGED, ROW_EXISTS: names the version that was met */
+    uint32_t writer;              /* ROW_CHANGED: of that version */
     struct object_id conflicting; /* 23505: the unique index, and the row in its way; 54000: the
                                      index whose key is too long */
     struct row_id conflicting_row;

@@ -53,6 +53,7 @@ apply_together(const struct applied_rows *a, unsigned from, unsigned count, stru
     struct new_rows rows = {.heap = &a->heap,
                             .view = a->view,
                             .xid = a->xid,
+                            .writer = a->effect->writer,
                             .first = {a->effect->row.v + from},
                             .tuples = a->tuples + from,
                             .count = count};
@@ -67,6 +68,7 @@ apply_one_by_one(const struct applied_rows *a, struct diag *diag)
     for (uint64_t i = 0; i < a->effect->number && status == STATUS_OK; i++) {
         struct effect effect = {.kind = EFFECT_INSERT,
                                 .object = a->effect->object,
+                                .writer = a->effect->writer,
                                 .row = {a->effect->row.v + i},
                                 .bytes = a->tuples[i]};
         status = table_apply_row(a->store, a->xid, &effect, &old, diag);

@@ -18,6 +18,7 @@
 #include "storage/store_room.h"
 #include "storage/store_shared.h"
 #include "storage/txn/snapshot.h"
+#include "storage/txn/txn_id.h"
 #include "storage/txn/usage.h"
 
 struct change {
@@ -59,6 +60,7 @@ new_version(const struct change *change)
 {
     return (struct version){
         .xmin = change->xid.v,
+        .writer = txn_writer(change->txn),
         .row = change->walk.row,
         .cmin = txn_command_id(change->txn),
         .prev = change->old_at,

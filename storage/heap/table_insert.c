@@ -10,6 +10,7 @@
 #include "storage/heap/serial_keys.h"
 #include "storage/heap/walk.h"
 #include "storage/store_shared.h"
+#include "storage/txn/txn_id.h"
 #include "storage/txn/usage.h"
 
 struct insertion {
@@ -47,6 +48,7 @@ place_step(struct insertion *in, struct diag *diag)
     enum status status = txn_write_xid(in->txn, &xid, diag);
     if (status == STATUS_OK) {
         in->version.xmin = xid.v;
+        in->version.writer = txn_writer(in->txn);
         status = place_version(&in->heap, &in->warm, &in->version, &in->target, &in->at, diag);
     }
     if (status == STATUS_OK) {

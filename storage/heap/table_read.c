@@ -160,6 +160,14 @@ enum status
 table_fetch(struct txn *txn, struct object_id table, struct row_id row, struct buf *copy_out,
             bool *found_out, struct diag *diag)
 {
+    return table_fetch_view(txn, table, &(struct row_view){.row = row}, copy_out, found_out,
+                            diag);
+}
+
+enum status
+table_fetch_view(struct txn *txn, struct object_id table, struct row_view *view_io,
+                 struct buf *copy_out, bool *found_out, struct diag *diag)
+{
     *found_out = false;
     buf_clear(copy_out);
     const struct table_view *view = objects_table_read(txn, table);
@@ -168,11 +176,23 @@ table_fetch(struct txn *txn, struct object_id table, struct row_id row, struct b
     }
     struct heap heap = heap_of(txn_store(txn), view->table);
     struct walk walk;
-    walk_init(&walk, &heap, row, NULL);
+    walk_init(&walk, &heap, view_io->row, NULL);
     enum status status = walk_visible(&walk, txn, found_out, diag);
     if (status == STATUS_OK && *found_out) {
         buf_append(copy_out, walk.version.tuple.data, walk.version.tuple.size);
+        view_io->tuple = buf_slice(copy_out);
+        view_io->writer = walk.version.writer;
     }
     walk_end(&walk);
     return status;
+}
+
+enum status
+table_note_read(struct txn *txn, struct object_id table, struct diag *diag)
+{
+    if (!serial_is_watched(txn)) {
+        return STATUS_OK;
+    }
+    const struct table_view *view = objects_table_read(txn, table);
+    return view == NULL ? no_table(diag, table) : serial_read_table(txn, view->table, diag);
 }

@@ -12,6 +12,7 @@
 #include "storage/heap/walk.h"
 #include "storage/snapshot/snapshot_internal.h"
 #include "storage/store_shared.h"
+#include "storage/txn/txn_id.h"
 
 #include <stdlib.h>
 
@@ -122,6 +123,7 @@ place_and_log(struct txn *txn, const struct heap *to, struct row_view row, struc
     enum status status = txn_write_xid(txn, &xid, diag);
     if (status == STATUS_OK) {
         version.xmin = xid.v;
+        version.writer = txn_writer(txn);
         status = place_version(to, warm, &version, &target, &at, diag);
     }
     if (status == STATUS_OK) {

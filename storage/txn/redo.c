@@ -66,6 +66,7 @@ close_chunk(struct txn *txn)
     txn->chunks[txn->chunk_count++] = txn->redo;
     txn->redo = BUF_EMPTY;
     txn->redo_number = 0;
+    txn->redo_has_writer = false;
 }
 
 /* Makes room for an effect of `size` bytes and says whose it is. */
@@ -80,6 +81,11 @@ redo_for(struct txn *txn, size_t size)
     if (UNLIKELY(number != txn->redo_number)) {
         effect_encode(&txn->redo, &(struct effect){.kind = EFFECT_SAVEPOINT, .number = number});
         txn->redo_number = number;
+    }
+    if (txn->writer != 0 && !txn->redo_has_writer) {
+        effect_encode(&txn->redo,
+                      &(struct effect){.kind = EFFECT_WRITER, .number = txn->writer});
+        txn->redo_has_writer = true;
     }
     return &txn->redo;
 }
@@ -306,6 +312,7 @@ redo_reset(struct txn *txn)
     buf_clear(&txn->rolled_back);
     buf_deinit(&txn->messages);
     txn->redo_number = 0;
+    txn->redo_has_writer = false;
     txn->shipped = txn->ship_failed = false;
 }
 

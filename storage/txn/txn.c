@@ -13,6 +13,7 @@
 #include "storage/txn/objects/txn_objects.h"
 #include "storage/txn/serial/serial.h"
 #include "storage/txn/snapshot.h"
+#include "storage/txn/txn_id.h"
 #include "storage/txn/txn_internal.h"
 #include "storage/txn/txn_state.h"
 #include "storage/txn/txn_table.h"
@@ -129,6 +130,8 @@ recycle(struct txn *txn)
     txn_withdraw_exports(txn);
     atomic_store_explicit(&txn->announced, 0, memory_order_release);
     atomic_store(&txn->term, 0);
+    atomic_store_explicit(&txn->rank, 0, memory_order_relaxed);
+    txn->writer = 0;
     mutex_lock(&store->txns.mu);
     ASSERT(!txn->in_running && txn->gtid.number == 0);
     txn->xid_count = 0;
@@ -329,7 +332,9 @@ txn_gtid(struct txn *txn)
     mutex_lock(&txn->store->txns.mu);
     if (txn->gtid.number == 0) {
         if (atomic_load(&txn->term) == 0) {
-            atomic_store(&txn->term, atomic_load(&txn->store->writer_term));
+            const uint64_t term = atomic_load(&txn->store->writer_term);
+            txn_take_rank(txn); /* after the load: see txn_ids_begin_term() */
+            atomic_store(&txn->term, term);
         }
         assign_gtid(txn);
     }
@@ -359,8 +364,7 @@ txn_claim_term(struct txn *txn, struct diag *diag)
         return diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
                          "cannot write: this node is not the primary");
     }
-    atomic_store_explicit(&txn->rank, atomic_fetch_add(&txn->store->txns.last_rank, 1) + 1,
-                          memory_order_relaxed);
+    txn_take_rank(txn);
     atomic_store(&txn->term, now);
     return STATUS_OK;
 }
@@ -387,7 +391,7 @@ add_xid(struct txn *txn, struct txn_level *level, struct diag *diag)
         (struct txn_xid){.xid = level->xid, .number = level->number, .depth = txn->depth};
     if (!txn->in_running) {
         txn->in_running = true;
-        txn->first_xid = level->xid;
+        txn_choose_writer(txn);
         list_push_back(&txns->writers, &txn->running_link);
     }
     if (txn->gtid.number == 0) {

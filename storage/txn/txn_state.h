@@ -87,6 +87,7 @@ struct txn {
     uint32_t command;         /* what it writes carries it */
     uint32_t last_command;    /* the newest; see txn_resume_command() */
     uint32_t locking_command; /* that took the newest of `row_locks` */
+    uint32_t writer;          /* see txn_writer() */
     uint64_t write_count;     /* see txn_write_count() */
     uint64_t strong_ended;    /* the store's, before the snapshot was taken */
     struct txn_level *levels;
@@ -105,6 +106,7 @@ struct txn {
     struct buf *chunks;
     size_t chunk_count, chunk_capacity;
     uint64_t redo_number;   /* savepoint number last said in redo */
+    bool redo_has_writer;   /* EFFECT_WRITER is in `redo` */
     struct buf rolled_back; /* varints */
     struct buf left_tables; /* u32 ids: txn_leave_replaced_rows() */
     uint64_t *part_indexes; /* under txns.mu: apply adds */
@@ -117,7 +119,6 @@ struct txn {
     struct txn *number_next;
     struct list running_link; /* txns.writers, from the first xid on */
     bool in_running;
-    struct xid first_xid; /* while in_running; names the transaction in lists of locks */
     uint64_t owner;
     uint64_t life_no;    /* tells the transactions apart that have used this struct */
     bool is_only_writer; /* read without the mutex by whoever ends the transaction */

@@ -19,6 +19,8 @@ WAITING=(
     "ALTER SYSTEM SET archive_command = 'true %p %f'"
     "ALTER SYSTEM RESET auth.rules"
     "CREATE TABLE names (c refcursor[])"
+    "CREATE VIEW v9 AS SELECT ctid::text AS place FROM t"
+    "SELECT xmin FROM t"
     "CREATE VIEW v8 AS SELECT s::refcursor::text FROM t"
     "CREATE FUNCTION f6(OUT c refcursor, OUT n int) LANGUAGE plpgsql AS 'BEGIN END'"
     "CREATE FUNCTION f7() RETURNS void LANGUAGE plpgsql AS 'DECLARE c CURSOR FOR SELECT 1; BEGIN END'"

@@ -233,6 +233,7 @@ store_condition(struct sql_context *cx, const struct ast_trigger *ast,
     if (check.fault != NULL) {
         return invalid(cx, check.fault);
     }
+    TRY(stored_check_row_condition(cx, query));
     return stored_make_query(cx, query, &trigger->condition, needs);
 }
 

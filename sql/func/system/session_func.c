@@ -567,13 +567,3 @@ DEFINE_ROWS(transaction_status, 1)
     out->bytes = func__text(call, names[outcome]);
     return STATUS_OK;
 }
-
-/* ---- known, and not there ---- */
-
-enum status
-no_transaction_ids(FUNC_PARAMETERS)
-{
-    FUNC_UNUSED();
-    return func__unsupported(call, "a function of PostgreSQL's transaction ids (see "
-                                   "rustydb_current_gtid())");
-}

@@ -235,7 +235,8 @@ find_visible(struct index_scan *scan, struct walk *walk, bool *there_out, struct
 
 /* Appends the row's tuple if the version seen has the entry's key. */
 static enum status
-take_row(struct index_scan *scan, struct btree_entry entry, bool *taken_out, struct diag *diag)
+take_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_out,
+         bool *taken_out, struct diag *diag)
 {
     struct walk walk;
     bool there = false;
@@ -253,6 +254,7 @@ take_row(struct index_scan *scan, struct btree_entry entry, bool *taken_out, str
         }
         if (form != KEY_ABSENT && slice_equal(buf_slice(&scan->key), entry.key)) {
             buf_append(&scan->tuples, tuple.data, tuple.size);
+            *writer_out = walk.version.writer;
             *taken_out = true;
         }
         key_source_forget(&scan->key_source);
@@ -328,7 +330,7 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
         size_t before = scan->tuples.size;
         bool taken = false;
         scan->usage.read++;
-        TRY(take_row(scan, entry, &taken, diag));
+        TRY(take_row(scan, entry, &rows[count].writer, &taken, diag));
         if (taken) {
             rows[count].row = entry.row;
             rows[count++].tuple.size = scan->tuples.size - before;

@@ -2,6 +2,7 @@
 #include "storage/txn/locks/lock_list.h"
 #include "storage/store_shared.h"
 #include "storage/txn/locks/lock_entry.h"
+#include "storage/txn/txn_id.h"
 #include "storage/txn/txn_state.h"
 
 /* All three lock mutexes are held while one exists. */
@@ -42,7 +43,7 @@ list_held(struct listing *listing, const struct txn *txn)
     if (txn->in_running) {
         listing->report = (struct lock_report){.owner = txn->owner,
                                                .kind = LOCK_OF_TRANSACTION,
-                                               .number = txn->first_xid.v,
+                                               .number = txn_id(txn),
                                                .mode = TABLE_LOCK_EXCLUSIVE,
                                                .granted = true};
         add(listing);
@@ -103,7 +104,7 @@ list_wait(struct listing *listing, struct txn *txn)
         locks__visit_before_arrival(arriving, add_blocker, listing);
     } else if (txn->waits_for != NULL && txn->waits_for->in_use) {
         report->kind = LOCK_OF_TRANSACTION; /* a gentle lock awaits some that have no xid */
-        report->number = txn->waits_for->in_running ? txn->waits_for->first_xid.v : 0;
+        report->number = txn->waits_for->in_running ? txn_id(txn->waits_for) : 0;
         report->mode = TABLE_LOCK_SHARE;
         add_blocker(listing, txn->waits_for);
     }

@@ -251,3 +251,12 @@ catalog_schema_id(struct sql_context *cx, const char *name, uint32_t *id_out)
                                                         : 0;
     return STATUS_OK;
 }
+
+enum status
+catalog_require_release(struct sql_context *cx, uint32_t release, const char *what)
+{
+    UNUSED(cx);
+    UNUSED(release);
+    UNUSED(what);
+    return STATUS_OK;
+}

@@ -191,7 +191,7 @@ func__extreme_arguments__answer_or_fail(void **state)
     arena_deinit(&arena);
 }
 
-/* The router looks a call up by its name, and only among the volatile rows. */
+/* The router looks a call up by its name, and not among the immutable rows. */
 static void
 func__flags_of_a_row__are_found_by_its_name(void **state)
 {

@@ -1,0 +1,62 @@
+/* txn_id.c: see txn_id.h. An id is the transaction's rank, spread over the allowed values.
+ *
+ * No counter is stored. A term begins at a rank of its log index times RANKS_PER_ENTRY, which
+ * is above the ranks of earlier terms unless one of them has used more than that for each of
+ * its log entries.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "storage/txn/txn_id.h"
+#include "storage/page/pages_versions.h"
+#include "storage/store_shared.h"
+#include "storage/txn/txn_state.h"
+#include "storage/txn/txn_table.h"
+
+#define RANKS_PER_ENTRY (UINT64_C(1) << 20)
+#define LOW_FIRST 3U /* lower numbers have meanings of their own in PostgreSQL */
+#define LOW_COUNT ((UINT64_C(1) << 31) - LOW_FIRST)
+
+uint64_t
+txn_id(const struct txn *txn)
+{
+    const uint64_t rank = atomic_load(&txn->rank);
+    return rank == 0 ? 0 : (rank / LOW_COUNT) << 32 | (LOW_FIRST + rank % LOW_COUNT);
+}
+
+enum status
+txn_assign_id(struct txn *txn, struct diag *diag)
+{
+    gate_enter(txn->store->pages);
+    enum status status = txn_claim_term(txn, diag);
+    gate_leave(txn->store->pages);
+    return status;
+}
+
+uint32_t
+txn_writer(const struct txn *txn)
+{
+    return txn->writer;
+}
+
+void
+txn_ids_begin_term(struct store *store, uint64_t applied_index)
+{
+    const uint64_t first = applied_index * RANKS_PER_ENTRY;
+    uint64_t last = atomic_load(&store->txns.last_rank);
+    while (last < first &&
+           !atomic_compare_exchange_weak(&store->txns.last_rank, &last, first)) {
+    }
+}
+
+void
+txn_take_rank(struct txn *txn)
+{
+    atomic_store_explicit(&txn->rank, atomic_fetch_add(&txn->store->txns.last_rank, 1) + 1,
+                          memory_order_relaxed);
+}
+
+void
+txn_choose_writer(struct txn *txn)
+{
+    if (pages_versions(txn->store->pages).cluster >= WRITERS_SINCE) {
+        txn->writer = (uint32_t)txn_id(txn);
+    }
+}

@@ -1,0 +1,27 @@
+/* txn_id.h: the number by which SQL knows a transaction, as txid_current() and xmin show it.
+ *
+ * Promises: a transaction gets its id with its first write or row lock. Ids rise, also across
+ *           restarts and changes of the primary, where they jump. The low 32 bits of an id lie
+ *           between 3 and 2^31 - 1, because applications cast them to integer. Unlike xids,
+ *           ids mean the same on all nodes.
+ * Thread:   the transaction's session, unless a function says otherwise.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "base/release.h"
+#include "storage/txn/txn.h"
+
+uint64_t txn_id(const struct txn *txn); /* 0: none yet. Any thread */
+/* Gives the transaction an id unless it has one, also if it is read-only. Fails as
+ * txn_claim_term() does. */
+MUST_CHECK enum status txn_assign_id(struct txn *txn, struct diag *diag);
+/* What its row versions carry: the low 32 bits of its id. It is 0 before its first write, and
+ * while the cluster version is below WRITERS_SINCE. */
+uint32_t txn_writer(const struct txn *txn);
+#define WRITERS_SINCE RELEASE_NUMBER(0, 6, 1) /* earlier releases misread such versions */
+
+/* ---- for storage/ ---- */
+/* Before a term admits writers. `applied_index` includes the first entry of that term. */
+void txn_ids_begin_term(struct store *store, uint64_t applied_index);
+void txn_take_rank(struct txn *txn);
+void txn_choose_writer(struct txn *txn); /* with its first xid */

@@ -1,0 +1,54 @@
+#!/usr/bin/env bash
+# system_columns_test: ctid and xmin are the same on all nodes and outlast VACUUM, a failover and a restart; transaction
+# ids keep rising; a look-up by ctid reads no other rows.
+# shellcheck source=tests/cluster/lib.sh
+. "$(dirname "$0")/lib.sh"
+
+up 3
+replica=$(all_ports | grep -vx "$P" | head -n 1)
+must "$replica" "CREATE TABLE t (id int PRIMARY KEY, v text); CREATE TABLE seen (id int, version xid)"
+# The first transaction goes to the log in several parts, and its first effects are rolled back.
+must "$replica" "BEGIN; SAVEPOINT s; INSERT INTO t VALUES (0, ''); ROLLBACK TO s;
+    INSERT INTO t SELECT n, repeat('x', 100) FROM generate_series(1, 20000) n; COMMIT"
+must "$replica" "WITH u AS (UPDATE t SET v = v WHERE id % 100 = 0 RETURNING id, xmin AS version) INSERT INTO seen TABLE u"
+must "$replica" "INSERT INTO t VALUES (0, 'one')"
+equal "transactions in xmin" 3 "$(must "$replica" "SELECT count(DISTINCT xmin::text) FROM t")"
+equal "rows with the returned xmin" 200 "$(must "$replica" "SELECT count(*) FROM t JOIN seen USING (id) WHERE t.xmin = version")"
+
+for condition in "ctid = '(1,1)'" "ctid IN (SELECT ctid FROM t ORDER BY id LIMIT 100)" \
+    "ctid = ANY (ARRAY(SELECT ctid FROM t ORDER BY id LIMIT 100))"; do
+    plan=$(must "$P" "EXPLAIN DELETE FROM t WHERE $condition")
+    [[ $plan == *"Tid Scan"* && $plan != *"Seq Scan"* ]] || fail "$condition: $plan"
+done
+for statement in "SELECT xmax FROM t" "SELECT cmin FROM t" "CREATE INDEX ON t ((ctid::text))" "ALTER TABLE t ADD CHECK (xmin <> 0)" \
+    "CREATE POLICY p ON t USING (xmin <> 0)" "SELECT xmin FROM pg_type"; do
+    equal "$statement" 0A000 "$(sqlstate_of "$P" "$statement")"
+done
+
+digest="SELECT md5(string_agg(concat(id, ctid, xmin), ' ' ORDER BY id)) FROM t"
+expected=$(must "$P" "$digest")
+last_id=0
+check() {
+    local port id
+    for port in "${@:2}"; do
+        equal "$1: ctid and xmin on port $port" "$expected" "$(must "$port" "$digest")"
+        id=$(must "$port" "SELECT txid_current()")
+        [ "$id" -gt "$last_id" ] || fail "$1: the transaction id $id follows $last_id"
+        last_id=$id
+    done
+}
+mapfile -t ports < <(all_ports)
+check "at first" "${ports[@]}"
+must "$P" "VACUUM FULL t" 2>/dev/null
+must "$P" "CHECKPOINT" 2>/dev/null
+check "after VACUUM" "${ports[@]}"
+
+old=$(primary_name)
+kill_node "$old"
+wait_for 60 a_primary_that_is_not "$old"
+check "after a failover" "$(port_of "$(primary_name)")"
+
+cluster local down --dir "$DIR" >/dev/null || fail "the cluster does not stop"
+up_again
+wait_for 60 all_healthy
+check "after a restart" "${ports[@]}"
