@@ -495,7 +495,8 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
         script_out->statements[i] = statement;
         place_statement(text, result->stmts[i], statement);
         status = parse__check(&reader);
-        if (status == STATUS_OK) {
+        if (status == STATUS_OK &&
+            !parse__template_update(&reader, result->stmts[i]->stmt, statement)) {
             status = parse__statement(&reader, result->stmts[i]->stmt, statement);
         }
         if (status == STATUS_OK && plain != NULL) {

@@ -113,6 +113,10 @@ MUST_CHECK enum status parse__foreign_statement(struct reader *reader,
                                                 const PgQuery__Node *node,
                                                 struct ast_statement *statement);
 
+/* pg_query_database.c: pg_dump changes IS_TEMPLATE by an UPDATE of pg_database. Reads that as
+ * ALTER DATABASE with `if_exists`; false: the statement is another one. */
+bool parse__template_update(struct reader *reader, const PgQuery__Node *node,
+                            struct ast_statement *statement);
 /* pg_query_database.c; STATUS_NOT_FOUND: the statement is none of its kinds. */
 MUST_CHECK enum status parse__database_statement(struct reader *reader,
                                                  const PgQuery__Node *node,

@@ -66,3 +66,74 @@ parse__database_statement(struct reader *reader, const PgQuery__Node *node,
     }
     return STATUS_OK;
 }
+
+/* ---- UPDATE pg_database SET datistemplate = false WHERE datname = '..' ---- */
+
+static bool
+is_datname(const PgQuery__Node *node)
+{
+    const PgQuery__ColumnRef *column =
+        node != NULL && node->node_case == PG_QUERY__NODE__NODE_COLUMN_REF ? node->column_ref
+                                                                           : NULL;
+    return column != NULL && column->n_fields == 1 &&
+           column->fields[0]->node_case == PG_QUERY__NODE__NODE_STRING &&
+           strcmp(column->fields[0]->string->sval, "datname") == 0;
+}
+
+static bool
+is_constant(const PgQuery__Node *node, PgQuery__AConst__ValCase kind)
+{
+    return node != NULL && node->node_case == PG_QUERY__NODE__NODE_A_CONST &&
+           node->a_const->val_case == kind;
+}
+
+/* NULL: the condition is not `datname = 'name'`. */
+static const char *
+named_database(const PgQuery__Node *where)
+{
+    const PgQuery__AExpr *test =
+        where != NULL && where->node_case == PG_QUERY__NODE__NODE_A_EXPR ? where->a_expr : NULL;
+    bool names = test != NULL && test->kind == PG_QUERY__A__EXPR__KIND__AEXPR_OP &&
+                 test->n_name == 1 && strcmp(test->name[0]->string->sval, "=") == 0 &&
+                 is_datname(test->lexpr) &&
+                 is_constant(test->rexpr, PG_QUERY__A__CONST__VAL_SVAL);
+    return names ? test->rexpr->a_const->sval->sval : NULL;
+}
+
+static bool
+only_sets_template_flag(const PgQuery__UpdateStmt *update)
+{
+    const PgQuery__RangeVar *table = update->relation;
+    const PgQuery__ResTarget *target = update->target_list[0]->res_target;
+    return strcmp(table->relname, "pg_database") == 0 && table->catalogname[0] == '\0' &&
+           strcmp(table->schemaname, "pg_catalog") == 0 && update->with_clause == NULL &&
+           update->n_from_clause == 0 && update->n_returning_list == 0 &&
+           update->n_target_list == 1 && strcmp(target->name, "datistemplate") == 0 &&
+           target->n_indirection == 0 &&
+           is_constant(target->val, PG_QUERY__A__CONST__VAL_BOOLVAL);
+}
+
+bool
+parse__template_update(struct reader *reader, const PgQuery__Node *node,
+                       struct ast_statement *statement)
+{
+    const PgQuery__UpdateStmt *update =
+        node->node_case == PG_QUERY__NODE__NODE_UPDATE_STMT ? node->update_stmt : NULL;
+    const char *name = update != NULL && only_sets_template_flag(update)
+                           ? named_database(update->where_clause)
+                           : NULL;
+    if (name == NULL) {
+        return false;
+    }
+    const bool is_template = update->target_list[0]->res_target->val->a_const->boolval->boolval;
+    struct ast_database_option *option = arena_new(reader->arena, struct ast_database_option);
+    *option = (struct ast_database_option){.name = "is_template",
+                                           .text = is_template ? "true" : "false"};
+    statement->kind = AST_ALTER_DATABASE;
+    statement->tag = "UPDATE 1";
+    statement->database = (struct ast_database){.name = arena_strdup(reader->arena, name),
+                                                .if_exists = true,
+                                                .option_count = 1,
+                                                .options = option};
+    return true;
+}

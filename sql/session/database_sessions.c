@@ -137,7 +137,8 @@ database_end_sessions(struct sql_session *session, uint32_t database)
 enum status
 database_check_own(struct sql_session *session, struct diag *diag)
 {
-    if (session->cx.database_id == DATABASE_POSTGRES_OID || session->login_role == 0) {
+    if ((session->is_of_node && session->cx.database_id == DATABASE_POSTGRES_OID) ||
+        session->login_role == 0) {
         return STATUS_OK;
     }
     struct sql_context cx = session->cx;

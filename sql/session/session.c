@@ -42,6 +42,15 @@ end_startup(struct sql_session *session, enum status status)
     return status;
 }
 
+static void
+take_locale(struct sql_session *session, const struct database *database)
+{
+    struct settings_facts *facts = &session->settings.facts;
+    snprintf(facts->collate, sizeof(facts->collate), "%s", database->collate);
+    snprintf(facts->ctype, sizeof(facts->ctype), "%s", database->ctype);
+    session->cx.knows_ascii_only = database_knows_ascii_only(database);
+}
+
 /* The session is in `postgres` so far, and stays there if the name is unknown: the role is
  * checked first. A client may come at once after CREATE DATABASE, so a replica catches up. */
 static enum status
@@ -58,12 +67,9 @@ enter_database(struct sql_session *session, struct diag *diag)
     if (database.id == 0) {
         return STATUS_OK;
     }
-    struct settings_facts *facts = &session->settings.facts;
-    snprintf(facts->collate, sizeof(facts->collate), "%s", database.collate);
-    snprintf(facts->ctype, sizeof(facts->ctype), "%s", database.ctype);
+    take_locale(session, &database);
     TRY(end_startup(session, STATUS_OK));
     cx->database_id = database.id;
-    cx->knows_ascii_only = database_knows_ascii_only(&database);
     catalog_unref(cx->catalog);
     cx->catalog = NULL;
     TRY(begin_startup(session, diag));
@@ -74,12 +80,30 @@ enter_database(struct sql_session *session, struct diag *diag)
     return session_snapshot(session, diag);
 }
 
-/* The node works in a database also if it takes no connections. */
+/* This login waits for neither a lock nor the primary, unless the database has been dropped. */
+static enum status
+enter_postgres(struct sql_session *session, struct diag *diag)
+{
+    struct database database;
+    TRY(begin_startup(session, diag));
+    TRY(catalog_database_by_id(&session->cx, DATABASE_POSTGRES_OID, &database));
+    if (database.id != 0) {
+        take_locale(session, &database);
+        return STATUS_OK;
+    }
+    TRY(end_startup(session, STATUS_OK));
+    return session->is_of_node ? begin_startup(session, diag) : enter_database(session, diag);
+}
+
+/* The node works in a database also if it takes no connections, and in `postgres` also while
+ * that is dropped. */
 static enum status
 check_node_login(struct sql_session *session, struct role *role_out)
 {
     struct database database;
-    TRY(catalog_require_database(&session->cx, session->database, &database));
+    TRY(strcmp(session->database, DATABASE_POSTGRES_NAME) == 0
+            ? STATUS_OK
+            : catalog_require_database(&session->cx, session->database, &database));
     return catalog_role_by_id(&session->cx, BOOTSTRAP_ROLE, role_out);
 }
 
@@ -87,7 +111,7 @@ static enum status
 log_in(struct sql_session *session, struct diag *diag)
 {
     struct role role;
-    TRY(strcmp(session->database, DATABASE_POSTGRES_NAME) == 0 ? begin_startup(session, diag)
+    TRY(strcmp(session->database, DATABASE_POSTGRES_NAME) == 0 ? enter_postgres(session, diag)
                                                                : enter_database(session, diag));
     TRY(session->is_of_node
             ? check_node_login(session, &role)

@@ -106,7 +106,7 @@ done
 in_db shop "$R" "CREATE TABLE names AS SELECT 't'::regclass" >/dev/null
 fails_with 0A000 "$R" "CREATE DATABASE x TEMPLATE shop"
 in_db shop "$R" "DROP TABLE names"
-for statement in "DROP DATABASE postgres" "GRANT SELECT ON pg_authid TO ann" "COMMENT ON SCHEMA pg_catalog IS 'x'" "RESTORE SNAPSHOT s"; do
+for statement in "ALTER DATABASE postgres RENAME TO first" "GRANT SELECT ON pg_authid TO ann" "COMMENT ON SCHEMA pg_catalog IS 'x'" "RESTORE SNAPSHOT s"; do
     PGDATABASE=shop fails_with 0A000 "$R" "$statement"
 done
 

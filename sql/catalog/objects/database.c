@@ -260,12 +260,15 @@ catalog__add_database_row(struct sql_context *cx, const struct database *databas
     return catalog__insert(cx, PG_DATABASE_OID, v);
 }
 
+/* A `postgres` that is created again gets its former id, because the node works in that. */
 enum status
 catalog_add_database(struct sql_context *cx, struct database *database_io)
 {
-    struct object_id id;
+    struct object_id id = {DATABASE_POSTGRES_OID};
     TRY(catalog_hold_role(cx, database_io->owner));
-    TRY(object_id_next(cx->txn, &id, cx->diag));
+    TRY(strcmp(database_io->name, DATABASE_POSTGRES_NAME) == 0
+            ? STATUS_OK
+            : object_id_next(cx->txn, &id, cx->diag));
     database_io->id = id.v;
     TRY(catalog__add_database_row(cx, database_io, NULL));
     return catalog__finish_change(cx);

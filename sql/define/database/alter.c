@@ -4,6 +4,8 @@
 #include "sql/session/database_sessions.h"
 #include "sql/session/statements.h"
 
+#include <stdio.h>
+
 enum status
 ddl_lock_database(struct sql_session *session, const char *name, enum table_lock_mode mode,
                   struct database *database_out)
@@ -56,6 +58,10 @@ rename_database(struct sql_session *session, const struct ast_database *ast)
                          "current database cannot be renamed");
     }
     TRY(check_dispensable(cx, &database, "ALTER DATABASE .. RENAME"));
+    if (strcmp(ast->new_name, DATABASE_POSTGRES_NAME) == 0) { /* the name goes with its id */
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "renaming a database to \"%s\" is not supported", ast->new_name);
+    }
     TRY(database_require_unused(session, &database, "database"));
     database.name = ast->new_name;
     return catalog_update_database(cx, &database);
@@ -105,9 +111,17 @@ statement_alter_database(struct sql_session *session, struct run *run, struct sq
     struct sql_context *cx = session_context(session);
     struct database database = {0};
     UNUSED(sink);
-    UNUSED(result);
     if (ast->new_name != NULL) {
         return rename_database(session, ast);
+    }
+    if (ast->if_exists) { /* it was written as an UPDATE of pg_database */
+        TRY(access_require_attribute(cx, ROLE_SUPERUSER,
+                                     "permission denied for table pg_database"));
+        TRY(catalog_database_by_name(cx, ast->name, &database));
+        if (database.id == 0) {
+            snprintf(result->tag, sizeof(result->tag), "UPDATE 0");
+            return STATUS_OK;
+        }
     }
     TRY(database__check_options(cx, ast, known));
     TRY(database__read_limits(cx, ast, &database)); /* its errors come first */
@@ -132,7 +146,9 @@ drop_database(struct sql_session *session, const struct ast_database *ast)
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,
                          "cannot drop the currently open database");
     }
-    TRY(check_dispensable(cx, &database, "DROP DATABASE"));
+    TRY(database.id == DATABASE_POSTGRES_OID /* pg_dumpall --clean creates it anew */
+            ? catalog_require_databases(cx, "DROP DATABASE")
+            : check_dispensable(cx, &database, "DROP DATABASE"));
     TRY(ast->option_count > 0 ? database_end_sessions(session, database.id) : STATUS_OK);
     TRY(database_require_unused(session, &database, "database"));
     /* This also takes a snapshot that shows what its last sessions have written. */
@@ -155,6 +171,12 @@ statement_drop_database(struct sql_session *session, struct run *run, struct sql
         session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
                        "database \"%s\" does not exist, skipping", ast->name);
         return STATUS_OK;
+    }
+    if (status == STATUS_OK && strcmp(ast->name, DATABASE_POSTGRES_NAME) == 0) {
+        session_notice(session, sink, "WARNING", SQLSTATE_WARNING,
+                       "the tools of the cluster cannot log in until the database \"%s\" is "
+                       "created again",
+                       ast->name);
     }
     return status;
 }
