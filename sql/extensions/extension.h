@@ -60,8 +60,8 @@ struct extension_function {
         }                                                                                      \
     }
 
-/* A setting whose value is a number. Each session has it, but only a database with the
- * extension checks new values. So a reader takes the default in place of a bad one. */
+/* A setting whose value is a number. Only a database with the extension shows its default
+ * and checks new values. So a reader takes the default in place of a bad one. */
 struct extension_setting {
     const char *extension, *name, *value; /* the default */
     double min, max;

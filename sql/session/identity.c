@@ -123,7 +123,7 @@ session__read_setting(struct sql_context *cx, const char *name, const char **val
     }
     *value_out =
         is_set_by_routine(cx, name) ? *cx->search_path : sql_setting(cx->session, name);
-    return STATUS_OK;
+    return settings_default_of_extension(cx, name, value_out);
 }
 
 /* Release 0.6.0 let every role set a name with a dot. So does PostgreSQL until it loads the

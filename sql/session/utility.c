@@ -233,7 +233,7 @@ statement_show(struct sql_session *session, struct run *run, struct sql_sink *si
     struct text_rows rows;
     const char *value;
     bool is_all = strcmp(show->name, "all") == 0, is_first = false, reads_all = false;
-    if (is_all || settings_is_restricted(show->name) ||
+    if (is_all || settings_is_restricted(show->name) || extension_setting(show->name) != NULL ||
         strcmp(show->name, setting_table[SETTING_MAINTENANCE_MODE].name) == 0) {
         TRY(session_begin_lookup(session, &is_first));
         TRY(session__read_maintenance(session, session->cx.diag));

@@ -374,10 +374,7 @@ const char *
 settings_get(const struct settings *settings, const char *name)
 {
     size_t slot = find_slot(settings, name);
-    bool is_unset =
-        slot == NO_SLOT || (slot >= SETTING_COUNT && set_value(settings, slot) == NULL);
-    const struct extension_setting *member = is_unset ? extension_setting(name) : NULL;
-    return member != NULL ? member->value : slot == NO_SLOT ? NULL : value_of(settings, slot);
+    return slot == NO_SLOT ? NULL : value_of(settings, slot);
 }
 
 const char *
@@ -440,14 +437,43 @@ require_conversions(const struct settings *settings, const char *encoding, struc
                                          "a client_encoding other than UTF8 or SQL_ASCII");
 }
 
+/* *member_out NULL: no extension of the database has this setting. */
+static enum status
+find_of_extension(struct sql_context *cx, const char *name,
+                  const struct extension_setting **member_out)
+{
+    *member_out = extension_setting(name);
+    if (*member_out == NULL) {
+        return STATUS_OK;
+    }
+    struct arena work; /* a statement may ask for each row */
+    struct sql_context inner = *cx;
+    struct installed_extension *installed = NULL;
+    arena_init(&work);
+    inner.arena = &work;
+    enum status status =
+        catalog_extension_by_name(&inner, (*member_out)->extension, &installed);
+    *member_out = installed != NULL ? *member_out : NULL;
+    arena_deinit(&work);
+    return status;
+}
+
+enum status
+settings_default_of_extension(struct sql_context *cx, const char *name, const char **value_io)
+{
+    const struct extension_setting *member = NULL;
+    TRY(*value_io == NULL || **value_io == '\0' ? find_of_extension(cx, name, &member)
+                                                : STATUS_OK);
+    *value_io = member != NULL ? member->value : *value_io;
+    return STATUS_OK;
+}
+
 enum status
 settings_check_of_extension(struct sql_context *cx, const char *name, const char **value_io)
 {
-    const struct extension_setting *member = *value_io != NULL ? extension_setting(name) : NULL;
-    struct installed_extension *installed = NULL;
-    TRY(member == NULL ? STATUS_OK
-                       : catalog_extension_by_name(cx, member->extension, &installed));
-    if (installed == NULL) {
+    const struct extension_setting *member = NULL;
+    TRY(*value_io != NULL ? find_of_extension(cx, name, &member) : STATUS_OK);
+    if (member == NULL) {
         return STATUS_OK;
     }
     const struct setting row = {

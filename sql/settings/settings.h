@@ -169,3 +169,6 @@ void settings_view(const struct settings *settings, bool with_restricted,
 struct sql_context;
 MUST_CHECK enum status settings_check_of_extension(struct sql_context *cx, const char *name,
                                                    const char **value_io);
+/* Gives such a setting its default, if it has no value. */
+MUST_CHECK enum status settings_default_of_extension(struct sql_context *cx, const char *name,
+                                                     const char **value_io);

@@ -1,4 +1,5 @@
 -- pg_trgm: similarity, its settings, and searches by gin_trgm_ops.
+SELECT current_setting('pg_trgm.similarity_threshold', true) IS NULL AS is_unknown;
 SET pg_trgm.similarity_threshold = 'high';
 SELECT set_config('pg_trgm.similarity_threshold', '7', false);
 SET client_min_messages = error;
