@@ -1,7 +1,8 @@
 /* stale_indexes.c: rebuilds indexes whose keys this node would no longer compute in the same
  * way (sql/func/key_basis.h).
  *
- * Each generation of an index with a key program is compared with its definition once.
+ * Each generation of an index with a key program is compared with its definition once, or
+ * again and again if it calls a function of a user, which can be replaced.
  * The primary runs REINDEX, which renews the key program on all nodes, but only once the
  * cluster version has reached this release: until then a rollback must find the keys that it
  * knows. A node that has not kept an index up, and can compute its keys again, rebuilds its own
@@ -17,8 +18,9 @@
 
 /* REINDEX makes writers wait, and so does its request for the table's lock. */
 #define LOCK_TIMEOUT_STATEMENT "SET lock_timeout = '1s'"
+#define EXAMINE_NS (5 * JOB_SECOND_NS)
 #define RETRY_SOON_NS (10 * JOB_SECOND_NS)
-#define RETRY_NS (3600 * JOB_SECOND_NS) /* after a failure that the rows have caused */
+#define RETRY_NS (3600 * JOB_SECOND_NS) /* after a failure that an operator must correct */
 
 struct known_index {
     struct computed_index listed; /* by storage */
@@ -26,6 +28,7 @@ struct known_index {
     int64_t retry_ns;             /* monotonic; 0: at once */
     char trouble[JOB_TEXT_BYTES]; /* "": nothing that needs an operator */
     bool is_examined;
+    int64_t examine_ns; /* monotonic: when to look at its functions again; 0: it has none */
 };
 
 static size_t
@@ -129,16 +132,19 @@ rebuild(struct jobs *jobs, struct known_index *index, const struct index_name *n
     bool is_of_rows = strncmp(diag.sqlstate, "22", 2) == 0 ||
                       strncmp(diag.sqlstate, "23", 2) == 0 ||
                       strncmp(diag.sqlstate, "54", 2) == 0;
-    index->retry_ns =
-        clock_monotonic_ns(jobs->services->env.clock) + (is_of_rows ? RETRY_NS : RETRY_SOON_NS);
+    bool is_of_function = index->examine_ns != 0 && (strncmp(diag.sqlstate, "0A", 2) == 0 ||
+                                                     strncmp(diag.sqlstate, "42", 2) == 0);
+    index->retry_ns = clock_monotonic_ns(jobs->services->env.clock) +
+                      (is_of_rows || is_of_function ? RETRY_NS : RETRY_SOON_NS);
     if (status == STATUS_OK) {
         log_info(&jobs->services->log, "maintenance", "index %s has been rebuilt", name);
-    } else if (is_of_rows) {
+    } else if (is_of_rows || is_of_function) {
         struct buf text = BUF_EMPTY;
         buf_printf(&text,
-                   "Queries do not use index %s until the rows are corrected and REINDEX has "
+                   "Queries do not use index %s until %s corrected and REINDEX has "
                    "run: %s%s%s%c",
-                   name, diag.message, diag.detail[0] != '\0' ? ". " : "", diag.detail, 0);
+                   name, is_of_rows ? "the rows are" : "its function is", diag.message,
+                   diag.detail[0] != '\0' ? ". " : "", diag.detail, 0);
         log_warning(&jobs->services->log, "maintenance", "%s", (const char *)text.data);
         job__copy_text(index->trouble, (const char *)text.data);
         buf_deinit(&text);
@@ -160,8 +166,8 @@ announce(struct jobs *jobs, struct known_index *index, const char *name)
     } else if (index->reason == STALE_OUTDATED) {
         log_info(
             &jobs->services->log, "maintenance",
-            "index %s has keys of a function that has been corrected; queries use it again "
-            "when the upgrade is finalized and the primary has rebuilt it",
+            "index %s has keys of a function that has been corrected or replaced; queries use "
+            "it again when the primary of a finalized cluster has rebuilt it",
             name);
     }
 }
@@ -181,13 +187,13 @@ can_rebuild(struct jobs *jobs, const struct known_index *index)
 static bool
 look_after(struct jobs *jobs, struct known_index *index)
 {
-    if (index->is_examined && !can_rebuild(jobs, index)) {
-        return false;
-    }
     int64_t now_ns = clock_monotonic_ns(jobs->services->env.clock);
-    if (now_ns < index->retry_ns) {
+    bool is_due =
+        (!index->is_examined || can_rebuild(jobs, index)) && now_ns >= index->retry_ns;
+    if (!is_due && (index->examine_ns == 0 || now_ns < index->examine_ns)) {
         return false;
     }
+    index->examine_ns = index->examine_ns == 0 ? 0 : now_ns + EXAMINE_NS;
     struct computed_index examined = index->listed;
     struct index_name name = {0};
     waiter_reset_cancel(runner_waiter(jobs));
@@ -201,12 +207,18 @@ look_after(struct jobs *jobs, struct known_index *index)
     buf_u8(&name.text, 0);
     snprintf(shown, sizeof(shown), "%s%s%s", (const char *)name.text.data,
              is_elsewhere ? " in database " : "", is_elsewhere ? name.database : "");
+    if (index->is_examined && index->reason != examined.staleness) {
+        index->trouble[0] = '\0';
+        index->retry_ns = 0;
+        index->is_examined = false;
+    }
     index->reason = examined.staleness;
+    index->examine_ns = name.calls_user_function ? now_ns + EXAMINE_NS : 0;
     if (!index->is_examined) {
         index->is_examined = true;
         announce(jobs, index, shown);
     }
-    bool rebuilds = can_rebuild(jobs, index);
+    bool rebuilds = can_rebuild(jobs, index) && now_ns >= index->retry_ns;
     if (rebuilds) {
         rebuild(jobs, index, &name, shown);
     }

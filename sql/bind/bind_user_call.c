@@ -266,9 +266,7 @@ call_chosen(struct binder *b, struct scope *scope, const struct candidate *chose
     if (func != NULL) {
         return make_batch_call(b, func, match, ast->position, args, expr_out);
     }
-    if (scope != NULL &&
-        (scope->clause == CLAUSE_TABLE_EXPR || scope->clause == CLAUSE_INDEX_WHERE ||
-         scope->clause == CLAUSE_PARTITION_KEY)) {
+    if (scope != NULL && scope->clause == CLAUSE_PARTITION_KEY) {
         return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "user-defined functions in %s are not supported",
                          bind__clause_name(scope->clause));

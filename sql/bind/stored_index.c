@@ -1,8 +1,10 @@
 /* stored_index.c: see stored_index.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/stored_index.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/inline_calls.h"
 #include "sql/bind/show.h"
 #include "sql/bind/stored.h"
+#include "sql/func/func_catalog.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/types/zone.h"
 
@@ -16,6 +18,49 @@ check_immutable(struct sql_context *cx, const struct expr *expr, const char *wha
                            "functions in index %s must be marked IMMUTABLE", what);
 }
 
+struct privilege_check {
+    struct sql_context *cx;
+    enum status status;
+};
+
+/* expr_visit_fn */
+static void
+require_execute(void *arg, struct expr *expr, unsigned depth)
+{
+    struct privilege_check *check = arg;
+    UNUSED(depth);
+    if (check->status == STATUS_OK && expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
+        check->status = check->cx->catalog_hooks->require(
+            check->cx, ACL_FUNCTION, expr->op.user_call->function->func.oid, RIGHT_EXECUTE);
+    }
+}
+
+/* A key program reads the bodies of functions without the settings of a session. They must mean
+ * the same in the session that creates the index. */
+static enum status
+check_user_calls(struct sql_context *cx, const struct table_def *table, struct expr *expr)
+{
+    struct privilege_check check = {cx, STATUS_OK};
+    expr_walk(expr, 0, require_execute, &check);
+    TRY(check.status);
+    struct index_exprs here = {.condition = expr}, everywhere = here;
+    struct slice text_here, text;
+    struct sql_context stored = sql_context_of_stored_text(cx);
+    stored.diag = &(struct diag){0};
+    TRY(index_exprs_inline(cx, table, &here, &text_here));
+    if (index_exprs_inline(&stored, table, &everywhere, &text) == STATUS_OK &&
+        slice_equal(text, text_here)) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "a function whose body depends on the session's settings is not supported in an "
+              "index");
+    diag_hint(cx->diag,
+              "Name the schemas of objects, and write dates and times in ISO form with "
+              "their offset.");
+    return STATUS_UNSUPPORTED;
+}
+
 enum status
 bind_index_expr(struct sql_context *cx, const struct ast_expr *ast,
                 const struct table_def *table, struct expr **expr_out)
@@ -26,7 +71,8 @@ bind_index_expr(struct sql_context *cx, const struct ast_expr *ast,
         const struct column_def text = {.name = "expr", .type = TYPE_TEXT, .typmod = -1};
         TRY(bind__assign(&b, *expr_out, &text, expr_out));
     }
-    return check_immutable(cx, *expr_out, "expression");
+    TRY(check_immutable(cx, *expr_out, "expression"));
+    return check_user_calls(cx, table, *expr_out);
 }
 
 enum status
@@ -34,7 +80,8 @@ bind_index_condition(struct sql_context *cx, const struct ast_expr *ast,
                      const struct table_def *table, struct expr **expr_out)
 {
     TRY(bind__over_row(cx, ast, table, CLAUSE_INDEX_WHERE, expr_out));
-    return check_immutable(cx, *expr_out, "predicate");
+    TRY(check_immutable(cx, *expr_out, "predicate"));
+    return check_user_calls(cx, table, *expr_out);
 }
 
 struct reads {
@@ -105,6 +152,32 @@ stored_bind_index(struct sql_context *cx, const struct table_def *table,
 }
 
 /* ---- what the keys depend on ---- */
+bool
+index_exprs_call_user_function(const struct index_exprs *exprs)
+{
+    bool calls = expr_calls_user_function(exprs->condition);
+    for (unsigned i = 0; i < exprs->count; i++) {
+        calls |= expr_calls_user_function(exprs->exprs[i]);
+    }
+    return calls;
+}
+
+enum status
+index_exprs_inline(struct sql_context *cx, const struct table_def *table,
+                   struct index_exprs *exprs, struct slice *text_out)
+{
+    struct buf text = BUF_EMPTY;
+    struct expr **inlined = arena_array(cx->arena, struct expr *, exprs->count + 1);
+    enum status status = inline_calls(cx, table, exprs->condition, &text, &exprs->condition);
+    for (unsigned i = 0; status == STATUS_OK && i < exprs->count; i++) {
+        status = inline_calls(cx, table, exprs->exprs[i], &text, &inlined[i]);
+    }
+    exprs->exprs = inlined;
+    *text_out = arena_copy(cx->arena, buf_slice(&text));
+    buf_deinit(&text);
+    return status;
+}
+
 static void
 note_basis(void *basis_io, struct expr *expr, unsigned depth)
 {
@@ -123,8 +196,8 @@ expr_add_key_basis(const struct expr *expr, struct key_basis *basis_io)
 }
 
 enum index_staleness
-stored_index_staleness(struct sql_context *cx, const struct index_def *index,
-                       const struct index_exprs *exprs)
+stored_index_staleness(struct sql_context *cx, const struct table_def *table,
+                       const struct index_def *index, const struct index_exprs *exprs)
 {
     struct reader program = reader_make(
         cx->store == NULL ? (struct slice){0} : index_program_bytes(cx->txn, index->id));
@@ -132,11 +205,19 @@ stored_index_staleness(struct sql_context *cx, const struct index_def *index,
     if (reader_done(&program) || !key_basis_read(&program, cx->arena, &stored)) {
         return STALE_NOT; /* index_usable() decides about these */
     }
-    struct key_basis here = stored;
-    for (unsigned i = 0; i < exprs->count; i++) {
-        expr_add_key_basis(exprs->exprs[i], &here);
+    struct sql_context quiet = *cx;
+    struct index_exprs inlined = *exprs;
+    struct slice text;
+    quiet.diag = &(struct diag){0};
+    if (index_exprs_inline(&quiet, table, &inlined, &text) != STATUS_OK ||
+        !slice_equal(text, stored.inlined)) {
+        return STALE_OUTDATED;
     }
-    expr_add_key_basis(exprs->condition, &here);
+    struct key_basis here = stored;
+    for (unsigned i = 0; i < inlined.count; i++) {
+        expr_add_key_basis(inlined.exprs[i], &here);
+    }
+    expr_add_key_basis(inlined.condition, &here);
     bool is_foreign = strcmp(stored.c_library, here.c_library) != 0 ||
                       !zones_agree(cx->style != NULL ? cx->style->zones : NULL, stored.zones);
     return is_foreign                      ? STALE_FOREIGN
@@ -152,6 +233,9 @@ looks_like_call(const struct expr *expr)
 {
     switch (expr->kind) {
     case EXPR_FUNC:
+        if (expr->op.user_call != NULL) {
+            return expr->op.user_call->by_operator == NULL;
+        }
         if (expr->op.func->oid == 0) { /* the others stand for subscripts, fields and rows */
             return expr_calls(expr, "variadic_call");
         }

@@ -38,12 +38,19 @@ MUST_CHECK enum status stored_bind_index(struct sql_context *cx, const struct ta
                                          const struct index_def *index,
                                          struct index_exprs *exprs_out);
 
+/* Puts the bodies of users' functions in place of their calls (inline_calls.h). *text_out is
+ * for key_basis.inlined. */
+MUST_CHECK enum status index_exprs_inline(struct sql_context *cx, const struct table_def *table,
+                                          struct index_exprs *exprs_io, struct slice *text_out);
+bool index_exprs_call_user_function(const struct index_exprs *exprs);
+
 /* Adds what the results of its calls depend on in this process. `expr` may be NULL. */
 void expr_add_key_basis(const struct expr *expr, struct key_basis *basis_io);
 /* Whether queries on this node compute `exprs` as the program of the index does, in the
  * generation that the transaction reads. Storage cannot tell that alone, because a program
- * holds only the result of a call with constant arguments. */
+ * holds only the result of a call with constant arguments, and a function can be replaced. */
 enum index_staleness stored_index_staleness(struct sql_context *cx,
+                                            const struct table_def *table,
                                             const struct index_def *index,
                                             const struct index_exprs *exprs);
 

@@ -79,9 +79,10 @@ key_program__refuse_until_finalize(struct sql_context *cx, const char *what)
     return STATUS_UNSUPPORTED;
 }
 
-enum status
-key_program_make(struct sql_context *cx, const struct key_program_source *source,
-                 struct slice *bytes_out)
+/* `source` calls no function of a user; `inlined` is for its basis. */
+static enum status
+compile(struct sql_context *cx, const struct key_program_source *source, struct slice inlined,
+        struct slice *bytes_out)
 {
     struct px_over_columns over = {.count = source->read_count, .columns = source->reads};
     struct key_program_parts parts = {.read_count = source->read_count,
@@ -112,6 +113,10 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
     if (strcmp(parts.basis.c_library, wanted.c_library) != 0) {
         return key_program__refuse_until_finalize(cx, "this mathematical function");
     }
+    if (inlined.size > 0 && cx->store != NULL && folding.key_release < KEY_BASIS_SINCE) {
+        return key_program__refuse_until_finalize(cx, "a user-defined function");
+    }
+    parts.basis.inlined = inlined;
     struct buf out = BUF_EMPTY;
     struct key_program *opened = NULL;
     struct diag ignored;
@@ -129,6 +134,22 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
     return good ? STATUS_OK
                 : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                             "this expression in an index is not supported");
+}
+
+enum status
+key_program_make(struct sql_context *cx, const struct key_program_source *source,
+                 struct slice *bytes_out)
+{
+    struct sql_context stored = sql_context_of_stored_text(cx);
+    struct index_exprs exprs = {.count = source->expr_count,
+                                .exprs = (struct expr **)source->exprs,
+                                .condition = source->condition};
+    struct slice text;
+    TRY(index_exprs_inline(&stored, source->table, &exprs, &text));
+    struct key_program_source inlined = *source;
+    inlined.exprs = exprs.exprs;
+    inlined.condition = exprs.condition;
+    return compile(cx, &inlined, text, bytes_out);
 }
 
 /* ---- machines ---- */

@@ -6,7 +6,7 @@
 #include <gnu/libc-version.h>
 #include <string.h>
 
-enum { FORMAT_FIRST = 1, FORMAT_WITH_BASIS, FORMAT_WITH_ZONES };
+enum { FORMAT_FIRST = 1, FORMAT_WITH_BASIS, FORMAT_WITH_ZONES, FORMAT_WITH_BODIES };
 
 const struct key_basis key_basis_first = {.release = RELEASE_FIRST, .c_library = "2.36"};
 
@@ -46,7 +46,7 @@ bool
 key_basis_equal(const struct key_basis *a, const struct key_basis *b)
 {
     return a->release == b->release && strcmp(a->c_library, b->c_library) == 0 &&
-           slice_equal(a->zones, b->zones);
+           slice_equal(a->zones, b->zones) && slice_equal(a->inlined, b->inlined);
 }
 
 void
@@ -56,11 +56,17 @@ key_basis_write(const struct key_basis *basis, struct buf *out)
         buf_u8(out, FORMAT_FIRST);
         return;
     }
-    buf_u8(out, basis->zones.size > 0 ? FORMAT_WITH_ZONES : FORMAT_WITH_BASIS);
+    uint8_t format = basis->inlined.size > 0 ? FORMAT_WITH_BODIES
+                     : basis->zones.size > 0 ? FORMAT_WITH_ZONES
+                                             : FORMAT_WITH_BASIS;
+    buf_u8(out, format);
     buf_u32(out, basis->release);
     buf_bytes(out, slice_from_text(basis->c_library));
-    if (basis->zones.size > 0) {
+    if (format >= FORMAT_WITH_ZONES) {
         buf_bytes(out, basis->zones);
+    }
+    if (format >= FORMAT_WITH_BODIES) {
+        buf_bytes(out, basis->inlined);
     }
 }
 
@@ -68,7 +74,7 @@ bool
 key_basis_read(struct reader *in, struct arena *arena, struct key_basis *basis_out)
 {
     unsigned format = read_u8(in);
-    if (format != FORMAT_WITH_BASIS && format != FORMAT_WITH_ZONES) {
+    if (format < FORMAT_WITH_BASIS || format > FORMAT_WITH_BODIES) {
         *basis_out = key_basis_first;
         return format == FORMAT_FIRST;
     }
@@ -76,7 +82,9 @@ key_basis_read(struct reader *in, struct arena *arena, struct key_basis *basis_o
     struct slice version = read_bytes(in);
     basis_out->c_library = arena_strndup(arena, version.data, version.size);
     basis_out->zones =
-        format == FORMAT_WITH_ZONES ? arena_copy(arena, read_bytes(in)) : (struct slice){0};
+        format >= FORMAT_WITH_ZONES ? arena_copy(arena, read_bytes(in)) : (struct slice){0};
+    basis_out->inlined =
+        format >= FORMAT_WITH_BODIES ? arena_copy(arena, read_bytes(in)) : (struct slice){0};
     return basis_out->release >= RELEASE_FIRST;
 }
 

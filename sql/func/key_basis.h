@@ -4,6 +4,8 @@
  * under an index: a release corrects a function; the system gets another C library, whose
  * mathematical functions may round differently; or its tz data gives a zone other rules. Text
  * functions need no basis, because they use RustyDB's own tables (base/unicode.h).
+ * The body of a user's function is a part of the program, and the basis tells whether it has
+ * been replaced since.
  *
  * Promises: a corrected function still gives its earlier results to a key program of an earlier
  *           release, and to partition keys until finalize: it asks func_follows_release().
@@ -21,7 +23,8 @@
 struct key_basis {
     uint32_t release;      /* the newest that has corrected one of the functions */
     const char *c_library; /* the version of glibc; key_basis_first's if no function uses it */
-    struct slice zones; /* by zone_write(): the rules of the zones that a key program names */
+    struct slice zones;   /* by zone_write(): the rules of the zones that a key program names */
+    struct slice inlined; /* its expressions with the bodies of users' functions, as text */
 };
 /* Of every key program that stores no basis. Release 0.6.0 runs on Debian 12 only. */
 extern const struct key_basis key_basis_first;

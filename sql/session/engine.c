@@ -10,6 +10,7 @@
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/objects/stamp.h"
 #include "sql/catalog/objects/tablespaces.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/cursor/cursor.h"
 #include "sql/exec/key_text.h"
 #include "sql/session/commit.h"
@@ -336,7 +337,8 @@ examine_index(struct sql_context *cx, struct computed_index *computed,
         }
         if (computed->staleness == STALE_NOT) {
             TRY(stored_bind_index(cx, table, index, &exprs));
-            computed->staleness = stored_index_staleness(cx, index, &exprs);
+            computed->staleness = stored_index_staleness(cx, table, index, &exprs);
+            name_out->calls_user_function = index_exprs_call_user_function(&exprs);
         }
         identifier_quote(slice_from_text(table->schema_name), &name_out->text);
         buf_append_text(&name_out->text, ".");
@@ -357,6 +359,7 @@ sql_engine_examine_index(struct sql_engine *engine, struct waiter *waiter,
     TRY(open_context(engine, waiter, &arena, &cx, diag));
     const struct text_style style = {.zones = zones_open_own(engine->zones)};
     cx.style = &style;
+    cx.catalog_hooks = catalog_func_hooks();
     enum status status = examine_index(&cx, index_io, name_out);
     zones_close(style.zones);
     catalog_unref(cx.catalog);

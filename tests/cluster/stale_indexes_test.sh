@@ -53,6 +53,8 @@ done
 must "$P" "CREATE TABLE visits (at timestamptz)"
 LOCAL="(at AT TIME ZONE 'Asia/Tokyo')"
 equal "a named zone before finalize" 0A000 "$(sqlstate_of "$P" "CREATE INDEX by_local ON visits ($LOCAL)")"
+must "$P" "CREATE FUNCTION same(w text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT w'"
+equal "a function before finalize" 0A000 "$(sqlstate_of "$P" "CREATE INDEX ON folded (same(w))")"
 equal "uniqueness by the earlier keys" 23505 "$(sqlstate_of "$P" "INSERT INTO members VALUES ('Mr  Smith')")"
 
 cluster upgrade --rollback >/dev/null || fail "rollback"

@@ -139,8 +139,6 @@ definitions__not_built__0a000(void **state)
          "ERROR 0A000: a function over pseudo-type void is not supported\n"},
         {"CREATE FUNCTION f() RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT a FROM swapped'",
          "CREATE FUNCTION\n"},
-        {"CREATE INDEX ON swapped (f())",
-         "ERROR 0A000: user-defined functions in index expressions are not supported\n"},
         {"INSERT INTO swapped VALUES (1, 2)", "INSERT 0 1\n"},
         {"ALTER TABLE swapped ALTER b TYPE int8 USING f()",
          "ERROR 0A000: a function that reads the table being rewritten is not supported\n"

@@ -1,0 +1,239 @@
+/* inline_calls.c: see inline_calls.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/inline_calls.h"
+#include "sql/bind/bind_internal.h"
+#include "sql/bind/collate.h"
+#include "sql/bind/show.h"
+
+/* More operations than a key program has room for. Nested calls can multiply their number. */
+#define OPERATIONS_MAX 30000U
+
+struct totals {
+    unsigned size; /* operations of the result so far */
+    unsigned work; /* operations that were looked at, also in arguments that no body reads */
+    enum status status;
+};
+
+/* The body that is being copied, or the expression of the index. */
+struct frame {
+    struct sql_context *cx;
+    struct totals *totals;
+    const struct frame *outer;
+    const struct user_function *function; /* NULL: the expression of the index */
+    struct expr **args;
+    unsigned *arg_sizes;
+};
+
+static bool
+is_user_call(const struct expr *expr)
+{
+    return expr->kind == EXPR_FUNC && expr->op.user_call != NULL;
+}
+
+/* expr_visit_fn */
+static void
+note_user_call(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= is_user_call(expr);
+}
+
+bool
+expr_calls_user_function(const struct expr *expr)
+{
+    bool found = false;
+    if (expr != NULL) {
+        expr_walk(expr, 0, note_user_call, &found);
+    }
+    return found;
+}
+
+static enum status
+refuse(const struct frame *frame, const char *why)
+{
+    struct diag *diag = frame->cx->diag;
+    diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "function %s in an index is not supported", frame->function->func.name);
+    diag_detail(diag, "%s", why);
+    diag_hint(diag, "Index a generated column that calls the function.");
+    return STATUS_UNSUPPORTED;
+}
+
+static enum status
+check_function(const struct frame *frame)
+{
+    const struct user_function *function = frame->function;
+    for (const struct frame *at = frame->outer; at->function != NULL; at = at->outer) {
+        if (at->function->func.oid == function->func.oid) {
+            return refuse(frame, "It calls itself.");
+        }
+    }
+    if (function->is_plpgsql || function->library != NULL) {
+        return refuse(frame, "Its language is not SQL.");
+    }
+    if (function->func.volatility != VOLATILITY_IMMUTABLE) {
+        return refuse(frame, "It is not IMMUTABLE.");
+    }
+    if (function->security_definer || user_function_has_other_settings(function)) {
+        return refuse(frame, "It is SECURITY DEFINER, or sets more than search_path.");
+    }
+    return type_is_row(type_without_domain(function->func.result))
+               ? refuse(frame, "It returns a row.")
+               : STATUS_OK;
+}
+
+static bool
+is_one_expression(const struct query *query)
+{
+    return query->target_count == 1 && query->range_count == 0 && query->left == NULL &&
+           query->with_count == 0 && query->where == NULL && query->having == NULL &&
+           query->limit == NULL && query->offset == NULL && query->group_count == 0 &&
+           query->grouping_count == 0 && query->window_count == 0 && !query->has_aggregates &&
+           !query->has_set_calls && !expr__has_query_inside(query->targets[0].expr);
+}
+
+/* Its parameters are those of the function, and its type is that of the result. */
+static enum status
+bind_body(const struct frame *frame, bool is_ascii, struct expr **body_out)
+{
+    const char *const other_form = "Its body is not one SELECT of an expression.";
+    const struct func *func = &frame->function->func;
+    struct sql_context *cx = frame->cx;
+    struct parsed_script script;
+    TRY(parse_script(frame->function->body, cx->arena, &script, cx->diag));
+    if (script.count != 1 || script.statements[0]->kind != AST_SELECT ||
+        script.statements[0]->select.from.count > 0) {
+        return refuse(frame, other_form);
+    }
+    struct bind_params params = {
+        .count = func->arg_count,
+        .capacity = func->arg_count,
+        .types = arena_array(cx->arena, const struct type *, func->arg_count + 1),
+        .routine = frame->function,
+        .is_closed = true,
+        .is_ascii = is_ascii};
+    memcpy(params.types, func->args, func->arg_count * sizeof(const struct type *));
+    struct query *query;
+    TRY(bind_query(cx, script.statements[0], &params, &query));
+    if (!is_one_expression(query)) {
+        return refuse(frame, other_form);
+    }
+    struct binder b = {.cx = cx, .arena = cx->arena};
+    return bind__coerce(&b, query->targets[0].expr, func->result, -1, CAST_ASSIGNMENT, 0,
+                        body_out);
+}
+
+/* CASE WHEN an argument IS NULL THEN NULL .. ELSE body END */
+static struct expr *
+make_strict(const struct frame *frame, struct expr *body)
+{
+    struct binder b = {.cx = frame->cx, .arena = frame->cx->arena};
+    unsigned count = frame->function->func.arg_count;
+    struct expr *choice = bind__new(&b, EXPR_CASE, body->type, 0);
+    choice->args = arena_array(b.arena, struct expr *, 2 * count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        struct expr *test = bind__new(&b, EXPR_IS_NULL, TYPE_BOOL, 0);
+        test->arg_count = 1;
+        test->args = &frame->args[i];
+        choice->args[choice->arg_count++] = test;
+        choice->args[choice->arg_count++] = bind__null(&b, body->type);
+        frame->totals->size += frame->arg_sizes[i] + 2;
+    }
+    choice->args[choice->arg_count++] = body;
+    return choice;
+}
+
+static struct expr *replace(void *arg, const struct expr *expr, unsigned depth);
+
+static enum status
+copy_in(struct frame *frame, const struct expr *expr, struct expr **copy_out)
+{
+    *copy_out = expr_copy(&(struct tree_copy){frame->cx->arena, replace, frame}, expr, 0);
+    return frame->totals->status;
+}
+
+static enum status
+expand_call(struct frame *caller, const struct expr *call, struct expr **expr_out)
+{
+    const struct user_function *function = call->op.user_call->function;
+    struct totals *totals = caller->totals;
+    struct sql_context cx = *caller->cx;
+    struct frame frame = {.cx = &cx,
+                          .totals = totals,
+                          .outer = caller,
+                          .function = function,
+                          .args = arena_array(cx.arena, struct expr *, call->arg_count),
+                          .arg_sizes = arena_array(cx.arena, unsigned, call->arg_count)};
+    cx.search_path = function->search_path != NULL ? &function->search_path : cx.search_path;
+    TRY(check_function(&frame));
+    for (unsigned i = 0; i + 1 < call->arg_count; i++) { /* the first is the function's oid */
+        unsigned before = totals->size;
+        TRY(copy_in(caller, call->args[i + 1], &frame.args[i]));
+        frame.arg_sizes[i] = totals->size - before;
+        totals->size = before;
+    }
+    struct expr *body = NULL;
+    TRY(bind_body(&frame, call_is_ascii(&cx, call), &body));
+    TRY(copy_in(&frame, body, &body));
+    if (totals->size <= OPERATIONS_MAX && !expr_is_immutable(body)) {
+        return refuse(&frame, "Its body has an operation that is not immutable.");
+    }
+    bool is_strict = function->func.strict && function->func.arg_count > 0;
+    *expr_out = is_strict ? make_strict(&frame, body) : body;
+    return STATUS_OK;
+}
+
+static enum status
+replace_node(struct frame *frame, const struct expr *expr, struct expr **expr_out)
+{
+    struct totals *totals = frame->totals;
+    TRY(thread_check_stack(frame->cx->diag));
+    totals->work++;
+    if (is_user_call(expr)) {
+        TRY(expand_call(frame, expr, expr_out));
+    } else if (expr->kind == EXPR_PARAM && frame->function != NULL) {
+        *expr_out = frame->args[expr->param_no - 1];
+        totals->size += frame->arg_sizes[expr->param_no - 1];
+    } else {
+        totals->size++;
+    }
+    return MAX(totals->size, totals->work) <= OPERATIONS_MAX
+               ? STATUS_OK
+               : diag_fail(frame->cx->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+                           "the functions of an index expression have more than %u operations",
+                           OPERATIONS_MAX);
+}
+
+/* expr_replace_fn. After a failure it enters nothing more. */
+static struct expr *
+replace(void *arg, const struct expr *expr, unsigned depth)
+{
+    struct frame *frame = arg;
+    struct expr *other = NULL;
+    UNUSED(depth);
+    if (frame->totals->status == STATUS_OK) {
+        frame->totals->status = replace_node(frame, expr, &other);
+    }
+    return frame->totals->status == STATUS_OK ? other : (struct expr *)expr;
+}
+
+enum status
+inline_calls(struct sql_context *cx, const struct table_def *table, struct expr *expr,
+             struct buf *text, struct expr **expr_out)
+{
+    *expr_out = expr;
+    if (!expr_calls_user_function(expr)) {
+        return STATUS_OK;
+    }
+    struct totals totals = {.status = STATUS_OK};
+    if (copy_in(&(struct frame){.cx = cx, .totals = &totals}, expr, expr_out) != STATUS_OK) {
+        cx->diag->position = 0; /* it would be one in a body */
+        return totals.status;
+    }
+    struct sql_context stored = sql_context_of_stored_text(cx);
+    bool shown = false;
+    TRY(expr_show(&stored, *expr_out, EXPR_TEXT_STORED, table, text, &shown));
+    buf_append_text(text, ";");
+    return shown ? STATUS_OK
+                 : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                             "this expression in an index is not supported");
+}

@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# index_function_test.sh: indexes that call functions of users. No change of a function lets a query read other keys
+# than it means, or stops a node, and the indexes are rebuilt by themselves.
+source "$(dirname "$0")/runbook_lib.sh"
+
+by_index() { must "$1" "SET enable_seqscan = off; $2"; }
+uses() { grep -qw by_outer <<<"$(by_index "$1" "EXPLAIN $2")"; }
+health_says() { must "$1" "SELECT status || ': ' || message FROM v_database_health WHERE component = 'storage'" | grep -qE "$2"; }
+found() { echo "SELECT string_agg(n::text, ' ' ORDER BY n) FROM numbers WHERE public.outer_of(n) = $1"; }
+# define NAME BODY [LANGUAGE]
+define() { echo "CREATE OR REPLACE FUNCTION $1(n int) RETURNS int LANGUAGE ${3:-sql} IMMUTABLE AS '$2'"; }
+
+up 3
+primary=$(port_of "$(primary_name)")
+must "$P" "$(define inner_of 'SELECT n * 2'); $(define outer_of 'SELECT inner_of(n) + 0');
+           CREATE TABLE numbers (n int); CREATE INDEX by_outer ON numbers (outer_of(n)); INSERT INTO numbers VALUES (2), (3), (6)"
+for port in $(all_ports); do
+    wait_for 30 uses "$port" "$(found 6)"
+    equal "the first body" 3 "$(by_index "$port" "$(found 6)")"
+done
+
+say "a search path that leads to another function"
+must "$P" "CREATE SCHEMA other; $(define other.inner_of 'SELECT n')"
+equal "another path" "3 6" "$(by_index "$primary" "PREPARE p AS $(found 6); EXECUTE p; SET search_path = other, public; EXECUTE p" | xargs)"
+equal "an index under that path" 0A000 "$(sqlstate_of "$P" "SET search_path = other, public; CREATE INDEX ON numbers (outer_of(n))")"
+
+say "a replaced function"
+equal "a plan does not outlast the body" "3 2" "$(by_index "$primary" "PREPARE p AS $(found 6); EXECUTE p;
+    $(define inner_of 'SELECT n * 3'); EXECUTE p" | xargs)"
+for port in $(all_ports); do
+    equal "the second body" 2 "$(by_index "$port" "$(found 6)")"
+    wait_for 60 uses "$port" "$(found 6)"
+    equal "after the rebuild" 2 "$(by_index "$port" "$(found 6)")"
+done
+
+say "a function that no index can have"
+must "$P" "$(define inner_of 'BEGIN RETURN n; END' plpgsql); INSERT INTO numbers VALUES (6)"
+wait_for 60 health_says "$primary" '^degraded.*public.by_outer.*language is not SQL'
+for port in $(all_ports); do
+    equal "the third body" "6 6" "$(by_index "$port" "$(found 6)")"
+done
+must "$P" "DROP FUNCTION public.inner_of; INSERT INTO numbers VALUES (2); $(define inner_of 'SELECT n * 3')"
+wait_for 60 health_says "$primary" '^healthy'
+for port in $(all_ports); do
+    uses "$port" "$(found 6)" || fail "the index is not used with its body again"
+    equal "the second body again" "2 2" "$(by_index "$port" "$(found 6)")"
+done
+
+say "refusals"
+for body in 'SELECT bad(n)' 'SELECT n + length(now()::text)' 'SELECT n WHERE n > 0' 'SELECT (SELECT n)' 'SELECT max(n)' \
+    'SELECT n FROM numbers' 'SELECT 1; SELECT n'; do
+    must "$P" "$(define bad 'SELECT 1'); $(define bad "$body")"
+    equal "$body" 0A000 "$(sqlstate_of "$P" "CREATE INDEX ON numbers (bad(n))")"
+done
+must "$P" "$(define twice 'SELECT n + n')"
+equal "a body that doubles" 54000 "$(sqlstate_of "$P" "CREATE INDEX ON numbers ($(printf 'twice(%.0s' {1..40})n$(printf ')%.0s' {1..40}))")"
+
+say "a copy of the database"
+must "$P" "CREATE DATABASE model"
+PGDATABASE=model must "$P" "$(define inner_of 'SELECT n * 2'); $(define outer_of 'SELECT inner_of(n) + 0');
+           CREATE TABLE numbers (n int); CREATE INDEX by_outer ON numbers (outer_of(n)); INSERT INTO numbers VALUES (3)"
+must "$P" "CREATE DATABASE copied TEMPLATE model"
+PGDATABASE=copied uses "$primary" "$(found 6)" || fail "the copy does not use the index"
+equal "the copy" 3 "$(PGDATABASE=copied by_index "$primary" "$(found 6)")"
+expect_one_hash
