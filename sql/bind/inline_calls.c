@@ -3,6 +3,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/show.h"
+#include "sql/func/func_catalog.h"
 
 /* More operations than a key program has room for. Nested calls can multiply their number. */
 #define OPERATIONS_MAX 30000U
@@ -164,6 +165,7 @@ expand_call(struct frame *caller, const struct expr *call, struct expr **expr_ou
                           .args = arena_array(cx.arena, struct expr *, call->arg_count),
                           .arg_sizes = arena_array(cx.arena, unsigned, call->arg_count)};
     cx.search_path = function->search_path != NULL ? &function->search_path : cx.search_path;
+    TRY(cx.catalog_hooks->require(&cx, ACL_FUNCTION, function->func.oid, RIGHT_EXECUTE));
     TRY(check_function(&frame));
     for (unsigned i = 0; i + 1 < call->arg_count; i++) { /* the first is the function's oid */
         unsigned before = totals->size;

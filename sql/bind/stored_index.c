@@ -4,7 +4,6 @@
 #include "sql/bind/inline_calls.h"
 #include "sql/bind/show.h"
 #include "sql/bind/stored.h"
-#include "sql/func/func_catalog.h"
 #include "sql/func/text/ascii_calls.h"
 #include "sql/types/zone.h"
 
@@ -18,31 +17,11 @@ check_immutable(struct sql_context *cx, const struct expr *expr, const char *wha
                            "functions in index %s must be marked IMMUTABLE", what);
 }
 
-struct privilege_check {
-    struct sql_context *cx;
-    enum status status;
-};
-
-/* expr_visit_fn */
-static void
-require_execute(void *arg, struct expr *expr, unsigned depth)
-{
-    struct privilege_check *check = arg;
-    UNUSED(depth);
-    if (check->status == STATUS_OK && expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
-        check->status = check->cx->catalog_hooks->require(
-            check->cx, ACL_FUNCTION, expr->op.user_call->function->func.oid, RIGHT_EXECUTE);
-    }
-}
-
 /* A key program reads the bodies of functions without the settings of a session. They must mean
  * the same in the session that creates the index. */
 static enum status
 check_user_calls(struct sql_context *cx, const struct table_def *table, struct expr *expr)
 {
-    struct privilege_check check = {cx, STATUS_OK};
-    expr_walk(expr, 0, require_execute, &check);
-    TRY(check.status);
     struct index_exprs here = {.condition = expr}, everywhere = here;
     struct slice text_here, text;
     struct sql_context stored = sql_context_of_stored_text(cx);

@@ -34,3 +34,15 @@ DROP FUNCTION is_open CASCADE;
 SELECT indexname FROM pg_indexes WHERE tablename = 'account';
 DROP TABLE account;
 DROP FUNCTION tidy, handle, local_day, moving;
+-- The creator needs EXECUTE, also on the functions that the body calls.
+CREATE FUNCTION guarded(n int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT n + 42';
+CREATE FUNCTION around(n int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT guarded(n)';
+REVOKE ALL ON FUNCTION guarded FROM PUBLIC;
+CREATE ROLE index_maker;
+SET ROLE index_maker;
+CREATE TEMP TABLE own AS SELECT 1 AS n;
+CREATE INDEX ON own (around(n));
+DROP TABLE own;
+RESET ROLE;
+DROP FUNCTION around, guarded;
+DROP ROLE index_maker;
