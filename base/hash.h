@@ -1,4 +1,4 @@
-/* hash.h: hashes that may be stored: XXH3, 64 and 128 bits.
+/* hash.h: hashes that may be stored: XXH3, 64 and 128 bits, and SHA-256.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -8,8 +8,15 @@ struct hash128 {
     uint64_t low, high;
 };
 
+#define HASH256_BYTES 32
+struct hash256 {
+    uint8_t bytes[HASH256_BYTES];
+};
+
 uint64_t hash64(struct slice bytes, uint64_t seed);
 struct hash128 hash128(struct slice bytes, uint64_t seed);
+/* Slower, but nobody can make two inputs with one hash. */
+struct hash256 hash256(struct slice bytes);
 
 /* A good mix of one word: for tables in memory. */
 static inline uint64_t

@@ -509,8 +509,7 @@ key_too_long(struct diag *diag, const struct index_def *index)
     diag_clear(diag);
     enum status status = diag_fail(diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
                                    "%s for index \"%s\"", said.message, index->name);
-    diag_hint(diag, "Values larger than a fifth of a page cannot be indexed. Consider a column "
-                    "that has an md5() of the value.");
+    diag_hint(diag, "Consider an index on an md5() of the value.");
     return status;
 }
 

@@ -23,7 +23,7 @@ enum {
 size_t
 btree_key_max(uint32_t page_size)
 {
-    return (page_size - BTREE_SLOTS_AT) / 5 - SLOT_BYTES - INNER_ITEM_BYTES;
+    return (page_size - BTREE_SLOTS_AT) / 5 - SLOT_BYTES - INNER_ITEM_BYTES + 1;
 }
 
 size_t

@@ -47,7 +47,8 @@ btree_compare(struct btree_entry a, struct btree_entry b)
     return order != 0 ? order : (a.row.v > b.row.v) - (a.row.v < b.row.v);
 }
 
-/* Longest key an index takes: five of them fit a page, so that a split always can. */
+/* Longest key of an entry. Its item takes a fifth of the page's room and one byte. So half of
+ * a full page and a new item, one more item and a high key fit a page: a split always can. */
 size_t btree_key_max(uint32_t page_size);
 
 unsigned btree_page_level(const uint8_t *page); /* 0: leaf */

@@ -3,8 +3,6 @@
 #include "base/unicode.h"
 #include "storage/btree/key_internal.h"
 
-enum { MARK_NULL_FIRST = 1, MARK_VALUE = 2, MARK_NULL_LAST = 3 };
-
 /* Numerics are first told apart by class; see docs/format/btree.md. */
 enum {
     NUMERIC_MINUS_INFINITY = 1,

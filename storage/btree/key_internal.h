@@ -3,6 +3,8 @@
 
 #include "storage/btree/key.h"
 
+enum { MARK_NULL_FIRST = 1, MARK_VALUE = 2, MARK_NULL_LAST = 3 };
+
 void key__encode_value(struct buf *out, enum column_kind kind, struct slice bytes);
 void key__encode_bytes(struct buf *out, struct slice bytes);
 void key__encode_array(struct buf *out, struct slice bytes);

@@ -7,6 +7,7 @@
 #include "storage/heap/new_rows.h"
 #include "storage/btree/key.h"
 #include "storage/btree/key_list.h"
+#include "storage/btree/key_pieces.h"
 #include "storage/btree/terms.h"
 #include "storage/heap/heap_memory.h"
 #include "storage/heap/index/index_build.h"
@@ -214,8 +215,8 @@ collect_keys(struct entries *entries, const struct generation *index)
                          : key_from_tuple(&key, index->index_def, rows->heap->definition,
                                           rows->tuples[i], &form, &ignored);
         }
-        if (status != STATUS_OK || key.size > btree_key_max(rows->heap->page_size)) {
-            put_off(entries, i); /* key_insert() says what is wrong with it */
+        if (status != STATUS_OK || key_is_long(buf_slice(&key), rows->heap->page_size)) {
+            put_off(entries, i); /* key_insert() cuts it, or says what is wrong with it */
             continue;
         }
         if (form == KEY_ABSENT) {

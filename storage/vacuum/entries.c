@@ -8,13 +8,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/btree/key.h"
+#include "storage/btree/key_pieces.h"
 #include "storage/heap/index/row_keys.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
 #include "storage/store.h"
 #include "storage/vacuum/vacuum_internal.h"
 
-/* Does a living version of the row have the key? living.answered means yes. */
+/* Does a living version of the row have the key, or piece of one? living.answered: yes. */
 struct key_question {
     struct living living;
     struct slice key;
@@ -35,7 +36,8 @@ compare_key(void *arg, struct slice tuple, bool in_gate, struct diag *diag)
     enum key_form form =
         key_of_version(&vacuum->other_key, definition, vacuum->heap.definition, tuple);
     question->living.answered =
-        form != KEY_ABSENT && slice_equal(buf_slice(&vacuum->other_key), question->key);
+        form != KEY_ABSENT &&
+        key_has_piece(buf_slice(&vacuum->other_key), question->key, vacuum->heap.page_size);
     return STATUS_OK;
 }
 
@@ -64,6 +66,19 @@ ask(struct key_question *question, struct btree_entry entry, bool in_gate, struc
 
 /* ---- collecting ---- */
 
+/* A living version may share some full pieces: the second question keeps those. */
+static void
+collect_pieces(struct vacuum *vacuum, unsigned index, struct row_id row)
+{
+    struct key_pieces pieces;
+    for (key_pieces_first(&pieces, buf_slice(&vacuum->key), vacuum->heap.page_size);
+         pieces.piece.data != NULL; key_pieces_next(&pieces)) {
+        key_list_add(&vacuum->entries[index], (struct btree_entry){pieces.piece, row}, false);
+        vacuum->entry_count++;
+        vacuum->entry_bytes += pieces.piece.size + sizeof(struct sort_item) * 2;
+    }
+}
+
 static enum status
 collect_entry(struct vacuum *vacuum, unsigned index, const struct dead *dead, struct diag *diag)
 {
@@ -75,14 +90,14 @@ collect_entry(struct vacuum *vacuum, unsigned index, const struct dead *dead, st
         KEY_ABSENT) {
         return STATUS_OK;
     }
-    struct btree_entry entry = {.key = buf_slice(&vacuum->key), .row = dead->version.row};
+    struct key_pieces pieces;
+    key_pieces_first(&pieces, buf_slice(&vacuum->key), vacuum->heap.page_size);
+    struct btree_entry entry = {.key = key_pieces_last(&pieces), .row = dead->version.row};
     struct key_question question;
     question_init(&question, vacuum, vacuum->indexes[index]);
     enum status status = ask(&question, entry, false, diag);
     if (status == STATUS_OK && !question.living.answered) {
-        key_list_add(&vacuum->entries[index], entry, false);
-        vacuum->entry_count++;
-        vacuum->entry_bytes += entry.key.size + sizeof(struct sort_item) * 2;
+        collect_pieces(vacuum, index, entry.row);
     }
     vacuum__forget_living(&question.living);
     return status;

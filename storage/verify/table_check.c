@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/btree/key.h"
+#include "storage/btree/key_pieces.h"
 #include "storage/btree/term_set.h"
 #include "storage/buffer/changed_pages.h"
 #include "storage/heap/index/row_keys.h"
@@ -78,7 +79,11 @@ check_key(struct checking *c, const struct generation *index, const struct versi
         key_source_plain(&source, &c->heap, index->index_def, &tuple, c->diag) == STATUS_OK;
     if (good &&
         key_of_version(&c->key, index->index_def, c->heap.definition, tuple) != KEY_ABSENT) {
-        good = check_has_entry(c, index, buf_slice(&c->key), version->row);
+        struct key_pieces pieces;
+        for (key_pieces_first(&pieces, buf_slice(&c->key), c->heap.page_size);
+             good && pieces.piece.data != NULL; key_pieces_next(&pieces)) {
+            good = check_has_entry(c, index, pieces.piece, version->row);
+        }
     }
     key_source_deinit(&source);
     return good;

@@ -21,6 +21,8 @@ WAITING=(
     "CREATE TABLE names (c refcursor[])"
     "CREATE VIEW v9 AS SELECT ctid::text AS place FROM t"
     "SELECT xmin FROM t"
+    "CREATE TABLE long1 (s text UNIQUE); INSERT INTO long1 VALUES (repeat('a', 784))"
+    "CREATE TABLE long2 AS SELECT repeat('a', 784) AS s; CREATE INDEX ON long2 (s)"
     "CREATE VIEW v8 AS SELECT s::refcursor::text FROM t"
     "CREATE FUNCTION f6(OUT c refcursor, OUT n int) LANGUAGE plpgsql AS 'BEGIN END'"
     "CREATE FUNCTION f7() RETURNS void LANGUAGE plpgsql AS 'DECLARE c CURSOR FOR SELECT 1; BEGIN END'"
@@ -37,8 +39,9 @@ WAITING=(
     "COMMENT ON DATABASE postgres IS 'first'"
     'CREATE EXTENSION "uuid-ossp"'
 )
-# Release 0.6.0 accepts these patterns in a definition, and fails when it runs them.
+# Release 0.6.0 accepts its longest key. It accepts these patterns in a definition, and fails when it runs them.
 ACCEPTED=(
+    "CREATE TABLE longest (s text UNIQUE); INSERT INTO longest VALUES (repeat('a', 783))"
     "CREATE VIEW v3 AS SELECT regexp_replace(s, s, '', 1, 1, 'e') FROM t"
     "CREATE VIEW v4 AS SELECT * FROM regexp_matches('a', '(?e)a')"
     "CREATE VIEW v5 AS SELECT s ~ ANY ('{a,(?b)a}') FROM t"

@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "base/progress.h"
 #include "storage/btree/key.h"
+#include "storage/btree/key_pieces.h"
 #include "storage/btree/key_sorter.h"
 #include "storage/btree/terms.h"
 #include "storage/heap/heap_memory.h"
@@ -101,6 +102,22 @@ add_terms(struct building *in, struct row_id row, struct slice tuple, struct dia
     return key_sorter_make_room(&in->keys, diag);
 }
 
+/* Other keys may share the full pieces: like keys with a NULL, they conflict with none. */
+static enum status
+add_pieces(struct building *in, struct row_id row, enum key_form form, struct diag *diag)
+{
+    struct key_pieces pieces;
+    for (key_pieces_first(&pieces, buf_slice(&in->key), in->tree.page_size);
+         pieces.piece.data != NULL; key_pieces_next(&pieces)) {
+        struct btree_entry entry = {.key = pieces.piece, .row = row};
+        key_sorter_add(&in->keys, entry, form == KEY_HAS_NULL || !key_pieces_at_last(&pieces));
+        in->added++;
+    }
+    return key_is_long(buf_slice(&in->key), in->tree.page_size)
+               ? key_sorter_make_room(&in->keys, diag)
+               : STATUS_OK;
+}
+
 static enum status
 add_key(struct building *in, struct row_id row, struct slice tuple, struct diag *diag)
 {
@@ -112,16 +129,14 @@ add_key(struct building *in, struct row_id row, struct slice tuple, struct diag 
     enum key_form form;
     if (in->build->skips_failing_keys) {
         form = key_of_version(&in->key, definition, heap->definition, tuple);
-        form = in->key.size > btree_key_max(heap->page_size) ? KEY_ABSENT : form;
+        if (key_check_size(heap->pages, buf_slice(&in->key), NULL) != STATUS_OK) {
+            return STATUS_OK;
+        }
     } else {
         TRY(key_from_tuple(&in->key, definition, heap->definition, tuple, &form, diag));
+        TRY(key_check_size(heap->pages, buf_slice(&in->key), diag));
     }
-    if (form != KEY_ABSENT) {
-        in->added++;
-        struct btree_entry entry = {.key = buf_slice(&in->key), .row = row};
-        key_sorter_add(&in->keys, entry, form == KEY_HAS_NULL);
-    }
-    return STATUS_OK;
+    return form == KEY_ABSENT ? STATUS_OK : add_pieces(in, row, form, diag);
 }
 
 /* ---- from sorted keys to the tree ---- */

@@ -4,6 +4,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/btree/key.h"
+#include "storage/btree/key_cursor.h"
 #include "storage/heap/index/keys.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/serial_keys.h"
@@ -31,7 +32,7 @@ struct index_scan {
     struct generation *index, *table; /* pinned */
     struct heap heap;
     struct btree tree;
-    struct btree_cursor cursor;
+    struct key_cursor cursor;
     unsigned next_entry;
     struct buf tuples; /* what the rows lent point into */
     struct buf key;    /* of the version at hand */
@@ -104,13 +105,13 @@ start(struct index_scan *scan, const struct index_range *range)
     struct btree_bound low = {.key = range->low, .inclusive = range->low_inclusive};
     struct btree_bound high = {.key = range->high, .inclusive = range->high_inclusive};
     scan->tree = btree_of(scan->heap.store, scan->index); /* a rebuild may have replaced it */
-    btree_cursor_start(&scan->cursor, &scan->tree, low, high, range->backward);
+    key_cursor_start(&scan->cursor, &scan->tree, low, high, range->backward);
     scan->next_entry = 0;
     if (scan->layout != 0) {
         buf_clear(&scan->from);
-        buf_append(&scan->from, scan->cursor.from.data, scan->cursor.from.size);
+        buf_append(&scan->from, scan->cursor.pieces.from.data, scan->cursor.pieces.from.size);
         buf_clear(&scan->to);
-        buf_append(&scan->to, scan->cursor.to.data, scan->cursor.to.size);
+        buf_append(&scan->to, scan->cursor.pieces.to.data, scan->cursor.pieces.to.size);
     }
 }
 
@@ -279,7 +280,7 @@ next_leaf(struct index_scan *scan, struct diag *diag)
 {
     struct page_counts before = pages_counts_of_thread();
     scan->next_entry = 0;
-    TRY(btree_cursor_next(&scan->cursor, diag));
+    TRY(key_cursor_next(&scan->cursor, diag));
     page_counts_add_since(&scan->usage.pages, before);
     return STATUS_OK;
 }
@@ -288,16 +289,18 @@ next_leaf(struct index_scan *scan, struct diag *diag)
 static enum status
 note_progress(struct index_scan *scan, struct diag *diag)
 {
-    const struct btree_cursor *cursor = &scan->cursor;
+    struct key_cursor *cursor = &scan->cursor;
+    bool backward = cursor->pieces.backward;
     struct key_range range = {.index = scan->index->id,
                               .from = buf_slice(&scan->from),
                               .to = buf_slice(&scan->to),
                               .includes_to = scan->to.size == 0};
-    if (scan->next_entry > 0 && (scan->next_entry < cursor->count || !cursor->done)) {
-        struct slice last = btree_cursor_entry(cursor, scan->next_entry - 1).key;
-        range.from = cursor->backward ? last : range.from;
-        range.to = cursor->backward ? range.to : last;
-        range.includes_to |= !cursor->backward;
+    if (scan->next_entry > 0 &&
+        (scan->next_entry < cursor->count || !key_cursor_is_done(cursor))) {
+        struct slice last = key_cursor_entry(cursor, scan->next_entry - 1).key;
+        range.from = backward ? last : range.from;
+        range.to = backward ? range.to : last;
+        range.includes_to |= !backward;
     }
     return serial_read_range(scan->txn, scan->table->id, scan->layout, &range, diag);
 }
@@ -318,7 +321,7 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
     struct page_counts pages_before = pages_counts_of_thread();
     while (count < capacity) {
         if (scan->next_entry == scan->cursor.count) {
-            if (count > 0 && !scan->cursor.done) {
+            if (count > 0 && !key_cursor_is_done(&scan->cursor)) {
                 break; /* a leaf at a time is enough */
             }
             TRY(next_leaf(scan, diag));
@@ -326,7 +329,7 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
                 break;
             }
         }
-        struct btree_entry entry = btree_cursor_entry(&scan->cursor, scan->next_entry++);
+        struct btree_entry entry = key_cursor_entry(&scan->cursor, scan->next_entry++);
         size_t before = scan->tuples.size;
         bool taken = false;
         scan->usage.read++;
@@ -357,7 +360,7 @@ count_usage(const struct index_scan *scan)
 static void
 free_buffers(struct index_scan *scan)
 {
-    btree_cursor_deinit(&scan->cursor);
+    key_cursor_deinit(&scan->cursor);
     buf_deinit(&scan->tuples);
     buf_deinit(&scan->key);
     buf_deinit(&scan->from);
@@ -375,7 +378,7 @@ index_scan_stop(struct index_scan *scan)
     free(scan->remembered);
     generation_unpin(scan->index);
     generation_unpin(scan->table);
-    if (btree_cursor_bytes(&scan->cursor) + scan->tuples.capacity + scan->key.capacity >
+    if (key_cursor_bytes(&scan->cursor) + scan->tuples.capacity + scan->key.capacity >
         KEPT_BYTES_MAX) {
         free_buffers(scan);
     }

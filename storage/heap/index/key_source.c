@@ -1,17 +1,15 @@
 /* key_source.c: see long_value.h. Keys are made of plain values. A key column that is packed or
- * long is rare, for an index takes short keys only: then the row is written again with that
- * column plain, and the key is made of that.
+ * long is rare: then the row is written again with that column plain, and the key is made of
+ * that.
  *
  * A long value may have to be read from disk, which nobody may do who holds a latch. Such a
  * look notes what it lacks; its caller lets go, has it read, and looks again.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "storage/btree/key.h"
+#include "storage/btree/key_pieces.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/walk.h"
-
-/* Of a longer text so much is read: its key is refused, or found to be none, all the same. */
-#define KEY_BYTES_READ ((size_t)8192)
 
 struct known_value {
     struct known_value *next;
@@ -39,12 +37,13 @@ find_known(const struct key_source *source, struct row_id first)
     return known;
 }
 
-/* A program needs the whole text: it may be md5(). Terms need the whole tsvector. */
+/* A program needs the whole text: it may be md5(). Terms need the whole tsvector.
+ * Otherwise the key of a longer text is refused, or found to be none, all the same. */
 static size_t
 bytes_needed(enum column_kind kind, const struct column_value *value, bool whole)
 {
     size_t size = column_value_size(value);
-    return kind == COLUMN_BYTES && !whole ? MIN(size, KEY_BYTES_READ) : size;
+    return kind == COLUMN_BYTES && !whole ? MIN(size, KEY_BYTES_MAX) : size;
 }
 
 static void

@@ -6,6 +6,7 @@
 #include "storage/heap/index/keys.h"
 #include "base/errors.h"
 #include "storage/btree/key.h"
+#include "storage/btree/key_pieces.h"
 #include "storage/heap/heap_memory.h"
 #include "storage/heap/index/key_claims.h"
 #include "storage/heap/index/row_keys.h"
@@ -90,6 +91,7 @@ struct unique_check {
     const struct key_writer *writer;
     const struct index_definition *definition;
     struct slice key;
+    struct slice piece;    /* the last one of the key: its entries are asked */
     struct xid wait_for;   /* 0: nobody */
     bool is_new;           /* the version in the way is of this very command */
     bool is_seen;          /* it is the transaction's own, or its snapshot shows it */
@@ -339,7 +341,7 @@ ask_entries(struct unique_check *check, struct btree_cursor *cursor, struct diag
         }
         for (unsigned i = 0; i < cursor->count; i++) {
             struct btree_entry entry = btree_cursor_entry(cursor, i);
-            if (slice_equal(entry.key, check->key)) {
+            if (slice_equal(entry.key, check->piece)) {
                 TRY(check_other_outside(check, entry.row, diag));
             }
         }
@@ -350,7 +352,7 @@ ask_entries(struct unique_check *check, struct btree_cursor *cursor, struct diag
 static enum status
 check_outside(struct unique_check *check, const struct btree *tree, struct diag *diag)
 {
-    struct btree_bound bound = {.key = check->key, .inclusive = true};
+    struct btree_bound bound = {.key = check->piece, .inclusive = true};
     for (;;) {
         struct btree_cursor cursor;
         btree_cursor_init(&cursor);
@@ -370,7 +372,7 @@ insert_entry(struct unique_check *check, const struct btree *tree,
 {
     const struct key_writer *writer = check->writer;
     struct key_claims *claims = heap_memory_claims(writer->heap);
-    struct btree_entry entry = {.key = check->key, .row = writer->row};
+    struct btree_entry entry = {.key = check->piece, .row = writer->row};
     struct key_watch watch;
     if (hooks->check == NULL) {
         return btree_insert(tree, entry, hooks, diag);
@@ -388,7 +390,7 @@ insert_entry(struct unique_check *check, const struct btree *tree,
         }
         if (check->watch == NULL) {
             check->watch = &watch;
-            key_watch_begin(claims, &watch, check->key);
+            key_watch_begin(claims, &watch, check->piece);
         }
         status = check_outside(check, tree, diag);
     }
@@ -396,6 +398,29 @@ insert_entry(struct unique_check *check, const struct btree *tree,
         key_watch_end(claims, &watch);
     }
     check->watch = NULL;
+    return status;
+}
+
+#define INSERT_STEPS 200U /* of one insertion, for waiter_progress() */
+
+/* Other keys may share the full pieces, so only the last piece is checked. */
+static enum status
+insert_pieces(struct unique_check *check, const struct btree *tree,
+              const struct btree_hooks *hooks, struct diag *diag)
+{
+    struct btree_hooks unchecked = *hooks;
+    struct key_pieces pieces;
+    unchecked.check = NULL;
+    TRY(key_check_size(tree->pages, check->key, diag));
+    for (key_pieces_first(&pieces, check->key, tree->page_size); !key_pieces_at_last(&pieces);
+         key_pieces_next(&pieces)) {
+        struct btree_entry entry = {.key = pieces.piece, .row = check->writer->row};
+        TRY(btree_insert(tree, entry, &unchecked, diag));
+        TRY(waiter_progress(INSERT_STEPS, diag));
+    }
+    check->piece = pieces.piece;
+    enum status status = insert_entry(check, tree, hooks, diag);
+    check->piece = (struct slice){0};
     return status;
 }
 
@@ -417,8 +442,6 @@ make_key(struct unique_check *check, struct scratch *scratch, enum key_form *for
     return status == STATUS_OK ? waiter_progress(1, diag) : status;
 }
 
-#define TERM_STEPS 200U /* of one insertion, for waiter_progress() */
-
 static enum status
 insert_terms(struct unique_check *check, const struct btree *tree, struct diag *diag)
 {
@@ -437,7 +460,7 @@ insert_terms(struct unique_check *check, const struct btree *tree, struct diag *
     for (size_t i = 0; status == STATUS_OK && i < terms.count; i++) {
         struct btree_entry entry = {.key = term_set_key(&terms, i), .row = writer->row};
         status = btree_insert(tree, entry, &hooks, diag);
-        status = status == STATUS_OK ? waiter_progress(TERM_STEPS, diag) : status;
+        status = status == STATUS_OK ? waiter_progress(INSERT_STEPS, diag) : status;
     }
     term_set_deinit(&terms);
     return status == STATUS_OK ? waiter_progress(tuple.size, diag) : status;
@@ -465,10 +488,9 @@ key_insert(const struct key_writer *writer, struct generation *index, struct dia
         hooks.check = definition->unique && form == KEY_WHOLE ? check_other : NULL;
     }
     if (status == STATUS_OK && form != KEY_ABSENT) {
-        status = insert_entry(&check, &tree, &hooks, diag);
+        status = insert_pieces(&check, &tree, &hooks, diag);
     }
-    if (status == STATUS_LIMIT && writer->result != NULL &&
-        check.key.size > btree_key_max(tree.page_size)) {
+    if (status == STATUS_LIMIT && writer->result != NULL && check.key.size > KEY_BYTES_MAX) {
         writer->result->conflicting = definition->index;
     }
     scratch_deinit(&scratch);
@@ -486,6 +508,9 @@ key_find(const struct key_writer *writer, struct generation *index, struct diag 
     enum key_form form = KEY_ABSENT;
     enum status status = make_key(&check, &scratch, &form, diag);
     if (status == STATUS_OK && form == KEY_WHOLE) {
+        struct key_pieces pieces;
+        key_pieces_first(&pieces, check.key, tree.page_size);
+        check.piece = key_pieces_last(&pieces);
         status = check_outside(&check, &tree, diag);
     }
     scratch_deinit(&scratch);

@@ -72,6 +72,27 @@ vacuum__undone_long_values__lose_their_entries(void **state)
                      2 + 4);
 }
 
+/* The key has four pieces on pages of 8 KiB. The longer key shares the three full ones. */
+static void
+vacuum__long_key_changed__keeps_shared_pieces(void **state)
+{
+    lab_finalize(&((struct fixture *)*state)->lab);
+    assert_int_equal(vacuum_after(*state, "BEGIN; CREATE INDEX ON t (v); END; "
+                                          "BEGIN; UPDATE t SET v = v || 'y'; END"),
+                     1);
+}
+
+static void
+vacuum__long_keys_gone__lose_all_pieces(void **state)
+{
+    lab_finalize(&((struct fixture *)*state)->lab);
+    assert_int_equal(vacuum_after(*state,
+                                  "BEGIN; CREATE INDEX ON t (v); END; "
+                                  "BEGIN; INSERT INTO t VALUES (2, " LONG_TEXT "); ROLLBACK; "
+                                  "BEGIN; DELETE FROM t; END"),
+                     (1 + 5) + (1 + 4));
+}
+
 static void
 index_scan__long_values__holds_one_at_a_time(void **state)
 {
@@ -99,6 +120,8 @@ main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(index_scan__long_values__holds_one_at_a_time),
+        CASE(vacuum__long_key_changed__keeps_shared_pieces),
+        CASE(vacuum__long_keys_gone__lose_all_pieces),
         CASE(vacuum__undone_long_values__lose_their_entries),
         CASE(vacuum__uncommitted_truncate__keeps_its_entries),
         CASE(vacuum__undone_column_replaced__is_not_decoded),

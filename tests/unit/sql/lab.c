@@ -1,8 +1,10 @@
 /* lab.c: see lab.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/lab.h"
+#include "base/release.h"
 #include "proto/entry.h"
 #include "sql/catalog/views/view_writer.h"
 #include "sql/exec/key_program.h"
+#include "storage/page/pages_versions.h"
 #include "storage/vacuum/erase.h"
 
 #include <stdio.h>
@@ -404,6 +406,15 @@ lab_open(struct lab *lab)
                                   .txn_outcome = txn_outcome,
                                   .server_version = server_version};
     open_all(lab);
+}
+
+void
+lab_finalize(struct lab *lab)
+{
+    struct pages *pages = store_pages(lab->store);
+    gate_enter(pages);
+    pages_raise_cluster_version(pages, this_release.version);
+    gate_leave(pages);
 }
 
 void

@@ -57,6 +57,8 @@ struct lab_session {
 void lab_open(struct lab *lab); /* bootstrapped */
 void lab_close(struct lab *lab);
 void lab_release(struct lab *lab);
+/* Allows what waits for `finalize`. The log does not hear of it. */
+void lab_finalize(struct lab *lab);
 void lab_start_applier(struct lab *lab);
 void lab_stop_applier(struct lab *lab);
 /* Closes and opens store and engine again; what was not checkpointed is replayed. */

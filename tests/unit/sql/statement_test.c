@@ -679,22 +679,22 @@ portal__parameter_is_a_name__looked_up(void **state)
     }
 }
 
-/* A row may have a long text, a key may not: the index is named. */
+/* A row may have a longer text than a key: the index is named. */
 static void
 index_key__too_long__names_the_index(void **state)
 {
     struct fixture *f = *state;
     static const char error[] =
-        "ERROR 54000: index row size 2003 exceeds btree maximum 1605 for index \"long_body\"\n"
-        "HINT: Values larger than a fifth of a page cannot be indexed. Consider a column that "
-        "has an md5() of the value.\n";
+        "ERROR 54000: index row size exceeds btree maximum 1048576 for index \"long_body\"\n"
+        "HINT: Consider an index on an md5() of the value.\n";
+    lab_finalize(&f->lab);
     expect(&f->a, "CREATE TABLE long (id int, body text)", "CREATE TABLE\n");
     expect(&f->a, "CREATE INDEX long_body ON long (body)", "CREATE INDEX\n");
-    expect(&f->a, "INSERT INTO long VALUES (1, repeat('a', 790))", "INSERT 0 1\n");
-    expect(&f->a, "INSERT INTO long VALUES (1, repeat('a', 2000))", error);
-    expect(&f->a, "UPDATE long SET body = repeat('a', 2000)", error);
+    expect(&f->a, "INSERT INTO long VALUES (1, repeat('a', 1048573))", "INSERT 0 1\n");
+    expect(&f->a, "INSERT INTO long VALUES (1, repeat('a', 1048574))", error);
+    expect(&f->a, "UPDATE long SET body = repeat('a', 2000000)", error);
     expect(&f->a, "CREATE UNIQUE INDEX long_once ON long (body)", "CREATE INDEX\n");
-    const char *said = lab_run(&f->a, "INSERT INTO long VALUES (1, repeat('a', 5000)) "
+    const char *said = lab_run(&f->a, "INSERT INTO long VALUES (1, repeat('a', 5000000)) "
                                       "ON CONFLICT (body) DO NOTHING");
     assert_non_null(strstr(said, "ERROR 54000: index row size "));
     expect(&f->a, "DROP TABLE long", "DROP TABLE\n");

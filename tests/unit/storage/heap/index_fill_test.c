@@ -557,7 +557,8 @@ index_fill__unique_on_new_primary__writers_wait(void **state)
 
 /* A row whose key is too long lies in the heap until its statement has failed, and for a unique
  * index until the fill is over. It must not make the index invalid.
- * Method: on a new primary the fill runs between a failed insertion and its rollback. */
+ * Method: on a new primary the fill runs between a failed insertion and its rollback. The
+ * cluster version allows no long keys. */
 static void
 index_fill__running_writer_has_a_bad_key__index_is_built(void **state)
 {
@@ -577,7 +578,7 @@ index_fill__running_writer_has_a_bad_key__index_is_built(void **state)
     struct slice tuple = buf_slice(&f->tuple);
     assert_int_equal(table_insert_rows(session.txn, WORLD_TABLE, &tuple, 1, &first, &failed,
                                        &result, &session.diag),
-                     STATUS_LIMIT);
+                     STATUS_UNSUPPORTED);
     fill(&f->follower);
     session_abort(&session);
     session_deinit(&session);

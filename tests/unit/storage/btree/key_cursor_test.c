@@ -1,0 +1,211 @@
+/* key_cursor_test.c: long keys in pieces, against a sorted array.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/rng.h"
+#include "base/worker.h"
+#include "storage/btree/key_cursor.h"
+#include "storage/btree/key_pieces.h"
+#include "storage/verify/verify.h"
+#include "tests/lib/sim_vfs.h"
+#include "tests/lib/unit.h"
+
+#include <stdlib.h>
+
+#define PAGE_BYTES 4096
+#define KEYS 500
+#define LONGEST 3200
+
+struct key {
+    uint8_t bytes[LONGEST];
+    size_t size;
+    uint64_t row;
+};
+
+struct fixture {
+    struct sim_vfs *sim;
+    struct env env;
+    struct btree tree;
+    struct warm warm;
+    struct key_cursor cursor;
+    struct rng rng;
+    struct diag diag;
+    struct key keys[KEYS];
+};
+
+static int
+setup(void **state)
+{
+    struct fixture *f = calloc(1, sizeof(*f));
+    struct root_info root;
+    f->sim = sim_vfs_new(1);
+    f->env = (struct env){.vfs = sim_vfs_base(f->sim),
+                          .clock = clock_system(),
+                          .workers = workers_system(),
+                          .seed = 1};
+    struct pages_options options = {
+        .env = &f->env, .dir = "pages", .page_size = PAGE_BYTES, .pool_pages = 4096};
+    assert_int_equal(pages_open(&options, &f->tree.pages, &root, &f->diag), STATUS_OK);
+    pages_root_forget(f->tree.pages);
+    gate_enter(f->tree.pages);
+    f->tree.space = space_create(f->tree.pages);
+    f->tree.page_size = PAGE_BYTES;
+    gate_leave(f->tree.pages);
+    rng_seed(&f->rng, 17);
+    *state = f;
+    return 0;
+}
+
+static int
+teardown(void **state)
+{
+    struct fixture *f = *state;
+    key_cursor_deinit(&f->cursor);
+    warm_release(&f->warm);
+    pages_close(f->tree.pages);
+    sim_vfs_delete(f->sim);
+    free(f);
+    return 0;
+}
+
+static struct btree_entry
+entry_of(const struct key *key)
+{
+    return (struct btree_entry){slice_make(key->bytes, key->size), {key->row}};
+}
+
+static int
+compare_keys(const void *a, const void *b)
+{
+    return btree_compare(entry_of(a), entry_of(b));
+}
+
+static void
+insert(struct fixture *f, const struct key *key)
+{
+    const struct btree_hooks hooks = {.warm = &f->warm};
+    struct key_pieces pieces;
+    for (key_pieces_first(&pieces, entry_of(key).key, PAGE_BYTES); pieces.piece.data != NULL;
+         key_pieces_next(&pieces)) {
+        struct btree_entry entry = {pieces.piece, {key->row}};
+        assert_true(key_has_piece(entry_of(key).key, pieces.piece, PAGE_BYTES));
+        assert_int_equal(btree_insert(&f->tree, entry, &hooks, &f->diag), STATUS_OK);
+    }
+}
+
+/* A place near the beginning of a key, or near the end of one of its pieces. */
+static size_t
+some_place(struct fixture *f)
+{
+    size_t full = btree_key_max(PAGE_BYTES), piece = rng_below(&f->rng, 5);
+    return (piece == 0 ? 3 : full + (piece - 1) * (full - KEY_HEAD_BYTES)) - 2 +
+           rng_below(&f->rng, 5);
+}
+
+static void
+make_key(struct fixture *f, struct key *key)
+{
+    static const uint8_t odd_bytes[] = {0, 0x7f, 0xff};
+    memset(key->bytes, rng_below(&f->rng, 4) == 0 ? 0xff : 0x7e, LONGEST);
+    key->bytes[0] = 2;
+    key->size = some_place(f);
+    for (uint64_t odd = rng_below(&f->rng, 3); odd > 0; odd--) {
+        size_t place = some_place(f);
+        key->bytes[place] = odd_bytes[rng_below(&f->rng, 3)];
+    }
+}
+
+static struct btree_bound
+make_bound(struct fixture *f, struct key *room)
+{
+    make_key(f, room);
+    const struct key *key =
+        rng_below(&f->rng, 2) == 0 ? room : &f->keys[rng_below(&f->rng, KEYS)];
+    return rng_below(&f->rng, 8) == 0
+               ? (struct btree_bound){0}
+               : (struct btree_bound){entry_of(key).key, rng_below(&f->rng, 2) == 0};
+}
+
+/* `side` is 1 for a lower bound and -1 for an upper one. */
+static bool
+is_within(const struct key *key, struct btree_bound bound, int side)
+{
+    int order =
+        slice_compare(slice_make(key->bytes, MIN(key->size, bound.key.size)), bound.key);
+    return bound.key.data == NULL || (order == 0 ? bound.inclusive : order * side > 0);
+}
+
+static void
+expect_range(struct fixture *f, struct btree_bound low, struct btree_bound high, bool backward)
+{
+    unsigned next = 0;
+    key_cursor_start(&f->cursor, &f->tree, low, high, backward);
+    for (unsigned i = 0; i < KEYS; i++) {
+        const struct key *key = &f->keys[backward ? KEYS - 1 - i : i];
+        if (!is_within(key, low, 1) || !is_within(key, high, -1)) {
+            continue;
+        }
+        if (next == f->cursor.count) {
+            assert_false(key_cursor_is_done(&f->cursor));
+            assert_int_equal(key_cursor_next(&f->cursor, &f->diag), STATUS_OK);
+            next = 0;
+        }
+        assert_true(next < f->cursor.count);
+        assert_int_equal(btree_compare(key_cursor_entry(&f->cursor, next++), entry_of(key)), 0);
+    }
+    assert_int_equal(next, f->cursor.count);
+    assert_int_equal(key_cursor_next(&f->cursor, &f->diag), STATUS_OK);
+    assert_int_equal(f->cursor.count, 0);
+}
+
+/* Method: keys and bounds end and differ around the ends of pieces. */
+static void
+key_cursor__random_ranges__agree_with_the_model(void **state)
+{
+    struct fixture *f = *state;
+    uint64_t entry_count;
+    for (unsigned i = 0; i < KEYS; i++) {
+        make_key(f, &f->keys[i]);
+        f->keys[i].row = i + 1;
+        insert(f, &f->keys[i]);
+    }
+    assert_true(btree_check(&f->tree, &entry_count, &f->diag));
+    qsort(f->keys, KEYS, sizeof(f->keys[0]), compare_keys);
+    for (unsigned round = 0; round < 1500; round++) {
+        struct key a, b;
+        struct btree_bound low = make_bound(f, &a);
+        expect_range(f, low, round % 3 == 0 ? low : make_bound(f, &b), round % 2 == 0);
+    }
+}
+
+/* Goal: the first key of a range is found without reading the others that begin like it.
+ * Method: the pages that are touched are counted. */
+static void
+key_cursor__common_beginning__is_not_read_for_each_key(void **state)
+{
+    enum { COUNT = 2000, SIZE = 2000 };
+    struct fixture *f = *state;
+    struct key key = {.size = SIZE};
+    memset(key.bytes, 2, SIZE);
+    for (key.row = 1; key.row <= COUNT; key.row++) {
+        put_u16(key.bytes + SIZE - 2, (uint16_t)key.row);
+        insert(f, &key);
+    }
+    struct page_counts before = pages_counts_of_thread();
+    key_cursor_start(&f->cursor, &f->tree, (struct btree_bound){entry_of(&key).key, false},
+                     (struct btree_bound){0}, false);
+    assert_int_equal(key_cursor_next(&f->cursor, &f->diag), STATUS_OK);
+    struct page_counts after = pages_counts_of_thread();
+    assert_true(f->cursor.count > 0);
+    assert_in_range(after.hits + after.reads - before.hits - before.reads, 1, 50);
+}
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(key_cursor__random_ranges__agree_with_the_model, setup,
+                                        teardown),
+        cmocka_unit_test_setup_teardown(key_cursor__common_beginning__is_not_read_for_each_key,
+                                        setup, teardown),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
