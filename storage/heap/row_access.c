@@ -276,6 +276,27 @@ find_lockers_requeue(struct row_access *access, struct diag *diag)
     return status;
 }
 
+/* For a request that has its turn and meets a running writer, which has overtaken it. The
+ * version before that writer's may have been committed during the wait. */
+static enum status
+report_change_to_queue(struct row_access *access, struct diag *diag)
+{
+    struct walk walk;
+    struct csn csn = {0};
+    bool found = false;
+    enum status status;
+    walk_init(&walk, access->heap, access->read.row, NULL);
+    do {
+        status = walk_newest(&walk, &found, diag);
+    } while (status == STATUS_OK && found &&
+             xmin_state(access, &walk.version, &csn) != XID_COMMITTED);
+    walk_end(&walk);
+    if (status == STATUS_OK && found && csn.v > access->lock.queued_at.v) {
+        row_lock_wake_repeatable_readers(&access->lock);
+    }
+    return status;
+}
+
 /* PostgreSQL has a queue for each version. A waiter that finds a new version locked gives up
  * its turn, because those behind it may get along with that lock. Only a locker may carry its
  * turn over. If lockers cannot, an update need not yield to them, and tries once more. A holder
@@ -285,6 +306,9 @@ static enum status
 wait_for_row(struct row_access *access, struct diag *diag)
 {
     struct row_request *lock = &access->lock;
+    if (access->verdict == VERDICT_WAIT && lock->has_turn) {
+        TRY(report_change_to_queue(access, diag));
+    }
     bool loses_turn = access->verdict == VERDICT_LOCKED && lock->has_turn &&
                       (lock->held != 0 || row_lock_has_changed(lock));
     if (loses_turn && lock->held == 0 && !lock->lockers_requeue) {

@@ -234,6 +234,18 @@ row_lock_has_holder_before(const struct row_request *request, uint64_t rank)
 }
 
 void
+row_lock_wake_repeatable_readers(const struct row_request *request)
+{
+    struct lock_table *locks = &request->txn->store->row_locks;
+    mutex_lock(&locks->mu);
+    struct lock_entry *entry = lock_entry__find(locks, request->table.v, request->row.v);
+    if (entry != NULL) {
+        locks__wake_repeatable_readers(entry);
+    }
+    mutex_unlock(&locks->mu);
+}
+
+void
 row_lock_end(struct row_request *request)
 {
     if (request->has_turn) {

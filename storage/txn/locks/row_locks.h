@@ -62,6 +62,9 @@ MUST_CHECK enum status row_lock_try(struct row_request *request, bool keeps, str
 MUST_CHECK enum status row_lock_await_turn(struct row_request *request, struct diag *diag);
 /* Does a transaction whose rank (txn_rank_of()) is below `rank` hold a lock of the row? */
 bool row_lock_has_holder_before(const struct row_request *request, uint64_t rank);
+/* Wakes the row's waiters that are in REPEATABLE READ, so that their 40001 does not wait for
+ * the request. row_lock_try() does this by itself when the row has changed. */
+void row_lock_wake_repeatable_readers(const struct row_request *request);
 /* Gives up the turn, if the request has one. */
 void row_lock_end(struct row_request *request);
 /* Gives back request->added, if there is one. */
