@@ -92,3 +92,12 @@ release_check_cluster(uint32_t cluster_version, struct diag *diag)
               release_text(release_running()->upgrades_from).text);
     return STATUS_UNSUPPORTED;
 }
+
+enum status
+release_refuse_until(struct diag *diag, uint32_t version, const char *what)
+{
+    diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "%s needs cluster version %s", what, release_text(version).text);
+    diag_hint(diag, "Run `rusty-db-cluster finalize`.");
+    return STATUS_UNSUPPORTED;
+}

@@ -52,5 +52,8 @@ uint32_t release_parse(const char *text);
 /* STATUS_UNSUPPORTED if this binary is older than `needed`. `what` is the message's subject. */
 MUST_CHECK enum status release_check_reads(uint32_t needed, const char *what,
                                            struct diag *diag);
+/* Always STATUS_UNSUPPORTED (0A000): `what` has to wait for the `finalize` of `version`. */
+MUST_CHECK enum status release_refuse_until(struct diag *diag, uint32_t version,
+                                            const char *what);
 /* STATUS_UNSUPPORTED if this binary is too old or too new for a cluster of that version. */
 MUST_CHECK enum status release_check_cluster(uint32_t cluster_version, struct diag *diag);

@@ -145,11 +145,8 @@ refuse_addition(struct sql_context *cx, struct addition newest)
     if (newest.what == NULL) {
         return STATUS_OK;
     }
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "%s in a definition needs cluster version %s", newest.what,
-              release_text(newest.release).text);
-    diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
-    return STATUS_UNSUPPORTED;
+    return release_refuse_until(cx->diag, newest.release,
+                                arena_printf(cx->arena, "%s in a definition", newest.what));
 }
 
 enum status

@@ -69,16 +69,6 @@ with_calls(struct key_basis basis, const struct key_program_parts *parts)
 }
 
 /* ---- making ---- */
-enum status
-key_program__refuse_until_finalize(struct sql_context *cx, const char *what)
-{
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "%s in an index needs cluster version %s", what,
-              release_text(KEY_BASIS_SINCE).text);
-    diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
-    return STATUS_UNSUPPORTED;
-}
-
 /* `source` calls no function of a user; `inlined` is for its basis. */
 static enum status
 compile(struct sql_context *cx, const struct key_program_source *source, struct slice inlined,
@@ -111,10 +101,12 @@ compile(struct sql_context *cx, const struct key_program_source *source, struct 
     expr_add_key_basis(source->condition, &wanted);
     parts.basis = cx->store == NULL ? wanted : key_basis_at(wanted, folding.key_release);
     if (strcmp(parts.basis.c_library, wanted.c_library) != 0) {
-        return key_program__refuse_until_finalize(cx, "this mathematical function");
+        return release_refuse_until(cx->diag, KEY_BASIS_SINCE,
+                                    "this mathematical function in an index");
     }
     if (inlined.size > 0 && cx->store != NULL && folding.key_release < KEY_BASIS_SINCE) {
-        return key_program__refuse_until_finalize(cx, "a user-defined function");
+        return release_refuse_until(cx->diag, KEY_BASIS_SINCE,
+                                    "a user-defined function in an index");
     }
     parts.basis.inlined = inlined;
     struct buf out = BUF_EMPTY;

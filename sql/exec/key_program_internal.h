@@ -28,6 +28,3 @@ MUST_CHECK enum status key_program__find_zones(struct sql_context *cx,
                                                const struct key_program_source *source,
                                                const struct key_program_parts *parts,
                                                struct slice *zones_out);
-/* 0A000 for `what`, which a program of release 0.6.0 cannot record. */
-MUST_CHECK enum status key_program__refuse_until_finalize(struct sql_context *cx,
-                                                          const char *what);

@@ -87,7 +87,8 @@ check_calls(struct sql_context *cx, struct px *const *exprs, unsigned count)
             TRY(find_zone(cx, px->args[0], &zone));
         }
         if (zone != NULL && cx->store != NULL && cx->key_release < KEY_BASIS_SINCE) {
-            return key_program__refuse_until_finalize(cx, "a named time zone");
+            return release_refuse_until(cx->diag, KEY_BASIS_SINCE,
+                                        "a named time zone in an index");
         }
         TRY(thread_check_stack(cx->diag));
         TRY(check_calls(cx, px->args, px->arg_count));

@@ -224,7 +224,7 @@ catalog_require_databases(struct sql_context *cx, const char *what)
 {
     bool has;
     TRY(catalog__has_databases(cx, &has));
-    return has ? STATUS_OK : catalog__refuse_until(cx, DATABASES_SINCE, what);
+    return has ? STATUS_OK : release_refuse_until(cx->diag, DATABASES_SINCE, what);
 }
 
 /* ---- writing ---- */

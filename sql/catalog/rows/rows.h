@@ -149,9 +149,6 @@ MUST_CHECK enum status catalog__has_databases(struct sql_context *cx, bool *has_
 /* ---- upgrade.c ---- */
 /* Adds the missing rows of pg_constraint about these indexes, and counts them. */
 MUST_CHECK enum status catalog__describe_keys(struct sql_context *cx, unsigned *changed_io);
-/* 0A000 for `what`, which has to wait for the `finalize` of `release`. */
-MUST_CHECK enum status catalog__refuse_until(struct sql_context *cx, uint32_t release,
-                                             const char *what);
 /* 0A000 for `what` until the `finalize` of `release` has made the catalog table. */
 MUST_CHECK enum status catalog__require_table(struct sql_context *cx, uint32_t table,
                                               uint32_t release, const char *what);

@@ -40,20 +40,11 @@ waits_for_finalize(const struct sql_context *cx, const struct table_def *table)
 }
 
 enum status
-catalog__refuse_until(struct sql_context *cx, uint32_t release, const char *what)
-{
-    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "%s needs cluster version %s", what, release_text(release).text);
-    diag_hint(cx->diag, "Run `rusty-db-cluster finalize`.");
-    return STATUS_UNSUPPORTED;
-}
-
-enum status
 catalog_require_release(struct sql_context *cx, uint32_t release, const char *what)
 {
     return pages_versions(store_pages(cx->store)).cluster >= release
                ? STATUS_OK
-               : catalog__refuse_until(cx, release, what);
+               : release_refuse_until(cx->diag, release, what);
 }
 
 enum status
@@ -62,7 +53,7 @@ catalog__require_table(struct sql_context *cx, uint32_t table, uint32_t release,
 {
     bool has;
     TRY(catalog__has_table(cx, table, &has));
-    return has ? STATUS_OK : catalog__refuse_until(cx, release, what);
+    return has ? STATUS_OK : release_refuse_until(cx->diag, release, what);
 }
 
 /* ---- writing ---- */
