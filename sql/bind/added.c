@@ -7,6 +7,7 @@
 #define VOID_CASTS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define GENERATED_CALLS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define REFCURSOR_SINCE RELEASE_NUMBER(0, 6, 1)
+#define COMPATIBLE_TYPES_SINCE RELEASE_NUMBER(0, 6, 1)
 #define TID_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SUBQUERY_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1)
 
@@ -65,6 +66,10 @@ note_type(struct addition *newest, const struct type *type)
     }
     if (type == TYPE_TID || type == TYPE_TID_ARRAY) {
         note(newest, "the type tid", TID_SINCE);
+    }
+    if (type == TYPE_ANYCOMPATIBLENONARRAY || type == TYPE_ANYCOMPATIBLERANGE ||
+        type == TYPE_ANYCOMPATIBLEMULTIRANGE) {
+        note(newest, type->name, COMPATIBLE_TYPES_SINCE);
     }
 }
 

@@ -53,7 +53,7 @@ bind_number(struct binder *b, const struct ast_expr *ast, struct expr **expr_out
 static enum status
 bind_param(struct binder *b, const struct ast_expr *ast, struct expr **expr_out)
 {
-    unsigned no = ast->param_no;
+    unsigned no = ast->param_no != 0 ? ast->param_no : bind__result_variable(b);
     struct bind_params *params = b->params;
     if (b->stored_over != NULL && no >= 1 && no <= b->stored_over->column_count) {
         const struct column_def *column = &b->stored_over->columns[no - 1];

@@ -47,9 +47,10 @@ maker_of(const struct scope *scope, const struct expr *expr, bool *via_scalar_io
             return NULL;
         }
     }
-    return expr != NULL && (expr_makes_row(expr) || expr_function_with_outputs(expr) != NULL)
-               ? expr
-               : NULL;
+    const struct user_function *function =
+        expr != NULL ? expr_function_with_outputs(expr) : NULL;
+    bool has_outputs = function != NULL && user_function_has_output_row(function);
+    return has_outputs || (expr != NULL && expr_makes_row(expr)) ? expr : NULL;
 }
 
 /* A row, and which fields it has. */

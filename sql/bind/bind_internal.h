@@ -171,6 +171,8 @@ MUST_CHECK enum status bind__check_arg_names(struct binder *b, const struct ast_
 
 /* ---- bind_variable.c ---- */
 struct row_shape;
+/* The parameter that $0 is in a polymorphic function in PL/pgSQL; 0: there is none. */
+unsigned bind__result_variable(const struct binder *b);
 /* For a CALL in PL/pgSQL: the variables or fields that are the arguments of its outputs. */
 MUST_CHECK enum status bind__call_targets(struct binder *b, const struct ast_expr *ast,
                                           const struct expr *call,
@@ -209,6 +211,8 @@ MUST_CHECK enum status bind__user_call(struct binder *b, struct scope *scope,
                                        const struct ast_expr *ast,
                                        const struct user_function *list, struct expr **args,
                                        struct expr **expr_out);
+/* Tells the call of a user's function that returns `record` its column definition list. */
+void bind__expect_columns(struct binder *b, struct expr *call, const struct type *row);
 /* The same for an operator, whose operands are bound already. */
 MUST_CHECK enum status bind__user_operator(struct binder *b, struct scope *scope,
                                            const struct ast_expr *ast, struct expr **args,

@@ -323,6 +323,11 @@ find_row(struct binder *b, const struct ast_field_list *list, struct expr **call
         return STATUS_OK;
     }
     TRY(define_row(b, list, row_out));
+    if ((call->kind == EXPR_FUNC || call->kind == EXPR_SET_CALL) &&
+        call->op.user_call != NULL) {
+        bind__expect_columns(b, call, *row_out);
+        return STATUS_OK;
+    }
     call->type = adapts_result(call) ? *row_out : call->type;
     return bind__check_fields(b, call_io);
 }

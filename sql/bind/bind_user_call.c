@@ -9,6 +9,8 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/stored.h"
 #include "sql/extensions/extension.h"
+#include "sql/func/instance.h"
+#include "sql/func/polymorphic.h"
 #include "sql/types/span.h"
 
 #include <stdlib.h>
@@ -86,7 +88,24 @@ place_arguments(struct user_call *call, struct ast_expr *const *written)
     return given == required;
 }
 
-/* NULL: the number or the names of the arguments do not fit. */
+/* The resolver sees no domains, and polymorphic arguments must agree in those, too. */
+static bool
+agrees_in_domains(const struct candidate *one, struct expr *const *args)
+{
+    const struct func *seen = &one->seen.func;
+    const struct type *given[FUNC_ARGS_MAX];
+    struct unified ignored;
+    for (unsigned i = 0; i < seen->arg_count; i++) {
+        given[i] = args[i]->type;
+        if (given[i] != TYPE_UNKNOWN && type_is_polymorphic(seen->args[i]) &&
+            !polymorphic_takes(seen->args[i], type_without_domain(given[i]))) {
+            return false;
+        }
+    }
+    return polymorphic_unify(seen->args, seen->arg_count, given, seen->arg_count, &ignored);
+}
+
+/* NULL: the number or the names of the arguments do not fit, or their polymorphic types. */
 static struct candidate *
 make_candidate(struct binder *b, const struct user_function *function,
                const struct ast_expr *ast, struct expr *const *args)
@@ -118,7 +137,11 @@ make_candidate(struct binder *b, const struct user_function *function,
     for (unsigned i = 0; i < count; i++) {
         one->is_exact &= wanted_type(one, i) == args[i]->type;
     }
-    return one;
+    if (!user_function_is_generic(function) || count > FUNC_ARGS_MAX) {
+        return one;
+    }
+    one->seen.func.result = TYPE_ANY; /* defaults may tell it, so instantiate() finds it */
+    return agrees_in_domains(one, args) ? one : NULL;
 }
 
 /* Of candidates that want the same types, the earlier schema of the search path wins, and
@@ -164,6 +187,63 @@ list_candidates(struct binder *b, const struct user_function *list, const struct
     return first;
 }
 
+/* The array of the values that a polymorphic VARIADIC parameter collects. */
+static enum status
+collected_type(struct binder *b, const struct type *declared, struct expr *const *args,
+               unsigned count, const struct type **type_out)
+{
+    const struct type **given = arena_array(b->arena, const struct type *, count);
+    const struct type *element = variadic_element_of(declared);
+    struct unified unified;
+    for (unsigned i = 0; i < count; i++) {
+        given[i] = args[i]->type;
+    }
+    bool is_told = polymorphic_unify(&element, 1, given, count, &unified) &&
+                   unified_family(&unified, declared)->element != NULL;
+    *type_out = is_told ? polymorphic_meant(declared, &unified) : TYPE_UNKNOWN;
+    return *type_out != NULL ? STATUS_OK : polymorphic_report(declared, &unified, b->cx->diag);
+}
+
+/* The default of a polymorphic parameter has a type of its own, or none. */
+static enum status
+bind_default(struct binder *b, const struct user_parameter *parameter, struct expr **expr_out)
+{
+    TRY(stored_bind(b->cx, parameter->default_sql, NULL, expr_out));
+    bind__note_effects(b, *expr_out);
+    return STATUS_OK;
+}
+
+/* Puts the instance for these arguments in the place of a generic function. */
+static enum status
+instantiate(struct binder *b, const struct ast_expr *ast, struct expr *const *args,
+            const struct candidate **chosen_io)
+{
+    struct candidate *chosen = arena_new(b->arena, struct candidate);
+    *chosen = **chosen_io;
+    *chosen_io = chosen;
+    const struct user_function *function = chosen->call.function;
+    const struct type *given[FUNC_ARGS_MAX] = {0};
+    const unsigned last = chosen->call.count - 1;
+    for (unsigned i = 0; i < chosen->call.count; i++) {
+        given[chosen->call.places[i]] = args[i]->type;
+    }
+    if (chosen->collects && type_is_polymorphic(function->func.args[last])) {
+        TRY(collected_type(b, function->func.args[last], args + last, ast->args.count - last,
+                           &given[last]));
+    }
+    for (unsigned no = 0; no < function->func.arg_count; no++) {
+        struct expr *value;
+        if (given[no] == NULL) {
+            TRY(bind_default(b, function->inputs[no], &value));
+            given[no] = value->type;
+        }
+    }
+    struct user_function *instance;
+    TRY(instance_make(function, given, b->arena, &instance, b->cx->diag));
+    chosen->call.function = instance;
+    return STATUS_OK;
+}
+
 /* Gives the value of input parameter `no`. */
 static enum status
 pass_argument(struct binder *b, const struct candidate *chosen, const struct ast_expr *ast,
@@ -187,8 +267,7 @@ pass_argument(struct binder *b, const struct candidate *chosen, const struct ast
                                 expr_out);
         }
     }
-    TRY(stored_bind(b->cx, parameter->default_sql, NULL, expr_out));
-    bind__note_effects(b, *expr_out);
+    TRY(bind_default(b, parameter, expr_out));
     return bind__coerce(b, *expr_out, parameter->type, -1, CAST_ASSIGNMENT, ast->position,
                         expr_out);
 }
@@ -197,6 +276,8 @@ static enum status
 make_call(struct binder *b, struct scope *scope, const struct candidate *chosen,
           const struct ast_expr *ast, struct expr **args, struct expr **expr_out)
 {
+    TRY(user_function_is_generic(chosen->call.function) ? instantiate(b, ast, args, &chosen)
+                                                        : STATUS_OK);
     const struct func *func = &chosen->call.function->func;
     struct expr *all[FUNC_ARGS_MAX + 1] = {bind__new(b, EXPR_CONST, TYPE_OID, ast->position)};
     all[0]->constant.u32 = func->oid;
@@ -217,6 +298,22 @@ make_call(struct binder *b, struct scope *scope, const struct candidate *chosen,
         (*expr_out)->op.user_call = &chosen->call;
     }
     return STATUS_OK;
+}
+
+void
+bind__expect_columns(struct binder *b, struct expr *call, const struct type *row)
+{
+    struct user_function *instance = arena_new(b->arena, struct user_function);
+    struct user_call *written = arena_new(b->arena, struct user_call);
+    *instance = *call->op.user_call->function;
+    instance->columns = row->fields;
+    instance->column_count = row->field_count;
+    *written = *call->op.user_call;
+    written->function = instance;
+    call->op.user_call = written;
+    if (call->kind == EXPR_SET_CALL) {
+        call->args[0]->op.user_call = written;
+    }
 }
 
 /* NULL: the function or operator is not bound as a built-in one. */
@@ -506,18 +603,10 @@ as_called(struct binder *b, const struct user_function *list)
     struct user_function *first = NULL;
     for (struct user_function **end = &first; list != NULL; list = list->next) {
         struct user_function *copy = *end = arena_new(b->arena, struct user_function);
-        const unsigned count = list->parameter_count;
         *copy = *list;
         end = &copy->next;
         if (list->kind == ROUTINE_PROCEDURE) {
-            const struct type **args = arena_array(b->arena, const struct type *, count + 2);
-            copy->inputs = arena_array(b->arena, const struct user_parameter *, count + 1);
-            for (unsigned i = 0; i < count; i++) {
-                copy->inputs[i] = &list->parameters[i];
-                args[i] = list->parameters[i].type;
-            }
-            copy->func.args = args;
-            copy->func.arg_count = count;
+            user_function_pass_outputs(copy, b->arena);
         }
     }
     return first;
@@ -586,7 +675,11 @@ bind_parameter_default(struct sql_context *cx, const struct ast_expr *ast,
     struct binder b = {.cx = cx, .arena = cx->arena};
     struct scope scope = {.clause = CLAUSE_DEFAULT};
     TRY(bind__expr(&b, &scope, ast, expr_out));
-    TRY(bind__require(&b, *expr_out, type, "DEFAULT", expr_out));
+    const struct type *given = type_without_domain((*expr_out)->type);
+    if (!type_is_polymorphic(type) ||
+        (given != TYPE_UNKNOWN && !polymorphic_takes(type, given))) {
+        TRY(bind__require(&b, *expr_out, type, "DEFAULT", expr_out));
+    }
     unsigned count;
     bool is_unsupported = bind_named_relations(*expr_out, cx->arena, &count) != NULL;
     expr_walk(*expr_out, 0, note_unsupported, &is_unsupported);
@@ -667,6 +760,21 @@ make_result_row(struct binder *b, struct query *query, const struct type_field *
                         &query->targets[0].expr);
 }
 
+static const struct type_field *
+own_fields(struct binder *b, const struct query *query)
+{
+    struct type_field *fields =
+        arena_array(b->arena, struct type_field, query->target_count + 1);
+    for (unsigned i = 0; i < query->target_count; i++) {
+        const struct expr *expr = query->targets[i].expr;
+        fields[i] =
+            (struct type_field){.name = query->targets[i].name,
+                                .type = expr->type == TYPE_UNKNOWN ? TYPE_TEXT : expr->type,
+                                .typmod = expr->typmod};
+    }
+    return fields;
+}
+
 static enum status
 cast_result(struct binder *b, struct query *query)
 {
@@ -676,12 +784,19 @@ cast_result(struct binder *b, struct query *query)
     if (function->kind == ROUTINE_PROCEDURE) {
         return make_result_row(b, query, function->outputs, function->output_count);
     }
-    if (lone != NULL && type != TYPE_RECORD) {
+    bool is_open = type == TYPE_RECORD && function->output_count < 2;
+    if (lone != NULL &&
+        (type != TYPE_RECORD || (is_open && type_is_row(type_without_domain(lone->type))))) {
         TRY(bind__try_coerce(b, lone, type, -1, CAST_ASSIGNMENT, &cast));
     }
     if (cast != NULL) {
         query->targets[0].expr = cast;
         return STATUS_OK;
+    }
+    if (is_open) {
+        return function->column_count > 0
+                   ? make_result_row(b, query, function->columns, function->column_count)
+                   : make_result_row(b, query, own_fields(b, query), query->target_count);
     }
     if (lone != NULL && type_is_row(type) && type_is_row(lone->type)) {
         return diag_fail(

@@ -93,6 +93,17 @@ check_field(struct binder *b, struct variable_use use, struct diag *diag)
     return variable_report_no_field(diag, use.variable->name, use.field);
 }
 
+unsigned
+bind__result_variable(const struct binder *b)
+{
+    const char *name = "$0";
+    unsigned taken = 0;
+    const struct variable_name *variable =
+        variables_of(b) == NULL ? NULL
+                                : variable_find(variables_of(b)->names, &name, 1, &taken);
+    return variable != NULL ? variable->no + 1 : 0;
+}
+
 /* $n, ($n).field or ($n).* */
 static const struct ast_expr *
 as_parameter(struct binder *b, struct variable_use use, bool star)
@@ -163,7 +174,8 @@ call_target(struct binder *b, const struct ast_expr *ast, const struct expr *cal
     }
     struct variable_field *target = arena_new(b->arena, struct variable_field);
     if (written->kind == AST_PARAM) {
-        target->no = written->param_no - 1;
+        target->no =
+            (written->param_no != 0 ? written->param_no : bind__result_variable(b)) - 1;
         return target;
     }
     const struct variable_use use = find_use(b, written);

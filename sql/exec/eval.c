@@ -76,6 +76,7 @@ px__call(struct execution *ex, const struct px *px, const struct func *func,
         .arg_count = arg_count,
         .typmod = px->kind == EXPR_CAST ? px->typmod : -1,
         .is_ascii = px->is_ascii,
+        .callee = px->user_function,
         .state = ex->func_states[px->state_no],
         .state_arena = &ex->run_arena,
     };

@@ -73,8 +73,11 @@ user_rows__call(struct user_rows *rows, const struct px *call, const struct batc
     struct collector collector = {
         .taker.take = take_row, .store = &rows->store, .arena = arena, .status = STATUS_OK};
     vector_init(&collector.one, rows->store.types[0], 1, arena);
-    struct func_call func_call = {
-        .cx = ex->cx, .arena = arena, .diag = ex->cx->diag, .is_ascii = call->is_ascii};
+    struct func_call func_call = {.cx = ex->cx,
+                                  .arena = arena,
+                                  .diag = ex->cx->diag,
+                                  .is_ascii = call->is_ascii,
+                                  .callee = call->user_function};
     TRY(hooks->call_set_function(&func_call, args[0].u32, args + 1, &collector.taker));
     return repeat_failure(&collector);
 }

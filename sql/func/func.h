@@ -37,7 +37,8 @@ struct func_call {
     struct arena *state_arena; /* of the statement: lives as long as `state` */
     const struct arg_order
         *order; /* of an aggregate with WITHIN GROUP: of its sorted arguments */
-    const struct aggregate *aggregate; /* whose update or finish is called; else NULL */
+    const struct aggregate *aggregate;  /* whose update or finish is called; else NULL */
+    const struct user_function *callee; /* of a user's routine, as the binder has chosen it */
 };
 
 /* Fills `result` (initialised to `count` rows; if the function is strict, rows with a NULL

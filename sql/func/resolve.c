@@ -9,6 +9,7 @@
 #include "base/errors.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/func_internal.h"
+#include "sql/func/polymorphic.h"
 #include "sql/func/system/administration.h"
 #include "sql/func/user_function.h"
 #include "sql/types/postgres_names.h"
@@ -42,121 +43,27 @@ declared(const struct candidate *candidate, unsigned a)
 
 /* ---- polymorphic types ---- */
 
-/* Stands for any type, the same for all arguments so declared. */
-static bool
-is_any(const struct type *type)
-{
-    return type == TYPE_ANYELEMENT || type == TYPE_ANYNONARRAY || type == TYPE_ANYARRAY ||
-           type == TYPE_ANYENUM || type == TYPE_ANYRANGE || type == TYPE_ANYMULTIRANGE;
-}
-
-/* Stands for a type that all arguments so declared can be converted to. */
-static bool
-is_compatible(const struct type *type)
-{
-    return type == TYPE_ANYCOMPATIBLE || type == TYPE_ANYCOMPATIBLEARRAY;
-}
-
 static bool
 is_polymorphic(const struct type *type)
 {
-    return type == TYPE_ANY || is_any(type) || is_compatible(type);
-}
-
-/* What an argument so declared must be, and a value of the pseudo-type itself is not. */
-static const char *
-required_kind(const struct type *type)
-{
-    return type == TYPE_ANYENUM              ? "an enum type"
-           : type == TYPE_ANYRANGE           ? "a range type"
-           : type == TYPE_ANYMULTIRANGE      ? "a multirange type"
-           : type == TYPE_ANYCOMPATIBLEARRAY ? "an array"
-                                             : NULL;
-}
-
-static bool
-is_array(const struct type *type)
-{
-    return type->category == 'A';
+    return type == TYPE_ANY || type_is_polymorphic(type);
 }
 
 bool
 func__can_coerce(const struct type *from, const struct type *to)
 {
-    if (from == to || from == TYPE_UNKNOWN || to == TYPE_ANY || to == TYPE_ANYELEMENT ||
-        to == TYPE_ANYCOMPATIBLE) {
+    if (from == to || from == TYPE_UNKNOWN || to == TYPE_ANY) {
         return true;
     }
-    if (to == TYPE_ANYNONARRAY) {
-        return !is_array(from);
-    }
-    if (to == TYPE_ANYENUM) {
-        return from->category == 'E';
-    }
-    if (to == TYPE_ANYRANGE || to == TYPE_ANYMULTIRANGE) {
-        return to == TYPE_ANYRANGE ? type_is_range(from) : type_is_multirange(from);
-    }
-    if (to == TYPE_ANYARRAY || to == TYPE_ANYCOMPATIBLEARRAY) {
-        return is_array(from);
-    }
-    return cast_find(from, to, CAST_IMPLICIT).method != CAST_NONE;
-}
-
-/* What the polymorphic types of a call stand for: the type, or an array's elements. NULL: no
- * argument tells. */
-struct unified {
-    const struct type *any, *compatible;
-    const struct type *range; /* of anyrange and anymultirange: `any` is between its bounds */
-};
-
-/* False: two ranges of different types. */
-static bool
-unify_range(const struct type *wanted, const struct type *given, struct unified *out)
-{
-    const struct type *range = wanted == TYPE_ANYMULTIRANGE ? given->element_type : given;
-    bool fits = out->range == NULL || out->range == range;
-    out->range = range;
-    return fits;
+    return type_is_polymorphic(to) ? polymorphic_takes(to, from)
+                                   : cast_find(from, to, CAST_IMPLICIT).method != CAST_NONE;
 }
 
 static bool
 unify(const struct candidate *candidate, const struct type *const *args, unsigned arg_count,
       struct unified *out)
 {
-    const struct type *compatible[FUNC_ARGS_MAX];
-    unsigned compatible_count = 0;
-    *out = (struct unified){0};
-    for (unsigned a = 0; a < arg_count; a++) {
-        const struct type *wanted = declared(candidate, a), *given = args[a];
-        if (given == TYPE_UNKNOWN || wanted == TYPE_ANY || !is_polymorphic(wanted)) {
-            continue;
-        }
-        bool of_array = wanted == TYPE_ANYARRAY || wanted == TYPE_ANYCOMPATIBLEARRAY;
-        if (given == wanted && required_kind(wanted) != NULL) {
-            return false;
-        }
-        const struct type *element = of_array ? given->element_type : given;
-        if (wanted == TYPE_ANYRANGE || wanted == TYPE_ANYMULTIRANGE) {
-            if (!unify_range(wanted, given, out)) {
-                return false;
-            }
-            element = out->range->element_type;
-        }
-        if (is_compatible(wanted)) {
-            compatible[compatible_count++] = element;
-        } else if (out->any != NULL && out->any != element) {
-            return false;
-        } else {
-            out->any = element;
-        }
-    }
-    for (unsigned a = 0; out->any == NULL && a < arg_count; a++) {
-        if (declared(candidate, a) == TYPE_ANYENUM) {
-            return false; /* no argument says which enum */
-        }
-    }
-    return compatible_count == 0 ||
-           type_common(compatible, compatible_count, "", &out->compatible, NULL) == STATUS_OK;
+    return polymorphic_unify(candidate->args, candidate->arg_count, args, arg_count, out);
 }
 
 static bool
@@ -399,24 +306,6 @@ find_exact(const struct candidates *all, const struct type *const *args, unsigne
     return NULL;
 }
 
-/* What a type that was declared means in this call; NULL: there is no such array type. */
-static const struct type *
-meant(const struct type *wanted, const struct unified *unified)
-{
-    if (!is_polymorphic(wanted) || wanted == TYPE_ANY) {
-        return wanted;
-    }
-    if (wanted == TYPE_ANYRANGE || wanted == TYPE_ANYMULTIRANGE) {
-        return unified->range == NULL || wanted == TYPE_ANYRANGE
-                   ? unified->range
-                   : type_multirange(unified->range);
-    }
-    const struct type *element = is_any(wanted) ? unified->any : unified->compatible;
-    element = element != NULL ? element : TYPE_TEXT;
-    return wanted == TYPE_ANYARRAY || wanted == TYPE_ANYCOMPATIBLEARRAY ? element->array_type
-                                                                        : element;
-}
-
 /* Arguments that are declared `record` keep their composite type if they all have the same. */
 static const struct type *
 row_type_meant(const struct candidate *chosen, const struct type *const *args,
@@ -438,13 +327,13 @@ static enum status
 check_pseudo_args(const struct candidate *chosen, const struct type *const *args,
                   unsigned arg_count, struct diag *diag)
 {
-    unsigned tied = is_any(chosen->result) && chosen->result != TYPE_ANYARRAY;
+    unsigned tied = type_is_any(chosen->result) && chosen->result != TYPE_ANYARRAY;
     for (unsigned a = 0; a < arg_count; a++) {
-        tied += is_any(declared(chosen, a));
+        tied += type_is_any(declared(chosen, a));
     }
     for (unsigned a = 0; a < arg_count; a++) {
         const struct type *type = declared(chosen, a);
-        const char *kind = required_kind(type);
+        const char *kind = polymorphic_required_kind(type);
         if (args[a] == type && kind != NULL) {
             return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
                              "argument declared %s is not %s but type %s", type->name, kind,
@@ -474,27 +363,18 @@ settle(const struct candidate *chosen, const struct type *const *args, unsigned 
     out->set_func = chosen->set_func;
     out->aggregate = chosen->aggregate;
     out->window = chosen->window;
-    out->result = meant(chosen->result, &unified);
+    out->result = polymorphic_meant(chosen->result, &unified);
     const struct type *missing = out->result == NULL ? chosen->result : NULL;
     for (unsigned a = 0; a < arg_count; a++) {
         const struct type *wanted = declared(chosen, a);
-        bool keeps = args[a] != TYPE_UNKNOWN && (is_any(wanted) || wanted == TYPE_ANY);
+        bool keeps = args[a] != TYPE_UNKNOWN && (type_is_any(wanted) || wanted == TYPE_ANY);
         out->arg_types[a] = keeps                   ? args[a] /* int2vector is no int2[] */
                             : wanted == TYPE_ANY    ? TYPE_TEXT
                             : wanted == TYPE_RECORD ? row_type_meant(chosen, args, arg_count)
-                                                    : meant(wanted, &unified);
+                                                    : polymorphic_meant(wanted, &unified);
         missing = out->arg_types[a] == NULL ? wanted : missing;
     }
-    if (missing == NULL) {
-        return STATUS_OK;
-    }
-    if (missing == TYPE_ANYRANGE || missing == TYPE_ANYMULTIRANGE) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
-                         "could not determine polymorphic type because input has type unknown");
-    }
-    const struct type *element = is_any(missing) ? unified.any : unified.compatible;
-    return diag_fail(diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
-                     "could not find array type for data type %s", element->sql_name);
+    return missing == NULL ? STATUS_OK : polymorphic_report(missing, &unified, diag);
 }
 
 /* The arguments as functions and operators see them. */

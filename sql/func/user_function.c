@@ -17,6 +17,16 @@ routine_kind_name(int kind)
                                        : "routine";
 }
 
+const struct type *
+variadic_element_of(const struct type *type)
+{
+    return type == TYPE_ANY                                                ? TYPE_ANY
+           : type == TYPE_ANYARRAY                                         ? TYPE_ANYELEMENT
+           : type == TYPE_ANYCOMPATIBLEARRAY                               ? TYPE_ANYCOMPATIBLE
+           : type_is_array(type) && type->element_type->array_type == type ? type->element_type
+                                                                           : NULL;
+}
+
 void
 user_function_set_parameters(struct user_function *function, struct user_parameter *parameters,
                              unsigned count, struct arena *arena)
@@ -43,7 +53,7 @@ user_function_set_parameters(struct user_function *function, struct user_paramet
                                                         .attribute_no = (uint16_t)(no + 1)};
         }
         if (one->mode == PARAMETER_VARIADIC) {
-            function->variadic_element = one->type->element_type;
+            function->variadic_element = variadic_element_of(one->type);
         }
     }
     for (unsigned i = 0; user_function_has_output_row(function) && i < function->output_count;
@@ -52,6 +62,20 @@ user_function_set_parameters(struct user_function *function, struct user_paramet
             function->outputs[i].name = arena_printf(arena, "column%u", i + 1);
         }
     }
+}
+
+void
+user_function_pass_outputs(struct user_function *procedure, struct arena *arena)
+{
+    const unsigned count = procedure->parameter_count;
+    const struct type **args = arena_array(arena, const struct type *, count + 2);
+    procedure->inputs = arena_array(arena, const struct user_parameter *, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        procedure->inputs[i] = &procedure->parameters[i];
+        args[i] = procedure->parameters[i].type;
+    }
+    procedure->func.args = args;
+    procedure->func.arg_count = count;
 }
 
 void

@@ -86,6 +86,10 @@ struct user_function {
     const struct routine_setting *settings; /* see user_function_set_settings() */
     const char *search_path;                /* the value of that setting; NULL: the caller's */
     bool hides_builtin; /* the search path has its schema before pg_catalog */
+    /* of an instance (instance.h); else zero */
+    const struct user_function *declared;
+    unsigned column_count; /* of the column definition list of the call */
+    const struct type_field *columns;
 };
 
 /* Does a statement's word fit? FUNCTION names aggregates, too, and ROUTINE (0) all routines. */
@@ -107,6 +111,11 @@ user_function_has_output_row(const struct user_function *function)
 void user_function_set_parameters(struct user_function *function,
                                   struct user_parameter *parameters, unsigned count,
                                   struct arena *arena);
+
+/* Makes all parameters of a procedure its arguments, as a CALL has them. */
+void user_function_pass_outputs(struct user_function *procedure, struct arena *arena);
+/* The type of the values that a VARIADIC parameter collects; NULL: it cannot have that type. */
+const struct type *variadic_element_of(const struct type *type);
 
 /* Borrows the list, and derives `search_path`. */
 void user_function_set_settings(struct user_function *function,

@@ -387,6 +387,7 @@ static enum status
 read_program(struct pl_parser *p)
 {
     const struct user_function *function = p->routine->function;
+    function = function->declared != NULL ? function->declared : function;
     struct buf signature = BUF_EMPTY;
     enum status status =
         function->schema_name == NULL

@@ -1,5 +1,6 @@
 /* parse_declare.c: parameters and DECLARE. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/added.h"
+#include "sql/func/polymorphic.h"
 #include "sql/plpgsql/parser.h"
 
 static void
@@ -78,6 +79,10 @@ pl__add_parameters(struct pl_parser *p)
             variable->declared.name = one->name;
             add_name(p, one->name, i);
         }
+    }
+    if (function->declared != NULL && function->output_count == 0 &&
+        type_is_polymorphic(function->declared->func.result)) {
+        pl__add_variable(p, "$0", function->func.result);
     }
     p->program->found = pl__add_variable(p, "found", TYPE_BOOL);
     if (function->func.result == TYPE_TRIGGER) {

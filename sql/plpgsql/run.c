@@ -192,6 +192,11 @@ run_program(struct pl_frame *f)
     const struct user_function *function = f->call->routine->function;
     const struct pl_variable *variable = f->program->variables;
     const struct value *argument = f->call->args;
+    if (function->returns_set && function->func.result == TYPE_RECORD &&
+        function->output_count < 2 && function->column_count == 0) {
+        return pl__error(f, "feature_not_supported",
+                         "materialize mode required, but it is not allowed in this context");
+    }
     for (unsigned i = 0; i < function->parameter_count; i++, variable = variable->next) {
         if (parameter_is_input(function->parameters[i].mode)) {
             TRY(pl__set(f, variable,

@@ -8,14 +8,18 @@ function_of(const struct pl_frame *f)
     return f->call->routine->function;
 }
 
-/* The columns that a row of the result has. */
+/* The columns that a row of the result has. A `record` has none unless its call names them. */
 static unsigned
 result_columns(const struct pl_frame *f, const struct type_field **columns_out)
 {
     const struct user_function *function = function_of(f);
     const struct type *type = type_without_domain(function->func.result);
-    *columns_out = function->output_count > 1 ? function->outputs : type->fields;
-    return function->output_count > 1 ? function->output_count : type->field_count;
+    if (type != TYPE_RECORD) {
+        *columns_out = type->fields;
+        return type->field_count;
+    }
+    *columns_out = function->output_count > 1 ? function->outputs : function->columns;
+    return function->output_count > 1 ? function->output_count : function->column_count;
 }
 
 /* Unlike an assignment, a result is not converted field by field. */
@@ -54,16 +58,19 @@ give(struct pl_frame *f, struct typed_value value)
     return routine__give(f->call, &value.value);
 }
 
-/* `values` has one for each OUT parameter. */
+/* `values` has one for each OUT parameter, or for each column that the call names. */
 static enum status
 give_record(struct pl_frame *f, const struct value *values)
 {
     const struct user_function *function = function_of(f);
+    bool has_outputs = user_function_has_output_row(function);
+    const struct type_field *columns = has_outputs ? function->outputs : function->columns;
+    const unsigned count = has_outputs ? function->output_count : function->column_count;
     struct record_builder builder;
     struct value row = {0};
     record_begin(&builder, TYPE_RECORD);
-    for (unsigned i = 0; i < function->output_count; i++) {
-        const struct type_field *output = &function->outputs[i];
+    for (unsigned i = 0; i < count; i++) {
+        const struct type_field *output = &columns[i];
         record_add(&builder, &(struct record_field){slice_from_text(output->name), output->type,
                                                     -1, values[i], false});
     }
@@ -80,7 +87,9 @@ give_outputs(struct pl_frame *f)
         if (parameter_is_output(function->parameters[i].mode)) {
             struct typed_value value = {f->types[i], f->values[i], NULL};
             const struct type_field to = {.type = function->parameters[i].type, .typmod = -1};
-            TRY(value.type->oid == to.type->oid ? pl__cast(f, &value, &to) : STATUS_OK);
+            TRY(value.type->oid == to.type->oid || to.type == TYPE_RECORD
+                    ? pl__cast(f, &value, &to)
+                    : STATUS_OK);
             values[count++] = value.value;
         }
     }
@@ -92,7 +101,7 @@ give_outputs(struct pl_frame *f)
 static enum status
 give_expression(struct pl_frame *f, const struct pl_statement *s)
 {
-    const struct type_field *columns;
+    const struct type_field *columns = NULL;
     struct typed_value value;
     bool is_next = s->kind == PL_RETURN_NEXT;
     TRY(pl__evaluate(f, s->sql, &value));
@@ -107,8 +116,8 @@ give_expression(struct pl_frame *f, const struct pl_statement *s)
     if (f->call->trigger != NULL) {
         return pl__give_trigger_row(f, value);
     }
-    if (gives_row) {
-        unsigned count = result_columns(f, &columns);
+    unsigned count = gives_row ? result_columns(f, &columns) : 0;
+    if (gives_row && (count > 0 || function_of(f)->func.result != TYPE_RECORD)) {
         TRY(pl__check_columns(
             f, value, columns, count,
             is_next ? "wrong record type supplied in RETURN NEXT"
@@ -159,7 +168,8 @@ give_query_row(struct pl_frame *f, struct pl_rows *rows, struct typed_value row)
     for (unsigned i = 0; record_next(&fields, &field); i++) {
         values[i] = field.value;
     }
-    return function->output_count > 1 ? give_record(f, values) : routine__give(f->call, values);
+    return function->func.result == TYPE_RECORD ? give_record(f, values)
+                                                : routine__give(f->call, values);
 }
 
 enum status

@@ -9,6 +9,7 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/temporary.h"
+#include "sql/func/instance.h"
 #include "sql/types/array.h"
 
 #define FUNCTION_CONFIG_SINCE RELEASE_NUMBER(0, 6, 1)
@@ -372,6 +373,9 @@ put_later_parts(struct sql_context *cx, const struct user_function *function)
     if (function->func.arg_count > FUNC_ARGS_DECLARED_MAX ||
         function->parameter_count > FUNC_ARGS_MAX) {
         TRY(catalog_require_routines(cx, "a routine with so many parameters"));
+    }
+    if (user_function_is_generic(function)) {
+        TRY(catalog_require_routines(cx, "a routine over record or a polymorphic type"));
     }
     if (!user_function_has_other_settings(function)) {
         return STATUS_OK;

@@ -18,6 +18,10 @@ find_step(struct sql_context *cx, const struct user_function *function,
     TRY(user_aggregate_find_step(cx, name->schema, &wanted, step_out));
     TRY(added_check_function(cx, step_out));
     TRY(access_require(cx, ACL_FUNCTION, step_out->oid, RIGHT_EXECUTE));
+    struct user_function *own;
+    TRY(user_functions_find(cx, &(struct function_search){.oid = step_out->oid}, &own));
+    TRY(own != NULL && own->library == NULL ? ddl__refuse_pseudo_parameters(cx, &own->func)
+                                            : STATUS_OK);
     return ddl__refuse_pseudo_type(cx, step_out->result);
 }
 
@@ -82,6 +86,7 @@ statement_create_aggregate(struct sql_session *session, struct run *run, struct 
     struct user_function function;
     const struct aggregate *checked;
     TRY(ddl__begin_routine(session, ast, &function));
+    TRY(ddl__refuse_pseudo_parameters(cx, &function.func));
     if (function.variadic_element != NULL ||
         function.func.arg_count >= FUNC_ARGS_DECLARED_MAX) {
         return diag_fail(

@@ -20,25 +20,6 @@ unsupported(struct sql_context *cx, const char *what)
                      "a function %s is not supported", what);
 }
 
-enum status
-ddl__refuse_pseudo_type(struct sql_context *cx, const struct type *type)
-{
-    const struct type *named = type_named(type);
-    return named->category == 'P' || named == TYPE_UNKNOWN
-               ? unsupported(cx,
-                             arena_printf(cx->arena, "over pseudo-type %s", named->sql_name))
-               : STATUS_OK;
-}
-
-static enum status
-read_type(struct sql_context *cx, const struct ast_type_name *name,
-          const struct type **type_out)
-{
-    int32_t ignored;
-    TRY(bind_type_name(cx, name, type_out, &ignored));
-    return ddl__refuse_pseudo_type(cx, *type_out);
-}
-
 static enum status
 invalid(struct sql_context *cx, const char *message)
 {
@@ -65,8 +46,7 @@ static enum status
 check_parameter(struct sql_context *cx, const struct user_parameter *first,
                 const struct user_parameter *one)
 {
-    if (one->mode == PARAMETER_VARIADIC &&
-        (!type_is_array(one->type) || one->type->element_type->array_type != one->type)) {
+    if (one->mode == PARAMETER_VARIADIC && variadic_element_of(one->type) == NULL) {
         return invalid(cx, "VARIADIC parameter must be an array");
     }
     for (const struct user_parameter *before = first; before < one; before++) {
@@ -129,7 +109,8 @@ read_signature(struct sql_context *cx, const struct ast_signature *ast, const ch
         const struct ast_column_def *one = &ast->parameters.items[i];
         all[i].name = one->name != NULL ? one->name : "";
         all[i].mode = modes != NULL ? (enum parameter_mode)modes[i] : PARAMETER_IN;
-        TRY(read_type(cx, &one->type, &all[i].type));
+        int32_t ignored;
+        TRY(bind_type_name(cx, &one->type, &all[i].type, &ignored));
         TRY(one->default_expr == NULL ? STATUS_OK
                                       : read_default(cx, one->default_expr, &all[i]));
         TRY(check_parameter(cx, all, &all[i]));
@@ -171,12 +152,9 @@ read_result(struct sql_context *cx, const struct ast_create_function *ast,
         TRY(ast->result.name == NULL
                 ? invalid(cx, "function result type must be specified")
                 : bind_type_name(cx, &ast->result, &out->func.result, &ignored));
-        if (out->func.result == TYPE_TRIGGER && !ast->returns_set) {
-            return check_trigger_function(cx, out);
-        }
-        return out->func.result == TYPE_VOID && !ast->returns_set
-                   ? STATUS_OK
-                   : ddl__refuse_pseudo_type(cx, out->func.result);
+        return out->func.result == TYPE_TRIGGER && !ast->returns_set
+                   ? check_trigger_function(cx, out)
+                   : STATUS_OK;
     }
     out->func.result = out->output_count > 1 ? TYPE_RECORD : out->outputs[0].type;
     const struct type *written = out->func.result;
@@ -397,6 +375,7 @@ statement_create_function(struct sql_session *session, struct run *run, struct s
     function.is_plpgsql = ast->is_plpgsql;
     function.func.volatility = VOLATILITY_VOLATILE;
     TRY(read_result(cx, ast, &function));
+    TRY(ddl__check_pseudo_types(cx, &function));
     TRY(ddl__apply_options(session, &ast->options, &function));
     TRY(access_require(cx, ACL_LANGUAGE, catalog_language_of(&function), RIGHT_USAGE));
     TRY(ddl__store_routine(session, ast->or_replace, &function)); /* the body may call it */

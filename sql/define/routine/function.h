@@ -27,6 +27,11 @@ enum status ddl__refuse_ambiguous(struct sql_context *cx, const struct ast_signa
 bool ddl__is_builtin_function(const char *name);
 /* 0A000 for a pseudo-type. */
 MUST_CHECK enum status ddl__refuse_pseudo_type(struct sql_context *cx, const struct type *type);
+MUST_CHECK enum status ddl__refuse_pseudo_parameters(struct sql_context *cx,
+                                                     const struct func *func);
+/* For a function or procedure whose language and result are set. */
+MUST_CHECK enum status ddl__check_pseudo_types(struct sql_context *cx,
+                                               const struct user_function *function);
 /* The two ends of CREATE of any routine. The first fills kind, name, schema and parameters. The
  * second checks privileges and what it replaces. */
 MUST_CHECK enum status ddl__begin_routine(struct sql_session *session,

@@ -31,7 +31,8 @@ read_function(struct sql_context *cx, const struct ast_create_function *ast,
         return STATUS_UNSUPPORTED;
     }
     out->func.result = function->func.result;
-    return STATUS_OK;
+    return function->library != NULL ? ddl__refuse_pseudo_parameters(cx, &out->func)
+                                     : STATUS_OK;
 }
 
 /* `what`: "restriction" or "join". */

@@ -98,7 +98,7 @@ routine_needs(struct call_walk *w, const struct user_function *function)
         return false;
     }
     if (w->seen_count == ROUTINES_SEEN_MAX ||
-        routine__get(&w->cx, function->func.oid, false, &routine) != STATUS_OK) {
+        routine__get(&w->cx, function->func.oid, &routine) != STATUS_OK) {
         return true;
     }
     w->seen[w->seen_count++] = function->func.oid;

@@ -7,6 +7,7 @@
 #include "sql/catalog/objects/trigger.h"
 #include "sql/exec/builtin_trigger.h"
 #include "sql/func/func_session.h"
+#include "sql/func/instance.h"
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/portal.h"
@@ -124,6 +125,10 @@ read_body(struct sql_context *caller, struct routine *routine)
 {
     struct sql_session *session = caller->session;
     const struct user_function *function = routine->function;
+    routine->is_sample = function->declared == NULL && user_function_is_polymorphic(function);
+    if (routine->is_sample) {
+        routine->function = instance_make_sample(function, &routine->arena);
+    }
     if (function->security_definer) {
         struct securable object;
         struct sql_context cx = *caller;
@@ -168,15 +173,33 @@ search_path_of(const struct sql_context *cx)
     return cx->search_path != NULL ? *cx->search_path : "public";
 }
 
+/* What a routine is read for, besides the state of the session. */
+struct routine_key {
+    uint32_t oid;
+    bool is_ascii;
+    struct object_id table;
+    const struct user_function *instance; /* NULL: it is not generic, or not called */
+};
+
+static bool
+has_key(const struct routine *routine, const struct routine_key *key)
+{
+    const struct user_function *function = routine->function;
+    return function->func.oid == key->oid && routine->is_ascii == key->is_ascii &&
+           routine->table.v == key->table.v &&
+           (key->instance == NULL
+                ? function->declared == NULL || routine->is_sample
+                : !routine->is_sample && instance_is_like(function, key->instance));
+}
+
 static struct routine *
-find_kept(struct sql_context *cx, uint32_t oid, bool is_ascii, struct object_id table)
+find_kept(struct sql_context *cx, const struct routine_key *key)
 {
     struct sql_session *session = cx->session;
     LIST_EACH(it, &session->routines.cached)
     {
         struct routine *one = LIST_ITEM(it, struct routine, link);
-        if (one->function->func.oid != oid || one->caller != sql_role(cx) ||
-            one->is_ascii != is_ascii || one->table.v != table.v ||
+        if (!has_key(one, key) || one->caller != sql_role(cx) ||
             strcmp(one->search_path, search_path_of(cx)) != 0) {
             continue;
         }
@@ -193,7 +216,7 @@ find_kept(struct sql_context *cx, uint32_t oid, bool is_ascii, struct object_id 
 }
 
 static enum status
-load(struct sql_context *caller, uint32_t oid, struct routine *routine)
+load(struct sql_context *caller, const struct routine_key *key, struct routine *routine)
 {
     struct sql_context cx = *caller;
     cx.arena = &routine->arena;
@@ -201,7 +224,11 @@ load(struct sql_context *caller, uint32_t oid, struct routine *routine)
     routine->meaning_changes = cx.session->settings.meaning_changes;
     routine->caller = sql_role(&cx);
     routine->search_path = arena_strdup(cx.arena, search_path_of(&cx));
-    TRY(user_function_get(&cx, oid, &routine->function));
+    TRY(user_function_get(&cx, key->oid, &routine->function));
+    if (key->instance != NULL) {
+        TRY(instance_make_like(routine->function, key->instance, cx.arena, &routine->function,
+                               cx.diag));
+    }
     if (routine->function->library != NULL) {
         routine->code = extension_function(routine->function->library, routine->function->body);
         return STATUS_OK;
@@ -212,17 +239,16 @@ load(struct sql_context *caller, uint32_t oid, struct routine *routine)
 /* A trigger function is kept once for each table, because its plans depend on the columns,
  * and once for each trigger that names transition tables. */
 static enum status
-get_routine(struct sql_context *cx, uint32_t oid, bool is_ascii, struct object_id table,
-            struct routine **routine_out)
+get_routine(struct sql_context *cx, const struct routine_key *key, struct routine **routine_out)
 {
     struct sql_session *session = cx->session;
-    struct routine *routine = find_kept(cx, oid, is_ascii, table);
+    struct routine *routine = find_kept(cx, key);
     *routine_out = NULL;
     if (routine == NULL) {
         routine = routine_new(session);
-        routine->is_ascii = is_ascii;
-        routine->table = table;
-        enum status status = load(cx, oid, routine);
+        routine->is_ascii = key->is_ascii;
+        routine->table = key->table;
+        enum status status = load(cx, key, routine);
         if (status != STATUS_OK) {
             routine__unref(routine);
             return status;
@@ -239,9 +265,9 @@ get_routine(struct sql_context *cx, uint32_t oid, bool is_ascii, struct object_i
 }
 
 enum status
-routine__get(struct sql_context *cx, uint32_t oid, bool is_ascii, struct routine **routine_out)
+routine__get(struct sql_context *cx, uint32_t oid, struct routine **routine_out)
 {
-    return get_routine(cx, oid, is_ascii, (struct object_id){0}, routine_out);
+    return get_routine(cx, &(struct routine_key){.oid = oid}, routine_out);
 }
 
 /* ---- calls ---- */
@@ -406,7 +432,10 @@ call_by_oid(struct func_call *call, uint32_t oid, const struct value *args,
 {
     struct routine_call inner = {
         .args = args, .result_arena = call->arena, .result.is_null = true, .rows = rows};
-    TRY(routine__get(call->cx, oid, call->is_ascii, &inner.routine));
+    struct routine_key key = {.oid = oid, .is_ascii = call->is_ascii};
+    key.instance = call->callee != NULL && call->callee->declared != NULL ? call->callee : NULL;
+    TRY(get_routine(call->cx, &key, &inner.routine));
+    ASSERT(!inner.routine->is_sample);
     const struct func *func = &inner.routine->function->func;
     inner.may_commit =
         run != NULL && routine__may_commit(call->cx->session, run, inner.routine->function);
@@ -467,7 +496,8 @@ routine__call_trigger(struct sql_context *cx, struct trigger_call *call)
     struct routine_call inner = {.trigger = call, .result_arena = call->arena};
     struct object_id user =
         trigger_has_transitions(call->trigger) ? call->trigger->id : call->table->id;
-    TRY(get_routine(cx, call->trigger->function, false, user, &inner.routine));
+    TRY(get_routine(cx, &(struct routine_key){.oid = call->trigger->function, .table = user},
+                    &inner.routine));
     enum status status =
         visit(cx, &inner, cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
     if (trigger_has_transitions(call->trigger)) {
@@ -499,7 +529,9 @@ enum status
 routine__check(struct sql_session *session, const struct user_function *function)
 {
     return visit_once(session, *function, false,
-                      function->is_plpgsql ? NULL : routine_sql__check);
+                      function->is_plpgsql || user_function_is_polymorphic(function)
+                          ? NULL
+                          : routine_sql__check);
 }
 
 enum status
@@ -583,7 +615,8 @@ statement_call(struct sql_session *session, struct run *run, struct sql_sink *si
 {
     struct value *values = arena_array(run->cx.arena, struct value, FUNC_ARGS_MAX + 1), row;
     TRY(read_arguments(session, run, result, values));
-    struct func_call call = {.cx = &session->cx, .arena = run->cx.arena};
+    struct func_call call = {
+        .cx = &session->cx, .arena = run->cx.arena, .callee = run->unit->query->procedure};
     for (unsigned i = 0; i < run->unit->column_count; i++) {
         call.is_ascii |= query_column_is_ascii(run->unit->query, i);
     }

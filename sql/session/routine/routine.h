@@ -42,6 +42,7 @@ struct routine {
     const char *search_path; /* the caller's */
     bool is_ascii;           /* its arguments have a collation such as "C" (bind/collate.h) */
     bool is_checked;         /* it is read by CREATE FUNCTION */
+    bool is_sample;          /* it is polymorphic, and read without the types of a call */
     uint32_t allowed_role;   /* is known to have the privilege EXECUTE; 0: none is */
 };
 
@@ -76,7 +77,7 @@ MUST_CHECK enum status routine__call_trigger(struct sql_context *cx, struct trig
 MUST_CHECK enum status routine__check(struct sql_session *session,
                                       const struct user_function *function);
 /* The parsed routine with a reference, as the role and the search path of `cx` see it. */
-MUST_CHECK enum status routine__get(struct sql_context *cx, uint32_t oid, bool is_ascii,
+MUST_CHECK enum status routine__get(struct sql_context *cx, uint32_t oid,
                                     struct routine **routine_out);
 void routine__unref(struct routine *routine); /* NULL is fine */
 void routine__forget_all(struct sql_session *session);

@@ -27,7 +27,7 @@ read_statements(struct sql_session *session, struct routine *routine)
     const struct func *func = &function->func;
     struct sql_prepared *body;
     TRY(routine__add_text(session, routine, function->body, &body));
-    if (func->result != TYPE_VOID && !gives_rows(body)) {
+    if (func->result != TYPE_VOID && !gives_rows(body) && !routine->is_sample) {
         diag_fail(session->cx.diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
                   "return type mismatch in function declared to return %s",
                   func->result->sql_name);

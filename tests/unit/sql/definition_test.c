@@ -103,8 +103,8 @@ definitions__not_built__0a000(void **state)
         {"CREATE TABLE swapped (a int, b int)", "CREATE TABLE\n"},
         {"CREATE FUNCTION f() RETURNS int LANGUAGE plperl AS ''",
          "ERROR 0A000: CREATE FUNCTION in language \"plperl\" is not supported\n"},
-        {"CREATE FUNCTION f() RETURNS SETOF record LANGUAGE sql AS ''",
-         "ERROR 0A000: a function over pseudo-type record is not supported\n"},
+        {"CREATE AGGREGATE g(anyelement) (SFUNC = array_append, STYPE = anyarray)",
+         "ERROR 0A000: a function over pseudo-type anyelement is not supported\n"},
         {"CREATE FUNCTION f(a regclass = 'pg_class') RETURNS int LANGUAGE sql AS ''",
          "ERROR 0A000: a function whose default uses a relation, a field or a user-defined "
          "function is not supported\n"},
@@ -143,6 +143,21 @@ definitions__not_built__0a000(void **state)
         {"ALTER TABLE swapped ALTER b TYPE int8 USING f()",
          "ERROR 0A000: a function that reads the table being rewritten is not supported\n"
          "CONTEXT: SQL function \"f\" statement 1\n"},
+    };
+    struct fixture *f = *state;
+    EXPECT_ALL(&f->a, cases);
+}
+
+static void
+temporary_function__in_a_definition__0a000(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE FUNCTION pg_temp.own() RETURNS int LANGUAGE sql AS 'SELECT 1'",
+         "CREATE FUNCTION\n"},
+        {"CREATE VIEW outliving AS SELECT pg_temp.own()",
+         "ERROR 0A000: a definition that uses a temporary function is not supported\n"},
+        {"CREATE TABLE outliving (a int DEFAULT pg_temp.own())",
+         "ERROR 0A000: a definition that uses a temporary function is not supported\n"},
     };
     struct fixture *f = *state;
     EXPECT_ALL(&f->a, cases);
@@ -312,6 +327,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         CASE(definitions__good_and_bad__answered_as_in_postgresql),
         CASE(definitions__not_built__0a000),
+        CASE(temporary_function__in_a_definition__0a000),
         CASE(serial__column__owns_its_sequence),
         CASE(drop__held_by_many_defaults__refused),
         CASE(key_using_index__column_twice__refused),
