@@ -39,12 +39,20 @@ say "a COMMIT that an earlier unit has bound goes through, and its answer is los
 wait_for 60 all_healthy
 primary=$(primary_name)
 replica=$(port_of "$(node_names | grep -vx "$primary" | head -n 1)")
-PYTHONPATH=$ROOT/tests/cluster python3 -B -c 'import sys, conversations_client as c; print(c.converse(int(sys.argv[1]), sys.argv[2:]))' \
-    "$replica" "Q BEGIN; INSERT INTO t VALUES (3)" "P COMMIT" B@p S E@p "P SELECT pg_sleep(60)" B@unused R S >"$WORK/said" &
-client=$!
-HELPERS+=("$client")
-wait_for 30 sessions_are "$(port_of "$primary")" 1 "query = 'SELECT pg_sleep(60)'"
+# commit_and_sleep FILE BLOCK: commits the block and sleeps before the answer is sent; FILE gets what the client heard.
+clients=()
+commit_and_sleep() {
+    PYTHONPATH=$ROOT/tests/cluster python3 -B -c 'import sys, conversations_client as c; print(c.converse(int(sys.argv[1]), sys.argv[2:]))' \
+        "$replica" "Q BEGIN; $2" "P COMMIT" B@p S E@p "P SELECT pg_sleep(60)" B@unused R S >"$WORK/$1" &
+    clients+=($!)
+    HELPERS+=($!)
+}
+commit_and_sleep said "INSERT INTO t VALUES (3)"
+commit_and_sleep listener "INSERT INTO earlier VALUES (3); LISTEN jobs"
+wait_for 30 sessions_are "$(port_of "$primary")" 2 "query = 'SELECT pg_sleep(60)'"
 kill_node "$primary"
-wait "$client"
+wait "${clients[@]}"
 equal "committed rows" 1 "$(must "$replica" "SELECT count(*) FROM t")"
 grep -qF 'E[08007]' "$WORK/said" || fail "the client heard: $(cat "$WORK/said")"
+# A session that cannot know whether it listens might miss notifications, so it ends.
+grep -qF 'E[57P01]' "$WORK/listener" || fail "the listener heard: $(cat "$WORK/listener")"
