@@ -3,6 +3,7 @@
  * ended, it goes up and on behind all entries of that piece, whichever rows they belong to.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/btree/key_cursor.h"
+#include "base/wait.h"
 #include "storage/btree/key_internal.h"
 #include "storage/btree/key_pieces.h"
 
@@ -174,17 +175,15 @@ key_cursor_next(struct key_cursor *cursor, struct diag *diag)
         }
         if (cursor->pieces.count == 0) {
             go_up(cursor);
+            TRY(waiter_progress(cursor->pieces.tree.page_size, diag));
         }
     }
 }
 
 struct btree_entry
-key_cursor_entry(struct key_cursor *cursor, unsigned i)
+key_cursor__long_entry(struct key_cursor *cursor, unsigned i)
 {
-    struct btree_entry entry = btree_cursor_entry(&cursor->pieces, i);
-    if (UNLIKELY(cursor->depth > 0)) {
-        (void)extend_path(cursor, entry.key);
-        entry.key = buf_slice(&cursor->path);
-    }
-    return entry;
+    struct btree_entry last = btree_cursor_entry(&cursor->pieces, i);
+    (void)extend_path(cursor, last.key);
+    return (struct btree_entry){.key = buf_slice(&cursor->path), .row = last.row};
 }

@@ -6,6 +6,7 @@
  * Does not: read inverted indexes.
  * Owns:     its buffers; a zeroed cursor has none.
  * Thread:   one at a time, outside the gate.
+ * Fails:    as pages.h; 57014 between long keys.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
@@ -34,8 +35,15 @@ void key_cursor_start(struct key_cursor *cursor, const struct btree *tree,
                       struct btree_bound low, struct btree_bound high, bool backward);
 /* Takes the next keys in hand; count 0: the end. */
 MUST_CHECK enum status key_cursor_next(struct key_cursor *cursor, struct diag *diag);
+
+struct btree_entry key_cursor__long_entry(struct key_cursor *cursor, unsigned i);
 /* The key is lent until the next call of any function here. */
-struct btree_entry key_cursor_entry(struct key_cursor *cursor, unsigned i);
+static inline struct btree_entry
+key_cursor_entry(struct key_cursor *cursor, unsigned i)
+{
+    return LIKELY(cursor->depth == 0) ? btree_cursor_entry(&cursor->pieces, i)
+                                      : key_cursor__long_entry(cursor, i);
+}
 
 /* Is it known that no key follows those in hand? */
 static inline bool

@@ -32,6 +32,13 @@ INSERT INTO late SELECT decode(repeat('00', 3000) || '0' || n, 'hex'), n FROM ge
 UPDATE late SET k = set_byte(k, 3000, 4 - n);
 UPDATE late SET k = set_byte(k, 3000, 1);
 SELECT n FROM late ORDER BY k;
+CREATE TABLE kinds (n int, list int[] UNIQUE, doc jsonb UNIQUE, number numeric UNIQUE, padded char(3000) UNIQUE);
+INSERT INTO kinds SELECT n, array_fill(7, '{900}') || n, jsonb_build_array(repeat('j', 3000), -n),
+    (repeat('9', 4000) || n)::numeric, repeat('c', 2000) || 9 - n FROM generate_series(1, 3) n;
+SELECT ARRAY(SELECT n FROM kinds ORDER BY list) AS list, ARRAY(SELECT n FROM kinds ORDER BY doc) AS doc,
+    ARRAY(SELECT n FROM kinds ORDER BY number DESC) AS number, ARRAY(SELECT n FROM kinds ORDER BY padded) AS padded;
+INSERT INTO kinds (number) VALUES ((repeat('9', 4000) || '1.00')::numeric);
+SELECT n FROM kinds WHERE padded = (repeat('c', 2000) || '7  ')::bpchar;
 
 -- Random keys from a seed, with many common beginnings. Random ranges read them after changes and a vacuum.
 CREATE FUNCTION dice(seed int, sides int) RETURNS int IMMUTABLE LANGUAGE sql AS
@@ -52,5 +59,5 @@ SELECT md5(string_agg(ARRAY(SELECT id FROM words WHERE a > low AND a <= high ORD
        md5(string_agg(ARRAY(SELECT id FROM words WHERE b = low ORDER BY b DESC, a, id)::text, '' ORDER BY n)) AS equal,
        md5(string_agg(ARRAY(SELECT id FROM words WHERE b < high ORDER BY b DESC, a, id LIMIT 5)::text, '' ORDER BY n)) AS first
 FROM (SELECT n, word(n + 1000) AS low, word(n) AS high FROM generate_series(1, 40) n) ends;
-DROP TABLE visit, link, late, words;
+DROP TABLE visit, link, late, kinds, words;
 DROP FUNCTION noise, word, dice;
