@@ -80,6 +80,19 @@ wait_for_definitions(const struct binder *b, enum status status)
     return status;
 }
 
+struct bind_params
+bind_params_of_routine(const struct user_function *routine, struct arena *arena)
+{
+    const unsigned count = routine->func.arg_count;
+    const struct type **types = arena_array(arena, const struct type *, count + 1);
+    memcpy(types, routine->func.args, count * sizeof(const struct type *));
+    return (struct bind_params){.count = count,
+                                .capacity = count,
+                                .types = types,
+                                .routine = routine,
+                                .is_closed = true};
+}
+
 enum status
 bind_query(struct sql_context *cx, const struct ast_statement *statement,
            struct bind_params *params, struct query **query_out)
@@ -88,6 +101,12 @@ bind_query(struct sql_context *cx, const struct ast_statement *statement,
                        .arena = cx->arena,
                        .params = params,
                        .function = params != NULL ? params->routine : NULL};
+    struct sql_context stored;
+    if (b.function != NULL && b.function->body_form != BODY_QUOTED) {
+        stored = sql_context_of_stored_text(cx);
+        b.cx = &stored;
+        b.no_positions = b.stored_query = true;
+    }
     struct query *query = NULL;
     bool gives_result = params != NULL && params->gives_result;
     TRY(gives_result ? bind__result_frame(&b, &statement) : STATUS_OK);

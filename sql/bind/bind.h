@@ -23,10 +23,15 @@ struct bind_params {
     bool is_closed;                      /* there are no more than `count` */
     bool is_ascii;                       /* texts among them have the collation "C" */
     bool gives_result;  /* the statement gets one column, of the result type of `routine` */
+    bool is_only_shown; /* it will not run, so ON CONFLICT needs no index yet */
     bool is_definition; /* its text is stored as it is, so added.h applies to every part */
     struct bind_variables *variables;   /* their names in PL/pgSQL (variables.h); or NULL */
     const struct trigger_call *trigger; /* whose transition tables it may read; or NULL */
 };
+
+/* For a statement of a body in SQL. */
+struct bind_params bind_params_of_routine(const struct user_function *routine,
+                                          struct arena *arena);
 
 /* SELECT, INSERT, UPDATE, DELETE, VALUES. Fails only after those have ended who are changing
  * the definition of a table that it names: the caller looks whether to bind again. */

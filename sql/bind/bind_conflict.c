@@ -35,6 +35,11 @@ target_key(struct binder *b, struct scope *scope, const struct ast_index_column 
         scope->clause = CLAUSE_TABLE_EXPR;
         return bind__expr(b, scope, ast->expr, expr_out);
     }
+    if (b->stored_query) {
+        *expr_out = bind__range_column(
+            b, scope->query, 0, bind__changed_column_no(scope->query->table, ast->name, true));
+        return STATUS_OK;
+    }
     unsigned count;
     const struct visible_column *column = bind__find_visible(scope->names, ast->name, &count);
     if (column != NULL) {
@@ -151,7 +156,7 @@ infer_any_arbiters(struct binder *b, struct scope *scope, const struct ast_confl
         b->collates_as_0_6_0 = false;
         TRY(status);
     }
-    return clause->arbiter_count > 0
+    return clause->arbiter_count > 0 || (b->params != NULL && b->params->is_only_shown)
                ? STATUS_OK
                : diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INVALID_COLUMN_REFERENCE,
                            "there is no unique or exclusion constraint matching the ON "

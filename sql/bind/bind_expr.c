@@ -153,6 +153,12 @@ check_schema(struct binder *b, const char *schema, const char *name, int positio
                                    "operator does not exist: %s.%s", schema, name));
 }
 
+static struct func_choices
+operators_named(const char *name)
+{
+    return (struct func_choices){.name = name, .with_builtins = true, .of_operators = true};
+}
+
 /* Keeps the operator of an extension that `match_out` has already. */
 static enum status
 resolve_operator(struct binder *b, const char *name, struct expr **args, unsigned count,
@@ -162,9 +168,9 @@ resolve_operator(struct binder *b, const char *name, struct expr **args, unsigne
     for (unsigned i = 0; i < count; i++) {
         types[i] = args[i]->type;
     }
-    enum status status = match_out->func != NULL
-                             ? STATUS_OK
-                             : operator_resolve(name, types, count, match_out, b->cx->diag);
+    enum status status = match_out->func != NULL ? STATUS_OK
+                                                 : bind__choose(b, operators_named(name), types,
+                                                                count, match_out, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, position, status);
     }
@@ -745,9 +751,9 @@ bind__any_of_array(struct binder *b, const struct ast_expr *ast, struct expr *le
     TRY(match.func != NULL ? STATUS_OK
                            : check_schema(b, ast->op.schema, ast->op.name, ast->position));
     const struct type *pair[2] = {left->type, element};
-    enum status status = match.func != NULL
-                             ? STATUS_OK
-                             : operator_resolve(ast->op.name, pair, 2, &match, b->cx->diag);
+    enum status status = match.func != NULL ? STATUS_OK
+                                            : bind__choose(b, operators_named(ast->op.name),
+                                                           pair, 2, &match, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
     }

@@ -213,6 +213,23 @@ MUST_CHECK enum status bind__user_call(struct binder *b, struct scope *scope,
                                        struct expr **expr_out);
 /* Tells the call of a user's function that returns `record` its column definition list. */
 void bind__expect_columns(struct binder *b, struct expr *call, const struct type *row);
+/* The call of a user's function that has one parameter and gives one value. */
+MUST_CHECK enum status bind__call_of_one(struct binder *b, uint32_t oid, struct expr *arg,
+                                         struct expr **expr_out);
+/* bind_user_cast.c */
+/* The cast that takes the place of `built_in`, whatever its context; NULL: none does. */
+MUST_CHECK enum status bind__find_user_cast(struct binder *b, const struct type *from,
+                                            const struct type *to, struct cast built_in,
+                                            const struct user_function **cast_out);
+MUST_CHECK enum status bind__apply_user_cast(struct binder *b, const struct user_function *cast,
+                                             struct expr *operand, struct expr **expr_out);
+/* func_resolve_among() and type_common() with the casts of users. */
+MUST_CHECK enum status bind__choose(struct binder *b, struct func_choices choices,
+                                    const struct type *const *types, unsigned count,
+                                    struct func_match *match_out, struct diag *diag);
+MUST_CHECK enum status bind__common_type(struct binder *b, const struct type *const *types,
+                                         unsigned count, const char *what,
+                                         const struct type **type_out);
 /* The same for an operator, whose operands are bound already. */
 MUST_CHECK enum status bind__user_operator(struct binder *b, struct scope *scope,
                                            const struct ast_expr *ast, struct expr **args,
@@ -683,6 +700,11 @@ MUST_CHECK enum status bind__delete(struct binder *b, struct scope *parent,
 /* The relation becomes range 0 of the change. */
 MUST_CHECK enum status bind__changed_table(struct binder *b, struct query *query,
                                            const struct ast_relation *relation);
+/* From 0; column_count: there is none. A stored text names the third column "$3". */
+unsigned bind__changed_column_no(const struct table_def *table, const char *name,
+                                 bool is_stored);
+/* Is it VALUES without any further clause? */
+bool bind__is_plain_values(const struct ast_select *select);
 /* The INSERT of a MERGE: an assignment for each column that gets a value. */
 MUST_CHECK enum status bind__merge_insert(struct binder *b, struct scope *scope,
                                           const struct ast_insert *ast,

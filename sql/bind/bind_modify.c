@@ -51,15 +51,24 @@ bind__changed_table(struct binder *b, struct query *query, const struct ast_rela
     return STATUS_OK;
 }
 
+unsigned
+bind__changed_column_no(const struct table_def *table, const char *name, bool is_stored)
+{
+    unsigned no = is_stored ? (unsigned)strtoul(name + 1, NULL, 10) - 1 : 0;
+    while (!is_stored && no < table->column_count &&
+           (table->columns[no].dropped || strcmp(table->columns[no].name, name) != 0)) {
+        no++;
+    }
+    return MIN(no, table->column_count);
+}
+
 static enum status
 find_changed_column(struct binder *b, const struct table_def *table, const char *name,
                     int position, unsigned *column_no_out)
 {
-    for (unsigned i = 0; i < table->column_count; i++) {
-        if (!table->columns[i].dropped && strcmp(table->columns[i].name, name) == 0) {
-            *column_no_out = i;
-            return STATUS_OK;
-        }
+    *column_no_out = bind__changed_column_no(table, name, b->stored_query);
+    if (*column_no_out < table->column_count) {
+        return STATUS_OK;
     }
     return bind__fail_at(b, position,
                          diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_COLUMN,
@@ -455,8 +464,8 @@ order_volatile_values(struct binder *b, struct query *insert)
     }
 }
 
-static bool
-is_plain_values(const struct ast_select *select)
+bool
+bind__is_plain_values(const struct ast_select *select)
 {
     return select->row_count > 0 && select->order_by.count == 0 && select->limit == NULL &&
            select->offset == NULL && select->with.count == 0;
@@ -479,7 +488,7 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
         TRY(bind__view(b, &scope, query->table, &query->source));
     } else if (ast->source == NULL) {
         query->insert_column_count = 0;
-    } else if (is_plain_values(ast->source)) {
+    } else if (bind__is_plain_values(ast->source)) {
         TRY(bind_insert_values(b, &scope, ast, query));
     } else {
         TRY(bind_insert_select(b, &scope, ast, query));
@@ -488,7 +497,7 @@ bind__insert(struct binder *b, struct scope *parent, const struct ast_insert *as
     TRY(bind__join_insert(b, &scope, ast));
     query->view = view;
     TRY(bind_other_defaults(b, query));
-    if (ast->source != NULL && is_plain_values(ast->source)) {
+    if (ast->source != NULL && bind__is_plain_values(ast->source)) {
         order_volatile_values(b, query);
     }
     TRY(stored_bind_checks(b->cx, query->table, &query->checks, &query->check_count));

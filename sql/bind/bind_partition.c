@@ -1,6 +1,7 @@
 /* bind_partition.c: see bind_partition.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/inline_calls.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
 
@@ -17,6 +18,12 @@ bind_partition_expr(struct sql_context *cx, const struct ast_expr *ast,
 {
     bool has_column = false;
     TRY(bind__over_row(cx, ast, table, CLAUSE_PARTITION_KEY, expr_out));
+    if (expr_calls_user_function(
+            *expr_out)) { /* by a cast; a call is refused where it stands */
+        return diag_fail(
+            cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+            "user-defined functions in partition key expressions are not supported");
+    }
     expr_walk(*expr_out, 0, note_column, &has_column);
     const char *fault = !expr_is_immutable(*expr_out)
                             ? "functions in partition key expression must be marked IMMUTABLE"

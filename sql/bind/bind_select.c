@@ -288,7 +288,7 @@ join_branches(struct binder *b, const struct ast_select *ast, struct query *quer
         int32_t typmod = left->expr->typmod == right->expr->typmod ? left->expr->typmod : -1;
         const struct type *type = TYPE_INVALID;
         const char *whose = arena_printf(b->arena, "%s types", what);
-        enum status status = type_common(types, 2, whose, &type, b->cx->diag);
+        enum status status = bind__common_type(b, types, 2, whose, &type);
         if (status != STATUS_OK) {
             return bind__fail_at(b, right->expr->position, status);
         }

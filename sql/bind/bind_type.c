@@ -203,6 +203,15 @@ bind__try_coerce(struct binder *b, struct expr *expr, const struct type *type, i
         return apply_typmod(b, expr, typmod, is_explicit, expr_out);
     }
     struct cast cast = cast_find(expr->type, type, context);
+    const struct user_function *own;
+    TRY(bind__find_user_cast(b, expr->type, type, cast, &own));
+    if (own != NULL && own->cast_context > context) {
+        return STATUS_OK;
+    }
+    if (own != NULL) {
+        TRY(bind__apply_user_cast(b, own, expr, &expr));
+        return apply_typmod(b, expr, typmod, is_explicit, expr_out);
+    }
     if (cast.method == CAST_NONE) {
         return bind__is_row_below(b, expr->type, type)
                    ? bind__row_to_above(b, expr, type, expr_out)
@@ -261,7 +270,7 @@ bind__common(struct binder *b, unsigned count, struct expr **exprs, const char *
     for (unsigned i = 0; i < count; i++) {
         types[i] = exprs[i]->type;
     }
-    enum status status = type_common(types, count, what, type_out, b->cx->diag);
+    enum status status = bind__common_type(b, types, count, what, type_out);
     if (status != STATUS_OK) { /* PostgreSQL points at the first that does not fit */
         unsigned fitting = 1;
         while (fitting < count &&

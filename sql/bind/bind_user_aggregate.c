@@ -71,7 +71,7 @@ bind__resolve_aggregate(struct binder *b, const struct ast_expr *ast, struct exp
     }
     const struct func_choices choices = {.name = ast->op.name,
                                          .of_users = list_candidates(b, list, types, count)};
-    enum status status = func_resolve_among(&choices, types, count, match_out, b->cx->diag);
+    enum status status = bind__choose(b, choices, types, count, match_out, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
     }

@@ -13,8 +13,6 @@
 #include "sql/func/polymorphic.h"
 #include "sql/types/span.h"
 
-#include <stdlib.h>
-
 enum status
 bind__user_functions(struct binder *b, const struct ast_expr *ast,
                      struct user_function **list_out)
@@ -25,9 +23,8 @@ bind__user_functions(struct binder *b, const struct ast_expr *ast,
         return user_functions_find(b->cx, &search, list_out);
     }
     /* In a stored text a name means a built-in function; see STORED_FUNCTION_FORMAT. */
-    return search.schema == NULL || strcmp(search.schema, "$f") != 0
-               ? STATUS_OK
-               : user_function_get(b->cx, (uint32_t)strtoul(search.name, NULL, 10), list_out);
+    const uint32_t oid = stored_function_oid(search.schema, search.name);
+    return oid == 0 ? STATUS_OK : user_function_get(b->cx, oid, list_out);
 }
 
 /* From 0; arg_count: there is none. */
@@ -300,6 +297,17 @@ make_call(struct binder *b, struct scope *scope, const struct candidate *chosen,
     return STATUS_OK;
 }
 
+enum status
+bind__call_of_one(struct binder *b, uint32_t oid, struct expr *arg, struct expr **expr_out)
+{
+    const struct ast_expr ast = {.position = arg->position, .args.count = 1};
+    struct user_function *function;
+    TRY(user_function_get(b->cx, oid, &function));
+    struct candidate *one = arena_new(b->arena, struct candidate);
+    one->call = (struct user_call){.function = function, .count = 1, .positional_count = 1};
+    return make_call(b, NULL, one, &ast, &arg, expr_out);
+}
+
 void
 bind__expect_columns(struct binder *b, struct expr *call, const struct type *row)
 {
@@ -434,8 +442,7 @@ choose_operator(struct binder *b, const struct ast_expr *ast, struct expr *const
     if (choices.of_users == NULL) {
         return STATUS_OK;
     }
-    enum status status =
-        func_resolve_among(&choices, types, ast->args.count, match, b->cx->diag);
+    enum status status = bind__choose(b, choices, types, ast->args.count, match, b->cx->diag);
     if (status != STATUS_OK) {
         return bind__fail_at(b, ast->position, status);
     }
@@ -562,6 +569,9 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
         TRY(bind__expr(b, scope, arg->kind == AST_NAMED ? arg->args.items[0] : arg, &args[i]));
         types[i] = args[i]->type;
     }
+    if (list != NULL && list->kind == ROUTINE_CAST) { /* in a stored text */
+        return bind__apply_user_cast(b, list, args[0], expr_out);
+    }
     if (ast->op.schema != NULL && !has_names) {
         bool constructs;
         TRY(is_exact_constructor(b, ast, types, &constructs));
@@ -573,8 +583,7 @@ bind__user_call(struct binder *b, struct scope *scope, const struct ast_expr *as
     if (ast->op.schema != NULL && !choices.with_builtins) { /* for messages */
         choices.name = arena_printf(b->arena, "%s.%s", ast->op.schema, ast->op.name);
     }
-    enum status status =
-        func_resolve_among(&choices, types, ast->args.count, &match, b->cx->diag);
+    enum status status = bind__choose(b, choices, types, ast->args.count, &match, b->cx->diag);
     if (status != STATUS_OK && (choices.with_builtins || has_names || ast->op.of_procedure) &&
         (strcmp(b->cx->diag->sqlstate, SQLSTATE_UNDEFINED_FUNCTION) == 0 ||
          status == STATUS_UNSUPPORTED)) {
@@ -666,6 +675,7 @@ note_unsupported(void *arg, struct expr *expr, unsigned depth)
     *(bool *)arg |= expr->kind == EXPR_FUNC &&
                     ((expr->op.func->flags & FUNC_WRITES) != 0 || expr->op.user_call != NULL ||
                      expr_calls(expr, "record_field"));
+    *(bool *)arg |= expr->kind == EXPR_CAST && expr->op.user_cast != NULL;
 }
 
 enum status

@@ -105,14 +105,8 @@ bind_body(const struct frame *frame, bool is_ascii, struct expr **body_out)
         script.statements[0]->select.from.count > 0) {
         return refuse(frame, other_form);
     }
-    struct bind_params params = {
-        .count = func->arg_count,
-        .capacity = func->arg_count,
-        .types = arena_array(cx->arena, const struct type *, func->arg_count + 1),
-        .routine = frame->function,
-        .is_closed = true,
-        .is_ascii = is_ascii};
-    memcpy(params.types, func->args, func->arg_count * sizeof(const struct type *));
+    struct bind_params params = bind_params_of_routine(frame->function, cx->arena);
+    params.is_ascii = is_ascii;
     struct query *query;
     TRY(bind_query(cx, script.statements[0], &params, &query));
     if (!is_one_expression(query)) {

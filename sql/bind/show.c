@@ -916,6 +916,9 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
         buf_append_text(s->out, expr->op.words);
         return STATUS_OK;
     }
+    if ((expr->kind == EXPR_FUNC || expr->kind == EXPR_CAST) && expr->op.user_cast != NULL) {
+        return show__user_cast(s, expr);
+    }
     switch (expr->kind) {
     case EXPR_CONST:
         return show_constant(s, expr, expr->type);
@@ -967,8 +970,7 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
     case EXPR_ARRAY_SUBQUERY:
         return show_sublink(s, expr);
     default: /* parameters */
-        buf_printf(s->out, "$%u", expr->param_no);
-        s->shown &= s->takes_params && expr->kind == EXPR_PARAM;
+        show__parameter(s, expr);
         return STATUS_OK;
     }
 }

@@ -12,6 +12,8 @@
 #include "sql/bind/tree.h"
 #include "sql/catalog/rows/change.h"
 
+struct ast_statement;
+
 enum expr_text {
     EXPR_TEXT_PLAIN,  /* pg_get_expr(e, t): each operator in parentheses */
     EXPR_TEXT_PRETTY, /* pg_get_expr(e, t, true): only the parentheses that are needed */
@@ -38,6 +40,18 @@ MUST_CHECK enum status query_show(struct sql_context *cx, const struct query *qu
 /* EXPR_TEXT_STORED after finalize, when a view needs only the columns that it reads. */
 MUST_CHECK enum status query_show_finalized(struct sql_context *cx, const struct query *query,
                                             struct buf *needs, struct buf *out);
+/* A statement of a body with RETURN or BEGIN ATOMIC. */
+struct body_statement {
+    const struct user_function *routine;
+    const struct ast_statement *ast;
+    struct query *query; /* `ast`, bound */
+};
+/* EXPR_TEXT_STORED is for the written statement, and the other forms are for the stored one.
+ * EXPR_TEXT_LINE shows it as RETURN. 0A000 if it cannot be shown. */
+MUST_CHECK enum status body_statement_show(struct sql_context *cx,
+                                           const struct body_statement *statement,
+                                           enum expr_text form, struct buf *needs,
+                                           struct buf *out);
 /* Only the WHERE of a query. Columns have no prefix if it is over one table. */
 MUST_CHECK enum status query_show_condition(struct sql_context *cx, const struct query *query,
                                             enum expr_text form, struct buf *out);

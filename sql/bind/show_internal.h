@@ -8,6 +8,8 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/func/value_text.h"
 
+#define QUERY_INDENT 8
+
 /* A query being shown. An EXPR_COLUMN of level n is about the n-th frame outwards. */
 struct show_frame {
     const struct show_frame *outer;
@@ -19,9 +21,10 @@ struct shower {
     struct sql_context *cx;
     struct buf *out;
     enum expr_text form;
-    const struct table_def *table;   /* whose columns an expression names */
-    const struct show_frame *frames; /* of a query; innermost first */
-    struct buf *needs;               /* struct column_need; NULL: nobody asks */
+    const struct table_def *table;       /* whose columns an expression names */
+    const struct show_frame *frames;     /* of a query; innermost first */
+    struct buf *needs;                   /* struct column_need; NULL: nobody asks */
+    const struct user_function *routine; /* whose parameters it may name; else NULL */
     unsigned indent;
     bool takes_params;
     bool assumes_finalize; /* it writes the stored text of a finalized cluster */
@@ -73,7 +76,24 @@ MUST_CHECK enum status show__row_order(struct shower *s, const struct expr *orde
 MUST_CHECK enum status show__routine(struct shower *s, uint32_t oid,
                                      const struct user_call *call);
 
+/* ---- show_query.c, for show_body.c ---- */
+/* A clause begins `offset` columns to the right of its query. */
+void show__new_line(struct shower *s, unsigned offset, const char *word);
+void show__name_ranges(struct shower *s, struct show_frame *frame);
+void show__note_need(struct shower *s, struct object_id relation, unsigned attribute_no);
+MUST_CHECK enum status show__table(struct shower *s, const struct range *range);
+MUST_CHECK enum status show__from_item(struct shower *s, const struct from_item *item,
+                                       bool is_right);
+MUST_CHECK enum status show__with(struct shower *s, const struct query *query);
+/* These two are for columns whose names nobody can ask for. */
+MUST_CHECK enum status show__targets(struct shower *s, struct target *targets, unsigned count);
+MUST_CHECK enum status show__query(struct shower *s, const struct query *query);
+
+/* ---- show_body.c ---- */
+void show__parameter(struct shower *s, const struct expr *expr);
+
 /* ---- show_operands.c ---- */
+MUST_CHECK enum status show__user_cast(struct shower *s, const struct expr *expr);
 MUST_CHECK enum status show__arguments(struct shower *s, const struct expr *call);
 MUST_CHECK enum status show__subscript(struct shower *s, const struct expr *expr,
                                        bool is_slice);

@@ -1,6 +1,7 @@
 /* show_operands.c: arguments, subscripts, and what CASE and its like compare.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/show_internal.h"
+#include "sql/func/user_function.h"
 
 enum status
 show__arguments(struct shower *s, const struct expr *call)
@@ -68,4 +69,26 @@ show__case_value(struct shower *s, const struct expr *comparison)
     bool is_parsed = s->form == EXPR_TEXT_STORED || s->cx->shows_for_parser;
     return show__expr(s, value,
                       is_parsed && own->extras != NULL && comparison->op.func->origin == NULL);
+}
+
+/* The operand of a function may have been relabeled for its parameter. */
+enum status
+show__user_cast(struct shower *s, const struct expr *expr)
+{
+    const struct func *cast = &expr->op.user_cast->func;
+    struct expr *operand = expr->args[expr->arg_count - 1];
+    if (type_without_domain(operand->type)->oid != cast->args[0]->oid) {
+        operand = (struct expr *)show__without_implicit_casts(operand);
+    }
+    if (s->form == EXPR_TEXT_STORED) {
+        TRY(show__routine(s, cast->oid, NULL));
+        return show__arguments(s, &(struct expr){.arg_count = 1, .args = &operand});
+    }
+    const struct expr written = {.kind = EXPR_CAST,
+                                 .type = cast->result,
+                                 .typmod = -1,
+                                 .op = {.cast.method = CAST_TEXT, .cast_explicit = true},
+                                 .arg_count = 1,
+                                 .args = &operand};
+    return show__expr(s, &written, true);
 }

@@ -11,8 +11,6 @@
 
 #include <limits.h>
 
-#define QUERY_INDENT 8
-
 /* Where a query's text goes. */
 struct place {
     const char *const *names; /* of its columns; NULL: its targets' own */
@@ -22,12 +20,15 @@ struct place {
 static enum status show_query(struct shower *s, const struct query *query,
                               const struct place *place);
 
-static void
-new_line(struct shower *s, unsigned offset, const char *word)
+void
+show__new_line(struct shower *s, unsigned offset, const char *word)
 {
     struct buf *out = s->out;
     if (s->form == EXPR_TEXT_STORED) {
         buf_append_text(out, " ");
+    } else if (s->form == EXPR_TEXT_LINE) {
+        bool is_joined = word[0] == ')' || strchr(" (", out->data[out->size - 1]) != NULL;
+        buf_append_text(out, is_joined ? "" : " ");
     } else {
         while (out->size > 0 && out->data[out->size - 1] == ' ') {
             out->size--;
@@ -53,8 +54,8 @@ is_name_used(const struct show_frame *frame, unsigned count, const char *name)
 
 /* Renaming can give two ranges one name, and a query may name a table that one around it names:
  * the later ones become "t_1", "t_2". */
-static void
-name_ranges(struct shower *s, struct show_frame *frame)
+void
+show__name_ranges(struct shower *s, struct show_frame *frame)
 {
     const struct query *query = frame->query;
     frame->names = arena_array(s->cx->arena, const char *, query->range_count + 1);
@@ -105,8 +106,8 @@ level_in_text(const struct shower *s, const struct show_frame *to)
     return level;
 }
 
-static void
-note_need(struct shower *s, struct object_id relation, unsigned attribute_no)
+void
+show__note_need(struct shower *s, struct object_id relation, unsigned attribute_no)
 {
     struct column_need need = {relation, attribute_no};
     if (s->needs != NULL && relation.v >= CATALOG_OBJECT_ID_END) {
@@ -120,7 +121,7 @@ note_key(struct shower *s, const struct table_def *table)
 {
     for (unsigned i = 0; i < table->index_count; i++) {
         if (table->indexes[i].constraint == CONSTRAINT_PRIMARY) {
-            note_need(s, table->indexes[i].id, 0);
+            show__note_need(s, table->indexes[i].id, 0);
         }
     }
 }
@@ -155,7 +156,7 @@ show__range_column(struct shower *s, const struct expr *expr)
     }
     if (s->form == EXPR_TEXT_STORED) {
         if (range->table != NULL) {
-            note_need(s, range->table->id, column_is_system(no) ? 0 : no + 1);
+            show__note_need(s, range->table->id, column_is_system(no) ? 0 : no + 1);
         }
         buf_printf(s->out, "\"$%u.%u.%u\"", level_in_text(s, frame), range_no, no);
         return STATUS_OK;
@@ -249,8 +250,8 @@ is_name_of_with(const struct shower *s, const char *name)
     return found;
 }
 
-static enum status
-show_table(struct shower *s, const struct range *range)
+enum status
+show__table(struct shower *s, const struct range *range)
 {
     if (range->table->as_of != NULL && s->takes_params) { /* the text is only compared */
         buf_printf(s->out, "%u AS OF %u", range->table->id.v, range->table->as_of->id.v);
@@ -270,7 +271,7 @@ show_table(struct shower *s, const struct range *range)
     }
     buf_append_text(s->out, range->is_only ? "ONLY " : "");
     if (s->form == EXPR_TEXT_STORED) {
-        note_need(s, range->table->id, 0);
+        show__note_need(s, range->table->id, 0);
         if (range->by_key) {
             note_key(s, range->table);
         }
@@ -309,7 +310,7 @@ show_range(struct shower *s, unsigned range_no)
     const char *name = s->frames->names[range_no], *plain_name = "";
     if (range->table != NULL) {
         plain_name = range->has_alias ? "" : range->table->name;
-        TRY(show_table(s, range));
+        TRY(show__table(s, range));
         return show_alias(s, range, name, plain_name);
     }
     buf_append_text(s->out, is_lateral(range) ? "LATERAL " : "");
@@ -342,8 +343,8 @@ show_range(struct shower *s, unsigned range_no)
     return show_alias(s, range, name, plain_name);
 }
 
-static enum status
-show_from_item(struct shower *s, const struct from_item *item, bool is_right)
+enum status
+show__from_item(struct shower *s, const struct from_item *item, bool is_right)
 {
     static const char *const words[] = {[JOIN_INNER] = "JOIN ",
                                         [JOIN_LEFT] = "LEFT JOIN ",
@@ -355,9 +356,9 @@ show_from_item(struct shower *s, const struct from_item *item, bool is_right)
         return show_range(s, item->range_no);
     }
     buf_append_text(s->out, !pretty || is_right ? "(" : "");
-    TRY(show_from_item(s, item->left, false));
-    new_line(s, 5, words[item->join]);
-    TRY(show_from_item(s, item->right, true));
+    TRY(show__from_item(s, item->left, false));
+    show__new_line(s, 5, words[item->join]);
+    TRY(show__from_item(s, item->right, true));
     if (item->join != JOIN_CROSS) {
         buf_append_text(s->out, pretty ? " ON " : " ON (");
         TRY(show__expr(s, item->on, false));
@@ -373,12 +374,12 @@ show_from(struct shower *s, const struct query *query)
     for (unsigned i = 0; i < query->from_count; i++) {
         const struct from_item *item = query->from[i];
         if (i == 0) {
-            new_line(s, 3, "FROM ");
+            show__new_line(s, 3, "FROM ");
         } else {
             buf_append_text(s->out, ",");
-            new_line(s, 4, "");
+            show__new_line(s, 4, "");
         }
-        TRY(show_from_item(s, item, false));
+        TRY(show__from_item(s, item, false));
     }
     return STATUS_OK;
 }
@@ -409,7 +410,7 @@ show_targets(struct shower *s, const struct query *query, const struct place *pl
         }
         if (shown > 0) {
             buf_append_text(s->out, ",");
-            new_line(s, 4, "");
+            show__new_line(s, 4, "");
         } else {
             buf_append_text(s->out, " ");
         }
@@ -452,7 +453,7 @@ static void
 begin_item(struct shower *s, unsigned item_no, const char *word)
 {
     if (item_no == 0) {
-        new_line(s, 2, word);
+        show__new_line(s, 2, word);
     } else {
         buf_append_text(s->out, ", ");
     }
@@ -462,7 +463,7 @@ static enum status
 show_clause(struct shower *s, unsigned offset, const char *word, const struct expr *expr)
 {
     if (expr != NULL) {
-        new_line(s, offset, word);
+        show__new_line(s, offset, word);
         TRY(show__expr(s, expr, false));
     }
     return STATUS_OK;
@@ -477,7 +478,7 @@ show_locks(struct shower *s, const struct query *query)
         return;
     }
     const char *before = " OF ";
-    new_line(s, 1, bind_lock_name(query->lock_mode));
+    show__new_line(s, 1, bind_lock_name(query->lock_mode));
     const unsigned *order = bind_lock_order(s->cx->arena, query);
     for (unsigned n = 0; n < query->range_count; n++) {
         unsigned i = order[n];
@@ -628,7 +629,8 @@ show_core(struct shower *s, const struct query *query, const struct place *place
     if (query->kind == QUERY_VALUES) {
         return show_values(s, &query->ranges[0]);
     }
-    buf_append_text(s->out, query->distinct ? " SELECT DISTINCT" : " SELECT");
+    buf_append_text(s->out, s->form == EXPR_TEXT_LINE ? "" : " ");
+    buf_append_text(s->out, query->distinct ? "SELECT DISTINCT" : "SELECT");
     if (query->distinct_on_count > 0) {
         buf_append_text(s->out, " ON (");
         TRY(show_targets_again(s, query, query->distinct_on, query->distinct_on_count));
@@ -669,13 +671,13 @@ show_branch(struct shower *s, const struct query *branch, bool nested,
     nested &= !apart;
     buf_append_text(s->out, apart || nested ? "(" : "");
     if (nested) {
-        new_line(s, QUERY_INDENT, "");
+        show__new_line(s, QUERY_INDENT, "");
     } else {
         s->indent -= QUERY_INDENT; /* as the query that it is a part of */
     }
     TRY(show_query(s, branch, place));
     if (nested) {
-        new_line(s, 0, "");
+        show__new_line(s, 0, "");
     } else {
         s->indent += QUERY_INDENT;
     }
@@ -704,19 +706,19 @@ show_set_operation(struct shower *s, const struct query *query, const struct pla
         buf_append_text(s->out, " ");
         buf_append_text(s->out, words[operation]);
     } else {
-        new_line(s, 0, words[operation]);
+        show__new_line(s, 0, words[operation]);
     }
     if (right_nested && !is_apart(query->right)) {
         buf_append_text(s->out, " ");
     } else {
-        new_line(s, 0, "");
+        show__new_line(s, 0, "");
     }
     return show_branch(s, query->right, right_nested, &right_place);
 }
 
 /* ---- WITH ---- */
-static enum status
-show_with(struct shower *s, const struct query *query)
+enum status
+show__with(struct shower *s, const struct query *query)
 {
     static const char *const words[] = {[WITH_ROWS_BY_USE] = "",
                                         [WITH_ROWS_KEPT] = "MATERIALIZED ",
@@ -735,12 +737,12 @@ show_with(struct shower *s, const struct query *query)
         catalog_quote_identifier(with->name, s->out);
         show_column_names(s, &named);
         buf_printf(s->out, " AS %s(", words[with->rows]);
-        new_line(s, QUERY_INDENT, "");
+        show__new_line(s, QUERY_INDENT, "");
         TRY(show_query(s, with->query, &place));
-        new_line(s, QUERY_INDENT, ")");
+        show__new_line(s, QUERY_INDENT, ")");
     }
     if (query->with_count > 0) {
-        new_line(s, 0, "");
+        show__new_line(s, 0, "");
     }
     return STATUS_OK;
 }
@@ -751,14 +753,14 @@ show_query(struct shower *s, const struct query *query, const struct place *plac
     TRY(thread_check_stack(s->cx->diag));
     struct show_frame frame = {.outer = s->frames, .query = query};
     const struct show_frame *outer = s->frames;
-    name_ranges(s, &frame);
+    show__name_ranges(s, &frame);
     s->frames = &frame;
     enum status status;
     if (query->is_wrapper) {
         status = show_query(s, query->ranges[0].subquery, place);
     } else {
         s->indent += QUERY_INDENT;
-        status = show_with(s, query);
+        status = show__with(s, query);
         if (status == STATUS_OK) {
             status = query->set_operation != SET_NONE ? show_set_operation(s, query, place)
                                                       : show_core(s, query, place);
@@ -768,6 +770,19 @@ show_query(struct shower *s, const struct query *query, const struct place *plac
     }
     s->frames = outer;
     return status;
+}
+
+enum status
+show__targets(struct shower *s, struct target *targets, unsigned count)
+{
+    return show_targets(s, &(struct query){.targets = targets, .target_count = count},
+                        &(struct place){.names_matter = s->form == EXPR_TEXT_STORED});
+}
+
+enum status
+show__query(struct shower *s, const struct query *query)
+{
+    return show_query(s, query, &(struct place){.names_matter = s->form == EXPR_TEXT_STORED});
 }
 
 enum status
@@ -793,7 +808,7 @@ bind__subquery_text(struct binder *b, const struct scope *scope, const struct qu
     for (const struct show_frame **link = &s.frames; scope != NULL; scope = scope->parent) {
         struct show_frame *frame = arena_new(b->arena, struct show_frame);
         frame->query = scope->query;
-        name_ranges(&s, frame);
+        show__name_ranges(&s, frame);
         *link = frame;
         link = &frame->outer;
     }
@@ -833,7 +848,7 @@ query_show_condition(struct sql_context *cx, const struct query *query, enum exp
     const struct table_def *table = query->range_count == 1 ? query->ranges[0].table : NULL;
     struct shower s = {.cx = cx, .out = out, .form = form, .table = table, .shown = true};
     struct show_frame frame = {.query = query};
-    name_ranges(&s, &frame);
+    show__name_ranges(&s, &frame);
     s.frames = &frame;
     return show__expr(&s, query->where, false);
 }

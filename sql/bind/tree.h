@@ -109,6 +109,7 @@ struct expr {
             const struct window_func *window_func; /* WINDOW; or `aggregate` */
             unsigned window_no;                    /* in the query's list */
             const struct user_call *user_call;     /* FUNC, SET_CALL; NULL: it is built in */
+            const struct user_function *user_cast; /* FUNC, CAST: that it carries out */
             const struct set_func *set_func;
             unsigned set_column; /* SET_CALL: which column of its rows */
             struct query *subquery;

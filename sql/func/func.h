@@ -189,6 +189,8 @@ struct cast {
 };
 struct cast cast_find(const struct type *from, const struct type *to,
                       enum cast_context context);
+/* Is it built in or an extension's, and no cast through text or by elements? */
+bool cast_is_listed(const struct type *from, const struct type *to);
 
 enum func_kind {
     FUNC_KIND_PLAIN,

@@ -49,6 +49,8 @@ struct row_taker {
     enum status (*take)(struct row_taker *taker, const struct value *row); /* copies the row */
 };
 
+struct user_function;
+
 struct func_session_hooks {
     /* 25006 if maintenance mode forbids `call`, such as "nextval()". May be NULL. */
     enum status (*sequence_check)(struct sql_context *cx, const char *call);
@@ -107,6 +109,9 @@ struct func_session_hooks {
     /* The same for a set-returning function, whose rows go to `taker`. */
     enum status (*call_set_function)(struct func_call *call, uint32_t oid,
                                      const struct value *args, struct row_taker *taker);
+    /* Appends a body with RETURN or BEGIN ATOMIC as SQL. */
+    enum status (*show_body)(struct sql_context *cx, const struct user_function *routine,
+                             struct buf *out);
     /* Runs the function of a trigger (sql/catalog/objects/trigger.h). */
     enum status (*call_trigger)(struct sql_context *cx, struct trigger_call *call);
     /* Gives the result of the function, which is zero at first. */

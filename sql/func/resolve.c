@@ -33,6 +33,7 @@ struct candidate {
 struct candidates {
     unsigned count, capacity;
     struct candidate *list; /* free() it */
+    const struct user_function *casts;
 };
 
 static const struct type *
@@ -57,6 +58,13 @@ func__can_coerce(const struct type *from, const struct type *to)
     }
     return type_is_polymorphic(to) ? polymorphic_takes(to, from)
                                    : cast_find(from, to, CAST_IMPLICIT).method != CAST_NONE;
+}
+
+static bool
+coerces(const struct user_function *casts, const struct type *from, const struct type *to)
+{
+    const struct user_function *own = user_cast_among(casts, type_without_domain(from), to);
+    return own != NULL ? own->cast_context == CAST_IMPLICIT : func__can_coerce(from, to);
 }
 
 static bool
@@ -90,12 +98,12 @@ add_candidate(struct candidates *all, const struct candidate *candidate)
 }
 
 static bool
-is_coercible(const struct candidate *candidate, const struct type *const *args,
-             unsigned arg_count)
+is_coercible(const struct user_function *casts, const struct candidate *candidate,
+             const struct type *const *args, unsigned arg_count)
 {
     struct unified ignored;
     for (unsigned a = 0; a < arg_count; a++) {
-        if (!func__can_coerce(args[a], declared(candidate, a))) {
+        if (!coerces(casts, args[a], declared(candidate, a))) {
             return false;
         }
     }
@@ -108,7 +116,7 @@ keep_coercible(struct candidates *all, const struct type *const *args, unsigned 
 {
     unsigned kept = 0;
     for (unsigned i = 0; i < all->count; i++) {
-        if (is_coercible(&all->list[i], args, arg_count)) {
+        if (is_coercible(all->casts, &all->list[i], args, arg_count)) {
             all->list[kept++] = all->list[i];
         }
     }
@@ -254,7 +262,7 @@ keep_same_type(struct candidates *all, const struct type *const *args, unsigned 
     }
     unsigned fitting = 0, last = 0;
     for (unsigned i = 0; i < all->count; i++) {
-        if (is_coercible(&all->list[i], assumed, arg_count)) {
+        if (is_coercible(all->casts, &all->list[i], assumed, arg_count)) {
             fitting++;
             last = i;
         }
@@ -407,7 +415,7 @@ fits_signature(const struct postgres_name *signature, const struct type *const *
     }
     return fits && arg_count + signature->default_count >= candidate.arg_count &&
            (arg_count <= candidate.arg_count || signature->is_variadic) &&
-           is_coercible(&candidate, args, arg_count);
+           is_coercible(NULL, &candidate, args, arg_count);
 }
 
 /* Would PostgreSQL find something for a call that has found nothing here? */
@@ -524,7 +532,7 @@ resolve_operator(const struct func_choices *choices, const struct type *const *g
     ASSERT(arg_count == 1 || arg_count == 2);
     const struct type *args[2];
     without_domains(given, arg_count, args);
-    struct candidates all = {0};
+    struct candidates all = {.casts = choices->casts};
     if (choices->with_builtins) {
         collect_operators(strcmp(name, "!=") == 0 ? "<>" : name, arg_count, &all);
     }
@@ -715,7 +723,7 @@ func_resolve_among(const struct func_choices *choices, const struct type *const 
     }
     const struct type *args[FUNC_ARGS_MAX];
     without_domains(given, arg_count, args);
-    struct candidates all = {0};
+    struct candidates all = {.casts = choices->casts};
     if (choices->with_builtins) {
         collect_funcs(name, arg_count, &all);
     }
@@ -747,6 +755,14 @@ enum status
 type_common(const struct type *const *types, unsigned count, const char *what,
             const struct type **type_out, struct diag *diag)
 {
+    return type_common_by(NULL, types, count, what, type_out, diag);
+}
+
+enum status
+type_common_by(const struct user_function *casts, const struct type *const *types,
+               unsigned count, const char *what, const struct type **type_out,
+               struct diag *diag)
+{
     ASSERT(count > 0);
     bool same = types[0] != TYPE_UNKNOWN;
     for (unsigned i = 1; i < count; i++) {
@@ -767,14 +783,14 @@ type_common(const struct type *const *types, unsigned count, const char *what,
         } else if (category_of(type) != category_of(best)) {
             *type_out = TYPE_INVALID;
             return cannot_match(what, best, type, diag);
-        } else if (!is_preferred(best) && func__can_coerce(best, type) &&
-                   !func__can_coerce(type, best)) {
+        } else if (!is_preferred(best) && coerces(casts, best, type) &&
+                   !coerces(casts, type, best)) {
             best = type;
         }
     }
     *type_out = best == TYPE_UNKNOWN ? TYPE_TEXT : best;
     for (unsigned i = 0; i < count; i++) {
-        if (types[i] != TYPE_UNKNOWN && !func__can_coerce(types[i], *type_out)) {
+        if (types[i] != TYPE_UNKNOWN && !coerces(casts, types[i], *type_out)) {
             return diag_fail(diag, STATUS_INVALID, SQLSTATE_CANNOT_COERCE,
                              "%s could not convert type %s to %s", what, types[i]->sql_name,
                              (*type_out)->sql_name);

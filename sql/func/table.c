@@ -257,6 +257,12 @@ listed_cast(const struct type *from, const struct type *to)
                                                            type_model(from), type_model(to));
 }
 
+bool
+cast_is_listed(const struct type *from, const struct type *to)
+{
+    return listed_cast(from, to) != NULL;
+}
+
 struct cast
 cast_find(const struct type *from, const struct type *to, enum cast_context context)
 {

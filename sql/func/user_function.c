@@ -7,6 +7,8 @@
 #include "sql/func/value_text.h"
 #include "sql/types/identifier.h"
 
+#include <stdlib.h>
+
 const char *
 routine_kind_name(int kind)
 {
@@ -102,6 +104,12 @@ user_functions_find(struct sql_context *cx, const struct function_search *search
                : cx->catalog_hooks->functions(cx, search, list_out);
 }
 
+uint32_t
+stored_function_oid(const char *schema, const char *name)
+{
+    return schema != NULL && strcmp(schema, "$f") == 0 ? (uint32_t)strtoul(name, NULL, 10) : 0;
+}
+
 enum status
 user_function_get(struct sql_context *cx, uint32_t oid, struct user_function **function_out)
 {
@@ -111,6 +119,34 @@ user_function_get(struct sql_context *cx, uint32_t oid, struct user_function **f
                   "function with OID %u does not exist", oid);
         return STATUS_NOT_FOUND;
     }
+    return STATUS_OK;
+}
+
+enum status
+user_casts_list(struct sql_context *cx, struct user_function **list_out)
+{
+    return user_functions_find(cx, &(struct function_search){.of_casts = true}, list_out);
+}
+
+const struct user_function *
+user_cast_among(const struct user_function *casts, const struct type *from,
+                const struct type *to)
+{
+    while (casts != NULL &&
+           (casts->func.args[0]->oid != from->oid || casts->func.args[1]->oid != to->oid)) {
+        casts = casts->next;
+    }
+    return casts;
+}
+
+enum status
+user_cast_find(struct sql_context *cx, const struct type *from, const struct type *to,
+               const struct user_function **cast_out)
+{
+    struct user_function *casts;
+    *cast_out = NULL;
+    TRY(user_casts_list(cx, &casts));
+    *cast_out = user_cast_among(casts, from, to);
     return STATUS_OK;
 }
 

@@ -39,6 +39,7 @@ enum routine_kind { /* pg_proc.prokind */
                     ROUTINE_AGGREGATE = 'a',
                     ROUTINE_PROCEDURE = 'p',
                     ROUTINE_OPERATOR = 'o', /* listed in pg_operator, not in pg_proc */
+                    ROUTINE_CAST = 'c',     /* listed in pg_cast */
 };
 
 /* "function", "aggregate", "procedure", "operator"; for 0 "routine". */
@@ -57,6 +58,16 @@ struct operator_parts {
     uint32_t restriction, join; /* estimators, kept and shown; 0: none */
 };
 
+enum body_form {
+    BODY_QUOTED,
+    BODY_RETURN, /* the body is a stored text (bind/stored_body.h), as with the next */
+    BODY_ATOMIC,
+};
+
+/* A cast has its source and its target as parameters, and a name that no routine can have. Its
+ * function is among the operator_parts; 0: it converts through text. */
+#define USER_CAST_NAME ""
+
 #define USER_FUNCTION_COST 100 /* without a COST clause */
 
 struct user_function {
@@ -64,7 +75,8 @@ struct user_function {
     struct func func;           /* without `run` */
     enum routine_kind kind;
     struct aggregate_steps steps; /* zero unless it is an aggregate of a user */
-    struct operator_parts parts;  /* zero unless it is an operator */
+    struct operator_parts parts;  /* zero unless it is an operator or a cast */
+    enum cast_context cast_context;
     uint32_t schema;
     const char *schema_name;
     unsigned parameter_count;
@@ -77,6 +89,7 @@ struct user_function {
     bool returns_set;
     enum aggregate_kind aggregate_kind; /* of a built-in aggregate */
     const char *body;
+    enum body_form body_form;
     const char *library; /* the extension that has the code named by `body`; NULL: none */
     bool is_plpgsql;
     float cost, rows; /* 0: the default; ROWS is only kept and shown */
@@ -92,11 +105,17 @@ struct user_function {
     const struct type_field *columns;
 };
 
+static inline bool
+routine_is_in_pg_proc(const struct user_function *function)
+{
+    return function->kind != ROUTINE_OPERATOR && function->kind != ROUTINE_CAST;
+}
+
 /* Does a statement's word fit? FUNCTION names aggregates, too, and ROUTINE (0) all routines. */
 static inline bool
 routine_is_called(const struct user_function *function, char kind)
 {
-    return (kind == 0 && function->kind != ROUTINE_OPERATOR) || kind == (char)function->kind ||
+    return (kind == 0 && routine_is_in_pg_proc(function)) || kind == (char)function->kind ||
            (kind == ROUTINE_FUNCTION && function->kind == ROUTINE_AGGREGATE);
 }
 
@@ -147,15 +166,25 @@ struct function_search {
     uint32_t oid;
     const char *schema, *name;
     bool of_operators;
+    bool of_casts;      /* all casts, and nothing else */
     bool of_extensions; /* by name: their members in any schema, and nothing else */
 };
 /* *list_out NULL: there is none, or no catalog. */
 MUST_CHECK enum status user_functions_find(struct sql_context *cx,
                                            const struct function_search *search,
                                            struct user_function **list_out);
+/* The function that a stored text means by this name; 0: it is no such name. */
+uint32_t stored_function_oid(const char *schema, const char *name);
 /* 42883 if it was dropped. */
 MUST_CHECK enum status user_function_get(struct sql_context *cx, uint32_t oid,
                                          struct user_function **function_out);
+MUST_CHECK enum status user_casts_list(struct sql_context *cx, struct user_function **list_out);
+/* The one of `casts` between exactly these types; NULL: none. */
+const struct user_function *user_cast_among(const struct user_function *casts,
+                                            const struct type *from, const struct type *to);
+MUST_CHECK enum status user_cast_find(struct sql_context *cx, const struct type *from,
+                                      const struct type *to,
+                                      const struct user_function **cast_out);
 /* The one of `list` whose parameters have exactly the types of `signature`; NULL: none. */
 struct user_function *user_function_like(struct user_function *list,
                                          const struct func *signature);
@@ -172,7 +201,13 @@ struct func_choices {
     const char *name;
     bool with_builtins, of_operators;
     const struct user_function *of_users; /* without domains as parameters */
+    const struct user_function *casts;    /* of users; the implicit ones count */
 };
 MUST_CHECK enum status func_resolve_among(const struct func_choices *choices,
                                           const struct type *const *args, unsigned arg_count,
                                           struct func_match *match_out, struct diag *diag);
+/* type_common() with the implicit ones of `casts`. */
+MUST_CHECK enum status type_common_by(const struct user_function *casts,
+                                      const struct type *const *types, unsigned count,
+                                      const char *what, const struct type **type_out,
+                                      struct diag *diag);

@@ -938,6 +938,7 @@ struct ast_statement {
         struct ast_create_sequence create_sequence;
         struct ast_create_function create_function;
         struct ast_call call;
+        struct ast_create_cast create_cast;
         struct ast_create_enum create_enum;
         struct ast_create_composite create_composite;
         struct ast_move_type move_type;

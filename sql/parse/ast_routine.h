@@ -37,7 +37,10 @@ struct ast_create_function {
     struct ast_signature signature;
     char *modes;                 /* of each parameter, as pg_proc.proargmodes */
     struct ast_type_name result; /* without a name: left out */
-    const char *body;
+    const char *body; /* NULL: it is RETURN or BEGIN ATOMIC, and these are its statements */
+    unsigned statement_count;
+    struct ast_statement *statements; /* RETURN is a SELECT */
+    bool is_return;
     bool or_replace, returns_set;
     bool is_plpgsql; /* else the language is SQL */
     struct ast_routine_options options;
@@ -45,6 +48,12 @@ struct ast_create_function {
     const char *comment;               /* of COMMENT; NULL: it goes */
     struct ast_aggregate aggregate;    /* of CREATE AGGREGATE */
     struct ast_operator parts;         /* of CREATE OPERATOR */
+};
+
+struct ast_create_cast {
+    struct ast_type_name types[2]; /* source and target */
+    struct ast_signature function; /* without a name: WITH INOUT */
+    bool is_implicit, is_assignment;
 };
 
 struct ast_call {

@@ -260,6 +260,10 @@ MUST_CHECK enum status parse__signature(struct reader *reader, PgQuery__ObjectTy
 MUST_CHECK enum status parse__create_operator(struct reader *reader,
                                               const PgQuery__DefineStmt *node,
                                               struct ast_create_function *create);
+/* pg_query_cast.c */
+MUST_CHECK enum status parse__create_cast(struct reader *reader,
+                                          const PgQuery__CreateCastStmt *node,
+                                          struct ast_create_cast *create);
 
 /* pg_query_aggregate.c. The options must have a value. */
 MUST_CHECK enum status parse__option_name(struct reader *reader, const PgQuery__DefElem *option,

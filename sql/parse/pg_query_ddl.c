@@ -444,7 +444,8 @@ read_other_object(struct reader *reader, const PgQuery__Node *node, struct ast_d
     }
 }
 
-/* Of these kinds only types, routines and operators can be made. IF EXISTS has an answer. */
+/* Of these kinds only types, routines, operators and casts can be made. IF EXISTS has an
+ * answer. */
 static enum status
 read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast_drop *drop)
 {
@@ -452,7 +453,8 @@ read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast
     bool is_type = kind != NULL && kind->form == AST_DROP_TYPE;
     bool is_function =
         kind != NULL && (kind->form == AST_DROP_FUNCTION || kind->form == AST_DROP_OPERATOR);
-    if (kind == NULL || (!node->missing_ok && !is_type && !is_function)) {
+    if (kind == NULL ||
+        (!node->missing_ok && !is_type && !is_function && kind->form != AST_DROP_CAST)) {
         return parse__unsupported(reader,
                                   kind != NULL ? kind->tag : "DROP of this kind of object", -1);
     }
@@ -940,6 +942,9 @@ parse__definition(struct reader *reader, const PgQuery__Node *node,
     case PG_QUERY__NODE__NODE_CREATE_SEQ_STMT:
         statement->kind = AST_CREATE_SEQUENCE;
         return read_create_sequence(reader, node->create_seq_stmt, &statement->create_sequence);
+    case PG_QUERY__NODE__NODE_CREATE_CAST_STMT:
+        statement->kind = AST_CREATE_CAST;
+        return parse__create_cast(reader, node->create_cast_stmt, &statement->create_cast);
     case PG_QUERY__NODE__NODE_DEFINE_STMT:
         return read_define(reader, node->define_stmt, statement);
     case PG_QUERY__NODE__NODE_COMPOSITE_TYPE_STMT:

@@ -198,16 +198,61 @@ read_language(struct reader *reader, const PgQuery__CreateFunctionStmt *node,
                                             -1);
         }
     }
-    return invalid(reader, "no language specified");
+    return node->sql_body != NULL ? STATUS_OK : invalid(reader, "no language specified");
+}
+
+static enum status
+read_body_statement(struct reader *reader, const PgQuery__Node *node,
+                    struct ast_statement *statement)
+{
+    if (node->node_case == PG_QUERY__NODE__NODE_RETURN_STMT) {
+        struct ast_target *target = arena_new(reader->arena, struct ast_target);
+        *statement = (struct ast_statement){
+            .kind = AST_SELECT, .tag = "SELECT", .select.targets = {1, target}};
+        return parse__expr(reader, node->return_stmt->returnval, &target->expr);
+    }
+    TRY(parse__statement(reader, node, statement));
+    if (statement->kind == AST_UNSUPPORTED) {
+        *reader->diag = *statement->unsupported;
+        return STATUS_UNSUPPORTED;
+    }
+    const enum ast_statement_kind kind = statement->kind;
+    return kind == AST_SELECT || kind == AST_INSERT || kind == AST_UPDATE || kind == AST_DELETE
+               ? STATUS_OK
+               : diag_fail(reader->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "%s is not yet supported in unquoted SQL function body",
+                           statement->tag);
+}
+
+/* The statements of BEGIN ATOMIC are a list inside a list. */
+static enum status
+read_standard_body(struct reader *reader, const PgQuery__Node *body,
+                   struct ast_create_function *create)
+{
+    if (create->body != NULL || create->is_plpgsql) {
+        return invalid(reader, create->body != NULL
+                                   ? "duplicate function body specified"
+                                   : "inline SQL function body only valid for language SQL");
+    }
+    create->is_return = body->node_case == PG_QUERY__NODE__NODE_RETURN_STMT;
+    const PgQuery__Node *list = create->is_return ? NULL : body->list->items[0];
+    create->statement_count = list == NULL ? 1
+                              : list->node_case == PG_QUERY__NODE__NODE_LIST
+                                  ? (unsigned)list->list->n_items
+                                  : 0;
+    create->statements =
+        arena_array(reader->arena, struct ast_statement, create->statement_count + 1);
+    for (unsigned i = 0; i < create->statement_count; i++) {
+        TRY(read_body_statement(reader, list == NULL ? body : list->list->items[i],
+                                &create->statements[i]));
+    }
+    return STATUS_OK;
 }
 
 enum status
 parse__create_function(struct reader *reader, const PgQuery__CreateFunctionStmt *node,
                        struct ast_create_function *create)
 {
-    if (node->sql_body != NULL) {
-        return parse__unsupported(reader, "a function body with RETURN or BEGIN ATOMIC", -1);
-    }
     *create = (struct ast_create_function){.signature.kind = node->is_procedure ? 'p' : 'f',
                                            .or_replace = node->replace};
     TRY(read_language(reader, node, &create->is_plpgsql));
@@ -218,6 +263,9 @@ parse__create_function(struct reader *reader, const PgQuery__CreateFunctionStmt 
         TRY(parse__type(reader, node->return_type, &create->result));
         create->returns_set = create->result.is_setof;
         create->result.is_setof = false;
+    }
+    if (node->sql_body != NULL) {
+        return read_standard_body(reader, node->sql_body, create);
     }
     return create->body != NULL ? STATUS_OK : invalid(reader, "no function body specified");
 }

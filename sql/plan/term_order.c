@@ -45,14 +45,7 @@ lone_expression(struct sql_context *cx, const struct user_function *function)
         body.statements[0]->select.from.count > 0) {
         return NULL;
     }
-    unsigned count = function->func.arg_count;
-    struct bind_params params = {.count = count,
-                                 .capacity = count,
-                                 .types =
-                                     arena_array(cx->arena, const struct type *, count + 1),
-                                 .routine = function,
-                                 .is_closed = true};
-    memcpy(params.types, function->func.args, count * sizeof(const struct type *));
+    struct bind_params params = bind_params_of_routine(function, cx->arena);
     struct query *query = NULL;
     bool is_lone = bind_query(&quiet, body.statements[0], &params, &query) == STATUS_OK &&
                    query__is_flat(query) && query->range_count == 0 && query->where == NULL &&

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/session.h"
 #include "base/env.h"
+#include "sql/bind/stored_body.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/cursor/cursor.h"
@@ -720,6 +721,7 @@ session__hooks(void)
         .sequence_last = last_of_sequences,
         .call_function = routine__call,
         .call_set_function = routine__call_set,
+        .show_body = stored_body_show,
         .call_trigger = routine__call_trigger,
         .large_object = large_objects__call,
         .now_us = hook_now_us,

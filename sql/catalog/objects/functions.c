@@ -12,6 +12,7 @@
 #include "sql/func/instance.h"
 #include "sql/types/array.h"
 
+#define PG_PROC_OID 1255u /* the view, which dependencies name */
 #define FUNCTION_CONFIG_SINCE RELEASE_NUMBER(0, 6, 1)
 
 static const char *
@@ -90,12 +91,15 @@ read_settings(struct sql_context *cx, const struct value *path, struct user_func
     return STATUS_OK;
 }
 
-/* The stored body of a function in C is "extension symbol". */
+/* The stored body of a function in C is "extension symbol". With RETURN or BEGIN ATOMIC, the
+ * form of the body stands in the place of the language. */
 static void
 read_body(struct sql_context *cx, const struct value *v, struct user_function *out)
 {
     out->body = copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PROSRC]);
-    if (v[COL_RUSTYDB_FUNCTION_PROLANG].u32 == LANGUAGE_C_OID) {
+    const uint32_t language = v[COL_RUSTYDB_FUNCTION_PROLANG].u32;
+    out->body_form = language <= BODY_ATOMIC ? (enum body_form)language : BODY_QUOTED;
+    if (language == LANGUAGE_C_OID) {
         size_t size = strcspn(out->body, " ");
         out->library = arena_strndup(cx->arena, out->body, size);
         out->body += size + (out->body[size] != '\0');
@@ -135,7 +139,12 @@ read_function(struct sql_context *cx, const struct value *v, struct user_functio
                     ? ROUTINE_FUNCTION
                     : (enum routine_kind)v[COL_RUSTYDB_FUNCTION_PROKIND].b;
     TRY(out->kind == ROUTINE_AGGREGATE ? read_steps(cx, v, &out->steps) : STATUS_OK);
-    if (out->kind == ROUTINE_OPERATOR) {
+    if (out->kind == ROUTINE_CAST) {
+        out->cast_context = out->parallel == 'i'   ? CAST_IMPLICIT
+                            : out->parallel == 'a' ? CAST_ASSIGNMENT
+                                                   : CAST_EXPLICIT;
+    }
+    if (!routine_is_in_pg_proc(out)) {
         out->parts = (struct operator_parts){v[COL_RUSTYDB_FUNCTION_OPRCODE].u32,
                                              v[COL_RUSTYDB_FUNCTION_OPRREST].u32,
                                              v[COL_RUSTYDB_FUNCTION_OPRJOIN].u32};
@@ -190,11 +199,13 @@ has_functions(struct sql_context *cx, bool *any_out)
     return STATUS_OK;
 }
 
-/* Every operator of a statement asks, so a generation remembers the answer. */
+/* Every operator and conversion of a statement asks, so a generation remembers the answer. */
 static enum status
-has_operators(struct sql_context *cx, bool *any_out)
+has_kind(struct sql_context *cx, enum routine_kind wanted, bool *any_out)
 {
-    enum operator_use use = atomic_load(&cx->catalog->operator_use);
+    _Atomic(enum operator_use) *known =
+        wanted == ROUTINE_CAST ? &cx->catalog->cast_use : &cx->catalog->operator_use;
+    enum operator_use use = atomic_load(known);
     *any_out = use == OPERATORS_SOME;
     if (use != OPERATORS_UNKNOWN) {
         return STATUS_OK;
@@ -205,11 +216,11 @@ has_operators(struct sql_context *cx, bool *any_out)
     TRY(catalog__scan(cx, FUNCTION_OID_INDEX, NULL, 0, &scan));
     while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
         const struct value *kind = &scan.values[COL_RUSTYDB_FUNCTION_PROKIND];
-        *any_out |= !kind->is_null && kind->b == ROUTINE_OPERATOR;
+        *any_out |= !kind->is_null && kind->b == wanted;
     }
     catalog__scan_close(&scan);
     TRY(status);
-    atomic_store(&cx->catalog->operator_use, *any_out ? OPERATORS_SOME : OPERATORS_NONE);
+    atomic_store(known, *any_out ? OPERATORS_SOME : OPERATORS_NONE);
     return STATUS_OK;
 }
 
@@ -266,9 +277,14 @@ catalog_find_functions(struct sql_context *cx, const struct function_search *sea
     bool any;
     *list_out = NULL;
     TRY(has_functions(cx, &any));
-    TRY(any && search->of_operators ? has_operators(cx, &any) : STATUS_OK);
+    TRY(any && search->of_operators ? has_kind(cx, ROUTINE_OPERATOR, &any) : STATUS_OK);
+    TRY(any && search->of_casts ? has_kind(cx, ROUTINE_CAST, &any) : STATUS_OK);
     if (!any) {
         return STATUS_OK;
+    }
+    if (search->of_casts) {
+        struct value key = value_text(USER_CAST_NAME);
+        return read_functions(cx, FUNCTION_NAME_INDEX, &key, 1, list_out);
     }
     if (search->name == NULL) {
         struct value key = value_oid(search->oid);
@@ -392,7 +408,7 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
     struct func *func = &function->func;
     struct object_id id = {func->oid};
     TRY(id.v == 0 ? catalog__relation_id(cx, function->schema, &id) : delete_row(cx, id.v));
-    TRY(func->oid == 0 && function->kind != ROUTINE_OPERATOR
+    TRY(func->oid == 0 && routine_is_in_pg_proc(function)
             ? catalog__add_securable(cx, ACL_FUNCTION, id.v, function->schema)
             : STATUS_OK);
     func->oid = id.v;
@@ -409,9 +425,13 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
         [COL_RUSTYDB_FUNCTION_PROARGTYPES] = {.bytes = array_finish(&types, cx->arena)},
         [COL_RUSTYDB_FUNCTION_PROARGNAMES] = arrays.names,
         [COL_RUSTYDB_FUNCTION_PRORETTYPE] = value_oid(func->result->oid),
-        [COL_RUSTYDB_FUNCTION_PROLANG] = value_oid(catalog_language_of(function)),
+        [COL_RUSTYDB_FUNCTION_PROLANG] =
+            value_oid(function->body_form != BODY_QUOTED ? function->body_form
+                                                         : catalog_language_of(function)),
         [COL_RUSTYDB_FUNCTION_PROVOLATILE] = value_char("isv"[func->volatility]),
-        [COL_RUSTYDB_FUNCTION_PROPARALLEL] = value_char(function->parallel),
+        [COL_RUSTYDB_FUNCTION_PROPARALLEL] =
+            value_char(function->kind == ROUTINE_CAST ? "iae"[function->cast_context]
+                                                      : function->parallel),
         [COL_RUSTYDB_FUNCTION_PROISSTRICT] = value_bool(func->strict),
         [COL_RUSTYDB_FUNCTION_PROSECDEF] = value_bool(function->security_definer),
         [COL_RUSTYDB_FUNCTION_PROSEARCHPATH] = value_text(function->search_path),
@@ -442,6 +462,34 @@ catalog_put_function(struct sql_context *cx, struct user_function *function)
 }
 
 enum status
+catalog_set_function_needs(struct sql_context *cx, uint32_t oid, const struct buf *needs)
+{
+    struct value key = value_oid(oid);
+    TRY(catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1));
+    TRY(catalog__add_needs(cx, PG_PROC_OID, oid, needs));
+    return catalog__finish_change(cx);
+}
+
+enum status
+catalog_functions_over(struct sql_context *cx, struct object_id relation, unsigned attribute_no,
+                       struct user_function **list_out)
+{
+    struct buf ids = BUF_EMPTY;
+    struct value last = value_oid(0);
+    *list_out = NULL;
+    enum status status = catalog__readers_of(cx, PG_PROC_OID, relation, attribute_no, &ids);
+    for (size_t i = 0; status == STATUS_OK && i < ids.size / sizeof(struct object_id); i++) {
+        if (catalog__id_at(&ids, i).v != last.u32) {
+            last = value_oid(catalog__id_at(&ids, i).v);
+            status = read_functions(cx, FUNCTION_OID_INDEX, &last, 1, list_out);
+            list_out = *list_out != NULL ? &(*list_out)->next : list_out;
+        }
+    }
+    buf_deinit(&ids);
+    return status;
+}
+
+enum status
 catalog_drop_function(struct sql_context *cx, uint32_t oid)
 {
     struct value key = value_oid(oid), *row; /* its types may be gone already */
@@ -451,5 +499,6 @@ catalog_drop_function(struct sql_context *cx, uint32_t oid)
                           cx, oid, 0, copy_text(cx, &row[COL_RUSTYDB_FUNCTION_PRONAME])));
     TRY(catalog__drop_securable(cx, oid));
     TRY(catalog__drop_comments(cx, oid));
+    TRY(catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1));
     return delete_row(cx, oid);
 }

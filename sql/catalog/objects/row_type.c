@@ -218,6 +218,7 @@ catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
                   {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROARGTYPES},
                   {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROALLARGTYPES},
                   {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROARGDEFAULTS},
+                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROSRC},
                   {PG_INDEX_OID, COL_PG_INDEX_INDEXPRS},
                   {PG_INDEX_OID, COL_PG_INDEX_INDPRED}};
     bool used = false;

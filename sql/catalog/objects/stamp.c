@@ -100,7 +100,8 @@ catalog__note_changed_row(const struct sql_context *cx, uint32_t table_id,
                           const struct value *values)
 {
     if (table_id == RUSTYDB_FUNCTION_OID && !values[COL_RUSTYDB_FUNCTION_PROKIND].is_null &&
-        values[COL_RUSTYDB_FUNCTION_PROKIND].b == ROUTINE_OPERATOR) {
+        (values[COL_RUSTYDB_FUNCTION_PROKIND].b == ROUTINE_OPERATOR ||
+         values[COL_RUSTYDB_FUNCTION_PROKIND].b == ROUTINE_CAST)) {
         catalog__note_changed(cx, CHANGED_ALL);
     }
     for (unsigned i = 0; i < ARRAY_SIZE(defining); i++) {

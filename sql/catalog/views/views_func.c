@@ -55,7 +55,8 @@ add_proc(struct view_rows *rows, const struct user_function *one, char kind)
     v[COL_PG_PROC_PROARGMODES] = arrays.modes;
     v[COL_PG_PROC_PROARGNAMES] = arrays.names;
     v[COL_PG_PROC_PROARGDEFAULTS] = value_text(catalog_default_list(rows->arena, one));
-    v[COL_PG_PROC_PROSRC] = value_text(one->body);
+    v[COL_PG_PROC_PROSRC] = value_text(one->body_form == BODY_QUOTED ? one->body : "");
+    v[COL_PG_PROC_PROSQLBODY] = value_text(function_stored_body(one));
     return v;
 }
 
@@ -113,7 +114,7 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
-        if (one->kind == ROUTINE_OPERATOR) {
+        if (!routine_is_in_pg_proc(one)) {
             continue;
         }
         struct value *v = add_proc(rows, one, (char)one->kind);
@@ -284,5 +285,16 @@ view_casts(const struct table_def *table, struct sql_context *cx, struct value *
         add_cast(&rows, CASTS_OID + i, &casts[i]);
     }
     TRY(add_member_casts(cx, &rows));
+    struct user_function *one;
+    TRY(user_casts_list(cx, &one));
+    for (; one != NULL; one = one->next) {
+        add_cast(
+            &rows, one->func.oid,
+            &(struct cast_entry){.from = one->func.args[0],
+                                 .to = one->func.args[1],
+                                 .context = one->cast_context,
+                                 .method = one->parts.function != 0 ? CAST_FUNC : CAST_TEXT,
+                                 .func.oid = one->parts.function});
+    }
     return view_rows_give(&rows, values_out, row_count_out);
 }

@@ -268,6 +268,7 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
         TRY(add_policy(d, policy, needs));
     }
     TRY(dependents__add_triggers_over(d, relation, attribute_no, needs));
+    TRY(dependents__add_routines_over(d, relation, attribute_no, needs));
     dependents__turn_around(d->items + first, d->count - first);
     enum status status = catalog_view_users(cx, relation, attribute_no, &views);
     for (size_t i = views.size / sizeof(struct object_id); status == STATUS_OK && i > 0; i--) {
@@ -845,6 +846,10 @@ enum status
 dependents__function_name(struct sql_context *cx, const struct user_function *function,
                           const char **name_out)
 {
+    if (function->kind == ROUTINE_CAST) {
+        *name_out = dependents__cast_name(cx, function);
+        return STATUS_OK;
+    }
     struct buf text = BUF_EMPTY;
     buf_append_text(&text, function->kind == ROUTINE_OPERATOR ? "operator " : "function ");
     enum status status = user_function_show(cx, function, true, &text);
@@ -863,8 +868,10 @@ dependents__add_callers(struct dependents *d, uint32_t function, const char *nee
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
-        bool calls = one->steps.transition == function || one->steps.final == function ||
-                     one->parts.function == function;
+        bool calls =
+            one->steps.transition == function || one->steps.final == function ||
+            one->parts.function == function ||
+            (one->func.oid != function && names_type(&names, function_stored_body(one)));
         TRY(calls ? dependents__add_routine(d, one, needs) : STATUS_OK);
     }
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
@@ -883,7 +890,8 @@ add_functions(const struct type_mentions *names, uint32_t schema)
                                &one));
     for (; one != NULL; one = one->next) {
         bool goes =
-            one->schema == schema || type_named(one->func.result) == type ||
+            one->schema == schema || names_type(names, function_stored_body(one)) ||
+            type_named(one->func.result) == type ||
             (one->kind == ROUTINE_AGGREGATE && type_named(one->steps.state_type) == type);
         for (unsigned i = 0; i < one->parameter_count; i++) {
             goes |= type_named(one->parameters[i].type) == type ||
@@ -957,6 +965,7 @@ add_row_users(struct dependents *d, const struct table_def *table, unsigned colu
     }
     const char *field = arena_printf(cx->arena, STORED_FIELD_FORMAT, type->oid, column_no + 1);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {field, field}};
+    TRY(add_functions(&names, 0));
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
     return catalog_each_table(cx, add_users_of_type, &names);
 }

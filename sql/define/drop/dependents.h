@@ -92,6 +92,10 @@ MUST_CHECK enum status dependents__add_callers(struct dependents *d, uint32_t fu
 MUST_CHECK enum status dependents__add_routine(struct dependents *d,
                                                const struct user_function *routine,
                                                const char *needs);
+/* Routines whose bodies need the relation, or (`attribute_no` not 0) that column. */
+MUST_CHECK enum status dependents__add_routines_over(struct dependents *d,
+                                                     struct object_id relation,
+                                                     unsigned attribute_no, const char *needs);
 /* Locks an extension, and adds what needs one of its members. */
 MUST_CHECK enum status dependents__add_member_users(struct dependents *d, uint32_t extension);
 /* The extension that has this member. */
@@ -120,6 +124,8 @@ MUST_CHECK enum status dependents__add_triggers_naming(struct dependents *d,
                                                        const struct table_def *table,
                                                        const char *const mentions[2],
                                                        const char *needs);
+/* "cast from mood to integer" */
+const char *dependents__cast_name(struct sql_context *cx, const struct user_function *cast);
 /* "function f(integer)" */
 MUST_CHECK enum status dependents__function_name(struct sql_context *cx,
                                                  const struct user_function *function,

@@ -108,6 +108,26 @@ dependents__add_extension_with(struct dependents *d, uint32_t member, const char
     return extension == NULL ? STATUS_OK : add_extension(d, extension, needs);
 }
 
+const char *
+dependents__cast_name(struct sql_context *cx, const struct user_function *cast)
+{
+    return arena_printf(cx->arena, "cast from %s to %s",
+                        dependents__type_name(cx, cast->func.args[0]) + strlen("type "),
+                        dependents__type_name(cx, cast->func.args[1]) + strlen("type "));
+}
+
+enum status
+dependents__add_routines_over(struct dependents *d, struct object_id relation,
+                              unsigned attribute_no, const char *needs)
+{
+    struct user_function *one;
+    TRY(catalog_functions_over(session_context(d->session), relation, attribute_no, &one));
+    for (; one != NULL; one = one->next) {
+        TRY(dependents__add_routine(d, one, needs));
+    }
+    return STATUS_OK;
+}
+
 enum status
 dependents__add_routine(struct dependents *d, const struct user_function *routine,
                         const char *needs)

@@ -321,6 +321,8 @@ drop_others(struct sql_session *session, const struct ast_drop *statement,
         bool is_type = statement->other->form == AST_DROP_TYPE;
         if (is_type) {
             TRY(ddl__drop_type(session, statement, name, sink, &exists));
+        } else if (statement->other->form == AST_DROP_CAST) {
+            TRY(ddl__drop_cast(session, statement, sink, &exists));
         } else if (statement->signatures != NULL) {
             TRY(ddl__drop_function(session, statement, i, sink, &exists));
         }

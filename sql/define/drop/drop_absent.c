@@ -154,17 +154,6 @@ may_be_builtin(const struct ast_relation *name)
 }
 
 static bool
-is_cast(const struct type *from, const struct type *to)
-{
-    unsigned count;
-    bool found = false;
-    for (const struct cast_entry *one = cast_table(&count); count > 0; count--, one++) {
-        found |= one->from == from && one->to == to;
-    }
-    return found;
-}
-
-static bool
 is_operator(const struct ast_relation *name, const struct type *left, const struct type *right)
 {
     const struct func signature = {.name = name->name,
@@ -189,7 +178,7 @@ find_by_types(struct sql_context *cx, enum ast_drop_form form, const struct ast_
         *notice_out =
             arena_printf(cx->arena, "transform for type %s language \"%s\" does not exist",
                          written_type(cx, &names[0]), name->name);
-    } else if (form == AST_DROP_CAST && !is_cast(types[0], types[1])) {
+    } else if (form == AST_DROP_CAST && !cast_is_listed(types[0], types[1])) {
         *notice_out = arena_printf(cx->arena, "cast from type %s to type %s does not exist",
                                    written_type(cx, &names[0]), written_type(cx, &names[1]));
     } else if (form == AST_DROP_OPERATOR && !is_operator(name, types[0], types[1])) {

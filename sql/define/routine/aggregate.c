@@ -9,19 +9,34 @@
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
 
+/* Keeps the error of the look-up, unless the step may be a polymorphic function of a user. */
+static enum status
+refuse_step(struct sql_context *cx, const struct ast_relation *name, unsigned arg_count)
+{
+    const struct diag failure = *cx->diag;
+    struct user_function *one;
+    diag_clear(cx->diag);
+    TRY(user_functions_find(
+        cx, &(struct function_search){.schema = name->schema, .name = name->name}, &one));
+    for (; one != NULL; one = one->next) {
+        TRY(one->func.arg_count == arg_count ? ddl__refuse_pseudo_parameters(cx, &one->func)
+                                             : STATUS_OK);
+    }
+    *cx->diag = failure;
+    return failure.status;
+}
+
 static enum status
 find_step(struct sql_context *cx, const struct user_function *function,
           const struct ast_relation *name, bool is_final, struct func *step_out)
 {
     struct func wanted = user_aggregate_step_signature(cx->arena, function, is_final);
     wanted.name = name->name;
-    TRY(user_aggregate_find_step(cx, name->schema, &wanted, step_out));
+    if (user_aggregate_find_step(cx, name->schema, &wanted, step_out) != STATUS_OK) {
+        return refuse_step(cx, name, wanted.arg_count);
+    }
     TRY(added_check_function(cx, step_out));
     TRY(access_require(cx, ACL_FUNCTION, step_out->oid, RIGHT_EXECUTE));
-    struct user_function *own;
-    TRY(user_functions_find(cx, &(struct function_search){.oid = step_out->oid}, &own));
-    TRY(own != NULL && own->library == NULL ? ddl__refuse_pseudo_parameters(cx, &own->func)
-                                            : STATUS_OK);
     return ddl__refuse_pseudo_type(cx, step_out->result);
 }
 

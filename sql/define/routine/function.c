@@ -371,14 +371,13 @@ statement_create_function(struct sql_session *session, struct run *run, struct s
     struct sql_context *cx = session_context(session);
     struct user_function function;
     TRY(ddl__begin_routine(session, ast, &function));
-    function.body = ast->body;
     function.is_plpgsql = ast->is_plpgsql;
     function.func.volatility = VOLATILITY_VOLATILE;
     TRY(read_result(cx, ast, &function));
     TRY(ddl__check_pseudo_types(cx, &function));
     TRY(ddl__apply_options(session, &ast->options, &function));
     TRY(access_require(cx, ACL_LANGUAGE, catalog_language_of(&function), RIGHT_USAGE));
-    TRY(ddl__store_routine(session, ast->or_replace, &function)); /* the body may call it */
+    TRY(ddl__store_with_body(session, ast, &function)); /* a quoted body may call it */
     bool checks =
         strcmp(settings_get(session_settings(session), "check_function_bodies"), "on") == 0;
     return checks ? routine__check(session, &function) : STATUS_OK;

@@ -15,6 +15,10 @@ MUST_CHECK enum status ddl__find_function(struct sql_context *cx,
 MUST_CHECK enum status ddl__drop_function(struct sql_session *session,
                                           const struct ast_drop *statement, unsigned no,
                                           struct sql_sink *sink, bool *found_out);
+/* *found_out false: IF EXISTS has found no cast of a user. */
+MUST_CHECK enum status ddl__drop_cast(struct sql_session *session,
+                                      const struct ast_drop *statement, struct sql_sink *sink,
+                                      bool *found_out);
 /* The same over built-in functions and those of users together (builtin_function.c). */
 MUST_CHECK enum status ddl__find_any_function(struct sql_context *cx,
                                               const struct ast_signature *ast,
@@ -29,6 +33,10 @@ bool ddl__is_builtin_function(const char *name);
 MUST_CHECK enum status ddl__refuse_pseudo_type(struct sql_context *cx, const struct type *type);
 MUST_CHECK enum status ddl__refuse_pseudo_parameters(struct sql_context *cx,
                                                      const struct func *func);
+/* ddl__store_routine() with the body of `ast`, and with what that depends on. */
+MUST_CHECK enum status ddl__store_with_body(struct sql_session *session,
+                                            const struct ast_create_function *ast,
+                                            struct user_function *function);
 /* For a function or procedure whose language and result are set. */
 MUST_CHECK enum status ddl__check_pseudo_types(struct sql_context *cx,
                                                const struct user_function *function);

@@ -626,6 +626,22 @@ refuse_triggers(struct sql_context *cx, const struct table_def *table, unsigned 
     return STATUS_UNSUPPORTED;
 }
 
+static enum status
+refuse_routines(struct sql_context *cx, const struct table_def *table, unsigned no)
+{
+    struct user_function *routine;
+    const char *name;
+    TRY(catalog_functions_over(cx, table->id, no + 1, &routine));
+    if (routine == NULL) {
+        return STATUS_OK;
+    }
+    TRY(dependents__function_name(cx, routine, &name));
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "cannot alter type of a column used by a function or procedure");
+    diag_detail(cx->diag, "%s depends on column \"%s\"", name, table->columns[no].name);
+    return STATUS_UNSUPPORTED;
+}
+
 /* The columns of a view have the types that they had when it was made. */
 static enum status
 refuse_views(struct sql_context *cx, const struct table_def *table, unsigned no)
@@ -685,6 +701,7 @@ begin_change(struct type_change *change, struct object_id table_id)
     TRY(refuse_views(cx, change->old, change->no));
     TRY(refuse_policies(cx, change->old, change->no));
     TRY(refuse_triggers(cx, change->old, change->no));
+    TRY(refuse_routines(cx, change->old, change->no));
     TRY(ddl__check_field_unused(cx, change->old, change->no));
     TRY(refuse_generated(cx, change->old, change->no));
     TRY(find_keys(change));

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/functions.h"
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/table/table.h"
@@ -118,6 +119,14 @@ ddl__check_field_unused(struct sql_context *cx, const struct table_def *relation
         {arena_printf(cx->arena, STORED_FIELD_FORMAT, type->oid, no + 1),
          arena_printf(cx->arena, "'::" STORED_TYPE_FORMAT, type->oid),
          arena_printf(cx->arena, "'::" STORED_TYPE_FORMAT, type->array_type->oid)}};
+    struct user_function *routine;
+    TRY(catalog_find_functions(cx, &(struct function_search){0}, &routine));
+    for (; routine != NULL; routine = routine->next) {
+        if (is_used_in(&use, function_stored_body(routine))) {
+            return refuse(cx, relation,
+                          arena_printf(cx->arena, "function %s", routine->func.name));
+        }
+    }
     TRY(catalog_each_table(cx, check_values, &use));
     return catalog_each_type(cx, check_domain, &use);
 }

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/func/builtin_proc.h"
 #include "sql/func/func_catalog.h"
+#include "sql/func/func_session.h"
 #include "sql/func/implement.h"
 #include "sql/func/proc_name.h"
 #include "sql/func/user_function.h"
@@ -132,6 +133,14 @@ append_setting(const struct routine_setting *setting, struct buf *out)
     buf_append_text(out, "\n");
 }
 
+/* Appends nothing for a quoted body. */
+static enum status
+append_standard_body(struct sql_context *cx, const struct user_function *proc, struct buf *out)
+{
+    return proc->body_form == BODY_QUOTED ? STATUS_OK
+                                          : cx->session_hooks->show_body(cx, proc, out);
+}
+
 static enum status
 append_definition(struct sql_context *cx, const struct user_function *proc, struct buf *out)
 {
@@ -170,6 +179,11 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
     buf_append_text(out, out->size > before ? "\n" : "");
     for (unsigned i = 0; i < proc->setting_count; i++) {
         append_setting(&proc->settings[i], out);
+    }
+    if (proc->body_form != BODY_QUOTED) {
+        TRY(append_standard_body(cx, proc, out));
+        buf_append_text(out, "\n");
+        return STATUS_OK;
     }
     buf_append_text(out, "AS ");
     if (proc->library != NULL) {
@@ -221,6 +235,13 @@ DEFINE_ROWS(get_function_result, 1)
 DEFINE_ROWS(function_definition, 1)
 {
     return give_text(call, v[0].u32, append_definition, out);
+}
+
+DEFINE_ROWS(function_sql_body, 1)
+{
+    TRY(give_text(call, v[0].u32, append_standard_body, out));
+    out->is_null = out->bytes.size == 0;
+    return STATUS_OK;
 }
 
 DEFINE_ROWS(function_is_visible, 1)

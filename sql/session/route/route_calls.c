@@ -116,13 +116,16 @@ call_needs(struct route_walk *walk, const struct ast_expr *call)
 {
     struct call_walk *w = CONTAINER_OF(walk, struct call_walk, walk);
     const struct function_search search = {.schema = call->op.schema, .name = call->op.name};
+    const uint32_t stored = stored_function_oid(search.schema, search.name);
     struct user_function *list;
     if (search.schema != NULL && (strcmp(search.schema, "pg_catalog") == 0 ||
                                   strcmp(search.schema, "information_schema") == 0)) {
         return false;
     }
     if (thread_check_stack(NULL) != STATUS_OK || begin_lookup(w) != STATUS_OK ||
-        user_functions_find(&w->cx, &search, &list) != STATUS_OK) {
+        user_functions_find(&w->cx,
+                            stored != 0 ? &(struct function_search){.oid = stored} : &search,
+                            &list) != STATUS_OK) {
         w->is_in_doubt = true;
         return !is_built_in(search.name);
     }

@@ -36,18 +36,11 @@ read_statements(struct sql_session *session, struct routine *routine)
         return STATUS_INVALID;
     }
     for (unsigned i = 0; i < body->count; i++) {
-        const struct type **types =
-            arena_array(&body->arena, const struct type *, func->arg_count + 1);
-        memcpy(types, func->args, func->arg_count * sizeof(const struct type *));
-        body->statements[i].params = (struct bind_params){
-            .count = func->arg_count,
-            .capacity = func->arg_count,
-            .types = types,
-            .routine = function,
-            .is_closed = true,
-            .is_ascii = routine->is_ascii,
-            .is_definition = routine->is_checked,
-            .gives_result = i + 1 == body->count && func->result != TYPE_VOID};
+        struct bind_params *params = &body->statements[i].params;
+        *params = bind_params_of_routine(function, &body->arena);
+        params->is_ascii = routine->is_ascii;
+        params->is_definition = routine->is_checked;
+        params->gives_result = i + 1 == body->count && func->result != TYPE_VOID;
     }
     return STATUS_OK;
 }

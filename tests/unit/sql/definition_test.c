@@ -154,10 +154,29 @@ temporary_function__in_a_definition__0a000(void **state)
     static const struct sql_case cases[] = {
         {"CREATE FUNCTION pg_temp.own() RETURNS int LANGUAGE sql AS 'SELECT 1'",
          "CREATE FUNCTION\n"},
+        {"CREATE FUNCTION outliving() RETURNS int RETURN pg_temp.own()",
+         "ERROR 0A000: a definition that uses a temporary function is not supported\n"},
         {"CREATE VIEW outliving AS SELECT pg_temp.own()",
          "ERROR 0A000: a definition that uses a temporary function is not supported\n"},
         {"CREATE TABLE outliving (a int DEFAULT pg_temp.own())",
          "ERROR 0A000: a definition that uses a temporary function is not supported\n"},
+    };
+    struct fixture *f = *state;
+    EXPECT_ALL(&f->a, cases);
+}
+
+static void
+standard_body__what_cannot_be_kept__0a000(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE TABLE kept (a int)", "CREATE TABLE\n"},
+        {"CREATE PROCEDURE p() BEGIN ATOMIC WITH w AS (DELETE FROM kept) SELECT 1; END",
+         "ERROR 0A000: a WITH query that writes is not supported in an unquoted SQL function "
+         "body\n"},
+        {"CREATE TEMP TABLE passing (a int)", "CREATE TABLE\n"},
+        {"CREATE FUNCTION f() RETURNS int RETURN (TABLE passing)",
+         "ERROR 0A000: an unquoted SQL function body in a temporary schema or over a temporary "
+         "relation is not supported\n"},
     };
     struct fixture *f = *state;
     EXPECT_ALL(&f->a, cases);
@@ -328,6 +347,7 @@ main(void)
         CASE(definitions__good_and_bad__answered_as_in_postgresql),
         CASE(definitions__not_built__0a000),
         CASE(temporary_function__in_a_definition__0a000),
+        CASE(standard_body__what_cannot_be_kept__0a000),
         CASE(serial__column__owns_its_sequence),
         CASE(drop__held_by_many_defaults__refused),
         CASE(key_using_index__column_twice__refused),

@@ -1,0 +1,70 @@
+/* bind_user_cast.c: conversions by the casts of users.
+ *
+ * A stored text has such a cast as the call "$f"."oid"(operand), and so depends on it. Its
+ * other casts keep their built-in meaning, whatever is created later.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind_internal.h"
+
+/* A stored text has no implicit casts inside. */
+static enum status
+list_casts(struct binder *b, struct user_function **list_out)
+{
+    *list_out = NULL;
+    return b->no_positions ? STATUS_OK : user_casts_list(b->cx, list_out);
+}
+
+enum status
+bind__choose(struct binder *b, struct func_choices choices, const struct type *const *types,
+             unsigned count, struct func_match *match_out, struct diag *diag)
+{
+    struct user_function *casts;
+    TRY(list_casts(b, &casts));
+    choices.casts = casts;
+    return func_resolve_among(&choices, types, count, match_out, diag);
+}
+
+enum status
+bind__common_type(struct binder *b, const struct type *const *types, unsigned count,
+                  const char *what, const struct type **type_out)
+{
+    struct user_function *casts;
+    TRY(list_casts(b, &casts));
+    return type_common_by(casts, types, count, what, type_out, b->cx->diag);
+}
+
+enum status
+bind__apply_user_cast(struct binder *b, const struct user_function *cast, struct expr *operand,
+                      struct expr **expr_out)
+{
+    const struct type *target = cast->func.result;
+    if (cast->parts.function == 0) {
+        *expr_out =
+            bind__convert(b, operand, target, -1, (struct cast){.method = CAST_TEXT}, true);
+        (*expr_out)->op.user_cast = cast;
+        return bind__check_fields(b, expr_out);
+    }
+    TRY(bind__call_of_one(b, cast->parts.function, operand, expr_out));
+    (*expr_out)->op.user_cast = cast;
+    return bind__coerce(b, *expr_out, target, -1, CAST_IMPLICIT, operand->position, expr_out);
+}
+
+enum status
+bind__find_user_cast(struct binder *b, const struct type *from, const struct type *to,
+                     struct cast built_in, const struct user_function **cast_out)
+{
+    *cast_out = NULL;
+    from = type_without_domain(from);
+    if (from == to || (b->no_positions && built_in.method != CAST_NONE)) {
+        return STATUS_OK;
+    }
+    TRY(user_cast_find(b->cx, from, to, cast_out));
+    const struct user_function *of_elements = NULL;
+    if (*cast_out == NULL && type_is_array(from) && type_is_array(to)) {
+        TRY(user_cast_find(b->cx, type_without_domain(from->element_type),
+                           type_without_domain(to->element_type), &of_elements));
+    }
+    return of_elements == NULL
+               ? STATUS_OK
+               : diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "a user-defined cast of the elements of an array is not supported");
+}

@@ -1,0 +1,202 @@
+/* cast.c: CREATE and DROP CAST. A cast is stored and dropped like a function whose parameters
+ * are its source and its target. It has no owner: those of the two types decide.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind.h"
+#include "sql/define/common.h"
+#include "sql/define/drop/dependents.h"
+#include "sql/define/routine/function.h"
+#include "sql/func/polymorphic.h"
+#include "sql/session/run.h"
+#include "sql/session/session.h"
+#include "sql/session/statements.h"
+
+static enum status
+read_types(struct sql_context *cx, const struct ast_type_name *names, const struct type **types)
+{
+    int32_t ignored;
+    TRY(bind_type_name(cx, &names[0], &types[0], &ignored));
+    return bind_type_name(cx, &names[1], &types[1], &ignored);
+}
+
+static enum status
+require_owner(struct sql_context *cx, const struct type *const *types)
+{
+    for (unsigned i = 0; i < 2; i++) {
+        enum status status = access_require_type(cx, types[i], RIGHT_OWNER);
+        if (status == STATUS_OK ||
+            strcmp(cx->diag->sqlstate, SQLSTATE_INSUFFICIENT_PRIVILEGE) != 0) {
+            return status;
+        }
+        diag_clear(cx->diag);
+    }
+    return access_deny(cx, "must be owner of %s or %s", dependents__type_name(cx, types[0]),
+                       dependents__type_name(cx, types[1]));
+}
+
+static const char *
+written_cast(struct sql_context *cx, const struct type *const *types)
+{
+    return arena_printf(cx->arena, "cast from %s to %s", dependents__type_name(cx, types[0]),
+                        dependents__type_name(cx, types[1]));
+}
+
+static enum status
+invalid(struct sql_context *cx, const char *message)
+{
+    return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION, "%s",
+                     message);
+}
+
+static enum status
+unsupported(struct sql_context *cx, const char *what)
+{
+    return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "%s is not supported", what);
+}
+
+static bool
+has_same_bytes(const struct type *from, const struct type *to)
+{
+    return from == to || cast_find(from, to, CAST_IMPLICIT).method == CAST_RELABEL;
+}
+
+static enum status
+check_function(struct sql_context *cx, const struct user_function *function,
+               const struct type *const *types)
+{
+    const struct func *func = &function->func;
+    if (func->arg_count < 1 || func->arg_count > 3) {
+        return invalid(cx, "cast function must take one to three arguments");
+    }
+    if (type_is_polymorphic(func->args[0])
+            ? !polymorphic_takes(func->args[0], types[0])
+            : !has_same_bytes(types[0], func->args[0]) &&
+                  !(func->args[0] == TYPE_RECORD && type_is_composite(types[0]))) {
+        return invalid(cx, "argument of cast function must match or be binary-coercible from "
+                           "source data type");
+    }
+    if (func->arg_count > 1) {
+        return unsupported(cx, "a cast function with more than one parameter");
+    }
+    if (!has_same_bytes(func->result, types[1])) {
+        return invalid(cx, "return data type of cast function must match or be "
+                           "binary-coercible to target data type");
+    }
+    if (function->kind != ROUTINE_FUNCTION) {
+        return invalid(cx, "cast function must be a normal function");
+    }
+    if (function->returns_set) {
+        return invalid(cx, "cast function must not return a set");
+    }
+    /* In PostgreSQL, to_json() and its like would call it. */
+    bool changes_json = types[1] == TYPE_JSON && types[0]->oid >= CATALOG_OBJECT_ID_END &&
+                        !type_is_composite(types[0]) && !type_is_array(types[0]);
+    return changes_json ? unsupported(cx, "a cast function from such a type to json")
+                        : STATUS_OK;
+}
+
+static enum status
+read_function(struct sql_context *cx, const struct ast_signature *ast,
+              const struct type *const *types, uint32_t *oid_out)
+{
+    struct user_function *function;
+    TRY(ddl__find_any_function(cx, ast, oid_out));
+    TRY(catalog_find_functions(cx, &(struct function_search){.oid = *oid_out}, &function));
+    return function == NULL || function->library != NULL
+               ? unsupported(cx, "a cast by a built-in function or by one of an extension")
+               : check_function(cx, function, types);
+}
+
+static enum status
+check_types(struct sql_context *cx, const struct type *const *types, struct sql_sink *sink)
+{
+    static const char *const sides[] = {"source", "target"};
+    for (unsigned i = 0; i < 2; i++) {
+        if (type_named(types[i])->category == 'P' || types[i] == TYPE_UNKNOWN) {
+            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                             "%s data type %s is a pseudo-type", sides[i], types[i]->sql_name);
+        }
+    }
+    TRY(require_owner(cx, types));
+    bool is_source = types[0]->base != NULL && type_named(types[0]) == types[0];
+    if (is_source || (types[1]->base != NULL && type_named(types[1]) == types[1])) {
+        session_notice(cx->session, sink, "WARNING", SQLSTATE_WRONG_OBJECT_TYPE,
+                       "cast will be ignored because the %s data type is a domain",
+                       sides[!is_source]);
+    }
+    return STATUS_OK;
+}
+
+enum status
+statement_create_cast(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                      struct sql_result *result)
+{
+    UNUSED(result);
+    const struct ast_create_cast *ast = &run->compiled->ast->create_cast;
+    struct sql_context *cx = session_context(session);
+    const struct type *types[2];
+    const struct user_function *old;
+    TRY(catalog_require_routines(cx, "CREATE CAST"));
+    TRY(read_types(cx, ast->types, types));
+    TRY(check_types(cx, types, sink));
+    struct user_function cast = {.func = {.name = USER_CAST_NAME, .result = types[1]},
+                                 .kind = ROUTINE_CAST,
+                                 .schema = SCHEMA_PG_CATALOG,
+                                 .body = "",
+                                 .cast_context = ast->is_implicit     ? CAST_IMPLICIT
+                                                 : ast->is_assignment ? CAST_ASSIGNMENT
+                                                                      : CAST_EXPLICIT};
+    TRY(ast->function.name.name == NULL
+            ? STATUS_OK
+            : read_function(cx, &ast->function, types, &cast.parts.function));
+    if (types[0] == types[1]) {
+        return invalid(cx, "source data type and target data type are the same");
+    }
+    TRY(user_cast_find(cx, types[0], types[1], &old));
+    if (old != NULL || cast_is_listed(types[0], types[1])) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_OBJECT,
+                         "%s already exists", written_cast(cx, types));
+    }
+    struct user_parameter sides[] = {{"", types[0], PARAMETER_IN, NULL},
+                                     {"", types[1], PARAMETER_IN, NULL}};
+    user_function_set_parameters(&cast, sides, 2, cx->arena);
+    return ddl__store_routine(session, false, &cast);
+}
+
+enum status
+ddl__drop_cast(struct sql_session *session, const struct ast_drop *statement,
+               struct sql_sink *sink, bool *found_out)
+{
+    struct sql_context *cx = session_context(session);
+    const struct type *types[2];
+    const struct user_function *cast;
+    *found_out = false;
+    enum status status = read_types(cx, statement->types[0], types);
+    if (status != STATUS_OK && statement->if_exists) {
+        diag_clear(cx->diag); /* ddl__drop_absent() tells which type is missing */
+        return STATUS_OK;
+    }
+    TRY(status);
+    for (uint32_t locked = 0;; locked = cast->func.oid) { /* it may go during the wait */
+        TRY(user_cast_find(cx, types[0], types[1], &cast));
+        if (cast == NULL || cast->func.oid == locked) {
+            break;
+        }
+        TRY(require_owner(cx, types));
+        TRY(ddl_lock_object(session, cast->func.oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
+    }
+    if (cast == NULL) {
+        return statement->if_exists ? STATUS_OK
+               : cast_is_listed(types[0], types[1])
+                   ? unsupported(cx, "DROP CAST of a built-in cast or of one of an extension")
+                   : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                               "%s does not exist", written_cast(cx, types));
+    }
+    struct dependents dependents = {.session = session, .cascade = statement->cascade};
+    const char *name;
+    *found_out = true;
+    TRY(dependents__function_name(cx, cast, &name));
+    TRY(dependents__add_callers(&dependents, cast->func.oid, name));
+    TRY(dependents__release(&dependents, name, sink));
+    return catalog_drop_function(cx, cast->func.oid);
+}

@@ -1,0 +1,56 @@
+/* standard_body.c: CREATE FUNCTION and PROCEDURE with RETURN or BEGIN ATOMIC.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/stored_body.h"
+#include "sql/catalog/rows/change.h"
+#include "sql/catalog/rows/temporary.h"
+#include "sql/define/routine/function.h"
+#include "sql/func/instance.h"
+#include "sql/session/session.h"
+
+/* The end of a session drops its temporary objects without looking for dependents. */
+static enum status
+refuse_temporary(struct sql_context *cx, const struct user_function *function,
+                 const struct buf *needs)
+{
+    bool is_temporary = schema_is_temporary(function->schema);
+    struct column_need need;
+    for (size_t at = 0; at < needs->size; at += sizeof(need)) {
+        memcpy(&need, needs->data + at, sizeof(need));
+        is_temporary |= object_is_temporary(need.relation);
+    }
+    return !is_temporary
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                           "an unquoted SQL function body in a temporary schema or "
+                           "over a temporary relation is not supported");
+}
+
+static enum status
+store(struct sql_session *session, const struct ast_create_function *ast,
+      struct user_function *function, struct buf *needs)
+{
+    struct sql_context *cx = session_context(session);
+    if (ast->body == NULL) {
+        if (user_function_is_polymorphic(function)) {
+            return diag_fail(
+                cx->diag, STATUS_INVALID, SQLSTATE_INVALID_FUNCTION_DEFINITION,
+                "SQL function with unquoted function body cannot have polymorphic arguments");
+        }
+        TRY(catalog_require_routines(cx, "a function body with RETURN or BEGIN ATOMIC"));
+        TRY(stored_body_make(cx, ast, function, needs));
+        TRY(refuse_temporary(cx, function, needs));
+    }
+    TRY(ddl__store_routine(session, ast->or_replace, function));
+    return catalog_set_function_needs(cx, function->func.oid, needs);
+}
+
+enum status
+ddl__store_with_body(struct sql_session *session, const struct ast_create_function *ast,
+                     struct user_function *function)
+{
+    struct buf needs = BUF_EMPTY;
+    function->body = ast->body;
+    enum status status = store(session, ast, function, &needs);
+    buf_deinit(&needs);
+    return status;
+}
