@@ -794,16 +794,15 @@ cast_result(struct binder *b, struct query *query)
     if (function->kind == ROUTINE_PROCEDURE) {
         return make_result_row(b, query, function->outputs, function->output_count);
     }
-    bool is_open = type == TYPE_RECORD && function->output_count < 2;
-    if (lone != NULL &&
-        (type != TYPE_RECORD || (is_open && type_is_row(type_without_domain(lone->type))))) {
+    /* Whoever takes a record apart checks its fields. */
+    if (lone != NULL && (type != TYPE_RECORD || type_is_row(type_without_domain(lone->type)))) {
         TRY(bind__try_coerce(b, lone, type, -1, CAST_ASSIGNMENT, &cast));
     }
     if (cast != NULL) {
         query->targets[0].expr = cast;
         return STATUS_OK;
     }
-    if (is_open) {
+    if (type == TYPE_RECORD && function->output_count < 2) {
         return function->column_count > 0
                    ? make_result_row(b, query, function->columns, function->column_count)
                    : make_result_row(b, query, own_fields(b, query), query->target_count);

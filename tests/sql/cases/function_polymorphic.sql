@@ -116,6 +116,9 @@ CREATE FUNCTION made(n int) RETURNS record LANGUAGE plpgsql AS 'BEGIN RETURN CAS
 SELECT * FROM rows_of('VALUES (1, true), (2, false)') t(a int, b bool), looped('SELECT 1.5') u(c numeric);
 SELECT * FROM ROWS FROM (rows_of('SELECT 3::small') AS (a small), made(2) AS (b int, c numeric)) WITH ORDINALITY;
 SELECT made(1), * FROM made(0) t(a int, b text);
+CREATE FUNCTION whole(n int) RETURNS TABLE (a int, b text) LANGUAGE sql AS $$SELECT (n, 'x'::text)$$;
+CREATE FUNCTION unfit(OUT a int, OUT b int) LANGUAGE sql AS $$SELECT (1, 'x')::pair$$;
+SELECT whole(1), (whole(2)).b, * FROM whole(3);
 CREATE VIEW w AS SELECT * FROM two() t(a int8, b text);
 SELECT *, pg_get_viewdef('w', true) FROM w;
 \set VERBOSITY sqlstate
@@ -127,5 +130,7 @@ SELECT * FROM looped('SELECT 1, 2') t(a int);
 SELECT * FROM made(1) t(a int, b int);
 SELECT rows_of('SELECT 1');
 SELECT (two()).n;
+SELECT * FROM unfit();
+SELECT (unfit()).b;
 SET client_min_messages = warning;
 DROP SCHEMA poly CASCADE;
