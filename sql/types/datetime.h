@@ -9,6 +9,7 @@
 #include "sql/types/text_style.h"
 #include "sql/types/type.h"
 
+#define SECOND_DIGITS_MAX 6 /* after the point */
 #define SECOND_US INT64_C(1000000)
 #define MINUTE_US (60 * SECOND_US)
 #define HOUR_US (60 * MINUTE_US)

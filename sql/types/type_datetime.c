@@ -3,8 +3,6 @@
 #include "sql/types/datetime.h"
 #include "sql/types/type_internal.h"
 
-#define PRECISION_MAX 6
-
 static enum status
 out_of_range(const char *what, struct diag *diag)
 {
@@ -107,7 +105,7 @@ timestamp_read_typmod(const int32_t *modifiers, unsigned count, int32_t *typmod_
     if (modifiers[0] < 0) {
         return type__bad_typmod(diag, "TIMESTAMP precision must not be negative");
     }
-    *typmod_out = MIN(modifiers[0], PRECISION_MAX);
+    *typmod_out = MIN(modifiers[0], SECOND_DIGITS_MAX);
     return STATUS_OK;
 }
 

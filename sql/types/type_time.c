@@ -4,7 +4,6 @@
 #include "sql/types/datetime.h"
 #include "sql/types/type_internal.h"
 
-#define PRECISION_MAX 6
 #define ZONE_SECONDS_END (16 * 3600) /* a zone is less than this from Greenwich */
 
 static enum status
@@ -68,7 +67,7 @@ time_read_typmod(const int32_t *modifiers, unsigned count, int32_t *typmod_out,
     if (modifiers[0] < 0) {
         return type__bad_typmod(diag, "TIME precision must not be negative");
     }
-    *typmod_out = MIN(modifiers[0], PRECISION_MAX);
+    *typmod_out = MIN(modifiers[0], SECOND_DIGITS_MAX);
     return STATUS_OK;
 }
 

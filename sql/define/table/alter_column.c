@@ -22,6 +22,7 @@
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
 #include "sql/session/session.h"
+#include "sql/types/datetime.h"
 
 /* ---- what is about a column (from 0) ---- */
 static bool
@@ -230,6 +231,19 @@ is_text(const struct type *type)
     return type == TYPE_TEXT || type == TYPE_VARCHAR;
 }
 
+/* Does the modifier `to` of the type admit all values that `from` admits, unchanged? */
+static bool
+widens(const struct type *type, int32_t from, int32_t to)
+{
+    if (type == TYPE_TIME || type == TYPE_TIMETZ || type == TYPE_TIMESTAMP ||
+        type == TYPE_TIMESTAMPTZ) {
+        return to >= (from < 0 ? SECOND_DIGITS_MAX : from);
+    }
+    const bool keeps_scale = type == TYPE_NUMERIC && (uint16_t)from == (uint16_t)to;
+    return from >= 0 && to >= from &&
+           (type == TYPE_VARCHAR || type == TYPE_VARBIT || keeps_scale);
+}
+
 /* The stored values of the old type are values of the new one, unchanged. */
 static bool
 keeps_values(const struct column_def *old, const struct column_def *new)
@@ -240,10 +254,23 @@ keeps_values(const struct column_def *old, const struct column_def *new)
     if (old->type != new->type && !(is_text(old->type) && is_text(new->type))) {
         return false;
     }
-    if (new->typmod < 0 || (old->type == new->type && old->typmod == new->typmod)) {
-        return true;
+    return new->typmod < 0 || (old->type == new->type && old->typmod == new->typmod) ||
+           widens(new->type, old->typmod, new->typmod);
+}
+
+/* Is `value` the column itself, perhaps behind casts that keep its values? */
+static bool
+is_same_column(const struct expr *value, const struct column_def *column, unsigned no)
+{
+    for (; value->kind == EXPR_CAST; value = value->args[0]) {
+        struct column_def cast = *column;
+        cast.type = value->type;
+        cast.typmod = value->typmod;
+        if (!keeps_values(column, &cast)) {
+            return false;
+        }
     }
-    return new->type == TYPE_VARCHAR && old->typmod >= 0 && new->typmod >= old->typmod;
+    return value->kind == EXPR_COLUMN && value->column.column_no == no;
 }
 
 static void
@@ -589,8 +616,10 @@ check_new_type(struct type_change *change, const struct ast_alter_command *comma
                          "cannot specify USING when altering type of generated column");
     }
     TRY(bind_conversion(cx, command->expr, change->old, &change->column, &change->value));
-    change->keeps_values = command->expr == NULL &&
-                           keeps_values(&change->old->columns[change->no], &change->column);
+    const struct column_def *old = &change->old->columns[change->no];
+    change->keeps_values =
+        keeps_values(old, &change->column) &&
+        (command->expr == NULL || is_same_column(change->value, old, change->no));
     return STATUS_OK;
 }
 
