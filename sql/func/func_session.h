@@ -124,3 +124,6 @@ struct func_session_hooks {
                               const struct table_def *table, struct row_id *row_out,
                               bool *found_out);
 };
+
+/* By its application_name. */
+MUST_CHECK enum status func_client_is_pg_dump(struct sql_context *cx, bool *is_out);

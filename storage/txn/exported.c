@@ -72,8 +72,7 @@ txn_import_snapshot(struct txn *txn, const struct exported_snapshot *export)
         return false;
     }
     txn->snapshot.csn = export->csn;
-    txn->first_csn = export->csn.v;
-    txn->has_snapshot = true;
+    txn__note_first_snapshot(txn, true);
     return true;
 }
 

@@ -37,7 +37,17 @@ txn_take_snapshot(struct txn *txn)
     atomic_store(&txn->announced, MAX(first, 1));
     txn->snapshot.csn.v =
         txn->is_serializable ? serial_take_snapshot(txn).v : atomic_load(&store->visible_csn);
-    txn->first_csn = txn->has_snapshot ? txn->first_csn : txn->snapshot.csn.v;
+    if (!txn->has_snapshot) {
+        txn__note_first_snapshot(txn, false);
+    }
+}
+
+void
+txn__note_first_snapshot(struct txn *txn, bool is_imported)
+{
+    txn->first_csn = txn->snapshot.csn.v;
+    txn->first_term = store_writer_term(txn->store);
+    txn->is_imported = is_imported;
     txn->has_snapshot = true;
 }
 
@@ -132,6 +142,29 @@ txn_look_again(struct txn *txn)
         txn->snapshot.csn.v = txn->own_csn;
         txn->own_csn = 0;
     }
+}
+
+bool
+txn_missed_truncation(struct txn *txn, struct object_id table)
+{
+    const struct table_view *view = objects_table_write(txn, table);
+    return view != NULL && view->table->body->follows_truncation &&
+           txn_sees_replaced_rows(txn, table);
+}
+
+bool
+txn_relies_on_rows(struct txn *txn, struct object_id table)
+{
+    const bool locks_count =
+        txn->first_term != 0 && txn->first_term == store_writer_term(txn->store);
+    return !locks_count &&
+           (txn->is_imported || table_lock_held(txn, table, TABLE_LOCK_ACCESS_SHARE));
+}
+
+bool
+txn_has_left_rows(struct txn *txn, struct object_id table)
+{
+    return txn__reads_newest(txn, table, false);
 }
 
 void

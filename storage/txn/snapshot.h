@@ -35,8 +35,14 @@ uint64_t txn_write_count(const struct txn *txn);
 void txn_keep_from(struct txn *txn, struct csn oldest);
 /* After TRUNCATE or a rewrite: the ids of the snapshot's rows now stand for others. */
 bool txn_sees_replaced_rows(struct txn *txn, struct object_id table);
+/* The same, but not after the restore of a named snapshot. */
+bool txn_missed_truncation(struct txn *txn, struct object_id table);
+/* Would a lock have kept others from replacing the rows, had this node been the primary since
+ * the snapshot? The lock is the transaction's own, or perhaps that of its snapshot's exporter. */
+bool txn_relies_on_rows(struct txn *txn, struct object_id table);
 /* From now on the transaction reads the newest rows and indexes of that table instead. */
 void txn_leave_replaced_rows(struct txn *txn, struct object_id table);
+bool txn_has_left_rows(struct txn *txn, struct object_id table);
 
 void txn_look_at_newest(struct txn *txn);
 /* Goes back to what an earlier txn_look_at_newest() showed. */

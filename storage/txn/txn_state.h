@@ -82,6 +82,8 @@ struct txn {
     struct memory_claim made; /* for the generations that it made */
     uint64_t own_csn;         /* while it looks at the newest (snapshot.h); else 0 */
     uint64_t first_csn;       /* of its first snapshot; only with has_snapshot */
+    uint64_t first_term;      /* store_writer_term() at that moment */
+    bool is_imported;         /* that snapshot is another transaction's */
     uint64_t keep_from;       /* oldest CSN that it will look through again; 0: none */
     uint64_t exported_from;   /* oldest CSN of `exports`; 0: none */
     uint32_t command;         /* what it writes carries it */
@@ -155,4 +157,5 @@ MUST_CHECK enum status txn__sleep_until_end(struct txn *txn, struct txn *owner,
                                             int64_t deadline_ns, struct diag *diag);
 /* Does REPEATABLE READ read the newest generation of a table or index? So it does if the table
  * is newer than the snapshot (`is_missing`), or after txn_leave_replaced_rows(). */
+void txn__note_first_snapshot(struct txn *txn, bool is_imported); /* it is in txn->snapshot */
 bool txn__reads_newest(struct txn *txn, struct object_id id, bool is_missing);

@@ -191,6 +191,7 @@ def begin_long_reads(node, table):
     block, cursor, portal, running = (connect(node, "strong") for _ in range(4))
     by_index = f"SELECT a FROM {table} WHERE a > 0 ORDER BY a"
     must(block, "BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; SELECT 1")
+    must(block, f"LOCK {table} IN ACCESS SHARE MODE")
     must(cursor, f"BEGIN READ ONLY; DECLARE c NO SCROLL CURSOR FOR SELECT a, b FROM {table}")
     must(portal, "BEGIN READ ONLY; SET LOCAL enable_seqscan = off")
     fetched, executed = cursor.query("FETCH 1 c").split()[:1], extended(portal, by_index, "p", 1).split()[:1]
@@ -224,11 +225,26 @@ def long_reads(primary, replica):
             equal(f"read {number} of {table}, {values[-3:]}", True, sorted(values) == sorted(map(str, range(1, ROWS + 1))))
     newest_rights(writer, replica)
     dump_on_the_primary(writer, Client(primary.port))
+    untouched_table(writer, replica)
+
+
+def untouched_table(writer, replica):
+    """A block finds a truncated table empty, unless it has read it or has imported its snapshot."""
+    must(writer, "CREATE TABLE seen AS SELECT 1 a; CREATE TABLE unseen AS SELECT 1 a")
+    block, worker = connect(replica, "strong"), connect(replica, "strong")
+    must(block, "BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; TABLE seen")
+    snapshot = block.query("SELECT pg_export_snapshot()").split()[0]
+    must(worker, f"BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT '{snapshot}'")
+    must(writer, "TRUNCATE seen, unseen")
+    must(connect(replica, "strong"), "SELECT 1")
+    for client, table, wanted in (block, "seen", "1"), (block, "unseen", "0"), (worker, "seen", "1"):
+        equal(f"rows of {table}", wanted, client.query(f"SELECT count(*) FROM {table}").split()[0])
 
 
 def dump_on_the_primary(writer, dumper):
     """pg_dump locks its tables after it has taken its snapshot. A rewrite in between must not empty them."""
     must(writer, "CREATE TABLE dumped AS SELECT 7 a")
+    must(dumper, "SET application_name = pg_dump")
     must(dumper, "BEGIN; SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY; SELECT 1")
     must(writer, "ALTER TABLE dumped ALTER a TYPE bigint")
     equal("a rewritten table", "7", dumper.query("SELECT a FROM dumped").split()[0])
@@ -243,7 +259,8 @@ def newest_rights(writer, replica):
     must(writer, "GRANT SELECT ON parts, gone, revoked, guarded TO reader")
     block = connect(replica, "strong")
     must(block, "SET ROLE reader")
-    must(block, "BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; SELECT 1; SAVEPOINT s")
+    must(block, "BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; SELECT 1")
+    must(block, "LOCK guarded IN ACCESS SHARE MODE; SAVEPOINT s")
     must(writer, "DROP TABLE part, gone; REVOKE ALL ON revoked FROM reader; ALTER TABLE revoked ALTER a TYPE text")
     must(writer, "ALTER TABLE guarded ALTER a TYPE text, ENABLE ROW LEVEL SECURITY")
     must(connect(replica, "strong"), "SELECT 1")

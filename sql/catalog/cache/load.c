@@ -3,6 +3,7 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/replaced_rows.h"
 #include "sql/catalog/conflicts/conflicts.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/tablespaces.h"
@@ -476,8 +477,8 @@ has_columns_of(const struct table_def *old, const struct table_def *newest)
     return has;
 }
 
-/* The snapshot shows rows that TRUNCATE or a rewrite has replaced since. If they do not fit the
- * newest columns, the transaction goes on with the new rows, which it does not see. */
+/* The snapshot shows rows that TRUNCATE or a rewrite has replaced since. If it loses them or
+ * they do not fit the newest columns, the transaction goes on with the new rows, which it does not see. */
 static enum status
 check_old_rows(struct sql_context *cx, const struct table_def *newest)
 {
@@ -488,13 +489,15 @@ check_old_rows(struct sql_context *cx, const struct table_def *newest)
     enum status status = load_as_seen(&behind, CLASS_OID_INDEX, &key, 1, &old);
     catalog_unref(behind.catalog);
     TRY(status);
-    if (old == NULL || !has_columns_of(&old->def, newest)) {
+    bool leaves = old == NULL || !has_columns_of(&old->def, newest);
+    status = leaves ? STATUS_OK : catalog__loses_rows(cx, &old->def, newest, &leaves);
+    if (leaves) {
         txn_leave_replaced_rows(cx->txn, newest->id);
     }
     if (old != NULL) {
         catalog__cached_free(old);
     }
-    return STATUS_OK;
+    return status;
 }
 
 static enum status
@@ -569,8 +572,10 @@ load_kept(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     bool keeps = relation_stores_rows(&old->def);
     enum status status = keeps ? load_as_seen(cx, CLASS_OID_INDEX, &id, 1, &newest) : STATUS_OK;
     if (newest != NULL) {
-        keeps = !is_extended_by(cx, &old->def, &newest->def);
-        status = keeps && newest->def.row_security ? catalog__report_outdated(cx) : STATUS_OK;
+        bool loses;
+        status = catalog__loses_rows(cx, &old->def, &newest->def, &loses);
+        keeps = status == STATUS_OK && !loses && !is_extended_by(cx, &old->def, &newest->def);
+        status = keeps && newest->def.row_security ? catalog__report_outdated(cx) : status;
         old->def.owner = newest->def.owner;
         catalog__cached_free(newest);
     }
@@ -582,8 +587,8 @@ load_kept(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     return status;
 }
 
-/* A table that was rewritten since the snapshot would be empty. A read-only transaction, such
- * as that of pg_dump, keeps its rows instead. */
+/* A read-only transaction that does not lose the rows of a rewritten table reads them with
+ * their old columns. */
 static enum status
 load_for_reader(struct sql_context *cx, uint32_t index_id, const struct value *keys,
                 unsigned key_count, struct cached_table **out)

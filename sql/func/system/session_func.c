@@ -142,6 +142,17 @@ backend_pid(FUNC_PARAMETERS)
     }
     return STATUS_OK;
 }
+enum status
+func_client_is_pg_dump(struct sql_context *cx, bool *is_out)
+{
+    const char *program = NULL;
+    if (cx->session_hooks != NULL && cx->session_hooks->setting != NULL) {
+        TRY(cx->session_hooks->setting(cx, "application_name", &program));
+    }
+    *is_out = program != NULL && strcmp(program, "pg_dump") == 0;
+    return STATUS_OK;
+}
+
 /* pg_dump silently leaves out unlogged tables and sequences if it is told that it reads a
  * standby. A replica has them, so pg_dump is never told that. */
 enum status
@@ -149,20 +160,16 @@ is_in_recovery(FUNC_PARAMETERS)
 {
     UNUSED(args);
     const struct func_session_hooks *hooks = hooks_of(call);
-    const char *program = NULL;
     const struct sql_host *host = call->cx->host;
-    bool standby = false;
+    bool standby = false, is_dump;
     if (hooks->in_recovery != NULL) {
         standby = hooks->in_recovery(call->cx);
     } else if (host != NULL && host->is_primary != NULL) {
         standby = !host->is_primary(call->cx->host_arg);
     }
-    if (standby && hooks->setting != NULL) {
-        TRY(hooks->setting(call->cx, "application_name", &program));
-        standby = program == NULL || strcmp(program, "pg_dump") != 0;
-    }
+    TRY(func_client_is_pg_dump(call->cx, &is_dump));
     for (unsigned i = 0; i < count; i++) {
-        ((uint8_t *)result->data)[i] = standby;
+        ((uint8_t *)result->data)[i] = standby && !is_dump;
     }
     return STATUS_OK;
 }

@@ -596,8 +596,9 @@ objects_replace_table(struct store *store, struct txn *txn, struct xid xid,
         mutex_unlock(&store->objects.mu);
         return unknown_object(table, diag);
     }
-    link_generation(store, txn, xid, objects__copy(store, now, diag),
-                    body_create(store, OBJECT_TABLE, object_is_temporary(table)));
+    struct body *body = body_create(store, OBJECT_TABLE, object_is_temporary(table));
+    body->follows_truncation = true;
+    link_generation(store, txn, xid, objects__copy(store, now, diag), body);
     for (struct object *index = object->first_index; index != NULL; index = index->next_index) {
         struct generation *g = find_in(store, txn, xid, mode, index);
         if (g != NULL) {

@@ -51,6 +51,7 @@ struct body {
     enum object_kind kind;
     bool is_catalog;            /* a change to it moves store_catalog_csn() */
     bool is_temporary;          /* no log, no hash and no checkpoint has it */
+    bool follows_truncation;    /* tables: TRUNCATE or a rewrite made it; not saved */
     bool lacks_rows;            /* only during a repair: apply may miss its targets */
     unsigned reference_count;   /* generations; under the directory's mutex */
     uint32_t tablespace;        /* that its spaces were told; under the same mutex */

@@ -361,35 +361,48 @@ script__several_statements__are_a_block(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
-/* PostgreSQL goes by the newest definitions instead, so no recorded case can show these. */
+/* A change of collation rewrites the table only here, so no recorded case can show these. */
 static void
-repeatable_read__relation_replaced_since__is_refused(void **state)
+repeatable_read__rows_kept_after_rewrite__write_is_refused(void **state)
 {
-    static const struct {
-        const char *change, *write;
-    } cases[] = {
-        {"TRUNCATE p, c", "INSERT INTO c VALUES (1)"},
-        {"TRUNCATE p, c", "INSERT INTO p VALUES (2, 2)"},
-        {"TRUNCATE p, c", "COPY p FROM STDIN"},
-        {"TRUNCATE p, c", "SELECT FROM p FOR UPDATE"},
-        {"TRUNCATE p, c; INSERT INTO p VALUES (5, 5)", "UPDATE p SET b = 0"},
-        {"ALTER TABLE p ALTER b TYPE int USING b + 1; DELETE FROM p",
-         "INSERT INTO c VALUES (1)"},
-    };
+    static const char *const writes[] = {"INSERT INTO c VALUES (1)", "INSERT INTO p VALUES (2)",
+                                         "COPY p FROM STDIN", "SELECT FROM p FOR UPDATE",
+                                         "UPDATE p SET b = ''"};
     struct fixture *f = *state;
-    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(writes); i++) {
         expect_state(&f->a,
-                     "CREATE TABLE p (a int PRIMARY KEY, b int); INSERT INTO p VALUES (1, 1);"
+                     "CREATE TABLE p (a int PRIMARY KEY, b text); INSERT INTO p VALUES (1);"
                      "CREATE TABLE c (a int REFERENCES p)",
                      NULL);
         expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
-        expect_state(&f->a, cases[i].change, NULL);
-        expect_state(&f->b, cases[i].write, "40001");
+        expect_state(&f->a, "ALTER TABLE p ALTER b TYPE text COLLATE \"C\"; DELETE FROM p",
+                     NULL);
+        expect(&f->b, "SELECT a FROM p", "[a]\n1\nSELECT 1\n");
+        expect_state(&f->b, writes[i], "40001");
         expect_state(&f->b, "ROLLBACK; DROP TABLE p, c", NULL);
     }
     expect_state(&f->b, "CREATE TABLE own (a int)", NULL);
     expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; TRUNCATE own", NULL);
     expect_state(&f->b, "INSERT INTO own VALUES (1); COMMIT", NULL);
+}
+
+static void
+repeatable_read__table_truncated_since__is_empty(void **state)
+{
+    static const char *const changes[] = {"TRUNCATE p; INSERT INTO p VALUES (5, 5)",
+                                          "ALTER TABLE p ALTER b TYPE int USING b + 1"};
+    struct fixture *f = *state;
+    for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
+        expect_state(&f->a,
+                     "CREATE TABLE p (a int PRIMARY KEY, b int); INSERT INTO p VALUES (1, 1)",
+                     NULL);
+        expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
+        expect_state(&f->a, changes[i], NULL);
+        expect(&f->b,
+               "UPDATE p SET b = 0; INSERT INTO p VALUES (2, 2); SELECT a FROM p; COMMIT",
+               "UPDATE 0\nINSERT 0 1\n[a]\n2\nSELECT 1\nCOMMIT\n");
+        expect(&f->b, "DELETE FROM p; DROP TABLE p", "DELETE 2\nDROP TABLE\n");
+    }
 }
 
 /* Goal: these statements work as in release 0.6.0. PostgreSQL locks the parent, and fails. */
@@ -435,7 +448,8 @@ main(void)
     const struct CMUnitTest tests[] = {
         CASE(update__again_with_the_same_key__leaves_the_parent_alone),
         CASE(transaction__many_definitions__frees_the_superseded),
-        CASE(repeatable_read__relation_replaced_since__is_refused),
+        CASE(repeatable_read__rows_kept_after_rewrite__write_is_refused),
+        CASE(repeatable_read__table_truncated_since__is_empty),
         CASE(block__statements__move_it_as_in_postgresql),
         CASE(script__several_statements__are_a_block),
         CASE(savepoint__rolled_back__restores),

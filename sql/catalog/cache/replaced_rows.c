@@ -1,0 +1,66 @@
+/* replaced_rows.c: see replaced_rows.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/cache/replaced_rows.h"
+#include "sql/catalog/cache/generation.h"
+#include "sql/func/func_session.h"
+#include "storage/txn/snapshot.h"
+
+static bool
+is_timestamp(const struct type *type)
+{
+    return type == TYPE_TIMESTAMP || type == TYPE_TIMESTAMPTZ;
+}
+
+/* Have columns changed, and only in ways for which PostgreSQL may leave the rows in place? */
+static bool
+needs_no_rewrite(const struct table_def *old, const struct table_def *newest)
+{
+    bool has_change = false;
+    if (old->column_count != newest->column_count) {
+        return false;
+    }
+    for (unsigned i = 0; i < newest->column_count; i++) {
+        const struct column_def *a = &old->columns[i], *b = &newest->columns[i];
+        if (b->dropped) {
+            continue;
+        }
+        const struct type *from = type_without_domain(a->type);
+        const struct type *to = type_without_domain(b->type);
+        if (from != to && !(is_timestamp(from) && is_timestamp(to))) {
+            return false;
+        }
+        has_change |= a->type != b->type || a->collation != b->collation;
+    }
+    return has_change;
+}
+
+/* A statement locks only the partitions that it reads, but the next one must find the others as
+ * of the same moment. */
+static enum status
+is_relied_on(struct sql_context *cx, const struct table_def *table, bool *is_out)
+{
+    struct sql_context behind = catalog__behind(cx);
+    *is_out = txn_relies_on_rows(cx->txn, table->id);
+    while (!*is_out && table->parent.v != 0) {
+        TRY(catalog_table_by_id(&behind, table->parent, &table));
+        *is_out = txn_relies_on_rows(cx->txn, table->id);
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog__loses_rows(struct sql_context *cx, const struct table_def *old,
+                    const struct table_def *newest, bool *loses_out)
+{
+    bool keeps;
+    *loses_out = txn_has_left_rows(cx->txn, old->id);
+    if (!txn_missed_truncation(cx->txn, old->id) || old->kind == RELATION_MATERIALIZED ||
+        needs_no_rewrite(old, newest)) {
+        return STATUS_OK;
+    }
+    TRY(is_relied_on(cx, old, &keeps));
+    if (!keeps && txn_read_only(cx->txn)) { /* pg_dump locks after it has taken its snapshot */
+        TRY(func_client_is_pg_dump(cx, &keeps));
+    }
+    *loses_out = !keeps;
+    return STATUS_OK;
+}

@@ -1,0 +1,14 @@
+/* replaced_rows.h: what REPEATABLE READ sees of a table whose rows were replaced since its
+ * snapshot.
+ *
+ * Promises: as in PostgreSQL, the table is empty after TRUNCATE or a rewrite. It keeps
+ *           its rows for pg_dump, and for a reader on a replica that has locked it before.
+ * Thread:   the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/catalog.h"
+
+/* `old` is the table's definition in the snapshot. */
+MUST_CHECK enum status catalog__loses_rows(struct sql_context *cx, const struct table_def *old,
+                                           const struct table_def *newest, bool *loses_out);
