@@ -309,40 +309,40 @@ find_frame(struct window_node *window)
     frame_finder__find(&window->finder, &window->in, &window->frame);
 }
 
-enum call_kinds { FUNCTIONS = 1, AGGREGATES = 2, ALL_CALLS = FUNCTIONS | AGGREGATES };
+/* Calls are chosen by one of these, or a single function by its number. */
+enum { AGGREGATES = -1, ALL_CALLS = -2 };
 
 static bool
-is_of_kinds(const struct plan_window_call *call, enum call_kinds kinds)
+is_chosen(const struct window_rows *in, unsigned no, int choice)
 {
-    return (kinds & (call->aggregate != NULL ? AGGREGATES : FUNCTIONS)) != 0;
+    return choice == ALL_CALLS ||
+           choice == (in->plan->calls[no].aggregate != NULL ? AGGREGATES : (int)no);
 }
 
 /* Does a call for the row in hand look at a row that has not been read? */
 static bool
-lacks_rows(struct window_node *window, enum call_kinds kinds)
+lacks_rows(struct window_node *window, int choice)
 {
     struct window_rows *in = &window->in;
     if (window->has_all || in->end < in->count) {
         return false;
     }
     for (unsigned i = 0; i < in->plan->call_count; i++) {
-        if (is_of_kinds(&in->plan->calls[i], kinds) &&
+        if (is_chosen(in, i, choice) &&
             window_call__looks_further(&window->calls[i], in, &window->finder,
                                        &window->frame)) {
             return true;
         }
     }
-    return (kinds & AGGREGATES) != 0 && frame__has_open_edge(&window->frame, in);
+    return choice < 0 && frame__has_open_edge(&window->frame, in);
 }
 
 static enum status
-read_ahead(struct window_node *window, enum call_kinds kinds)
+read_ahead(struct window_node *window, int choice)
 {
-    for (find_frame(window); lacks_rows(window, kinds); find_frame(window)) {
-        /* A volatile aggregate takes each row before the next is read. EXCLUDE makes it start
-         * again at each feeding. */
-        if (kinds == AGGREGATES && window->has_volatile_aggregate &&
-            window->in.plan->exclusion == EXCLUDE_NOTHING) {
+    for (find_frame(window); lacks_rows(window, choice); find_frame(window)) {
+        /* A volatile aggregate takes each row before the next is read. */
+        if (choice == AGGREGATES && window->has_volatile_aggregate) {
             TRY(window_calls__feed_volatile(window->calls, &window->in, &window->frame));
         }
         TRY(read_more(window));
@@ -378,14 +378,14 @@ end_results(struct window_node *window, unsigned count)
 }
 
 static enum status
-give_values(struct window_node *window, enum call_kinds kinds, unsigned row, unsigned count)
+give_values(struct window_node *window, int choice, unsigned row, unsigned count)
 {
     struct vector *columns = results(window);
     struct arena *arena = &window->node.scratch.arena;
     struct window_rows *in = &window->in;
     for (unsigned i = 0; i < in->plan->call_count; i++) {
         struct value value;
-        if (!is_of_kinds(&in->plan->calls[i], kinds)) {
+        if (!is_chosen(in, i, choice)) {
             continue;
         }
         window->calls[i].row = (uint16_t)row;
@@ -442,15 +442,30 @@ give_batch(struct window_node *window)
     return end_results(window, count);
 }
 
+/* A function reads the input as far as it looks, before the next function is called. */
+static enum status
+give_function(struct window_node *window, unsigned no)
+{
+    struct window_call *call = &window->calls[no];
+    const bool counts_rows = call->plan->func->kind == WINDOW_NTILE;
+    find_frame(window);
+    TRY(counts_rows ? read_ahead(window, (int)no) : STATUS_OK);
+    TRY(window_call__compute_number(call, &window->in));
+    TRY(read_ahead(window, (int)no));
+    TRY(give_values(window, (int)no, 0, 1));
+    return window_call__end_batch(call, &window->in, 1, &window->node.scratch.arena,
+                                  &results(window)[no]);
+}
+
 /* As in PostgreSQL, the functions come before the aggregates. */
 static enum status
 give_single_row(struct window_node *window)
 {
     unsigned count;
     begin_results(window, 1);
-    TRY(read_ahead(window, FUNCTIONS));
-    TRY(give_values(window, FUNCTIONS, 0, 1));
-    TRY(end_results(window, 1));
+    for (unsigned i = 0; i < window->in.plan->call_count; i++) {
+        TRY(window->calls[i].plan->aggregate == NULL ? give_function(window, i) : STATUS_OK);
+    }
     TRY(read_ahead(window, AGGREGATES));
     if (window->has_volatile_aggregate) {
         TRY(window_calls__feed_volatile(window->calls, &window->in, &window->frame));

@@ -94,14 +94,20 @@ struct window_call {
     void *leaving;          /* a state for the rows that leave the frame */
     bool is_fed, has_value; /* has_value: `value` is that of the rows fed */
     uint32_t fed_first, fed_end;
+    uint32_t fed_for; /* a volatile one with EXCLUDE: the place of the row in hand */
     struct value value;
     struct scratch feed;
+    struct value number; /* see window_call__compute_number() */
     uint32_t null_count; /* ntile(): first rows of the partition whose argument is NULL */
     uint16_t row;        /* of the batch: the row in hand */
     struct buf taken;    /* struct taken_value: those that are still to be computed */
 };
 void window_call__begin_batch(struct window_call *call);
 void window_call__begin_partition(struct window_call *call);
+/* Computes a function's offset, row number or number of buckets for the row in hand, if that
+ * argument is volatile. Call it once for each row, before the next two. */
+MUST_CHECK enum status window_call__compute_number(struct window_call *call,
+                                                   struct window_rows *in);
 /* Would the call, for the row in hand, look at a row behind in->end if there were one? */
 bool window_call__looks_further(const struct window_call *call, struct window_rows *in,
                                 const struct frame_finder *finder, const struct frame *frame);

@@ -329,7 +329,10 @@ window_calls__feed_volatile(struct window_call *calls, struct window_rows *in,
             continue;
         }
         if (in->plan->exclusion != EXCLUDE_NOTHING) {
-            start_state(call, in->first);
+            if (!call->is_fed || call->fed_for != in->place) {
+                start_state(call, in->first);
+            }
+            call->fed_for = in->place;
         } else if (!call->is_fed || call->fed_first != first ||
                    call->fed_end > frame->parts[0].end) {
             start_state(call, first);
@@ -357,12 +360,38 @@ refuse(const struct window_call *call, const char *sqlstate, const char *name)
                      "argument of %s must be greater than zero", name);
 }
 
+enum status
+window_call__compute_number(struct window_call *call, struct window_rows *in)
+{
+    const bool is_ntile = call->plan->func->kind == WINDOW_NTILE;
+    const unsigned arg_no = is_ntile ? 0 : 1;
+    struct vector number;
+    if (arg_no >= call->plan->arg_count || unkept_argument(call, in, arg_no) == NULL ||
+        (is_ntile && in->place > in->first + call->null_count)) {
+        return STATUS_OK;
+    }
+    scratch__reset(&call->feed);
+    TRY(compute_at(call, in, call->plan->args[arg_no], in->place, &number));
+    vector_get(&number, 0, &call->number);
+    return STATUS_OK;
+}
+
+static struct value
+number_at(const struct window_call *call, struct window_rows *in, unsigned arg_no,
+          uint32_t place)
+{
+    struct value number = call->number;
+    if (unkept_argument(call, in, arg_no) == NULL) {
+        window_rows__value(in, call->plan->args[arg_no], place, &number);
+    }
+    return number;
+}
+
 /* The first rows go to the first buckets, which are one larger where it does not come out. */
 static enum status
 ntile(struct window_call *call, struct window_rows *in, struct value *value_out)
 {
-    struct value buckets;
-    window_rows__value(in, call->plan->args[0], in->first + call->null_count, &buckets);
+    const struct value buckets = number_at(call, in, 0, in->first + call->null_count);
     *value_out = buckets;
     if (buckets.is_null) {
         call->null_count++;
@@ -383,11 +412,8 @@ ntile(struct window_call *call, struct window_rows *in, struct value *value_out)
 static struct value
 distance_of(const struct window_call *call, struct window_rows *in)
 {
-    struct value distance = {.i32 = 1};
-    if (call->plan->arg_count > 1) {
-        window_rows__value(in, call->plan->args[1], in->place, &distance);
-    }
-    return distance;
+    return call->plan->arg_count > 1 ? number_at(call, in, 1, in->place)
+                                     : (struct value){.i32 = 1};
 }
 
 /* The place that lag() or lead() looks at. Returns false if the offset is NULL. */

@@ -28,6 +28,7 @@ struct window_parts {
     struct planner *pl;
     const struct window *window;
     unsigned window_no;
+    bool repeats_volatile; /* equal volatile calls are computed one by one */
     unsigned call_count, capacity;
     const struct expr **calls; /* over this window, each once */
     enum status status;
@@ -44,7 +45,8 @@ note_call(void *arg, struct expr *expr, unsigned depth)
     parts->status = plan__proceed(parts->pl, parts->call_count);
     for (unsigned i = 0; i < parts->call_count; i++) {
         if (parts->calls[i] == expr ||
-            (expr_equal(parts->calls[i], expr) && !expr__is_volatile(expr))) {
+            (expr_equal(parts->calls[i], expr) &&
+             !(parts->repeats_volatile && expr__is_volatile(expr)))) {
             return;
         }
     }
@@ -140,12 +142,17 @@ filtered(struct arena *arena, struct expr *arg, struct expr *filter)
     return guarded;
 }
 
-/* Is it a value that lag(), first_value() or the like takes from one row only? */
+/* Is it a value that lag(), first_value() or the like takes from one row only? A volatile
+ * offset or number of buckets is not kept either. */
 static bool
 is_taken_value(const struct expr *call, unsigned arg_no)
 {
-    return call->op.aggregate == NULL && call->op.window_func->kind != WINDOW_NTILE &&
-           arg_no != 1 && call->args[arg_no]->kind != EXPR_CONST;
+    if (call->op.aggregate != NULL) {
+        return false;
+    }
+    const bool is_number = call->op.window_func->kind == WINDOW_NTILE || arg_no == 1;
+    return is_number ? expr__is_volatile(call->args[arg_no])
+                     : call->args[arg_no]->kind != EXPR_CONST;
 }
 
 static bool
@@ -376,6 +383,15 @@ compare_windows(const void *one, const void *other)
                                           : (int)a->window_no - (int)b->window_no;
 }
 
+/* PostgreSQL hands equal calls on to a later step as one column, even if they are volatile. Such
+ * a step is another window, a set-returning call, or the select list behind a sort. */
+static bool
+ends_with_windows(const struct query *query)
+{
+    return !query->has_set_calls &&
+           (query->sort_count == query->implied_sort_count || query->distinct);
+}
+
 enum status
 plan__windows(struct planner *pl, struct rel *rel)
 {
@@ -393,8 +409,11 @@ plan__windows(struct planner *pl, struct rel *rel)
     qsort(all, query->window_count, sizeof(*all), compare_windows);
     struct window_order given = order_of_input(&list, query);
     for (const struct window_order *one = all; one < all + query->window_count; one++) {
-        struct window_parts parts = {
-            .pl = pl, .window = query->windows[one->window_no], .window_no = one->window_no};
+        struct window_parts parts = {.pl = pl,
+                                     .window = query->windows[one->window_no],
+                                     .window_no = one->window_no,
+                                     .repeats_volatile = one + 1 == all + query->window_count &&
+                                                         ends_with_windows(query)};
         for (unsigned t = 0; t < query->target_count; t++) {
             expr_walk(query->targets[t].expr, 0, note_call, &parts);
         }
