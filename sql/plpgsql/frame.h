@@ -14,6 +14,8 @@ struct typed_value {
     const struct row_shape *collated;
 };
 
+#define PL_CASTING_RESULT "while casting return value to function's return type"
+
 /* The SQL that a frame waits for, as CONTEXT names it. */
 struct pl_asked {
     const char *noun, *text;         /* NULL: CONTEXT has no line for it */
@@ -38,6 +40,7 @@ struct pl_frame {
     const struct diag *caught;          /* in a handler; else NULL */
     const struct pl_statement *running; /* the innermost; for the CONTEXT of warnings */
     const struct pl_variable *starting; /* whose default is being computed; else NULL */
+    bool casts_result;                  /* of RETURN */
     struct pl_asked asked;
     bool has_context; /* the error on its way out names this call already */
 };

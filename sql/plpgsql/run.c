@@ -67,7 +67,9 @@ append_place(const struct pl_frame *f, struct buf *out)
         buf_printf(out, "%s \"%s\"\n", f->asked.noun, asked);
     }
     buf_printf(out, "PL/pgSQL function %s", f->program->signature);
-    if (f->starting != NULL) {
+    if (f->casts_result) {
+        buf_append_text(out, " " PL_CASTING_RESULT);
+    } else if (f->starting != NULL) {
         buf_printf(out, " line %d " STARTING, f->starting->line);
     } else if (f->running != NULL) {
         buf_printf(out, " line %d %s", f->running->line, kinds[f->running->kind].where);

@@ -123,10 +123,10 @@ give_expression(struct pl_frame *f, const struct pl_statement *s)
             is_next ? "wrong record type supplied in RETURN NEXT"
                     : "returned record type does not match expected record type"));
     }
+    f->casts_result = !is_next;
     enum status status = give(f, value);
-    return is_next ? status
-                   : pl__locate(f, status, 0,
-                                "while casting return value to function's return type");
+    f->casts_result = false;
+    return is_next ? status : pl__locate(f, status, 0, PL_CASTING_RESULT);
 }
 
 enum status

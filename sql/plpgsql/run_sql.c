@@ -189,14 +189,20 @@ read_value(struct pl_frame *f, struct routine_query *query, struct typed_value *
                : pl__error(f, "cardinality_violation", "query returned more than one row");
 }
 
+static bool
+has_from(const struct pl_sql *sql)
+{
+    const struct ast_statement *ast = sql->prepared->statements[0].ast;
+    return ast->kind == AST_SELECT && ast->select.from.count > 0;
+}
+
 enum status
 pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_out)
 {
-    struct compiled *compiled = &sql->prepared->statements[0];
     struct routine_query query;
     *value_out = (struct typed_value){TYPE_TEXT, {.is_null = true}, NULL};
     TRY(check_room(f, f->scratch.used_bytes));
-    bool reads_rows = compiled->ast->kind == AST_SELECT && compiled->ast->select.from.count > 0;
+    bool reads_rows = has_from(sql);
     f->asked = (struct pl_asked){sql->noun, reads_rows ? sql->text : NULL, sql};
     enum status status = pl__open_static(f, sql, false, &query);
     if (status == STATUS_OK) {
@@ -609,5 +615,10 @@ pl__run_assign(struct pl_frame *f, const struct pl_statement *s)
 {
     struct typed_value value;
     TRY(pl__evaluate(f, s->sql, &value));
-    return pl__store(f, s->targets, value);
+    if (!has_from(s->sql)) {
+        return pl__store(f, s->targets, value);
+    }
+    /* In PostgreSQL, the cast to the target's type is a part of the query. */
+    f->asked = (struct pl_asked){s->sql->noun, s->sql->text, NULL};
+    return pl__name_statement(f, pl__store(f, s->targets, value), s->sql->noun, s->sql->text);
 }

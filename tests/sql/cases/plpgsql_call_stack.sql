@@ -44,6 +44,16 @@ BEGIN
     RAISE NOTICE '%', s;
   END;
 END $$;
+CREATE DOMAIN checked AS int CHECK (stack(0) <> '');
+CREATE FUNCTION give_checked() RETURNS checked LANGUAGE plpgsql AS $$
+DECLARE c checked;
+BEGIN
+  c := 1 FROM generate_series(1, 1);
+  RETURN 2;
+END $$;
+SELECT give_checked();
+DROP FUNCTION give_checked;
+DROP DOMAIN checked;
 SET client_min_messages = warning;
 SELECT length(stack(100));
 RESET client_min_messages;
