@@ -5,6 +5,8 @@
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
+#define COLUMN_SIZE_OID 1269U /* pg_column_size() */
+
 void
 layout__add(struct planner *pl, struct layout *layout, struct slot_ref slot)
 {
@@ -337,12 +339,34 @@ plan__require_call(struct planner *pl, const struct expr *expr)
                     : pl->cx->catalog_hooks->require(pl->cx, ACL_FUNCTION, oid, RIGHT_EXECUTE);
 }
 
+/* Does the value come unchanged from a row of a table? */
+static bool
+is_stored_value(const struct planner *pl, const struct expr *expr)
+{
+    while (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_RELABEL) {
+        expr = expr->args[0];
+    }
+    if (expr->kind != EXPR_COLUMN) {
+        return false;
+    }
+    for (unsigned level = expr->column.level; level > 0 && pl != NULL; level--) {
+        pl = pl->parent;
+    }
+    const struct query *query = pl == NULL ? NULL : pl->query;
+    return query != NULL && expr->column.range_no < query->range_count &&
+           query->ranges[expr->column.range_no].kind == RANGE_TABLE;
+}
+
 static void
 take_operation(struct planner *pl, const struct expr *expr, struct px *px)
 {
     px->negated = expr->op.negated;
     if (uses_func(expr->kind)) {
         px->func = expr->op.func;
+        if (px->func != NULL && px->func->oid == COLUMN_SIZE_OID &&
+            is_stored_value(pl, expr->args[0])) {
+            px->func = func_behind_syntax("stored_column_size");
+        }
         px->is_ascii = call_is_ascii(pl->cx, expr);
         if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {
             px->user_function = expr->op.user_call->function;

@@ -134,14 +134,6 @@ DEFINE_ROWS(index_method_has_property, 2)
 
 /* ---- others ---- */
 
-/* As in PostgreSQL, a value of varying size counts four bytes for its length. */
-DEFINE_ROWS_OF(column_size, 1)
-{
-    UNUSED(call);
-    out->i32 = types[0]->length > 0 ? types[0]->length : (int32_t)v[0].bytes.size + 4;
-    return STATUS_OK;
-}
-
 DEFINE_ROWS(current_query, 0)
 {
     UNUSED(v);

@@ -1,0 +1,26 @@
+-- pg_column_size() gives PostgreSQL's sizes of uncompressed values.
+SELECT pg_column_size('abc'), pg_column_size(''::text), pg_column_size('abc'::bytea), pg_column_size('x'::name), pg_column_size(B'101010101');
+SELECT n, pg_column_size(n + 0) FROM unnest('{0,1,9999,10000,1.5,-123456.789,1e300,1e-70,NaN,Infinity}'::numeric[]) n;
+SELECT pg_column_size('{}'::int[]), pg_column_size('{1,2,3}'::int2[]), pg_column_size('{1,NULL}'::int8[]), pg_column_size('{{1},{2}}'::int[]),
+  pg_column_size('{a,bcdef,""}'::text[]), pg_column_size('{1.5,20000}'::numeric[]), pg_column_size('{t,f,t}'::bool[]),
+  pg_column_size('{10:00+1,11:00+1}'::timetz[]), pg_column_size('1 2 3'::int2vector), pg_column_size(ARRAY[ROW(1, 'a'::text)]);
+SELECT j, pg_column_size(j::jsonb) FROM (VALUES ('null'), ('"abc"'), ('1.5'), ('[]'), ('{}'), ('["a", 1, true]'), ('{"a": "b", "cc": 12345}'),
+  ('{"k": [1, {"x": null}, "yz", []], "long key": {"n": 0.001}}')) v (j);
+SELECT pg_column_size(ROW()), pg_column_size(ROW(1, 'a')), pg_column_size(ROW(true, 1::int8, 'ab'::text, 1::int2)), pg_column_size(ROW(NULL::int, 1.5)),
+  pg_column_size(ROW(1, 2, 3, 4, 5, 6, 7, 8, NULL)), pg_column_size(ROW(true, repeat('x', 200))), pg_column_size(ROW(true, ROW(1), ARRAY[1]));
+SELECT pg_column_size('10.0.0.1'::inet), pg_column_size('::/0'::cidr), pg_column_size('a:1,2 bcd ef:3'::tsvector), pg_column_size(''::tsvector);
+SELECT pg_column_size('empty'::int4range), pg_column_size(int8range(1, NULL)), pg_column_size(numrange(1.5, 20000)), pg_column_size('{}'::int4multirange),
+  pg_column_size('{[1,2),[5,)}'::int8multirange), pg_column_size('{[1,2),[5,6.5)}'::nummultirange);
+-- A short value of a table has one byte for its length.
+CREATE DOMAIN label AS text;
+CREATE TYPE mood AS ENUM ('calm');
+CREATE TABLE sized (i int, t text, v varchar(9), n numeric, a int[], j jsonb, l label, m mood);
+INSERT INTO sized VALUES (1, 'abc', 'abc', 1.5, '{1}', '{"a": 1}', 'abc', 'calm'), (2, repeat('x', 126), '', 0, '{}', '1', NULL, NULL);
+INSERT INTO sized VALUES (3, repeat('x', 127));
+SELECT pg_column_size(i), pg_column_size(t), pg_column_size(t || ''), pg_column_size(v::text), pg_column_size(n), pg_column_size(a), pg_column_size(j),
+  pg_column_size(l), pg_column_size(m), pg_column_size(sized), (SELECT pg_column_size(t)) FROM sized ORDER BY i;
+CREATE VIEW sizes AS SELECT pg_column_size(u) AS size, pg_column_size('ab') AS literal FROM (SELECT t FROM sized) s (u);
+SELECT sum(size), min(literal) FROM sizes;
+DROP VIEW sizes;
+DROP TABLE sized;
+DROP TYPE label, mood;
