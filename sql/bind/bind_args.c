@@ -104,6 +104,7 @@ bind__no_such_function(struct binder *b, struct scope *scope, const struct ast_e
     diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
               "function %s(%s) does not exist", ast->op.name, list);
     diag_hint(b->cx->diag, FUNC_MISSING_HINT);
+    func_error_add_schema(ast->op.schema, b->cx->diag);
     return bind__fail_at(b, ast->position, STATUS_INVALID);
 }
 

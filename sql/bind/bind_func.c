@@ -44,7 +44,7 @@ bind__clause_name(enum clause clause)
 /* Built-in functions are in pg_catalog, but for one that information_schema's views are made
  * with and that clients call. */
 static enum status
-check_schema(struct binder *b, const struct ast_expr *ast)
+check_schema(struct binder *b, struct scope *scope, const struct ast_expr *ast)
 {
     const char *schema = ast->op.schema;
     bool is_other = strcmp(ast->op.name, "_pg_expandarray") == 0;
@@ -63,9 +63,7 @@ check_schema(struct binder *b, const struct ast_expr *ast)
     if (!is_other && postgres_has(POSTGRES_FUNCTION, schema, ast->op.name)) {
         status = postgres_refuse("function", ast->op.name, b->cx->diag);
     } else if (schema_id != 0) {
-        status = diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
-                           "function %s%s%s does not exist", schema == NULL ? "" : schema,
-                           schema == NULL ? "" : ".", ast->op.name);
+        return bind__no_such_function(b, scope, ast);
     } else {
         status = diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INVALID_SCHEMA_NAME,
                            "schema \"%s\" does not exist", schema);
@@ -146,6 +144,7 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
         status = func_is_missing(ast->op.name, types, count, b->cx->diag);
     }
     if (status != STATUS_OK) {
+        func_error_add_schema(ast->op.schema, b->cx->diag);
         return bind__fail_at(b, ast->position, status);
     }
     if (match_out->kind == FUNC_KIND_WINDOW && ast->op.over == NULL) {
@@ -154,7 +153,8 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
                                        "window function %s requires an OVER clause",
                                        ast->op.name));
     }
-    bool asks_type = strcmp(ast->op.name, "pg_typeof") == 0; /* a literal has none yet */
+    bool asks_type = strcmp(ast->op.name, "pg_typeof") == 0 || /* a literal has none yet */
+                     strcmp(ast->op.name, "pg_column_size") == 0;
     for (unsigned i = 0; i < count; i++) {
         if (asks_type && (args[i]->type == TYPE_UNKNOWN ||
                           type_without_domain(args[i]->type) != args[i]->type)) {
@@ -259,7 +259,7 @@ bind__function(struct binder *b, struct scope *scope, const struct ast_expr *ast
     TRY(bind__user_functions(b, ast, &of_users));
     bool is_user_aggregate = bind__means_user_aggregate(of_users, ast);
     if (of_users == NULL || (ast->op.over != NULL && !is_user_aggregate)) {
-        TRY(check_schema(b, ast));
+        TRY(check_schema(b, scope, ast));
         TRY(bind__order_args(b, scope, ast, &ast));
     }
     if (ast->op.over != NULL) {

@@ -521,7 +521,9 @@ written_call(struct binder *b, const struct ast_expr *ast, struct expr *const *a
         types = arena_printf(b->arena, "%s%s%s", types, i == 0 ? "" : ", ",
                              args[i]->type->sql_name);
     }
-    return arena_printf(b->arena, "%s(%s)", ast->op.name, types);
+    const char *schema = ast->op.schema;
+    return arena_printf(b->arena, "%s%s%s(%s)", schema != NULL ? schema : "",
+                        schema != NULL ? "." : "", ast->op.name, types);
 }
 
 /* For SELECT of a procedure, or CALL of a function. */

@@ -273,6 +273,9 @@ struct type_extras {
 bool func_is_restricted(const struct func *func);
 /* A function behind syntax, which has the oid 0. It must exist. */
 const struct func *func_behind_syntax(const char *name);
+/* If the error is about a missing or ambiguous function, puts the schema before its name.
+ * `schema` NULL: the call named none. */
+void func_error_add_schema(const char *schema, struct diag *diag);
 /* Has a built-in function of this name one of the flags? For texts that are not bound yet. */
 bool func_name_has_flag(const char *name, unsigned flags);
 const struct func *func_by_oid(uint32_t oid); /* of functions.def; NULL: none */

@@ -693,6 +693,19 @@ report_func(const char *name, const struct type *const *args, unsigned arg_count
     return STATUS_INVALID;
 }
 
+void
+func_error_add_schema(const char *schema, struct diag *diag)
+{
+    static const char head[] = "function ";
+    char call[sizeof(diag->message)];
+    if (schema != NULL && diag->status == STATUS_INVALID &&
+        strncmp(diag->message, head, strlen(head)) == 0) {
+        snprintf(call, sizeof(call), "%s", diag->message + strlen(head));
+        snprintf(diag->message, sizeof(diag->message), "%s%.100s.%.*s", head, schema,
+                 (int)sizeof(call) - 120, call);
+    }
+}
+
 enum status
 func_is_missing(const char *name, const struct type *const *args, unsigned arg_count,
                 struct diag *diag)

@@ -511,6 +511,9 @@ ddl__find_function(struct sql_context *cx, const struct ast_signature *ast, bool
         builtin_proc_is_in_postgres(ast->name.name, wanted.func.args, wanted.func.arg_count)) {
         return refuse_builtin(cx, written);
     }
+    if (search.schema != NULL && !search.of_operators) {
+        written = arena_printf(cx->arena, "%s.%s", search.schema, written);
+    }
     if (*function_out == NULL) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
                          search.of_operators ? "%s does not exist: %s" : "%s %s does not exist",

@@ -65,6 +65,7 @@ find_difference(struct sql_context *cx, const struct ast_create_range *ast,
         match.func == NULL || match.func->args[0] != subtype ||
         match.func->args[1] != subtype) {
         enum status status = func_is_missing(search.name, wanted.args, 2, cx->diag);
+        func_error_add_schema(search.schema, cx->diag);
         cx->diag->hint[0] = '\0'; /* casts do not help here */
         return status;
     }

@@ -231,6 +231,7 @@ user_aggregate_find_step(struct sql_context *cx, const char *schema, const struc
     if (step_out->oid == 0 && own == NULL) {
         enum status status =
             func_is_missing(wanted->name, wanted->args, wanted->arg_count, cx->diag);
+        func_error_add_schema(schema, cx->diag);
         cx->diag->hint[0] = '\0'; /* casts do not help here */
         return status;
     }
