@@ -8,6 +8,7 @@
 #define GENERATED_CALLS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define REFCURSOR_SINCE RELEASE_NUMBER(0, 6, 1)
 #define COMPATIBLE_TYPES_SINCE RELEASE_NUMBER(0, 6, 1)
+#define REGOPERATOR_SINCE RELEASE_NUMBER(0, 6, 1)
 #define TID_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SUBQUERY_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1)
 
@@ -63,6 +64,9 @@ note_type(struct addition *newest, const struct type *type)
 {
     if (type == TYPE_REFCURSOR || type == TYPE_REFCURSOR_ARRAY) {
         note(newest, "the type refcursor", REFCURSOR_SINCE);
+    }
+    if (type == TYPE_REGOPERATOR || type == TYPE_REGOPERATOR_ARRAY) {
+        note(newest, "the type regoperator", REGOPERATOR_SINCE);
     }
     if (type == TYPE_TID || type == TYPE_TID_ARRAY) {
         note(newest, "the type tid", TID_SINCE);

@@ -100,7 +100,7 @@ mention_named(struct shower *s, const struct expr *constant)
     }
     if (names == NAMES_TYPE) {
         buf_printf(s->out, "/* ::" STORED_TYPE_FORMAT " */", oid);
-    } else if (names == NAMES_FUNCTION || names == NAMES_SIGNATURE) {
+    } else if (names == NAMES_FUNCTION || names == NAMES_SIGNATURE || names == NAMES_OPERATOR) {
         buf_printf(s->out, "/* " STORED_FUNCTION_FORMAT " */", oid);
     }
 }

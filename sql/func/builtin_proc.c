@@ -28,6 +28,7 @@ static const struct io_function {
 } io_functions[] = {
 #define IO_FUNCTION(oid, name, arguments, result, strict, volatility)                          \
     {oid, name, arguments, result, strict, VOLATILITY_##volatility},
+#include "sql/func/named_functions.def"
 #include "sql/func/type_io.def"
 #undef IO_FUNCTION
 };

@@ -1,7 +1,7 @@
 /* builtin_proc.h: the built-in functions of all kinds as one list, for pg_proc and regproc.
  *
  * Promises: the list includes functions that catalogs name and that cannot be called
- * (type_io.def).
+ * (type_io.def, named_functions.def).
  * Thread:   constant tables.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

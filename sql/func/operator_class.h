@@ -13,6 +13,7 @@ struct class_operator {
     const char *sign, *commuted; /* with the key on the left; on the right, or "" */
     const struct type *operand;  /* a model; text stands for all texts but char(n) */
     term_search_fn *search;      /* its context is the statement's struct sql_context */
+    int16_t strategy;            /* for pg_amop */
 };
 
 /* Indexes store the oid. Those of extensions are the same in each database, from 15000. */
@@ -29,4 +30,6 @@ struct operator_class {
     term_split_fn *split;
     const struct class_operator *operators;
     unsigned operator_count;
+    const char *const
+        *comparisons; /* of a B-tree: its five signs from < to >; NULL: the usual ones */
 };

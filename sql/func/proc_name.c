@@ -5,10 +5,12 @@
 #include "sql/func/func_catalog.h"
 #include "sql/func/user_function.h"
 #include "sql/func/value_text.h"
+#include "sql/types/identifier.h"
 #include "sql/types/number_text.h"
 #include "sql/types/postgres_names.h"
 
 #include <stdio.h>
+#include <strings.h>
 
 static enum status
 read_type(struct sql_context *cx, struct slice text, struct arena *arena, uint32_t *oid_out,
@@ -51,7 +53,7 @@ proc_name_show(struct sql_context *cx, uint32_t oid, bool with_args, struct buf 
         *found_out = function != NULL;
         return function == NULL ? STATUS_OK : user_function_show(cx, function, with_args, out);
     }
-    buf_append_text(out, proc.func.name);
+    identifier_quote(slice_from_text(proc.func.name), out);
     for (unsigned i = 0; with_args && i < proc.func.arg_count; i++) {
         buf_append_text(out, i == 0 ? "(" : ",");
         TRY(proc_type_show(cx, proc.func.args[i], out));
@@ -60,11 +62,31 @@ proc_name_show(struct sql_context *cx, uint32_t oid, bool with_args, struct buf 
     return STATUS_OK;
 }
 
+enum status
+operator_name_show(struct sql_context *cx, uint32_t oid, struct buf *out, bool *found_out)
+{
+    struct user_function *own;
+    unsigned count;
+    for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
+        if (one->oid == oid) {
+            const struct type *const *args = one->func.args;
+            const bool has_left = one->func.arg_count == 2;
+            buf_printf(out, "%s(%s,%s)", one->name, has_left ? args[0]->sql_name : "NONE",
+                       args[has_left]->sql_name);
+            *found_out = true;
+            return STATUS_OK;
+        }
+    }
+    TRY(user_functions_find(cx, &(struct function_search){.oid = oid}, &own));
+    *found_out = own != NULL && own->kind == ROUTINE_OPERATOR;
+    return *found_out ? user_function_show(cx, own, true, out) : STATUS_OK;
+}
+
 /* ---- by name ---- */
 
 struct search {
     struct slice name;
-    bool by_args, is_ambiguous;
+    bool by_args, of_operators, is_ambiguous;
     unsigned arg_count;
     uint32_t args[FUNC_ARGS_MAX];
     uint32_t oid; /* found; 0: none */
@@ -93,7 +115,7 @@ search_user_functions(struct sql_context *cx, struct slice name, struct search *
 {
     struct user_function *one = NULL;
     if (cx != NULL && cx->catalog_hooks != NULL && cx->catalog_hooks->split_name != NULL) {
-        struct function_search by_name = {0};
+        struct function_search by_name = {.of_operators = search->of_operators};
         TRY(cx->catalog_hooks->split_name(cx, name, &by_name.schema, &by_name.name));
         TRY(user_functions_find(cx, &by_name, &one));
     }
@@ -153,33 +175,85 @@ proc_by_name(struct sql_context *cx, struct slice name, uint32_t *oid_out, struc
     return search.oid != 0 ? STATUS_OK : not_found(&search, name, diag);
 }
 
-enum status
-proc_by_signature(struct sql_context *cx, struct slice text, struct arena *arena,
-                  uint32_t *oid_out, struct diag *diag)
+/* Reads "name(type, ..)" into the search. *name_out is the name as it is written. */
+static enum status
+read_signature(struct sql_context *cx, struct slice text, struct arena *arena,
+               struct search *search, struct slice *name_out, struct diag *diag)
 {
     const uint8_t *open = text.size > 0 ? memchr(text.data, '(', text.size) : NULL;
     const uint8_t *end = text.data + text.size;
-    *oid_out = 0;
+    *name_out = text;
     if (open == NULL || end[-1] != ')') {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_TEXT_REPRESENTATION,
                          open == NULL ? "expected a left parenthesis"
                                       : "expected a right parenthesis");
     }
-    struct slice name = number_text_trim(slice_make(text.data, (size_t)(open - text.data)));
-    struct search search = {.name = builtin_name(name), .by_args = true};
+    *name_out = number_text_trim(slice_make(text.data, (size_t)(open - text.data)));
+    search->name = builtin_name(*name_out);
     end--;
     for (const uint8_t *at = open + 1; at < end;) {
         const uint8_t *comma = memchr(at, ',', (size_t)(end - at));
         comma = comma == NULL ? end : comma;
-        if (search.arg_count == FUNC_ARGS_MAX) {
+        if (search->arg_count == FUNC_ARGS_MAX) {
             return no_function(text, diag);
         }
         struct slice type = number_text_trim(slice_make(at, (size_t)(comma - at)));
-        TRY(read_type(cx, type, arena, &search.args[search.arg_count++], diag));
+        uint32_t *oid = &search->args[search->arg_count++];
+        const bool is_none = search->of_operators && type.size == 4 &&
+                             strncasecmp((const char *)type.data, "none", 4) == 0;
+        TRY(is_none ? STATUS_OK : read_type(cx, type, arena, oid, diag));
         at = comma + 1;
     }
+    return STATUS_OK;
+}
+
+enum status
+proc_by_signature(struct sql_context *cx, struct slice text, struct arena *arena,
+                  uint32_t *oid_out, struct diag *diag)
+{
+    struct search search = {.by_args = true};
+    struct slice name;
+    *oid_out = 0;
+    TRY(read_signature(cx, text, arena, &search, &name, diag));
     builtin_procs_each(consider_builtin, &search);
     TRY(search_user_functions(cx, name, &search));
     *oid_out = search.oid;
     return search.oid != 0 ? STATUS_OK : not_found(&search, text, diag);
+}
+
+enum status
+operator_by_signature(struct sql_context *cx, struct slice text, struct arena *arena,
+                      uint32_t *oid_out, struct diag *diag)
+{
+    struct search search = {.by_args = true, .of_operators = true};
+    struct slice name;
+    unsigned count;
+    *oid_out = 0;
+    TRY(read_signature(cx, text, arena, &search, &name, diag));
+    if (search.arg_count != 2) {
+        const bool lacks = search.arg_count == 1;
+        return diag_fail(diag, STATUS_INVALID,
+                         lacks ? SQLSTATE_UNDEFINED_PARAMETER : SQLSTATE_TOO_MANY_ARGUMENTS,
+                         lacks ? "missing argument" : "too many arguments");
+    }
+    if (search.args[0] == 0) {
+        search.args[0] = search.args[--search.arg_count];
+    }
+    for (const struct operator_entry *one = operator_table(&count); count > 0; count--, one++) {
+        consider(&search, &(struct func){.oid = one->oid,
+                                         .name = one->name,
+                                         .arg_count = one->func.arg_count,
+                                         .args = one->func.args});
+    }
+    TRY(search_user_functions(cx, name, &search));
+    *oid_out = search.oid;
+    if (search.oid != 0) {
+        return STATUS_OK;
+    }
+    const char *sign = arena_strndup(arena, search.name.data, search.name.size);
+    return postgres_has_signature(POSTGRES_OPERATOR, sign, search.args, search.arg_count)
+               ? postgres_refuse("operator", sign, diag)
+               : diag_fail(diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_FUNCTION,
+                           "operator does not exist: %.*s", (int)text.size,
+                           (const char *)text.data);
 }

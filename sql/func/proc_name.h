@@ -1,4 +1,4 @@
-/* proc_name.h: functions by their names: what regproc and regprocedure read and show.
+/* proc_name.h: functions and operators by name, for regproc, regprocedure and regoperator.
  *
  * Promises: all functions that pg_proc lists are found, those of operators and casts, too.
  * Thread:   constant tables.
@@ -16,6 +16,12 @@ MUST_CHECK enum status proc_by_name(struct sql_context *cx, struct slice name,
 MUST_CHECK enum status proc_by_signature(struct sql_context *cx, struct slice text,
                                          struct arena *arena, uint32_t *oid_out,
                                          struct diag *diag);
+/* "=(integer,integer)", or "-(NONE,integer)". */
+MUST_CHECK enum status operator_name_show(struct sql_context *cx, uint32_t oid, struct buf *out,
+                                          bool *found_out);
+MUST_CHECK enum status operator_by_signature(struct sql_context *cx, struct slice text,
+                                             struct arena *arena, uint32_t *oid_out,
+                                             struct diag *diag);
 /* The type of a parameter or result, which has no length. */
 MUST_CHECK enum status proc_type_show(struct sql_context *cx, const struct type *type,
                                       struct buf *out);

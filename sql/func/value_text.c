@@ -114,6 +114,8 @@ show_name(struct sql_context *cx, enum type_names names, uint32_t oid, struct bu
         }
     } else if (names == NAMES_FUNCTION || names == NAMES_SIGNATURE) {
         TRY(proc_name_show(cx, oid, names == NAMES_SIGNATURE, out, &found));
+    } else if (names == NAMES_OPERATOR) {
+        TRY(operator_name_show(cx, oid, out, &found));
     } else if (hook != NULL) {
         TRY(hook(cx, oid, out, &found));
         if (found && names != NAMES_RELATION) {
@@ -282,6 +284,9 @@ value_read(struct sql_context *cx, const struct value_source *source, struct are
     }
     if (type->ops->names == NAMES_SIGNATURE) {
         return proc_by_signature(cx, name, arena, &value_out->u32, diag);
+    }
+    if (type->ops->names == NAMES_OPERATOR) {
+        return operator_by_signature(cx, name, arena, &value_out->u32, diag);
     }
     if (hooks->relation_by_name == NULL || hooks->role_by_name == NULL ||
         hooks->schema_by_name == NULL) {

@@ -14,17 +14,12 @@ static const struct gin_operator {
     const char *sign, *commuted; /* with the key on the left; on the right, or "" */
     const struct type *operand;  /* NULL: the type of the key */
 } operators[] = {
-    {TERMS_ELEMENTS, TERM_CONTAINS, "@>", "<@", NULL},
-    {TERMS_ELEMENTS, TERM_CONTAINED, "<@", "@>", NULL},
-    {TERMS_ELEMENTS, TERM_OVERLAPS, "&&", "&&", NULL},
-    {TERMS_ELEMENTS, TERM_EQUALS, "=", "=", NULL},
-    {TERMS_PATHS, TERM_CONTAINS, "@>", "<@", NULL},
-    {TERMS_PATHS_AND_NAMES, TERM_CONTAINS, "@>", "<@", NULL},
-    {TERMS_PATHS_AND_NAMES, TERM_HAS_NAME, "?", "", TYPE_TEXT},
-    {TERMS_PATHS_AND_NAMES, TERM_HAS_ANY_NAME, "?|", "", TYPE_TEXT_ARRAY},
-    {TERMS_PATHS_AND_NAMES, TERM_HAS_ALL_NAMES, "?&", "", TYPE_TEXT_ARRAY},
-    {TERMS_VALUE, TERM_EQUALS, "=", "=", NULL},
-    {TERMS_WORDS, TERM_MATCHES, "@@", "@@", TYPE_TSQUERY},
+#define GIN_OPERATOR(kind, strategy, sign, operand, test, commuted)                            \
+    {TERMS_##kind, TERM_##test, sign, commuted, TYPE_##operand},
+#define GIN_UNSERVED(...)
+#include "sql/func/gin_operators.def"
+#undef GIN_OPERATOR
+#undef GIN_UNSERVED
 };
 
 struct match {

@@ -85,6 +85,7 @@ enum type_names {
     NAMES_RELATION,
     NAMES_FUNCTION,
     NAMES_SIGNATURE, /* of a function, with its arguments */
+    NAMES_OPERATOR,  /* with its operands */
     NAMES_ROLE,
     NAMES_SCHEMA,
     NAMES_TYPE

@@ -59,6 +59,8 @@ const struct type_ops type_regproc_ops = {
     .read = named_read, .show = named_show, .names = NAMES_FUNCTION};
 const struct type_ops type_regprocedure_ops = {
     .read = named_read, .show = named_show, .names = NAMES_SIGNATURE};
+const struct type_ops type_regoperator_ops = {
+    .read = oid_read, .show = oid_show, .names = NAMES_OPERATOR};
 const struct type_ops type_regrole_ops = {
     .read = named_read, .show = named_show, .names = NAMES_ROLE};
 const struct type_ops type_regnamespace_ops = {

@@ -47,6 +47,23 @@ operator_class_table(unsigned *count_out)
     return classes;
 }
 
+enum status
+operator_classes_of(struct sql_context *cx, const struct installed_extension *extension,
+                    const struct operator_class **classes_out, unsigned *count_out)
+{
+    const struct extension *code = extension_by_name(extension->name);
+    const struct type *type;
+    TRY(catalog_extension_type(cx, extension, &type));
+    *count_out = code == NULL ? 0 : code->class_count;
+    struct operator_class *own = arena_array(cx->arena, struct operator_class, *count_out + 1);
+    for (unsigned i = 0; code != NULL && i < code->class_count; i++) {
+        own[i] = code->classes[i];
+        own[i].input = own[i].input == code->type ? type : own[i].input;
+    }
+    *classes_out = own;
+    return STATUS_OK;
+}
+
 /* The built-in classes, then those of all extensions. NULL: there are no more. */
 static const struct operator_class *
 class_at(unsigned no)

@@ -26,6 +26,12 @@ index_method_of(const struct index_def *index)
 
 /* The built-in ones. */
 const struct operator_class *operator_class_table(unsigned *count_out);
+/* Those of an extension, with the type that it has in this database. They lie in cx->arena. */
+struct installed_extension;
+MUST_CHECK enum status operator_classes_of(struct sql_context *cx,
+                                           const struct installed_extension *extension,
+                                           const struct operator_class **classes_out,
+                                           unsigned *count_out);
 /* Both give NULL if there is none. */
 const struct operator_class *operator_class_by_oid(uint32_t oid);
 const struct operator_class *operator_class_default(enum index_method method,

@@ -5,6 +5,7 @@
 #include "base/thread.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/key_triggers.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/rows.h"
@@ -65,6 +66,12 @@ enum status
 trigger_refuse_name(struct sql_context *cx, const char *name, const struct table_def *table)
 {
     bool exists = trigger_by_name(table, name) != NULL;
+    if (!exists && catalog__names_key_trigger(name)) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "a change of the internal trigger \"%s\" is not supported", name);
+        diag_hint(cx->diag, "ALTER TABLE .. DISABLE TRIGGER ALL switches off foreign keys.");
+        return STATUS_UNSUPPORTED;
+    }
     return diag_fail(cx->diag, STATUS_INVALID,
                      exists ? SQLSTATE_DUPLICATE_OBJECT : SQLSTATE_UNDEFINED_OBJECT,
                      exists ? "trigger \"%s\" for relation \"%s\" already exists"
@@ -182,32 +189,52 @@ catalog_triggers_over(struct sql_context *cx, struct object_id relation, unsigne
     return status;
 }
 
-/* `v` is a row of rustydb_trigger. */
+static struct value
+column_list(struct arena *arena, const struct trigger_def *trigger)
+{
+    struct arena_text text = {0};
+    for (unsigned i = 0; i < trigger->column_count; i++) {
+        arena_text_add(arena, &text, "%s%u", i == 0 ? "" : " ", trigger->columns[i]);
+    }
+    return value_array(arena, TYPE_INT2VECTOR, arena_text_get(&text));
+}
+
+/* Each argument ends with a zero byte. */
+static struct value
+argument_list(struct arena *arena, const struct trigger_def *trigger)
+{
+    struct buf bytes = BUF_EMPTY;
+    for (unsigned i = 0; i < trigger->argument_count; i++) {
+        buf_append(&bytes, trigger->arguments[i], strlen(trigger->arguments[i]) + 1);
+    }
+    const struct value list = {.bytes = arena_copy(arena, buf_slice(&bytes))};
+    buf_deinit(&bytes);
+    return list;
+}
+
 static void
-add_view_row(struct view_rows *rows, const struct value *v)
+add_view_row(struct view_rows *rows, struct arena *arena, const struct trigger_def *trigger)
 {
     struct value *row = view_rows_add(rows);
-    row[COL_PG_TRIGGER_OID] = v[COL_RUSTYDB_TRIGGER_OID];
-    row[COL_PG_TRIGGER_TGRELID] = v[COL_RUSTYDB_TRIGGER_TGRELID];
-    row[COL_PG_TRIGGER_TGNAME] = v[COL_RUSTYDB_TRIGGER_TGNAME];
-    row[COL_PG_TRIGGER_TGFOID] = v[COL_RUSTYDB_TRIGGER_TGFOID];
-    row[COL_PG_TRIGGER_TGTYPE] = v[COL_RUSTYDB_TRIGGER_TGTYPE];
-    row[COL_PG_TRIGGER_TGENABLED] = v[COL_RUSTYDB_TRIGGER_TGENABLED];
-    row[COL_PG_TRIGGER_TGNARGS] = v[COL_RUSTYDB_TRIGGER_TGNARGS];
-    row[COL_PG_TRIGGER_TGATTR] = v[COL_RUSTYDB_TRIGGER_TGATTR];
-    row[COL_PG_TRIGGER_TGARGS] = v[COL_RUSTYDB_TRIGGER_TGARGS];
-    row[COL_PG_TRIGGER_TGQUAL] = v[COL_RUSTYDB_TRIGGER_TGQUAL];
-    row[COL_PG_TRIGGER_TGPARENTID] = value_oid(id_of(&v[COL_RUSTYDB_TRIGGER_TGPARENTID]));
-    row[COL_PG_TRIGGER_TGCONSTRRELID] = value_oid(id_of(&v[COL_RUSTYDB_TRIGGER_TGCONSTRRELID]));
-    row[COL_PG_TRIGGER_TGCONSTRAINT] = value_oid(id_of(&v[COL_RUSTYDB_TRIGGER_TGCONSTRAINT]));
-    row[COL_PG_TRIGGER_TGCONSTRINDID] = value_oid(0);
-    row[COL_PG_TRIGGER_TGISINTERNAL] = value_bool(false);
-    row[COL_PG_TRIGGER_TGDEFERRABLE] =
-        value_bool(is_true(&v[COL_RUSTYDB_TRIGGER_TGDEFERRABLE]));
-    row[COL_PG_TRIGGER_TGINITDEFERRED] =
-        value_bool(is_true(&v[COL_RUSTYDB_TRIGGER_TGINITDEFERRED]));
-    row[COL_PG_TRIGGER_TGOLDTABLE] = v[COL_RUSTYDB_TRIGGER_TGOLDTABLE];
-    row[COL_PG_TRIGGER_TGNEWTABLE] = v[COL_RUSTYDB_TRIGGER_TGNEWTABLE];
+    row[COL_PG_TRIGGER_OID] = value_oid(trigger->id.v);
+    row[COL_PG_TRIGGER_TGRELID] = value_oid(trigger->table.v);
+    row[COL_PG_TRIGGER_TGNAME] = value_text(trigger->name);
+    row[COL_PG_TRIGGER_TGFOID] = value_oid(trigger->function);
+    row[COL_PG_TRIGGER_TGTYPE] = value_i16((int)trigger->type);
+    row[COL_PG_TRIGGER_TGENABLED] = value_char((char)trigger->mode);
+    row[COL_PG_TRIGGER_TGNARGS] = value_i16((int)trigger->argument_count);
+    row[COL_PG_TRIGGER_TGATTR] = column_list(arena, trigger);
+    row[COL_PG_TRIGGER_TGARGS] = argument_list(arena, trigger);
+    row[COL_PG_TRIGGER_TGQUAL] = value_text(trigger->condition);
+    row[COL_PG_TRIGGER_TGPARENTID] = value_oid(trigger->parent.v);
+    row[COL_PG_TRIGGER_TGCONSTRRELID] = value_oid(trigger->from.v);
+    row[COL_PG_TRIGGER_TGCONSTRAINT] = value_oid(trigger->constraint.v);
+    row[COL_PG_TRIGGER_TGCONSTRINDID] = value_oid(trigger->index.v);
+    row[COL_PG_TRIGGER_TGISINTERNAL] = value_bool(trigger->index.v != 0);
+    row[COL_PG_TRIGGER_TGDEFERRABLE] = value_bool(trigger->deferrable);
+    row[COL_PG_TRIGGER_TGINITDEFERRED] = value_bool(trigger->deferred);
+    row[COL_PG_TRIGGER_TGOLDTABLE] = value_text(trigger->transitions[TRANSITION_OLD]);
+    row[COL_PG_TRIGGER_TGNEWTABLE] = value_text(trigger->transitions[TRANSITION_NEW]);
 }
 
 /* pg_trigger is no query over rustydb_trigger, because that is missing until finalize. */
@@ -217,14 +244,19 @@ view_triggers(const struct table_def *table, struct sql_context *cx, struct valu
 {
     struct view_rows rows;
     struct catalog_scan scan;
+    struct trigger_def *internal;
     bool found;
     view_rows_init(&rows, table, cx);
+    TRY(catalog__key_triggers(cx, &internal));
+    for (; internal != NULL; internal = internal->next) {
+        add_view_row(&rows, cx->arena, internal);
+    }
     TRY(catalog__has_table(cx, RUSTYDB_TRIGGER_OID, &found));
     if (found) {
         enum status status;
         TRY(catalog__scan_all(cx, RUSTYDB_TRIGGER_OID, &scan));
         while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
-            add_view_row(&rows, catalog__scan_copy(cx, &scan));
+            add_view_row(&rows, cx->arena, read_trigger(cx->arena, scan.values));
         }
         catalog__scan_close(&scan);
         TRY(status);
@@ -297,29 +329,6 @@ catalog_drop_triggers_from(struct sql_context *cx, struct object_id relation)
         TRY(one->from.v == relation.v ? catalog_drop_trigger(cx, one->id) : STATUS_OK);
     }
     return STATUS_OK;
-}
-
-static struct value
-column_list(struct arena *arena, const struct trigger_def *trigger)
-{
-    struct arena_text text = {0};
-    for (unsigned i = 0; i < trigger->column_count; i++) {
-        arena_text_add(arena, &text, "%s%u", i == 0 ? "" : " ", trigger->columns[i]);
-    }
-    return value_array(arena, TYPE_INT2VECTOR, arena_text_get(&text));
-}
-
-/* Each argument ends with a zero byte. */
-static struct value
-argument_list(struct arena *arena, const struct trigger_def *trigger)
-{
-    struct buf bytes = BUF_EMPTY;
-    for (unsigned i = 0; i < trigger->argument_count; i++) {
-        buf_append(&bytes, trigger->arguments[i], strlen(trigger->arguments[i]) + 1);
-    }
-    const struct value list = {.bytes = arena_copy(arena, buf_slice(&bytes))};
-    buf_deinit(&bytes);
-    return list;
 }
 
 enum status

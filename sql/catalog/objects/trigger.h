@@ -49,6 +49,8 @@ struct trigger_def {
     bool is_constraint, deferrable, deferred;
     struct object_id constraint; /* its row of pg_constraint, once it is stored; else 0 */
     struct object_id from;       /* the relation of FROM, which takes it along; else 0 */
+    struct object_id
+        index; /* of an internal trigger (key_triggers.h): that of its key; else 0 */
 };
 
 /* One call of a trigger's function. Rows are by column_no, and NULL if the event has none. */

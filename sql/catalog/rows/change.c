@@ -439,7 +439,14 @@ add_constraint_row(struct sql_context *cx, const struct table_def *table, const 
         v[COL_PG_CONSTRAINT_CONFMATCHTYPE] = value_char(' ');
     v[COL_PG_CONSTRAINT_CONISLOCAL] = v[COL_PG_CONSTRAINT_CONNOINHERIT] = value_bool(true);
     v[COL_PG_CONSTRAINT_CONKEY] = catalog__numbers(cx->arena, numbers, index->column_count);
-    return catalog__insert(cx, PG_CONSTRAINT_OID, row.values);
+    TRY(catalog__insert(cx, PG_CONSTRAINT_OID, row.values));
+    if (!index->deferrable) {
+        return STATUS_OK;
+    }
+    txn_next_command(cx->txn);
+    TRY(catalog__mark_triggers(cx, table->id));
+    txn_next_command(cx->txn);
+    return STATUS_OK;
 }
 
 enum status

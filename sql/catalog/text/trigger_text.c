@@ -1,8 +1,9 @@
 /* trigger_text.c: pg_get_triggerdef(). SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/key_triggers.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/trigger.h"
-#include "sql/func/user_function.h"
+#include "sql/func/builtin_proc.h"
 
 static void
 append_events(const struct table_def *table, const struct trigger_def *trigger, struct buf *out)
@@ -68,8 +69,9 @@ static enum status
 append_call(struct sql_context *cx, const struct trigger_def *trigger, struct buf *out)
 {
     buf_append_text(out, " EXECUTE FUNCTION ");
-    if (trigger->function == SUPPRESS_REDUNDANT_OID) {
-        buf_append_text(out, func_by_oid(trigger->function)->name);
+    struct builtin_proc builtin;
+    if (builtin_proc_find(trigger->function, &builtin)) {
+        catalog_quote_identifier(builtin.func.name, out);
     } else {
         struct user_function *function;
         TRY(user_function_get(cx, trigger->function, &function));
@@ -95,6 +97,7 @@ catalog__trigger_text(struct sql_context *cx, uint32_t oid, bool pretty, struct 
     struct trigger_def *trigger;
     const struct table_def *table;
     TRY(catalog__find_trigger(cx, oid, &trigger));
+    TRY(trigger == NULL ? catalog__find_key_trigger(cx, oid, &trigger) : STATUS_OK);
     *found_out = trigger != NULL;
     if (trigger == NULL) {
         return STATUS_OK;

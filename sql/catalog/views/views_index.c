@@ -4,7 +4,6 @@
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/views.h"
-#include "sql/extensions/extension.h"
 
 static void
 add_method(struct view_rows *rows, const struct access_method *method, char type)
@@ -60,15 +59,13 @@ add_members(struct sql_context *cx, struct view_rows *rows, bool as_families)
     struct installed_extension *one;
     TRY(catalog_extensions(cx, &one));
     for (; one != NULL; one = one->next) {
-        const struct extension *code = extension_by_name(one->name);
-        const struct type *type;
-        TRY(catalog_extension_type(cx, one, &type));
-        for (unsigned i = 0; code != NULL && i < code->class_count; i++) {
-            struct operator_class class = code->classes[i];
-            class.input = class.input == code->type ? type : class.input;
+        const struct operator_class *class;
+        unsigned count;
+        TRY(operator_classes_of(cx, one, &class, &count));
+        for (; count > 0; count--, class ++) {
             struct value *v =
-                as_families ? add_named(rows, class.family, class.family_name, class.method)
-                            : add_class(rows, &class);
+                as_families ? add_named(rows, class->family, class->family_name, class->method)
+                            : add_class(rows, class);
             v[COL_PG_OPCLASS_OPCNAMESPACE] = value_oid(one->schema);
         }
     }

@@ -488,16 +488,17 @@ search_any_key(void *cx, struct slice bytes, struct term_sink *sink)
 /* ---- the members ---- */
 
 static const struct class_operator operators[] = {
-    {"@>", "<@", HSTORE, search_pairs},
-    {"?", "", TYPE_TEXT, search_key},
-    {"?|", "", TYPE_TEXT_ARRAY, search_any_key},
-    {"?&", "", TYPE_TEXT_ARRAY, search_all_keys},
+    {"@>", "<@", HSTORE, search_pairs, 7},
+    {"?", "", TYPE_TEXT, search_key, 9},
+    {"?|", "", TYPE_TEXT_ARRAY, search_any_key, 10},
+    {"?&", "", TYPE_TEXT_ARRAY, search_all_keys, 11},
 };
+static const char *const comparisons[] = {"#<#", "#<=#", "=", "#>=#", "#>#"};
 #define CLASS(id, text, kind)                                                                  \
     .oid = (id), .family = (id), .name = (text), .family_name = (text), .input = HSTORE,       \
     .method = (kind), .is_default = true, .extension = "hstore"
 static const struct operator_class classes[] = {
-    {CLASS(BTREE_CLASS, "btree_hstore_ops", METHOD_BTREE)},
+    {CLASS(BTREE_CLASS, "btree_hstore_ops", METHOD_BTREE), .comparisons = comparisons},
     {CLASS(GIN_CLASS, "gin_hstore_ops", METHOD_GIN), .terms = TERMS_PAIRS, .split = split,
      .operators = operators, .operator_count = ARRAY_SIZE(operators)},
 };

@@ -218,9 +218,9 @@ DEFINE_SEARCH(search_word, WORD)
 DEFINE_SEARCH(search_strict_word, STRICT_WORD)
 
 static const struct class_operator operators[] = {
-    {"~~", "", TYPE_TEXT, search_like},   {"~~*", "", TYPE_TEXT, search_like},
-    {"=", "=", TYPE_TEXT, search_equal},  {"%", "%", TYPE_TEXT, search_whole},
-    {"%>", "<%", TYPE_TEXT, search_word}, {"%>>", "<<%", TYPE_TEXT, search_strict_word},
+    {"~~", "", TYPE_TEXT, search_like, 3},   {"~~*", "", TYPE_TEXT, search_like, 4},
+    {"=", "=", TYPE_TEXT, search_equal, 11}, {"%", "%", TYPE_TEXT, search_whole, 1},
+    {"%>", "<%", TYPE_TEXT, search_word, 7}, {"%>>", "<<%", TYPE_TEXT, search_strict_word, 9},
 };
 static const struct operator_class gin_class = {
     .oid = GIN_CLASS,

@@ -1,0 +1,188 @@
+/* key_triggers.c: see key_triggers.h.
+ *
+ * The oid of a trigger is FIRST_OID, plus four times the low bits of its key's oid, plus its slot.
+ * So it stays the same, fits a client's signed integer, and leads back to the key.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/key_triggers.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/rows/rows.h"
+
+#define FIRST_OID 0x40000000U
+#define KEY_BITS 28U
+#define NAME_MIDDLE "_ConstraintTrigger_"
+
+/* The first two are triggers of the referenced table. A unique key has only the third. */
+enum slot { ACTS_ON_DELETE, ACTS_ON_UPDATE, CHECKS_INSERT, CHECKS_UPDATE, SLOT_COUNT };
+
+/* Functions of named_functions.def. That of an update follows that of an insert or delete. */
+enum { RECHECK_OID = 1250, CHECK_OID = 1644 };
+
+static uint32_t
+action_function(enum key_action action)
+{
+    switch (action) {
+    case KEY_CASCADE:
+        return 1646;
+    case KEY_RESTRICT:
+        return 1648;
+    case KEY_SET_NULL:
+        return 1650;
+    case KEY_SET_DEFAULT:
+        return 1652;
+    case KEY_NO_ACTION:
+        break;
+    }
+    return 1654;
+}
+
+static uint32_t
+trigger_oid(uint32_t key, enum slot slot)
+{
+    return FIRST_OID + key % (1U << KEY_BITS) * SLOT_COUNT + slot;
+}
+
+/* In what follows, `key` is a row of pg_constraint. */
+static struct trigger_def *
+new_trigger(struct arena *arena, const struct value *key, enum slot slot, const char *prefix)
+{
+    struct trigger_def *trigger = arena_new(arena, struct trigger_def);
+    const uint32_t oid = trigger_oid(key[COL_PG_CONSTRAINT_OID].u32, slot);
+    *trigger = (struct trigger_def){.id = {oid},
+                                    .table = {key[COL_PG_CONSTRAINT_CONRELID].u32},
+                                    .name = arena_printf(arena, "%s%u", prefix, oid),
+                                    .mode = TRIGGER_ON_ORIGIN,
+                                    .is_constraint = true,
+                                    .deferrable = key[COL_PG_CONSTRAINT_CONDEFERRABLE].b != 0,
+                                    .deferred = key[COL_PG_CONSTRAINT_CONDEFERRED].b != 0,
+                                    .constraint = {key[COL_PG_CONSTRAINT_OID].u32},
+                                    .from = {key[COL_PG_CONSTRAINT_CONFRELID].u32},
+                                    .index = {key[COL_PG_CONSTRAINT_CONINDID].u32}};
+    return trigger;
+}
+
+static struct trigger_def *
+foreign_trigger(struct arena *arena, const struct value *key, enum slot slot)
+{
+    const bool checks = slot >= CHECKS_INSERT;
+    const bool of_update = slot == ACTS_ON_UPDATE || slot == CHECKS_UPDATE;
+    struct trigger_def *trigger =
+        new_trigger(arena, key, slot, checks ? "RI" NAME_MIDDLE "c_" : "RI" NAME_MIDDLE "a_");
+    trigger->type = TRIGGER_ROW | (of_update ? TRIGGER_UPDATE
+                                   : checks  ? TRIGGER_INSERT
+                                             : TRIGGER_DELETE);
+    trigger->function = CHECK_OID + of_update;
+    if (!checks) {
+        const enum key_action action =
+            key[of_update ? COL_PG_CONSTRAINT_CONFUPDTYPE : COL_PG_CONSTRAINT_CONFDELTYPE].b;
+        trigger->function = action_function(action) + of_update;
+        trigger->deferrable &= action == KEY_NO_ACTION;
+        trigger->deferred &= action == KEY_NO_ACTION;
+        trigger->from = trigger->table;
+        trigger->table.v = key[COL_PG_CONSTRAINT_CONFRELID].u32;
+    }
+    return trigger;
+}
+
+/* See table_def.disabled_keys. */
+static enum status
+read_mode(struct sql_context *cx, struct trigger_def *trigger)
+{
+    struct value id = value_oid(trigger->table.v), *row;
+    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &id, 1, &row));
+    const struct value *last = row == NULL ? NULL : &row[COL_PG_CLASS_RELDISABLEDKEYS];
+    if (last != NULL && !last->is_null && trigger->constraint.v <= last->u32) {
+        trigger->mode = TRIGGER_DISABLED;
+    }
+    return STATUS_OK;
+}
+
+/* A partition's copy of a key only checks, and a key that is derived for a partition of the
+ * referenced table only acts. `parent` is the row of the key's parent, or NULL. */
+static enum status
+make_foreign(struct sql_context *cx, const struct value *key, const struct value *parent,
+             enum slot slot, struct trigger_def **trigger_out)
+{
+    if (parent != NULL && (slot < CHECKS_INSERT) != (parent[COL_PG_CONSTRAINT_CONRELID].u32 ==
+                                                     key[COL_PG_CONSTRAINT_CONRELID].u32)) {
+        return STATUS_OK;
+    }
+    *trigger_out = foreign_trigger(cx->arena, key, slot);
+    TRY(read_mode(cx, *trigger_out));
+    if (parent != NULL) {
+        struct trigger_def *above = foreign_trigger(cx->arena, parent, slot);
+        TRY(read_mode(cx, above));
+        /* pg_dump would switch a trigger that differs from its parent by a name that no other
+         * database has. */
+        (*trigger_out)->parent.v = above->mode == (*trigger_out)->mode ? above->id.v : 0;
+    }
+    return STATUS_OK;
+}
+
+/* *trigger_out is NULL if the key has no trigger in that slot. */
+static enum status
+make_trigger(struct sql_context *cx, const struct value *key, enum slot slot,
+             struct trigger_def **trigger_out)
+{
+    const uint8_t kind = key[COL_PG_CONSTRAINT_CONTYPE].b;
+    *trigger_out = NULL;
+    if (kind == CONSTRAINT_FOREIGN) {
+        const struct value *parent_id = &key[COL_PG_CONSTRAINT_CONPARENTID];
+        struct value *parent = NULL;
+        TRY(parent_id->u32 == 0
+                ? STATUS_OK
+                : catalog__read_row(cx, CONSTRAINT_ID_INDEX, parent_id, 1, &parent));
+        return make_foreign(cx, key, parent, slot, trigger_out);
+    }
+    if ((kind == CONSTRAINT_PRIMARY || kind == CONSTRAINT_UNIQUE) && slot == CHECKS_INSERT &&
+        key[COL_PG_CONSTRAINT_CONDEFERRABLE].b != 0) {
+        *trigger_out =
+            new_trigger(cx->arena, key, slot,
+                        kind == CONSTRAINT_PRIMARY ? "PK" NAME_MIDDLE : "Unique" NAME_MIDDLE);
+        (*trigger_out)->type = TRIGGER_ROW | TRIGGER_INSERT | TRIGGER_UPDATE;
+        (*trigger_out)->function = RECHECK_OID;
+    }
+    return STATUS_OK;
+}
+
+enum status
+catalog__key_triggers(struct sql_context *cx, struct trigger_def **list_out)
+{
+    struct catalog_scan scan;
+    bool found = true;
+    enum status status = STATUS_OK;
+    *list_out = NULL;
+    TRY(catalog__scan_all(cx, PG_CONSTRAINT_OID, &scan));
+    while (status == STATUS_OK && found) {
+        status = catalog__scan_next(cx, &scan, &found);
+        for (unsigned slot = 0; status == STATUS_OK && found && slot < SLOT_COUNT; slot++) {
+            status = make_trigger(cx, scan.values, slot, list_out);
+            list_out = *list_out != NULL ? &(*list_out)->next : list_out;
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog__find_key_trigger(struct sql_context *cx, uint32_t oid,
+                          struct trigger_def **trigger_out)
+{
+    const uint32_t low_bits = (oid - FIRST_OID) / SLOT_COUNT;
+    *trigger_out = NULL;
+    if (low_bits >= 1U << KEY_BITS) {
+        return STATUS_OK;
+    }
+    for (uint64_t id = low_bits; id <= UINT32_MAX && *trigger_out == NULL;
+         id += 1U << KEY_BITS) {
+        struct value wanted = value_oid((uint32_t)id), *key;
+        TRY(catalog__read_row(cx, CONSTRAINT_ID_INDEX, &wanted, 1, &key));
+        TRY(key == NULL ? STATUS_OK : make_trigger(cx, key, oid % SLOT_COUNT, trigger_out));
+    }
+    return STATUS_OK;
+}
+
+bool
+catalog__names_key_trigger(const char *name)
+{
+    return strstr(name, NAME_MIDDLE) != NULL;
+}
