@@ -383,8 +383,8 @@ compare_windows(const void *one, const void *other)
                                           : (int)a->window_no - (int)b->window_no;
 }
 
-/* PostgreSQL hands equal calls on to a later step as one column, even if they are volatile. Such
- * a step is another window, a set-returning call, or the select list behind a sort. */
+/* PostgreSQL hands equal calls on to a later step as one column, even if they are volatile.
+ * Such a step is another window, a set-returning call, or the select list behind a sort. */
 static bool
 ends_with_windows(const struct query *query)
 {

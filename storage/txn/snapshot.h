@@ -38,7 +38,7 @@ bool txn_sees_replaced_rows(struct txn *txn, struct object_id table);
 /* The same, but not after the restore of a named snapshot. */
 bool txn_missed_truncation(struct txn *txn, struct object_id table);
 /* Would a lock have kept others from replacing the rows, had this node been the primary since
- * the snapshot? The lock is the transaction's own, or perhaps that of its snapshot's exporter. */
+ * the snapshot? It is the transaction's own lock, or perhaps that of the exporter. */
 bool txn_relies_on_rows(struct txn *txn, struct object_id table);
 /* From now on the transaction reads the newest rows and indexes of that table instead. */
 void txn_leave_replaced_rows(struct txn *txn, struct object_id table);

@@ -477,8 +477,9 @@ has_columns_of(const struct table_def *old, const struct table_def *newest)
     return has;
 }
 
-/* The snapshot shows rows that TRUNCATE or a rewrite has replaced since. If it loses them or
- * they do not fit the newest columns, the transaction goes on with the new rows, which it does not see. */
+/* The snapshot shows rows that TRUNCATE or a rewrite has replaced since. If the transaction
+ * loses them, or they do not fit the newest columns, it goes on with the new rows, which it
+ * does not see. */
 static enum status
 check_old_rows(struct sql_context *cx, const struct table_def *newest)
 {

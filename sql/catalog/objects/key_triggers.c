@@ -1,7 +1,7 @@
 /* key_triggers.c: see key_triggers.h.
  *
- * The oid of a trigger is FIRST_OID, plus four times the low bits of its key's oid, plus its slot.
- * So it stays the same, fits a client's signed integer, and leads back to the key.
+ * The oid of a trigger is FIRST_OID, plus four times the low bits of its key's oid, plus its
+ * slot. So it stays the same, fits a client's signed integer, and leads back to the key.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/key_triggers.h"
 #include "sql/catalog/builtin.h"
