@@ -225,7 +225,7 @@ write__definition_changed_since_the_snapshot__goes_by_it(void **state)
         {"ALTER INDEX of_p ATTACH PARTITION of_p1", "ALTER TABLE p DETACH PARTITION p1", false},
         {"ALTER TABLE p RENAME a TO b", "CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3)",
          false},
-        {"TRUNCATE p", "CREATE INDEX ON p1 (a DESC)", true},
+        {"TRUNCATE p", "CREATE INDEX ON p1 (a DESC)", false},
         {"ALTER TABLE p1 ALTER a DROP NOT NULL", "ALTER TABLE p1 ADD PRIMARY KEY (a)", false},
         {"DROP INDEX of_c", OWN_CHANGE "INSERT INTO c VALUES (1)", false},
     };
