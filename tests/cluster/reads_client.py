@@ -231,14 +231,15 @@ def long_reads(primary, replica):
 def untouched_table(writer, replica):
     """A block finds a truncated table empty, unless it has read it or has imported its snapshot."""
     must(writer, "CREATE TABLE seen AS SELECT 1 a; CREATE TABLE unseen AS SELECT 1 a")
-    block, worker = connect(replica, "strong"), connect(replica, "strong")
+    block, worker = connect(replica, "strong"), connect(replica, "local")
     must(block, "BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; TABLE seen")
     snapshot = block.query("SELECT pg_export_snapshot()").split()[0]
     must(worker, f"BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT '{snapshot}'")
     must(writer, "TRUNCATE seen, unseen")
     must(connect(replica, "strong"), "SELECT 1")
     for client, table, wanted in (block, "seen", "1"), (block, "unseen", "0"), (worker, "seen", "1"):
-        equal(f"rows of {table}", wanted, client.query(f"SELECT count(*) FROM {table}").split()[0])
+        said = must(client, f"SELECT count(*) FROM {table}")
+        equal(f"rows of {table}", wanted, said.split()[0])
 
 
 def dump_on_the_primary(writer, dumper):

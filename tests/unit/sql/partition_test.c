@@ -173,21 +173,16 @@ foreign_key__partition_newer_than_the_snapshot__counts(void **state)
                  NULL);
 }
 
-/* `text` follows a change that is newer than its snapshot. `is_refused`: with 40001. */
+/* `text` follows a change that is newer than its snapshot. */
 static void
-expect_as_in_read_committed(struct fixture *f, const char *change, const char *text,
-                            bool is_refused)
+expect_as_in_read_committed(struct fixture *f, const char *change, const char *text)
 {
     expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
     expect_state(&f->a, change, NULL);
-    if (is_refused) {
-        expect_state(&f->b, text, "40001");
-    } else {
-        char *answer = strdup(lab_run(&f->b, text));
-        expect_state(&f->b, "ROLLBACK; BEGIN", NULL);
-        expect(&f->b, text, answer);
-        free(answer);
-    }
+    char *answer = strdup(lab_run(&f->b, text));
+    expect_state(&f->b, "ROLLBACK; BEGIN", NULL);
+    expect(&f->b, text, answer);
+    free(answer);
     expect_state(&f->b, "ROLLBACK", NULL);
 }
 
@@ -203,31 +198,27 @@ write__definition_changed_since_the_snapshot__goes_by_it(void **state)
 {
     static const struct {
         const char *change, *write;
-        bool is_refused;
     } cases[] = {
-        {REBOUND, LOCKED "INSERT INTO p VALUES (2)", false},
-        {REBOUND, LOCKED "INSERT INTO p2 VALUES (2)", false},
-        {REBOUND, "INSERT INTO p VALUES (3)", false},
-        {REBOUND, "INSERT INTO rest VALUES (3)", false},
-        {REBOUND, "UPDATE r SET a = 2", false},
+        {REBOUND, LOCKED "INSERT INTO p VALUES (2)"},
+        {REBOUND, LOCKED "INSERT INTO p2 VALUES (2)"},
+        {REBOUND, "INSERT INTO p VALUES (3)"},
+        {REBOUND, "INSERT INTO rest VALUES (3)"},
+        {REBOUND, "UPDATE r SET a = 2"},
         {"CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3)",
-         "ANALYZE p; INSERT INTO rest VALUES (3)", false},
-        {"ALTER TABLE c ENABLE TRIGGER ALL", OWN_CHANGE "LOCK c; INSERT INTO c VALUES (9)",
-         false},
-        {"ALTER DOMAIN dm ADD CHECK (value > 0)", OWN_CHANGE "INSERT INTO own VALUES (0)",
-         false},
-        {"ALTER TABLE p2 ADD CHECK (a <> 2)", "UPDATE r SET a = 2", false},
+         "ANALYZE p; INSERT INTO rest VALUES (3)"},
+        {"ALTER TABLE c ENABLE TRIGGER ALL", OWN_CHANGE "LOCK c; INSERT INTO c VALUES (9)"},
+        {"ALTER DOMAIN dm ADD CHECK (value > 0)", OWN_CHANGE "INSERT INTO own VALUES (0)"},
+        {"ALTER TABLE p2 ADD CHECK (a <> 2)", "UPDATE r SET a = 2"},
         {"CREATE UNIQUE INDEX ON p1 (a); CREATE TABLE z (a int REFERENCES p1 (a))",
-         "DELETE FROM r", false},
-        {"DROP INDEX of_p1", "INSERT INTO p VALUES (1)", false},
-        {"DROP INDEX of_p1", "SET LOCAL enable_seqscan = off; DELETE FROM r", false},
-        {"ALTER TABLE p ALTER a SET NOT NULL", "ALTER TABLE p1 ALTER a DROP NOT NULL", false},
-        {"ALTER INDEX of_p ATTACH PARTITION of_p1", "ALTER TABLE p DETACH PARTITION p1", false},
-        {"ALTER TABLE p RENAME a TO b", "CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3)",
-         false},
-        {"TRUNCATE p", "CREATE INDEX ON p1 (a DESC)", false},
-        {"ALTER TABLE p1 ALTER a DROP NOT NULL", "ALTER TABLE p1 ADD PRIMARY KEY (a)", false},
-        {"DROP INDEX of_c", OWN_CHANGE "INSERT INTO c VALUES (1)", false},
+         "DELETE FROM r"},
+        {"DROP INDEX of_p1", "INSERT INTO p VALUES (1)"},
+        {"DROP INDEX of_p1", "SET LOCAL enable_seqscan = off; DELETE FROM r"},
+        {"ALTER TABLE p ALTER a SET NOT NULL", "ALTER TABLE p1 ALTER a DROP NOT NULL"},
+        {"ALTER INDEX of_p ATTACH PARTITION of_p1", "ALTER TABLE p DETACH PARTITION p1"},
+        {"ALTER TABLE p RENAME a TO b", "CREATE TABLE p3 PARTITION OF p FOR VALUES IN (3)"},
+        {"TRUNCATE p", "CREATE INDEX ON p1 (a DESC)"},
+        {"ALTER TABLE p1 ALTER a DROP NOT NULL", "ALTER TABLE p1 ADD PRIMARY KEY (a)"},
+        {"DROP INDEX of_c", OWN_CHANGE "INSERT INTO c VALUES (1)"},
     };
     struct fixture *f = *state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -243,7 +234,7 @@ write__definition_changed_since_the_snapshot__goes_by_it(void **state)
                      "CREATE INDEX of_p ON ONLY p (a);"
                      "CREATE INDEX of_p1 ON p1 (a); INSERT INTO p VALUES (1)",
                      NULL);
-        expect_as_in_read_committed(f, cases[i].change, cases[i].write, cases[i].is_refused);
+        expect_as_in_read_committed(f, cases[i].change, cases[i].write);
         expect_state(&f->a, "DROP TABLE IF EXISTS z, p, c, r; DROP DOMAIN dm", NULL);
     }
 }
@@ -282,7 +273,7 @@ define__on_a_definition_newer_than_the_snapshot__goes_by_it(void **state)
     expect_state(&f->a, "CREATE ROLE other", NULL);
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         expect_state(&f->a, DEFINED, NULL);
-        expect_as_in_read_committed(f, cases[i].change, cases[i].define, false);
+        expect_as_in_read_committed(f, cases[i].change, cases[i].define);
         expect_state(&f->a, "DROP SCHEMA s CASCADE", NULL);
     }
 }
