@@ -95,5 +95,7 @@ session__import_snapshot(struct sql_session *session, const char *identifier)
         return refuse_identifier(cx, identifier);
     }
     transaction->has_read = true;
-    return session_snapshot(session, cx->diag);
+    TRY(session_snapshot(session, cx->diag));
+    transaction->snapshot_unconfirmed = false; /* the exporter's statement has confirmed it */
+    return STATUS_OK;
 }

@@ -231,7 +231,7 @@ def long_reads(primary, replica):
 def untouched_table(writer, replica):
     """A block finds a truncated table empty, unless it has read it or has imported its snapshot."""
     must(writer, "CREATE TABLE seen AS SELECT 1 a; CREATE TABLE unseen AS SELECT 1 a")
-    block, worker = connect(replica, "strong"), connect(replica, "local")
+    block, worker = connect(replica, "strong"), connect(replica, "strong")
     must(block, "BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; TABLE seen")
     snapshot = block.query("SELECT pg_export_snapshot()").split()[0]
     must(worker, f"BEGIN READ ONLY ISOLATION LEVEL REPEATABLE READ; SET TRANSACTION SNAPSHOT '{snapshot}'")
