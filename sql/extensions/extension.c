@@ -45,8 +45,10 @@ extension_model(const char *name)
 {
     const struct extension *one;
     for (unsigned no = 0; (one = extension_at(no)) != NULL; no++) {
-        if (one->type != NULL && strcmp(one->type->name, name) == 0) {
-            return one->type;
+        for (unsigned i = 0; i < one->type_count; i++) {
+            if (strcmp(one->types[i].name, name) == 0) {
+                return &one->types[i];
+            }
         }
     }
     return NULL;

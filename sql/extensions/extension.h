@@ -76,8 +76,10 @@ struct extension {
     const char *language; /* a built-in language that is its member; NULL: none */
     const struct extension_function *functions;
     unsigned function_count;
-    /* The model of its type, which acts as itself; NULL: none. The model's name is stored. */
-    const struct type *type;
+    /* The models of its types, each of which acts as itself. A model's name is stored. In
+     * `functions`, the model's `array_type` stands for the array of the type. */
+    const struct type *types;
+    unsigned type_count;
     const struct operator_class *classes;
     unsigned class_count;
     const struct extension_setting *settings;

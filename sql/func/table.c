@@ -210,7 +210,8 @@ const struct func *
 operator_func(const char *name, const struct type *left, const struct type *right)
 {
     const struct type *a = left->acts_as, *b = right->acts_as;
-    if (a == b && a->extras != NULL) { /* the comparisons of arrays take values of any type */
+    /* The comparisons of arrays take values of any type. */
+    if (a == b && a->extras != NULL && a->operator_class != 0) {
         a = b = TYPE_ANYARRAY;
     }
     for (unsigned i = 0; i < ARRAY_SIZE(operators); i++) {

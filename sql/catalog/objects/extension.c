@@ -100,13 +100,31 @@ catalog_extension_of_member(struct sql_context *cx, uint32_t member,
 }
 
 enum status
-catalog_extension_type(struct sql_context *cx, const struct installed_extension *extension,
-                       const struct type **type_out)
+catalog_extension_types(struct sql_context *cx, const struct installed_extension *extension,
+                        struct member_types *types_out)
 {
-    *type_out = NULL;
-    return extension->member_count == 0
-               ? STATUS_OK
-               : catalog_type_by_oid(cx, extension->members[0], type_out);
+    *types_out = (struct member_types){
+        arena_array(cx->arena, const struct type *, extension->member_count + 1), 0};
+    for (; types_out->count < extension->member_count; types_out->count++) {
+        const struct type **type = &types_out->items[types_out->count];
+        TRY(catalog_type_by_oid(cx, extension->members[types_out->count], type));
+        if (*type == NULL) {
+            break;
+        }
+    }
+    return STATUS_OK;
+}
+
+const struct type *
+member_types_own(struct member_types types, const struct type *type)
+{
+    for (unsigned i = 0; i < types.count; i++) {
+        const struct type *own = types.items[i], *model = type_model(own);
+        if (type == model || type == model->array_type) {
+            return type == model ? own : own->array_type;
+        }
+    }
+    return type;
 }
 
 enum status
@@ -184,12 +202,14 @@ catalog_drop_extension(struct sql_context *cx, uint32_t id)
 {
     struct installed_extension *extension;
     TRY(catalog_extension_by_id(cx, id, &extension));
-    const struct type *type = NULL;
-    TRY(extension == NULL ? STATUS_OK : catalog_extension_type(cx, extension, &type));
-    for (unsigned i = type != NULL; extension != NULL && i < extension->member_count; i++) {
+    struct member_types types = {0};
+    TRY(extension == NULL ? STATUS_OK : catalog_extension_types(cx, extension, &types));
+    for (unsigned i = types.count; extension != NULL && i < extension->member_count; i++) {
         TRY(catalog_drop_function(cx, extension->members[i]));
     }
-    TRY(type == NULL ? STATUS_OK : catalog_drop_type(cx, type));
+    for (unsigned i = 0; i < types.count; i++) {
+        TRY(catalog_drop_type(cx, types.items[i]));
+    }
     TRY(catalog__drop_securable(cx, id));
     TRY(catalog__drop_comments(cx, id));
     return delete_row(cx, id);

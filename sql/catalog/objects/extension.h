@@ -28,10 +28,16 @@ MUST_CHECK enum status catalog_extension_of_member(struct sql_context *cx, uint3
 MUST_CHECK enum status catalog_extensions(struct sql_context *cx,
                                           struct installed_extension **list_out);
 
-/* The type of the extension; NULL: it has none. */
-MUST_CHECK enum status catalog_extension_type(struct sql_context *cx,
-                                              const struct installed_extension *extension,
-                                              const struct type **type_out);
+/* The types of an extension, which are its first members. */
+struct member_types {
+    const struct type **items;
+    unsigned count;
+};
+MUST_CHECK enum status catalog_extension_types(struct sql_context *cx,
+                                               const struct installed_extension *extension,
+                                               struct member_types *types_out);
+/* What a model, or the array of one, is among these types; any other type itself. */
+const struct type *member_types_own(struct member_types types, const struct type *type);
 /* The id of the extension's function with this symbol; 0: none. */
 MUST_CHECK enum status catalog_extension_symbol(struct sql_context *cx,
                                                 const struct installed_extension *extension,

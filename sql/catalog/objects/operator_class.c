@@ -52,13 +52,13 @@ operator_classes_of(struct sql_context *cx, const struct installed_extension *ex
                     const struct operator_class **classes_out, unsigned *count_out)
 {
     const struct extension *code = extension_by_name(extension->name);
-    const struct type *type;
-    TRY(catalog_extension_type(cx, extension, &type));
+    struct member_types types;
+    TRY(catalog_extension_types(cx, extension, &types));
     *count_out = code == NULL ? 0 : code->class_count;
     struct operator_class *own = arena_array(cx->arena, struct operator_class, *count_out + 1);
     for (unsigned i = 0; code != NULL && i < code->class_count; i++) {
         own[i] = code->classes[i];
-        own[i].input = own[i].input == code->type ? type : own[i].input;
+        own[i].input = member_types_own(types, own[i].input);
     }
     *classes_out = own;
     return STATUS_OK;

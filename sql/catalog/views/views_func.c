@@ -257,17 +257,20 @@ add_member_casts(struct sql_context *cx, struct view_rows *rows)
     uint32_t oid = MEMBER_CASTS_OID;
     TRY(catalog_extensions(cx, &one));
     for (; one != NULL; one = one->next) {
-        const struct type *type;
-        TRY(catalog_extension_type(cx, one, &type));
-        for (unsigned i = 0; type != NULL && i < type->extras->cast_count; i++) {
-            struct cast_entry cast = type->extras->casts[i];
-            cast.from = cast.from == type->acts_as ? type : cast.from;
-            cast.to = cast.to == type->acts_as ? type : cast.to;
-            if (cast.method == CAST_FUNC) {
-                TRY(catalog_extension_symbol(cx, one, cast.func.origin->symbol,
-                                             &cast.func.oid));
+        struct member_types types;
+        TRY(catalog_extension_types(cx, one, &types));
+        for (unsigned k = 0; k < types.count; k++) {
+            const struct type_extras *extras = types.items[k]->extras;
+            for (unsigned i = 0; i < extras->cast_count; i++) {
+                struct cast_entry cast = extras->casts[i];
+                cast.from = member_types_own(types, cast.from);
+                cast.to = member_types_own(types, cast.to);
+                if (cast.method == CAST_FUNC) {
+                    TRY(catalog_extension_symbol(cx, one, cast.func.origin->symbol,
+                                                 &cast.func.oid));
+                }
+                add_cast(rows, oid++, &cast);
             }
-            add_cast(rows, oid++, &cast);
         }
     }
     return STATUS_OK;

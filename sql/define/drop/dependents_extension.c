@@ -52,19 +52,20 @@ dependents__add_member_users(struct dependents *d, uint32_t extension)
 {
     struct sql_context *cx = session_context(d->session);
     struct installed_extension *installed;
-    const struct type *type;
+    struct member_types types;
     TRY(ddl_lock_object(d->session, extension, TABLE_LOCK_ACCESS_EXCLUSIVE));
     TRY(catalog_extension_by_id(cx, extension, &installed));
     if (installed == NULL) {
         return STATUS_OK;
     }
-    TRY(catalog_extension_type(cx, installed, &type));
-    if (type != NULL) {
+    TRY(catalog_extension_types(cx, installed, &types));
+    for (unsigned i = 0; i < types.count; i++) {
+        const struct type *type = types.items[i];
         TRY(ddl_lock_object(d->session, type->oid, TABLE_LOCK_ACCESS_EXCLUSIVE));
         TRY(dependents__add_type(d, type));
     }
     TRY(catalog_each_table(cx, add_class_users, &(struct class_users){d, installed->name}));
-    for (unsigned i = type != NULL; i < installed->member_count; i++) {
+    for (unsigned i = types.count; i < installed->member_count; i++) {
         struct user_function *function;
         const char *name;
         TRY(user_function_get(cx, installed->members[i], &function));

@@ -126,10 +126,12 @@ set_schema(struct sql_session *session, struct installed_extension *installed, c
         return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "moving an extension into pg_catalog is not supported");
     }
-    const struct type *type;
-    TRY(catalog_extension_type(cx, installed, &type));
-    TRY(type == NULL ? STATUS_OK : move_type(session, installed, type, schema));
-    for (unsigned i = type != NULL; i < installed->member_count; i++) {
+    struct member_types types;
+    TRY(catalog_extension_types(cx, installed, &types));
+    for (unsigned i = 0; i < types.count; i++) {
+        TRY(move_type(session, installed, types.items[i], schema));
+    }
+    for (unsigned i = types.count; i < installed->member_count; i++) {
         TRY(move_function(session, installed, installed->members[i], name));
     }
     installed->schema = schema;

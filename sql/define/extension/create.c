@@ -60,14 +60,8 @@ struct installer {
     struct sql_session *session;
     const struct extension *extension;
     struct installed_extension *installed;
-    const struct type *type; /* what the extension's model is in this database */
+    struct member_types types; /* what the extension's models are in this database */
 };
-
-static const struct type *
-own_type(const struct installer *in, const struct type *type)
-{
-    return type == in->extension->type ? in->type : type;
-}
 
 static enum status
 store_routine(const struct installer *in, struct user_function *routine)
@@ -113,25 +107,27 @@ add_function(const struct installer *in, const struct extension_function *member
 {
     struct sql_context *cx = session_context(in->session);
     const struct installed_extension *installed = in->installed;
-    struct user_function function = {.func = {.name = member->name,
-                                              .result = own_type(in, member->result),
-                                              .strict = !member->takes_nulls,
-                                              .volatility = member->volatility},
-                                     .kind = ROUTINE_FUNCTION,
-                                     .schema = installed->schema,
-                                     .library = member->sql == NULL ? installed->name : NULL,
-                                     .body = member->sql == NULL ? member->symbol : member->sql,
-                                     .returns_set = member->returns_set,
-                                     .cost = member->sql == NULL ? 1 : 0,
-                                     .parallel = 's'};
+    struct user_function function = {
+        .func = {.name = member->name,
+                 .result = member_types_own(in->types, member->result),
+                 .strict = !member->takes_nulls,
+                 .volatility = member->volatility},
+        .kind = ROUTINE_FUNCTION,
+        .schema = installed->schema,
+        .library = member->sql == NULL ? installed->name : NULL,
+        .body = member->sql == NULL ? member->symbol : member->sql,
+        .returns_set = member->returns_set,
+        .cost = member->sql == NULL ? 1 : 0,
+        .parallel = 's'};
     struct user_parameter *parameters =
         arena_array(cx->arena, struct user_parameter, FUNC_ARGS_DECLARED_MAX);
     unsigned count = 0;
     for (; count < FUNC_ARGS_DECLARED_MAX && member->args[count] != NULL; count++) {
         const char *name = member->arg_names[count];
-        parameters[count] = (struct user_parameter){.name = name != NULL ? name : "",
-                                                    .type = own_type(in, member->args[count]),
-                                                    .mode = PARAMETER_IN};
+        parameters[count] =
+            (struct user_parameter){.name = name != NULL ? name : "",
+                                    .type = member_types_own(in->types, member->args[count]),
+                                    .mode = PARAMETER_IN};
     }
     for (unsigned i = count - member->column_count; i < count; i++) {
         parameters[i].mode = PARAMETER_OUT;
@@ -149,13 +145,14 @@ add_function(const struct installer *in, const struct extension_function *member
 }
 
 static enum status
-add_type(struct installer *in)
+add_type(struct installer *in, const struct type *model)
 {
     struct sql_context *cx = session_context(in->session);
     struct installed_extension *installed = in->installed;
-    TRY(ddl__check_free_type(cx, installed->schema, in->extension->type->name));
-    TRY(catalog_add_member_type(cx, installed->schema, in->extension->type, &in->type));
-    installed->members[installed->member_count++] = in->type->oid;
+    const struct type **type = &in->types.items[in->types.count++];
+    TRY(ddl__check_free_type(cx, installed->schema, model->name));
+    TRY(catalog_add_member_type(cx, installed->schema, model, type));
+    installed->members[installed->member_count++] = (*type)->oid;
     return STATUS_OK;
 }
 
@@ -164,13 +161,18 @@ add_members(struct sql_session *session, const struct extension *extension, uint
             struct installed_extension *installed)
 {
     struct sql_context *cx = session_context(session);
-    struct installer in = {session, extension, installed, NULL};
+    struct installer in = {session, extension, installed, {0}};
+    in.types.items = arena_array(cx->arena, const struct type *, extension->type_count + 1);
     const struct acting before = cx->acting;
     size_t most_of_each = 2 + ARRAY_SIZE(extension->functions->signs);
     installed->members =
-        arena_array(cx->arena, uint32_t, most_of_each * extension->function_count + 1);
+        arena_array(cx->arena, uint32_t,
+                    most_of_each * extension->function_count + extension->type_count + 1);
     cx->acting.role = owner;
-    enum status status = extension->type != NULL ? add_type(&in) : STATUS_OK;
+    enum status status = STATUS_OK;
+    for (unsigned i = 0; status == STATUS_OK && i < extension->type_count; i++) {
+        status = add_type(&in, &extension->types[i]);
+    }
     for (unsigned i = 0; status == STATUS_OK && i < extension->function_count; i++) {
         status = add_function(&in, &extension->functions[i]);
     }
