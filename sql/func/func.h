@@ -262,7 +262,7 @@ struct cast_entry {
 struct type_extras {
     const struct cast_entry *casts;
     unsigned cast_count;
-    const char *send_symbol; /* of the function that pg_type.typsend names */
+    const char *send_symbol; /* of the function that pg_type.typsend names; NULL: none */
     /* x[key] and its assignment, both over texts: (x, key) and (x, key, value). NULL: none. */
     const struct func *subscript, *assignment;
     /* Appends what to_json() gives. NULL: that is a string. */

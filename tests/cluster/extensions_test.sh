@@ -38,13 +38,15 @@ must "$R" "DROP DATABASE restored"
 say "types and operator classes"
 must "$R" "CREATE DATABASE typed"
 PGDATABASE=typed must "$R" "CREATE SCHEMA e; SET search_path = public, e; CREATE EXTENSION citext SCHEMA e; CREATE EXTENSION pg_trgm SCHEMA e;
-    CREATE EXTENSION hstore SCHEMA e; CREATE EXTENSION ltree SCHEMA e;
+    CREATE EXTENSION hstore SCHEMA e; CREATE EXTENSION ltree SCHEMA e; CREATE EXTENSION intarray SCHEMA e;
+    CREATE TABLE tags (a int[], q query_int); CREATE INDEX ON tags USING gin (a gin__int_ops); INSERT INTO tags VALUES ('{1,2}', '1&!3');
     CREATE TABLE tree (p ltree PRIMARY KEY CHECK (p ? '{a.*}'), q lquery, x ltxtquery); INSERT INTO tree VALUES ('a.b', '*.b{1,}', 'a&!c');
     CREATE TABLE u (name citext PRIMARY KEY CHECK (name NOT IN ('root', 'admin')), bio text DEFAULT 'Hello world', h hstore DEFAULT 'a=>1, b=>NULL');
     CREATE INDEX ON u USING gin (h); CREATE INDEX ON u ((h -> 'a'));
     CREATE INDEX ON u USING gin (bio gin_trgm_ops) WHERE name <> 'nobody'; INSERT INTO u VALUES ('Ann');
     CREATE VIEW w AS SELECT max(name) FROM u WHERE name = 'ANN' AND name <> 'nobody' AND bio % 'hello word'"
 types_work_in() {
+    equal "a query_int of $1" '1 & !3' "$(PGDATABASE=$1 PGOPTIONS="-c enable_seqscan=off" must "$R" "SELECT q FROM tags WHERE a OPERATOR(e.@@) '2'")"
     equal "a path of $1" a.b "$(PGDATABASE=$1 must "$R" "SELECT p FROM tree WHERE e.ltq_regex(p, q) AND e.ltxtq_exec(p, x)")"
     equal "a view of $1" Ann "$(PGDATABASE=$1 PGOPTIONS="-c enable_seqscan=off" must "$R" "TABLE w")"
     equal "a key of $1" 23505 "$(PGDATABASE=$1 sqlstate_of "$R" "INSERT INTO u VALUES ('aNN')")"

@@ -59,6 +59,13 @@ operator_classes_of(struct sql_context *cx, const struct installed_extension *ex
     for (unsigned i = 0; code != NULL && i < code->class_count; i++) {
         own[i] = code->classes[i];
         own[i].input = member_types_own(types, own[i].input);
+        struct class_operator *operators =
+            arena_array(cx->arena, struct class_operator, own[i].operator_count + 1);
+        for (unsigned k = 0; k < own[i].operator_count; k++) {
+            operators[k] = own[i].operators[k];
+            operators[k].operand = member_types_own(types, operators[k].operand);
+        }
+        own[i].operators = operators;
     }
     *classes_out = own;
     return STATUS_OK;

@@ -171,7 +171,7 @@ add_user_type(void *arg, const struct type *type, uint32_t schema)
     TRY(add_type(types->rows, type->array_type, schema));
     unsigned width = types->rows->column_count;
     struct value *both = &types->rows->values[(size_t)(types->rows->count - 2) * width];
-    if (type->extras != NULL && type->base == NULL) {
+    if (type->extras != NULL && type->extras->send_symbol != NULL && type->base == NULL) {
         struct installed_extension *extension;
         TRY(catalog_extension_of_member(types->cx, type->oid, &extension));
         TRY(extension == NULL

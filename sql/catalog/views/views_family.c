@@ -46,7 +46,8 @@ add_operator(struct family_rows *out, const struct operator_class *class, int st
     const struct type *args[] = {left, right};
     const struct func wanted = {.name = sign, .arg_count = 2, .args = args};
     uint32_t oid = find_operator(out, &wanted);
-    if (oid == 0 && class->terms == TERMS_VALUE) { /* varchar has the operators of text */
+    /* varchar has the operators of text, and integer[] those of anyarray. */
+    if (oid == 0 && (class->terms == TERMS_VALUE || type_is_array(right))) {
         args[0] = args[1] = left->acts_as;
         oid = find_operator(out, &wanted);
     }
@@ -103,9 +104,7 @@ add_gin_operators(struct family_rows *out, const struct operator_class *class)
     }
     for (unsigned i = 0; i < class->operator_count; i++) {
         const struct class_operator *one = &class->operators[i];
-        const bool is_own = one->operand == type_model(class->input);
-        add_operator(out, class, one->strategy, one->sign,
-                     is_own ? class->input : one->operand);
+        add_operator(out, class, one->strategy, one->sign, one->operand);
     }
 }
 
