@@ -278,6 +278,10 @@ write_row(const struct copying *c, const struct source_row *row, struct buf *rel
     }
     if (table->id.v == PG_NAMESPACE_OID) {
         v[COL_PG_NAMESPACE_NSPDATABASE] = value_oid(c->to->database_id);
+    } else if (table->id.v == RUSTYDB_FUNCTION_OID) {
+        TRY(catalog__body_form(old) != BODY_QUOTED
+                ? renumber_value(c, TYPE_TEXT, &v[COL_RUSTYDB_FUNCTION_PROSRC])
+                : STATUS_OK);
     } else if (table->id.v == PG_CLASS_OID) {
         const struct copied_relation relation = {{old[0].u32}, {v[0].u32}};
         TRY(renumber_class_row(c, old[COL_PG_CLASS_RELDISABLEDKEYS], v));

@@ -91,15 +91,21 @@ read_settings(struct sql_context *cx, const struct value *path, struct user_func
     return STATUS_OK;
 }
 
-/* The stored body of a function in C is "extension symbol". With RETURN or BEGIN ATOMIC, the
- * form of the body stands in the place of the language. */
+/* With RETURN or BEGIN ATOMIC, the form of the body stands in the place of the language. */
+enum body_form
+catalog__body_form(const struct value *row)
+{
+    const uint32_t language = row[COL_RUSTYDB_FUNCTION_PROLANG].u32;
+    return language <= BODY_ATOMIC ? (enum body_form)language : BODY_QUOTED;
+}
+
+/* The stored body of a function in C is "extension symbol". */
 static void
 read_body(struct sql_context *cx, const struct value *v, struct user_function *out)
 {
     out->body = copy_text(cx, &v[COL_RUSTYDB_FUNCTION_PROSRC]);
-    const uint32_t language = v[COL_RUSTYDB_FUNCTION_PROLANG].u32;
-    out->body_form = language <= BODY_ATOMIC ? (enum body_form)language : BODY_QUOTED;
-    if (language == LANGUAGE_C_OID) {
+    out->body_form = catalog__body_form(v);
+    if (v[COL_RUSTYDB_FUNCTION_PROLANG].u32 == LANGUAGE_C_OID) {
         size_t size = strcspn(out->body, " ");
         out->library = arena_strndup(cx->arena, out->body, size);
         out->body += size + (out->body[size] != '\0');

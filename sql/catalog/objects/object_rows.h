@@ -4,6 +4,7 @@
 #pragma once
 
 #include "sql/catalog/catalog.h"
+#include "sql/func/user_function.h"
 
 struct cached_table;
 struct view_rows;
@@ -20,6 +21,10 @@ struct dependency {
 /* A type that a definition names; 42704 if it is not there. */
 MUST_CHECK enum status catalog__named_type(struct sql_context *cx, uint32_t oid,
                                            const struct type **type_out);
+
+/* ---- functions.c ---- */
+/* `row` is of rustydb_function. */
+enum body_form catalog__body_form(const struct value *row);
 
 /* ---- depend.c ---- */
 MUST_CHECK enum status catalog__add_dependency(struct sql_context *cx,

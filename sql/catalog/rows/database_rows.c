@@ -230,7 +230,7 @@ catalog_stored_index(const struct index_def *index)
     struct index_definition definition = index->storage;
     if (index->id.v == LARGE_OBJECT_INDEX || index->id.v == LARGE_PAGE_INDEX ||
         index->id.v == DEFAULT_ACL_KEY_INDEX || index->id.v == ACL_INDEX ||
-        index->id.v == EXTENSION_NAME_INDEX) {
+        index->id.v == EXTENSION_NAME_INDEX || index->id.v == FUNCTION_NAME_INDEX) {
         definition.columns[definition.column_count++] =
             (struct index_column){.column_no = MARK_NO, .kind = COLUMN_UINT4};
         definition.nulls_not_distinct = true;

@@ -22,6 +22,9 @@ CREATE INDEX ON lines (item);
 INSERT INTO lines (item, day) VALUES (1, '2019-01-01'), (2, '2021-01-01');
 CREATE FUNCTION app.is_sad(m app.mood DEFAULT 'sad') RETURNS bool LANGUAGE sql AS $$SELECT m = 'sad'$$;
 CREATE FUNCTION app.first_item() RETURNS SETOF app.items LANGUAGE sql AS 'SELECT * FROM app.items WHERE id = 1';
+CREATE FUNCTION app.add_line(m app.mood) RETURNS bool
+BEGIN ATOMIC INSERT INTO lines (item, day) VALUES (2, '2022-01-01') RETURNING app.is_sad(m); END;
+CREATE CAST (int AS interval) WITH INOUT;
 CREATE VIEW sad AS SELECT name, (pair).b, 'app.items'::regclass AS source, 'it''s "$"."16384"' AS "it's" FROM app.items WHERE app.is_sad(mood);
 CREATE MATERIALIZED VIEW counted AS SELECT count(*) FROM lines;
 CREATE POLICY fine ON app.items TO tpl_reader USING (mood <> 'sad');
@@ -49,6 +52,7 @@ SET enable_seqscan = off;
 SELECT id FROM app.items WHERE lower(name) = 'one' AND mood = 'sad';
 SELECT id FROM app.items WHERE doc @> '{"a": 1}';
 SELECT app.is_sad(), name FROM app.first_item();
+SELECT app.add_line('sad'), 60::interval;
 TABLE sad;
 TABLE counted;
 SELECT md5(lo_get(4712));
