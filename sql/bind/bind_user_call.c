@@ -711,7 +711,8 @@ bind__named_parameter(struct binder *b, const struct ast_expr *column)
     }
     /* [function.]parameter[.field] */
     unsigned count = column->column.name_count;
-    unsigned at = count > 1 && strcmp(column->column.names[0], function->func.name) == 0;
+    unsigned at = count > 1 && strcmp(column->column.names[0], function->func.name) == 0 &&
+                  parameter_no(function, column->column.names[1]) < function->func.arg_count;
     unsigned no = parameter_no(function, column->column.names[at]);
     if (no == function->func.arg_count || count > at + 2) {
         return NULL;

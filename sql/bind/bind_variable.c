@@ -104,6 +104,21 @@ bind__result_variable(const struct binder *b)
     return variable != NULL ? variable->no + 1 : 0;
 }
 
+/* `name.*` for a parameter of a SQL routine. A table of that name comes first. */
+static struct variable_use
+find_starred_parameter(struct binder *b, struct scope *scope, const struct ast_expr *ast)
+{
+    const struct ast_expr *param =
+        ast->column.star && ast->column.name_count > 0 ? bind__named_parameter(b, ast) : NULL;
+    if (param == NULL || param->kind != AST_PARAM ||
+        bind__names_a_table(scope, ast->column.names[0])) {
+        return (struct variable_use){0};
+    }
+    struct variable_name *variable = arena_new(b->arena, struct variable_name);
+    variable->no = param->param_no - 1;
+    return (struct variable_use){variable, NULL};
+}
+
 /* $n, ($n).field or ($n).* */
 static const struct ast_expr *
 as_parameter(struct binder *b, struct variable_use use, bool star)
@@ -227,6 +242,10 @@ enum status
 bind__column_or_variable(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                          struct expr **expr_out)
 {
+    const struct variable_use starred = find_starred_parameter(b, scope, ast);
+    if (starred.variable != NULL) {
+        return bind__expr(b, scope, as_parameter(b, starred, false), expr_out);
+    }
     const struct variable_use use = find_use(b, ast);
     struct diag *diag = b->cx->diag;
     if (use.variable == NULL || variables_of(b)->conflict != CONFLICT_USES_VARIABLE) {
@@ -256,7 +275,8 @@ bind__star_of_variable(struct binder *b, struct scope *scope, const struct ast_e
     if (ast->kind != AST_COLUMN || !ast->column.star) {
         return ast;
     }
-    const struct variable_use use = find_use(b, ast);
+    const struct variable_use use =
+        variables_of(b) != NULL ? find_use(b, ast) : find_starred_parameter(b, scope, ast);
     return use.variable == NULL || bind__names_a_table(scope, ast->column.names[0])
                ? ast
                : as_parameter(b, use, true);

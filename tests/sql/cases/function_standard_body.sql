@@ -68,6 +68,15 @@ CREATE FUNCTION bad() RETURNS int LANGUAGE plpgsql RETURN 1;
 CREATE FUNCTION bad(anyelement) RETURNS int RETURN 1;
 CREATE PROCEDURE bad() BEGIN ATOMIC CREATE TABLE x (); END;
 \set VERBOSITY default
+-- the fields of a parameter, also of one with the name of its routine
+CREATE TYPE duo AS (a int, b text);
+CREATE FUNCTION spread(r duo) RETURNS duo BEGIN ATOMIC SELECT r.*; END;
+CREATE FUNCTION packed(r duo) RETURNS text RETURN ROW(packed.r.*, 3)::text || to_json(r.*);
+CREATE FUNCTION hidden(r duo) RETURNS int LANGUAGE sql AS 'SELECT r.* FROM (SELECT 7) r';
+CREATE FUNCTION own(own duo) RETURNS text LANGUAGE sql AS 'SELECT own.b';
+SELECT spread(d), packed(d), hidden(d), own(d) FROM (SELECT (1, 'x')::duo AS d) s;
+CREATE FUNCTION bad(r int) RETURNS int BEGIN ATOMIC SELECT r.*; END;
+DROP FUNCTION spread, packed, hidden, own;
 -- a dump restores
 \! pg_dump -n body > "$SCRATCH"; psql -Xq -c 'SET client_min_messages = error' -c 'DROP SCHEMA body CASCADE' -f "$SCRATCH" > /dev/null; pg_dump -n body | diff -I 'restrict' - "$SCRATCH" && echo same
 SELECT put('f', 2) > 0, above(0);
