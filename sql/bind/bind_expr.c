@@ -178,7 +178,7 @@ resolve_operator(struct binder *b, const char *name, struct expr **args, unsigne
         TRY(bind__coerce(b, args[i], match_out->arg_types[i], -1, CAST_IMPLICIT, position,
                          &args[i]));
     }
-    return STATUS_OK;
+    return bind__cast_to_own_text(b, match_out->func, args, count);
 }
 
 enum status

@@ -164,7 +164,7 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
                          &args[i]));
         TRY(bind__resolve_unknown(b, &args[i]));
     }
-    return STATUS_OK;
+    return bind__cast_to_own_text(b, match_out->func, args, count);
 }
 
 static enum status

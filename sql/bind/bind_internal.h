@@ -184,7 +184,7 @@ MUST_CHECK enum status bind__current_of(struct binder *b, struct scope *scope,
 MUST_CHECK enum status bind__column_or_variable(struct binder *b, struct scope *scope,
                                                 const struct ast_expr *ast,
                                                 struct expr **expr_out);
-/* `variable.*` as an AST_FIELD; anything else as it is. */
+/* `variable.*` or `parameter.*` as an AST_FIELD; anything else as it is. */
 const struct ast_expr *bind__star_of_variable(struct binder *b, struct scope *scope,
                                               const struct ast_expr *ast);
 /* NULL unless `expr` is a record variable that has a value. */
@@ -223,6 +223,9 @@ MUST_CHECK enum status bind__find_user_cast(struct binder *b, const struct type 
                                             const struct user_function **cast_out);
 MUST_CHECK enum status bind__apply_user_cast(struct binder *b, const struct user_function *cast,
                                              struct expr *operand, struct expr **expr_out);
+/* `||` and quote_literal() of any type cast it to text, and so use such a cast of a user. */
+MUST_CHECK enum status bind__cast_to_own_text(struct binder *b, const struct func *func,
+                                              struct expr **args, unsigned count);
 /* func_resolve_among() and type_common() with the casts of users. */
 MUST_CHECK enum status bind__choose(struct binder *b, struct func_choices choices,
                                     const struct type *const *types, unsigned count,

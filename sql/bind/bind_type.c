@@ -242,8 +242,7 @@ enum status
 bind__require(struct binder *b, struct expr *expr, const struct type *type, const char *what,
               struct expr **expr_out)
 {
-    enum cast_context context = type == TYPE_BOOL ? CAST_IMPLICIT : CAST_ASSIGNMENT;
-    TRY(bind__try_coerce(b, expr, type, -1, context, expr_out));
+    TRY(bind__try_coerce(b, expr, type, -1, CAST_ASSIGNMENT, expr_out));
     if (*expr_out != NULL) {
         return STATUS_OK;
     }

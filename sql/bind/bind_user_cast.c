@@ -68,3 +68,24 @@ bind__find_user_cast(struct binder *b, const struct type *from, const struct typ
                : diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                            "a user-defined cast of the elements of an array is not supported");
 }
+
+static bool
+casts_to_text(const struct func *func)
+{
+    enum { QUOTE_LITERAL = 1285, QUOTE_NULLABLE = 1290, TEXTANYCAT = 2003, ANYTEXTCAT = 2004 };
+    return func != NULL && (func->oid == QUOTE_LITERAL || func->oid == QUOTE_NULLABLE ||
+                            func->oid == TEXTANYCAT || func->oid == ANYTEXTCAT);
+}
+
+enum status
+bind__cast_to_own_text(struct binder *b, const struct func *func, struct expr **args,
+                       unsigned count)
+{
+    for (unsigned i = 0; casts_to_text(func) && i < count; i++) {
+        const struct user_function *own;
+        TRY(bind__find_user_cast(b, args[i]->type, TYPE_TEXT,
+                                 cast_find(args[i]->type, TYPE_TEXT, CAST_EXPLICIT), &own));
+        TRY(own == NULL ? STATUS_OK : bind__apply_user_cast(b, own, args[i], &args[i]));
+    }
+    return STATUS_OK;
+}

@@ -27,6 +27,14 @@ INSERT INTO t (m) VALUES ('mad'::varchar);
 SELECT *, m::text, m::varchar, (TABLE before) AS label FROM t;
 DO $$DECLARE n int := 'glad'::mood; BEGIN RAISE NOTICE '%', n; END$$;
 SELECT abs(m) FROM t;
+CREATE VIEW joined AS SELECT m || '!' AS a, '!' || m AS b, quote_literal(m), quote_nullable(m), concat(m) FROM t;
+TABLE joined;
+DROP VIEW joined;
+CREATE FUNCTION is_glad(mood) RETURNS bool RETURN $1 = 'glad';
+CREATE CAST (mood AS bool) WITH FUNCTION is_glad AS ASSIGNMENT;
+SELECT n FROM t WHERE m;
+DROP CAST (mood AS bool);
+DROP FUNCTION is_glad;
 -- implicit
 DROP CAST (mood AS int);
 DROP CAST IF EXISTS (varchar AS mood);
