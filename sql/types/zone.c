@@ -485,3 +485,14 @@ zone_is_fixed(const struct zone *zone)
     return zone == NULL ||
            (zone->transition_count == 0 && !(zone->has_rule && zone->rule.has_daylight));
 }
+
+bool
+zone_is_utc(const struct zone *zone)
+{
+    bool is_utc = zone == NULL || !zone->has_rule ||
+                  (!zone->rule.has_daylight && zone->rule.standard.offset == 0);
+    for (unsigned i = 0; zone != NULL && i < zone->kind_count; i++) {
+        is_utc &= zone->kinds[i].offset == 0;
+    }
+    return is_utc;
+}

@@ -48,6 +48,8 @@ bool zones_agree(struct zones *zones, struct slice written);
 void zone_name_of_offset(int offset_seconds, char out[ZONE_NAME_MAX]);
 /* As it is written in the tz data: "Europe/Berlin". */
 const char *zone_name(const struct zone *zone);
+/* Is its offset 0 at all times? NULL is UTC. */
+bool zone_is_utc(const struct zone *zone);
 
 /* Timestamps count microseconds since 2000-01-01; infinite ones stay as they are. `zone` NULL:
  * UTC. */

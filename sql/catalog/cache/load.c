@@ -491,7 +491,7 @@ check_old_rows(struct sql_context *cx, const struct table_def *newest)
     catalog_unref(behind.catalog);
     TRY(status);
     bool leaves = old == NULL || !has_columns_of(&old->def, newest);
-    status = leaves ? STATUS_OK : catalog__loses_rows(cx, &old->def, newest, &leaves);
+    status = leaves ? STATUS_OK : catalog__loses_rows(cx, &old->def, &leaves);
     if (leaves) {
         txn_leave_replaced_rows(cx->txn, newest->id);
     }
@@ -574,7 +574,7 @@ load_kept(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     enum status status = keeps ? load_as_seen(cx, CLASS_OID_INDEX, &id, 1, &newest) : STATUS_OK;
     if (newest != NULL) {
         bool loses;
-        status = catalog__loses_rows(cx, &old->def, &newest->def, &loses);
+        status = catalog__loses_rows(cx, &old->def, &loses);
         keeps = status == STATUS_OK && !loses && !is_extended_by(cx, &old->def, &newest->def);
         status = keeps && newest->def.row_security ? catalog__report_outdated(cx) : status;
         old->def.owner = newest->def.owner;

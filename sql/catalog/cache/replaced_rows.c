@@ -4,35 +4,6 @@
 #include "sql/func/func_session.h"
 #include "storage/txn/snapshot.h"
 
-static bool
-is_timestamp(const struct type *type)
-{
-    return type == TYPE_TIMESTAMP || type == TYPE_TIMESTAMPTZ;
-}
-
-/* Have columns changed, and only in ways for which PostgreSQL may leave the rows in place? */
-static bool
-needs_no_rewrite(const struct table_def *old, const struct table_def *newest)
-{
-    bool has_change = false;
-    if (old->column_count != newest->column_count) {
-        return false;
-    }
-    for (unsigned i = 0; i < newest->column_count; i++) {
-        const struct column_def *a = &old->columns[i], *b = &newest->columns[i];
-        if (b->dropped) {
-            continue;
-        }
-        const struct type *from = type_without_domain(a->type);
-        const struct type *to = type_without_domain(b->type);
-        if (from != to && !(is_timestamp(from) && is_timestamp(to))) {
-            return false;
-        }
-        has_change |= a->type != b->type || a->collation != b->collation;
-    }
-    return has_change;
-}
-
 /* A statement locks only the partitions that it reads, but the next one must find the others as
  * of the same moment. */
 static enum status
@@ -48,13 +19,11 @@ is_relied_on(struct sql_context *cx, const struct table_def *table, bool *is_out
 }
 
 enum status
-catalog__loses_rows(struct sql_context *cx, const struct table_def *old,
-                    const struct table_def *newest, bool *loses_out)
+catalog__loses_rows(struct sql_context *cx, const struct table_def *old, bool *loses_out)
 {
     bool keeps;
     *loses_out = txn_has_left_rows(cx->txn, old->id);
-    if (!txn_missed_truncation(cx->txn, old->id) || old->kind == RELATION_MATERIALIZED ||
-        needs_no_rewrite(old, newest)) {
+    if (!txn_missed_truncation(cx->txn, old->id) || old->kind == RELATION_MATERIALIZED) {
         return STATUS_OK;
     }
     TRY(is_relied_on(cx, old, &keeps));

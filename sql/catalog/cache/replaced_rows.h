@@ -11,4 +11,4 @@
 
 /* `old` is the table's definition in the snapshot. */
 MUST_CHECK enum status catalog__loses_rows(struct sql_context *cx, const struct table_def *old,
-                                           const struct table_def *newest, bool *loses_out);
+                                           bool *loses_out);

@@ -14,6 +14,7 @@
 #include "sql/define/index/index.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/remarks.h"
+#include "sql/define/table/same_bytes.h"
 #include "sql/define/table/table.h"
 #include "sql/define/tablespace.h"
 #include "sql/define/type/user_type.h"
@@ -22,7 +23,6 @@
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
 #include "sql/session/session.h"
-#include "sql/types/datetime.h"
 
 /* ---- what is about a column (from 0) ---- */
 static bool
@@ -217,61 +217,14 @@ struct type_change {
     unsigned no;
     struct column_def column;      /* as it will be */
     struct expr *value;            /* out of the old row */
-    bool keeps_values;             /* no row needs to be touched */
+    bool keeps_rows;               /* no row needs to be touched */
+    bool keeps_values;             /* nor an index or a foreign key */
     struct new_column new_default; /* default_sql NULL: none */
     struct ast_expr *generated;    /* the expression of a generated column; else NULL */
     const char **checks; /* texts, by constraint of the old definition; NULL: untouched */
     unsigned key_count;  /* foreign keys from and to the column */
     const struct constraint_def **keys;
 };
-
-static bool
-is_text(const struct type *type)
-{
-    return type == TYPE_TEXT || type == TYPE_VARCHAR;
-}
-
-/* Does the modifier `to` of the type admit all values that `from` admits, unchanged? */
-static bool
-widens(const struct type *type, int32_t from, int32_t to)
-{
-    if (type == TYPE_TIME || type == TYPE_TIMETZ || type == TYPE_TIMESTAMP ||
-        type == TYPE_TIMESTAMPTZ) {
-        return to >= (from < 0 ? SECOND_DIGITS_MAX : from);
-    }
-    const bool keeps_scale = type == TYPE_NUMERIC && (uint16_t)from == (uint16_t)to;
-    return from >= 0 && to >= from &&
-           (type == TYPE_VARCHAR || type == TYPE_VARBIT || keeps_scale);
-}
-
-/* The stored values of the old type are values of the new one, unchanged. */
-static bool
-keeps_values(const struct column_def *old, const struct column_def *new)
-{
-    if (old->collation != new->collation) {
-        return false; /* indexes and generated values may depend on it */
-    }
-    if (old->type != new->type && !(is_text(old->type) && is_text(new->type))) {
-        return false;
-    }
-    return new->typmod < 0 || (old->type == new->type && old->typmod == new->typmod) ||
-           widens(new->type, old->typmod, new->typmod);
-}
-
-/* Is `value` the column itself, perhaps behind casts that keep its values? */
-static bool
-is_same_column(const struct expr *value, const struct column_def *column, unsigned no)
-{
-    for (; value->kind == EXPR_CAST; value = value->args[0]) {
-        struct column_def cast = *column;
-        cast.type = value->type;
-        cast.typmod = value->typmod;
-        if (!keeps_values(column, &cast)) {
-            return false;
-        }
-    }
-    return value->kind == EXPR_COLUMN && value->column.column_no == no;
-}
 
 static void
 add_key(struct type_change *change, const struct constraint_def *key)
@@ -419,7 +372,7 @@ set_types(struct sql_context *cx, const struct type_change *changes, unsigned co
     for (const struct type_change *change = changes; change < changes + count; change++) {
         const struct table_def *table;
         struct object_id id = change->old->id;
-        TRY(change->keeps_values ? STATUS_OK : catalog_drop_missing(cx, id, change->no + 1));
+        TRY(change->keeps_rows ? STATUS_OK : catalog_drop_missing(cx, id, change->no + 1));
         TRY(catalog_table_by_id(cx, id, &table));
         TRY(catalog_set_type(cx, table, change->no + 1, change->column.type,
                              change->column.typmod, change->column.collation));
@@ -437,8 +390,8 @@ rewrite_table(struct sql_context *cx, struct object_id id, const struct type_cha
     struct expr **values = arena_array(cx->arena, struct expr *, table->column_count);
     bool keeps_rows = true;
     for (unsigned i = 0; i < count; i++) {
-        values[changes[i].no] = changes[i].keeps_values ? NULL : changes[i].value;
-        keeps_rows &= changes[i].keeps_values;
+        values[changes[i].no] = changes[i].keeps_rows ? NULL : changes[i].value;
+        keeps_rows &= changes[i].keeps_rows;
     }
     if (keeps_rows) {
         return set_types(cx, changes, count);
@@ -617,9 +570,9 @@ check_new_type(struct type_change *change, const struct ast_alter_command *comma
     }
     TRY(bind_conversion(cx, command->expr, change->old, &change->column, &change->value));
     const struct column_def *old = &change->old->columns[change->no];
-    change->keeps_values =
-        keeps_values(old, &change->column) &&
-        (command->expr == NULL || is_same_column(change->value, old, change->no));
+    change->keeps_rows = same_bytes_as_column(cx, change->value, change->no);
+    change->keeps_values = change->keeps_rows && old->collation == change->column.collation &&
+                           same_bytes_compare_alike(old->type, change->column.type);
     return STATUS_OK;
 }
 

@@ -361,25 +361,22 @@ script__several_statements__are_a_block(void **state)
     EXPECT_ALL(&f->a, cases);
 }
 
-/* A change of collation rewrites the table only here, so no recorded case can show these. */
 static void
-repeatable_read__rows_kept_after_rewrite__write_is_refused(void **state)
+repeatable_read__type_changed_in_place__keeps_the_rows(void **state)
 {
-    static const char *const writes[] = {"INSERT INTO c VALUES (1)", "INSERT INTO p VALUES (2)",
-                                         "COPY p FROM STDIN", "SELECT FROM p FOR UPDATE",
-                                         "UPDATE p SET b = ''"};
+    static const char *const changes[] = {"ALTER TABLE p ALTER b TYPE text COLLATE \"C\"",
+                                          "ALTER TABLE p ALTER s TYPE timestamptz"};
     struct fixture *f = *state;
-    for (size_t i = 0; i < ARRAY_SIZE(writes); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(changes); i++) {
         expect_state(&f->a,
-                     "CREATE TABLE p (a int PRIMARY KEY, b text); INSERT INTO p VALUES (1);"
-                     "CREATE TABLE c (a int REFERENCES p)",
+                     "CREATE TABLE p (a int, b text UNIQUE, s timestamp UNIQUE);"
+                     "INSERT INTO p VALUES (1, 'x', '2020-01-01')",
                      NULL);
         expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", NULL);
-        expect_state(&f->a, "ALTER TABLE p ALTER b TYPE text COLLATE \"C\"; DELETE FROM p",
-                     NULL);
-        expect(&f->b, "SELECT a FROM p", "[a]\n1\nSELECT 1\n");
-        expect_state(&f->b, writes[i], "40001");
-        expect_state(&f->b, "ROLLBACK; DROP TABLE p, c", NULL);
+        expect_state(&f->a, changes[i], NULL);
+        expect(&f->b, "UPDATE p SET a = 2 WHERE b = 'x' AND s = '2020-01-01'", "UPDATE 1\n");
+        expect_state(&f->b, "INSERT INTO p VALUES (3, 'x', '2020-01-01')", "23505");
+        expect_state(&f->b, "ROLLBACK; DROP TABLE p", NULL);
     }
     expect_state(&f->b, "CREATE TABLE own (a int)", NULL);
     expect_state(&f->b, "BEGIN ISOLATION LEVEL REPEATABLE READ; TRUNCATE own", NULL);
@@ -448,7 +445,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         CASE(update__again_with_the_same_key__leaves_the_parent_alone),
         CASE(transaction__many_definitions__frees_the_superseded),
-        CASE(repeatable_read__rows_kept_after_rewrite__write_is_refused),
+        CASE(repeatable_read__type_changed_in_place__keeps_the_rows),
         CASE(repeatable_read__table_truncated_since__is_empty),
         CASE(block__statements__move_it_as_in_postgresql),
         CASE(script__several_statements__are_a_block),
