@@ -123,37 +123,6 @@ parse__names(struct reader *reader, size_t count, PgQuery__Node **nodes)
 
 /* ---- statements ---- */
 
-static const struct unsupported_statement {
-    PgQuery__Node__NodeCase node_case;
-    const char *name;
-} unsupported_statements[] = {
-    {PG_QUERY__NODE__NODE_CLUSTER_STMT, "CLUSTER"},
-    {PG_QUERY__NODE__NODE_DEFINE_STMT, "CREATE of this kind of object"},
-    {PG_QUERY__NODE__NODE_DO_STMT, "DO"},
-    {PG_QUERY__NODE__NODE_RULE_STMT, "CREATE RULE"},
-    {PG_QUERY__NODE__NODE_VIEW_STMT, "CREATE VIEW"},
-    {PG_QUERY__NODE__NODE_LOAD_STMT, "LOAD"},
-    {PG_QUERY__NODE__NODE_ALTER_SEQ_STMT, "ALTER SEQUENCE"},
-    {PG_QUERY__NODE__NODE_ALTER_TABLE_SPACE_OPTIONS_STMT, "ALTER TABLESPACE with options"},
-    {PG_QUERY__NODE__NODE_ALTER_TABLE_MOVE_ALL_STMT, "ALL IN TABLESPACE"},
-    {PG_QUERY__NODE__NODE_CREATE_FOREIGN_TABLE_STMT, "CREATE FOREIGN TABLE"},
-    {PG_QUERY__NODE__NODE_IMPORT_FOREIGN_SCHEMA_STMT, "IMPORT FOREIGN SCHEMA"},
-    {PG_QUERY__NODE__NODE_CREATE_PUBLICATION_STMT, "CREATE PUBLICATION"},
-    {PG_QUERY__NODE__NODE_CREATE_SUBSCRIPTION_STMT, "CREATE SUBSCRIPTION"},
-    {PG_QUERY__NODE__NODE_CREATE_STATS_STMT, "CREATE STATISTICS"},
-};
-
-static const char *
-unsupported_name(PgQuery__Node__NodeCase node_case)
-{
-    for (size_t i = 0; i < ARRAY_SIZE(unsupported_statements); i++) {
-        if (unsupported_statements[i].node_case == node_case) {
-            return unsupported_statements[i].name;
-        }
-    }
-    return "this kind of statement";
-}
-
 static enum status
 read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
                struct ast_statement *statement)
@@ -195,7 +164,7 @@ read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
         return parse__signature(reader, node->object_type, node->object->object_with_args,
                                 &set->object);
     default:
-        return parse__unsupported(reader, "OWNER TO of this kind of object", -1);
+        return parse__refuse_object(reader, "ALTER", node->object_type, " .. OWNER TO");
     }
 }
 
@@ -269,9 +238,7 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
     for (size_t i = 0; status == STATUS_NOT_FOUND && i < ARRAY_SIZE(readers); i++) {
         status = readers[i](reader, node, statement);
     }
-    return status == STATUS_NOT_FOUND
-               ? parse__unsupported(reader, unsupported_name(node->node_case), -1)
-               : status;
+    return status == STATUS_NOT_FOUND ? parse__refuse_statement(reader, node) : status;
 }
 
 enum status

@@ -62,6 +62,14 @@ MUST_CHECK enum status parse__add_snapshot_form(struct reader *reader,
 int parse__position(struct reader *reader, int location);
 MUST_CHECK enum status parse__unsupported(struct reader *reader, const char *what,
                                           int location);
+/* These say by its name what is not built (0A000). The name of an object's kind goes between
+ * `verb` and `rest`. */
+MUST_CHECK enum status parse__refuse_statement(struct reader *reader,
+                                               const PgQuery__Node *node);
+MUST_CHECK enum status parse__refuse_object(struct reader *reader, const char *verb,
+                                            PgQuery__ObjectType type, const char *rest);
+MUST_CHECK enum status parse__refuse_alter_command(struct reader *reader,
+                                                   PgQuery__AlterTableType type);
 /* NULL for "", which is how protobuf says NULL. */
 const char *parse__text(struct reader *reader, const char *text);
 const char *parse__string(struct reader *reader, const PgQuery__Node *node);

@@ -118,7 +118,7 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
         i++;
     }
     if (i == ARRAY_SIZE(kinds)) {
-        return parse__unsupported(reader, "this form of ALTER TABLE", -1);
+        return parse__refuse_alter_command(reader, node->subtype);
     }
     command->kind = kinds[i].kind;
     return STATUS_OK;
@@ -261,7 +261,7 @@ parse__rename(struct reader *reader, const PgQuery__RenameStmt *node,
     }
     const struct altered_kind *kind = find_altered_kind(type);
     if (kind == NULL) {
-        return parse__unsupported(reader, "ALTER .. RENAME of this kind of object", -1);
+        return parse__refuse_object(reader, "ALTER", type, " .. RENAME");
     }
     statement->tag = kind->tag;
     statement->rename.object = kind->object;
@@ -281,7 +281,7 @@ parse__set_schema(struct reader *reader, const PgQuery__AlterObjectSchemaStmt *n
         return STATUS_OK;
     }
     if (kind == NULL || node->relation == NULL) {
-        return parse__unsupported(reader, "ALTER .. SET SCHEMA of this kind of object", -1);
+        return parse__refuse_object(reader, "ALTER", node->object_type, " .. SET SCHEMA");
     }
     statement->tag = kind->tag;
     statement->set_schema.object = kind->object;
@@ -297,8 +297,7 @@ parse__alter_table(struct reader *reader, const PgQuery__AlterTableStmt *node,
     struct ast_alter_table *alter = &statement->alter_table;
     const struct altered_kind *kind = find_altered_kind(node->objtype);
     if (kind == NULL) {
-        return parse__unsupported(reader, "ALTER of this kind of object",
-                                  node->relation->location);
+        return parse__refuse_object(reader, "ALTER", node->objtype, "");
     }
     statement->tag = kind->tag;
     TRY(parse__relation(reader, node->relation, &alter->table));

@@ -455,8 +455,7 @@ read_other_drop(struct reader *reader, const PgQuery__DropStmt *node, struct ast
         kind != NULL && (kind->form == AST_DROP_FUNCTION || kind->form == AST_DROP_OPERATOR);
     if (kind == NULL ||
         (!node->missing_ok && !is_type && !is_function && kind->form != AST_DROP_CAST)) {
-        return parse__unsupported(reader,
-                                  kind != NULL ? kind->tag : "DROP of this kind of object", -1);
+        return parse__refuse_object(reader, "DROP", node->remove_type, "");
     }
     drop->object = AST_OBJECT_OTHER;
     drop->other = kind;
@@ -757,7 +756,7 @@ read_comment(struct reader *reader, const PgQuery__CommentStmt *node,
         i++;
     }
     if (i == ARRAY_SIZE(kinds)) {
-        return parse__unsupported(reader, "COMMENT ON this kind of object", -1);
+        return parse__refuse_object(reader, "COMMENT ON", node->objtype, "");
     }
     comment->kind = kinds[i].kind;
     comment->object = kinds[i].object;

@@ -79,7 +79,8 @@ read_grant(struct reader *reader, const PgQuery__GrantStmt *node, struct ast_gra
         .cascade = node->behavior == PG_QUERY__DROP_BEHAVIOR__DROP_CASCADE,
     };
     if (grant->kind == 0) {
-        return parse__unsupported(reader, "GRANT or REVOKE on this kind of object", -1);
+        return parse__refuse_object(reader, node->is_grant ? "GRANT ON" : "REVOKE ON",
+                                    node->objtype, "");
     }
     for (size_t i = 0; i < node->n_privileges; i++) {
         const PgQuery__AccessPriv *one = node->privileges[i]->access_priv;

@@ -149,6 +149,24 @@ definitions__not_built__0a000(void **state)
 }
 
 static void
+statements__not_built__are_named(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE OPERATOR FAMILY f USING btree",
+         "ERROR 0A000: CREATE OPERATOR FAMILY is not supported\n"},
+        {"CREATE TEXT SEARCH PARSER p (start = s)",
+         "ERROR 0A000: CREATE TEXT SEARCH PARSER is not supported\n"},
+        {"ALTER TABLE a NO INHERIT b",
+         "ERROR 0A000: ALTER TABLE .. NO INHERIT is not supported\n"},
+        {"ALTER COLLATION c OWNER TO postgres",
+         "ERROR 0A000: ALTER COLLATION .. OWNER TO is not supported\n"},
+        {"COMMENT ON RULE r ON t IS NULL", "ERROR 0A000: COMMENT ON RULE is not supported\n"},
+    };
+    struct fixture *f = *state;
+    EXPECT_ALL(&f->a, cases);
+}
+
+static void
 temporary_function__in_a_definition__0a000(void **state)
 {
     static const struct sql_case cases[] = {
@@ -346,6 +364,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         CASE(definitions__good_and_bad__answered_as_in_postgresql),
         CASE(definitions__not_built__0a000),
+        CASE(statements__not_built__are_named),
         CASE(temporary_function__in_a_definition__0a000),
         CASE(standard_body__what_cannot_be_kept__0a000),
         CASE(serial__column__owns_its_sequence),
