@@ -72,6 +72,10 @@ void numeric_subtract(const struct numeric *a, const struct numeric *b, struct a
                       struct numeric *out);
 void numeric_multiply(const struct numeric *a, const struct numeric *b, struct arena *arena,
                       struct numeric *out);
+/* For the steps of a computation: numeric_multiply() rounds to NUMERIC_SCALE_MAX digits after
+ * the point, which can leave zero. This one does not. */
+void numeric_multiply_exact(const struct numeric *a, const struct numeric *b,
+                            struct arena *arena, struct numeric *out);
 /* The quotient with the scale that PostgreSQL chooses. */
 MUST_CHECK enum status numeric_divide(const struct numeric *a, const struct numeric *b,
                                       struct arena *arena, struct numeric *out,

@@ -22,8 +22,8 @@ multiply_special(const struct numeric *a, const struct numeric *b)
 }
 
 void
-numeric_multiply(const struct numeric *a, const struct numeric *b, struct arena *arena,
-                 struct numeric *out)
+numeric_multiply_exact(const struct numeric *a, const struct numeric *b, struct arena *arena,
+                       struct numeric *out)
 {
     if (numeric_is_special(a) || numeric_is_special(b)) {
         *out = (struct numeric){.flags = multiply_special(a, b)};
@@ -31,7 +31,7 @@ numeric_multiply(const struct numeric *a, const struct numeric *b, struct arena 
     }
     int scale = a->scale + b->scale;
     if (a->count == 0 || b->count == 0) {
-        *out = (struct numeric){.scale = MIN(scale, NUMERIC_SCALE_MAX)};
+        *out = (struct numeric){.scale = scale};
         return;
     }
     int count = a->count + b->count;
@@ -58,7 +58,14 @@ numeric_multiply(const struct numeric *a, const struct numeric *b, struct arena 
                             .count = count,
                             .digits = digits};
     numeric__strip(out);
-    if (scale > NUMERIC_SCALE_MAX) {
+}
+
+void
+numeric_multiply(const struct numeric *a, const struct numeric *b, struct arena *arena,
+                 struct numeric *out)
+{
+    numeric_multiply_exact(a, b, arena, out);
+    if (out->scale > NUMERIC_SCALE_MAX) {
         numeric_round(out, NUMERIC_SCALE_MAX, arena);
     }
 }
@@ -285,7 +292,7 @@ numeric_square_root(const struct numeric *n, int scale, struct arena *arena,
             break;
         }
     }
-    numeric_multiply(&x, &x, arena, &sum);
+    numeric_multiply_exact(&x, &x, arena, &sum);
     if (numeric_compare(&sum, n) >
         0) { /* a root just below a half must not be rounded up twice */
         const struct numeric tiny = {

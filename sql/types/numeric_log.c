@@ -20,7 +20,7 @@ multiply(const struct numeric *a, const struct numeric *b, int scale, struct are
          struct numeric *out)
 {
     struct numeric product;
-    numeric_multiply(a, b, arena, &product);
+    numeric_multiply_exact(a, b, arena, &product);
     if (product.scale > scale) {
         numeric_round(&product, scale, arena);
     }

@@ -175,7 +175,7 @@ multiply_round(const struct numeric *a, const struct numeric *b, int scale, stru
                struct numeric *out)
 {
     struct numeric product;
-    numeric_multiply(a, b, arena, &product);
+    numeric_multiply_exact(a, b, arena, &product);
     if (product.scale > scale) {
         numeric_round(&product, MAX(scale, 0), arena);
         product.scale = MAX(scale, 0);

@@ -24,3 +24,5 @@ SELECT ln('-Infinity'::numeric);
 SELECT pg_typeof(ln(2.0)), pg_typeof(ln(2)), pg_typeof(exp(1.0)), pg_typeof(log(2.0)), pg_typeof(log(2,3)), pg_typeof(2.0 ^ 2), pg_typeof(2 ^ 2);
 SELECT sum(ln(g::numeric)), sum(exp((g::numeric)/10)), sum(power(g::numeric, 1.1)), sum(log(g::numeric + 0.5)) FROM generate_series(1, 300) g;
 SELECT sum(ln(g::numeric / 1000)), sum(log(7.0, g::numeric / 77)), sum(power(g::numeric / 100, -0.7)), sum(exp(-(g::numeric)/7)) FROM generate_series(1, 300) g;
+-- The steps have more digits after the point than a stored number can have.
+SELECT length(p::text), left(p::text, 20) FROM (VALUES (pow(1e-20, -1000)), (pow(-3e-9000, -3)), (pow(7e-16383, -2))) v (p);
