@@ -120,7 +120,7 @@ hand_on(struct run *run, const struct path_item *item, const struct json *value,
     if (item->next != NULL) {
         return walk(run, item->next, value, found, is_lax(run));
     }
-    if (found != NULL) {
+    if (found != NULL && run->status == STATUS_OK) {
         add_found(run, found, value);
     }
     return run->status == STATUS_OK ? PATH_FOUND : PATH_FAILED;
@@ -579,11 +579,13 @@ walk_computed(struct run *run, const struct path_item *item, const struct json *
         status = numeric_modulo(&a, &b, arena, &result, diag);
         break;
     }
+    struct slice bytes = {0};
+    status = status == STATUS_OK ? numeric_encode(&result, arena, &bytes, diag) : status;
     if (status != STATUS_OK) {
         run->status = run->throws ? status : run->status;
         return PATH_FAILED;
     }
-    struct json number = new_number(run, &result);
+    struct json number = new_value(run, JSON_NUMBER, bytes);
     return hand_on(run, item, &number, found);
 }
 

@@ -40,3 +40,5 @@ CREATE TABLE paths (id int, p jsonpath);
 INSERT INTO paths VALUES (1, '$.a'), (2, '$.b ? (@ > 1)');
 SELECT id, p, jsonb_path_query_array('{"a": 1, "b": 2}', p) FROM paths ORDER BY id;
 DROP TABLE paths;
+SELECT jsonb_path_query('0', '1e100000 * 1e100000');
+SELECT jsonb_path_query_array('[1e100000]', '$[0] * $[0]', silent => true), jsonb_path_exists('1e100000', '$ ? (@ * @ > 0)');
