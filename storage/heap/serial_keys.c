@@ -56,7 +56,7 @@ serial_write_table(struct txn *txn, struct object_id table, struct diag *diag)
         return STATUS_OK;
     }
     TRY(serial_note_read(txn, &span, txn_newest_snapshot(txn).csn, diag));
-    return serial_note_write(txn, &span, diag);
+    return serial_note_write(txn, &span, (struct csn){0}, diag);
 }
 
 /* ---- the keys of a row ---- */
@@ -67,6 +67,7 @@ struct row_notes {
     struct txn *txn;
     struct heap heap;
     uint64_t layout;
+    struct csn replaced;
     bool has_noted;
     struct buf key;
 };
@@ -82,8 +83,9 @@ note_key(struct row_notes *notes, struct object_id index, struct slice key, unsi
     if ((uses & USE_READ) != 0) {
         TRY(serial_note_read(notes->txn, &room.span, txn_snapshot_csn(notes->txn), diag));
     }
-    return (uses & USE_WRITE) != 0 ? serial_note_write(notes->txn, &room.span, diag)
-                                   : STATUS_OK;
+    return (uses & USE_WRITE) != 0
+               ? serial_note_write(notes->txn, &room.span, notes->replaced, diag)
+               : STATUS_OK;
 }
 
 static enum status
@@ -131,8 +133,8 @@ note_change(struct row_notes *notes, const struct table_view *view, struct row_v
     for (unsigned i = 0; i < view->index_count; i++) {
         const struct index_definition *index = view->indexes[i]->index_def;
         if (generation_index_state(view->indexes[i]) == INDEX_INVALID) {
-            const struct span table = span_of_table(notes->heap.table);
-            return serial_note_write(notes->txn, &table, diag); /* its keys are unknown */
+            const struct span table = span_of_table(notes->heap.table); /* keys are unknown */
+            return serial_note_write(notes->txn, &table, notes->replaced, diag);
         }
         bool stays = row.old.data != NULL &&
                      row.new.data != NULL &&keys_equal(&notes->heap, index, row.old, row.new);
@@ -179,7 +181,8 @@ serial_write_row(struct txn *txn, const struct table_view *view, struct row_vers
                  enum status status, struct change_result *result, struct diag *diag)
 {
     const bool is_duplicate = status == STATUS_CONFLICT && result->conflicting.v != 0;
-    struct row_notes notes = {.txn = txn, .layout = serial_layout(view)};
+    struct row_notes notes = {
+        .txn = txn, .layout = serial_layout(view), .replaced = row.old_commit};
     if (notes.layout == 0 || (status != STATUS_OK && !is_duplicate)) {
         return status;
     }

@@ -25,6 +25,7 @@ MUST_CHECK enum status serial_read_range(struct txn *txn, struct object_id table
 /* A row goes from `old` to `new`. The data of a version that does not exist is NULL. */
 struct row_versions {
     struct slice old, new;
+    struct csn old_commit; /* 0: unknown, or the transaction has written `old` itself */
 };
 /* Call it when the change has been tried, with its status. Returns that status, or 40001. A
  * duplicate key is a read of that key. */

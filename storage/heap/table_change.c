@@ -450,7 +450,8 @@ static enum status
 note_serial(const struct change *change, enum status status, struct change_result *result,
             struct diag *diag)
 {
-    const struct row_versions row = {change->old_tuple, change->tuple};
+    const struct row_versions row = {change->old_tuple, change->tuple,
+                                     change->access.lock.newest};
     return change->claimed && serial_is_watched(change->txn)
                ? serial_write_row(change->txn, change->view, row, status, result, diag)
                : status;

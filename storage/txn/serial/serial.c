@@ -464,11 +464,30 @@ struct access {
     struct serial *serial;
     const struct span *span; /* NULL: the whole footprint, which has become coarser */
     bool writes;
-    uint64_t seen; /* of a read */
+    uint64_t seen;     /* of a read */
+    uint64_t replaced; /* of a write: the commit of the version that it replaces; 0: none */
 };
 
+/* A reader that precedes the writer of a version also precedes whoever replaces that version.
+ * An edge of its own would show no further cycle, and could only cancel more transactions. */
+static bool
+precedes_replaced(struct serial_set *set, const struct serial *reader, uint64_t replaced)
+{
+    if (reader->has_ended || replaced <= MAX(reader->snapshot, reader->seen)) {
+        return false;
+    }
+    for (struct list *it = set->ended.prev;
+         it != &set->ended && serial_at(it)->ended_at > reader->snapshot; it = it->prev) {
+        const struct serial *writer = serial_at(it);
+        if (atomic_load(&writer->csn) == replaced) {
+            return footprints_overlap(&reader->reads, &writer->writes);
+        }
+    }
+    return false;
+}
+
 static void
-compare_with(const struct access *access, struct serial *other)
+compare_with(struct serial_set *set, const struct access *access, struct serial *other)
 {
     struct serial *own = access->serial;
     const struct footprint *theirs = access->writes ? &other->reads : &other->writes;
@@ -477,6 +496,9 @@ compare_with(const struct access *access, struct serial *other)
         !(access->span != NULL
               ? footprint_touches(theirs, access->span)
               : footprints_overlap(theirs, access->writes ? &own->writes : &own->reads))) {
+        return;
+    }
+    if (precedes_replaced(set, other, access->replaced)) {
         return;
     }
     /* A foreign key reads the newest rows, and so comes after the writers that it has seen.
@@ -495,12 +517,12 @@ compare_with_all(struct serial_set *set, const struct access *access)
 {
     LIST_EACH(it, &set->open)
     {
-        compare_with(access, serial_at(it));
+        compare_with(set, access, serial_at(it));
     }
     for (struct list *it = set->ended.prev;
          it != &set->ended && serial_at(it)->ended_at > access->serial->snapshot;
          it = it->prev) {
-        compare_with(access, serial_at(it));
+        compare_with(set, access, serial_at(it));
     }
 }
 
@@ -544,13 +566,17 @@ serial_note_read(struct txn *txn, const struct span *span, struct csn seen, stru
 }
 
 enum status
-serial_note_write(struct txn *txn, const struct span *span, struct diag *diag)
+serial_note_write(struct txn *txn, const struct span *span, struct csn replaced,
+                  struct diag *diag)
 {
     if (txn->serial->is_read_only) { /* others have relied on that */
         serial_doom(txn);
     }
-    return note(txn, (struct access){.serial = txn->serial, .span = span, .writes = true},
-                diag);
+    return note(
+        txn,
+        (struct access){
+            .serial = txn->serial, .span = span, .writes = true, .replaced = replaced.v},
+        diag);
 }
 
 /* Makes the writer an `out` of those that precede it. False: one of them would be a pivot, but

@@ -33,8 +33,9 @@ bool serial_is_watched(const struct txn *txn);
 /* It has read the span as of `seen`, which may be later than its snapshot. */
 MUST_CHECK enum status serial_note_read(struct txn *txn, const struct span *span,
                                         struct csn seen, struct diag *diag);
+/* `replaced` is the commit of the row's version that the write replaces, or 0. */
 MUST_CHECK enum status serial_note_write(struct txn *txn, const struct span *span,
-                                         struct diag *diag);
+                                         struct csn replaced, struct diag *diag);
 bool serial_is_concurrent(const struct txn *txn, struct csn commit);
 /* Its next read, write or commit fails. */
 void serial_doom(struct txn *txn);
