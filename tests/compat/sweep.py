@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Calls every function, aggregate, operator and cast of RustyDB with all types that could bind to it.
+"""Calls every function, aggregate, operator and cast of RustyDB and its extensions with all types that could bind.
 
 An argument is a column of each such type, a constant, a typed NULL, a NULL of each pseudo-type, or a literal without a
 type. Every combination is tried for up to two arguments; for more, every pair of positions. Any answer is right but
@@ -29,6 +29,13 @@ TYPES = """SELECT typname FROM pg_type t WHERE typtype <> 'c'
            AND NOT EXISTS (SELECT FROM pg_type e WHERE e.oid = t.typelem AND e.typtype = 'c') ORDER BY oid"""
 IMPLICIT = """SELECT t.typname, s.typname FROM pg_cast JOIN pg_type s ON s.oid = castsource
               JOIN pg_type t ON t.oid = casttarget WHERE castcontext = 'i' ORDER BY 1, 2"""
+EXTENSIONS = "SELECT quote_ident(name) FROM pg_available_extensions WHERE installed_version IS NULL ORDER BY name"
+EXTENSION_VALUES = {
+    "citext": ";Abc;ß(a|B)*", "hstore": ";a=>1,b=>NULL;id=>x", "ltree": ";a;a.b.c", "lquery": "*;a.*{1,2}.!c@",
+    "ltxtquery": "a;a* & !(b | c%)", "query_int": "1;1&(2|!3)",
+    "_citext": "{};{a,NULL}", "_hstore": "{};{a=>1,NULL}", "_ltree": "{};{a.b,NULL};{{a},{b}}",
+    "_lquery": "{};{*,NULL}",
+}
 # The arguments of these are sorted ones, which come behind WITHIN GROUP.
 ORDERED_SETS = {"mode": 0, "percentile_cont": 1, "percentile_disc": 1}
 HYPOTHETICAL = {"rank", "dense_rank", "percent_rank", "cume_dist"}
@@ -47,6 +54,8 @@ class Arguments:
         """One way to write a value of the type."""
         if name == "record":
             return self.rng.choice(["ROW(1, 'a')", "ROW()", "NULL::record", "plain"])
+        if name in EXTENSION_VALUES:
+            return values.literal(name, self.rng.choice([*EXTENSION_VALUES[name].split(";"), None]))
         if name not in values.VALUES:
             return f'NULL::"{name}"'
         return f"c_{name}" if self.rng.random() < 0.7 else values.constant(self.rng, name)
@@ -160,6 +169,8 @@ def main():
     rng = random.Random(options.seed)
     setup = wire.Connection(options.port)
     setup.run(values.schema())
+    for name, in setup.run(EXTENSIONS):
+        setup.run(f"CREATE EXTENSION {name}")
     arguments = Arguments(setup, rng)
     statements = ("SELECT " + form.format(*arguments.texts(picks)) + " FROM plain"
                   for form, picks in calls(setup, arguments) if rng.random() < options.share)

@@ -39,15 +39,15 @@ skip_spaces(struct parser *p)
     return peek(p);
 }
 
-/* PostgreSQL 15 reports these as internal errors. */
+/* Bad input is no internal error, so the SQLSTATE is that of PostgreSQL 16 and later. */
 static enum status
 refuse(const struct parser *p)
 {
     if (peek(p) == 0) {
-        return diag_fail(p->diag, STATUS_INVALID, SQLSTATE_INTERNAL_ERROR,
+        return diag_fail(p->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "Unexpected end of string");
     }
-    return diag_fail(p->diag, STATUS_INVALID, SQLSTATE_INTERNAL_ERROR,
+    return diag_fail(p->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                      "Syntax error near \"%.*s\" at position %zu", (int)utf8_size(peek(p)),
                      (const char *)p->text.data + p->at, p->at);
 }
