@@ -68,7 +68,11 @@ build(struct fake_catalog *fake, const struct fake_relation *relation)
                          : relation->schema == SCHEMA_PG_CATALOG ? "pg_catalog"
                                                                  : "information_schema";
     table->kind = relation->kind == 'r' ? RELATION_TABLE : RELATION_VIEW;
-    table->columns = arena_array(&fake->arena, struct column_def, 64);
+    size_t room = 2; /* the last column, and the dropped one of finish_tables() */
+    for (const char *c = relation->columns; *c != '\0'; c++) {
+        room += *c == ',';
+    }
+    table->columns = arena_array(&fake->arena, struct column_def, room);
     char *at = arena_strdup(&fake->arena, relation->columns);
     for (char *comma; at != NULL; at = comma) {
         comma = strchr(at, ',');
