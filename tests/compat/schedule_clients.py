@@ -95,6 +95,10 @@ class Clients:
                  has_session_locks: bool = False) -> None:
         """With has_session_locks, a client can block others while it has no transaction, as by pg_advisory_lock()."""
         self._monitor = monitor
+        # Release 0.6.0, in which the generator must find the known faults, lacks the second function.
+        self._blocker_functions = ["pg_blocking_pids"]
+        if monitor.run("SELECT 1 WHERE to_regproc('pg_safe_snapshot_blocking_pids') IS NOT NULL"):
+            self._blocker_functions.append("pg_safe_snapshot_blocking_pids")
         self._has_session_locks = has_session_locks
         self._port = port
         self._parameters = parameters
@@ -138,7 +142,7 @@ class Clients:
         client that waits for an idle one stays, and each further round of equal answers proves the same of the next
         client in the chain.
         """
-        calls = [f"pg_blocking_pids({pid}) || pg_safe_snapshot_blocking_pids({pid})"
+        calls = [" || ".join(f"{name}({pid})" for name in self._blocker_functions)
                  for pid in (self._connections[client].pid for client in clients)]
         (answers,) = self._monitor.run("SELECT " + ", ".join(calls * len(clients)))
         if "{}" in answers or answers != answers[:len(clients)] * len(clients):
