@@ -101,6 +101,23 @@ try_cast_call(struct binder *b, const struct ast_expr *ast, struct expr *arg,
     return bind__try_coerce(b, arg, info, -1, CAST_EXPLICIT, expr_out);
 }
 
+static enum status
+coerce_argument(struct binder *b, const struct func_match *match, unsigned no, int position,
+                struct expr **arg_io)
+{
+    const struct func *func = match->func;
+    const struct expr *given = *arg_io;
+    bool is_bare = func != NULL && func->args[MIN(no, func->arg_count - 1U)] == TYPE_ANY &&
+                   given->type == TYPE_UNKNOWN && given->kind == EXPR_CONST &&
+                   !given->constant.is_null;
+    TRY(bind__coerce(b, *arg_io, match->arg_types[no], -1, CAST_IMPLICIT, position, arg_io));
+    TRY(bind__resolve_unknown(b, arg_io));
+    if (is_bare) {
+        (*arg_io)->is_bare_literal = true;
+    }
+    return STATUS_OK;
+}
+
 enum status
 bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **args,
                    unsigned count, struct func_match *match_out, struct expr **cast_out)
@@ -160,9 +177,7 @@ bind__resolve_call(struct binder *b, const struct ast_expr *ast, struct expr **a
                           type_without_domain(args[i]->type) != args[i]->type)) {
             continue;
         }
-        TRY(bind__coerce(b, args[i], match_out->arg_types[i], -1, CAST_IMPLICIT, ast->position,
-                         &args[i]));
-        TRY(bind__resolve_unknown(b, &args[i]));
+        TRY(coerce_argument(b, match_out, i, ast->position, &args[i]));
     }
     return bind__cast_to_own_text(b, match_out->func, args, count);
 }

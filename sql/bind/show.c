@@ -138,6 +138,15 @@ show_constant(struct shower *s, const struct expr *expr, const struct type *labe
     return status;
 }
 
+/* Stored texts over a table are compared with those of earlier releases, which label every
+ * literal. */
+static const struct type *
+label_of(const struct shower *s, const struct expr *constant)
+{
+    bool is_compared = s->form == EXPR_TEXT_STORED && s->table != NULL;
+    return constant->is_bare_literal && !is_compared ? TYPE_INVALID : constant->type;
+}
+
 enum status
 show__typed_constant(struct shower *s, const struct expr *expr)
 {
@@ -921,7 +930,7 @@ show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
     }
     switch (expr->kind) {
     case EXPR_CONST:
-        return show_constant(s, expr, expr->type);
+        return show_constant(s, expr, label_of(s, expr));
     case EXPR_COLUMN:
         return show_column(s, expr);
     case EXPR_FUNC:

@@ -116,6 +116,7 @@ struct expr {
             const char *subquery_text; /* tells equal sub-queries; NULL: not needed */
         } op;
     };
+    bool is_bare_literal; /* CONST: text only because a parameter of type "any" took it */
     unsigned arg_count;
     struct expr **args;
 };
