@@ -4,6 +4,9 @@
 #include "sql/bind/collate.h"
 #include "sql/bind/show.h"
 #include "sql/func/func_catalog.h"
+#include "sql/parse/parse_limits.h"
+
+#include <strings.h>
 
 /* More operations than a key program has room for. Nested calls can multiply their number. */
 #define OPERATIONS_MAX 30000U
@@ -68,10 +71,11 @@ check_function(const struct frame *frame)
             return refuse(frame, "It calls itself.");
         }
     }
-    if (function->is_plpgsql || function->library != NULL) {
-        return refuse(frame, "Its language is not SQL.");
+    if (function->library != NULL) {
+        return refuse(frame, "Its language is neither SQL nor PL/pgSQL.");
     }
-    if (function->func.volatility != VOLATILITY_IMMUTABLE) {
+    if (function->func.volatility != VOLATILITY_IMMUTABLE &&
+        (function->is_plpgsql || function->setting_count > 0)) {
         return refuse(frame, "It is not IMMUTABLE.");
     }
     if (function->security_definer || user_function_has_other_settings(function)) {
@@ -92,6 +96,45 @@ is_one_expression(const struct query *query)
            !query->has_set_calls && !expr__has_query_inside(query->targets[0].expr);
 }
 
+static bool
+is_word(struct slice text, const char *word)
+{
+    return text.size == strlen(word) &&
+           strncasecmp((const char *)text.data, word, text.size) == 0;
+}
+
+static bool
+ends_statement(struct slice token)
+{
+    return token.size == 0 || is_word(token, ";");
+}
+
+static bool
+take_word(struct slice *text_io, const char *word)
+{
+    return is_word(parse_next_token(text_io), word);
+}
+
+/* "SELECT x" for a body in PL/pgSQL that is BEGIN RETURN x; END. NULL for any other. */
+static const char *
+select_of_return(const struct user_function *function, struct arena *arena)
+{
+    struct slice rest = slice_from_text(function->body);
+    if (function->output_count > 0 ||
+        parse_limits_check(rest, NULL, &(struct diag){0}) != STATUS_OK ||
+        !take_word(&rest, "begin") || !take_word(&rest, "return")) {
+        return NULL;
+    }
+    const struct slice value = rest;
+    while (!ends_statement(parse_next_token(&rest))) {
+    }
+    int size = (int)(value.size - rest.size);
+    return take_word(&rest, "end") && ends_statement(parse_next_token(&rest)) &&
+                   parse_next_token(&rest).size == 0
+               ? arena_printf(arena, "SELECT %.*s", size, (const char *)value.data)
+               : NULL;
+}
+
 /* Its parameters are those of the function, and its type is that of the result. */
 static enum status
 bind_body(const struct frame *frame, bool is_ascii, struct expr **body_out)
@@ -100,7 +143,13 @@ bind_body(const struct frame *frame, bool is_ascii, struct expr **body_out)
     const struct func *func = &frame->function->func;
     struct sql_context *cx = frame->cx;
     struct parsed_script script;
-    TRY(parse_script(frame->function->body, cx->arena, &script, cx->diag));
+    const char *text = frame->function->is_plpgsql
+                           ? select_of_return(frame->function, cx->arena)
+                           : frame->function->body;
+    if (text == NULL) {
+        return refuse(frame, "Its body is not one RETURN of an expression.");
+    }
+    TRY(parse_script(text, cx->arena, &script, cx->diag));
     if (script.count != 1 || script.statements[0]->kind != AST_SELECT ||
         script.statements[0]->select.from.count > 0) {
         return refuse(frame, other_form);
@@ -178,6 +227,50 @@ expand_call(struct frame *caller, const struct expr *call, struct expr **expr_ou
     return STATUS_OK;
 }
 
+/* EXTRACT(EPOCH FROM timestamptz) is marked STABLE for the sake of the other fields. A function
+ * that is IMMUTABLE may use it. */
+static bool
+is_epoch_of_moment(const struct frame *frame, const struct expr *expr)
+{
+    return frame->function != NULL &&
+           frame->function->func.volatility == VOLATILITY_IMMUTABLE &&
+           expr->kind == EXPR_FUNC &&
+           (strcmp(expr->op.func->name, "extract") == 0 ||
+            strcmp(expr->op.func->name, "date_part") == 0) &&
+           expr->args[1]->type == TYPE_TIMESTAMPTZ && expr->args[0]->kind == EXPR_CONST &&
+           !expr->args[0]->constant.is_null && is_word(expr->args[0]->constant.bytes, "epoch");
+}
+
+static enum status
+call_of_two(struct binder *b, const char *name, struct expr *first, struct expr *second,
+            struct expr **call_out)
+{
+    struct func_match match = {0};
+    TRY(func_resolve(name, (const struct type *[]){first->type, second->type}, 2, &match,
+                     b->cx->diag));
+    struct expr *call = bind__new(b, EXPR_FUNC, match.result, 0);
+    call->op.func = match.func;
+    call->arg_count = 2;
+    call->args = arena_array(b->arena, struct expr *, 2);
+    call->args[0] = first;
+    call->args[1] = second;
+    *call_out = call;
+    return STATUS_OK;
+}
+
+/* The same number by immutable calls: EXTRACT(EPOCH FROM moment AT TIME ZONE 'UTC'). */
+static enum status
+epoch_in_utc(struct frame *frame, const struct expr *expr, struct expr **expr_out)
+{
+    struct binder b = {.cx = frame->cx, .arena = frame->cx->arena};
+    struct expr *zone = bind__new(&b, EXPR_CONST, TYPE_TEXT, 0), *moment;
+    zone->constant.bytes = slice_from_text("UTC");
+    frame->totals->size += 4;
+    TRY(copy_in(frame, expr->args[1], &moment));
+    TRY(call_of_two(&b, "timezone", zone, moment, &moment));
+    return call_of_two(&b, expr->op.func->name, expr->args[0], moment, expr_out);
+}
+
 static enum status
 replace_node(struct frame *frame, const struct expr *expr, struct expr **expr_out)
 {
@@ -186,6 +279,8 @@ replace_node(struct frame *frame, const struct expr *expr, struct expr **expr_ou
     totals->work++;
     if (is_user_call(expr)) {
         TRY(expand_call(frame, expr, expr_out));
+    } else if (is_epoch_of_moment(frame, expr)) {
+        TRY(epoch_in_utc(frame, expr, expr_out));
     } else if (expr->kind == EXPR_PARAM && frame->function != NULL) {
         *expr_out = frame->args[expr->param_no - 1];
         totals->size += frame->arg_sizes[expr->param_no - 1];

@@ -5,7 +5,8 @@
  *           that need no session. Equal texts mean equal results.
  * Owns:     results lie in cx->arena.
  * Thread:   the session's; needs a transaction in cx->txn.
- * Fails:    0A000 unless each function is IMMUTABLE, in SQL, and one such expression;
+ * Fails:    0A000 unless the body of each function is one SELECT or RETURN of such an
+ *           expression; a function in PL/pgSQL or with a SET clause must be IMMUTABLE;
  *           42501 without the privilege EXECUTE on one of them.
  * See:      docs/adr/0017-computed-index-keys.md.
  * SPDX-License-Identifier: Apache-2.0 */

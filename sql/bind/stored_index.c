@@ -8,10 +8,23 @@
 #include "sql/types/zone.h"
 
 /* ---- CREATE INDEX ---- */
-static enum status
-check_immutable(struct sql_context *cx, const struct expr *expr, const char *what)
+/* As in PostgreSQL, a simple function in SQL is judged by its body, whatever its mark says. */
+static bool
+is_immutable_inlined(struct sql_context *cx, const struct table_def *table, struct expr *expr)
 {
-    return expr_is_immutable(expr)
+    struct sql_context quiet = *cx;
+    struct index_exprs inlined = {.condition = expr};
+    struct slice text;
+    quiet.diag = &(struct diag){0};
+    return index_exprs_inline(&quiet, table, &inlined, &text) == STATUS_OK &&
+           expr_is_immutable(inlined.condition);
+}
+
+static enum status
+check_immutable(struct sql_context *cx, const struct table_def *table, struct expr *expr,
+                const char *what)
+{
+    return expr_is_immutable(expr) || is_immutable_inlined(cx, table, expr)
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
                            "functions in index %s must be marked IMMUTABLE", what);
@@ -50,7 +63,7 @@ bind_index_expr(struct sql_context *cx, const struct ast_expr *ast,
         const struct column_def text = {.name = "expr", .type = TYPE_TEXT, .typmod = -1};
         TRY(bind__assign(&b, *expr_out, &text, expr_out));
     }
-    TRY(check_immutable(cx, *expr_out, "expression"));
+    TRY(check_immutable(cx, table, *expr_out, "expression"));
     return check_user_calls(cx, table, *expr_out);
 }
 
@@ -59,7 +72,7 @@ bind_index_condition(struct sql_context *cx, const struct ast_expr *ast,
                      const struct table_def *table, struct expr **expr_out)
 {
     TRY(bind__over_row(cx, ast, table, CLAUSE_INDEX_WHERE, expr_out));
-    TRY(check_immutable(cx, *expr_out, "predicate"));
+    TRY(check_immutable(cx, table, *expr_out, "predicate"));
     return check_user_calls(cx, table, *expr_out);
 }
 
