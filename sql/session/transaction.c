@@ -275,6 +275,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->primary_is_silent = false;
     buf_deinit(&session->transaction.follow_ups);
     session->temporary.others_changed = session->temporary.discarded = false;
+    session->temporary.lost_routine = false;
     foreign_keys_forget(&session->foreign_keys);
     literals_end_transaction(session);
     advisory_release_since(session, 0);
@@ -489,9 +490,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
             session__abort(session, BLOCK_NONE);
             return SQL_FAILED;
         }
-        if (session->temporary.discarded) {
-            atomic_store(&session->temporary.used, false);
-        }
+        temporary_committed(&session->temporary);
         portal__settle_held(session, true);
         notify_committed(session, (struct csn){0});
         settings_commit(&session->settings);
@@ -577,6 +576,7 @@ finish_known(struct sql_session *session, struct pending_commit *commit,
 {
     struct csn csn;
     if (commit_fate(commit, &csn) == COMMIT_COMMITTED) {
+        temporary_committed(&session->temporary);
         notify_committed(session, csn);
     } else {
         result->state = SQL_FAILED;

@@ -503,6 +503,9 @@ catalog_drop_function(struct sql_context *cx, uint32_t oid)
     TRY(row == NULL ? STATUS_OK
                     : references_check_others(
                           cx, oid, 0, copy_text(cx, &row[COL_RUSTYDB_FUNCTION_PRONAME])));
+    if (object_is_temporary((struct object_id){oid})) {
+        cx->temporary->lost_routine = true;
+    }
     TRY(catalog__drop_securable(cx, oid));
     TRY(catalog__drop_comments(cx, oid));
     TRY(catalog__delete_where(cx, DEPEND_OBJECT_INDEX, &key, 1));

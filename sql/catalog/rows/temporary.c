@@ -132,6 +132,7 @@ catalog__relation_id(struct sql_context *cx, uint32_t schema, struct object_id *
         return object_id_next(cx->txn, id_out, cx->diag);
     }
     atomic_store(&cx->temporary->used, true); /* copies from before DISCARD count again */
+    cx->temporary->discarded = false;
     TRY(describe_schema(cx));
     *id_out = next_id(cx);
     return STATUS_OK;
@@ -145,6 +146,34 @@ catalog__part_id(struct sql_context *cx, struct object_id relation, struct objec
     }
     *id_out = next_id(cx);
     return STATUS_OK;
+}
+
+enum status
+temporary_is_empty(struct sql_context *cx, bool *is_empty_out)
+{
+    unsigned count = 0;
+    for (unsigned i = 0; count == 0 && i < cx->temporary->copy_count; i++) {
+        const struct temporary_copy *copy = &cx->temporary->copies[i];
+        struct table_scan *scan = NULL;
+        struct row_view row;
+        if (copy->of.v == PG_NAMESPACE_OID) {
+            continue;
+        }
+        TRY(table_scan_open(cx->txn, copy->table, &scan, cx->diag));
+        enum status status = table_scan_next(scan, &row, 1, &count, cx->diag);
+        table_scan_close(scan);
+        TRY(status);
+    }
+    *is_empty_out = count == 0;
+    return STATUS_OK;
+}
+
+void
+temporary_committed(struct temporary *temporary)
+{
+    if (temporary->discarded) {
+        atomic_store(&temporary->used, false);
+    }
 }
 
 void

@@ -25,7 +25,8 @@ struct temporary_copy {
 
 struct temporary {
     atomic_bool used;    /* the session has temporary objects, or had some since DISCARD */
-    bool discarded;      /* by this transaction: not used any more once it is committed */
+    bool discarded;      /* this transaction left none: not used once it is committed */
+    bool lost_routine;   /* this transaction dropped one, which may have been the last object */
     bool others_changed; /* this transaction changed definitions that others see, too */
     uint32_t schema;     /* 0: it has no number yet */
     char schema_name[32];
@@ -54,5 +55,8 @@ temporary_used(const struct sql_context *cx)
 }
 /* The session's rows of a catalog table; 0: it has none. */
 struct object_id temporary_copy_of(const struct sql_context *cx, struct object_id table);
+/* Has the session nothing left but its schema? */
+MUST_CHECK enum status temporary_is_empty(struct sql_context *cx, bool *is_empty_out);
+void temporary_committed(struct temporary *temporary); /* after each commit */
 /* Storage forgets it all. No transaction of the session is open any more. */
 void temporary_close(struct temporary *temporary, struct store *store);

@@ -87,6 +87,17 @@ act(struct sql_session *session, const struct on_commit *item)
     return has_rows ? table_truncate(session_txn(session), item->table, cx->diag) : STATUS_OK;
 }
 
+/* Sequelize makes and drops a temporary function for a single INSERT. That must not tie its
+ * pooled sessions to the primary for good. */
+static enum status
+note_if_empty(struct sql_session *session)
+{
+    struct sql_context *cx = session_context(session);
+    return cx->temporary->lost_routine && !cx->temporary->discarded
+               ? temporary_is_empty(cx, &cx->temporary->discarded)
+               : STATUS_OK;
+}
+
 static enum status
 act_all(struct sql_session *session)
 {
@@ -107,7 +118,8 @@ act_all(struct sql_session *session)
         items[kept++] = items[i];
     }
     actions->size = kept * sizeof(*items);
-    return references_publish(cx);
+    TRY(references_publish(cx));
+    return note_if_empty(session);
 }
 
 /* For work that belongs to no statement. */
@@ -131,8 +143,9 @@ run_between_statements(struct sql_session *session, enum status (*work)(struct s
 enum status
 ddl_run_on_commit(struct sql_session *session, struct diag *diag)
 {
-    if ((session_on_commit(session)->size == 0 &&
-         !session_context(session)->temporary->may_refer) ||
+    const struct temporary *temporary = session_context(session)->temporary;
+    if ((session_on_commit(session)->size == 0 && !temporary->may_refer &&
+         !temporary->lost_routine) ||
         !txn_has_writes(session_txn(session))) {
         return STATUS_OK;
     }

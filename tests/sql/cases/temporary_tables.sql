@@ -87,3 +87,8 @@ INSERT INTO again SELECT generate_series(1, 5000);
 SELECT count(*), sum(n) FROM again;
 DISCARD ALL;
 SELECT * FROM again;
+-- A table that is made behind DISCARD in the same message stays.
+CREATE TEMP TABLE earlier ();
+DISCARD TEMP \; CREATE TEMP TABLE later AS SELECT 1 AS n;
+TABLE later;
+DROP TABLE later;
