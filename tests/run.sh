@@ -3,7 +3,7 @@
 # Installs what it needs, prints seconds per stage and ends with "N passed, N failed".
 #   default  the stages setup release unit fuzz sql crash cluster sim asan tsan check
 #   --quick  a sample of a few minutes, with the build of the preset release or of PRESET
-#   --long   the stages setup release applications postgres upgrades trials, which take hours
+#   --long   the stages setup release applications programs postgres upgrades trials, which take hours
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 2
 export CCACHE_DIR=${CCACHE_DIR:-$PWD/build-ccache}
@@ -277,6 +277,14 @@ stage_applications() {
     done 3< <(grep -v '^#' tests/compat/applications/list.txt)
 }
 
+stage_programs() {
+    local file
+    for file in tests/compat/programs/*.sh; do
+        file=$(basename "$file" .sh)
+        try "program $file" timeout $LONG_LIMIT tests/compat/programs.sh "$file"
+    done
+}
+
 # Specs with known differences. Any other spec that differs is a failure, and so is a run without its summary.
 # In the spec timeouts, the runner races with the timeout.
 DIFFERING_SPECS='partition-drop-index-locking|horizons|intra-grant-inplace-db|timeouts'
@@ -316,7 +324,7 @@ stage_trials() {
 case ${1:-} in
 '') stages=(setup release unit fuzz sql crash cluster sim asan tsan check) ;;
 --quick) stages=(setup quick "${@:3}") quick_preset=${2:-release} ;;
---long) stages=(setup release applications postgres upgrades trials "${@:2}") ;;
+--long) stages=(setup release applications programs postgres upgrades trials "${@:2}") ;;
 *) stages=("$@") ;;
 esac
 for stage in "${stages[@]}"; do
