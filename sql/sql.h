@@ -18,6 +18,7 @@
 #pragma once
 
 #include "sql/host.h"
+#include "sql/parse/targets.h"
 #include "sql/types/encoding_map.h"
 
 struct sql_options {

@@ -94,7 +94,7 @@ struct client {
     struct sql_sink sink;
     struct diag diag;
     struct sql_result result;
-    uint16_t row_formats[TUPLE_COLUMNS_MAX]; /* of the portal that runs */
+    uint16_t row_formats[TARGETS_MAX]; /* of the portal that runs */
     unsigned row_format_count;
     struct arena message_arena; /* what one message needs while it is read */
     uint32_t pid, secret;

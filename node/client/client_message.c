@@ -447,7 +447,7 @@ bind_params(struct client *client, struct reader *body, const char *portal,
     }
     read_params(body, params, count, formats);
     TRY(read_formats(body, "Bind", &result_formats, diag));
-    if (!reader_done(body) || result_formats.size / 2 > TUPLE_COLUMNS_MAX) {
+    if (!reader_done(body) || result_formats.size / 2 > TARGETS_MAX) {
         return message_short(diag, "Bind");
     }
     TRY(sql_bind(client->session, portal, prepared, params, count, diag));

@@ -13,9 +13,8 @@
 #include "sql/parse/ast_role.h"
 #include "sql/parse/ast_snapshot.h"
 #include "sql/parse/ast_tablespace.h"
+#include "sql/parse/targets.h"
 #include <stdint.h>
-
-#define TARGETS_MAX 1664u /* as PostgreSQL's MaxTupleAttributeNumber */
 
 struct ast_expr;
 struct ast_select;

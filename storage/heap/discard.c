@@ -7,6 +7,7 @@
 #include "base/progress.h"
 #include "storage/heap/heap_memory.h"
 #include "storage/heap/version.h"
+#include "storage/heap/wide_row.h"
 
 #include <stdlib.h>
 
@@ -31,6 +32,9 @@ bool
 tuple_without_discarded(const struct table_definition *definition, struct slice tuple,
                         struct buf *out)
 {
+    if (tuple_is_stand_in(tuple)) {
+        return false; /* see wide_rows_clear_columns() */
+    }
     struct column_value values[TUPLE_COLUMNS_MAX];
     unsigned count = tuple_column_count(tuple);
     bool shrinks = false;
@@ -213,7 +217,9 @@ table_discard_columns(struct txn *txn, struct object_id table, const bool *is_dr
         .kind = EFFECT_DISCARD, .object = table, .bytes = buf_slice(&bytes)};
     enum status status = alter_and_log(txn, &heap, &effect, diag);
     buf_deinit(&bytes);
-    return status;
+    TRY(status);
+    heap = heap_of(txn_store(txn), objects_table_write(txn, table)->table);
+    return wide_rows_clear_columns(txn, &heap, definition.is_discarded, diag);
 }
 
 /* The change in the log is that of all rows. A table under repair has the hash of the rows that

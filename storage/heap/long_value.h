@@ -80,7 +80,8 @@ MUST_CHECK enum status row_shrink(struct txn *txn, const struct table_view *view
 MUST_CHECK enum status heap_value_write(struct txn *txn, const struct heap *table,
                                         struct column_value *value, bool packs,
                                         uint8_t *reference, struct diag *diag);
-/* Ends the long values of `tuple` that `kept` does not refer to. */
+/* Ends the long values of `tuple` that `kept` does not refer to, and the whole tuple of a
+ * stand-in. */
 MUST_CHECK enum status heap_values_end(struct txn *txn, const struct heap *table,
                                        struct slice tuple, struct slice kept,
                                        struct diag *diag);

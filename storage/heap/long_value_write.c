@@ -7,6 +7,7 @@
 #include "storage/heap/place.h"
 #include "storage/heap/row_map.h"
 #include "storage/heap/walk.h"
+#include "storage/heap/wide_row.h"
 #include "storage/store_room.h"
 #include "storage/store_shared.h"
 
@@ -263,10 +264,12 @@ read_columns(const struct heap *table, struct slice tuple, struct columns *colum
     }
 }
 
+/* The search begins at column `likely`, because a value mostly stays in its column. */
 static bool
-refers_to(const struct columns *columns, struct row_id first)
+refers_to(const struct columns *columns, struct row_id first, unsigned likely)
 {
-    for (unsigned i = 0; i < columns->count; i++) {
+    for (unsigned step = 0; step < columns->count; step++) {
+        unsigned i = (likely + step) % columns->count;
         if (columns->values[i].form == COLUMN_LONG &&
             long_value_of(&columns->values[i]).first.v == first.v) {
             return true;
@@ -275,9 +278,10 @@ refers_to(const struct columns *columns, struct row_id first)
     return false;
 }
 
-enum status
-heap_values_end(struct txn *txn, const struct heap *table, struct slice tuple,
-                struct slice kept, struct diag *diag)
+/* Neither tuple is a stand-in. */
+static enum status
+end_columns(struct txn *txn, const struct heap *table, struct slice tuple, struct slice kept,
+            struct diag *diag)
 {
     struct columns columns, others;
     struct heap pieces;
@@ -288,11 +292,32 @@ heap_values_end(struct txn *txn, const struct heap *table, struct slice tuple,
             continue;
         }
         struct long_value value = long_value_of(&columns.values[i]);
-        if (!refers_to(&others, value.first) && heap_of_pieces(table, &pieces)) {
+        if (!refers_to(&others, value.first, i) && heap_of_pieces(table, &pieces)) {
             TRY(end_value(txn, &pieces, value, diag));
         }
     }
     return STATUS_OK;
+}
+
+enum status
+heap_values_end(struct txn *txn, const struct heap *table, struct slice tuple,
+                struct slice kept, struct diag *diag)
+{
+    struct buf space = BUF_EMPTY, kept_space = BUF_EMPTY;
+    struct slice whole = tuple;
+    struct heap pieces;
+    enum status status = row_make_whole(table, txn, &whole, &space, diag);
+    if (status == STATUS_OK && !tuple_is_plain(whole)) {
+        status = row_make_whole(table, txn, &kept, &kept_space, diag);
+        status = status == STATUS_OK ? end_columns(txn, table, whole, kept, diag) : status;
+    }
+    if (status == STATUS_OK && tuple_is_stand_in(tuple) && heap_of_pieces(table, &pieces)) {
+        struct column_value reference = tuple_whole_reference(tuple);
+        status = end_value(txn, &pieces, long_value_of(&reference), diag);
+    }
+    buf_deinit(&space);
+    buf_deinit(&kept_space);
+    return status;
 }
 
 bool
@@ -303,7 +328,7 @@ heap_values_are_foreign(const struct heap *table, struct slice tuple, struct sli
     read_columns(table, old, &others);
     for (unsigned i = 0; i < columns.count; i++) {
         if (columns.values[i].form == COLUMN_LONG &&
-            !refers_to(&others, long_value_of(&columns.values[i]).first)) {
+            !refers_to(&others, long_value_of(&columns.values[i]).first, i)) {
             return true;
         }
     }

@@ -1,11 +1,13 @@
 /* row_shrink.c: a row that is too long for a page, or takes too much of one, is made smaller:
  * its longest value is compressed, and if the row is still too long the longest goes out, and
  * so on. What an index needs stays in the row as it is, unless the row would not fit at all.
+ * A row that has too many columns for that goes out as a whole (wide_row.h).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/arena.h"
 #include "base/errors.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/walk.h"
+#include "storage/heap/wide_row.h"
 
 #define LONG_ENOUGH ((size_t)128) /* to be worth a look, while the row would fit */
 /* The reference to a short value: two sizes of a byte each, and a piece number, which a row map
@@ -21,6 +23,7 @@ struct shrinking {
     struct column_value *values;
     bool *is_key, *was_packed; /* by column */
     size_t size;               /* of the row, as the values are now */
+    bool keeps_short_values;   /* to move them out would not make the row fit */
 };
 
 static struct column_value *
@@ -47,14 +50,19 @@ begin(struct shrinking *s, struct slice tuple)
             }
         }
     }
-    s->size = 4 + (s->count + 7) / 8;
+    s->size = TUPLE_HEADER_BYTES + (s->count + 7) / 8;
+    size_t least = s->size;
     for (unsigned i = 0; i < s->count; i++) {
         unsigned fixed = column_kind_size(s->heap.definition->kinds[i]);
         column_value_take_lent(&s->values[i]);
         if (!s->values[i].is_null) {
-            s->size += fixed != 0 ? fixed : tuple_column_bytes(&s->values[i]);
+            size_t size = fixed != 0 ? fixed : tuple_column_bytes(&s->values[i]);
+            s->size += size;
+            least += fixed != 0 ? fixed : MIN(size, SHORT_REFERENCE_BYTES + 1);
         }
     }
+    s->keeps_short_values =
+        least > heap_tuple_max(s->heap.page_size) && wide_rows_are_allowed(&s->heap);
 }
 
 static void
@@ -106,7 +114,7 @@ may_pack(const struct shrinking *s, unsigned column)
 static unsigned
 find_longest(const struct shrinking *s, bool must_fit)
 {
-    size_t longest = must_fit ? SHORT_REFERENCE_BYTES : LONG_ENOUGH;
+    size_t longest = must_fit && !s->keeps_short_values ? SHORT_REFERENCE_BYTES : LONG_ENOUGH;
     unsigned found = s->count;
     for (unsigned i = 0; i < s->count; i++) {
         const struct column_value *value = &s->values[i];
@@ -157,7 +165,7 @@ shrink(struct shrinking *s, struct diag *diag)
     for (;;) {
         unsigned column = next_column(s);
         if (column == s->count) {
-            return STATUS_OK; /* place_check_size() says whether that will do */
+            return STATUS_OK;
         }
         if (may_pack(s, column)) {
             pack_value(s, column);
@@ -172,6 +180,12 @@ shrink(struct shrinking *s, struct diag *diag)
     return STATUS_OK;
 }
 
+static bool
+is_too_wide(const struct shrinking *s)
+{
+    return s->size > heap_tuple_max(s->heap.page_size);
+}
+
 bool
 row_can_shrink(struct txn *txn, const struct table_view *view, struct slice tuple)
 {
@@ -179,7 +193,7 @@ row_can_shrink(struct txn *txn, const struct table_view *view, struct slice tupl
         .txn = txn, .view = view, .heap = heap_of(txn_store(txn), view->table)};
     arena_init(&s.arena);
     begin(&s, tuple);
-    bool can = next_column(&s) != s.count;
+    bool can = is_too_wide(&s) || next_column(&s) != s.count;
     arena_deinit(&s.arena);
     return can;
 }
@@ -188,18 +202,24 @@ enum status
 row_shrink(struct txn *txn, const struct table_view *view, struct slice tuple, struct slice old,
            struct buf *out, struct diag *diag)
 {
+    struct buf old_whole = BUF_EMPTY;
     struct shrinking s = {
         .txn = txn, .view = view, .heap = heap_of(txn_store(txn), view->table)};
     arena_init(&s.arena);
     begin(&s, tuple);
-    enum status status = share_unchanged(&s, old, diag);
+    enum status status = row_make_whole(&s.heap, NULL, &old, &old_whole, diag);
+    if (status == STATUS_OK) {
+        status = share_unchanged(&s, old, diag);
+    }
     if (status == STATUS_OK) {
         status = shrink(&s, diag);
     }
     if (status == STATUS_OK) {
         buf_clear(out);
         tuple_encode(out, s.heap.definition->kinds, s.values, s.count);
+        status = is_too_wide(&s) ? wide_row_write(txn, &s.heap, s.is_key, out, diag) : status;
     }
+    buf_deinit(&old_whole);
     arena_deinit(&s.arena);
     return status;
 }

@@ -11,3 +11,8 @@
 MUST_CHECK enum status table_scan_read_value(const struct table_scan *scan,
                                              const struct column_value *value, uint8_t *to,
                                              size_t size, struct diag *diag);
+
+/* As table_scan_next(), but a wide row comes as its stand-in (wide_row.h). */
+MUST_CHECK enum status table_scan_next_stored(struct table_scan *scan, struct row_view *rows,
+                                              unsigned capacity, unsigned *count_out,
+                                              struct diag *diag);

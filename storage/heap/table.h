@@ -6,7 +6,7 @@
  * Owns:     scans own their pins.  Borrows: txn, and the table definition the store holds.
  * Thread:   a session's; many sessions at once.
  * Fails:    23505 unique violation (STATUS_CONFLICT; out: the index), 40001, 40P01, 55P03,
- * 57014, 54000 for a row beyond a page, 53100 disk full, 42P01-like STATUS_NOT_FOUND when the
+ * 57014, 54000 for a long value or key, 53100 disk full, 42P01-like STATUS_NOT_FOUND when the
  *           object has no generation for the snapshot.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -331,8 +331,9 @@ MUST_CHECK enum status table_alter(struct txn *txn, struct object_id table,
                                    const struct table_definition *definition,
                                    struct diag *diag);
 /* The values of the columns that `is_dropped` marks leave the state hash, so that each node may
- * erase them (vacuum/erase.h). It reads all rows, unless the columns are discarded already. The
- * caller holds ACCESS EXCLUSIVE, and has not written the table. */
+ * erase them (vacuum/erase.h). It reads all rows, and updates those that are wider than a page,
+ * unless the columns are discarded already. The caller holds ACCESS EXCLUSIVE, and has not
+ * written the table. */
 MUST_CHECK enum status table_discard_columns(struct txn *txn, struct object_id table,
                                              const bool *is_dropped, struct diag *diag);
 /* Of a table or an index. Each node moves the pages after the commit (page/tablespaces.h). */

@@ -15,6 +15,7 @@
 #include "storage/heap/serial_keys.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
+#include "storage/heap/wide_row.h"
 #include "storage/store_room.h"
 #include "storage/store_shared.h"
 #include "storage/txn/snapshot.h"
@@ -256,6 +257,21 @@ undo_update(struct change *change)
 }
 
 /* ---- one try ---- */
+/* A stand-in has no copies for an index that is younger than it, as after a dump was loaded.
+ * Its key must not count as changed for that, or the update would hold up foreign keys. */
+static bool
+keeps_key(const struct change *change, const struct index_definition *index, struct slice old)
+{
+    bool keeps = keys_equal(&change->heap, index, old, change->tuple);
+    if (!keeps && UNLIKELY(tuple_is_stand_in(old))) {
+        struct buf whole = BUF_EMPTY;
+        keeps = wide_row_read(&change->heap, NULL, old, &whole, NULL) == STATUS_OK &&
+                keys_equal(&change->heap, index, buf_slice(&whole), change->tuple);
+        buf_deinit(&whole);
+    }
+    return keeps;
+}
+
 static void
 find_changed_keys(struct change *change)
 {
@@ -263,7 +279,7 @@ find_changed_keys(struct change *change)
     change->access.mode = ROW_LOCK_NO_KEY_UPDATE;
     for (unsigned i = 0; i < change->view->index_count; i++) {
         const struct index_definition *definition = change->view->indexes[i]->index_def;
-        if (!keys_equal(&change->heap, definition, change->walk.version.tuple, change->tuple)) {
+        if (!keeps_key(change, definition, change->walk.version.tuple)) {
             change->keys_changed |= UINT64_C(1) << MIN(i, 63U);
             if (index_is_key(definition)) {
                 change->access.mode = ROW_LOCK_UPDATE;
@@ -287,8 +303,8 @@ choose_update_mode(struct change *change, struct diag *diag)
     enum status status = row_access_walk_back(&change->access, &read, &there, diag);
     for (unsigned i = 0; there && keeps_keys && i < change->view->index_count; i++) {
         const struct index_definition *definition = change->view->indexes[i]->index_def;
-        keeps_keys = !index_is_key(definition) ||
-                     keys_equal(&change->heap, definition, read.version.tuple, change->tuple);
+        keeps_keys =
+            !index_is_key(definition) || keeps_key(change, definition, read.version.tuple);
     }
     walk_end(&read);
     change->access.mode = there && keeps_keys ? ROW_LOCK_NO_KEY_UPDATE : ROW_LOCK_UPDATE;
@@ -371,8 +387,8 @@ answer(struct change *change, struct buf *newest_out, struct change_result *resu
     if (access->verdict == VERDICT_CHANGED ||
         (access->verdict == VERDICT_OURS && access->is_exact)) {
         buf_clear(newest_out);
-        buf_append(newest_out, change->walk.version.tuple.data,
-                   change->walk.version.tuple.size);
+        TRY(row_append_whole(&change->heap, change->txn, change->walk.version.tuple, newest_out,
+                             diag));
     }
     walk_end(&change->walk);
     warm_release(&change->warm);

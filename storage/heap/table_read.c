@@ -10,6 +10,7 @@
 #include "storage/heap/serial_keys.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
+#include "storage/heap/wide_row.h"
 #include "storage/store_shared.h"
 #include "storage/txn/usage.h"
 
@@ -26,6 +27,7 @@ struct table_scan {
     unsigned pin_flags;
     bool must_note;    /* SERIALIZABLE has not been told of it yet */
     struct page *page; /* what the rows lent lie on */
+    struct buf whole;  /* or in, if they are wide */
     struct scan_usage usage;
     unsigned found_count, found_next;
     struct row_view found[]; /* of that page */
@@ -104,8 +106,8 @@ next_page(struct table_scan *scan, struct diag *diag)
 }
 
 enum status
-table_scan_next(struct table_scan *scan, struct row_view *rows, unsigned capacity,
-                unsigned *count_out, struct diag *diag)
+table_scan_next_stored(struct table_scan *scan, struct row_view *rows, unsigned capacity,
+                       unsigned *count_out, struct diag *diag)
 {
     *count_out = 0;
     if (scan->must_note) {
@@ -127,6 +129,21 @@ table_scan_next(struct table_scan *scan, struct row_view *rows, unsigned capacit
     scan->found_next += count;
     scan->usage.read += count;
     *count_out = count;
+    return STATUS_OK;
+}
+
+enum status
+table_scan_next(struct table_scan *scan, struct row_view *rows, unsigned capacity,
+                unsigned *count_out, struct diag *diag)
+{
+    TRY(table_scan_next_stored(scan, rows, capacity, count_out, diag));
+    if (body_pieces(scan->heap.body) == NULL) {
+        return STATUS_OK;
+    }
+    unsigned stored = *count_out;
+    TRY(rows_make_whole(&scan->heap, scan->txn, rows, count_out, &scan->whole, diag));
+    scan->found_next -= stored - *count_out; /* the next call gives the rest */
+    scan->usage.read -= stored - *count_out;
     return STATUS_OK;
 }
 
@@ -152,6 +169,7 @@ table_scan_close(struct table_scan *scan)
         page_unpin(scan->page);
         heap_memory_end_scan(scan->heap.memory);
         generation_unpin(scan->generation);
+        buf_deinit(&scan->whole);
         free(scan);
     }
 }
@@ -179,7 +197,7 @@ table_fetch_view(struct txn *txn, struct object_id table, struct row_view *view_
     walk_init(&walk, &heap, view_io->row, NULL);
     enum status status = walk_visible(&walk, txn, found_out, diag);
     if (status == STATUS_OK && *found_out) {
-        buf_append(copy_out, walk.version.tuple.data, walk.version.tuple.size);
+        status = row_append_whole(&heap, txn, walk.version.tuple, copy_out, diag);
         view_io->tuple = buf_slice(copy_out);
         view_io->writer = walk.version.writer;
     }

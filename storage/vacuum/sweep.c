@@ -15,7 +15,8 @@ reads_long_value(const struct vacuum *vacuum, const struct index_definition *def
     tuple_decode(tuple, vacuum->heap.definition->kinds, key_columns_needed(definition), values);
     for (unsigned i = 0; i < index_source_count(definition); i++) {
         uint16_t no = index_source(definition, i);
-        if (no != COLUMN_COMPUTED && values[no].form == COLUMN_LONG) {
+        if (no != COLUMN_COMPUTED &&
+            (values[no].form == COLUMN_LONG || values[no].form == COLUMN_ELSEWHERE)) {
             return true;
         }
     }

@@ -2,6 +2,8 @@
 #include "storage/value/tuple.h"
 #include "base/errors.h"
 
+#define COPY_IS_NULL 0x8000U /* in the column number of a stand-in's copy */
+
 unsigned
 column_kind_size(enum column_kind kind)
 {
@@ -104,11 +106,88 @@ tuple_column_count(struct slice tuple)
     return get_u16(tuple.data + 2);
 }
 
+/* `value` is zeroed. */
+static inline void
+decode_value(enum column_kind kind, const uint8_t **at, struct column_value *value)
+{
+    uint64_t size = column_kind_size(kind);
+    if (size == 0) {
+        size = tuple_next_varint(at);
+        if (UNLIKELY((size & 1) != 0)) {
+            value->form = (enum column_form)(size >> 1 & 3);
+            size >>= 2;
+        }
+        size >>= 1;
+    }
+    value->bytes = slice_make(*at, (size_t)size);
+    *at += size;
+}
+
+void
+tuple_begin_stand_in(struct buf *out, unsigned count, const struct column_value *reference)
+{
+    ASSERT(reference->form == COLUMN_LONG);
+    buf_u8(out, TUPLE_VERSION_STAND_IN);
+    buf_u8(out, (TUPLE_VERSION_STAND_IN - 1) << TUPLE_MIN_READER_SHIFT);
+    buf_u16(out, (uint16_t)count);
+    encode_varying(out, reference);
+}
+
+void
+tuple_add_copy(struct buf *out, unsigned column_no, enum column_kind kind,
+               const struct column_value *value)
+{
+    buf_u16(out, (uint16_t)(column_no | (value->is_null ? COPY_IS_NULL : 0)));
+    if (value->is_null) {
+        return;
+    }
+    if (column_kind_size(kind) != 0) {
+        buf_append(out, value->bytes.data, value->bytes.size);
+    } else {
+        encode_varying(out, value);
+    }
+}
+
+struct column_value
+tuple_whole_reference(struct slice stand_in)
+{
+    struct column_value reference = {0};
+    const uint8_t *next = stand_in.data + TUPLE_HEADER_BYTES;
+    decode_value(COLUMN_BYTES, &next, &reference);
+    return reference;
+}
+
+static void
+decode_stand_in(struct slice tuple, const enum column_kind *kinds, unsigned count,
+                struct column_value *values_out)
+{
+    struct slice reference = tuple_whole_reference(tuple).bytes;
+    const struct column_value elsewhere = {.form = COLUMN_ELSEWHERE, .bytes = reference};
+    unsigned stored = tuple_column_count(tuple);
+    for (unsigned i = 0; i < count; i++) {
+        values_out[i] = i < stored ? elsewhere : (struct column_value){0};
+    }
+    const uint8_t *next = reference.data + reference.size;
+    while (next < tuple.data + tuple.size && (get_u16(next) & ~COPY_IS_NULL) < count) {
+        unsigned no = get_u16(next) & ~COPY_IS_NULL;
+        values_out[no] = (struct column_value){.is_null = (get_u16(next) & COPY_IS_NULL) != 0};
+        next += sizeof(uint16_t);
+        if (!values_out[no].is_null) {
+            decode_value(kinds[no], &next, &values_out[no]);
+        }
+    }
+    ASSERT(next <= tuple.data + tuple.size);
+}
+
 void
 tuple_decode(struct slice tuple, const enum column_kind *kinds, unsigned count,
              struct column_value *values_out)
 {
     unsigned stored = tuple_column_count(tuple);
+    if (UNLIKELY(tuple_is_stand_in(tuple))) {
+        decode_stand_in(tuple, kinds, count, values_out);
+        return;
+    }
     const uint8_t *bitmap = tuple.data + TUPLE_HEADER_BYTES;
     const uint8_t *next = bitmap + (stored + 7U) / 8U;
     for (unsigned i = 0; i < count; i++) {
@@ -120,17 +199,7 @@ tuple_decode(struct slice tuple, const enum column_kind *kinds, unsigned count,
             values_out[i].is_null = true;
             continue;
         }
-        uint64_t size = column_kind_size(kinds[i]);
-        if (size == 0) {
-            size = tuple_next_varint(&next);
-            if (UNLIKELY((size & 1) != 0)) {
-                values_out[i].form = (enum column_form)(size >> 1 & 3);
-                size >>= 2;
-            }
-            size >>= 1;
-        }
-        values_out[i].bytes = slice_make(next, (size_t)size);
-        next += size;
+        decode_value(kinds[i], &next, &values_out[i]);
     }
     ASSERT(next <= tuple.data + tuple.size);
 }
@@ -167,36 +236,55 @@ check_varying(struct reader *reader, bool plain)
     (void)read_slice(reader, (size_t)(head >> 1));
 }
 
-static enum status
-check_columns(struct slice tuple, struct reader *reader, const enum column_kind *kinds,
-              unsigned stored, struct diag *diag)
+static inline void
+check_value(struct reader *reader, enum column_kind kind, bool plain)
+{
+    unsigned size = column_kind_size(kind);
+    if (size != 0) {
+        (void)read_slice(reader, size);
+    } else {
+        check_varying(reader, plain);
+    }
+}
+
+static bool
+has_columns(struct reader *reader, const enum column_kind *kinds, unsigned stored, bool plain)
 {
     size_t bitmap_size = (stored + 7U) / 8U;
     struct slice bitmap = read_slice(reader, bitmap_size);
     if (reader->failed) {
-        goto corrupt;
+        return false;
     }
     if (stored % 8 != 0 && bitmap.data[bitmap_size - 1] >> (stored % 8) != 0) {
-        goto corrupt; /* one encoding only: spare bits are zero */
+        return false; /* one encoding only: spare bits are zero */
     }
     for (unsigned i = 0; i < stored; i++) {
-        if (((unsigned)bitmap.data[i / 8] >> (i % 8) & 1U) != 0) {
-            continue;
-        }
-        unsigned size = column_kind_size(kinds[i]);
-        if (size != 0) {
-            (void)read_slice(reader, size);
-        } else {
-            check_varying(reader, tuple_is_plain(tuple));
+        if (((unsigned)bitmap.data[i / 8] >> (i % 8) & 1U) == 0) {
+            check_value(reader, kinds[i], plain);
         }
     }
-    if (reader_done(reader)) {
-        return STATUS_OK;
+    return reader_done(reader);
+}
+
+static bool
+has_reference_and_copies(struct reader *reader, const enum column_kind *kinds, unsigned stored)
+{
+    uint64_t head = read_varint(reader);
+    if ((head & 7) != (COLUMN_LONG << 1 | 1)) {
+        return false;
     }
-corrupt:
-    return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
-                     "a stored row of %zu bytes does not hold the %u columns it names",
-                     tuple.size, stored);
+    check_form(reader, head);
+    for (unsigned least = 0; !reader->failed && reader_left(reader) > 0;) {
+        unsigned word = read_u16(reader), no = word & ~COPY_IS_NULL;
+        if (no < least || no >= stored) {
+            return false;
+        }
+        if ((word & COPY_IS_NULL) == 0) {
+            check_value(reader, kinds[no], false);
+        }
+        least = no + 1;
+    }
+    return reader_done(reader);
 }
 
 enum status
@@ -213,15 +301,20 @@ tuple_check(struct slice tuple, const enum column_kind *kinds, unsigned count,
                          tuple.size, version, stored, count);
     }
     unsigned min_reader = (flags >> TUPLE_MIN_READER_SHIFT) + 1;
-    bool known = version == TUPLE_VERSION_PLAIN ? flags == 0
-                 : version == TUPLE_VERSION
-                     ? flags == (TUPLE_VERSION - 1) << TUPLE_MIN_READER_SHIFT
+    bool known = version <= TUPLE_VERSION_STAND_IN
+                     ? flags == (version - 1) << TUPLE_MIN_READER_SHIFT
                      : min_reader <= TUPLE_VERSION;
     if (!known) {
         return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "a stored row of format %u asks for a reader of format %u; this "
                          "version reads format %d",
-                         version, MAX(min_reader, version), TUPLE_VERSION);
+                         version, MAX(min_reader, version), TUPLE_VERSION_STAND_IN);
     }
-    return check_columns(tuple, &reader, kinds, stored, diag);
+    if (tuple_is_stand_in(tuple) ? has_reference_and_copies(&reader, kinds, stored)
+                                 : has_columns(&reader, kinds, stored, tuple_is_plain(tuple))) {
+        return STATUS_OK;
+    }
+    return diag_fail(diag, STATUS_CORRUPT, SQLSTATE_DATA_CORRUPTED,
+                     "a stored row of %zu bytes does not hold the %u columns it names",
+                     tuple.size, stored);
 }

@@ -5,6 +5,8 @@
  *           column has its kind's size; a varying one is a varint V and its bytes: V = size *
  *           2, or V = size * 8 + form * 2 + 1 for a value that is not there as it is.
  *           Columns added by ALTER TABLE later are simply missing at the end.
+ *           The stand-in of a row that is too wide for a page has the same header, then a
+ *           reference to the whole tuple, then copies of some columns, each behind its number.
  * Promises: one row of given plain values has exactly one encoding. Compressed and long values
  *           are encoded once, where they are written; all nodes store the same bytes,
  *           but for discarded columns (discard.h).
@@ -16,9 +18,10 @@
 #include "base/codec.h"
 #include "base/status.h"
 
+#define TUPLE_VERSION_STAND_IN 3
 #define TUPLE_VERSION 2
 #define TUPLE_VERSION_PLAIN 1 /* of a tuple whose values all lie in it as they are */
-/* In the flags: the lowest TUPLE_VERSION that reads the row, less 1. */
+/* In the flags: the lowest version that reads the row, less 1. */
 #define TUPLE_MIN_READER_SHIFT 4
 #define TUPLE_HEADER_BYTES 4U /* version, flags, column count */
 #define TUPLE_COLUMNS_MAX 1600
@@ -64,6 +67,9 @@ enum column_form {
     COLUMN_PACKED = 1, /* in the tuple, compressed */
     COLUMN_LONG = 2,   /* in pieces beside the rows; the tuple refers to them */
     COLUMN_LENT = 3,   /* never stored: a struct slice, for a tuple on its way to a table */
+    /* Never stored: a column of any kind, NULL or not, of which a stand-in has no copy. Its
+     * bytes are the reference to the whole tuple. */
+    COLUMN_ELSEWHERE = 4,
 };
 
 /* A longer plain value is not copied into the tuple but lent: it stays where it is until the
@@ -99,6 +105,21 @@ tuple_is_plain(struct slice tuple)
 {
     return tuple.data[0] == TUPLE_VERSION_PLAIN;
 }
+/* ---- stand-ins (heap/wide_row.h) ---- */
+static inline bool
+tuple_is_stand_in(struct slice tuple)
+{
+    return tuple.data[0] == TUPLE_VERSION_STAND_IN;
+}
+/* The long value that holds the whole tuple. */
+struct column_value tuple_whole_reference(struct slice stand_in);
+void tuple_begin_stand_in(struct buf *out, unsigned count,
+                          const struct column_value *reference);
+/* Copies are added in the order of their columns. */
+void tuple_add_copy(struct buf *out, unsigned column_no, enum column_kind kind,
+                    const struct column_value *value);
+
+/* ---- bytes ---- */
 /* Reads the V of a varying column in a tuple that was checked, and steps over it. */
 static inline uint64_t
 tuple_next_varint(const uint8_t **at)

@@ -9,6 +9,7 @@
 #include "storage/heap/long_value.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
+#include "storage/heap/wide_row.h"
 #include "storage/verify/verify.h"
 
 #include <stdlib.h>
@@ -149,6 +150,28 @@ check_values(struct checking *c, struct slice tuple)
 }
 
 static bool
+check_row(struct checking *c, const struct version *version)
+{
+    if (!tuple_is_stand_in(version->tuple)) {
+        return check_values(c, version->tuple);
+    }
+    const struct table_definition *definition = c->heap.definition;
+    struct column_value reference = tuple_whole_reference(version->tuple);
+    struct long_value parts = long_value_of(&reference);
+    struct buf space = BUF_EMPTY;
+    struct slice whole = version->tuple;
+    c->pieces_wanted += long_value_pieces(&parts);
+    bool good =
+        row_make_whole(&c->heap, NULL, &whole, &space, c->diag) == STATUS_OK &&
+        tuple_check(whole, definition->kinds, definition->column_count, c->diag) == STATUS_OK &&
+        (!tuple_is_stand_in(whole) ||
+         broken(c, version->row, "a stand-in refers to another")) &&
+        check_values(c, whole);
+    buf_deinit(&space);
+    return good;
+}
+
+static bool
 check_version(struct checking *c, const struct version *version, struct version_at at)
 {
     bool lives = version_live(c->store, version, nobody, NULL);
@@ -165,7 +188,7 @@ check_version(struct checking *c, const struct version *version, struct version_
                     c->diag) != STATUS_OK) {
         return false;
     }
-    return !lives || (check_reachable(c, version, at) && check_values(c, version->tuple) &&
+    return !lives || (check_reachable(c, version, at) && check_row(c, version) &&
                       check_entries(c, version));
 }
 

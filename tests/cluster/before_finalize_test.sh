@@ -23,6 +23,7 @@ WAITING=(
     "SELECT xmin FROM t"
     "CREATE TABLE long1 (s text UNIQUE); INSERT INTO long1 VALUES (repeat('a', 784))"
     "CREATE TABLE long2 AS SELECT repeat('a', 784) AS s; CREATE INDEX ON long2 (s)"
+    "CREATE TABLE wide AS SELECT $(seq -s , -f '1::int8 c%g' 493)"
     "CREATE VIEW v8 AS SELECT s::refcursor::text FROM t"
     "CREATE FUNCTION f6(OUT c refcursor, OUT n int) LANGUAGE plpgsql AS 'BEGIN END'"
     "CREATE FUNCTION f7() RETURNS void LANGUAGE plpgsql AS 'DECLARE c CURSOR FOR SELECT 1; BEGIN END'"
@@ -43,9 +44,11 @@ WAITING=(
     "COMMENT ON DATABASE postgres IS 'first'"
     'CREATE EXTENSION "uuid-ossp"'
 )
-# Release 0.6.0 accepts its longest key. It accepts these patterns in a definition, and fails when it runs them.
+# Release 0.6.0 accepts its longest key and its widest rows. It accepts these patterns in a definition, and fails when it runs them.
 ACCEPTED=(
     "CREATE TABLE longest (s text UNIQUE); INSERT INTO longest VALUES (repeat('a', 783))"
+    "CREATE TABLE widest AS SELECT $(seq -s , -f '1::int8 c%g' 492)"
+    "CREATE TABLE texts AS SELECT $(seq -s , -f "md5('') c%g" 500)"
     "CREATE VIEW v3 AS SELECT regexp_replace(s, s, '', 1, 1, 'e') FROM t"
     "CREATE VIEW v4 AS SELECT * FROM regexp_matches('a', '(?e)a')"
     "CREATE VIEW v5 AS SELECT s ~ ANY ('{a,(?b)a}') FROM t"

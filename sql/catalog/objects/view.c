@@ -209,6 +209,7 @@ catalog_add_view(struct sql_context *cx, uint32_t schema, const struct new_view 
 {
     struct object_id id = {0}, rule = {0};
     unsigned first = 0;
+    TRY(catalog_check_column_count(cx, view->column_count));
     if (replaced != NULL) {
         struct class_edit edit = {view->column_count,
                                   value_array(cx->arena, TYPE_TEXT_ARRAY, view->options)};

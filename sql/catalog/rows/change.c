@@ -162,10 +162,20 @@ add_default_row(struct sql_context *cx, uint32_t relation, unsigned no,
 }
 
 enum status
+catalog_check_column_count(struct sql_context *cx, unsigned count)
+{
+    return count <= TUPLE_COLUMNS_MAX
+               ? STATUS_OK
+               : diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
+                           "tables can have at most %d columns", TUPLE_COLUMNS_MAX);
+}
+
+enum status
 catalog_add_table(struct sql_context *cx, uint32_t schema, const char *name,
                   const struct new_column *columns, unsigned column_count, const char *options,
                   uint32_t tablespace, struct object_id *id_out)
 {
+    TRY(catalog_check_column_count(cx, column_count));
     struct table_definition *definition = arena_new(cx->arena, struct table_definition);
     definition->column_count = column_count;
     definition->tablespace = tablespace;

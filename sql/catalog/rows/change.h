@@ -166,6 +166,8 @@ struct new_column {
 };
 
 MUST_CHECK enum status catalog_add_schema(struct sql_context *cx, const char *name);
+/* 54011 if a table, view or composite type cannot have so many columns. */
+MUST_CHECK enum status catalog_check_column_count(struct sql_context *cx, unsigned count);
 MUST_CHECK enum status catalog_add_table(struct sql_context *cx, uint32_t schema,
                                          const char *name, const struct new_column *columns,
                                          unsigned column_count, const char *options,

@@ -204,10 +204,7 @@ ddl__add_column(struct sql_session *session, struct object_id table_id,
                          "column \"%s\" of relation \"%s\" already exists",
                          command->column.name, table->name);
     }
-    if (table->column_count >= TUPLE_COLUMNS_MAX) {
-        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
-                         "tables can have at most %d columns", TUPLE_COLUMNS_MAX);
-    }
+    TRY(catalog_check_column_count(cx, table->column_count + 1));
     return add_filled_column(session, table, &command->column);
 }
 

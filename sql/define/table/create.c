@@ -155,16 +155,6 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
 }
 
 static enum status
-refuse_table_features(struct sql_context *cx, const struct ast_create_table *statement)
-{
-    if (statement->column_count > TUPLE_COLUMNS_MAX) {
-        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
-                         "tables can have at most %d columns", TUPLE_COLUMNS_MAX);
-    }
-    return STATUS_OK;
-}
-
-static enum status
 check_duplicates(struct sql_context *cx, const struct ast_create_table *statement)
 {
     for (unsigned i = 0; i < statement->column_count; i++) {
@@ -386,7 +376,7 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
 {
     struct ast_create_table with_likes, with_parent;
     struct sql_context *cx = session_context(session);
-    TRY(refuse_table_features(cx, statement));
+    TRY(catalog_check_column_count(cx, statement->column_count));
     uint32_t schema;
     TRY(ddl__schema(session, &statement->table, &schema));
     TRY(temporary__check_on_commit(cx, schema, statement->on_commit));

@@ -26,10 +26,7 @@ statement_create_composite(struct sql_session *session, struct run *run, struct 
     TRY(ddl__schema(session, &ast->name, &schema));
     TRY(ddl__check_free_type(cx, schema, ast->name.name));
     TRY(ddl__check_free_name(session, schema, ast->name.name, false, sink, &taken));
-    if (count > TUPLE_COLUMNS_MAX) {
-        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_TOO_MANY_COLUMNS,
-                         "tables can have at most %d columns", TUPLE_COLUMNS_MAX);
-    }
+    TRY(catalog_check_column_count(cx, count));
     struct new_column *fields = arena_array(cx->arena, struct new_column, count + 1);
     for (unsigned i = 0; i < count; i++) {
         enum status status = ddl__bind_columns(session, &ast->fields.items[i], &fields[i]);

@@ -10,6 +10,7 @@
 #include "storage/heap/serial_keys.h"
 #include "storage/heap/version.h"
 #include "storage/heap/walk.h"
+#include "storage/heap/wide_row.h"
 #include "storage/store_shared.h"
 #include "storage/txn/snapshot.h"
 #include "storage/txn/usage.h"
@@ -254,7 +255,7 @@ take_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_out
                                   plain);
         }
         if (form != KEY_ABSENT && slice_equal(buf_slice(&scan->key), entry.key)) {
-            buf_append(&scan->tuples, tuple.data, tuple.size);
+            status = row_append_whole(&scan->heap, scan->txn, tuple, &scan->tuples, diag);
             *writer_out = walk.version.writer;
             *taken_out = true;
         }
@@ -319,7 +320,7 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
         scan->remembered_for = snapshot;
     }
     struct page_counts pages_before = pages_counts_of_thread();
-    while (count < capacity) {
+    while (count < capacity && scan->tuples.size < WHOLE_ROWS_BYTES_MAX) {
         if (scan->next_entry == scan->cursor.count) {
             if (count > 0 && !key_cursor_is_done(&scan->cursor)) {
                 break; /* a leaf at a time is enough */

@@ -1,6 +1,6 @@
 /* key_source.c: see long_value.h. Keys are made of plain values. A key column that is packed or
  * long is rare: then the row is written again with that column plain, and the key is made of
- * that.
+ * that. The same is done for a key column of which a stand-in has no copy (wide_row.h).
  *
  * A long value may have to be read from disk, which nobody may do who holds a latch. Such a
  * look notes what it lacks; its caller lets go, has it read, and looks again.
@@ -85,6 +85,43 @@ make_plain(struct key_source *source, const struct heap *heap, enum column_kind 
     return true;
 }
 
+static bool
+lacks_copy(const struct index_definition *definition, const struct column_value *values,
+           unsigned count)
+{
+    for (unsigned i = 0; i < index_source_count(definition); i++) {
+        unsigned no = index_source(definition, i);
+        if (no < count && values[no].form == COLUMN_ELSEWHERE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* `values` are those of the stand-in `tuple`. Afterwards none of them is elsewhere: they are
+ * those of the whole tuple if the index needs that, and else NULL. False: not yet. */
+static bool
+resolve_stand_in(struct key_source *source, const struct heap *heap,
+                 const struct index_definition *definition, struct slice tuple,
+                 struct column_value *values, unsigned count)
+{
+    if (lacks_copy(definition, values, count)) {
+        struct column_value whole = tuple_whole_reference(tuple);
+        if (!make_plain(source, heap, COLUMN_BYTES, true, &whole)) {
+            return false;
+        }
+        if (!whole.is_null) {
+            tuple_decode(whole.bytes, heap->definition->kinds, count, values);
+        }
+    }
+    for (unsigned i = 0; i < count; i++) {
+        if (values[i].form == COLUMN_ELSEWHERE) {
+            values[i] = (struct column_value){.is_null = true};
+        }
+    }
+    return true;
+}
+
 bool
 key_source__tuple(struct key_source *source, const struct heap *heap,
                   const struct index_definition *definition, struct slice *tuple)
@@ -92,8 +129,11 @@ key_source__tuple(struct key_source *source, const struct heap *heap,
     struct column_value values[TUPLE_COLUMNS_MAX]; /* only the first ones are touched */
     /* The version may have later columns, which this definition of the table does not know. */
     unsigned count = MIN(tuple_column_count(*tuple), key_columns_needed(definition));
-    bool all = true, changed = false;
+    bool all = true, changed = tuple_is_stand_in(*tuple);
     tuple_decode(*tuple, heap->definition->kinds, count, values);
+    if (changed && !resolve_stand_in(source, heap, definition, *tuple, values, count)) {
+        return false;
+    }
     bool whole = definition->program.size > 0 || index_is_inverted(definition);
     for (unsigned i = 0; i < index_source_count(definition); i++) {
         unsigned no = index_source(definition, i);

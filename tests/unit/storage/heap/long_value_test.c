@@ -5,8 +5,10 @@
 #include "tests/lib/table_fixture.h"
 #include "tests/lib/unit.h"
 
+#include "base/release.h"
 #include "base/rng.h"
 #include "storage/heap/walk.h"
+#include "storage/page/pages_versions.h"
 #include "storage/txn/txn_state.h"
 
 #include <stdlib.h>
@@ -381,31 +383,52 @@ index__column_went_out__is_found(void **state)
     session_commit(&f->a);
 }
 
-/* What cannot go out must fit a page: too many columns are 54000; so is a key that is too long.
- */
+/* A row of 1,600 numbers comes back whole, and loses a discarded column.
+ * Method: it is read after a restart; the fixture's checker counts the pieces. */
 static void
-insert__too_many_columns__is_54000(void **state)
+insert__wider_than_a_page__comes_back(void **state)
 {
     struct table_fixture *f = *state;
     struct table_definition *definition = calloc(1, sizeof(*definition));
-    struct column_value *values = calloc(1600, sizeof(*values));
-    int64_t number = 5;
-    definition->column_count = 1600;
-    for (unsigned i = 0; i < 1600; i++) {
+    struct column_value *values = calloc(TUPLE_COLUMNS_MAX, sizeof(*values));
+    uint8_t *bytes = make_bytes((size_t)TUPLE_COLUMNS_MAX * 8, false, 1);
+    definition->column_count = TUPLE_COLUMNS_MAX;
+    for (size_t i = 0; i < TUPLE_COLUMNS_MAX; i++) {
         definition->kinds[i] = COLUMN_INT8;
-        values[i].bytes = slice_make(&number, 8);
+        values[i].bytes = slice_make(bytes + i * 8, 8);
     }
+    gate_enter(store_pages(f->world.store));
+    pages_raise_cluster_version(store_pages(f->world.store), release_running()->version);
+    gate_leave(store_pages(f->world.store));
     session_begin(&f->a, ISOLATION_READ_COMMITTED);
     assert_int_equal(table_create(f->a.txn, WIDE_TABLE, definition, &f->a.diag), STATUS_OK);
     buf_clear(&f->tuple);
-    tuple_encode(&f->tuple, definition->kinds, values, 1600);
+    tuple_encode(&f->tuple, definition->kinds, values, TUPLE_COLUMNS_MAX);
     assert_int_equal(
         table_insert(f->a.txn, WIDE_TABLE, buf_slice(&f->tuple), &f->result, &f->a.diag),
-        STATUS_LIMIT);
-    assert_string_equal(f->a.diag.sqlstate, "54000");
-    session_abort(&f->a);
+        STATUS_OK);
+    session_commit(&f->a);
+
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_discard_columns(f->a.txn, WIDE_TABLE,
+                                           (bool[TUPLE_COLUMNS_MAX]){[800] = true}, &f->a.diag),
+                     STATUS_OK);
+    session_commit(&f->a);
+    world_restart(&f->world);
+
+    bool found = false;
+    values[800].is_null = true;
+    buf_clear(&f->tuple);
+    tuple_encode(&f->tuple, definition->kinds, values, TUPLE_COLUMNS_MAX);
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    assert_int_equal(
+        table_fetch(f->a.txn, WIDE_TABLE, f->result.row, &f->newest, &found, &f->a.diag),
+        STATUS_OK);
+    assert_true(found && slice_equal(buf_slice(&f->newest), buf_slice(&f->tuple)));
+    session_commit(&f->a);
     free(definition);
     free(values);
+    free(bytes);
 }
 
 /* Short values go out too if the row does not fit otherwise: 390 texts of any length do.
@@ -525,7 +548,7 @@ main(void)
         T(follower__long_values__is_equal),
         T(truncate_and_drop__long_values__are_gone),
         T(index__column_went_out__is_found),
-        T(insert__too_many_columns__is_54000),
+        T(insert__wider_than_a_page__comes_back),
         T(insert__many_short_texts__fits),
         T(update__many_indexes_and_later_ddl__writes_the_value),
     };

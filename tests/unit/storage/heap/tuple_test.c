@@ -85,6 +85,41 @@ tuple_check__damaged__never_reads_beyond(void **state)
     buf_deinit(&tuple);
 }
 
+/* A stand-in gives its copies, and a damaged one is never read beyond its end.
+ * Method: every second column is copied; then random bits are turned. */
+static void
+tuple_decode__stand_in__gives_copies(void **state)
+{
+    UNUSED(state);
+    struct rng rng;
+    uint8_t bytes[4096];
+    struct column_value values[KINDS], got[KINDS];
+    const struct column_value reference = {.form = COLUMN_LONG, .bytes = slice_make("abc", 3)};
+    struct buf tuple = BUF_EMPTY;
+    rng_seed(&rng, 6);
+    for (unsigned round = 0; round < 2000; round++) {
+        make_values(values, bytes, &rng);
+        buf_clear(&tuple);
+        tuple_begin_stand_in(&tuple, KINDS, &reference);
+        for (unsigned i = 1; i < KINDS; i += 2) {
+            tuple_add_copy(&tuple, i, kinds[i], &values[i]);
+        }
+        assert_int_equal(tuple_check(buf_slice(&tuple), kinds, KINDS, NULL), STATUS_OK);
+        tuple_decode(buf_slice(&tuple), kinds, KINDS, got);
+        for (unsigned i = 0; i < KINDS; i++) {
+            const struct column_value *wanted = i % 2 == 0 ? &reference : &values[i];
+            assert_int_equal(got[i].form, i % 2 == 0 ? COLUMN_ELSEWHERE : COLUMN_PLAIN);
+            assert_int_equal(got[i].is_null, wanted->is_null);
+            assert_true(wanted->is_null || slice_equal(got[i].bytes, wanted->bytes));
+        }
+        tuple.data[rng_below(&rng, tuple.size)] ^= (uint8_t)(1U << rng_below(&rng, 8));
+        if (tuple_check(buf_slice(&tuple), kinds, KINDS, NULL) == STATUS_OK) {
+            tuple_decode(buf_slice(&tuple), kinds, KINDS, got);
+        }
+    }
+    buf_deinit(&tuple);
+}
+
 /* A row says which readers it needs: a newer format that asks for no newer reader is read, one
  * that does is refused by name and is no damage. */
 static void
@@ -98,13 +133,13 @@ tuple_check__newer_format__asks_min_reader(void **state)
     rng_seed(&rng, 5);
     make_values(values, bytes, &rng);
     tuple_encode(&tuple, kinds, values, KINDS);
-    tuple.data[0] = TUPLE_VERSION + 1;
+    tuple.data[0] = TUPLE_VERSION_STAND_IN + 1;
     assert_int_equal(tuple_check(buf_slice(&tuple), kinds, KINDS, NULL), STATUS_OK);
-    tuple.data[1] = TUPLE_VERSION << TUPLE_MIN_READER_SHIFT;
+    tuple.data[1] = TUPLE_VERSION_STAND_IN << TUPLE_MIN_READER_SHIFT;
     struct diag diag = {0};
     assert_int_equal(tuple_check(buf_slice(&tuple), kinds, KINDS, &diag), STATUS_UNSUPPORTED);
     assert_string_equal(diag.sqlstate, "0A000");
-    assert_non_null(strstr(diag.message, "reader of format 3"));
+    assert_non_null(strstr(diag.message, "reader of format 4"));
     buf_deinit(&tuple);
 }
 
@@ -199,6 +234,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(tuple__encoded__decodes_to_the_values),
         cmocka_unit_test(tuple_check__damaged__never_reads_beyond),
+        cmocka_unit_test(tuple_decode__stand_in__gives_copies),
         cmocka_unit_test(tuple_check__newer_format__asks_min_reader),
         cmocka_unit_test(definition__encoded__decodes),
         cmocka_unit_test(index_definition__words__needs_format_5),
