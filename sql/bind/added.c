@@ -9,6 +9,7 @@
 #define REFCURSOR_SINCE RELEASE_NUMBER(0, 6, 1)
 #define COMPATIBLE_TYPES_SINCE RELEASE_NUMBER(0, 6, 1)
 #define REGOPERATOR_SINCE RELEASE_NUMBER(0, 6, 1)
+#define SEVERAL_LOCKS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define TID_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SUBQUERY_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1)
 
@@ -121,6 +122,9 @@ static void note_query(struct addition *newest, const struct query *query);
 static void
 note_beside_walk(void *newest_io, struct query *query)
 {
+    if (query->has_several_locks) {
+        note(newest_io, "more than one locking clause", SEVERAL_LOCKS_SINCE);
+    }
     for (unsigned i = 0; i < query->range_count; i++) {
         const struct table_def *table = query->ranges[i].table;
         if (table != NULL && table->id.v < CATALOG_OBJECT_ID_END) {

@@ -286,7 +286,7 @@ authorize(struct authorizer *a, struct query *query, bool is_locked)
         query->kind == QUERY_INSERT ? 1 : query->range_count; /* without EXCLUDED */
     for (unsigned i = 0; i < count; i++) {
         const struct range *range = &query->ranges[i];
-        bool locks = is_locked || (query->lock_mode != 0 && !range->is_unlocked);
+        bool locks = is_locked || (query->lock.mode != 0 && !range->is_unlocked);
         TRY(authorize_range(a, query, i, locks));
         TRY(range->kind == RANGE_SUBQUERY ? authorize(a, range->subquery, locks) : STATUS_OK);
     }

@@ -109,5 +109,9 @@ MUST_CHECK enum status bind_check_collation_of(const struct type *type, const ch
                                                const char *name, struct diag *diag);
 /* "FOR UPDATE", "FOR SHARE" .. */
 const char *bind_lock_name(enum row_lock_mode mode);
+/* Of two requests for one row: the stronger mode, and NOWAIT before SKIP LOCKED. */
+struct row_lock_request bind_join_locks(struct row_lock_request a, struct row_lock_request b);
+/* How the query locks a range, if it locks that range at all. */
+struct row_lock_request bind_range_lock(const struct query *query, const struct range *range);
 /* The numbers of all ranges, in the order in which FOR UPDATE takes them. */
 const unsigned *bind_lock_order(struct arena *arena, const struct query *query);

@@ -16,6 +16,20 @@ bind_lock_name(enum row_lock_mode mode)
     return names[mode];
 }
 
+struct row_lock_request
+bind_join_locks(struct row_lock_request a, struct row_lock_request b)
+{
+    return (struct row_lock_request){
+        .mode = MAX(a.mode, b.mode),
+        .wait = a.wait == LOCK_NOWAIT || b.wait == LOCK_WAIT ? a.wait : b.wait};
+}
+
+struct row_lock_request
+bind_range_lock(const struct query *query, const struct range *range)
+{
+    return bind_join_locks(query->lock, range->lock);
+}
+
 const unsigned *
 bind_lock_order(struct arena *arena, const struct query *query)
 {
@@ -44,17 +58,43 @@ find_locked(const struct binder *b, struct query *query, const char *name)
     return NULL;
 }
 
-/* FOR UPDATE OF names: the other ranges are only read. */
+static struct row_lock_request
+request_of(const struct ast_lock_clause *clause)
+{
+    static const enum row_lock_mode modes[] = {
+        [AST_LOCK_KEY_SHARE] = ROW_LOCK_KEY_SHARE,
+        [AST_LOCK_SHARE] = ROW_LOCK_SHARE,
+        [AST_LOCK_NO_KEY_UPDATE] = ROW_LOCK_NO_KEY_UPDATE,
+        [AST_LOCK_UPDATE] = ROW_LOCK_UPDATE,
+    };
+    return (struct row_lock_request){.mode = modes[clause->mode],
+                                     .wait = clause->wait == AST_LOCK_NOWAIT ? LOCK_NOWAIT
+                                             : clause->wait == AST_LOCK_SKIP_LOCKED
+                                                 ? LOCK_SKIP_LOCKED
+                                                 : LOCK_WAIT};
+}
+
+static void
+add_lock(struct range *range, struct row_lock_request request, unsigned order)
+{
+    range->lock = bind_join_locks(range->lock, request);
+    range->lock_order = range->is_unlocked ? order : range->lock_order;
+    range->is_unlocked = false;
+}
+
+/* Ranges are locked in the order of their first mention. *order_io counts the mentions. */
 static enum status
-choose_locked(struct binder *b, const struct ast_select *ast, struct query *query)
+choose_locked(struct binder *b, const struct ast_lock_clause *clause, struct query *query,
+              unsigned *order_io)
 {
     struct diag *diag = b->cx->diag;
-    const char *lock = bind_lock_name(query->lock_mode);
-    for (unsigned r = 0; r < query->range_count; r++) {
-        query->ranges[r].is_unlocked = ast->lock_of.count > 0;
+    const struct row_lock_request request = request_of(clause);
+    const char *lock = bind_lock_name(request.mode);
+    for (unsigned r = 0; clause->of.count == 0 && r < query->range_count; r++) {
+        add_lock(&query->ranges[r], request, *order_io);
     }
-    for (unsigned i = 0; i < ast->lock_of.count; i++) {
-        const struct ast_name *name = &ast->lock_of.items[i];
+    for (unsigned i = 0; i < clause->of.count; i++) {
+        const struct ast_name *name = &clause->of.items[i];
         struct range *found = find_locked(b, query, name->name);
         if (found == NULL) {
             return bind__fail_at(
@@ -75,8 +115,7 @@ choose_locked(struct binder *b, const struct ast_select *ast, struct query *quer
                                  diag_fail(diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                                            "%s cannot be applied to a named tuplestore", lock));
         }
-        found->lock_order = found->is_unlocked ? i : found->lock_order;
-        found->is_unlocked = false;
+        add_lock(found, request, (*order_io)++);
     }
     return STATUS_OK;
 }
@@ -122,21 +161,21 @@ check_lockable(struct diag *diag, const struct query *query, const char *lock, b
 enum status
 bind__locks(struct binder *b, const struct ast_select *ast, struct query *query)
 {
-    if (ast->row_lock == AST_LOCK_NONE) {
+    if (ast->lock_count == 0) {
         return STATUS_OK;
     }
-    static const enum row_lock_mode modes[] = {
-        [AST_LOCK_KEY_SHARE] = ROW_LOCK_KEY_SHARE,
-        [AST_LOCK_SHARE] = ROW_LOCK_SHARE,
-        [AST_LOCK_NO_KEY_UPDATE] = ROW_LOCK_NO_KEY_UPDATE,
-        [AST_LOCK_UPDATE] = ROW_LOCK_UPDATE,
-    };
-    query->lock_mode = modes[ast->row_lock];
-    query->lock_wait = ast->lock_wait == AST_LOCK_NOWAIT        ? LOCK_NOWAIT
-                       : ast->lock_wait == AST_LOCK_SKIP_LOCKED ? LOCK_SKIP_LOCKED
-                                                                : LOCK_WAIT;
-    const char *lock = bind_lock_name(query->lock_mode);
-    TRY(choose_locked(b, ast, query));
+    query->lock = request_of(&ast->locks[0]);
+    query->has_several_locks = ast->lock_count > 1;
+    const char *lock = bind_lock_name(query->lock.mode);
+    for (unsigned r = 0; r < query->range_count; r++) {
+        query->ranges[r].is_unlocked = true; /* until a clause reaches it */
+    }
+    for (unsigned i = 0, order = 0; i < ast->lock_count; i++) {
+        const struct row_lock_request request = request_of(&ast->locks[i]);
+        query->lock.mode = MIN(query->lock.mode, request.mode);
+        query->lock.wait = query->lock.wait == request.wait ? request.wait : LOCK_WAIT;
+        TRY(choose_locked(b, &ast->locks[i], query, &order));
+    }
     TRY(check_lockable(b->cx->diag, query, lock, false));
     b->effect_count++;
     b->effect = b->effect != NULL ? b->effect : arena_printf(b->arena, "SELECT %s", lock);

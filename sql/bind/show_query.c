@@ -469,30 +469,43 @@ show_clause(struct shower *s, unsigned offset, const char *word, const struct ex
     return STATUS_OK;
 }
 
+/* PostgreSQL shows a clause for each range. A stored text joins equal ones, because release
+ * 0.6.0 reads only one clause. */
 static void
 show_locks(struct shower *s, const struct query *query)
 {
     static const char *const waits[] = {
         [LOCK_WAIT] = "", [LOCK_NOWAIT] = " NOWAIT", [LOCK_SKIP_LOCKED] = " SKIP LOCKED"};
-    if (query->lock_mode == 0) {
+    if (query->lock.mode == 0) {
         return;
     }
-    const char *before = " OF ";
-    show__new_line(s, 1, bind_lock_name(query->lock_mode));
+    const bool is_stored = s->form == EXPR_TEXT_STORED;
     const unsigned *order = bind_lock_order(s->cx->arena, query);
+    struct row_lock_request open = {0}; /* of the clause that is being written */
     for (unsigned n = 0; n < query->range_count; n++) {
         unsigned i = order[n];
-        enum range_kind kind = query->ranges[i].kind;
-        if ((kind == RANGE_TABLE || kind == RANGE_SUBQUERY) && !query->ranges[i].is_unlocked) {
-            buf_append_text(s->out, before);
-            catalog_quote_identifier(s->form == EXPR_TEXT_STORED
-                                         ? arena_printf(s->cx->arena, "%u", i)
-                                         : s->frames->names[i],
-                                     s->out);
-            before = ", ";
+        const struct range *range = &query->ranges[i];
+        if ((range->kind != RANGE_TABLE && range->kind != RANGE_SUBQUERY) ||
+            range->is_unlocked) {
+            continue;
         }
+        const struct row_lock_request lock = bind_range_lock(query, range);
+        if (is_stored && lock.mode == open.mode && lock.wait == open.wait) {
+            buf_append_text(s->out, ", ");
+        } else {
+            buf_append_text(s->out, waits[open.wait]);
+            show__new_line(s, 1, bind_lock_name(lock.mode));
+            buf_append_text(s->out, " OF ");
+            open = lock;
+        }
+        catalog_quote_identifier(
+            is_stored ? arena_printf(s->cx->arena, "%u", i) : s->frames->names[i], s->out);
     }
-    buf_append_text(s->out, waits[query->lock_wait]);
+    if (open.mode == 0) { /* no range can be named */
+        open = query->lock;
+        show__new_line(s, 1, bind_lock_name(open.mode));
+    }
+    buf_append_text(s->out, waits[open.wait]);
 }
 
 static unsigned
@@ -660,7 +673,7 @@ is_apart(const struct query *query)
 {
     query = unwrapped(query);
     return query->with_count > 0 || written_sort_count(query) > 0 || query->limit != NULL ||
-           query->offset != NULL || query->lock_mode != 0;
+           query->offset != NULL || query->lock.mode != 0;
 }
 
 static enum status

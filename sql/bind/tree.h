@@ -213,6 +213,11 @@ struct with_query {
     unsigned use_count; /* ranges that name it; 0: it is not run */
 };
 
+struct row_lock_request {
+    enum row_lock_mode mode; /* 0: none */
+    enum lock_wait wait;
+};
+
 struct range {
     enum range_kind kind;
     const char *alias;
@@ -228,6 +233,7 @@ struct range {
     bool is_unlocked;    /* FOR UPDATE OF names others */
     bool is_tested;      /* the planner's: of EXISTS or IN; FOR UPDATE does not lock its rows */
     unsigned lock_order; /* FOR UPDATE locks the ranges in this order, then by their numbers */
+    struct row_lock_request lock;  /* of the clauses that reach it: see bind_range_lock() */
     const struct with_query *with; /* WITH */
     /* FUNCTION: the columns of all calls stand beside each other; one that has no more rows
      * gives NULL. A SET_CALL gives many rows, any other expression gives one. */
@@ -426,9 +432,9 @@ struct query {
     unsigned implied_sort_count; /* of them the last ones: only DISTINCT ON asks for them */
     struct expr *limit, *offset; /* int8; NULL: none */
     bool with_ties;              /* rows that order like the last one come, too */
-    /* SELECT .. FOR UPDATE: 0 = none */
-    enum row_lock_mode lock_mode;
-    enum lock_wait lock_wait;
+    struct row_lock_request
+        lock;               /* SELECT .. FOR UPDATE: what each locked range gets at least */
+    bool has_several_locks; /* it was written with more than one locking clause */
     /* set operation of two queries with the same column types; ORDER BY and LIMIT are ours. Its
      * targets only tell names and types (their expressions are NULL constants). The two queries
      * are one level further in than this one. */

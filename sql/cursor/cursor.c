@@ -58,17 +58,17 @@ check_query(const struct ast_declare *declare, const struct query *query, struct
                              "WITH");
         }
     }
-    if (query->lock_mode == 0) {
+    if (query->lock.mode == 0) {
         return STATUS_OK;
     }
     if (declare->with_hold) {
-        return refuse_lock(diag, query->lock_mode, "CURSOR WITH HOLD", "Holdable");
+        return refuse_lock(diag, query->lock.mode, "CURSOR WITH HOLD", "Holdable");
     }
     if (declare->scroll == AST_CHOICE_YES) {
-        return refuse_lock(diag, query->lock_mode, "SCROLL CURSOR", "Scrollable");
+        return refuse_lock(diag, query->lock.mode, "SCROLL CURSOR", "Scrollable");
     }
     if (declare->insensitive) {
-        return refuse_lock(diag, query->lock_mode, "INSENSITIVE CURSOR", "Insensitive");
+        return refuse_lock(diag, query->lock.mode, "INSENSITIVE CURSOR", "Insensitive");
     }
     return STATUS_OK;
 }
@@ -81,7 +81,7 @@ make_cursor(struct sql_session *session, struct portal *portal,
     struct cursor *cursor = arena_new(&portal->arena, struct cursor);
     bool is_said = declare->scroll == AST_CHOICE_YES;
     *cursor = (struct cursor){
-        .scrolls = is_said || (declare->scroll == AST_CHOICE_DEFAULT && query->lock_mode == 0),
+        .scrolls = is_said || (declare->scroll == AST_CHOICE_DEFAULT && query->lock.mode == 0),
         .has_scroll = is_said,
         .with_hold = declare->with_hold,
         .is_binary = declare->binary,

@@ -26,9 +26,9 @@ lock_rows_close(struct node *node)
 }
 
 static enum status
-is_busy(struct lock_rows_node *lock, const struct row_slots *slots)
+is_busy(struct lock_rows_node *lock, const struct row_slots *slots, enum lock_wait wait)
 {
-    if (lock->node.plan->lock.wait == LOCK_SKIP_LOCKED) {
+    if (wait == LOCK_SKIP_LOCKED) {
         return STATUS_OK;
     }
     return diag_fail(lock->node.ex->cx->diag, STATUS_CONFLICT, SQLSTATE_LOCK_NOT_AVAILABLE,
@@ -61,15 +61,16 @@ lock_row(struct lock_rows_node *lock, const struct batch *in, unsigned row, bool
     *keep = false;
     for (unsigned i = 0; i < plan->lock.range_count; i++) {
         const struct row_slots *slots = &plan->lock.ranges[i];
+        const struct row_lock_request request = plan->lock.requests[i];
         struct change_result result;
         TRY(table_lock_row(cx->txn, row_slots__table(slots, in, row),
-                           row_slots__version(slots, in, row), plan->lock.mode, plan->lock.wait,
+                           row_slots__version(slots, in, row), request.mode, request.wait,
                            &lock->newest, &result, cx->diag));
         if (result.outcome == ROW_CHANGED) {
             has_changed = true;
             TRY(recheck__put_version(&recheck, slots, buf_slice(&lock->newest), result.writer));
         } else if (result.outcome != ROW_DONE) {
-            return result.outcome == ROW_BUSY ? is_busy(lock, slots) : STATUS_OK;
+            return result.outcome == ROW_BUSY ? is_busy(lock, slots, request.wait) : STATUS_OK;
         }
     }
     *keep = true;

@@ -291,13 +291,17 @@ struct ast_cte_list {
 
 enum ast_set_operation { AST_SET_NONE, AST_SET_UNION, AST_SET_INTERSECT, AST_SET_EXCEPT };
 enum ast_row_lock {
-    AST_LOCK_NONE,
     AST_LOCK_KEY_SHARE,
     AST_LOCK_SHARE,
     AST_LOCK_NO_KEY_UPDATE,
     AST_LOCK_UPDATE
 };
 enum ast_lock_wait { AST_LOCK_WAIT, AST_LOCK_NOWAIT, AST_LOCK_SKIP_LOCKED };
+struct ast_lock_clause {
+    enum ast_row_lock mode;
+    enum ast_lock_wait wait;
+    struct ast_name_list of; /* FOR UPDATE OF t; empty: all of FROM */
+};
 
 /* SELECT, VALUES (row_count > 0), or a set operation of `left` and `right`. */
 struct ast_select {
@@ -321,9 +325,8 @@ struct ast_select {
     struct ast_sort_list order_by;
     struct ast_expr *limit, *offset;
     bool with_ties; /* FETCH FIRST .. WITH TIES */
-    enum ast_row_lock row_lock;
-    enum ast_lock_wait lock_wait;
-    struct ast_name_list lock_of; /* FOR UPDATE OF t */
+    unsigned lock_count;
+    struct ast_lock_clause *locks;
 };
 
 struct ast_index_column {

@@ -258,7 +258,7 @@ read_with(struct reader *reader, const PgQuery__WithClause *node, struct ast_cte
 
 static void
 read_locking_clause(struct reader *reader, const PgQuery__LockingClause *node,
-                    struct ast_select *select)
+                    struct ast_lock_clause *clause)
 {
     enum ast_row_lock row_lock = AST_LOCK_UPDATE;
     switch (node->strength) {
@@ -274,16 +274,16 @@ read_locking_clause(struct reader *reader, const PgQuery__LockingClause *node,
     default:
         break;
     }
-    select->row_lock = row_lock;
-    select->lock_wait =
+    clause->mode = row_lock;
+    clause->wait =
         node->wait_policy == PG_QUERY__LOCK_WAIT_POLICY__LockWaitSkip    ? AST_LOCK_SKIP_LOCKED
         : node->wait_policy == PG_QUERY__LOCK_WAIT_POLICY__LockWaitError ? AST_LOCK_NOWAIT
                                                                          : AST_LOCK_WAIT;
-    select->lock_of.count = (unsigned)node->n_locked_rels;
-    select->lock_of.items = arena_array(reader->arena, struct ast_name, node->n_locked_rels);
+    clause->of.count = (unsigned)node->n_locked_rels;
+    clause->of.items = arena_array(reader->arena, struct ast_name, node->n_locked_rels);
     for (size_t i = 0; i < node->n_locked_rels; i++) {
         const PgQuery__RangeVar *relation = node->locked_rels[i]->range_var;
-        select->lock_of.items[i] =
+        clause->of.items[i] =
             (struct ast_name){.name = parse__text(reader, relation->relname),
                               .position = parse__position(reader, relation->location)};
     }
@@ -294,9 +294,6 @@ refuse_select_features(struct reader *reader, const PgQuery__SelectStmt *node)
 {
     if (node->into_clause != NULL) {
         return parse__unsupported(reader, "SELECT INTO", node->into_clause->rel->location);
-    }
-    if (node->n_locking_clause > 1) {
-        return parse__unsupported(reader, "more than one locking clause", -1);
     }
     return STATUS_OK;
 }
@@ -385,8 +382,12 @@ parse__select(struct reader *reader, const PgQuery__SelectStmt *node,
         !select_out->with_ties) {
         select_out->limit = NULL; /* LIMIT ALL */
     }
-    if (node->n_locking_clause == 1) {
-        read_locking_clause(reader, node->locking_clause[0]->locking_clause, select_out);
+    select_out->lock_count = (unsigned)node->n_locking_clause;
+    select_out->locks =
+        arena_array(reader->arena, struct ast_lock_clause, node->n_locking_clause);
+    for (size_t i = 0; i < node->n_locking_clause; i++) {
+        read_locking_clause(reader, node->locking_clause[i]->locking_clause,
+                            &select_out->locks[i]);
     }
     return STATUS_OK;
 }

@@ -157,7 +157,7 @@ is_of_one_table(const struct query *query)
     return query->kind == QUERY_SELECT && query->set_operation == SET_NONE &&
            query->has_aggregates && query->group_count == 0 && query->having == NULL &&
            query->grouping_set_count == 0 && query->window_count == 0 &&
-           query->lock_mode == 0 && query->range_count == 1 && query->from_count == 1 &&
+           query->lock.mode == 0 && query->range_count == 1 && query->from_count == 1 &&
            query->ranges[0].kind == RANGE_TABLE && query->ranges[0].table->view_rows == NULL &&
            query->ranges[0].policy == NULL;
 }

@@ -337,10 +337,9 @@ struct plan_node {
             enum set_operation operation;
         } set;
         struct {
-            enum row_lock_mode mode;
-            enum lock_wait wait;
             unsigned range_count;
             struct row_slots *ranges;
+            struct row_lock_request *requests; /* one for each of them */
             struct plan_recheck recheck;
             struct px **targets; /* the columns behind those of the input; over the input */
         } lock;

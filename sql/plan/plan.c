@@ -451,7 +451,7 @@ sorts_first(struct planner *pl)
 {
     const struct query *query = pl->query;
     bool may_stop = query->limit != NULL || query->is_cursor || pl->parent != NULL;
-    if (query->lock_mode != 0 || query->sort_count == query->implied_sort_count ||
+    if (query->lock.mode != 0 || query->sort_count == query->implied_sort_count ||
         (query->distinct && query->distinct_on_count == 0)) {
         return false;
     }
@@ -711,7 +711,7 @@ plan_select(struct planner *pl, struct plan_node **node_out)
     TRY(plan__set_calls(pl, grouped_targets(pl), &rel));
     TRY(plan_groups(pl, &rel));
     TRY(plan__windows(pl, &rel));
-    if (pl->query->lock_mode != 0) {
+    if (pl->query->lock.mode != 0) {
         TRY(sort_rows(pl, &rel));
         rel.node = above(pl, PLAN_LOCK_ROWS, rel.node);
         pl->plan->row_lock_count++;

@@ -276,6 +276,8 @@ pull_up(struct arena *arena, struct query *outer, unsigned range_no)
     }
     for (unsigned i = 0; i < inner->range_count; i++) {
         inner->ranges[i].lock_order += locked_last;
+        inner->ranges[i].lock =
+            outer->ranges[range_no].lock; /* `inner` has no clause of its own */
         inner->ranges[i].is_unlocked |= outer->ranges[range_no].is_unlocked;
         inner->ranges[i].is_tested |= outer->ranges[range_no].is_tested;
     }

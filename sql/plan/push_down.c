@@ -210,7 +210,7 @@ static bool
 has_row_if_from_has(const struct query *query)
 {
     return !query->has_aggregates && query->having == NULL && query->grouping_set_count == 0 &&
-           query->window_count == 0 && query->offset == NULL && query->lock_mode == 0 &&
+           query->window_count == 0 && query->offset == NULL && query->lock.mode == 0 &&
            !query->has_set_calls;
 }
 

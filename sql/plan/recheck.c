@@ -225,7 +225,7 @@ is_plain_lateral(const struct query *outer, const struct range *range)
     }
     struct query inner = *range->subquery;
     inner.kind = inner.kind == QUERY_VALUES ? QUERY_SELECT : inner.kind;
-    inner.lock_mode = query__locks_range(outer, range) ? 0 : inner.lock_mode; /* passed down */
+    inner.lock.mode = query__locks_range(outer, range) ? 0 : inner.lock.mode; /* passed down */
     return query__is_flat(&inner) && inner.sort_count == 0 && inner.with_count == 0 &&
            !query__is_volatile(&inner);
 }
@@ -282,8 +282,8 @@ plan__prepare_recheck(struct planner *pl)
 {
     const struct query *query = pl->query;
     pl->shares_subqueries |=
-        query->lock_mode != 0 || (query->table != NULL && query->kind != QUERY_INSERT);
-    if (query->lock_mode != 0 && query->range_count > 1) {
+        query->lock.mode != 0 || (query->table != NULL && query->kind != QUERY_INSERT);
+    if (query->lock.mode != 0 && query->range_count > 1) {
         expose_laterals(pl);
     }
 }

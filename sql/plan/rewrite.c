@@ -60,7 +60,7 @@ query__is_flat(const struct query *query)
     return query->kind == QUERY_SELECT && query->set_operation == SET_NONE &&
            !query->has_aggregates && !query->has_set_calls && query->group_count == 0 &&
            query->having == NULL && query->window_count == 0 && !query->distinct &&
-           query->limit == NULL && query->offset == NULL && query->lock_mode == 0;
+           query->limit == NULL && query->offset == NULL && query->lock.mode == 0;
 }
 
 bool

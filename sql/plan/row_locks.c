@@ -8,7 +8,7 @@
 bool
 query__locks_range(const struct query *query, const struct range *range)
 {
-    return query->lock_mode != 0 && !range->is_tested && !range->is_unlocked &&
+    return query->lock.mode != 0 && !range->is_tested && !range->is_unlocked &&
            (range->kind == RANGE_TABLE ? !range->table->is_transition
                                        : range->kind == RANGE_SUBQUERY);
 }
@@ -22,10 +22,7 @@ query__pass_locks(struct query *query)
             !query__locks_range(query, &query->ranges[i])) {
             continue;
         }
-        inner->lock_mode = MAX(inner->lock_mode, query->lock_mode);
-        if (inner->lock_wait != LOCK_NOWAIT && query->lock_wait != LOCK_WAIT) {
-            inner->lock_wait = query->lock_wait;
-        }
+        inner->lock = bind_join_locks(inner->lock, bind_range_lock(query, &query->ranges[i]));
         inner->reads_only = false;
     }
 }
@@ -63,8 +60,8 @@ plan__row_locks(struct planner *pl, struct rel *rel)
 {
     const struct query *query = pl->query;
     struct plan_node *node = rel->node;
-    node->lock.mode = query->lock_mode;
-    node->lock.wait = query->lock_wait;
+    node->lock.requests =
+        arena_array(pl->cx->arena, struct row_lock_request, query->range_count + 1);
     node->lock.ranges = arena_array(pl->cx->arena, struct row_slots, query->range_count + 1);
     const unsigned *order = bind_lock_order(pl->cx->arena, query);
     /* In a second round come the partitioned tables, which PostgreSQL locks last. */
@@ -73,12 +70,14 @@ plan__row_locks(struct planner *pl, struct rel *rel)
         if (range_has_partitions(&query->ranges[i]) != (n >= query->range_count)) {
             continue;
         }
+        const struct row_lock_request request = bind_range_lock(query, &query->ranges[i]);
         if (query__locks_range(query, &query->ranges[i]) && query_may_lack_range(query, i)) {
             return diag_fail(pl->cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "%s cannot be applied to the nullable side of an outer join",
-                             bind_lock_name(query->lock_mode));
+                             bind_lock_name(request.mode));
         }
         if (pl->needs_row[i]) {
+            node->lock.requests[node->lock.range_count] = request;
             TRY(plan__row_slots(pl, i, &rel->layout,
                                 &node->lock.ranges[node->lock.range_count++]));
         }

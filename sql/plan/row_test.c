@@ -69,7 +69,7 @@ row_test__is_plain(const struct row_test *test)
     return query->kind == QUERY_SELECT && query->set_operation == SET_NONE && !is_cut &&
            query->from_count > 0 && !query->has_aggregates && !query->has_set_calls &&
            query->having == NULL && query->offset == NULL && query->window_count == 0 &&
-           query->grouping_set_count == 0 && query->lock_mode == 0 && query->with_count == 0;
+           query->grouping_set_count == 0 && query->lock.mode == 0 && query->with_count == 0;
 }
 
 static bool

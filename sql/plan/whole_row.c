@@ -108,6 +108,7 @@ add_witness_column(struct arena *arena, struct range *range)
                             .column_count = count,
                             .columns = columns,
                             .subquery = query,
+                            .lock = range->lock,
                             .is_unlocked = range->is_unlocked,
                             .is_tested = range->is_tested};
 }

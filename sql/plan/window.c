@@ -340,7 +340,7 @@ order_of_input(const struct key_list *list, const struct query *query)
         return order;
     }
     const struct query *inner = query->ranges[0].subquery;
-    if (inner->lock_mode != 0) { /* a row may change between the sort and its lock */
+    if (inner->lock.mode != 0) { /* a row may change between the sort and its lock */
         return order;
     }
     order.keys = arena_array(list->arena, struct window_key, inner->sort_count + 1);

@@ -103,7 +103,7 @@ select_needs(struct route_walk *walk, const struct ast_select *select)
     if (select == NULL) {
         return false;
     }
-    bool needs = select->row_lock != AST_LOCK_NONE || expr_needs(walk, select->where) ||
+    bool needs = select->lock_count > 0 || expr_needs(walk, select->where) ||
                  expr_needs(walk, select->having) || expr_needs(walk, select->limit) ||
                  expr_needs(walk, select->offset) || list_needs(walk, &select->group_by) ||
                  select_needs(walk, select->left) || select_needs(walk, select->right);
