@@ -275,10 +275,22 @@ class Generator:
         self.execute(self.bind(self.parse(self.random.choice([text for text in WRITES if " item " in text]))))
         self.execute(portal)
 
+    def utility_with_rows(self) -> None:
+        """SQL's EXECUTE or FETCH reads what the session has just prepared or declared, in several steps."""
+        opening, reading = self.random.choice([("PREPARE q1 AS", "EXECUTE q1"),
+                                               ("DECLARE c1 CURSOR WITH HOLD FOR", "FETCH 4 FROM c1")])
+        self.sync()
+        self.query(f"{opening} SELECT id FROM item ORDER BY id")
+        portal = self.bind(self.parse(reading))
+        self.execute(portal)
+        self.execute(portal)
+
     def action(self) -> None:
         choice = self.random.random()
         if choice < 0.03:
             self.write_behind_bind()
+        elif choice < 0.045:
+            self.utility_with_rows()
         elif choice < 0.42 or (choice < 0.67 and not self.portals):
             self.statement()
         elif choice < 0.64:

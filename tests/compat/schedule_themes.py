@@ -309,4 +309,31 @@ PARTITIONS = Theme(
     },
 )
 
-THEMES = {"shop": SHOP, "queue": QUEUE, "foreign_keys": FOREIGN_KEYS, "partitions": PARTITIONS}
+# Locking reads whose other columns are computed from the locked row.
+ORDER_LINES = Theme(
+    share=8,
+    schema=(
+        "CREATE TABLE line (id int PRIMARY KEY, quantity int, price int)",
+        "CREATE TABLE discount (start int PRIMARY KEY, percent int)",
+        "CREATE TABLE bill (line int, quantity int, total int)",
+        "CREATE VIEW priced AS SELECT id, quantity, total FROM line, LATERAL (SELECT quantity * price AS total) t",
+    ),
+    rows=("INSERT INTO line VALUES (#, {amount}, {any_id})", "INSERT INTO discount VALUES (#0, #)"),
+    rules={
+        "computed": ("SELECT l.quantity * l.price AS total", "SELECT l.quantity + 1 AS total WHERE l.quantity < 100",
+                     "SELECT l.quantity * percent AS total FROM discount d WHERE d.start = l.id * 10",
+                     "SELECT max(percent) AS total FROM discount d WHERE d.start <= l.quantity",
+                     "VALUES (l.quantity - l.price)"),
+        "if": ("", "", "", " AND l.quantity < 100", " AND t.total < 200"),
+        "read": ("SELECT l.id, l.quantity, t.total FROM line l {join} LATERAL ({computed}) t (total) ON true"
+                 " WHERE l.id {ids}{if} ORDER BY l.id {mode} OF l{policy}",) * 3 + (
+                     "SELECT * FROM priced WHERE id {ids} ORDER BY id {lock}",),
+        "simple": ("UPDATE line SET quantity = quantity + {amount} WHERE id {ids}",
+                   "UPDATE line SET price = price + 1 WHERE id = {id}"),
+        "statement": ("{read}", "{read}", "INSERT INTO bill {read}", "DELETE FROM line WHERE id = {id}",
+                      "UPDATE discount SET percent = percent + 1 WHERE start = {id}0"),
+    },
+)
+
+THEMES = {"shop": SHOP, "queue": QUEUE, "foreign_keys": FOREIGN_KEYS, "partitions": PARTITIONS,
+          "order_lines": ORDER_LINES}
