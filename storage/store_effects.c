@@ -161,7 +161,8 @@ apply_generation(struct store *store, const struct effect *effect, struct diag *
                                     &made, diag);
     case GENERATION_TRUNCATE:
     case GENERATION_REWRITE:
-        return objects_replace_table(store, NULL, a->into->xid, effect->object, diag);
+        return objects_replace_table(store, NULL, a->into->xid, effect->object,
+                                     effect->reason == GENERATION_TRUNCATE, diag);
     case GENERATION_ALTER:
         return objects_alter(store, NULL, a->into->xid, effect->object, effect->bytes, diag);
     case GENERATION_SNAPSHOT:

@@ -19,7 +19,7 @@ struct rewrite {
 };
 
 enum status
-rewrite_begin(struct sql_context *cx, const struct table_def *table,
+rewrite_begin(struct sql_context *cx, const struct table_def *table, bool is_visible,
               struct rewrite **rewrite_out)
 {
     struct rewrite *rewrite = *rewrite_out = calloc(1, sizeof(*rewrite));
@@ -32,7 +32,8 @@ rewrite_begin(struct sql_context *cx, const struct table_def *table,
     txn_look_at_newest(cx->txn);
     enum status status = table_scan_open(cx->txn, table->id, &rewrite->scan, cx->diag);
     txn_look_again(cx->txn);
-    return status == STATUS_OK ? table_truncate(cx->txn, table->id, cx->diag) : status;
+    TRY(status);
+    return (is_visible ? table_truncate : table_renew)(cx->txn, table->id, cx->diag);
 }
 
 /* All expressions in one plan, for their functions' states. */

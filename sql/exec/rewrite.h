@@ -14,9 +14,10 @@
 #include "sql/bind/tree.h"
 
 struct rewrite;
-/* `table`: as it is before the change. */
+/* `table`: as it is before the change. `is_visible`: PostgreSQL also rewrites the table for
+ * this change, so that older snapshots find the table empty. */
 MUST_CHECK enum status rewrite_begin(struct sql_context *cx, const struct table_def *table,
-                                     struct rewrite **rewrite_out);
+                                     bool is_visible, struct rewrite **rewrite_out);
 /* `table`: as it is after it. values[i] makes its column i out of the old row (range 0); NULL:
  * the column is what it was. */
 MUST_CHECK enum status rewrite_rows(struct rewrite *rewrite, const struct table_def *table,

@@ -191,6 +191,8 @@ struct cast cast_find(const struct type *from, const struct type *to,
                       enum cast_context context);
 /* Is it built in or an extension's, and no cast through text or by elements? */
 bool cast_is_listed(const struct type *from, const struct type *to);
+/* Is it such a cast, and is a value stored in the same bytes before and after it? */
+bool cast_keeps_bytes(const struct type *from, const struct type *to);
 
 enum func_kind {
     FUNC_KIND_PLAIN,

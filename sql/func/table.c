@@ -264,6 +264,14 @@ cast_is_listed(const struct type *from, const struct type *to)
     return listed_cast(from, to) != NULL;
 }
 
+bool
+cast_keeps_bytes(const struct type *from, const struct type *to)
+{
+    const struct cast_entry *entry = listed_cast(from, to);
+    return entry != NULL && entry->method == CAST_RELABEL &&
+           column_kind_size(from->column_kind) == column_kind_size(to->column_kind);
+}
+
 struct cast
 cast_find(const struct type *from, const struct type *to, enum cast_context context)
 {

@@ -296,6 +296,11 @@ MUST_CHECK enum status table_create(struct txn *txn, struct object_id table,
 /* A new empty generation of the table and its indexes. The caller holds ACCESS EXCLUSIVE. */
 MUST_CHECK enum status table_truncate(struct txn *txn, struct object_id table,
                                       struct diag *diag);
+/* The same, but older snapshots are not meant to lose their rows: txn_missed_truncation(). */
+MUST_CHECK enum status table_renew(struct txn *txn, struct object_id table, struct diag *diag);
+/* If table_truncate() has replaced the rows since the snapshot, the rows that its transaction
+ * wrote become visible to every snapshot that reads the newest generation. */
+void table_freeze_first_rows(struct txn *txn, struct object_id table);
 /* A number for the table's newest generation that is committed or the transaction's own; 0: it
  * has none. Generations of one xid share a number. The commit gives them another one, which is
  * the same on every node. */

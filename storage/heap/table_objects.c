@@ -51,21 +51,54 @@ table_create(struct txn *txn, struct object_id table, const struct table_definit
     return status;
 }
 
-enum status
-table_truncate(struct txn *txn, struct object_id table, struct diag *diag)
+static enum status
+replace(struct txn *txn, struct object_id table, enum generation_reason reason,
+        struct diag *diag)
 {
     struct store *store = txn_store(txn);
     struct xid xid;
     TRY(serial_is_watched(txn) ? serial_write_table(txn, table, diag) : STATUS_OK);
     TRY(enter_writing(txn, &xid, diag));
-    enum status status = objects_replace_table(store, txn, xid, table, diag);
+    enum status status =
+        objects_replace_table(store, txn, xid, table, reason == GENERATION_TRUNCATE, diag);
     if (status == STATUS_OK) {
         struct effect effect = {
-            .kind = EFFECT_NEW_GENERATION, .object = table, .reason = GENERATION_TRUNCATE};
+            .kind = EFFECT_NEW_GENERATION, .object = table, .reason = reason};
         txn_log_effect(txn, &effect);
     }
     gate_leave(store->pages);
     return status;
+}
+
+enum status
+table_truncate(struct txn *txn, struct object_id table, struct diag *diag)
+{
+    return replace(txn, table, GENERATION_TRUNCATE, diag);
+}
+
+enum status
+table_renew(struct txn *txn, struct object_id table, struct diag *diag)
+{
+    return replace(txn, table, GENERATION_REWRITE, diag);
+}
+
+/* A snapshot from before the body keeps the body's first generation from being collected. */
+void
+table_freeze_first_rows(struct txn *txn, struct object_id table)
+{
+    struct store *store = txn_store(txn);
+    mutex_lock(&store->objects.mu);
+    const struct generation *newest =
+        objects_find(store, txn, (struct xid){0}, VIEW_WRITE, table);
+    const struct generation *first = newest;
+    for (const struct generation *g = newest; g != NULL; g = g->older) {
+        first = g->body == newest->body ? g : first;
+    }
+    if (first != NULL && first->body->follows_truncation &&
+        first->created_csn.v > txn_snapshot_csn(txn).v) {
+        atomic_store(&first->body->frozen_csn, first->created_csn.v);
+    }
+    mutex_unlock(&store->objects.mu);
 }
 
 uint64_t

@@ -81,9 +81,10 @@ heap_collect(const struct heap *heap, struct page *page, struct version_test tes
 }
 
 static bool
-is_visible(void *txn, const struct version *version)
+is_visible(void *arg, const struct version *version)
 {
-    return version_visible(txn, version);
+    const struct table_scan *scan = arg;
+    return version_readable(scan->txn, scan->heap.body, version);
 }
 
 static enum status
@@ -99,7 +100,7 @@ next_page(struct table_scan *scan, struct diag *diag)
     struct page_counts before = pages_counts_of_thread();
     TRY(page_pin(scan->heap.pages, scan->heap.space, no, scan->pin_flags, &scan->page, diag));
     page_counts_add_since(&scan->usage.pages, before);
-    struct version_test visible = {is_visible, scan->txn};
+    struct version_test visible = {is_visible, scan};
     scan->found_count = heap_collect(&scan->heap, scan->page, visible, scan->found);
     scan->found_next = 0;
     return STATUS_OK;

@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "storage/heap/version.h"
 #include "storage/store_shared.h"
+#include "storage/txn/objects/objects.h"
 
 bool
 version_undone(struct store *store, const struct version *version)
@@ -63,6 +64,31 @@ is_committed(struct store *store, uint64_t value, bool is_csn, struct csn *csn_o
 {
     csn_out->v = value;
     return is_csn || xid_state(store, (struct xid){value}, csn_out) == XID_COMMITTED;
+}
+
+static bool
+is_committed_by(struct store *store, uint64_t value, bool is_csn, uint64_t moment)
+{
+    struct csn csn;
+    return value != 0 && is_committed(store, value, is_csn, &csn) && csn.v <= moment;
+}
+
+bool
+version_readable(const struct txn *txn, const struct body *body, const struct version *version)
+{
+    if (version_visible(txn, version)) {
+        return true;
+    }
+    const uint64_t frozen = atomic_load_explicit(&body->frozen_csn, memory_order_relaxed);
+    if (LIKELY(frozen == 0) || frozen <= txn_snapshot_csn(txn).v ||
+        (version->flags & VERSION_DEAD) != 0) {
+        return false;
+    }
+    struct store *store = txn_store(txn);
+    return is_committed_by(store, version->xmin, (version->flags & VERSION_XMIN_IS_CSN) != 0,
+                           frozen) &&
+           !is_committed_by(store, version->xmax, (version->flags & VERSION_XMAX_IS_CSN) != 0,
+                            frozen);
 }
 
 bool

@@ -7,8 +7,13 @@
 #include "storage/heap/heap_page.h"
 #include "storage/txn/txn.h"
 
+struct body;
+
 bool version_undone(struct store *store, const struct version *version);
 bool version_visible(const struct txn *txn, const struct version *version);
+/* The same for a reader, who also sees the frozen commits of the version's body. */
+bool version_readable(const struct txn *txn, const struct body *body,
+                      const struct version *version);
 /* What a writer makes of the xid in xmin or xmax; `is_csn`: of the flags. */
 enum xid_state version_writer_state(struct store *store, uint64_t value, bool is_csn,
                                     struct csn *csn_out);

@@ -108,6 +108,6 @@ walk_visible(struct walk *walk, const struct txn *txn, bool *there_out, struct d
 {
     do {
         TRY(walk_step(walk, there_out, diag));
-    } while (*there_out && !version_visible(txn, &walk->version));
+    } while (*there_out && !version_readable(txn, walk->heap->body, &walk->version));
     return STATUS_OK;
 }

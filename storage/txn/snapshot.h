@@ -35,7 +35,7 @@ uint64_t txn_write_count(const struct txn *txn);
 void txn_keep_from(struct txn *txn, struct csn oldest);
 /* After TRUNCATE or a rewrite: the ids of the snapshot's rows now stand for others. */
 bool txn_sees_replaced_rows(struct txn *txn, struct object_id table);
-/* The same, but not after the restore of a named snapshot. */
+/* The same, but not after table_renew() or the restore of a named snapshot. */
 bool txn_missed_truncation(struct txn *txn, struct object_id table);
 /* Would a lock have kept others from replacing the rows, had this node been the primary since
  * the snapshot? It is the transaction's own lock, or perhaps that of the exporter. */

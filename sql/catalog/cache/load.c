@@ -479,7 +479,7 @@ has_columns_of(const struct table_def *old, const struct table_def *newest)
 
 /* The snapshot shows rows that TRUNCATE or a rewrite has replaced since. If the transaction
  * loses them, or they do not fit the newest columns, it goes on with the new rows, which it
- * does not see. */
+ * does not see. Rows that nobody meant to take from it, but that do not fit, are a conflict. */
 static enum status
 check_old_rows(struct sql_context *cx, const struct table_def *newest)
 {
@@ -491,7 +491,12 @@ check_old_rows(struct sql_context *cx, const struct table_def *newest)
     catalog_unref(behind.catalog);
     TRY(status);
     bool leaves = old == NULL || !has_columns_of(&old->def, newest);
-    status = leaves ? STATUS_OK : catalog__loses_rows(cx, &old->def, &leaves);
+    if (leaves && old != NULL && !txn_missed_truncation(cx->txn, newest->id)) {
+        status = catalog__report_outdated(cx);
+        leaves = false;
+    } else if (!leaves) {
+        status = catalog__loses_rows(cx, &old->def, &leaves);
+    }
     if (leaves) {
         txn_leave_replaced_rows(cx->txn, newest->id);
     }
@@ -517,6 +522,9 @@ load_newest(struct sql_context *cx, uint32_t index_id, const struct value *keys,
     txn_look_again(cx->txn);
     if (txn_sees_replaced_rows(cx->txn, newest->def.id)) {
         status = check_old_rows(cx, &newest->def);
+    }
+    if (newest->def.kind == RELATION_MATERIALIZED) {
+        table_freeze_first_rows(cx->txn, newest->def.id);
     }
     if (status != STATUS_OK) {
         catalog__cached_free(newest);

@@ -1,8 +1,9 @@
 /* replaced_rows.h: what REPEATABLE READ sees of a table whose rows were replaced since its
  * snapshot.
  *
- * Promises: as in PostgreSQL, the table is empty after TRUNCATE or a rewrite. It keeps
- *           its rows for pg_dump, and for a reader on a replica that has locked it before.
+ * Promises: as in PostgreSQL, the table is empty after TRUNCATE or a rewrite, and a
+ *           materialized view has the rows of its last REFRESH. A table keeps its rows for
+ *           pg_dump, and for a reader on a replica that has locked it before.
  * Thread:   the session's.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once

@@ -397,7 +397,7 @@ rewrite_table(struct sql_context *cx, struct object_id id, const struct type_cha
         return set_types(cx, changes, count);
     }
     struct rewrite *rewrite = NULL;
-    enum status status = rewrite_begin(cx, table, &rewrite);
+    enum status status = rewrite_begin(cx, table, true, &rewrite);
     if (status == STATUS_OK) {
         status = set_types(cx, changes, count);
     }

@@ -25,7 +25,7 @@
 #include "sql/session/statements.h"
 
 /* Defaults of added columns are kept in the table's definition up to this size, all
- * together. */
+ * together, because a checkpoint stores all definitions in one file. */
 #define MISSING_BYTES_MAX 2000U
 
 /* ---- ADD COLUMN, ADD CONSTRAINT ---- */
@@ -75,10 +75,11 @@ require_calls(struct sql_context *cx, const struct new_column *column)
 }
 
 /* A short default that is the same for all rows is computed once, into column->missing, and no
- * row is touched. *rewrites_out: each row has to be written with its value. */
+ * row is touched. *rewrites_out: each row has to be written with its value. *is_long_out: only
+ * the value's size is the reason. */
 static enum status
 compute_missing(struct sql_context *cx, const struct table_def *table,
-                struct new_column *column, bool *rewrites_out)
+                struct new_column *column, bool *rewrites_out, bool *is_long_out)
 {
     struct expr *expr;
     struct value value;
@@ -94,7 +95,8 @@ compute_missing(struct sql_context *cx, const struct table_def *table,
         return STATUS_OK;
     }
     value_to_column(column->type, &value, scratch, &stored);
-    *rewrites_out = table->storage.missing.size + stored.bytes.size > MISSING_BYTES_MAX;
+    *is_long_out = table->storage.missing.size + stored.bytes.size > MISSING_BYTES_MAX;
+    *rewrites_out = *is_long_out;
     if (!*rewrites_out) {
         column->missing =
             stored.bytes.size == 0 ? slice_from_text("") : arena_copy(cx->arena, stored.bytes);
@@ -111,6 +113,7 @@ add_new_column(struct sql_session *session, const struct table_def *table,
     struct object_id table_id = table->id;
     unsigned attribute_no = table->column_count + 1;
     struct rewrite *rewrite = NULL;
+    bool is_long = false;
     bool is_filled = column->default_sql != NULL || column->type->base != NULL ||
                      column->identity != 0 || generated != NULL;
     is_filled &= table->kind != RELATION_COMPOSITE;
@@ -118,11 +121,11 @@ add_new_column(struct sql_session *session, const struct table_def *table,
         TRY(ddl__has_rows(cx, table_id, &is_filled));
     }
     if (is_filled && column->identity == 0 && generated == NULL) {
-        TRY(compute_missing(cx, table, column, &is_filled));
+        TRY(compute_missing(cx, table, column, &is_filled, &is_long));
     } else if (column->default_sql != NULL && generated == NULL) {
         TRY(require_calls(cx, column));
     }
-    enum status status = is_filled ? rewrite_begin(cx, table, &rewrite) : STATUS_OK;
+    enum status status = is_filled ? rewrite_begin(cx, table, !is_long, &rewrite) : STATUS_OK;
     if (status == STATUS_OK) {
         status = catalog_add_column(cx, table, column);
     }

@@ -73,10 +73,12 @@ keeps_bytes(const struct sql_context *cx, const struct expr *cast)
     if (from == to) {
         return widens(to, type_base_typmod(arg->type, arg->typmod), typmod);
     }
-    const bool keeps_value = is_timestamp(from) && is_timestamp(to)
-                                 ? cx->style == NULL || zone_is_utc(cx->style->zone)
-                                 : cast->op.cast.method == CAST_RELABEL;
-    return keeps_value && from->column_kind == to->column_kind && widens(to, -1, typmod);
+    const bool keeps_value =
+        is_timestamp(from) && is_timestamp(to)
+            ? cx->style == NULL || zone_is_utc(cx->style->zone)
+            : cast_keeps_bytes(from, to) || (cast->op.cast.method == CAST_RELABEL &&
+                                             from->column_kind == to->column_kind);
+    return keeps_value && widens(to, -1, typmod);
 }
 
 bool

@@ -209,7 +209,7 @@ try_remembered(struct index_scan *scan, struct walk *walk, bool *there_out, stru
     *there_out = heap_page_read(page_data(walk->page), scan->heap.page_size, known->at.line,
                                 &walk->version) &&
                  walk->version.row.v == walk->row.v &&
-                 version_visible(scan->txn, &walk->version);
+                 version_readable(scan->txn, scan->heap.body, &walk->version);
     page_unlatch(walk->page);
     if (!*there_out) {
         walk_end(walk);
@@ -228,7 +228,7 @@ find_visible(struct index_scan *scan, struct walk *walk, bool *there_out, struct
     do {
         TRY(walk_step(walk, there_out, diag));
         steps++;
-    } while (*there_out && !version_visible(scan->txn, &walk->version));
+    } while (*there_out && !version_readable(scan->txn, scan->heap.body, &walk->version));
     if (*there_out && steps > 2) {
         remember(scan, walk);
     }

@@ -584,7 +584,7 @@ objects__copy(struct store *store, const struct generation *from, struct diag *d
 
 enum status
 objects_replace_table(struct store *store, struct txn *txn, struct xid xid,
-                      struct object_id table, struct diag *diag)
+                      struct object_id table, bool is_truncation, struct diag *diag)
 {
     ASSERT(gate_held(store->pages));
     TRY(claim_generation(txn, diag));
@@ -597,7 +597,7 @@ objects_replace_table(struct store *store, struct txn *txn, struct xid xid,
         return unknown_object(table, diag);
     }
     struct body *body = body_create(store, OBJECT_TABLE, object_is_temporary(table));
-    body->follows_truncation = true;
+    body->follows_truncation = is_truncation;
     link_generation(store, txn, xid, objects__copy(store, now, diag), body);
     for (struct object *index = object->first_index; index != NULL; index = index->next_index) {
         struct generation *g = find_in(store, txn, xid, mode, index);

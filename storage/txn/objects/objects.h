@@ -51,7 +51,7 @@ struct body {
     enum object_kind kind;
     bool is_catalog;            /* a change to it moves store_catalog_csn() */
     bool is_temporary;          /* no log, no hash and no checkpoint has it */
-    bool follows_truncation;    /* tables: TRUNCATE or a rewrite made it; not saved */
+    bool follows_truncation;    /* tables: table_truncate() made it; not saved */
     bool lacks_rows;            /* only during a repair: apply may miss its targets */
     unsigned reference_count;   /* generations; under the directory's mutex */
     uint32_t tablespace;        /* that its spaces were told; under the same mutex */
@@ -66,6 +66,8 @@ struct body {
     _Atomic(uint64_t) writer_count; /* rises with each commit or rollback of a write */
     /* temporary tables: one more than the last xid of the last commit that wrote the table */
     _Atomic(uint64_t) committed_xid_end;
+    /* tables: commits up to this CSN are visible here to every snapshot; not saved */
+    _Atomic(uint64_t) frozen_csn;
     uint64_t first_xid; /* the next xid when the body was created or loaded */
     /* tables: versions name xids below this by their CSN only; raised by vacuum */
     _Atomic(uint64_t) oldest_xid;
@@ -191,7 +193,7 @@ MUST_CHECK enum status objects_create_table(struct store *store, struct txn *txn
 /* TRUNCATE and REWRITE: a new body for the table and for each of its indexes. */
 MUST_CHECK enum status objects_replace_table(struct store *store, struct txn *txn,
                                              struct xid xid, struct object_id table,
-                                             struct diag *diag);
+                                             bool is_truncation, struct diag *diag);
 /* ALTER: a new definition over the same body. An index changes only its tablespace. */
 MUST_CHECK enum status objects_alter(struct store *store, struct txn *txn, struct xid xid,
                                      struct object_id id, struct slice definition,
