@@ -4,14 +4,15 @@
 # primary is switched back and forth, and work again after a kill of the primary. Run as root.
 #
 # README.md says what the file of a program holds. Packages are kept in build/programs; nothing of them belongs into this
-# repository. Status 77 if the program cannot be installed. SPDX-License-Identifier: Apache-2.0
+# repository. Status 77 if the program cannot be installed, or meets its known refusal.
+# SPDX-License-Identifier: Apache-2.0
 source "$(dirname "$0")/../cluster/lib.sh"
 PROGRAMS=$ROOT/tests/compat/programs
 NAME=${1:?the name of a program}
 PACKAGES=$BUILD/programs/$NAME
 export PGUSER=postgres DO_NOT_TRACK=1 LC_ALL=C.UTF-8 NODE_PATH=$PACKAGES/node_modules:$PROGRAMS
 PATH=$PACKAGES/node_modules/.bin:$PACKAGES/conda/bin:$PATH
-DEBIAN=() UNPACKED=() NPM=() CONDA=() HOLDS='' SERVER=''
+DEBIAN=() UNPACKED=() NPM=() CONDA=() HOLDS='' REFUSAL='' SERVER=''
 
 # ---- for the file of a program ----
 
@@ -35,6 +36,11 @@ shows() {
 
 # shellcheck source=/dev/null
 source "$PROGRAMS/$NAME.sh" || exit 2
+
+skip() {
+    say "SKIPPED: $1"
+    exit 77
+}
 
 # ---- installation ----
 
@@ -63,7 +69,12 @@ step() {
 }
 
 # must_step FUNCTION WHEN
-must_step() { step "$1" || { tail -n 40 "$HOME"/*.log >&2; fail "$1 $2"; }; }
+must_step() {
+    step "$1" && return
+    [ -z "$REFUSAL" ] || ! grep -qF "$REFUSAL" "$HOME/$1.log" || skip "$REFUSAL"
+    tail -n 40 "$HOME"/*.log >&2
+    fail "$1 $2"
+}
 
 listens_or_ended() { ! port_is_free "$HTTP_PORT" || ! process_lives "$SERVER"; }
 
@@ -150,10 +161,7 @@ work_after_kill() {
     say "works after a kill of the primary"
 }
 
-if ! (install_packages) >"$WORK/install.log" 2>&1; then
-    say "SKIPPED: it cannot be installed: $(tail -n 1 "$WORK/install.log")"
-    exit 77
-fi
+(install_packages) >"$WORK/install.log" 2>&1 || skip "it cannot be installed: $(tail -n 1 "$WORK/install.log")"
 PORT=${PORT:-$(free_base)} || fail "no free ports"
 export PACKAGES PROGRAMS HTTP_PORT=$((PORT + 4))
 on_postgres

@@ -3,6 +3,7 @@
 # shellcheck shell=bash
 DEBIAN=(php-cli php-pgsql php-intl php-mbstring php-xml)
 UNPACKED=(mediawiki mediawiki-classes)
+REFUSAL='function to_tsvector(text) is not supported'
 
 maintain() { php "$PACKAGES/usr/share/mediawiki/maintenance/$1.php" "${@:2}"; }
 

@@ -7,11 +7,16 @@ export RAILS_ENV=production REDMINE_LANG=en
 prepare() {
     export SCHEMA=$HOME/schema.rb
     cd /usr/share/redmine || return
-    bin/rake db:migrate redmine:load_default_data
+    bin/rake db:migrate
+    bin/rake redmine:load_default_data
     bin/rails runner 'Setting.rest_api_enabled = "1"; User.find(1).update!(must_change_passwd: false)'
 }
 
-serve() { cd /usr/share/redmine && bin/rails server -u webrick -b 127.0.0.1 -p "$HTTP_PORT" --pid "$HOME/pid"; }
+# Redmine's Gemfile names no web server.
+serve() {
+    cd /usr/share/redmine || return
+    RUBYLIB=$(dirname "$(gem which webrick)") bin/rails server -u webrick -b 127.0.0.1 -p "$HTTP_PORT" --pid "$HOME/pid"
+}
 
 work() {
     local project=/projects/p$ROUND page
