@@ -21,7 +21,7 @@
 
 /* Sub-queries bound for one statement; and how often one expression may be repeated by BETWEEN
  * and CASE inside each other. */
-#define BIND_QUERIES_MAX 2000
+#define BIND_QUERIES_MAX 20000
 #define EXPR_STEPS 64 /* of waiter_work(), for one expression */
 #define BIND_COPIES_MAX 4096
 

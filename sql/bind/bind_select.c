@@ -1,4 +1,5 @@
 /* bind_select.c: SELECT, VALUES and set operations. SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
 
@@ -11,10 +12,19 @@ bind__new_query(struct binder *b, enum query_kind kind)
     return query;
 }
 
+/* Release 0.6.0 takes no more than these, so it could not read a longer definition. */
+#define LONG_STATEMENTS_SINCE RELEASE_NUMBER(0, 6, 1)
+#define EARLIER_QUERIES_MAX 2000
+#define EARLIER_SET_OPERATIONS_MAX 596 /* in one chain */
+
 enum status
 bind__open_query(struct binder *b)
 {
-    if (++b->query_count <= BIND_QUERIES_MAX) {
+    if (++b->query_count == EARLIER_QUERIES_MAX + 1) {
+        return catalog_require_release(b->cx, LONG_STATEMENTS_SINCE,
+                                       "a statement of so many queries");
+    }
+    if (b->query_count <= BIND_QUERIES_MAX) {
         return STATUS_OK;
     }
     return diag_fail(b->cx->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
@@ -310,6 +320,18 @@ join_branches(struct binder *b, const struct ast_select *ast, struct query *quer
 }
 
 static enum status
+check_chain_length(struct binder *b, const struct ast_select *ast)
+{
+    for (unsigned count = 1; ast->set_operation != AST_SET_NONE; ast = ast->left, count++) {
+        if (count > EARLIER_SET_OPERATIONS_MAX) {
+            return catalog_require_release(b->cx, LONG_STATEMENTS_SINCE,
+                                           "so long a chain of UNIONs");
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
 bind_set_operation(struct binder *b, struct scope *scope, const struct ast_select *ast,
                    struct recursion *recursion)
 {
@@ -320,6 +342,7 @@ bind_set_operation(struct binder *b, struct scope *scope, const struct ast_selec
         [AST_SET_EXCEPT] = {SET_EXCEPT, SET_EXCEPT_ALL},
     };
     query->set_operation = operations[ast->set_operation][ast->set_all];
+    TRY(check_chain_length(b, ast));
     TRY(bind__select(b, scope, scope->with, ast->left, true, &query->left));
     if (recursion != NULL) {
         TRY(bind__begin_right_side(b, recursion, query->left));

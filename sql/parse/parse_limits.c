@@ -5,7 +5,7 @@
  *
  *   height of an item    (up to a comma, AND, OR)    operators + its tallest inner level
  *   height of a branch   (up to a UNION)              joins + its tallest item
- *   height of a level                                 1 + unions + its tallest branch
+ *   height of a level                                 1 + set operations + its tallest branch
  *
  * AND, OR, WHEN and commas make flat lists in the grammar. Operators, joins and UNIONs lean to
  * the left, so they also add to what was closed before them: (1+1+1)+1+1 has four operators on
@@ -20,7 +20,8 @@
 #define SHOWN_TOKEN_BYTES_MAX ((size_t)256)
 #define TOKEN_STEPS 4
 #define SELECT_WEIGHT 8U
-#define UNION_WEIGHT 2
+#define EXCEPT_WEIGHT 2     /* also of INTERSECT */
+#define UNIONS_PER_LEVEL 8U /* their stack frames are small, and the planner balances them */
 #define RESCANNED_BYTES_MAX ((size_t)4 << 20)
 
 enum byte_class {
@@ -41,6 +42,7 @@ enum byte_class {
 struct level {
     unsigned operators; /* until AND, OR or a comma */
     unsigned joins;     /* until UNION */
+    unsigned weight;    /* of SELECT and the set operations */
     unsigned unions;
     unsigned tallest_inner, tallest_item, tallest_branch; /* heights of what has ended */
     unsigned betweens;                                    /* whose AND is still to come */
@@ -153,7 +155,7 @@ leave_level(struct limits_scan *scan)
 {
     struct level *inner = &scan->levels[scan->level_no--], *outer = inner - 1;
     end_branch(inner);
-    outer->tallest_inner = MAX(outer->tallest_inner, 1 + inner->unions + inner->tallest_branch);
+    outer->tallest_inner = MAX(outer->tallest_inner, 1 + inner->weight + inner->tallest_branch);
 }
 
 /* A CASE that is open at `)`, `]` or UNION was a label, or the grammar will complain. */
@@ -182,7 +184,7 @@ end_statement(struct limits_scan *scan)
         leave_level(scan);
     }
     end_branch(top);
-    unsigned height = top->unions + top->tallest_branch;
+    unsigned height = top->weight + top->tallest_branch;
     *top = (struct level){0};
     return height > PARSE_DEPTH_MAX ? too_deep(scan) : STATUS_OK;
 }
@@ -197,6 +199,7 @@ enum word_effect {
     WORD_END,
     WORD_SELECT,
     WORD_UNION,
+    WORD_EXCEPT,
     WORD_JOIN,
 };
 
@@ -208,7 +211,7 @@ static const struct word {
     {"case", WORD_CASE},         {"end", WORD_END},
     {"select", WORD_SELECT},     {"values", WORD_SELECT},
     {"table", WORD_SELECT},      {"union", WORD_UNION},
-    {"intersect", WORD_UNION},   {"except", WORD_UNION},
+    {"intersect", WORD_EXCEPT},  {"except", WORD_EXCEPT},
     {"join", WORD_JOIN},         {"not", WORD_OPERATOR},
     {"is", WORD_OPERATOR},       {"isnull", WORD_OPERATOR},
     {"notnull", WORD_OPERATOR},  {"in", WORD_OPERATOR},
@@ -248,12 +251,14 @@ apply_word(struct limits_scan *scan, enum word_effect effect)
         }
         return STATUS_OK;
     case WORD_SELECT:
-        level->unions = MAX(level->unions, SELECT_WEIGHT); /* once for all branches */
+        level->weight = MAX(level->weight, SELECT_WEIGHT); /* once for all branches */
         return STATUS_OK;
     case WORD_UNION:
+    case WORD_EXCEPT:
         level = leave_cases(scan);
         end_branch(level);
-        level->unions += UNION_WEIGHT;
+        level->weight +=
+            effect == WORD_EXCEPT ? EXCEPT_WEIGHT : ++level->unions % UNIONS_PER_LEVEL == 0;
         return STATUS_OK;
     case WORD_JOIN: /* a JOIN b ON x AND y JOIN c ..: AND does not end it */
         level->joins++;

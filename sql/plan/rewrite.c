@@ -204,7 +204,7 @@ rewrite(struct arena *arena, struct query *query)
 const struct query *
 query__rewrite(struct arena *arena, const struct query *query)
 {
-    query = query__move_having(arena, query);
+    query = query__move_having(arena, query__balance_union(arena, query));
     if (!has_something_to_do(query)) {
         return query__find_ends(arena, query);
     }

@@ -15,6 +15,10 @@
 /* The steps, in order. */
 const struct query *query__rewrite(struct arena *arena, const struct query *query);
 
+/* ---- long_union.c ---- */
+/* A long chain of UNIONs becomes a balanced tree with the same arms in the same order. */
+const struct query *query__balance_union(struct arena *arena, const struct query *query);
+
 /* ---- pull_up.c ---- */
 /* Sub-queries of FROM that only filter, join and compute become part of `query`, which is
  * changed. */

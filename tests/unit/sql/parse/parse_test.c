@@ -1,6 +1,7 @@
 /* parse_test.c: texts to trees: kinds, positions, errors, limits.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/thread.h"
 #include "sql/parse/parse.h"
 #include "sql/parse/parse_limits.h"
 #include <setjmp.h>
@@ -311,29 +312,44 @@ parse_script__chains_behind_closed_levels__add_up(void **state)
     }
 }
 
+struct attempt {
+    struct parse_fixture *f;
+    const char *text;
+    enum status status;
+};
+
+static void
+run_attempt(void *arg)
+{
+    struct attempt *attempt = arg;
+    attempt->status = parse(attempt->f, attempt->text);
+}
+
+/* The text is parsed with the stack of a node's threads. */
 static size_t
 deepest(struct parse_fixture *f, const char *head, const char *unit, const char *middle,
         const char *close)
 {
-    size_t count = 1;
-    for (;; count += 1) {
-        char *half = repeat(head, unit, count, middle);
-        char *text = repeat(half, close, close[0] == '\0' ? 0 : count, "");
+    size_t count = 0;
+    for (size_t step = 1 << 14; step > 0; step /= 2) {
+        char *half = repeat(head, unit, count + step, middle);
+        char *text = repeat(half, close, close[0] == '\0' ? 0 : count + step, "");
         enum status status = parse_limits_check(slice_from_text(text), NULL, &f->diag);
-        if (status != STATUS_OK) {
-            free(text);
-            free(half);
-            break;
-        }
+        count += status == STATUS_OK ? step : 0;
         free(text);
         free(half);
     }
-    char *half = repeat(head, unit, count - 1, middle);
-    char *text = repeat(half, close, close[0] == '\0' ? 0 : count - 1, "");
-    (void)parse_one(f, text);
+    char *half = repeat(head, unit, count, middle);
+    char *text = repeat(half, close, close[0] == '\0' ? 0 : count, "");
+    struct attempt attempt = {.f = f, .text = text};
+    struct thread thread;
+    assert_int_equal(thread_start(&thread, THREAD_ANY, "parse", run_attempt, &attempt, NULL),
+                     STATUS_OK);
+    thread_join(&thread);
+    assert_int_equal(attempt.status, STATUS_OK);
     free(text);
     free(half);
-    return count - 1;
+    return count;
 }
 
 /* The deepest texts that pass the bound do parse: the bound fits the stack, and is not so low
@@ -346,7 +362,8 @@ parse_script__just_below_the_limit__parses(void **state)
     assert_true(deepest(f, "select ", "(", "1", ")") >= 1000);
     assert_true(deepest(f, "select 1", "+1", "", "") >= 1000);
     assert_true(deepest(f, "select ", "(select ", "1", ")") >= 100);
-    assert_true(deepest(f, "select 1", " union select 1", "", "") >= 400);
+    assert_true(deepest(f, "select 1", " union select 1", "", "") >= 9000);
+    assert_true(deepest(f, "select 1", " except select 1", "", "") >= 400);
     assert_true(deepest(f, "select ", "case when true then ", "1", " end") >= 1000);
     assert_true(deepest(f, "select * from t", " cross join t", "", "") >= 1000);
     assert_true(deepest(f, "select * from ", "(select * from ", "t", ") x") >= 100);
