@@ -183,7 +183,7 @@ bind__table_range(struct binder *b, struct query *query, const struct ast_relati
     struct range range = {
         .kind = RANGE_TABLE,
         .alias = relation->alias != NULL ? relation->alias : table->name,
-        .is_only = relation->only && table->partitioning != NULL,
+        .is_only = relation->only && table->kind == RELATION_TABLE,
         .has_alias = relation->alias != NULL,
         .table = table,
         .column_count = table->column_count,

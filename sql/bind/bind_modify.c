@@ -40,6 +40,9 @@ bind__changed_table(struct binder *b, struct query *query, const struct ast_rela
     unsigned range_no;
     TRY(bind__table_range(b, query, relation, table, &range_no));
     ASSERT(range_no == 0);
+    for (const struct changed_view *view = query->view; view != NULL; view = view->below) {
+        query->ranges[0].is_only = view->query->ranges[0].is_only; /* the lowest view says it */
+    }
     if (table->kind == RELATION_VIEW && query->kind != QUERY_INSERT) { /* for its triggers */
         struct query *rows;
         TRY(bind__view(b, NULL, table, &rows));

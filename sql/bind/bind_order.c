@@ -451,12 +451,19 @@ check_column(struct group_check *check, const struct expr *expr, bool in_subquer
     if (check->status != STATUS_OK || is_grouped_column(query, range_no, column_no)) {
         return;
     }
-    if (is_dependent(query, range_no)) {
+    const bool depends = is_dependent(query, range_no);
+    if (depends && (range->table->child_count == 0 || range->is_only)) {
         range->by_key = true;
         return;
     }
     struct diag *diag = check->b->cx->diag;
-    if (in_subquery) {
+    if (depends) { /* children may repeat the key, and would then make several groups of it */
+        check->status =
+            diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                      "ungrouped column \"%s.%s\" of a table with children is not supported",
+                      range->alias, range_column(range, column_no)->name);
+        diag_hint(diag, "Add the column to GROUP BY.");
+    } else if (in_subquery) {
         check->status = diag_fail(diag, STATUS_INVALID, SQLSTATE_GROUPING_ERROR,
                                   "subquery uses ungrouped column \"%s.%s\" from outer query",
                                   range->alias, range_column(range, column_no)->name);

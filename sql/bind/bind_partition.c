@@ -4,6 +4,7 @@
 #include "sql/bind/inline_calls.h"
 #include "sql/bind/stored.h"
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/objects/inheritance.h"
 
 static void
 note_column(void *found, struct expr *expr, unsigned depth)
@@ -108,6 +109,12 @@ bind__is_row_below(struct binder *b, const struct type *type, const struct type 
         return false;
     }
     while (id.v != 0 && catalog_table_by_id(&quiet, id, &table) == STATUS_OK) {
+        bool inherits;
+        if (table->parent_count > 0) {
+            return catalog_inherits_from(&quiet, table, (struct object_id){above->oid},
+                                         &inherits) == STATUS_OK &&
+                   inherits;
+        }
         id = table->parent;
         if (id.v == above->oid) {
             return true;

@@ -1,6 +1,7 @@
 /* bind_scope.c: names of columns, from the innermost query outwards.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/catalog/objects/inheritance.h"
 
 #include <stdlib.h>
 
@@ -224,14 +225,19 @@ static enum status
 bind_tableoid(struct binder *b, const struct query *query, const struct visible_table *table,
               unsigned level, int position, struct expr **expr_out)
 {
+    const bool is_over_row = query->from_count == 0 && query->table == NULL && level == 0;
+    const struct range *scanned = NULL;
     for (unsigned i = 0; i < table->column_count; i++) {
         const struct expr *column = table->columns[i].expr;
         const struct range *range =
             column->kind == EXPR_COLUMN ? &query->ranges[column->column.range_no] : NULL;
-        if (range != NULL && range->kind == RANGE_TABLE && range->table->partitioning != NULL) {
+        if (range != NULL && range->kind == RANGE_TABLE &&
+            (range->table->partitioning != NULL ||
+             (range->table->child_count > 0 && !is_over_row))) {
             return bind_partition_oid(b, query, column->column.range_no, level, position,
                                       expr_out);
         }
+        scanned = range != NULL && range->kind == RANGE_TABLE ? range : scanned;
         if (range == NULL || !tells_rows_apart(range->table, column->column.column_no)) {
             continue;
         }
@@ -250,6 +256,12 @@ bind_tableoid(struct binder *b, const struct query *query, const struct visible_
         expr->op.is_tableoid = true;
         *expr_out = expr;
         return STATUS_OK;
+    }
+    if (scanned != NULL && scanned->table->kind == RELATION_TABLE && !is_over_row) {
+        TRY(catalog_require_release(b->cx, INHERITANCE_SINCE,
+                                    "tableoid of a table without a NOT NULL column"));
+        return bind_partition_oid(b, query, (unsigned)(scanned - query->ranges), level,
+                                  position, expr_out);
     }
     return bind__fail_at(b, position,
                          diag_fail(b->cx->diag, STATUS_UNSUPPORTED,

@@ -70,8 +70,7 @@ static void
 note_system_column(void *found, struct expr *expr, unsigned depth)
 {
     *(bool *)found |= expr->kind == EXPR_COLUMN && expr->column.level == depth &&
-                      column_is_system(expr->column.column_no) &&
-                      expr->column.column_no != COLUMN_NO_PARTITION;
+                      column_is_system(expr->column.column_no);
 }
 
 enum status
@@ -79,8 +78,9 @@ stored_check_row_condition(struct sql_context *cx, const struct query *query)
 {
     bool found = false;
     expr_walk(query->where, 0, note_system_column, &found);
-    return found ? diag_fail(
-                       cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                       "ctid and xmin are not supported in a policy or a trigger's condition")
-                 : STATUS_OK;
+    return found
+               ? diag_fail(
+                     cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                     "this system column is not supported in a policy or a trigger's condition")
+               : STATUS_OK;
 }

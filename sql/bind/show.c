@@ -788,6 +788,10 @@ show__without_implicit_casts(const struct expr *expr)
 static enum status
 show_case(struct shower *s, const struct expr *expr)
 {
+    const struct expr *tableoid = show__tableoid_column(s, expr);
+    if (tableoid != NULL) {
+        return show__range_column(s, tableoid);
+    }
     bool has_operand = expr->op.has_operand;
     new_line(s, "CASE");
     s->indent += CASE_INDENT;

@@ -58,6 +58,9 @@ MUST_CHECK enum status show__named_window(struct shower *s, const struct window 
 /* In the place of an expression: "( SELECT ..)". */
 MUST_CHECK enum status show__subquery(struct shower *s, const struct query *query);
 /* A column of a range of s->frames. */
+/* The system column for a CASE that stands for tableoid, so that a view still gives it when the
+ * table gets children. NULL: the CASE is shown as it is. */
+const struct expr *show__tableoid_column(const struct shower *s, const struct expr *choice);
 MUST_CHECK enum status show__range_column(struct shower *s, const struct expr *expr);
 
 MUST_CHECK enum status show__type(struct shower *s, const struct type *type, int32_t typmod);

@@ -12,7 +12,7 @@
 
 /* EXPR_COLUMN of a table: its row id, an int8. */
 #define COLUMN_NO_ROW_ID 0xfffffff0U
-/* Of a partitioned table: the oid of the partition that has the row. */
+/* The oid of the table that stores the row, which may be a partition or a child. */
 #define COLUMN_NO_PARTITION 0xfffffff2U
 /* The other system columns follow it. Only RETURNING of an INSERT has xmax. */
 #define COLUMN_NO_CTID 0xfffffff3U
@@ -228,7 +228,7 @@ struct range {
     struct expr *policy; /* TABLE: only rows that fit exist for the query; NULL: all */
     bool lateral;
     bool has_alias; /* TABLE: `alias` was written */
-    bool is_only;   /* TABLE: ONLY was written, and the table is partitioned */
+    bool is_only;   /* TABLE: ONLY was written */
     bool by_key;    /* TABLE: columns are read beside GROUP BY, as its primary key is grouped */
     bool is_unlocked;    /* FOR UPDATE OF names others */
     bool is_tested;      /* the planner's: of EXISTS or IN; FOR UPDATE does not lock its rows */
@@ -259,7 +259,8 @@ range_column(const struct range *range, unsigned no)
 static inline bool
 range_has_partitions(const struct range *range)
 {
-    return range->kind == RANGE_TABLE && range->table->partitioning != NULL && !range->is_only;
+    return range->kind == RANGE_TABLE && table_has_tables_below(range->table) &&
+           !range->is_only;
 }
 
 enum join_kind {

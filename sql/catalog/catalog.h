@@ -47,6 +47,14 @@ schema_is_first_public(uint32_t id)
 struct column_stats; /* sql/catalog/objects/statistics.h */
 struct partitioning; /* sql/catalog/partition/partition.h */
 
+/* Why a table has a column or a CHECK. */
+struct origin {
+    bool is_local;        /* it has declared it itself */
+    int32_t parent_count; /* of its parents that have it */
+};
+#define ORIGIN_LOCAL ((struct origin){true, 0})
+#define ORIGIN_OF_PARENT ((struct origin){false, 1})
+
 struct column_def {
     const char *name;
     const struct type *type;
@@ -61,6 +69,8 @@ struct column_def {
     const struct column_stats *stats; /* NULL: ANALYZE has not looked at it */
     struct slice missing; /* its stored bytes in rows that are older than it; data NULL: NULL */
     struct object_id identity_sequence; /* 0: it is no identity column */
+    struct origin origin;
+    char storage_mode, compression; /* as in pg_attribute */
 };
 
 enum constraint_kind { /* pg_constraint.contype */
@@ -92,6 +102,7 @@ struct constraint_def {
     bool validated, no_inherit, deferrable, deferred;
     bool is_inherited;       /* a partition has it from its parent */
     struct object_id parent; /* of an inherited or derived foreign key: the parent's */
+    struct origin origin;    /* of a CHECK */
     const char *condition;   /* CHECK: as sql/bind/stored.h keeps expressions */
     unsigned column_count;
     uint16_t *columns; /* attribute numbers; CHECK: those that it reads */
@@ -191,7 +202,17 @@ struct table_def {
     struct partitioning *partitioning;
     struct object_id parent; /* of a partition; else 0 */
     const char *bound;       /* of a partition, as it is stored; else NULL */
+    /* The tables that it inherits from, and those that inherit from it, each by id. */
+    unsigned parent_count, child_count;
+    struct object_id *parents, *children;
 };
+
+/* Does a scan of it without ONLY read other tables: partitions, or children? */
+static inline bool
+table_has_tables_below(const struct table_def *table)
+{
+    return table->partitioning != NULL || table->child_count > 0;
+}
 
 static inline bool
 relation_stores_rows(const struct table_def *relation)

@@ -238,7 +238,7 @@ table_query(struct sql_session *session, const struct ast_copy *statement,
         buf_append_text(&text, i == 0 ? "" : ", ");
         catalog_quote_identifier(table->columns[numbers[i]].name, &text);
     }
-    buf_append_text(&text, " FROM ");
+    buf_append_text(&text, " FROM ONLY ");
     catalog_quote_identifier(table->schema_name, &text);
     buf_append_text(&text, ".");
     catalog_quote_identifier(table->name, &text);

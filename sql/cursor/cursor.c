@@ -1,6 +1,7 @@
 /* cursor.c: DECLARE, FETCH, MOVE and CLOSE; cursors at the end of their transaction.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/env.h"
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/views/views.h"
 #include "sql/cursor/cursor_internal.h"
 #include "sql/session/monitor/crash_scope.h"
@@ -495,6 +496,27 @@ refuse_parents(struct sql_context *cx, const struct plan_unit *unit,
     return STATUS_OK;
 }
 
+/* The same holds for a table with children. */
+static enum status
+refuse_children(struct sql_context *cx, const struct query *query,
+                const struct table_def *table)
+{
+    for (unsigned i = 0; i < query->range_count; i++) {
+        const struct range *range = &query->ranges[i];
+        bool inherits;
+        if (!range_has_partitions(range) || range->table->child_count == 0) {
+            continue;
+        }
+        TRY(catalog_inherits_from(cx, table, range->table->id, &inherits));
+        if (inherits || range->table->id.v == table->id.v) {
+            return diag_fail(
+                cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                "WHERE CURRENT OF a cursor over a table with children is not supported");
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 cursor_row_of(struct sql_context *cx, const char *name, const struct table_def *table,
               struct row_id *row_out, bool *found_out)
@@ -510,6 +532,7 @@ cursor_row_of(struct sql_context *cx, const char *name, const struct table_def *
     if (cursor->is_held) {
         return fail_state(cx->diag, "is held from a previous transaction", name, NULL);
     }
+    TRY(refuse_children(cx, portal->run.unit->query, table));
     bool is_twice;
     int column = row_id_column(portal->run.unit, table, &is_twice);
     if (is_twice) {

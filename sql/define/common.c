@@ -5,6 +5,7 @@
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/conflicts/references.h"
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
@@ -104,7 +105,7 @@ check_other_table(struct sql_context *cx, const struct table_def *changed, uint3
 {
     struct partition_tree tree;
     TRY(catalog_table_by_id(cx, changed->id, &changed));
-    TRY(catalog_partition_tree(cx, changed, &tree));
+    TRY(catalog_tree_below(cx, changed, &tree));
     for (unsigned i = 0; i < tree.count; i++) {
         if (tree.tables[i]->id.v == object) {
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_OBJECT_IN_USE,

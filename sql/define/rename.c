@@ -4,6 +4,7 @@
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
+#include "sql/define/inherit/inherit.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
@@ -82,6 +83,7 @@ rename_column(struct sql_session *session, const struct ast_rename *ast,
                          table->name);
     }
     TRY(partition__rename_below(cx, table, ast));
+    TRY(inherit__rename_below(session, table, ast));
     return catalog_rename_column(cx, table->id, no + 1, ast->new_name);
 }
 
@@ -94,6 +96,7 @@ rename_constraint(struct sql_session *session, const struct ast_rename *ast,
         if (strcmp(table->constraints[i].name, ast->name) == 0) {
             TRY(ddl__check_constraint_name(cx, table, ast->new_name));
             TRY(partition__rename_below(cx, table, ast));
+            TRY(inherit__rename_below(session, table, ast));
             return catalog_rename_constraint(cx, table->id, ast->name, ast->new_name);
         }
     }

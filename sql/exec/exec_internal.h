@@ -362,7 +362,7 @@ struct row_writer {
     const struct table_def *source;
     struct row_id row; /* of the last row that an INSERT has written alone, or updated */
     struct row_writer *target;       /* it has encoded the last row: itself, or a partition's */
-    struct partition_router *router; /* NULL: the table is not partitioned, and no partition */
+    struct partition_router *router; /* NULL: its rows stay in it, and it has no bounds */
     const struct row_writer
         *routed_from;            /* of a partition: the statement's writer; else NULL */
     bool is_upsert;              /* it updates for ON CONFLICT, and must not move a row */
@@ -470,11 +470,11 @@ row_slots__version(const struct row_slots *slots, const struct batch *in, unsign
     return row_in_snapshot(
         (struct row_id){(uint64_t)VECTOR_AT(&in->columns[slots->row_slot], int64_t, row)});
 }
-/* The table that stores a row: for a partitioned table, its partition. */
+/* The table that stores a row: it may be a partition or a child. */
 static inline struct object_id
 row_slots__table(const struct row_slots *slots, const struct batch *in, unsigned row)
 {
-    return slots->table->partitioning == NULL
+    return !table_has_tables_below(slots->table)
                ? slots->table->id
                : (struct object_id){
                      VECTOR_AT(&in->columns[slots->partition_slot], uint32_t, row)};

@@ -3,11 +3,14 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/access/access.h"
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/triggers.h"
 #include "storage/page/pages_versions.h"
 #include "storage/txn/snapshot.h"
+
+#include <stdlib.h>
 
 #define VALIDATED_ROWS_AT_ONCE 64
 
@@ -34,6 +37,12 @@ struct partition_router {
     struct arena arena;
     struct scratch scratch; /* of one row */
     struct route *root, *newest, *loaded;
+    /* The tables that inherit from the writer's, by id, once a row of one has come. */
+    unsigned heir_count;
+    struct heir {
+        struct object_id id;
+        struct route *route; /* NULL: no row has come */
+    } * heirs;
 };
 
 struct partition_router *
@@ -103,7 +112,20 @@ plan_key(struct sql_context *cx, struct route *route)
     return plan_exprs(cx, route, over, keys, p->key_count);
 }
 
-/* The router's writer has computed the generated columns. */
+static const bool *
+assigned_columns(const struct route *route, struct arena *arena)
+{
+    const struct row_writer *writer = route->router->writer;
+    bool *is_assigned = arena_array(arena, bool, route->table->column_count + 1);
+    for (unsigned i = 0; i < writer->table->column_count; i++) {
+        if (route->columns[i] != COLUMN_ABSENT) {
+            is_assigned[route->columns[i]] = writer->is_assigned[i];
+        }
+    }
+    return is_assigned;
+}
+
+/* The router's writer computes the generated columns of a partition, but not of a child. */
 static enum status
 plan_writer(struct sql_context *cx, struct route *route)
 {
@@ -113,12 +135,17 @@ plan_writer(struct sql_context *cx, struct route *route)
         partition_column_map(route->router->writer->table, route->table, cx->arena);
     row_writer__init(&route->writer, route->table, cx->arena);
     route->writer.routed_from = route->router->writer;
+    const bool is_child = route->table->parent_count > 0;
+    if (is_child) {
+        route->writer.is_assigned = assigned_columns(route, cx->arena);
+    }
     TRY(stored_bind_checks(cx, route->table, &bound, &bound_count));
     struct expr **conditions = arena_array(cx->arena, struct expr *, bound_count + 1);
     struct plan_check *checks = arena_array(cx->arena, struct plan_check, bound_count + 1);
     for (unsigned i = 0; i < bound_count; i++) {
-        if (bound[i].constraint != NULL) {
+        if (bound[i].constraint != NULL || is_child) {
             checks[count].constraint = bound[i].constraint;
+            checks[count].column_no = bound[i].column_no;
             conditions[count++] = bound[i].condition;
         }
     }
@@ -127,8 +154,7 @@ plan_writer(struct sql_context *cx, struct route *route)
         checks[i].condition = route->exprs[i];
     }
     row_writer__set_checks(&route->writer, route->ex, checks, count);
-    return triggers__open_partition(cx, route->router->writer, route->table,
-                                    &route->writer.triggers);
+    return triggers__open_below(cx, &route->writer);
 }
 
 static enum status
@@ -189,8 +215,10 @@ renew_route(struct partition_router *router, struct object_id id, struct route *
         TRY(hold(route, false));
         TRY(route->table->partitioning == NULL ? read_newer_bounds(route) : STATUS_OK);
     } else if (route != router->root) {
-        TRY(hold(route, true));
-        TRY(catalog_newer_bounds(router->ex->cx, route->table, &route->newer));
+        TRY(hold(route, route->table->partitioning != NULL));
+        TRY(route->table->partitioning == NULL
+                ? STATUS_OK
+                : catalog_newer_bounds(router->ex->cx, route->table, &route->newer));
     }
     if (route->ex != NULL) {
         execution__renew(route->ex, router->ex->cx);
@@ -202,7 +230,7 @@ renew_route(struct partition_router *router, struct object_id id, struct route *
 
 /* Makes the route to a table ready for this run. Its definition is read and compared through
  * the transaction's own snapshot, also while the action of a foreign key sees newer rows.
- * `above` is NULL for the router's own table and its ancestors. */
+ * `above` is NULL for the router's own table, its ancestors and its children. */
 static enum status
 enter(struct partition_router *router, struct object_id id, struct route *above,
       struct route **route_io)
@@ -387,6 +415,18 @@ partition_router__hand_over(struct row_writer *partition)
     route->writer.source = writer->source;
 }
 
+void
+partition_router__take_back(struct row_writer *child)
+{
+    const struct route *route = CONTAINER_OF(child, struct route, writer);
+    struct row_writer *writer = route->router->writer;
+    for (unsigned i = 0; i < writer->table->column_count; i++) {
+        if (route->columns[i] != COLUMN_ABSENT) {
+            writer->values[i] = child->values[route->columns[i]];
+        }
+    }
+}
+
 enum status
 partition_router__fits(struct partition_router *router, const struct table_def *partition,
                        bool *fits_out)
@@ -419,6 +459,38 @@ enter_by_id(struct partition_router *router, struct object_id id, struct route *
     return enter_partition(route_out, partition_no((*route_out)->table->partitioning, id));
 }
 
+static int
+compare_heirs(const void *a, const void *b)
+{
+    const struct heir *x = a, *y = b;
+    return (x->id.v > y->id.v) - (x->id.v < y->id.v);
+}
+
+static enum status
+enter_heir(struct partition_router *router, struct object_id id, struct route **route_out)
+{
+    if (router->heirs == NULL) {
+        struct partition_tree tree;
+        TRY(catalog_inheritance_tree(router->ex->cx, router->writer->table, &tree));
+        router->heir_count = tree.count;
+        router->heirs = arena_array(&router->arena, struct heir, tree.count);
+        for (unsigned i = 0; i < tree.count; i++) {
+            router->heirs[i].id = tree.tables[i]->id;
+        }
+        qsort(router->heirs, tree.count, sizeof(struct heir), compare_heirs);
+    }
+    struct heir *heir = bsearch(&(struct heir){.id = id}, router->heirs, router->heir_count,
+                                sizeof(struct heir), compare_heirs);
+    if (heir == NULL) {
+        return diag_fail(
+            router->ex->cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+            "could not serialize access due to a concurrent change of definitions");
+    }
+    TRY(enter(router, id, NULL, &heir->route));
+    *route_out = heir->route;
+    return STATUS_OK;
+}
+
 enum status
 partition_router__load(struct partition_router *router, struct object_id partition,
                        struct slice tuple)
@@ -427,14 +499,14 @@ partition_router__load(struct partition_router *router, struct object_id partiti
     struct route *route = router->loaded;
     if (route == NULL || route->table->id.v != partition.v ||
         route->run_no != router->ex->run_no) {
-        TRY(enter_by_id(router, partition, &route));
+        TRY((writer->table->child_count > 0 ? enter_heir : enter_by_id)(router, partition,
+                                                                        &route));
         router->loaded = route;
     }
     row_writer__load(&route->writer, tuple);
-    for (unsigned i = 0; i < writer->table->column_count; i++) {
-        if (route->columns[i] != COLUMN_ABSENT) {
-            writer->values[i] = route->writer.values[route->columns[i]];
-        }
+    partition_router__take_back(&route->writer);
+    if (writer->table->child_count > 0) {
+        writer->target = &route->writer;
     }
     writer->source = route->table;
     writer->source_triggers = route->writer.triggers;

@@ -31,7 +31,7 @@ recheck__put_version(struct recheck *recheck, const struct row_slots *slots,
     struct vector *columns = recheck->row.columns;
     const struct table_def *table = slots->table;
     const uint16_t *map = NULL;
-    if (table->partitioning != NULL) {
+    if (table_has_tables_below(table)) {
         TRY(catalog_table_by_id(cx, row_slots__table(slots, &recheck->row, 0), &table));
         map = partition_column_map(slots->table, table, arena);
     }

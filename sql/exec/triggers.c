@@ -76,11 +76,11 @@ triggers__open(struct sql_context *cx, const struct table_def *table, const bool
 }
 
 enum status
-triggers__open_partition(struct sql_context *cx, const struct row_writer *writer,
-                         const struct table_def *partition, struct triggers **triggers_out)
+triggers__open_below(struct sql_context *cx, struct row_writer *below)
 {
+    const struct row_writer *writer = below->routed_from;
+    const struct table_def *partition = below->table;
     if (partition->triggers == NULL) {
-        *triggers_out = NULL;
         return STATUS_OK;
     }
     const uint16_t *columns = partition_column_map(partition, writer->table, cx->arena);
@@ -88,8 +88,9 @@ triggers__open_partition(struct sql_context *cx, const struct row_writer *writer
     for (unsigned i = 0; writer->is_assigned != NULL && i < partition->column_count; i++) {
         is_assigned[i] = columns[i] != COLUMN_ABSENT && writer->is_assigned[columns[i]];
     }
-    TRY(triggers__open(cx, partition, is_assigned, triggers_out));
-    (*triggers_out)->columns = columns;
+    TRY(triggers__open(cx, partition, is_assigned, &below->triggers));
+    below->triggers->columns = columns;
+    below->triggers->own = below;
     return STATUS_OK;
 }
 
@@ -261,6 +262,13 @@ column_in_writer(const struct triggers *t, unsigned no)
     return t->columns != NULL ? t->columns[no] : no;
 }
 
+/* Is it a column that only the child has? */
+static bool
+is_own_column(const struct triggers *t, unsigned no)
+{
+    return column_in_writer(t, no) == COLUMN_ABSENT;
+}
+
 static enum status
 read_values(const struct triggers *t, struct sql_context *cx, const struct row_writer *writer,
             struct arena *arena, struct value **row_out)
@@ -268,8 +276,9 @@ read_values(const struct triggers *t, struct sql_context *cx, const struct row_w
     struct value *row = *row_out = arena_array(arena, struct value, t->table->column_count + 1);
     for (unsigned i = 0; i < t->table->column_count; i++) {
         row[i].is_null = true;
-        TRY(t->table->columns[i].dropped
-                ? STATUS_OK
+        TRY(t->table->columns[i].dropped ? STATUS_OK
+            : is_own_column(t, i)
+                ? row_writer__value(t->own, cx, i, arena, &row[i])
                 : row_writer__value(writer, cx, column_in_writer(t, i), arena, &row[i]));
     }
     return STATUS_OK;
@@ -307,7 +316,9 @@ take_result(struct triggers *t, struct value *row, struct row_writer *writer)
             row[i] = (struct value){.is_null = true};
         } else if (column->type->physical != PHYSICAL_BYTES || row[i].is_null ||
                    t->new[i].is_null || !slice_equal(row[i].bytes, t->new[i].bytes)) {
-            row_writer__set_value(writer, column_in_writer(t, i), &row[i]);
+            const bool is_own = is_own_column(t, i);
+            row_writer__set_value(is_own ? t->own : writer, is_own ? i : column_in_writer(t, i),
+                                  &row[i]);
         }
     }
     t->new = row;

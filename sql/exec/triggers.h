@@ -16,6 +16,7 @@ struct armed_trigger;
 struct triggers {
     const struct table_def *table;
     const uint16_t *columns; /* of a partition: the writer's, by its own; NULL: the same */
+    struct row_writer *own;  /* with `columns`: it has those that the writer's table lacks */
     struct arena arena;
     unsigned count;
     struct armed_trigger *armed;
@@ -32,11 +33,9 @@ struct triggers {
  * *triggers_out must be closed after a failure, too. */
 MUST_CHECK enum status triggers__open(struct sql_context *cx, const struct table_def *table,
                                       const bool *is_assigned, struct triggers **triggers_out);
-/* The same for a partition whose rows pass through `writer`. The calls for rows take that. */
-MUST_CHECK enum status triggers__open_partition(struct sql_context *cx,
-                                                const struct row_writer *writer,
-                                                const struct table_def *partition,
-                                                struct triggers **triggers_out);
+/* Opens below->triggers for a partition or child whose rows pass through below->routed_from.
+ * The calls for rows take that writer. */
+MUST_CHECK enum status triggers__open_below(struct sql_context *cx, struct row_writer *below);
 void triggers__close(struct triggers *triggers);
 
 /* `events` has a bit of enum trigger_type for each kind of change that the statement makes.

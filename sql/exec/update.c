@@ -216,7 +216,7 @@ try_change(struct change_node *change, const struct batch *in, unsigned row,
     struct slice tuple = VECTOR_AT(&in->columns[slots->tuple_slot], struct slice, row);
     *result = (struct change_result){0};
     change->is_skipped = false;
-    if (plan->kind == PLAN_UPDATE || slots->table->partitioning != NULL ||
+    if (plan->kind == PLAN_UPDATE || table_has_tables_below(slots->table) ||
         writer->triggers != NULL) {
         TRY(row_writer__load_from(writer, table, tuple)); /* sets its source */
     }
@@ -289,8 +289,10 @@ add_returning(struct change_node *change, const struct batch *in, unsigned row,
     const struct row_slots *slots = &node->plan->modify.slots;
     bool generates = node->plan->kind == PLAN_UPDATE && row_writer__generates(&change->writer);
     const struct row_writer *writer = &change->writer;
-    bool may_differ = node->plan->kind == PLAN_UPDATE &&
-                      (writer->source_triggers != NULL || writer->target->triggers != NULL);
+    bool may_differ =
+        node->plan->kind == PLAN_UPDATE &&
+        (writer->source_triggers != NULL || writer->target->triggers != NULL ||
+         (writer->source->parent_count > 0 && row_writer__generates(writer->target)));
     for (unsigned i = 0; (generates || may_differ) && i < slots->column_count; i++) {
         unsigned no = slots->columns[i].column_no;
         struct vector *column = &one.columns[slots->columns[i].slot];

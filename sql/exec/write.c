@@ -89,9 +89,11 @@ row_writer__load(struct row_writer *writer, struct slice tuple)
 enum status
 row_writer__load_from(struct row_writer *writer, struct object_id source, struct slice tuple)
 {
-    if (writer->table->partitioning != NULL) {
+    if (source.v != writer->table->id.v) {
         return partition_router__load(writer->router, source, tuple);
     }
+    writer->source = writer->table;
+    writer->target = writer;
     row_writer__load(writer, tuple);
     writer->source_triggers = writer->triggers;
     return STATUS_OK;
@@ -231,7 +233,8 @@ row_writer__set_checks(struct row_writer *writer, struct execution *ex,
     writer->checks.ex = ex;
     writer->checks.checks = checks;
     writer->checks.count = count;
-    if ((writer->table->partitioning != NULL || writer->table->parent.v != 0) &&
+    if ((writer->table->partitioning != NULL || writer->table->parent.v != 0 ||
+         (writer->table->child_count > 0 && writer->updates)) &&
         writer->routed_from == NULL) {
         writer->router = partition_router__new(writer, ex);
     }
@@ -462,21 +465,12 @@ encode_in_partition(struct row_writer *writer, struct sql_context *cx, struct sl
     return may_differ ? check_stays(writer, cx, target->table) : STATUS_OK;
 }
 
-/* As in PostgreSQL, the bounds of a partition come before other constraints in an UPDATE, and
- * after them in an INSERT. */
-enum status
-row_writer__encode(struct row_writer *writer, struct sql_context *cx, struct slice *tuple_out)
+/* NOT NULL, the CHECKs from `first_check` on, and the tuple. */
+static inline enum status
+check_and_encode(struct row_writer *writer, struct sql_context *cx, unsigned first_check,
+                 struct slice *tuple_out)
 {
     const struct table_def *table = writer->table;
-    unsigned first_check = 0;
-    if (writer->checks.count > 0 || writer->router != NULL) {
-        TRY(generate_columns(writer, cx, &first_check));
-        TRY(run_policies(writer, cx, first_check));
-        if (writer->router != NULL && table->partitioning != NULL) {
-            return encode_in_partition(writer, cx, tuple_out);
-        }
-        TRY(writer->router != NULL && writer->updates ? check_bounds(writer, cx) : STATUS_OK);
-    }
     for (unsigned i = 0; i < table->column_count; i++) {
         if (UNLIKELY(writer->values[i].is_null && table->columns[i].not_null &&
                      !table->columns[i].dropped)) {
@@ -489,6 +483,46 @@ row_writer__encode(struct row_writer *writer, struct sql_context *cx, struct sli
     tuple_encode(&writer->tuple, table->storage.kinds, writer->values, table->column_count);
     *tuple_out = buf_slice(&writer->tuple);
     return STATUS_OK;
+}
+
+/* The row of a child stays there, under its generated columns and its constraints. The policies
+ * are those of the statement's table. */
+static enum status
+encode_in_child(struct row_writer *writer, struct sql_context *cx, struct slice *tuple_out)
+{
+    struct row_writer *child = writer->target;
+    unsigned first_check, first_policy = 0;
+    partition_router__hand_over(child);
+    TRY(generate_columns(child, cx, &first_check));
+    partition_router__take_back(child);
+    while (first_policy < writer->checks.count &&
+           writer->checks.checks[first_policy].constraint == NULL) {
+        first_policy++;
+    }
+    scratch__reset(&writer->checks.scratch);
+    TRY(run_policies(writer, cx, first_policy));
+    return check_and_encode(child, cx, first_check, tuple_out);
+}
+
+/* As in PostgreSQL, the bounds of a partition come before other constraints in an UPDATE, and
+ * after them in an INSERT. */
+enum status
+row_writer__encode(struct row_writer *writer, struct sql_context *cx, struct slice *tuple_out)
+{
+    const struct table_def *table = writer->table;
+    unsigned first_check = 0;
+    if (writer->checks.count > 0 || writer->router != NULL) {
+        if (table->child_count > 0 && writer->target != writer) {
+            return encode_in_child(writer, cx, tuple_out);
+        }
+        TRY(generate_columns(writer, cx, &first_check));
+        TRY(run_policies(writer, cx, first_check));
+        if (writer->router != NULL && table->partitioning != NULL) {
+            return encode_in_partition(writer, cx, tuple_out);
+        }
+        TRY(writer->router != NULL && writer->updates ? check_bounds(writer, cx) : STATUS_OK);
+    }
+    return check_and_encode(writer, cx, first_check, tuple_out);
 }
 
 static const struct index_def *

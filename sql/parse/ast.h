@@ -463,6 +463,7 @@ struct ast_create_table {
     struct ast_constraint *constraints;
     unsigned like_count;
     struct ast_like *likes;
+    struct ast_relation_list parents; /* INHERITS */
     struct ast_option_list options;
     enum ast_on_commit on_commit;
     const char *tablespace;
@@ -638,7 +639,9 @@ enum ast_alter_kind {
     AST_ALTER_UNLOGGED,
     AST_ALTER_CONSTRAINT,     /* `constraint` says whether it is deferrable and deferred */
     AST_ALTER_SET_TABLESPACE, /* `name` */
-    AST_ALTER_ATTACH,         /* `partition`, as of the next two */
+    AST_ALTER_INHERIT,
+    AST_ALTER_NO_INHERIT,
+    AST_ALTER_ATTACH, /* `partition`, as of the next two */
     AST_ALTER_DETACH,
     AST_ALTER_ADD_PARTITION,
     AST_ALTER_DROP_PARTITION, /* `name` */
@@ -657,6 +660,7 @@ struct ast_alter_command {
     unsigned constraint_count;        /* ADD_COLUMN: the column's own constraints */
     struct ast_constraint *constraints;
     struct ast_partition partition;
+    struct ast_relation parent; /* INHERIT, NO_INHERIT */
 };
 struct ast_alter_table {
     enum ast_object_kind object; /* TABLE: a relation of any kind */

@@ -109,6 +109,8 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetUnLogged, AST_ALTER_UNLOGGED},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AlterConstraint, AST_ALTER_CONSTRAINT},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetTableSpace, AST_ALTER_SET_TABLESPACE},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_AddInherit, AST_ALTER_INHERIT},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_DropInherit, AST_ALTER_NO_INHERIT},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AttachPartition, AST_ALTER_ATTACH},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartition, AST_ALTER_DETACH},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartitionFinalize, AST_ALTER_DETACH},
@@ -180,6 +182,9 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
         command->partition.finalize =
             node->subtype == PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartitionFinalize;
         return parse__partition_command(reader, node->def->partition_cmd, &command->partition);
+    case AST_ALTER_INHERIT:
+    case AST_ALTER_NO_INHERIT:
+        return parse__relation(reader, node->def->range_var, &command->parent);
     case AST_ALTER_OWNER:
         command->name = parse__role_name(reader, node->newowner);
         return STATUS_OK;

@@ -93,9 +93,6 @@ parse__relations(struct reader *reader, size_t count, PgQuery__Node **nodes,
 static enum status
 refuse_table_features(struct reader *reader, const PgQuery__CreateStmt *node)
 {
-    if (node->n_inh_relations > 0 && node->partbound == NULL) {
-        return parse__unsupported(reader, "INHERITS", node->relation->location);
-    }
     if (node->of_typename != NULL) {
         return parse__unsupported(reader, "CREATE TABLE OF a type", node->relation->location);
     }
@@ -199,6 +196,10 @@ read_create_table(struct reader *reader, const PgQuery__CreateStmt *node,
     create->tablespace = parse__text(reader, node->tablespacename);
     create->on_commit = on_commit_of(node->oncommit);
     TRY(read_table_elements(reader, node, create));
+    if (node->partbound == NULL) {
+        TRY(parse__relations(reader, node->n_inh_relations, node->inh_relations,
+                             &create->parents));
+    }
     TRY(parse__partitioning(reader, node, create));
     return parse__options(reader, node->n_options, node->options, &create->options);
 }

@@ -88,11 +88,9 @@ static const struct name objects[] = {
 };
 
 static const struct name alter_commands[] = {
-    {PG_QUERY__ALTER_TABLE_TYPE__AT_AddInherit, "INHERIT"},
     {PG_QUERY__ALTER_TABLE_TYPE__AT_AddOf, "OF"},
     {PG_QUERY__ALTER_TABLE_TYPE__AT_AlterColumnGenericOptions, "ALTER COLUMN .. OPTIONS"},
     {PG_QUERY__ALTER_TABLE_TYPE__AT_DisableRule, "DISABLE RULE"},
-    {PG_QUERY__ALTER_TABLE_TYPE__AT_DropInherit, "NO INHERIT"},
     {PG_QUERY__ALTER_TABLE_TYPE__AT_DropOf, "NOT OF"},
     {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableAlwaysRule, "ENABLE ALWAYS RULE"},
     {PG_QUERY__ALTER_TABLE_TYPE__AT_EnableReplicaRule, "ENABLE REPLICA RULE"},

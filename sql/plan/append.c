@@ -1,12 +1,18 @@
 /* append.c: the scan of a partitioned table: an APPEND of one scan for each partition that
- * pruning leaves (prune.h).
+ * pruning leaves (prune.h). A table with children is scanned in the same way, itself first.
  *
  * A partition may have other column numbers than the table that the query names. It is planned
  * as a stand-in for that table: its own statistics and indexes under the query's numbers. So
  * the conditions stay as they are, and only the finished scan gets the partition's numbers.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind.h"
 #include "sql/bind/bind_partition.h"
+#include "sql/bind/implied.h"
+#include "sql/bind/stored.h"
+#include "sql/bind/stored_index.h"
 #include "sql/catalog/cache/as_of.h"
+#include "sql/catalog/objects/inheritance.h"
+#include "sql/func/func_session.h"
 #include "sql/plan/access.h"
 #include "sql/plan/explain_internal.h"
 #include "sql/plan/prune.h"
@@ -33,6 +39,66 @@ add_leaf(struct arena *arena, struct leaves *leaves, const struct table_def *tab
     leaves->tables[leaves->count++] = table;
 }
 
+/* Do the request's conditions contradict this CHECK of `table`? `map` leads from its columns to
+ * those of the request's table. */
+static enum status
+contradicts(const struct scan_request *request, const struct table_def *table,
+            const struct constraint_def *check, const uint16_t *map, bool *does_out)
+{
+    struct sql_context *cx = request->pl->cx;
+    bool is_usable = check->kind == CONSTRAINT_CHECK && check->validated;
+    struct key_basis basis = key_basis_first;
+    struct expr *condition;
+    *does_out = false;
+    for (unsigned i = 0; is_usable && i < check->column_count; i++) {
+        is_usable = map[check->columns[i] - 1] != COLUMN_ABSENT;
+    }
+    if (!is_usable) {
+        return STATUS_OK;
+    }
+    TRY(stored_bind(cx, check->condition, table, &condition));
+    expr_add_key_basis(condition, &basis); /* older rows were checked by older functions */
+    if (!expr_is_immutable(condition) || !key_basis_equal(&basis, &key_basis_first)) {
+        return STATUS_OK;
+    }
+    condition = expr_map_columns(cx->arena, condition, map, request->range_no);
+    const struct expr broken = {
+        .kind = EXPR_NOT, .type = TYPE_BOOL, .typmod = -1, .arg_count = 1, .args = &condition};
+    const struct expr **given = arena_array(cx->arena, const struct expr *, request->count);
+    for (unsigned i = 0; i < request->count; i++) {
+        given[i] = request->conjuncts[i].expr;
+    }
+    *does_out = expr_is_implied(expr_lower_nots(cx->arena, &broken), given, request->count);
+    return STATUS_OK;
+}
+
+/* A table that its CHECKs exclude is locked all the same, so that it keeps them. */
+static enum status
+find_heirs(const struct scan_request *request, struct leaves *leaves)
+{
+    struct sql_context *cx = request->pl->cx;
+    struct partition_tree tree;
+    const char *setting;
+    TRY(cx->session_hooks->setting(cx, "constraint_exclusion", &setting));
+    const bool excludes = request->count > 0 && strcmp(setting, "off") != 0;
+    TRY(catalog_inheritance_tree(cx, request->table, &tree));
+    for (unsigned i = 0; i < tree.count; i++) {
+        const struct table_def *table = tree.tables[i];
+        const uint16_t *map = partition_column_map(table, request->table, cx->arena);
+        bool is_excluded = false;
+        TRY(plan__proceed(request->pl, table->constraint_count));
+        plan__lock_table(request->pl, table->id,
+                         plan__lock_mode(request->pl, request->range_no));
+        for (unsigned k = 0; excludes && !is_excluded && k < table->constraint_count; k++) {
+            TRY(contradicts(request, table, &table->constraints[k], map, &is_excluded));
+        }
+        if (!is_excluded) {
+            add_leaf(cx->arena, leaves, table);
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 find_leaves(const struct scan_request *request, const struct table_def *table,
             struct leaves *leaves)
@@ -45,6 +111,9 @@ find_leaves(const struct scan_request *request, const struct table_def *table,
         const struct past_table *past = CONTAINER_OF(table, struct past_table, def);
         *leaves = (struct leaves){.count = past->leaf_count, .tables = past->leaves};
         return STATUS_OK;
+    }
+    if (p == NULL) {
+        return find_heirs(request, leaves);
     }
     if (!access__disabled(request->pl).partition_pruning) {
         TRY(prune_steps__make(request, table, &step));
@@ -179,7 +248,7 @@ follow_in_order(const struct scan_request *request, const struct leaves *leaves)
 {
     const struct query *query = request->pl->query;
     const struct partitioning *p = request->table->partitioning;
-    if (request->pl->wants_order == ORDER_ANY || leaves->count <= 1) {
+    if (request->pl->wants_order == ORDER_ANY || leaves->count <= 1 || p == NULL) {
         return leaves->count <= 1;
     }
     const struct expr *first = query->targets[query->sort_keys[0].target_no].expr;
@@ -288,6 +357,9 @@ static bool
 is_pruned_by_outer_row(const struct scan_request *request)
 {
     const struct partitioning *p = request->table->partitioning;
+    if (p == NULL) {
+        return false;
+    }
     const struct index_key key = {.column_no = p->keys[0].column_no, .type = p->keys[0].type};
     const struct expr *value;
     for (unsigned i = 0; p->key_count == 1 && i < request->count; i++) {

@@ -132,7 +132,8 @@ first_row(const struct ends *ends, struct expr *column, bool descending)
     query->sort_keys[0] =
         (struct sort_key){.descending = descending, .nulls_first = descending};
     query->limit->constant.i64 = 1;
-    if (!ends->table->columns[column->column.column_no].not_null) {
+    if (!ends->table->columns[column->column.column_no].not_null ||
+        ends->table->child_count > 0) { /* a child may have dropped NOT NULL */
         query->where = expr__both(arena, query->where, is_not_null(arena, column));
     }
     return query;

@@ -216,7 +216,7 @@ struct plan_sort_key {
 struct row_slots {
     const struct table_def *table;
     unsigned row_slot, tuple_slot;
-    unsigned partition_slot;  /* if `table` is partitioned */
+    unsigned partition_slot;  /* if `table` has tables below it */
     int ctid_slot, xmin_slot; /* -1: the statement does not read it */
     unsigned column_count;    /* its columns among the slots */
     struct {

@@ -139,7 +139,7 @@ plan__note_ranges(struct planner *pl)
             continue;
         }
         pl->needs_id[i] = pl->needs_row[i] = locked || (changed && query->kind != QUERY_INSERT);
-        if (pl->needs_row[i] && range->table->partitioning != NULL) {
+        if (pl->needs_row[i] && table_has_tables_below(range->table)) {
             pl->system_columns[i] = system_column_bit(COLUMN_NO_PARTITION);
         }
         if (changed) {

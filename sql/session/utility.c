@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/define/define.h"
 #include "sql/define/locked_names.h"
@@ -502,7 +503,7 @@ lock_partitions(struct sql_session *session, const struct ast_lock *lock, struct
     const struct table_def *table;
     struct partition_tree tree;
     TRY(catalog_table_by_id(cx, id, &table));
-    TRY(catalog_partition_tree(cx, table, &tree));
+    TRY(catalog_tree_below(cx, table, &tree));
     for (unsigned i = 1; i < tree.count; i++) {
         TRY(lock_one(cx, lock, tree.tables[i]));
     }

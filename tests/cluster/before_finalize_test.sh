@@ -41,6 +41,7 @@ WAITING=(
     "CREATE DATABASE shop"
     "ALTER ROLE postgres SET default_transaction_isolation = serializable; ALTER ROLE postgres RESET ALL"
     "LISTEN news"
+    "CREATE TABLE heir () INHERITS (ids)"
     "SELECT pg_notify('news', '')"
     "CREATE FUNCTION tf() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'"
     "CREATE TRIGGER tg AFTER INSERT ON t EXECUTE FUNCTION tf()"

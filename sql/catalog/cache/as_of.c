@@ -8,6 +8,7 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
@@ -139,6 +140,11 @@ require_reader_now(struct sql_context *now, struct sql_context *then,
     TRY(find_present(now, table->id, &present));
     if (present == NULL) {
         return require_reader(then, table, RIGHT_OWNER, "in the snapshot");
+    }
+    bool inherits;
+    TRY(catalog_inherits_from(now, present, named->id, &inherits));
+    if (inherits) {
+        return STATUS_OK;
     }
     for (const struct table_def *it = present; it->parent.v != 0;) {
         if (it->parent.v == named->id.v) {
@@ -334,10 +340,13 @@ static enum status
 keep_leaves(struct sql_context *now, struct sql_context *then,
             const struct partition_tree *tree, struct past_table *kept)
 {
-    kept->def.partitioning = arena_new(now->arena, struct partitioning);
-    kept->def.partitioning->default_no = PARTITION_NONE;
+    kept->def.child_count = tree->tables[0]->child_count;
+    if (tree->tables[0]->partitioning != NULL) {
+        kept->def.partitioning = arena_new(now->arena, struct partitioning);
+        kept->def.partitioning->default_no = PARTITION_NONE;
+    }
     kept->leaves = arena_array(now->arena, const struct table_def *, tree->count);
-    for (unsigned i = 1; i < tree->count; i++) {
+    for (unsigned i = 0; i < tree->count; i++) {
         if (tree->tables[i]->partitioning == NULL) {
             struct table_def *leaf = arena_new(now->arena, struct table_def);
             leaf->as_of = kept->def.as_of;
@@ -357,10 +366,11 @@ read_table(struct sql_context *now, struct sql_context *then, const struct as_of
     struct partition_tree tree;
     TRY(find_table(now, then, name, &table));
     TRY(check_kind(now, name, table));
-    TRY(catalog_staying_tree(then, table, &tree));
+    TRY((table->child_count > 0 ? catalog_inheritance_tree : catalog_staying_tree)(then, table,
+                                                                                   &tree));
     TRY(check_privileges(now, then, &tree));
     TRY(keep_table(now, then, table, &kept->def));
-    return table->partitioning == NULL ? STATUS_OK : keep_leaves(now, then, &tree, kept);
+    return table_has_tables_below(table) ? keep_leaves(now, then, &tree, kept) : STATUS_OK;
 }
 
 enum status

@@ -21,7 +21,8 @@ struct as_of_name {
 };
 
 /* What as_of_get_table() gives. The `partitioning` of a partitioned table has no key and no
- * bounds, so a scan reads all of `leaves`: the partitions that store rows, of all levels. */
+ * bounds, so a scan reads all of `leaves`: the partitions that store rows, of all levels. Of
+ * a table with children they are itself and all that inherit from it; `children` is NULL. */
 struct past_table {
     struct table_def def;
     unsigned leaf_count;

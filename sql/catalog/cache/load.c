@@ -51,7 +51,6 @@ load_columns(struct sql_context *cx, struct cached_table *table)
     struct value key = value_oid(def->id.v);
     struct catalog_scan scan;
     uint32_t *type_oids = arena_array(cx->arena, uint32_t, def->column_count + 1);
-    char *modes = arena_array(cx->arena, char, def->column_count + 1);
     bool *is_varying = arena_array(cx->arena, bool, def->column_count + 1);
     TRY(catalog__scan(cx, ATTRIBUTE_INDEX, &key, 1, &scan));
     bool found = true;
@@ -66,7 +65,7 @@ load_columns(struct sql_context *cx, struct cached_table *table)
         column->name = keep_text(&table->arena, &scan.values[COL_PG_ATTRIBUTE_ATTNAME]);
         type_oids[no - 1] = scan.values[COL_PG_ATTRIBUTE_ATTTYPID].u32;
         is_varying[no - 1] = scan.values[COL_PG_ATTRIBUTE_ATTLEN].i16 < 0;
-        modes[no - 1] = (char)scan.values[COL_PG_ATTRIBUTE_ATTSTORAGE].b;
+        column->storage_mode = (char)scan.values[COL_PG_ATTRIBUTE_ATTSTORAGE].b;
         column->typmod = scan.values[COL_PG_ATTRIBUTE_ATTTYPMOD].i32;
         column->collation = scan.values[COL_PG_ATTRIBUTE_ATTCOLLATION].u32;
         column->attribute_no = (uint16_t)no;
@@ -76,6 +75,9 @@ load_columns(struct sql_context *cx, struct cached_table *table)
         column->generated = scan.values[COL_PG_ATTRIBUTE_ATTGENERATED].b != 0;
         column->has_acl = !scan.values[COL_PG_ATTRIBUTE_ATTACL].is_null;
         column->dropped = scan.values[COL_PG_ATTRIBUTE_ATTISDROPPED].b != 0;
+        column->origin = (struct origin){scan.values[COL_PG_ATTRIBUTE_ATTISLOCAL].b != 0,
+                                         scan.values[COL_PG_ATTRIBUTE_ATTINHCOUNT].i32};
+        column->compression = (char)scan.values[COL_PG_ATTRIBUTE_ATTCOMPRESSION].b;
         column->missing = catalog__read_missing(&table->arena, scan.values);
         if (column->dropped) {
             column->type = type_of_length(scan.values[COL_PG_ATTRIBUTE_ATTLEN].i16);
@@ -98,7 +100,9 @@ load_columns(struct sql_context *cx, struct cached_table *table)
         }
         def->storage.kinds[i] = type->column_kind;
         def->storage.storage_flags[i] =
-            def->columns[i].dropped ? 0 : catalog__storage_flags(type, modes[i]);
+            def->columns[i].dropped
+                ? 0
+                : catalog__storage_flags(type, def->columns[i].storage_mode);
     }
     if (status == STATUS_OK) {
         catalog__encode_missing(&table->arena, def, def->column_count, (struct slice){0},
@@ -362,6 +366,9 @@ load_rest(struct sql_context *cx, struct cached_table *table, struct cached_tabl
     if (status == STATUS_OK &&
         (table->def.kind == RELATION_TABLE || table->def.kind == RELATION_VIEW)) {
         status = catalog__load_triggers(cx, table);
+    }
+    if (status == STATUS_OK && table->def.kind == RELATION_TABLE) {
+        status = catalog__load_inheritance(cx, table);
     }
     if (status == STATUS_OK) {
         status = catalog__load_partitions(cx, table);

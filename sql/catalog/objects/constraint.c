@@ -63,6 +63,8 @@ read_row(struct arena *arena, const struct value *v, struct constraint_def *out)
         .validated = v[COL_PG_CONSTRAINT_CONVALIDATED].b != 0,
         .no_inherit = v[COL_PG_CONSTRAINT_CONNOINHERIT].b != 0,
         .is_inherited = v[COL_PG_CONSTRAINT_CONINHCOUNT].i32 > 0,
+        .origin = {v[COL_PG_CONSTRAINT_CONISLOCAL].b != 0,
+                   v[COL_PG_CONSTRAINT_CONINHCOUNT].i32},
         .parent = {v[COL_PG_CONSTRAINT_CONPARENTID].u32},
         .deferrable = v[COL_PG_CONSTRAINT_CONDEFERRABLE].b != 0,
         .deferred = v[COL_PG_CONSTRAINT_CONDEFERRED].b != 0,
@@ -387,8 +389,12 @@ fill_row(const struct table_def *table, const struct constraint_def *constraint,
     v[COL_PG_CONSTRAINT_CONFDELTYPE] = value_char(is_key ? (char)constraint->on_delete : ' ');
     v[COL_PG_CONSTRAINT_CONFMATCHTYPE] = value_char(is_key ? constraint->match : ' ');
     v[COL_PG_CONSTRAINT_CONPARENTID] = value_oid(is_derived ? constraint->parent.v : 0);
-    v[COL_PG_CONSTRAINT_CONISLOCAL] = value_bool(!is_derived);
-    v[COL_PG_CONSTRAINT_CONINHCOUNT] = value_i32(is_derived);
+    const struct origin origin = is_derived ? ORIGIN_OF_PARENT
+                                 : !is_key && constraint->origin.parent_count > 0
+                                     ? constraint->origin
+                                     : ORIGIN_LOCAL;
+    v[COL_PG_CONSTRAINT_CONISLOCAL] = value_bool(origin.is_local);
+    v[COL_PG_CONSTRAINT_CONINHCOUNT] = value_i32(origin.parent_count);
     v[COL_PG_CONSTRAINT_CONNOINHERIT] =
         value_bool(is_key ? !is_derived : constraint->no_inherit);
     v[COL_PG_CONSTRAINT_CONBIN] = value_text(constraint->condition);

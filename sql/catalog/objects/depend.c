@@ -14,6 +14,7 @@ catalog__add_dependency(struct sql_context *cx, const struct dependency *d)
     catalog__row_init(cx->catalog->catalogs, &row, PG_DEPEND_OID);
     row.values[COL_RUSTYDB_DEPEND_CLASSID] = value_oid(d->class_id);
     row.values[COL_RUSTYDB_DEPEND_OBJID] = value_oid(d->object);
+    row.values[COL_RUSTYDB_DEPEND_OBJSUBID] = value_i32(d->object_no);
     row.values[COL_RUSTYDB_DEPEND_REFCLASSID] = value_oid(PG_CLASS_OID);
     row.values[COL_RUSTYDB_DEPEND_REFOBJID] = value_oid(d->relation.v);
     row.values[COL_RUSTYDB_DEPEND_REFOBJSUBID] = value_i32((int32_t)d->attribute_no);

@@ -15,6 +15,7 @@ struct dependency {
     struct object_id relation;
     unsigned attribute_no; /* 0: the whole relation */
     char type;             /* 'a': it goes with it; 'n': it holds it */
+    int32_t object_no;     /* objsubid */
 };
 
 /* ---- type.c ---- */
@@ -34,6 +35,10 @@ MUST_CHECK enum status catalog__add_dependency(struct sql_context *cx,
 MUST_CHECK enum status catalog__collect_ids(struct sql_context *cx, uint32_t index_id,
                                             struct object_id key, unsigned column_no,
                                             uint32_t class_id, struct buf *ids);
+
+/* ---- inheritance.c ---- */
+MUST_CHECK enum status catalog__load_inheritance(struct sql_context *cx,
+                                                 struct cached_table *table);
 
 /* ---- constraint.c ---- */
 /* By an index with its first `key_count` columns equal to `keys`. */

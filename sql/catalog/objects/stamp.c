@@ -59,6 +59,9 @@ catalog_stamp_object(struct sql_context *cx, uint32_t id, uint64_t *stamp_io)
     if (table != NULL) {
         *stamp_io = hash_word(*stamp_io ^ (uint64_t)(int64_t)table->row_count);
         *stamp_io = hash_word(*stamp_io ^ table->reference_count);
+        for (unsigned i = 0; i < table->child_count; i++) {
+            *stamp_io = hash_word(*stamp_io ^ table->children[i].v);
+        }
     }
     return STATUS_OK;
 }

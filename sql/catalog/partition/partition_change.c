@@ -217,10 +217,8 @@ catalog_inherit_storage(struct sql_context *cx, const struct table_def *parent,
 {
     const uint16_t *map = partition_column_map(table, parent, cx->arena);
     for (unsigned i = 0; i < table->column_count; i++) {
-        struct value keys[] = {value_oid(parent->id.v), value_i16(map[i] + 1)}, *row;
-        TRY(catalog__read_row(cx, ATTRIBUTE_INDEX, keys, 2, &row));
-        char storage = (char)row[COL_PG_ATTRIBUTE_ATTSTORAGE].b;
-        char compression = (char)row[COL_PG_ATTRIBUTE_ATTCOMPRESSION].b;
+        char storage = parent->columns[map[i]].storage_mode;
+        char compression = parent->columns[map[i]].compression;
         if (storage != table->columns[i].type->storage) {
             TRY(catalog_set_storage(cx, table->id, i + 1, storage));
         }

@@ -72,10 +72,7 @@ is_going(const struct dependents *d, struct object_id table)
             goes |= at->tree.tables[i]->id.v == table.v;
         }
     }
-    for (unsigned i = 0; i < d->going_count; i++) {
-        goes |= d->going[i].v == table.v;
-    }
-    return goes;
+    return goes || dependents__has_relation(d, table);
 }
 
 void
@@ -194,8 +191,8 @@ dependents__turn_around(struct dependent *items, unsigned count)
     }
 }
 
-static bool
-is_known(const struct dependents *d, struct object_id relation)
+bool
+dependents__has_relation(const struct dependents *d, struct object_id relation)
 {
     bool known = false;
     for (unsigned i = 0; i < d->going_count; i++) {
@@ -275,7 +272,7 @@ walk_views(struct dependents *d, struct object_id relation, unsigned attribute_n
         struct object_id id;
         const struct table_def *view = NULL;
         memcpy(&id, views.data + (i - 1) * sizeof(id), sizeof(id));
-        if (is_known(d, id)) {
+        if (dependents__has_relation(d, id)) {
             continue;
         }
         bool reads = true;
@@ -373,6 +370,7 @@ enum status
 dependents__add_relation(struct dependents *d, const struct table_def *table)
 {
     if (table->partitioning == NULL) {
+        TRY(dependents__add_children(d, table));
         return add_holders(d, table);
     }
     struct going_tree *going = arena_new(session_context(d->session)->arena, struct going_tree);
@@ -684,7 +682,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
         for (unsigned i = 0; i < table->column_count; i++) {
             uses |= type_named(table->columns[i].type) == names->type;
         }
-        if (is_known(names->d, table->id)) {
+        if (dependents__has_relation(names->d, table->id)) {
             return STATUS_OK;
         }
         if (uses) {
@@ -695,7 +693,7 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
     }
     bool is_in_key;
     TRY(key_needs_type(names, table, &is_in_key));
-    if (is_in_key && !is_known(names->d, table->id)) {
+    if (is_in_key && !dependents__has_relation(names->d, table->id)) {
         return add_going_relation(names, table);
     }
     TRY(add_columns_of_type(names, table));
@@ -821,7 +819,7 @@ add_partitioned(void *arg, struct sql_context *cx, const struct table_def *table
 {
     const struct type_mentions *names = arg;
     UNUSED(cx);
-    bool goes = is_going(names->d, table->id) || is_known(names->d, table->id);
+    bool goes = is_going(names->d, table->id);
     return goes ? STATUS_OK : add_going_relation(names, table);
 }
 

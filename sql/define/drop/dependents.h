@@ -55,6 +55,11 @@ void dependents__turn_around(struct dependent *items, unsigned count);
 const char *dependents__name(struct sql_context *cx, const struct table_def *table);
 MUST_CHECK enum status dependents__add_relation(struct dependents *d,
                                                 const struct table_def *table);
+/* The tables that inherit from it, which are locked for CASCADE, and what needs them. */
+MUST_CHECK enum status dependents__add_children(struct dependents *d,
+                                                const struct table_def *table);
+/* Is the relation dropped, or in the list? */
+bool dependents__has_relation(const struct dependents *d, struct object_id relation);
 /* Views that read one of them, views over these, and what needs their row types, indexes or
  * sequences. */
 MUST_CHECK enum status dependents__add_views(struct dependents *d,

@@ -58,6 +58,16 @@ MUST_CHECK enum status partition__columns_of(struct sql_session *session,
                                              const struct table_def *parent,
                                              struct ast_create_table *out);
 
+/* 42804 unless `table` has the columns of `parent`, which may be partitioned or not. */
+MUST_CHECK enum status partition__require_columns(struct sql_context *cx,
+                                                  const struct table_def *parent,
+                                                  const struct table_def *table);
+/* The same for the type and the collation of `own`, a column of `table`. */
+MUST_CHECK enum status partition__require_type(struct sql_context *cx,
+                                               const struct column_def *wanted,
+                                               const struct table_def *table,
+                                               const struct column_def *own);
+
 /* Locks the parent, its default partition and the tables that refer to it. */
 MUST_CHECK enum status partition__lock_parent(struct sql_session *session, struct object_id id,
                                               enum table_lock_mode mode,

@@ -389,6 +389,9 @@ partition__rename_below(struct sql_context *cx, const struct table_def *table,
     bool is_column = rename->kind == AST_RENAME_COLUMN, is_inherited = table->parent.v != 0;
     const char *what = is_column ? "column" : "constraint";
     struct partition_tree tree;
+    if (table->parent.v == 0 && table->partitioning == NULL) {
+        return STATUS_OK;
+    }
     if (!is_column && !is_check(table, rename->name, &is_inherited)) {
         return STATUS_OK; /* keys are linked by their ids */
     }

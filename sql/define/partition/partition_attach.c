@@ -240,7 +240,7 @@ compare_generated(struct sql_context *cx, const struct table_def *parent,
                             *own = &table->columns[map[parent_no]];
     struct expr *wanted_expr, *own_expr;
     if (!wanted->generated) {
-        return !own->generated
+        return !own->generated || parent->partitioning == NULL
                    ? STATUS_OK
                    : diag_fail(
                          cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -261,8 +261,8 @@ compare_generated(struct sql_context *cx, const struct table_def *parent,
 }
 
 static enum status
-compare_columns(struct sql_context *cx, const struct table_def *parent,
-                const struct table_def *table)
+refuse_other_columns(struct sql_context *cx, const struct table_def *parent,
+                     const struct table_def *table)
 {
     struct arena *arena = cx->arena;
     const uint16_t *map = partition_column_map(table, parent, arena);
@@ -277,7 +277,33 @@ compare_columns(struct sql_context *cx, const struct table_def *parent,
             return STATUS_INVALID;
         }
     }
-    map = partition_column_map(parent, table, arena);
+    return STATUS_OK;
+}
+
+enum status
+partition__require_type(struct sql_context *cx, const struct column_def *wanted,
+                        const struct table_def *table, const struct column_def *own)
+{
+    if (own->type != wanted->type || own->typmod != wanted->typmod) {
+        return mismatch(cx,
+                        arena_printf(cx->arena,
+                                     "child table \"%s\" has different type for column \"%s\"",
+                                     table->name, own->name));
+    }
+    if (own->collation != wanted->collation) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_COLLATION_MISMATCH,
+                         "child table \"%s\" has different collation for column \"%s\"",
+                         table->name, own->name);
+    }
+    return STATUS_OK;
+}
+
+enum status
+partition__require_columns(struct sql_context *cx, const struct table_def *parent,
+                           const struct table_def *table)
+{
+    struct arena *arena = cx->arena;
+    const uint16_t *map = partition_column_map(parent, table, arena);
     for (unsigned i = 0; i < parent->column_count; i++) {
         const struct column_def *wanted = &parent->columns[i];
         if (wanted->dropped) {
@@ -288,17 +314,7 @@ compare_columns(struct sql_context *cx, const struct table_def *parent,
                 cx, arena_printf(arena, "child table is missing column \"%s\"", wanted->name));
         }
         const struct column_def *own = &table->columns[map[i]];
-        if (own->type != wanted->type || own->typmod != wanted->typmod) {
-            return mismatch(
-                cx,
-                arena_printf(arena, "child table \"%s\" has different type for column \"%s\"",
-                             table->name, own->name));
-        }
-        if (own->collation != wanted->collation) {
-            return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_COLLATION_MISMATCH,
-                             "child table \"%s\" has different collation for column \"%s\"",
-                             table->name, own->name);
-        }
+        TRY(partition__require_type(cx, wanted, table, own));
         if (wanted->not_null && !own->not_null) {
             return mismatch(
                 cx, arena_printf(arena, "column \"%s\" in child table must be marked NOT NULL",
@@ -320,6 +336,11 @@ check_attachable(struct sql_context *cx, const struct table_def *parent,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is already a partition", table->name);
     }
+    if (table->parent_count > 0 || table->child_count > 0) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
+                         "cannot attach inheritance %s as partition",
+                         table->parent_count > 0 ? "child" : "parent");
+    }
     const struct table_def *root = parent;
     while (root->parent.v != 0) {
         TRY(catalog_table_by_id(cx, root->parent, &root));
@@ -332,8 +353,9 @@ check_attachable(struct sql_context *cx, const struct table_def *parent,
         return STATUS_INVALID;
     }
     TRY(object_is_temporary(table->id) ? refuse_temporary(cx, "attach", parent) : STATUS_OK);
-    TRY(compare_columns(cx, parent, table));
-    TRY(ddl__check_triggers_attachable(cx, table));
+    TRY(refuse_other_columns(cx, parent, table));
+    TRY(partition__require_columns(cx, parent, table));
+    TRY(ddl__check_triggers_attachable(cx, table, true));
     return partition__require_checks(cx, parent, table);
 }
 

@@ -524,7 +524,7 @@ restore_keys(struct type_change *change)
 }
 
 static enum status
-restore_checks(struct type_change *change, bool validated, struct sql_sink *sink)
+restore_checks(struct type_change *change, bool validated)
 {
     struct sql_context *cx = session_context(change->session);
     for (unsigned i = 0; i < change->old->constraint_count; i++) {
@@ -538,7 +538,8 @@ restore_checks(struct type_change *change, bool validated, struct sql_sink *sink
                                        .no_inherit = old->no_inherit};
         TRY(parse_expression(change->checks[i], cx->arena, &check.check, cx->diag));
         enum status status =
-            ddl__add_constraint(change->session, change->old->id, &check, sink);
+            ddl__add_check(change->session, change->old->id, &check,
+                           change->old->parent_count > 0 ? old->origin : ORIGIN_LOCAL);
         cx->diag->position = 0; /* it is in no text of the client's */
         TRY(status);
     }
@@ -771,10 +772,10 @@ ddl__alter_types(struct sql_session *session, struct object_id table_id,
     }
     for (unsigned i = 0; i < count; i++) {
         TRY(restore_keys(&changes[i]));
-        TRY(restore_checks(&changes[i], false, sink));
+        TRY(restore_checks(&changes[i], false));
     }
     for (unsigned i = 0; i < count; i++) { /* last, because their functions may write rows */
-        TRY(restore_checks(&changes[i], true, sink));
+        TRY(restore_checks(&changes[i], true));
     }
     return remarks_restore(cx, remarks);
 }

@@ -12,6 +12,7 @@
 #include "sql/bind/tree_walk.h"
 #include "sql/catalog/access/policy.h"
 #include "sql/define/common.h"
+#include "sql/define/inherit/inherit.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/rename.h"
 #include "sql/define/table/table.h"
@@ -430,7 +431,7 @@ static const struct {
     const char *action;
 } commands[] = {
     [AST_ALTER_ADD_CONSTRAINT] = {PASS_CONSTRAINT, alter_add_constraint, "r", "ADD CONSTRAINT"},
-    [AST_ALTER_ADD_COLUMN] = {PASS_ADD_COLUMN, NULL, "r", "ADD COLUMN"},
+    [AST_ALTER_ADD_COLUMN] = {PASS_ADD_COLUMN, ddl__add_column, "r", "ADD COLUMN"},
     [AST_ALTER_DROP_CONSTRAINT] = {PASS_DROP, ddl__drop_constraint, "r", "DROP CONSTRAINT"},
     [AST_ALTER_VALIDATE] = {PASS_PROPERTY, ddl__validate_constraint, "r",
                             "VALIDATE CONSTRAINT"},
@@ -484,6 +485,8 @@ static const struct {
     [AST_ALTER_RESET_OPTIONS] = {PASS_COLUMN, NULL, "rmvi", "RESET"},
     [AST_ALTER_SET_TABLESPACE] = {PASS_COLUMN, NULL, "rmi", "SET TABLESPACE"},
     [AST_ALTER_OWNER] = {PASS_COLUMN, change_owner, "rmviS", "OWNER TO"},
+    [AST_ALTER_INHERIT] = {PASS_PROPERTY, inherit__add_parent, "r", "INHERIT"},
+    [AST_ALTER_NO_INHERIT] = {PASS_PROPERTY, inherit__drop_parent, "r", "NO INHERIT"},
     [AST_ALTER_ATTACH] = {PASS_PROPERTY, NULL, "ri", "ATTACH PARTITION"},
     [AST_ALTER_DETACH] = {PASS_PROPERTY, NULL, "r", "DETACH PARTITION"},
     [AST_ALTER_ADD_PARTITION] = {PASS_PROPERTY, NULL, "r", "ADD PARTITION"},
@@ -515,6 +518,7 @@ struct altered_relation {
     struct object_id id;
     enum relation_kind kind;
     const struct table_def *table; /* itself, or the table of an index; NULL: there is none */
+    bool only;                     /* ONLY was written */
 };
 
 /* Finds the relation, and checks that it takes all commands. */
@@ -530,6 +534,7 @@ find_altered(struct sql_context *cx, const struct ast_alter_table *statement,
                    ? STATUS_OK
                    : catalog_get_table(cx, statement->table.schema, name, &out->table);
     }
+    out->only = statement->table.only;
     out->id = index != NULL ? index->id : out->table->id;
     out->kind = index != NULL ? RELATION_INDEX : out->table->kind;
     if (out->id.v < CATALOG_OBJECT_ID_END) {
@@ -583,34 +588,57 @@ run_command(struct sql_session *session, const struct altered_relation *relation
     }
 }
 
+enum status
+ddl__run_command(struct sql_session *session, struct object_id table,
+                 const struct ast_alter_command *command)
+{
+    return commands[command->kind].run(session, table, command, session_sink(session));
+}
+
+/* Runs the command on the relation, and on the children of a table. */
+static enum status
+run_with_children(struct sql_session *session, const struct altered_relation *relation,
+                  const struct ast_alter_command *command, struct sql_sink *sink)
+{
+    struct sql_context *cx = session_context(session);
+    const struct table_def *before;
+    if (relation->kind != RELATION_TABLE) {
+        return run_command(session, relation, command, sink);
+    }
+    TRY(catalog_table_by_id(cx, relation->id, &before));
+    TRY(inherit__check_command(cx, before, command, relation->only));
+    if (command->kind == AST_ALTER_DROP_COLUMN) { /* their defaults may need its sequence */
+        TRY(inherit__alter_below(session, before, command, relation->only));
+        return run_command(session, relation, command, sink);
+    }
+    TRY(run_command(session, relation, command, sink));
+    return inherit__alter_below(session, before, command, relation->only);
+}
+
 /* *added_out false: IF NOT EXISTS has found the column, so its constraints are left out. */
 static enum status
-run_add_column(struct sql_session *session, struct object_id table_id,
+run_add_column(struct sql_session *session, const struct altered_relation *relation,
                const struct ast_alter_command *command, struct sql_sink *sink, bool *added_out)
 {
     const struct table_def *table;
-    TRY(catalog_table_by_id(session_context(session), table_id, &table));
+    TRY(catalog_table_by_id(session_context(session), relation->id, &table));
     /* A rewrite would lose the deferred checks of rows that a function has written by now. */
     TRY(ddl__check_idle(session, table, "ALTER TABLE"));
     *added_out = ddl_column_no(table, command->column.name) == table->column_count;
-    return ddl__add_column(session, table_id, command, sink);
+    return run_with_children(session, relation, command, sink);
 }
 
 /* Those constraints of a new column that belong to `pass`. */
 static enum status
-add_column_constraints(struct sql_session *session, struct object_id table_id,
+add_column_constraints(struct sql_session *session, const struct altered_relation *relation,
                        const struct ast_alter_command *command, enum pass pass,
                        struct sql_sink *sink)
 {
-    struct sql_context *cx = session_context(session);
     for (unsigned i = 0; i < command->constraint_count; i++) {
         if (pass_of_constraint(&command->constraints[i]) == pass) {
-            const struct table_def *table;
-            TRY(catalog_table_by_id(cx, table_id, &table));
-            enum status status =
-                add_constraint_if_allowed(session, table, &command->constraints[i], sink);
-            cx->diag->position = 0; /* PostgreSQL shows no place here */
-            TRY(status);
+            const struct ast_alter_command add = {.kind = AST_ALTER_ADD_CONSTRAINT,
+                                                  .constraint = command->constraints[i]};
+            TRY(run_with_children(session, relation, &add, sink));
         }
     }
     return STATUS_OK;
@@ -654,19 +682,19 @@ run_passes(struct sql_session *session, const struct altered_relation *relation,
     struct object_id id = relation->id;
     bool *added = arena_array(session_context(session)->arena, bool, statement->command_count);
     for (enum pass pass = 0; pass < PASS_COUNT; pass++) {
-        TRY(pass == PASS_TYPE ? ddl__alter_types(session, id, statement, sink) : STATUS_OK);
+        TRY(pass == PASS_TYPE ? inherit__alter_types(session, id, statement, sink) : STATUS_OK);
         for (unsigned i = 0; i < statement->command_count; i++) {
-            TRY(added[i]
-                    ? add_column_constraints(session, id, &statement->commands[i], pass, sink)
-                    : STATUS_OK);
+            TRY(added[i] ? add_column_constraints(session, relation, &statement->commands[i],
+                                                  pass, sink)
+                         : STATUS_OK);
         }
         for (unsigned i = 0; i < statement->command_count; i++) {
             const struct ast_alter_command *command = &statement->commands[i];
             if (command->kind != AST_ALTER_COLUMN_TYPE &&
                 pass_within(statement, command) == pass) {
                 TRY(pass == PASS_ADD_COLUMN
-                        ? run_add_column(session, id, command, sink, &added[i])
-                        : run_command(session, relation, command, sink));
+                        ? run_add_column(session, relation, command, sink, &added[i])
+                        : run_with_children(session, relation, command, sink));
             }
         }
     }
@@ -734,7 +762,7 @@ lock_mode_of(const struct ast_alter_command *command, enum relation_kind kind)
     }
 }
 
-/* The table and its partitions, in the strongest mode that a command needs. */
+/* The table and the tables below it, in the strongest mode that a command needs. */
 static enum status
 lock_altered(struct sql_session *session, const struct ast_alter_table *statement,
              const struct altered_relation *relation)
@@ -744,7 +772,10 @@ lock_altered(struct sql_session *session, const struct ast_alter_table *statemen
     for (unsigned i = 0; i < statement->command_count; i++) {
         mode = MAX(mode, lock_mode_of(&statement->commands[i], relation->kind));
     }
-    return ddl__lock_tree(session, id, mode);
+    TRY(ddl__lock_tree(session, id, mode));
+    const struct table_def *table; /* it may have been dropped during the wait */
+    TRY(catalog_find_table_by_id(session_context(session), id, &table));
+    return table == NULL ? STATUS_OK : inherit__lock_for_alter(session, id, statement, mode);
 }
 
 enum status
@@ -774,10 +805,10 @@ ddl__alter_table(struct sql_session *session, const struct ast_alter_table *stat
         return run_passes(session, &relation, statement, sink);
     }
     TRY(partition__check_alter(cx, relation.table, statement));
-    if (relation.table->partitioning == NULL) {
+    if (!table_has_tables_below(relation.table)) {
         return run_passes(session, &relation, statement, sink);
     }
-    cx->refilled = relation.id; /* its partitions change one after another */
+    cx->refilled = relation.id; /* the tables below it change one after another */
     enum status status = alter_tree(session, &relation, statement, 0, PASS_TYPE, sink);
     if (status == STATUS_OK) {
         status = alter_tree(session, &relation, statement, PASS_TYPE + 1, PASS_COUNT, sink);

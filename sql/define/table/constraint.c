@@ -5,6 +5,7 @@
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/define/index/index.h"
+#include "sql/define/inherit/inherit.h"
 #include "sql/define/table/table.h"
 #include "sql/define/table/trigger.h"
 #include "sql/define/tablespace.h"
@@ -207,9 +208,9 @@ check_name(struct sql_session *session, const struct table_def *table,
     return ddl__check_constraint_name(cx, table, constraint->name);
 }
 
-static enum status
-add_check(struct sql_session *session, struct object_id table_id,
-          const struct ast_constraint *constraint)
+enum status
+ddl__add_check(struct sql_session *session, struct object_id table_id,
+               const struct ast_constraint *constraint, struct origin origin)
 {
     struct sql_context *cx = session_context(session);
     const struct table_def *table;
@@ -225,11 +226,19 @@ add_check(struct sql_session *session, struct object_id table_id,
     TRY(stored_make(cx, condition, table, &stored));
     struct constraint_def added = {.table = table_id,
                                    .kind = CONSTRAINT_CHECK,
+                                   .name = constraint->name,
+                                   .origin = origin,
                                    .validated = !constraint->not_valid,
                                    .no_inherit = constraint->no_inherit,
                                    .condition = stored.text,
                                    .column_count = stored.column_count,
                                    .columns = stored.attributes};
+    bool is_merged = false;
+    TRY(added.name != NULL ? inherit__merge_check(session, table, &added, &is_merged)
+                           : STATUS_OK);
+    if (is_merged) {
+        return STATUS_OK;
+    }
     TRY(check_name(session, table, constraint, &stored, &added.name));
     bool has_rows = false;
     TRY(ddl__has_rows(cx, table_id, &has_rows));
@@ -391,7 +400,7 @@ ddl__add_constraint(struct sql_session *session, struct object_id table,
 {
     switch (constraint->kind) {
     case AST_CONSTRAINT_CHECK:
-        return add_check(session, table, constraint);
+        return ddl__add_check(session, table, constraint, ORIGIN_LOCAL);
     case AST_CONSTRAINT_FOREIGN:
         return ddl__add_foreign_key(session, table, constraint);
     default:

@@ -5,6 +5,7 @@
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/objects/stamp.h"
 #include "sql/define/common.h"
+#include "sql/define/inherit/inherit.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
@@ -375,6 +376,7 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
                   struct sql_sink *sink)
 {
     struct ast_create_table with_likes, with_parent;
+    struct inherited_columns *inherited = NULL;
     struct sql_context *cx = session_context(session);
     TRY(catalog_check_column_count(cx, statement->column_count));
     uint32_t schema;
@@ -394,8 +396,11 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
     if (statement->partition_of != NULL) {
         TRY(partition__begin_create(session, statement, schema, &with_parent));
         statement = &with_parent;
+    } else if (statement->parents.count > 0) {
+        TRY(inherit__begin_create(session, statement, schema, &with_parent, &inherited));
+        statement = &with_parent;
     }
-    /* LIKE and PARTITION OF may have waited for a transaction that took the name. */
+    /* LIKE and the parents may have waited for a transaction that took the name. */
     TRY(ddl__check_free_name(session, schema, statement->table.name, statement->if_not_exists,
                              sink, &taken));
     if (taken) {
@@ -405,6 +410,7 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
     struct object_id table;
     TRY(add_table(session, statement, schema, &table));
     TRY(partition__create(session, statement, table));
+    TRY(inherited == NULL ? STATUS_OK : inherit__finish_create(inherited, table));
     TRY(ddl__keep_toast_options(cx, table, &statement->options));
     TRY(add_constraints(session, statement, table, sink));
     TRY(ddl__finish_likes(session, statement, table, sink));
@@ -476,12 +482,16 @@ tell_cascade(const struct emptied *emptied, const struct table_def *table)
                    "truncate cascades to table \"%s\"", table->name);
 }
 
-/* The privilege on a partitioned table counts for its partitions, except by CASCADE. */
+/* The privilege on a table counts for its partitions, except by CASCADE, and for its children,
+ * which CASCADE does not reach. */
 static enum status
 add_partitions(struct emptied *emptied, const struct table_def *table, bool by_cascade)
 {
     struct partition_tree tree;
-    TRY(catalog_staying_tree(session_context(emptied->session), table, &tree));
+    TRY(table->child_count > 0 && !by_cascade
+            ? inherit__lock_tree(emptied->session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE,
+                                 &tree)
+            : catalog_staying_tree(session_context(emptied->session), table, &tree));
     for (unsigned i = 1; i < tree.count; i++) {
         TRY(ddl__check_idle(emptied->session, tree.tables[i], "TRUNCATE"));
         if (is_emptied(emptied, tree.tables[i]->id)) {
@@ -627,9 +637,8 @@ statement_truncate(struct sql_session *session, struct run *run, struct sql_sink
         }
         TRY(ddl_find_table(session, relation, "TRUNCATE", &table));
         TRY(ddl__check_idle(session, table, "TRUNCATE"));
-        TRY(relation->only && table->partitioning != NULL
-                ? refuse_only(cx)
-                : add_partitions(&emptied, table, false));
+        TRY(relation->only && table->partitioning != NULL ? refuse_only(cx) : STATUS_OK);
+        TRY(relation->only ? STATUS_OK : add_partitions(&emptied, table, false));
     }
     for (unsigned i = 0; i < emptied.count; i++) {
         TRY(add_referring(&emptied, emptied.tables[i]));

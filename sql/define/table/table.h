@@ -52,6 +52,9 @@ MUST_CHECK enum status ddl__alter_table(struct sql_session *session,
 MUST_CHECK enum status ddl__run_commands(struct sql_session *session, struct object_id table,
                                          const struct ast_alter_table *statement,
                                          struct sql_sink *sink);
+/* The same for one command that needs no other pass. It does not reach the table's children. */
+MUST_CHECK enum status ddl__run_command(struct sql_session *session, struct object_id table,
+                                        const struct ast_alter_command *command);
 MUST_CHECK enum status ddl__add_column(struct sql_session *session, struct object_id table_id,
                                        const struct ast_alter_command *command,
                                        struct sql_sink *sink);
@@ -114,6 +117,9 @@ MUST_CHECK enum status ddl__validate_constraint(struct sql_session *session,
 MUST_CHECK enum status ddl__add_constraint(struct sql_session *session, struct object_id table,
                                            const struct ast_constraint *constraint,
                                            struct sql_sink *sink);
+MUST_CHECK enum status ddl__add_check(struct sql_session *session, struct object_id table,
+                                      const struct ast_constraint *constraint,
+                                      struct origin origin);
 alter_command_fn ddl__alter_constraint, ddl__set_statistics, ddl__set_storage;
 /* Fails with 23502 if the column is NULL in some row. `column_no` counts from 0. */
 MUST_CHECK enum status ddl__set_not_null(struct sql_session *session, struct object_id table,

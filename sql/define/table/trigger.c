@@ -110,6 +110,9 @@ check_may_have_transitions(struct sql_context *cx, const struct table_def *table
     if ((ast->type & TRIGGER_ROW) != 0 && table->parent.v != 0) {
         return unsupported(cx, ROW_TRANSITIONS_REFUSED " partitions");
     }
+    if ((ast->type & TRIGGER_ROW) != 0 && table->parent_count > 0) {
+        return unsupported(cx, ROW_TRANSITIONS_REFUSED " inheritance children");
+    }
     if ((ast->type & TRIGGER_BEFORE) != 0) {
         return invalid(cx, "transition table name can only be specified for an AFTER trigger");
     }
@@ -158,14 +161,17 @@ read_transitions(struct sql_context *cx, const struct table_def *table,
 }
 
 enum status
-ddl__check_triggers_attachable(struct sql_context *cx, const struct table_def *table)
+ddl__check_triggers_attachable(struct sql_context *cx, const struct table_def *table,
+                               bool as_partition)
 {
     for (const struct trigger_def *one = table->triggers; one != NULL; one = one->next) {
         if ((one->type & TRIGGER_ROW) != 0 && trigger_has_transitions(one)) {
             diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                      "trigger \"%s\" prevents table \"%s\" from becoming a partition",
-                      one->name, table->name);
-            diag_detail(cx->diag, ROW_TRANSITIONS_REFUSED " partitions.");
+                      "trigger \"%s\" prevents table \"%s\" from becoming %s", one->name,
+                      table->name, as_partition ? "a partition" : "an inheritance child");
+            diag_detail(cx->diag, as_partition ? ROW_TRANSITIONS_REFUSED " partitions."
+                                               : "ROW triggers with transition tables are not "
+                                                 "supported in inheritance hierarchies.");
             return STATUS_UNSUPPORTED;
         }
     }

@@ -10,7 +10,8 @@ MUST_CHECK enum status ddl__inherit_triggers(struct sql_context *cx, struct obje
                                              struct object_id partition);
 /* 0A000 if the table has a row trigger with a transition table. */
 MUST_CHECK enum status ddl__check_triggers_attachable(struct sql_context *cx,
-                                                      const struct table_def *table);
+                                                      const struct table_def *table,
+                                                      bool as_partition);
 /* Gives the trigger that has a constraint of this name, or NULL. */
 MUST_CHECK enum status ddl__find_constraint_trigger(struct sql_context *cx,
                                                     const struct table_def *table,

@@ -1,5 +1,6 @@
 /* routine_query.c: one SQL statement of a routine; see routine.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/exec/spool.h"
 #include "sql/foreign_key/foreign_key.h"
@@ -39,7 +40,7 @@ routine_query__check_tables(const struct routine_call *call, struct sql_context 
         return STATUS_OK;
     }
     TRY(catalog_table_by_id(cx, call->refilled, &table));
-    TRY(catalog_partition_tree(cx, table, &tree));
+    TRY(catalog_tree_below(cx, table, &tree));
     for (unsigned i = 0; i < tree.count; i++) {
         if (plan_locks(plan, tree.tables[i]->id)) {
             return diag_fail(

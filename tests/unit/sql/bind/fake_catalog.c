@@ -1,6 +1,7 @@
 /* fake_catalog.c: see fake_catalog.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/bind/fake_catalog.h"
 #include "sql/catalog/cache/as_of.h"
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/rows/change.h"
 
 #include "base/errors.h"
@@ -253,6 +254,17 @@ catalog_schema_id(struct sql_context *cx, const char *name, uint32_t *id_out)
               : strcmp(name, "pg_catalog") == 0         ? SCHEMA_PG_CATALOG
               : strcmp(name, "information_schema") == 0 ? SCHEMA_INFORMATION
                                                         : 0;
+    return STATUS_OK;
+}
+
+enum status
+catalog_inherits_from(struct sql_context *cx, const struct table_def *table,
+                      struct object_id ancestor, bool *inherits_out)
+{
+    UNUSED(cx);
+    UNUSED(table);
+    UNUSED(ancestor);
+    *inherits_out = false;
     return STATUS_OK;
 }
 

@@ -1,0 +1,35 @@
+/* inheritance.h: the links between tables that INHERITS makes.
+ *
+ * Promises: a child has each column of its parents under the same name and type, but maybe
+ *           under another number. Partitions and partitioned tables have no such links.
+ * Thread:   the session's. For a change the caller holds the locks.
+ * See:      docs/adr/0101-inheritance.md, docs/format/catalog.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/partition/partition.h"
+
+#define INHERITANCE_SINCE RELEASE_NUMBER(0, 6, 1) /* earlier releases would miss children */
+
+/* The table, then all that inherit from it, level by level and each once, in cx->arena. */
+MUST_CHECK enum status catalog_inheritance_tree(struct sql_context *cx,
+                                                const struct table_def *table,
+                                                struct partition_tree *tree_out);
+/* The partitions of a table or else the tables that inherit from it, with the table first. */
+MUST_CHECK enum status catalog_tree_below(struct sql_context *cx, const struct table_def *table,
+                                          struct partition_tree *tree_out);
+/* Does the table inherit from `ancestor`, at any depth? */
+MUST_CHECK enum status catalog_inherits_from(struct sql_context *cx,
+                                             const struct table_def *table,
+                                             struct object_id ancestor, bool *inherits_out);
+bool table_has_parent(const struct table_def *table, struct object_id parent);
+
+/* These two leave the origins of columns and constraints to the caller. */
+MUST_CHECK enum status catalog_add_parent(struct sql_context *cx, struct object_id table,
+                                          struct object_id parent);
+MUST_CHECK enum status catalog_drop_parent(struct sql_context *cx, struct object_id table,
+                                           struct object_id parent);
+MUST_CHECK enum status catalog_set_column_origin(struct sql_context *cx, struct object_id table,
+                                                 unsigned attribute_no, struct origin origin);
+MUST_CHECK enum status catalog_set_check_origin(struct sql_context *cx, struct object_id check,
+                                                struct origin origin);
