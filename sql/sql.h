@@ -214,6 +214,10 @@ void sql_repeat_prepare(struct sql_session *session, const char *signature);
 /* Appends a text and a zero byte that stand for the types of a statement's parameters and the
  * columns of its result. The text is empty if there is no such statement. */
 void sql_prepared_signature(struct sql_session *session, const char *name, struct buf *out);
+/* Shows in pg_prepared_statements a statement that the client has made with Parse in its
+ * session on another node, until the name is closed or deallocated here. */
+void sql_prepared_list(struct sql_session *session, const char *name, const char *text,
+                       const char *signature);
 /* Two copies of a statement read their literals alike: sql/session/literals.h. `literals` is
  * the end of a signature, and is empty if the next use reads them anew. */
 typedef void (*sql_literals_fn)(void *arg, const char *name, const char *literals);

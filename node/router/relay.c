@@ -238,6 +238,7 @@ relay_new(struct client *client)
     relay->client = client;
     relay->txn_status = SQL_TXN_IDLE;
     names_init(&relay->statements);
+    list_init(&relay->unlisted);
     names_init(&relay->portals);
     list_init(&relay->bound_portals);
     list_init(&relay->steps);

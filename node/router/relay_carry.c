@@ -4,6 +4,7 @@
  *   'R'  the place in the series of setseed() (16 bytes), which comes back as rustydb.random
  *   'S'  the statement_timestamp() of the next Query, which is the rest of a text (8 bytes)
  *   'L'  the channels of LISTEN (sql_describe_channels()), which come back as rustydb.channels
+ *   'P'  the name, text and signature of a statement, for pg_prepared_statements
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 #include "node/router/relay_internal.h"
@@ -89,11 +90,37 @@ adopt_channels(struct client *client, const char *text)
     client->channels_there = sql_channels_version(client->session);
 }
 
+void
+relay__write_listing(const struct relay_statement *statement, struct buf *out)
+{
+    struct buf record = BUF_EMPTY;
+    buf_u8(&record, 'P');
+    wire_cstring(&record, statement->name);
+    wire_cstring(&record, statement->text);
+    wire_cstring(&record, (const char *)statement->signature.data);
+    relay__write_record(out, buf_slice(&record));
+    buf_deinit(&record);
+}
+
+static bool
+take_listing(struct client *client, struct reader *reader)
+{
+    const char *name = read_cstring(reader), *text = read_cstring(reader);
+    const char *signature = read_cstring(reader);
+    if (reader_done(reader)) {
+        sql_prepared_list(client->session, name, text, signature);
+    }
+    return reader_done(reader);
+}
+
 bool
 relay__take_carried(struct client *client, struct slice record)
 {
     struct reader reader = reader_make(record);
     char kind = (char)read_u8(&reader);
+    if (kind == 'P') {
+        return take_listing(client, &reader);
+    }
     if (kind == 'L') {
         const char *text = read_cstring(&reader);
         if (reader_done(&reader)) {

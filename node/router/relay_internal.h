@@ -16,11 +16,13 @@
 /* A statement that the client has made with Parse: relay_statements.c. */
 struct relay_statement {
     struct named named;
+    struct list link;       /* in relay->unlisted, or alone */
     struct buf message;     /* its whole Parse message */
     const char *text;       /* in `message` */
     struct buf signature;   /* sql_prepared_signature() of the first Parse; "": not known */
     uint64_t classified_at; /* sql_routing_version() of `needs_primary`; 0: not yet */
     bool needs_primary, known_here, known_there;
+    bool listed_there;  /* the session there has got it for pg_prepared_statements */
     bool may_use_names; /* its text may have PREPARE, EXECUTE or DEALLOCATE */
     uint64_t sent_in;   /* unit_no of its last Parse there; 0: the name is free there */
     char name[];
@@ -31,6 +33,7 @@ struct relay {
 
     /* runner */
     struct names statements;
+    struct list unlisted;      /* those that the session there has yet to get a listing of */
     struct names portals;      /* bound by the parts here and not executed: relay_move.c */
     struct list bound_portals; /* the same, the newest first */
     struct list steps;   /* rebuild there the transaction that the unit under way began here */
@@ -317,6 +320,7 @@ bool relay__shares_setting(const struct relay *relay, const char *name);
 /* Each appends one message for the session there, or returns false: none is needed. */
 bool relay__write_series(struct relay *relay, struct buf *out);
 bool relay__write_rest_start(struct relay *relay, struct buf *out);
+void relay__write_listing(const struct relay_statement *statement, struct buf *out);
 /* On the primary. False: the record is of another kind. */
 bool relay__take_carried(struct client *client, struct slice record);
 /* The channels of LISTEN: to the primary (false: it has them), and back. What the router has

@@ -5,6 +5,7 @@
  * failed block, where the answer to a Bind or Describe still depends on the statement.
  * A message that needs only the name (DEALLOCATE, PREPARE, a second Parse) gets an empty
  * statement as a placeholder, because the real text may have become invalid.
+ * Until a session has a statement, it has a listing of it for pg_prepared_statements.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "base/release.h"
@@ -21,6 +22,7 @@ void
 relay__drop_statement(struct relay *relay, struct relay_statement *statement)
 {
     names_remove(&relay->statements, &statement->named);
+    list_remove(&statement->link);
     buf_deinit(&statement->message);
     buf_deinit(&statement->signature);
     memory_free(statement);
@@ -87,7 +89,8 @@ close_other_copy(struct relay *relay, struct relay_statement *statement, bool ra
 {
     if (ran_there) {
         sql_prepared_close(relay->client->session, statement->name);
-    } else if (statement->sent_in != 0 && statement->name[0] != '\0') {
+    } else if ((statement->sent_in != 0 || statement->listed_there) &&
+               statement->name[0] != '\0') {
         relay__write_close(&relay->closes, statement->name, NULL);
     }
 }
@@ -137,6 +140,25 @@ note_signature(struct relay *relay, struct relay_statement *statement, bool ran_
 }
 
 static void
+list_here(struct relay *relay, const struct relay_statement *statement)
+{
+    if (!statement->known_here && statement->name[0] != '\0') {
+        sql_prepared_list(relay->client->session, statement->name, statement->text,
+                          (const char *)statement->signature.data);
+    }
+}
+
+static void
+unlist_there(struct relay *relay, struct relay_statement *statement)
+{
+    statement->listed_there = false;
+    list_remove(&statement->link);
+    if (!statement->known_there && statement->name[0] != '\0') {
+        list_push_back(&relay->unlisted, &statement->link);
+    }
+}
+
+static void
 note_parse(struct relay *relay, const struct wire_message *message, bool ran_there)
 {
     const char *name = relay__statement_named(message), *text = relay__text_in(message);
@@ -151,6 +173,7 @@ note_parse(struct relay *relay, const struct wire_message *message, bool ran_the
             (const char *)statement->message.data + (text - (const char *)whole.data);
         statement->may_use_names = may_use_names(statement->text);
         statement->named.name = statement->name;
+        list_init(&statement->link);
         names_add(&relay->statements, &statement->named);
     }
     close_other_copy(relay, statement, ran_there);
@@ -158,6 +181,8 @@ note_parse(struct relay *relay, const struct wire_message *message, bool ran_the
     statement->known_here = !ran_there;
     statement->known_there = ran_there;
     statement->sent_in = ran_there ? relay->unit_no : 0;
+    list_here(relay, statement);
+    unlist_there(relay, statement);
 }
 
 void
@@ -278,6 +303,7 @@ relay__unsend_statements(struct relay *relay)
         struct relay_statement *statement = CONTAINER_OF(named, struct relay_statement, named);
         statement->known_there = false;
         statement->sent_in = 0;
+        unlist_there(relay, statement);
     }
     buf_clear(&relay->closes);
 }
@@ -319,6 +345,7 @@ parse_here(struct client *client, struct relay_statement *statement)
     if (statement->known_here) {
         client->out.size = before;
     }
+    list_here(client->relay, statement);
 }
 
 static void
@@ -329,6 +356,7 @@ put_placeholder_here(struct client *client, const struct relay_statement *statem
         sql_prepared_close(client->session, statement->name);
         STATUS_IGNORED(sql_prepare(client->session, statement->name, "", NULL, 0,
                                    &diag)); /* DEALLOCATE fails then */
+        list_here(client->relay, statement);
     }
 }
 
@@ -408,6 +436,26 @@ add_placeholder(struct sending *sending, struct relay_statement *statement)
     wire_end(&sending->bytes, start);
     count_message(sending, true);
     statement->sent_in = SENT_AS_PLACEHOLDER;
+    unlist_there(sending->relay, statement);
+}
+
+static void
+add_listings(struct sending *sending)
+{
+    struct relay *relay = sending->relay;
+    if (relay->primary_release <= RELEASE_FIRST) {
+        return;
+    }
+    LIST_EACH(link, &relay->unlisted)
+    {
+        struct relay_statement *statement = LIST_ITEM(link, struct relay_statement, link);
+        list_remove(link);
+        if (!statement->known_there) {
+            relay__write_listing(statement, &sending->bytes);
+            count_message(sending, true);
+            statement->listed_there = true;
+        }
+    }
 }
 
 /* Before a Bind or Describe of a name that the unit has not parsed or closed. */
@@ -495,6 +543,7 @@ relay__send_unit(struct relay *relay, struct slice unit)
         count_message(&sending, true);
     }
     add_placeholders(&sending, unit);
+    add_listings(&sending);
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
         char type = walk.message.type;
         if (type == 'P' || walk.earlier == NULL || walk.earlier->may_use_names) {

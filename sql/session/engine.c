@@ -14,6 +14,7 @@
 #include "sql/cursor/cursor.h"
 #include "sql/exec/key_text.h"
 #include "sql/session/commit.h"
+#include "sql/session/prepared_view.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
 #include "sql/types/identifier.h"
@@ -54,6 +55,7 @@ sql_engine_open(const struct sql_options *options, struct sql_engine **engine_ou
     }
     catalogs_set_settings(engine->catalogs, settings_rows);
     catalogs_set_cursors(engine->catalogs, cursors_list);
+    catalogs_set_prepared_statements(engine->catalogs, prepared_view_rows);
     catalogs_set_expressions(engine->catalogs, stored_show);
     catalogs_set_index_keys(engine->catalogs, stored_show_index_key);
     catalogs_set_partitions(engine->catalogs, stored_show_partition);

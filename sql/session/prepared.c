@@ -11,6 +11,7 @@
 #include "sql/session/literals.h"
 #include "sql/session/monitor/crash_scope.h"
 #include "sql/session/notice.h"
+#include "sql/session/prepared_view.h"
 #include "sql/session/route/statement_route.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_control.h"
@@ -590,6 +591,7 @@ prepared__executed_utility(struct sql_session *session, const struct ast_stateme
 void
 prepared__remove_name(struct sql_session *session, struct named_prepared *named)
 {
+    prepared_view_unlist(session, named->named.name);
     names_remove(&session->cache.names, &named->named);
     session->named_bytes -= named->bytes;
     prepared_unref(named->prepared);
@@ -600,6 +602,7 @@ prepared__remove_name(struct sql_session *session, struct named_prepared *named)
 void
 prepared__close_all(struct sql_session *session)
 {
+    prepared_view_unlist_all(session);
     struct named *next = names_next(&session->cache.names, NULL);
     for (struct named *named; (named = next) != NULL;) {
         next = names_next(&session->cache.names, named);
@@ -648,6 +651,7 @@ prepared__add_name(struct sql_session *session, const char *name, struct sql_pre
     named->named.name = memory_strdup_anyway(name);
     named->prepared = prepared;
     named->bytes = bytes;
+    named->made_us = name[0] == 0 ? 0 : session__now_us(session);
     names_add(&session->cache.names, &named->named);
     return STATUS_OK;
 }
@@ -986,6 +990,7 @@ void
 sql_prepared_close(struct sql_session *session, const char *name)
 {
     struct named_prepared *named = prepared__find(session, name);
+    prepared_view_unlist(session, name);
     if (named != NULL) {
         prepared__remove_name(session, named);
     }

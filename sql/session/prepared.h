@@ -92,6 +92,7 @@ struct repetition {
     bool is_used;      /* by a Bind or Describe on this node */
     uint64_t first_hash, own_hash; /* exact ones: on the other node, and when analysed here */
     struct result_hashes shown;    /* of the client's newest description */
+    int64_t made_us;               /* when the client made the statement */
     unsigned type_count;
     uint32_t *types;
     struct sql_prepared

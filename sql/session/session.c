@@ -196,6 +196,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     advisory_owner_init(&session->advisory, session->waiter, session->session_no);
     notify_init(session, options->notified);
     names_init(&session->cache.names);
+    names_init(&session->cache.listings);
     names_init(&session->portals);
     rng_seed(&session->rng, engine->options.env->seed ^ hash_word(options->session_no + 1) ^
                                 (uint64_t)clock_wall_us(engine->options.env->clock));
@@ -253,6 +254,7 @@ sql_session_close(struct sql_session *session)
     routine__forget_all(session);
     foreign_keys_deinit(&session->foreign_keys);
     names_deinit(&session->cache.names);
+    names_deinit(&session->cache.listings);
     names_deinit(&session->portals);
     catalog_unref(session->cx.catalog);
     references_withdraw(session->engine->catalogs, &session->temporary);

@@ -204,6 +204,9 @@ MUST_CHECK enum status prepared__add_repeated(struct sql_session *session, const
                                               struct sql_prepared *prepared,
                                               const struct ast_prepare *prepare,
                                               const char *signature, struct diag *diag);
+/* Fills a zeroed `repetition` with what the signature tells. */
+void prepared__read_signature(const char *signature, struct arena *arena,
+                              struct repetition *repetition);
 /* Before a use: analyses a repeated statement again if it has not been valid with the parameter
  * types that its client knows. This may replace named->prepared, and leaves the transaction as
  * it is. */

@@ -45,7 +45,9 @@ struct sql_engine {
 struct named_prepared {
     struct named named; /* its name is owned */
     struct sql_prepared *prepared;
-    size_t bytes; /* in session->named_bytes */
+    size_t bytes;      /* in session->named_bytes */
+    int64_t made_us;   /* when the client made it, on any node */
+    int64_t use_count; /* by Bind and EXECUTE in this session */
 };
 
 struct sql_script {
@@ -156,6 +158,7 @@ struct statement_cache {
     uint64_t last_text_no;
     const char *repeated_signature; /* sql_repeat_prepare() */
     struct names names;             /* struct named_prepared, including the unnamed statement */
+    struct names listings;          /* of statements in another session: prepared_view.h */
 };
 
 /* What the session has changed, for its prepared statements: literals.c. */

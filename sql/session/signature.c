@@ -1,8 +1,9 @@
 /* signature.c: statements whose Parse or PREPARE a router has repeated on this node.
  *
  * The definitions may have changed since the client made the statement on another node. Its
- * signature says what the client knows about it: three hashes of the result's columns, then
- * the oid of each parameter's type, as hexadecimal numbers with blanks between them.
+ * signature says what the client knows about it: three hashes of the result's columns, the
+ * time of its making, then the oid of each parameter's type, as hexadecimal numbers with blanks
+ * between them.
  * SIGNATURE_TENTATIVE before it lets this node infer the types anew. SIGNATURE_WITHIN says that
  * the text of a Parse is a PREPARE, and stands for the statement within it.
  *
@@ -54,16 +55,18 @@ keeps_types(const struct sql_prepared *prepared)
 }
 
 static void
-append_signature(struct sql_prepared *prepared, struct buf *out)
+append_signature(const struct named_prepared *named, struct buf *out)
 {
+    struct sql_prepared *prepared = named->prepared;
     const struct repetition *repetition = prepared->repetition;
     if (repetition != NULL && !repetition->has_signature) {
         return;
     }
     struct result_hashes hashes =
         repetition != NULL ? repetition->shown : hash_result(prepared);
-    buf_printf(out, "%llx %llx %llx", (unsigned long long)hashes.exact,
-               (unsigned long long)hashes.by_name, (unsigned long long)hashes.by_origin);
+    buf_printf(out, "%llx %llx %llx %llx", (unsigned long long)hashes.exact,
+               (unsigned long long)hashes.by_name, (unsigned long long)hashes.by_origin,
+               (unsigned long long)named->made_us);
     for (unsigned i = 0; !keeps_types(prepared) && i < repetition->type_count; i++) {
         buf_printf(out, " %x", repetition->types[i]);
     }
@@ -82,7 +85,7 @@ sql_prepared_signature(struct sql_session *session, const char *name, struct buf
         if (named->prepared->has_tentative_types) {
             buf_u8(out, SIGNATURE_TENTATIVE);
         }
-        append_signature(named->prepared, out);
+        append_signature(named, out);
         literals_write(named->prepared, out);
     }
     buf_u8(out, 0);
@@ -98,7 +101,7 @@ sql_prepared_as_parse(struct sql_session *session, const char *name, struct slic
     }
     *text_out = prepared__statement_text(named->prepared, &named->prepared->statements[0]);
     buf_u8(signature_out, SIGNATURE_WITHIN);
-    append_signature(named->prepared, signature_out);
+    append_signature(named, signature_out);
     literals_write(named->prepared, signature_out);
     buf_u8(signature_out, 0);
     return true;
@@ -110,8 +113,9 @@ sql_repeat_prepare(struct sql_session *session, const char *signature)
     session->cache.repeated_signature = signature;
 }
 
-static void
-read_signature(const char *signature, struct arena *arena, struct repetition *repetition)
+void
+prepared__read_signature(const char *signature, struct arena *arena,
+                         struct repetition *repetition)
 {
     char *rest = NULL;
     repetition->is_tentative = signature[0] == SIGNATURE_TENTATIVE;
@@ -120,6 +124,7 @@ read_signature(const char *signature, struct arena *arena, struct repetition *re
     repetition->first_hash = repetition->shown.exact = strtoull(signature, &rest, 16);
     repetition->shown.by_name = strtoull(rest, &rest, 16);
     repetition->shown.by_origin = strtoull(rest, &rest, 16);
+    repetition->made_us = (int64_t)strtoull(rest, &rest, 16);
     for (const char *at = rest; *at != '\0' && *at != '@'; at++) {
         repetition->type_count += *at == ' ';
     }
@@ -268,13 +273,13 @@ prepared__add_repeated(struct sql_session *session, const char *name,
         prepared_unref(whole);
         signature++;
     }
-    if (prepared->count > 0) {
-        prepared->repetition = arena_new(&prepared->arena, struct repetition);
-        prepared->repetition->prepare = prepare;
-        read_signature(signature, &prepared->arena, prepared->repetition);
-    }
+    struct repetition *known = arena_new(&prepared->arena, struct repetition);
+    known->prepare = prepare;
+    prepared__read_signature(signature, &prepared->arena, known);
+    prepared->repetition = prepared->count > 0 ? known : NULL;
     TRY(prepared__add_name(session, name, prepared, diag));
     struct named_prepared *named = prepared__find(session, name);
+    named->made_us = known->has_signature ? known->made_us : named->made_us;
     struct literal_basis basis;
     const struct literal_basis *told =
         literals_read(session, signature, &basis) ? &basis : NULL;

@@ -368,6 +368,7 @@ run_init_execute(struct sql_session *session, const struct ast_execute *execute,
         return cx->diag->status;
     }
     TRY(prepared__settle(session, named, cx->diag));
+    named->use_count++;
     struct sql_prepared *prepared = named->prepared;
     if (prepared->count == 0) {
         run_init(run_out, session, prepared, NULL, cx->arena);

@@ -48,6 +48,12 @@ catalogs_set_cursors(struct catalogs *catalogs, catalog_settings_fn cursors)
 }
 
 void
+catalogs_set_prepared_statements(struct catalogs *catalogs, catalog_settings_fn statements)
+{
+    catalogs->prepared_statements = statements;
+}
+
+void
 catalogs_set_keys(struct catalogs *catalogs, catalog_key_fn show)
 {
     catalogs->show_key = show;

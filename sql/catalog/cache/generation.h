@@ -54,7 +54,7 @@ struct catalogs {
     unsigned *builtin_buckets;  /* index + 1 by hash of the name; 0 empty; linear probing */
     unsigned bucket_count;
     catalog_settings_fn settings;
-    catalog_settings_fn cursors;
+    catalog_settings_fn cursors, prepared_statements;
     catalog_expression_fn show_expression;
     catalog_index_key_fn show_index_key;
     catalog_key_fn show_key;

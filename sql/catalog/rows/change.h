@@ -43,6 +43,9 @@ typedef enum status (*catalog_settings_fn)(struct sql_context *cx, struct view_r
 void catalogs_set_settings(struct catalogs *catalogs, catalog_settings_fn settings);
 /* And of pg_cursors. */
 void catalogs_set_cursors(struct catalogs *catalogs, catalog_settings_fn cursors);
+/* And of pg_prepared_statements. */
+void catalogs_set_prepared_statements(struct catalogs *catalogs,
+                                      catalog_settings_fn statements);
 /* Expressions that definitions keep, as pg_get_expr() shows them: the binder knows how. */
 typedef enum status (*catalog_expression_fn)(struct sql_context *cx,
                                              const struct table_def *table, const char *text,

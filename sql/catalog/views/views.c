@@ -436,3 +436,11 @@ view_cursors(const struct table_def *table, struct sql_context *cx, struct value
 {
     return ask_session(table, cx, cx->catalog->catalogs->cursors, values_out, row_count_out);
 }
+
+enum status
+view_prepared_statements(const struct table_def *table, struct sql_context *cx,
+                         struct value **values_out, unsigned *row_count_out)
+{
+    return ask_session(table, cx, cx->catalog->catalogs->prepared_statements, values_out,
+                       row_count_out);
+}
