@@ -19,6 +19,7 @@
 
 #define READ_BYTES ((size_t)16 << 10)
 #define READ_TURN_BYTES (16 * READ_BYTES)      /* then others have their turn */
+#define HELD_BYTES_MAX 8192                    /* of answers that wait for a Sync or Flush */
 #define IDLE_BYTES_MAX (4 * READ_BYTES)        /* of each buffer, kept while it is empty */
 #define INPUT_SURE_BYTES (2 * READ_TURN_BYTES) /* the memory for more may be refused */
 
@@ -165,6 +166,16 @@ end_shut_down(struct client *client)
     client_end(client, &diag);
 }
 
+/* A driver in pipeline mode counts on getting no answers before its Sync or Flush, as from
+ * PostgreSQL. Errors, notices and long answers do not wait. */
+static bool
+awaits_flush(const struct client *client)
+{
+    return client->holds_answers && client->state == CLIENT_IDLE && !client->is_relayed &&
+           client->out.size > 0 && client->out.size < HELD_BYTES_MAX &&
+           !relay_copies_in(client);
+}
+
 /* Lane: the client is nobody's now; what came meanwhile is dealt with. */
 static void
 after_run(struct client *client)
@@ -181,7 +192,7 @@ after_run(struct client *client)
     if (client_awaits_notifications(client) && unsent_bytes(client) <= CLIENT_OUT_BYTES_MAX) {
         client_pass_notifications(client);
     }
-    if (!client_is(client, CLIENT_WAITING)) {
+    if (!client_is(client, CLIENT_WAITING) && !awaits_flush(client)) {
         send_out(client); /* else one write for all, with what is awaited */
     }
     if (UNLIKELY(client->wants_tls)) {

@@ -80,6 +80,7 @@ struct client {
     } read;
     bool unit_failed;       /* what Sync ends did not end well */
     bool at_unit_end;       /* ReadyForQuery was the last thing said */
+    bool holds_answers;     /* `out` has only answers that may wait for a Sync or Flush */
     bool rolled_back;       /* the newest command tag is ROLLBACK */
     bool began_failed;      /* the script began in a failed block */
     bool calls_function;    /* the script stands for a FunctionCall message */

@@ -111,6 +111,7 @@ void
 client_say_notice(struct client *client, const char *severity, const struct diag *diag)
 {
     const size_t start = client->out.size;
+    client->holds_answers = false;
     wire_report(&client->out, 'N', severity, diag);
     client_encode_message(client, sql_client_map(client->session), start, 0);
 }

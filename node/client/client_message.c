@@ -813,6 +813,8 @@ step_input(struct client *client)
     }
     client->in_used += size;
     client->in_decoded -= decoded_size;
+    client->holds_answers = memchr("PBDEC", message.type, 5) != NULL &&
+                            (client->holds_answers || client->out.size == 0);
     bool comes_again = false;
     bool go_on = route_message(client, &message, &comes_again);
     if (comes_again) { /* it stays in the input until its read is admitted */

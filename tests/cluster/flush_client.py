@@ -74,6 +74,11 @@ def main():
     print("refused:", client.until("Z"))
     client.send_all(("Q", b"ROLLBACK\0"))
     print("rolled back:", client.until("Z"))
+    # Short answers wait for the Flush.
+    client.send_all(parse(b"SELECT 1"), bind(), EXECUTE)
+    print("answers early:", client.speaks(0.3))
+    client.send_all(FLUSH)
+    print("flushed:", client.until("C"))
 
 
 main()

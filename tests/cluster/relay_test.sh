@@ -26,7 +26,9 @@ committed: CCZ
 prepared: 1Z
 begun: 12CZ
 refused: 2E[25006]Z
-rolled back: CZ'
+rolled back: CZ
+answers early: False
+flushed: 12DC'
 # converse NAME STEP...: the answers of that node, in the notation of conversations.txt.
 converse() {
     PYTHONPATH=$ROOT/tests/cluster python3 -B -c 'import sys, conversations_client as c; print(c.converse(int(sys.argv[1]), sys.argv[2:]))' \
