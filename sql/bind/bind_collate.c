@@ -123,6 +123,9 @@ expr_collation(const struct expr *expr)
         found = collation_by_name(expr->collation)->oid;
     } else if (expr->kind == EXPR_COLUMN) {
         found = expr->column.collation;
+    } else if (expr->kind == EXPR_CAST && type_named(expr->type)->collation != 0 &&
+               usual != COLLATION_DEFAULT) {
+        found = usual; /* a cast to a domain with COLLATE */
     } else if (expr_calls(expr, "record_field")) {
         found = expr->op.field_collation;
     } else if (expr->kind == EXPR_PARAM) {

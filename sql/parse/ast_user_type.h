@@ -35,6 +35,7 @@ struct ast_alter_enum { /* ADD VALUE, or RENAME VALUE */
 struct ast_create_domain {
     struct ast_relation name;
     struct ast_type_name type;
+    struct ast_relation collation; /* no name: none given */
     bool not_null;
     struct ast_expr *default_expr; /* NULL: none */
     unsigned check_count;

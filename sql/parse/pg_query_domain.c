@@ -45,7 +45,8 @@ parse__create_domain(struct reader *reader, const PgQuery__CreateDomainStmt *nod
     parse__last_names(reader, node->n_domainname, node->domainname, &create->name);
     TRY(parse__type(reader, node->type_name, &create->type));
     if (node->coll_clause != NULL) {
-        return parse__unsupported(reader, "COLLATE of a domain", node->coll_clause->location);
+        parse__last_names(reader, node->coll_clause->n_collname, node->coll_clause->collname,
+                          &create->collation);
     }
     create->checks = arena_array(reader->arena, struct ast_constraint, node->n_constraints + 1);
     for (size_t i = 0; i < node->n_constraints; i++) {

@@ -169,6 +169,9 @@ uint32_t
 type_collation(const struct type *type)
 {
     const struct type *of = type_is_array(type) ? type->element_type : type;
+    if (type->collation != 0 || of->collation != 0) {
+        return type->collation != 0 ? type->collation : of->collation;
+    }
     return of->category != 'S' ? 0U : of == TYPE_NAME ? 950U : 100U;
 }
 

@@ -191,6 +191,7 @@ struct type {
     _Atomic(const struct enum_labels *) *labels; /* of an enum, else NULL */
     const struct type *base; /* of a domain: the type that it is made of; else NULL */
     int32_t base_typmod;
+    uint32_t collation;   /* that COLLATE gave a domain or one of its bases; else 0 */
     unsigned field_count; /* of a composite type */
     const struct type_field *fields;
     const struct type *multirange; /* of a user's range type */
@@ -214,6 +215,7 @@ struct type_description {
     _Atomic(const struct enum_labels *) *labels; /* of an enum */
     const struct type *base;                     /* of a domain */
     int32_t base_typmod;
+    uint32_t collation; /* of a domain; 0: that of its base */
     unsigned field_count;
     const struct type_field *fields;           /* of a composite type, else NULL */
     const struct type *subtype;                /* of a range; of a multirange its range */

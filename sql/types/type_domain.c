@@ -22,6 +22,7 @@ type_make_domain(const struct type_description *of, struct type *type, struct ty
     type->base = of->base;
     type->depth++;
     type->base_typmod = of->base_typmod;
+    type->collation = of->collation != 0 ? of->collation : of->base->collation;
     type__make_array(of, type, array);
 }
 

@@ -7,6 +7,7 @@ ln -s "$(realpath "$BUILD/releases/0.6.0")" "$OPT/0.6.0"
 
 WAITING=(
     "CREATE VIEW v1 AS SELECT pg_sleep(0)::text"
+    "CREATE DOMAIN bytewise AS text COLLATE \"C\""
     "CREATE VIEW v2 AS SELECT (r).f1 FROM (SELECT (SELECT ROW(1, 2)) AS r) x"
     "CREATE VIEW v7 AS WITH unused AS (SELECT timeofday()) SELECT 1"
     "CREATE POLICY p2 ON t USING (EXISTS (WITH unused AS (TABLE pg_available_extensions) SELECT 1))"

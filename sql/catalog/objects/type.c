@@ -154,6 +154,7 @@ load_type(struct sql_context *cx, uint32_t index, const struct value *keys, unsi
     }
     if (row.base != 0) {
         row.of.base = inner;
+        row.of.collation = row.options.collation;
     } else if (row.multirange != 0) {
         const struct value key = value_oid(row.multirange);
         TRY(read_row(cx, TYPE_OID_INDEX, &key, 1, &multirange));
@@ -357,6 +358,10 @@ catalog_add_domain(struct sql_context *cx, uint32_t schema, const struct new_col
     row.values[COL_RUSTYDB_TYPE_TYPBASETYPE] = value_oid(domain->type->oid);
     row.values[COL_RUSTYDB_TYPE_TYPTYPMOD] = value_i32(domain->typmod);
     row.values[COL_RUSTYDB_TYPE_TYPNOTNULL] = value_bool(domain->not_null);
+    if (domain->collation != 0) {
+        row.values[COL_RUSTYDB_TYPE_RNGCOLLATION] = value_oid(domain->collation);
+        row.values[COL_RUSTYDB_TYPE_RNGSUBDIFF] = value_oid(0);
+    }
     row.values[COL_RUSTYDB_TYPE_TYPDEFAULTBIN] =
         catalog__domain_default(domain->type, domain->default_sql);
     *oid_out = row.values[COL_RUSTYDB_TYPE_OID].u32;

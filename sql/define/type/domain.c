@@ -1,6 +1,7 @@
 /* domain.c: CREATE DOMAIN, ALTER DOMAIN. To the binder a domain is a table whose only column is
  * the value (catalog_domain()): its constraints are made as those of tables are.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "sql/bind/added.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/conflicts/references.h"
@@ -14,6 +15,9 @@
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
 #include "sql/session/transaction.h"
+#include "sql/types/collation.h"
+
+#define DOMAIN_COLLATION_SINCE RELEASE_NUMBER(0, 6, 1) /* 0.6.0 would ignore it */
 
 /* ---- rows that are there ---- */
 
@@ -40,8 +44,11 @@ write_query(struct sql_context *cx, const struct table_def *table, unsigned no,
 {
     struct sql_context exact = sql_context_of_reread_text(cx);
     const struct column_def *column = &table->columns[no];
-    struct column_def value = {
-        .name = column->name, .type = type_without_domain(column->type), .typmod = -1};
+    struct column_def value = {.name = column->name,
+                               .type = type_without_domain(column->type),
+                               .typmod = -1,
+                               .collation = column->collation != 0 ? column->collation
+                                                                   : column->type->collation};
     const struct table_def row = {
         .name = table->name, .kind = RELATION_TABLE, .column_count = 1, .columns = &value};
     buf_append_text(text, "SELECT 1 FROM ONLY ");
@@ -162,6 +169,18 @@ copy_default(struct sql_context *cx, struct new_column *domain)
     return STATUS_OK;
 }
 
+static enum status
+choose_collation(struct sql_context *cx, const struct ast_relation *name,
+                 struct new_column *domain)
+{
+    TRY(bind_check_collation_of(domain->type, name->schema, name->name, cx->diag));
+    uint32_t oid = name->name == NULL ? 0 : collation_by_name(name->name)->oid;
+    domain->collation = oid == type_collation(domain->type) ? 0 : oid;
+    return domain->collation == 0
+               ? STATUS_OK
+               : catalog_require_release(cx, DOMAIN_COLLATION_SINCE, "COLLATE of a domain");
+}
+
 static const struct constraint_def *
 find_check(const struct table_def *domain, const char *name)
 {
@@ -233,6 +252,7 @@ statement_create_domain(struct sql_session *session, struct run *run, struct sql
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_STATEMENT_TOO_COMPLEX,
                          "types are nested more than %u levels deep", TYPE_DEPTH_MAX);
     }
+    TRY(choose_collation(cx, &statement->collation, &domain));
     TRY(statement->default_expr == NULL
             ? copy_default(cx, &domain)
             : ddl__store_default(cx, statement->default_expr, &domain));

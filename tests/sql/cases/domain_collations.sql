@@ -1,0 +1,37 @@
+-- A domain with COLLATE passes its collation on to its values, columns, arrays and domains.
+CREATE DOMAIN code AS text COLLATE "C" CHECK (upper(VALUE) <> 'Ü');
+CREATE DOMAIN short_code AS code CHECK (upper(VALUE) <> 'Ä');
+CREATE DOMAIN wordy AS code COLLATE pg_catalog."default";
+CREATE DOMAIN codes AS text[] COLLATE "POSIX";
+CREATE DOMAIN wrong AS int COLLATE "C";
+CREATE DOMAIN wrong AS text COLLATE "none";
+SELECT typname, typcollation FROM pg_type WHERE typname ~ 'code$|codes$|wordy$' AND typnamespace = 2200 ORDER BY 1;
+SELECT domain_name, collation_name FROM information_schema.domains WHERE domain_schema = 'public' ORDER BY 1;
+SELECT upper('aö'::code), upper('aö'::short_code), upper('aö'::wordy), upper('aö'::code COLLATE "default");
+SELECT upper(('{aö}'::codes)[1]), upper(('{aö}'::code[])[1]), 'Ö'::code ILIKE 'ö', 'ö'::code ~ '\w';
+-- VALUE in a check has the collation of the base type.
+SELECT 'ü'::code;
+SELECT 'ä'::short_code;
+CREATE TABLE item (a code, b code COLLATE "default", c short_code, d text GENERATED ALWAYS AS (upper(a)) STORED);
+SELECT attname, attcollation FROM pg_attribute WHERE attrelid = 'item'::regclass AND attnum > 0 ORDER BY attnum;
+INSERT INTO item VALUES ('aö', 'aö', 'aö');
+SELECT upper(a), upper(b), upper(c), d, initcap(a || ' öa'), upper(a::text) FROM item;
+CREATE VIEW loud AS SELECT upper(a) AS a, initcap(c) AS c, c AS plain FROM item;
+SELECT *, upper(plain) FROM loud;
+CREATE INDEX ON item (a);
+SELECT pg_get_indexdef('item_a_idx'::regclass);
+ALTER DOMAIN code ADD CHECK (VALUE !~* 'Ö$');
+ALTER DOMAIN short_code ADD CHECK (VALUE !~* 'Ö$');
+CREATE VIEW cast_out AS SELECT upper('aö'::code) AS a, initcap('öa'::code) AS b, upper('aö'::code::wordy) AS c;
+SELECT * FROM cast_out;
+DROP VIEW cast_out;
+CREATE FUNCTION shout(x code) RETURNS text LANGUAGE sql AS 'SELECT upper(x)';
+CREATE FUNCTION yell() RETURNS text LANGUAGE plpgsql AS $$DECLARE x code := 'aö'; BEGIN RETURN upper(x); END$$;
+SELECT shout('aö'::code), yell();
+PREPARE up (code) AS SELECT upper($1);
+EXECUTE up ('aö');
+DEALLOCATE up;
+DROP VIEW loud;
+DROP TABLE item;
+DROP FUNCTION shout, yell;
+DROP DOMAIN short_code, wordy, codes, code;
