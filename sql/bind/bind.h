@@ -41,6 +41,8 @@ MUST_CHECK enum status bind_query(struct sql_context *cx, const struct ast_state
 MUST_CHECK enum status bind_locked_query(struct sql_context *cx,
                                          const struct ast_statement *statement,
                                          struct bind_params *params, struct query **query_out);
+/* The error of an ON CONFLICT whose target fits no index. */
+MUST_CHECK enum status conflict_lacks_arbiter(struct diag *diag);
 /* Checks the current role's privileges and adds its policies, which the planner insists on. A
  * missing privilege is no failure here, because PREPARE succeeds without it: it becomes
  * query->refusal. */

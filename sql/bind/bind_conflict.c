@@ -4,6 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/implied.h"
 #include "sql/bind/stored_index.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/types/collation.h"
 
@@ -80,14 +81,16 @@ has_named_traits(const struct index_def *index, unsigned no,
             (class != NULL && strcmp(class->name, item->operator_class) == 0));
 }
 
-/* The same set of keys, in whatever order; and of a partial index, only rows that it has. */
+/* The same set of keys, in whatever order. *open_out is the condition of a partial index,
+ * unless the target's WHERE implies it. */
 static enum status
 covers(struct binder *b, const struct table_def *table, const struct index_def *index,
-       const struct conflict_target *target, bool *covers_out)
+       const struct conflict_target *target, bool *covers_out, const struct expr **open_out)
 {
     struct index_exprs exprs = {0};
     uint32_t met = 0;
     *covers_out = false;
+    *open_out = NULL;
     if (!index_is_unique(index) || index->lacks_partitions) {
         return STATUS_OK;
     }
@@ -108,13 +111,21 @@ covers(struct binder *b, const struct table_def *table, const struct index_def *
             return STATUS_OK;
         }
     }
-    bool all = met == (uint32_t)((UINT64_C(1) << index->storage.column_count) - 1);
-    *covers_out =
-        all &&
-        (exprs.condition == NULL ||
-         (target->condition != NULL &&
-          expr_is_implied(expr_lower_nots(b->arena, exprs.condition), &target->condition, 1)));
+    *covers_out = met == (uint32_t)((UINT64_C(1) << index->storage.column_count) - 1);
+    const struct expr *condition = expr_lower_nots(b->arena, exprs.condition);
+    if (condition != NULL &&
+        (target->condition == NULL || !expr_is_implied(condition, &target->condition, 1))) {
+        *open_out = condition;
+    }
     return STATUS_OK;
+}
+
+/* expr_visit_fn */
+static void
+find_param(void *found_io, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found_io |= expr->kind == EXPR_PARAM;
 }
 
 static enum status
@@ -133,14 +144,31 @@ infer_arbiters(struct binder *b, struct scope *scope, const struct ast_conflict 
     for (unsigned i = 0; i < ast->column_count; i++) {
         TRY(target_key(b, scope, &ast->columns[i], &target.keys[i]));
     }
+    bool has_param = false;
+    if (condition != NULL && !expr_has_query(condition) && !expr__has_query_inside(condition)) {
+        expr_walk(condition, 0, find_param, &has_param);
+    }
+    clause->conditions =
+        arena_array(b->arena, const struct expr *, MAX(table->index_count, 1U));
     for (unsigned i = 0; i < table->index_count; i++) {
         bool fits;
-        TRY(covers(b, table, &table->indexes[i], &target, &fits));
-        if (fits) {
+        const struct expr *open;
+        TRY(covers(b, table, &table->indexes[i], &target, &fits, &open));
+        if (fits && (open == NULL || has_param)) {
+            clause->predicate = open != NULL ? condition : clause->predicate;
+            clause->conditions[clause->arbiter_count] = open;
             clause->arbiters[clause->arbiter_count++] = table->indexes[i].id;
         }
     }
     return STATUS_OK;
+}
+
+enum status
+conflict_lacks_arbiter(struct diag *diag)
+{
+    return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_COLUMN_REFERENCE,
+                     "there is no unique or exclusion constraint matching the ON "
+                     "CONFLICT specification");
 }
 
 /* Release 0.6.0 applied collations to fewer calls. An index that it has made keeps that
@@ -158,9 +186,7 @@ infer_any_arbiters(struct binder *b, struct scope *scope, const struct ast_confl
     }
     return clause->arbiter_count > 0 || (b->params != NULL && b->params->is_only_shown)
                ? STATUS_OK
-               : diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INVALID_COLUMN_REFERENCE,
-                           "there is no unique or exclusion constraint matching the ON "
-                           "CONFLICT specification");
+               : conflict_lacks_arbiter(b->cx->diag);
 }
 
 static enum status

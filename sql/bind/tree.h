@@ -369,6 +369,11 @@ struct domain_check {
 struct conflict_clause {
     unsigned arbiter_count; /* unique indexes of the table that are asked; 0: all */
     struct object_id *arbiters;
+    /* Parameters in the target's WHERE decide in each run which partial indexes count. Then
+     * `predicate` is that WHERE, and each arbiter has the condition that it must imply,
+     * or NULL. */
+    struct expr *predicate;
+    const struct expr **conditions;
     bool updates;
     unsigned
         assignment_count; /* over range 0, the row that is there, and range 1, the new one */

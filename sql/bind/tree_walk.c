@@ -157,6 +157,7 @@ places_of_change(struct pass *pass, struct query *query, unsigned depth)
     if (query->conflict != NULL) {
         places_of_assignments(pass, &query->conflict->assignments,
                               query->conflict->assignment_count, depth);
+        pass->expr(pass, &query->conflict->predicate, depth);
         pass->expr(pass, &query->conflict->where, depth);
     }
     pass->expr(pass, &query->merge_on, depth);

@@ -16,6 +16,9 @@
  * ids. So READ COMMITTED locks, reads and changes the row as of `rows_csn`, a CSN from after
  * the table's lock. Expressions and definitions are read through the statement's snapshot.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind.h"
+#include "sql/bind/implied.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/exec/key_events.h"
@@ -184,6 +187,50 @@ update_existing(struct upsert *upsert, struct node *node, const struct row_write
                : row_writer__refused(upsert->writer.target, cx, &result, status);
 }
 
+struct input_values {
+    struct arena *arena;
+    const struct vector *vectors;
+};
+
+/* expr_replace_fn */
+static struct expr *
+fill_input(void *arg, const struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    const struct input_values *values = arg;
+    if (expr->kind != EXPR_PARAM) {
+        return NULL;
+    }
+    struct expr *constant = arena_new(values->arena, struct expr);
+    *constant = (struct expr){.kind = EXPR_CONST, .type = expr->type, .typmod = expr->typmod};
+    vector_get(&values->vectors[expr->param_no - 1], 0, &constant->constant);
+    return constant;
+}
+
+/* Leaves out the partial indexes that the target's WHERE does not imply in this run. */
+static enum status
+choose_arbiters(const struct plan_conflict *plan, struct node *node,
+                const struct object_id **arbiters_io, unsigned *count_out)
+{
+    struct arena *arena = &node->scratch.arena;
+    struct vector *vectors = arena_array(arena, struct vector, plan->input_count + 1);
+    struct object_id *chosen = arena_array(arena, struct object_id, plan->arbiter_count);
+    const struct batch one_row = {.row_count = 1};
+    TRY(px__eval_all(node->ex, plan->inputs, plan->input_count, false, &one_row, arena,
+                     vectors));
+    struct input_values values = {arena, vectors};
+    const struct expr *given =
+        expr_copy(&(struct tree_copy){arena, fill_input, &values}, plan->predicate, 0);
+    *count_out = 0;
+    for (unsigned i = 0; i < plan->arbiter_count; i++) {
+        if (plan->conditions[i] == NULL || expr_is_implied(plan->conditions[i], &given, 1)) {
+            chosen[(*count_out)++] = (*arbiters_io)[i];
+        }
+    }
+    *arbiters_io = chosen;
+    return *count_out > 0 ? STATUS_OK : conflict_lacks_arbiter(node->ex->cx->diag);
+}
+
 enum status
 upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
             struct row_writer **row_out)
@@ -196,6 +243,8 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
     struct row_writer *target = writer->target;
     const struct object_id *arbiters = plan->arbiters;
     TRY(target == writer ? STATUS_OK : partition_router__arbiters(target, plan, &arbiters));
+    unsigned count = plan->arbiter_count;
+    TRY(plan->predicate == NULL ? STATUS_OK : choose_arbiters(plan, node, &arbiters, &count));
     const struct csn rows_csn =
         target != writer && txn_isolation(cx->txn) == ISOLATION_READ_COMMITTED
             ? txn_newest_snapshot(cx->txn).csn
@@ -203,7 +252,7 @@ upsert__row(struct upsert *upsert, struct node *node, struct row_writer *writer,
     for (;;) {
         struct change_result result;
         enum status status = table_insert_or_find(cx->txn, target->table->id, tuple, arbiters,
-                                                  plan->arbiter_count, &result, cx->diag);
+                                                  count, &result, cx->diag);
         if (status != STATUS_OK) {
             return row_writer__refused(target, cx, &result, status);
         }

@@ -1,5 +1,7 @@
 /* modify.c: INSERT, UPDATE and DELETE as the topmost operator over the rows they change.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/implied.h"
+#include "sql/bind/tree_walk.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
@@ -87,6 +89,58 @@ lock_for(const struct table_def *table, const struct assignment *assignments, un
     return ROW_LOCK_NO_KEY_UPDATE;
 }
 
+/* A parameter under any casts, as in `$1::bigint`. */
+static bool
+is_given_value(const struct expr *expr)
+{
+    while (expr->kind == EXPR_CAST) {
+        expr = expr->args[0];
+    }
+    return expr->kind == EXPR_PARAM;
+}
+
+struct predicate_inputs {
+    struct arena *arena;
+    struct buf exprs; /* const struct expr * */
+};
+
+/* expr_replace_fn */
+static struct expr *
+number_input(void *arg, const struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    struct predicate_inputs *inputs = arg;
+    if (!is_given_value(expr)) {
+        return NULL;
+    }
+    buf_append(&inputs->exprs, (const void *)&expr, sizeof(const struct expr *));
+    struct expr *input = arena_new(inputs->arena, struct expr);
+    *input = (struct expr){.kind = EXPR_PARAM, .type = expr->type, .typmod = expr->typmod};
+    input->param_no = (unsigned)(inputs->exprs.size / sizeof(const struct expr *));
+    return input;
+}
+
+static enum status
+plan_predicate(struct planner *pl, const struct conflict_clause *clause,
+               struct plan_conflict *conflict)
+{
+    struct arena *arena = pl->cx->arena;
+    struct predicate_inputs inputs = {arena, BUF_EMPTY};
+    const struct tree_copy copy = {arena, number_input, &inputs};
+    const struct layout row = plan__row_layout(pl, pl->query->table);
+    conflict->predicate = expr_lower_nots(arena, expr_copy(&copy, clause->predicate, 0));
+    conflict->conditions = clause->conditions;
+    conflict->input_count = (unsigned)(inputs.exprs.size / sizeof(const struct expr *));
+    conflict->inputs = arena_array(arena, struct px *, conflict->input_count + 1);
+    const struct expr *const *exprs = (const struct expr *const *)inputs.exprs.data;
+    enum status status = STATUS_OK;
+    for (unsigned i = 0; status == STATUS_OK && i < conflict->input_count; i++) {
+        status = plan__scalar(pl, exprs[i], &row, &conflict->inputs[i]);
+    }
+    buf_deinit(&inputs.exprs);
+    return status;
+}
+
 static enum status
 plan_conflict(struct planner *pl, struct plan_node *node)
 {
@@ -100,6 +154,7 @@ plan_conflict(struct planner *pl, struct plan_node *node)
     conflict->arbiter_count = clause->arbiter_count;
     conflict->arbiters = clause->arbiters;
     conflict->updates = clause->updates;
+    TRY(clause->predicate == NULL ? STATUS_OK : plan_predicate(pl, clause, conflict));
     if (!clause->updates) {
         return STATUS_OK;
     }

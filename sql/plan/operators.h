@@ -236,6 +236,11 @@ struct plan_check { /* as struct row_check */
 struct plan_conflict {
     unsigned arbiter_count; /* 0: all unique indexes */
     const struct object_id *arbiters;
+    /* As in struct conflict_clause. Parameter n of `predicate` stands for inputs[n - 1]. */
+    const struct expr *predicate;
+    const struct expr *const *conditions;
+    unsigned input_count;
+    struct px **inputs;
     bool updates;
     unsigned value_count;
     unsigned *column_nos;
