@@ -288,4 +288,9 @@ explain__details(struct explainer *e, const struct plan_node *top)
     if (counts != NULL && e->options->buffers) {
         write_buffers(e, &counts[top->no].pages);
     }
+    if (e->options->wal && e->out->format != EXPLAIN_TEXT) {
+        explain_number(e->out, "WAL Records", 0, 0);
+        explain_number(e->out, "WAL FPI", 0, 0);
+        explain_number(e->out, "WAL Bytes", 0, 0);
+    }
 }

@@ -50,6 +50,7 @@ struct plan_counts {
 };
 struct explain_options {
     bool costs, timing, verbose, buffers;
+    bool wal; /* only for a plan that writes nothing, so all its counts are zero */
     const struct plan_counts *counts; /* by operator, of a run; NULL: it was not run */
 };
 unsigned plan_node_count(const struct plan *plan);

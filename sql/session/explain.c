@@ -1,5 +1,6 @@
 /* explain.c: EXPLAIN: options, and the plan's lines as rows.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/tree_walk.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
@@ -44,22 +45,17 @@ explain__result_type(const struct ast_explain *explain)
 
 struct options {
     struct explain_options shown;
-    bool analyze, summary;
+    bool analyze, summary, settings;
     enum explain_format format;
 };
 
 static enum status
 read_options(struct sql_context *cx, const struct ast_option_list *list, struct options *out)
 {
-    static const char *const refused[] = {"wal", "settings"};
     const struct ast_option *timing = NULL, *summary = NULL;
     *out = (struct options){.shown.costs = true};
     for (unsigned i = 0; i < list->count; i++) {
         const struct ast_option *option = &list->items[i];
-        bool on = false, is_refused = false;
-        for (unsigned k = 0; k < ARRAY_SIZE(refused); k++) {
-            is_refused = is_refused || strcmp(option->name, refused[k]) == 0;
-        }
         if (strcmp(option->name, "format") == 0) {
             TRY(read_format(cx, option, &out->format));
         } else if (strcmp(option->name, "verbose") == 0) {
@@ -76,12 +72,17 @@ read_options(struct sql_context *cx, const struct ast_option_list *list, struct 
         } else if (strcmp(option->name, "summary") == 0) {
             summary = option;
             TRY(option_bool(cx, option, &out->summary));
-        } else if (is_refused) {
-            TRY(option_bool(cx, option, &on));
-            TRY(on ? option_unsupported(cx, option, "EXPLAIN") : STATUS_OK);
+        } else if (strcmp(option->name, "settings") == 0) {
+            TRY(option_bool(cx, option, &out->settings));
+        } else if (strcmp(option->name, "wal") == 0) {
+            TRY(option_bool(cx, option, &out->shown.wal));
         } else {
             return option_unknown(cx, option, "EXPLAIN");
         }
+    }
+    if (out->shown.wal && !out->analyze) {
+        return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
+                         "EXPLAIN option WAL requires ANALYZE");
     }
     if (timing != NULL && out->shown.timing && !out->analyze) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
@@ -135,6 +136,38 @@ send_document(struct sql_context *cx, const struct sql_column *column,
     return STATUS_OK;
 }
 
+/* The text format has them in one line. */
+struct setting_list {
+    struct explain_output *out;
+    struct buf line;
+};
+
+static void
+write_setting(void *arg, const char *name, const char *value)
+{
+    struct setting_list *list = arg;
+    if (list->out->format == EXPLAIN_TEXT) {
+        buf_printf(&list->line, "%s%s = '%s'", list->line.size > 0 ? ", " : "", name, value);
+    } else {
+        explain_text(list->out, name, value);
+    }
+}
+
+static void
+write_settings(const struct settings *settings, struct explain_output *out)
+{
+    static const struct explain_group group = {.name = "Settings"};
+    struct setting_list list = {out, BUF_EMPTY};
+    explain_open(out, &group);
+    settings_each_of_planner(settings, write_setting, &list);
+    explain_close(out, &group);
+    if (list.line.size > 0) {
+        buf_u8(&list.line, 0);
+        explain_text(out, group.name, (const char *)list.line.data);
+    }
+    buf_deinit(&list.line);
+}
+
 static enum status
 write_document(struct sql_session *session, struct run *run, struct options *options,
                struct sql_result *result, struct explain_output *out)
@@ -156,6 +189,13 @@ write_document(struct sql_session *session, struct run *run, struct options *opt
     int64_t begin_ns = clock_monotonic_ns(clock);
     TRY(prepared_compile(session, run->prepared, run->compiled, cx->diag));
     int64_t planned_ns = clock_monotonic_ns(clock);
+    if (options->shown.wal && query_has_effects(run->compiled->unit->query)) {
+        diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "EXPLAIN option \"wal\" is not supported for a statement that may write");
+        diag_detail(cx->diag,
+                    "A transaction is written to the log as a whole, when it commits.");
+        return STATUS_UNSUPPORTED;
+    }
     if (options->analyze) {
         TRY(run_measured(session, run, result, &options->shown.counts));
     }
@@ -164,6 +204,9 @@ write_document(struct sql_session *session, struct run *run, struct options *opt
     const struct plan_unit *unit = options->analyze ? run->unit : run->compiled->unit;
     explain_begin(out);
     TRY(plan_explain(cx, unit->plan, &options->shown, out));
+    if (options->settings) {
+        write_settings(&session->settings, out);
+    }
     if (options->summary) {
         explain_duration(out, "Planning Time", (double)(planned_ns - begin_ns));
     }

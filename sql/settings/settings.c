@@ -728,6 +728,41 @@ settings_each(const struct settings *settings, bool with_restricted, settings_ea
     return STATUS_OK;
 }
 
+static bool
+is_of_planner(enum setting_id id)
+{
+    switch (id) {
+    case SETTING_DEFAULT_STATISTICS_TARGET:
+        return false;
+    case SETTING_EFFECTIVE_IO_CONCURRENCY:
+    case SETTING_FORCE_PARALLEL_MODE:
+    case SETTING_HASH_MEM_MULTIPLIER:
+    case SETTING_MAINTENANCE_IO_CONCURRENCY:
+    case SETTING_MAX_PARALLEL_WORKERS:
+    case SETTING_MAX_PARALLEL_WORKERS_PER_GATHER:
+    case SETTING_PARALLEL_LEADER_PARTICIPATION:
+    case SETTING_SEARCH_PATH:
+    case SETTING_TEMP_BUFFERS:
+    case SETTING_WORK_MEM:
+        return true;
+    default:
+        return strstr(setting_table[id].category, "Query Tuning") != NULL;
+    }
+}
+
+void
+settings_each_of_planner(const struct settings *settings,
+                         void (*each)(void *arg, const char *name, const char *value),
+                         void *arg)
+{
+    for (size_t i = 0; i < SETTING_COUNT; i++) {
+        if (is_of_planner((enum setting_id)i) &&
+            strcmp(value_of(settings, i), setting_table[i].value) != 0) {
+            each(arg, setting_table[i].name, value_of(settings, i));
+        }
+    }
+}
+
 void
 settings_each_reported(const struct settings *settings,
                        void (*each)(void *arg, const char *name, const char *value), void *arg)

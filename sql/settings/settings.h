@@ -154,6 +154,10 @@ MUST_CHECK enum status settings_each(const struct settings *settings, bool with_
 void settings_each_reported(const struct settings *settings,
                             void (*each)(void *arg, const char *name, const char *value),
                             void *arg);
+/* Calls `each` for those that bear on plans and differ from their defaults. */
+void settings_each_of_planner(const struct settings *settings,
+                              void (*each)(void *arg, const char *name, const char *value),
+                              void *arg);
 /* Calls `each` for those that settings_set_startup() brought. */
 void settings_each_startup(const struct settings *settings,
                            void (*each)(void *arg, const char *name, const char *value),

@@ -66,8 +66,9 @@ prepare__executed__runs_with_its_values(void **state)
         {"SELECT (SELECT count(*) FILTER (WHERE (SELECT x))) FROM (SELECT true AS x) t",
          "ERROR 0A000: an aggregate of an outer query is supported in SELECT and without "
          "sub-queries only\n"},
-        {"EXPLAIN (WAL) SELECT 1", "ERROR 0A000: EXPLAIN option \"wal\" is not "
-                                   "supported\n"},
+        {"EXPLAIN (ANALYZE, WAL) SELECT random()",
+         "ERROR 0A000: EXPLAIN option \"wal\" is not supported for a statement that may "
+         "write\nDETAIL: A transaction is written to the log as a whole, when it commits.\n"},
         {"DISCARD ALL", "DISCARD ALL\n"},
     };
     struct fixture *f = *state;
