@@ -20,6 +20,8 @@ struct sql_host;
 struct key_events;
 struct temporary;
 struct trigger_call;
+struct ddl_event;
+struct ddl_log;
 struct access_cache;
 struct tally_writer;
 struct func_session_hooks; /* sql/func/func_session.h */
@@ -99,6 +101,8 @@ struct sql_context {
     const bool *is_replica; /* session_replication_role, as it is now; NULL: origin */
     const struct trigger_call *trigger; /* whose function runs this statement itself; or NULL */
     unsigned trigger_depth;             /* how many triggers are running */
+    struct ddl_log *ddl_log;            /* of the command that event triggers watch; or NULL */
+    const struct ddl_event *ddl_event;  /* whose trigger is running; or NULL */
     uint32_t key_release; /* of the key that is being computed (func/key_basis.h); 0: none */
 };
 

@@ -336,9 +336,6 @@ no_such_type(struct binder *b, const struct ast_type_name *name)
     const char *schema = name->schema == NULL ? "" : name->schema;
     if (postgres_has_type(name->schema, name->name)) {
         enum status status = postgres_refuse("type", name->name, b->cx->diag);
-        if (strcmp(name->name, "event_trigger") == 0) {
-            diag_detail(b->cx->diag, "Event triggers and their functions are not supported.");
-        }
         return bind__fail_at(b, name->position, status);
     }
     const struct table_def *table = NULL;

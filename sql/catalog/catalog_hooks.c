@@ -14,6 +14,7 @@
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/catalog/text/constraint_text.h"
+#include "sql/catalog/text/object_identity.h"
 #include "sql/catalog/views/updatable.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/func_catalog.h"
@@ -770,6 +771,7 @@ catalog_func_hooks(void)
         .view_definition = view_definition,
         .partition_key = catalog__partition_key_text,
         .trigger_definition = catalog__trigger_text,
+        .identify = catalog_identify,
         .partition_constraint = catalog__partition_constraint_text,
         .partition_member = catalog__partition_member,
         .possible_changes = catalog__possible_changes,

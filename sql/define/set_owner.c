@@ -1,5 +1,6 @@
 /* set_owner.c: ALTER .. OWNER TO.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/ddl_log.h"
 #include "sql/define/routine/function.h"
 #include "sql/define/type/user_type.h"
 #include "sql/session/run.h"
@@ -21,7 +22,7 @@ check_handover(struct sql_context *cx, struct object_ref ref, uint32_t schema,
                                         "permission denied to change owner of database");
     }
     if (ref.kind == ACL_TABLESPACE || ref.kind == ACL_LARGE_OBJECT ||
-        ref.kind == ACL_EXTENSION) {
+        ref.kind == ACL_EXTENSION || ref.kind == ACL_EVENT_TRIGGER) {
         return STATUS_OK;
     }
     if (ref.kind == ACL_SCHEMA) {
@@ -31,6 +32,17 @@ check_handover(struct sql_context *cx, struct object_ref ref, uint32_t schema,
     return (rights & RIGHT_CREATE) != 0 ? STATUS_OK : access_refuse(cx, place, RIGHT_CREATE);
 }
 
+static enum status
+refuse_trigger_owner(struct sql_context *cx, struct object_ref ref)
+{
+    const char *name;
+    TRY(securable_name(cx, ref, &name));
+    const enum status status =
+        access_deny(cx, "permission denied to change owner of event trigger \"%s\"", name);
+    diag_hint(cx->diag, "The owner of an event trigger must be a superuser.");
+    return status;
+}
+
 enum status
 ddl_change_owner(struct sql_context *cx, struct object_ref ref, uint32_t schema,
                  const char *role)
@@ -38,10 +50,14 @@ ddl_change_owner(struct sql_context *cx, struct object_ref ref, uint32_t schema,
     struct role owner;
     struct securable object;
     bool is_superuser;
+    ddl_log_target(cx, ref);
     TRY(catalog_named_role(cx, role, &owner));
     TRY(securable_load(cx, ref, &object));
     if (object.owner == owner.id) {
         return STATUS_OK;
+    }
+    if (ref.kind == ACL_EVENT_TRIGGER && !owner.flags[ROLE_SUPERUSER]) {
+        return refuse_trigger_owner(cx, ref);
     }
     TRY(access_has_attribute(cx, sql_role(cx), ROLE_SUPERUSER, &is_superuser));
     TRY(is_superuser ? STATUS_OK : check_handover(cx, ref, schema, &owner));
@@ -90,6 +106,7 @@ statement_set_owner(struct sql_session *session, struct run *run, struct sql_sin
         TRY(securable_load(cx, (struct object_ref){ACL_FUNCTION, function->func.oid, 0},
                            &object));
         if (object.owner == owner.id) { /* anybody may ask for that */
+            ddl_log_target(cx, object.ref);
             return STATUS_OK;
         }
         TRY(ddl__lock_routine(session, &ast->object, ROUTINE_ALTER, &function));

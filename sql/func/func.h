@@ -14,7 +14,7 @@
 #define FUNC_ARGS_DECLARED_MAX 8 /* of a built-in function, and of an aggregate's step */
 /* The value of `func.args`; it lives as long as the block in which it stands. */
 #define FUNC_TYPES(...) ((const struct type *const[FUNC_ARGS_DECLARED_MAX]){__VA_ARGS__})
-#define SET_FUNC_COLUMNS_MAX 5
+#define SET_FUNC_COLUMNS_MAX 12
 
 struct sql_context; /* sql/context.h: session, transaction, settings, clock */
 

@@ -9,6 +9,7 @@
 
 #include "sql/context.h"
 #include "sql/func/system/acl.h"
+#include "sql/func/system/object_address.h"
 
 struct array_builder;   /* sql/types/array.h */
 struct function_search; /* sql/func/user_function.h */
@@ -125,6 +126,9 @@ struct func_catalog_hooks {
                                          struct buf *out, bool *found_out);
     enum status (*trigger_definition)(struct sql_context *cx, uint32_t oid, bool pretty,
                                       struct buf *out, bool *found_out);
+    /* pg_identify_object() and its like. The texts lie in cx->arena. */
+    enum status (*identify)(struct sql_context *cx, struct object_address address,
+                            struct object_identity *out);
     /* pg_get_expr(): an expression that a definition keeps, over that relation. */
     enum status (*expression_text)(struct sql_context *cx, struct slice stored, uint32_t oid,
                                    bool pretty, struct buf *out, bool *found_out);

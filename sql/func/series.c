@@ -347,6 +347,16 @@ options_to_table(SET_PARAMETERS)
         .func = {.oid = oid_, .name = name_, .result = TYPE_RECORD, .strict = true},           \
         .column_count = column_count_, .columns = {__VA_ARGS__}, .next = next_                 \
     }
+/* One row about the object with a class, an oid and a column number. */
+#define SET_FUNC_OF_OBJECT(oid_, name_, next_, column_count_, ...)                             \
+    {                                                                                          \
+        .func = {.oid = oid_,                                                                  \
+                 .name = name_,                                                                \
+                 .result = TYPE_RECORD,                                                        \
+                 .arg_count = 3,                                                               \
+                 .args = FUNC_TYPES(TYPE_OID, TYPE_OID, TYPE_INT4)},                           \
+        .column_count = column_count_, .columns = {__VA_ARGS__}, .next = next_                 \
+    }
 static const struct set_func set_funcs[] = {
     SET_FUNC(1066, "generate_series", INT4, series_i32_step, true, 3, TYPE_INT4, TYPE_INT4,
              TYPE_INT4),
@@ -378,6 +388,22 @@ static const struct set_func set_funcs[] = {
                   {"baredesc", TYPE_TEXT}),
     SET_FUNC_LIST(3082, "pg_available_extensions", list_extensions, 3, {"name", TYPE_NAME},
                   {"default_version", TYPE_TEXT}, {"comment", TYPE_TEXT}),
+    SET_FUNC_OF_OBJECT(3839, "pg_identify_object", identify_object, 4, {"type", TYPE_TEXT},
+                       {"schema", TYPE_TEXT}, {"name", TYPE_TEXT}, {"identity", TYPE_TEXT}),
+    SET_FUNC_OF_OBJECT(3382, "pg_identify_object_as_address", identify_object_as_address, 3,
+                       {"type", TYPE_TEXT}, {"object_names", TYPE_TEXT_ARRAY},
+                       {"object_args", TYPE_TEXT_ARRAY}),
+    SET_FUNC_LIST(4568, "pg_event_trigger_ddl_commands", event_trigger_commands, 9,
+                  {"classid", TYPE_OID}, {"objid", TYPE_OID}, {"objsubid", TYPE_INT4},
+                  {"command_tag", TYPE_TEXT}, {"object_type", TYPE_TEXT},
+                  {"schema_name", TYPE_TEXT}, {"object_identity", TYPE_TEXT},
+                  {"in_extension", TYPE_BOOL}, {"command", TYPE_TEXT}),
+    SET_FUNC_LIST(3566, "pg_event_trigger_dropped_objects", event_trigger_dropped, 12,
+                  {"classid", TYPE_OID}, {"objid", TYPE_OID}, {"objsubid", TYPE_INT4},
+                  {"original", TYPE_BOOL}, {"normal", TYPE_BOOL}, {"is_temporary", TYPE_BOOL},
+                  {"object_type", TYPE_TEXT}, {"schema_name", TYPE_TEXT},
+                  {"object_name", TYPE_TEXT}, {"object_identity", TYPE_TEXT},
+                  {"address_names", TYPE_TEXT_ARRAY}, {"address_args", TYPE_TEXT_ARRAY}),
     SET_FUNC(2331, "unnest", ANYELEMENT, unnest, true, 1, TYPE_ANYARRAY),
     SET_FUNC(1293, "unnest", ANYRANGE, unnest, true, 1, TYPE_ANYMULTIRANGE),
     SET_FUNC(1191, "generate_subscripts", INT4, generate_subscripts_reverse, true, 3,

@@ -23,6 +23,10 @@ enum status list_temp_files(SET_PARAMETERS);
 enum status list_channels(SET_PARAMETERS);
 enum status list_keywords(SET_PARAMETERS);
 enum status list_extensions(SET_PARAMETERS);
+enum status identify_object(SET_PARAMETERS);
+enum status identify_object_as_address(SET_PARAMETERS);
+enum status event_trigger_commands(SET_PARAMETERS);
+enum status event_trigger_dropped(SET_PARAMETERS);
 
 enum status string_to_table(SET_PARAMETERS);
 MUST_CHECK enum status acl_explode(struct set_func_call *call, struct vector *result,

@@ -650,7 +650,8 @@ struct ast_rename {
 struct ast_create_as {
     struct ast_relation table;
     bool if_not_exists, without_data;
-    bool is_materialized;         /* CREATE MATERIALIZED VIEW */
+    bool is_materialized; /* CREATE MATERIALIZED VIEW */
+    bool is_select_into;
     struct ast_name_list columns; /* empty: as the query calls them */
     struct ast_option_list options;
     const char *tablespace;
@@ -680,6 +681,7 @@ struct ast_set_schema {
 };
 
 #include "sql/parse/ast_comment.h"
+#include "sql/parse/ast_event_trigger.h"
 #include "sql/parse/ast_extension.h"
 
 struct ast_create_schema {
@@ -909,6 +911,7 @@ struct ast_statement {
         struct ast_trigger trigger;
         struct ast_foreign foreign;
         struct ast_extension extension;
+        struct ast_event_trigger event_trigger;
         struct ast_tablespace tablespace;
         struct ast_database database;
         struct ast_owned_by owned_by;

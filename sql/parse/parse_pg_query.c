@@ -168,13 +168,23 @@ read_set_owner(struct reader *reader, const PgQuery__AlterOwnerStmt *node,
     }
 }
 
+/* The objects whose readers also take ALTER .. OWNER TO. */
 static enum status
-read_supported(struct reader *reader, const PgQuery__Node *node,
-               struct ast_statement *statement)
+read_with_own_owner_form(struct reader *reader, const PgQuery__Node *node,
+                         struct ast_statement *statement)
 {
     enum status status = parse__tablespace_statement(reader, node, statement);
     status =
         status == STATUS_NOT_FOUND ? parse__foreign_statement(reader, node, statement) : status;
+    return status == STATUS_NOT_FOUND ? parse__event_trigger_statement(reader, node, statement)
+                                      : status;
+}
+
+static enum status
+read_supported(struct reader *reader, const PgQuery__Node *node,
+               struct ast_statement *statement)
+{
+    enum status status = read_with_own_owner_form(reader, node, statement);
     if (status != STATUS_NOT_FOUND) {
         return status;
     }
@@ -182,6 +192,7 @@ read_supported(struct reader *reader, const PgQuery__Node *node,
     case PG_QUERY__NODE__NODE_SELECT_STMT:
         if (node->select_stmt->into_clause != NULL) {
             statement->kind = AST_CREATE_AS;
+            statement->create_as.is_select_into = true;
             return parse__select_into(reader, node->select_stmt, &statement->create_as);
         }
         statement->kind = AST_SELECT;

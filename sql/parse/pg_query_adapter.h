@@ -107,6 +107,10 @@ MUST_CHECK enum status parse__trigger_statement(struct reader *reader,
                                                 const PgQuery__Node *node,
                                                 struct ast_statement *statement);
 
+/* pg_query_event_trigger.c; STATUS_NOT_FOUND: the statement is not about an event trigger. */
+MUST_CHECK enum status parse__event_trigger_statement(struct reader *reader,
+                                                      const PgQuery__Node *node,
+                                                      struct ast_statement *statement);
 /* pg_query_extension.c; STATUS_NOT_FOUND: the statement is not about an extension. */
 MUST_CHECK enum status parse__extension_statement(struct reader *reader,
                                                   const PgQuery__Node *node,

@@ -330,7 +330,6 @@ other_kind(PgQuery__ObjectType type)
         KIND(CONVERSION, "conversion", IN_SCHEMA),
         KIND(LANGUAGE, "language", LANGUAGE),
         TAGGED(ACCESS_METHOD, "ACCESS METHOD", "access method", METHOD),
-        TAGGED(EVENT_TRIGGER, "EVENT TRIGGER", "event trigger", NAME),
         TAGGED(FOREIGN_TABLE, "FOREIGN TABLE", "foreign table", RELATION),
         TAGGED(STATISTIC_EXT, "STATISTICS", "statistics object", IN_SCHEMA),
         TAGGED(TSCONFIGURATION, "TEXT SEARCH CONFIGURATION", "text search configuration",

@@ -241,7 +241,7 @@ without_value(const struct user_function *function, const struct pl_statement *s
     return s->kind == PL_RETURN && function->returns_set ? "function returning set"
            : function->output_count > 0                  ? "function with OUT parameters"
            : function->kind == ROUTINE_PROCEDURE         ? "a procedure"
-           : function->func.result == TYPE_VOID          ? "function returning void"
+           : pl__returns_nothing(function)               ? "function returning void"
                                                          : NULL;
 }
 

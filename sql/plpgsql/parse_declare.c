@@ -87,6 +87,9 @@ pl__add_parameters(struct pl_parser *p)
     p->program->found = pl__add_variable(p, "found", TYPE_BOOL);
     if (function->func.result == TYPE_TRIGGER) {
         add_trigger_variables(p);
+    } else if (function->func.result == TYPE_EVENT_TRIGGER) {
+        pl__add_variable(p, "tg_event", TYPE_TEXT);
+        pl__add_variable(p, "tg_tag", TYPE_TEXT);
     }
 }
 

@@ -157,6 +157,12 @@ enum pl_trigger_variable {
     TG_ARGV,
 };
 
+static inline bool
+pl__returns_nothing(const struct user_function *function)
+{
+    return function->func.result == TYPE_VOID || function->func.result == TYPE_EVENT_TRIGGER;
+}
+
 struct pl_program {
     const char *signature; /* "f(integer)" */
     /* The parameters come first, so that $n is variable n - 1. */

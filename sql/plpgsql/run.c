@@ -206,12 +206,14 @@ run_program(struct pl_frame *f)
         }
     }
     TRY(f->call->trigger != NULL ? pl__set_trigger_variables(f) : STATUS_OK);
+    if (function->func.result == TYPE_EVENT_TRIGGER) {
+        pl__set_event_variables(f);
+    }
     TRY(pl__run_list(f, f->program->block));
     if (f->leaving != NULL) {
         return STATUS_OK;
     }
-    return function->returns_set || function->output_count > 0 ||
-                   function->func.result == TYPE_VOID
+    return function->returns_set || function->output_count > 0 || pl__returns_nothing(function)
                ? pl__run_return(f, &last_return)
                : pl__error(f, "function_executed_no_return_statement",
                            "control reached end of %s without RETURN",

@@ -1,6 +1,7 @@
 /* run_trigger.c: the variables of a trigger function, and the row that it returns.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/trigger.h"
+#include "sql/func/system/object_address.h"
 #include "sql/plpgsql/frame.h"
 #include "sql/types/record.h"
 
@@ -84,6 +85,14 @@ pl__set_trigger_variables(struct pl_frame *f)
     v[TG_ARGV] = argument_array(f, trigger);
     TRY(set_row(f, new, call->new));
     return set_row(f, old, call->old);
+}
+
+void
+pl__set_event_variables(struct pl_frame *f)
+{
+    struct value *v = &f->values[f->program->found->next->no];
+    v[0] = text_value(f->cx->ddl_event->name);
+    v[1] = text_value(f->cx->ddl_event->tag);
 }
 
 /* A row of another type than the table's must have its columns. */

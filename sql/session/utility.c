@@ -11,6 +11,7 @@
 #include "sql/session/maintenance/session_checks.h"
 #include "sql/session/portal.h"
 #include "sql/session/route/statement_route.h"
+#include "sql/session/routine/event_triggers.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
@@ -621,6 +622,21 @@ run_until_current(struct sql_session *session, struct run *run, struct sql_sink 
     }
 }
 
+static enum status
+run_definition(struct sql_session *session, struct run *run, struct sql_sink *sink,
+               struct sql_result *result)
+{
+    const struct ast_statement *ast = run->compiled->ast;
+    struct watched_command command;
+    enum status status = event_triggers_begin(session, ast, &command);
+    if (status == STATUS_OK) {
+        status = statement__commits_itself(ast)
+                     ? run_function(ast->kind)(session, run, sink, result)
+                     : run_until_current(session, run, sink, result);
+    }
+    return event_triggers_finish(session, &command, status);
+}
+
 void
 utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink,
              struct sql_result *result)
@@ -649,8 +665,8 @@ utility__run(struct sql_session *session, struct run *run, struct sql_sink *sink
     }
     bool may_end_run = statement__commits_itself(ast); /* it may free `run` */
     if (status == STATUS_OK) {
-        status = defines && !may_end_run ? run_until_current(session, run, sink, result)
-                                         : run_function(ast->kind)(session, run, sink, result);
+        status = defines ? run_definition(session, run, sink, result)
+                         : run_function(ast->kind)(session, run, sink, result);
     }
     if (is_exempt && session->transaction.txn != NULL) {
         txn_set_read_only(session->transaction.txn, true);

@@ -45,6 +45,8 @@ WAITING=(
     "CREATE TABLE heir () INHERITS (ids)"
     "SELECT pg_notify('news', '')"
     "CREATE FUNCTION tf() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'"
+    "CREATE FUNCTION ef() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END'"
+    "CREATE EVENT TRIGGER eg ON sql_drop EXECUTE FUNCTION ef()"
     "CREATE TRIGGER tg AFTER INSERT ON t EXECUTE FUNCTION tf()"
     "COMMENT ON DATABASE postgres IS 'first'"
     'CREATE EXTENSION "uuid-ossp"'

@@ -21,7 +21,11 @@ PGDATABASE=shop must "$R" "CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE TABL
     CREATE TRIGGER whole AFTER INSERT ON d REFERENCING NEW TABLE added EXECUTE FUNCTION note_all();
     CREATE CONSTRAINT TRIGGER late AFTER INSERT ON d FROM t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION note('d');
     CREATE TRIGGER same BEFORE UPDATE ON d FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger();
-    CREATE TRIGGER instead INSTEAD OF INSERT ON v FOR EACH ROW EXECUTE FUNCTION note('v')"
+    CREATE TRIGGER instead INSTEAD OF INSERT ON v FOR EACH ROW EXECUTE FUNCTION note('v');
+    CREATE FUNCTION note_drop() RETURNS event_trigger LANGUAGE plpgsql AS
+      'BEGIN INSERT INTO audit SELECT object_identity FROM pg_event_trigger_dropped_objects() WHERE original; END';
+    CREATE EVENT TRIGGER drops ON sql_drop WHEN TAG IN ('DROP VIEW') EXECUTE FUNCTION note_drop();
+    ALTER EVENT TRIGGER drops ENABLE ALWAYS; COMMENT ON EVENT TRIGGER drops IS 'notes them'"
 PGDATABASE=shop must "$R" "INSERT INTO t VALUES (1, 'glad'), (2, 'sad')"
 PGDATABASE=shop psql -Xqp "$R" -c "SET session_replication_role = replica" -c "INSERT INTO t VALUES (3, 'glad')" || fail "as a replica"
 equal "the audit" g1 "$(audit_of shop)"
@@ -36,8 +40,9 @@ ok psql -Xqp "$R" -v ON_ERROR_STOP=1 -d exported -f "$WORK/shop.sql"
 for copy in cloned restored exported; do
     diff <(dump_of shop) <(dump_of "$copy") >&2 || fail "the dump of $copy differs"
     PGDATABASE=$copy must "$R" "UPDATE t SET m = 'glad' WHERE id = 2; INSERT INTO p VALUES (1); INSERT INTO v VALUES (1);
-        INSERT INTO d VALUES (1); SET CONSTRAINTS late IMMEDIATE; DELETE FROM audit WHERE what = 'd1'; INSERT INTO d VALUES (2)"
-    equal "the audit of $copy" "d2 g1 g2 n1 n2 p1 v1" "$(audit_of "$copy")"
+        INSERT INTO d VALUES (1); SET CONSTRAINTS late IMMEDIATE; DELETE FROM audit WHERE what = 'd1'; INSERT INTO d VALUES (2);
+        DROP VIEW v"
+    equal "the audit of $copy" "d2 g1 g2 n1 n2 p1 public.v v1" "$(audit_of "$copy")"
 done
 ok dropdb -p "$R" cloned
 
@@ -53,7 +58,8 @@ dead=$(primary_name)
 kill_node "$dead"
 wait_for 30 a_primary_that_is_not "$dead"
 PGDATABASE=shop wait_for 30 sql "$R" "UPDATE t SET m = 'glad' WHERE m = 'sad'"
-equal "the audit" "g1 g2" "$(audit_of shop)"
+PGDATABASE=shop must "$R" "DROP VIEW v"
+equal "the audit" "g1 g2 public.v" "$(audit_of shop)"
 up_again
 wait_for 30 all_healthy
 expect_one_hash

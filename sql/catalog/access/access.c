@@ -3,6 +3,7 @@
 #include "sql/catalog/access/access.h"
 #include "base/hash.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/objects/ddl_log.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/rows/temporary.h"
@@ -180,6 +181,9 @@ static enum status
 require(struct sql_context *cx, struct object_ref ref, uint32_t rights)
 {
     bool has;
+    if (rights == RIGHT_OWNER) {
+        ddl_log_target(cx, ref);
+    }
     TRY(has_any(cx, sql_role(cx), ref, rights, &has));
     return has ? STATUS_OK : access_refuse(cx, ref, rights);
 }

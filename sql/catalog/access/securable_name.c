@@ -3,6 +3,7 @@
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/event_trigger.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/functions.h"
@@ -124,6 +125,7 @@ securable_name(struct sql_context *cx, struct object_ref ref, const char **name_
     const struct type *type;
     const struct tablespace_def *tablespace;
     struct installed_extension *extension;
+    struct event_trigger *trigger;
     *name_out = NULL;
     switch (ref.kind) {
     case ACL_FUNCTION:
@@ -148,6 +150,10 @@ securable_name(struct sql_context *cx, struct object_ref ref, const char **name_
     case ACL_EXTENSION:
         TRY(catalog_extension_by_id(cx, ref.id, &extension));
         *name_out = extension != NULL ? extension->name : NULL;
+        return STATUS_OK;
+    case ACL_EVENT_TRIGGER:
+        TRY(catalog_find_event_trigger(cx, NULL, ref.id, &trigger));
+        *name_out = trigger != NULL ? trigger->name : NULL;
         return STATUS_OK;
     case ACL_LANGUAGE:
         for (const struct fixed_object *one = catalog__fixed_objects; one->id != 0; one++) {

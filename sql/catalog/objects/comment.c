@@ -5,6 +5,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
+#include "sql/catalog/objects/ddl_log.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
@@ -25,6 +26,10 @@ catalog_set_comment(struct sql_context *cx, const struct comment_place *place, c
     if (place->object < CATALOG_OBJECT_ID_END && !comment_is_shared(place->class_id) &&
         !schema_is_first_public(place->object)) {
         TRY(catalog_require_postgres(cx, "COMMENT on a built-in object"));
+    }
+    if (cx->ddl_log != NULL) {
+        cx->ddl_log->commented = (struct object_address){place->class_id, place->object,
+                                                         (int32_t)place->attribute_no};
     }
     TRY(references_hold_commented(cx, place->class_id, place->object));
     TRY(catalog__delete_where(cx, COMMENT_INDEX, keys, 3));

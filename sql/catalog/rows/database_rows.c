@@ -17,13 +17,15 @@ _Static_assert(CATALOG_COLUMNS_MAX <= MARK_NO, "the mark follows all columns");
 /* Those that also describe built-in relations and schemas come first. */
 #define DESCRIBING_COUNT 5U
 static const uint32_t tables[] = {
-    PG_CLASS_OID,         PG_ATTRIBUTE_OID,     PG_INDEX_OID,        PG_CONSTRAINT_OID,
-    PG_NAMESPACE_OID,     RUSTYDB_ACL_OID,      RUSTYDB_COMMENT_OID, PG_ATTRDEF_OID,
-    PG_DEPEND_OID,        PG_SEQUENCE_OID,      PG_STATISTIC_OID,    PG_REWRITE_OID,
-    PG_ENUM_OID,          RUSTYDB_FUNCTION_OID, RUSTYDB_TYPE_OID,    DEFAULT_ACL_OID,
-    RUSTYDB_POLICY_OID,   INHERIT_OID,          PARTITION_KEY_OID,   RUSTYDB_FOREIGN_OID,
-    LARGE_OBJECT_OID,     PG_LARGEOBJECT_OID,   RUSTYDB_TRIGGER_OID, FUNCTION_CONFIG_OID,
-    RUSTYDB_EXTENSION_OID};
+    PG_CLASS_OID,          PG_ATTRIBUTE_OID,         PG_INDEX_OID,
+    PG_CONSTRAINT_OID,     PG_NAMESPACE_OID,         RUSTYDB_ACL_OID,
+    RUSTYDB_COMMENT_OID,   PG_ATTRDEF_OID,           PG_DEPEND_OID,
+    PG_SEQUENCE_OID,       PG_STATISTIC_OID,         PG_REWRITE_OID,
+    PG_ENUM_OID,           RUSTYDB_FUNCTION_OID,     RUSTYDB_TYPE_OID,
+    DEFAULT_ACL_OID,       RUSTYDB_POLICY_OID,       INHERIT_OID,
+    PARTITION_KEY_OID,     RUSTYDB_FOREIGN_OID,      LARGE_OBJECT_OID,
+    PG_LARGEOBJECT_OID,    RUSTYDB_TRIGGER_OID,      FUNCTION_CONFIG_OID,
+    RUSTYDB_EXTENSION_OID, RUSTYDB_EVENT_TRIGGER_OID};
 
 const uint32_t *
 catalog_database_tables(unsigned *count_out)
@@ -230,7 +232,8 @@ catalog_stored_index(const struct index_def *index)
     struct index_definition definition = index->storage;
     if (index->id.v == LARGE_OBJECT_INDEX || index->id.v == LARGE_PAGE_INDEX ||
         index->id.v == DEFAULT_ACL_KEY_INDEX || index->id.v == ACL_INDEX ||
-        index->id.v == EXTENSION_NAME_INDEX || index->id.v == FUNCTION_NAME_INDEX) {
+        index->id.v == EXTENSION_NAME_INDEX || index->id.v == EVENT_TRIGGER_NAME_INDEX ||
+        index->id.v == FUNCTION_NAME_INDEX) {
         definition.columns[definition.column_count++] =
             (struct index_column){.column_no = MARK_NO, .kind = COLUMN_UINT4};
         definition.nulls_not_distinct = true;

@@ -5,6 +5,7 @@
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
+#include "sql/catalog/objects/ddl_log.h"
 #include "sql/catalog/objects/stamp.h"
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/stored_value.h"
@@ -346,6 +347,7 @@ catalog__insert(struct sql_context *cx, uint32_t table_id, const struct value *v
     const struct table_def *table = builtin_table(cx, table_id);
     TRY(references_hold(cx, table_id, values, NULL));
     catalog__note_changed_row(cx, table_id, values);
+    TRY(ddl_log_row(cx, table_id, values, ROW_ADDED));
     /* Until finalize, only template1 has sessions beside `postgres`. */
     if (cx->database_id == DATABASE_TEMPLATE1_OID && catalog_table_has_databases(table->id) &&
         !is_temporary_row(table, values)) {
@@ -494,6 +496,7 @@ catalog__update(struct sql_context *cx, uint32_t table_id, struct row_id row,
     enum row_outcome outcome;
     struct row_version read = row_in_snapshot(row);
     catalog__note_changed_row(cx, table_id, values);
+    TRY(ddl_log_row(cx, table_id, values, ROW_EDITED));
     TRY(update_row(cx, table, &read, values, &outcome, &newest));
     if (outcome == ROW_CHANGED && table_id == PG_CLASS_OID) { /* the row is locked now */
         TRY(decode_row(cx, table, table->id, newest, merged));
@@ -533,6 +536,7 @@ catalog__delete_where(struct sql_context *cx, uint32_t index_id, const struct va
         if (status == STATUS_OK && found) {
             catalog__note_changed_row(cx, scan.table->id.v, scan.values);
             buf_append(&rows, &scan.row, sizeof(scan.row));
+            status = ddl_log_row(cx, scan.table->id.v, scan.values, ROW_REMOVED);
         }
     }
     uint32_t table_id = scan.table->id.v;

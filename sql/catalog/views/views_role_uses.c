@@ -87,16 +87,17 @@ catalog_id(const struct listing *l, const char *name)
 static enum status
 add_other(struct listing *l, const struct value *v)
 {
-    static const char *const catalogs[UINT8_MAX + 1] = {[ACL_RELATION] = "pg_class",
-                                                        [ACL_FUNCTION] = "pg_proc",
-                                                        [ACL_TYPE] = "pg_type",
-                                                        [ACL_LANGUAGE] = "pg_language",
-                                                        [ACL_EXTENSION] = "pg_extension",
-                                                        [ACL_TABLESPACE] = "pg_tablespace",
-                                                        [ACL_USER_MAPPING] = "pg_user_mapping",
-                                                        [ACL_WRAPPER] =
-                                                            "pg_foreign_data_wrapper",
-                                                        [ACL_SERVER] = "pg_foreign_server"};
+    static const char *const catalogs[UINT8_MAX + 1] = {
+        [ACL_RELATION] = "pg_class",
+        [ACL_FUNCTION] = "pg_proc",
+        [ACL_TYPE] = "pg_type",
+        [ACL_LANGUAGE] = "pg_language",
+        [ACL_EXTENSION] = "pg_extension",
+        [ACL_EVENT_TRIGGER] = "pg_event_trigger",
+        [ACL_TABLESPACE] = "pg_tablespace",
+        [ACL_USER_MAPPING] = "pg_user_mapping",
+        [ACL_WRAPPER] = "pg_foreign_data_wrapper",
+        [ACL_SERVER] = "pg_foreign_server"};
     const uint8_t kind = (uint8_t)v[COL_RUSTYDB_ACL_KIND].b;
     struct value *routine = NULL;
     if (catalogs[kind] == NULL) {

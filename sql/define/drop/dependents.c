@@ -872,6 +872,7 @@ dependents__add_callers(struct dependents *d, uint32_t function, const char *nee
             (one->func.oid != function && names_type(&names, function_stored_body(one)));
         TRY(calls ? dependents__add_routine(d, one, needs) : STATUS_OK);
     }
+    TRY(dependents__add_event_triggers(d, function, needs));
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
     return catalog_each_table(cx, add_users_of_type, &names);
 }

@@ -25,6 +25,7 @@ struct dependent {
     uint32_t function;        /* else 0 */
     uint32_t foreign;         /* a wrapper, server or user mapping; else 0 */
     uint32_t extension;       /* else 0 */
+    uint32_t event_trigger;   /* else 0 */
     struct object_id policy;  /* else 0 */
     struct object_id trigger; /* else 0 */
     struct object_id index;   /* else 0 */
@@ -129,6 +130,8 @@ MUST_CHECK enum status dependents__add_triggers_naming(struct dependents *d,
                                                        const struct table_def *table,
                                                        const char *const mentions[2],
                                                        const char *needs);
+MUST_CHECK enum status dependents__add_event_triggers(struct dependents *d, uint32_t function,
+                                                      const char *needs);
 /* "cast from mood to integer" */
 const char *dependents__cast_name(struct sql_context *cx, const struct user_function *cast);
 /* "function f(integer)" */

@@ -2,6 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/access/policy.h"
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/objects/ddl_log.h"
+#include "sql/catalog/objects/event_trigger.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/trigger.h"
@@ -100,7 +102,8 @@ drop_of_domain(const struct dependents *d, const struct dependent *one)
 static bool
 stands_alone(const struct dependent *one)
 {
-    return one->function != 0 || one->foreign != 0 || one->extension != 0;
+    return one->function != 0 || one->foreign != 0 || one->extension != 0 ||
+           one->event_trigger != 0;
 }
 
 static enum status
@@ -203,9 +206,23 @@ drop_all(const struct dependents *d)
                                      : catalog_drop_foreign(cx, d->items[i].foreign));
         TRY(d->items[i].extension == 0 ? STATUS_OK
                                        : catalog_drop_extension(cx, d->items[i].extension));
+        TRY(d->items[i].event_trigger == 0
+                ? STATUS_OK
+                : catalog_drop_event_trigger(cx, d->items[i].event_trigger));
         TRY(types[i] == NULL ? STATUS_OK : catalog_drop_type(cx, types[i]));
     }
     return STATUS_OK;
+}
+
+/* Event triggers are told that these objects go because they depend on others. */
+static enum status
+drop_as_dependents(const struct dependents *d)
+{
+    const struct sql_context *cx = session_context(d->session);
+    const bool was_cascading = ddl_log_set_cascading(cx, true);
+    const enum status status = drop_all(d);
+    (void)ddl_log_set_cascading(cx, was_cascading);
+    return status;
 }
 
 enum status
@@ -221,7 +238,7 @@ dependents__release(struct dependents *d, const char *what, struct sql_sink *sin
     if (sink != NULL) {
         tell(d, sink);
     }
-    return drop_all(d);
+    return drop_as_dependents(d);
 }
 
 /* The servers of a wrapper, or the user mappings of a server. */
@@ -253,6 +270,9 @@ add_dependents_of(struct dependents *d, struct dependent one)
     struct sql_context *cx = session_context(d->session);
     const struct table_def *table;
     const struct type *type;
+    if (one.event_trigger != 0) {
+        return STATUS_OK;
+    }
     if (one.foreign != 0) {
         return add_foreign_children(d, one.foreign, one.text);
     }
@@ -287,6 +307,7 @@ dependents__drop_together(struct dependents *d, const struct securable_list *lis
             .function = ref.kind == ACL_FUNCTION ? ref.id : 0,
             .foreign = acl_kind_is_foreign(ref.kind) ? ref.id : 0,
             .extension = ref.kind == ACL_EXTENSION ? ref.id : 0,
+            .event_trigger = ref.kind == ACL_EVENT_TRIGGER ? ref.id : 0,
             .type = ref.kind == ACL_TYPE || object->relation_kind == RELATION_COMPOSITE ? ref.id
                                                                                         : 0,
             .is_relation = object->relation_kind != 0};
@@ -294,6 +315,7 @@ dependents__drop_together(struct dependents *d, const struct securable_list *lis
             TRY(securable_describe(cx, object, &one.text));
             dependents__push(d, &one);
             d->going[d->going_count++] = one.table;
+            ddl_log_named(cx, ref.id);
         }
     }
     for (unsigned i = 0; i < d->going_count; i++) {
@@ -310,7 +332,7 @@ dependents__drop_together(struct dependents *d, const struct securable_list *lis
         tell(&others, sink);
         dependents__turn_around(d->items, d->count); /* the others go first */
     }
-    return drop_all(d);
+    return drop_as_dependents(d);
 }
 
 static void

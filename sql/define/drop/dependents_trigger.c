@@ -1,7 +1,7 @@
 /* dependents_trigger.c: the triggers that depend on what is dropped.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/show.h"
-#include "sql/catalog/objects/trigger.h"
+#include "sql/catalog/objects/event_trigger.h"
 #include "sql/define/drop/dependents.h"
 #include "sql/session/session.h"
 
@@ -58,6 +58,26 @@ dependents__add_triggers_naming(struct dependents *d, const struct table_def *ta
                                         one->condition != NULL ? one->condition : "");
         if (strstr(text, mentions[0]) != NULL || strstr(text, mentions[1]) != NULL) {
             TRY(add_trigger(d, one, needs));
+        }
+    }
+    return STATUS_OK;
+}
+
+enum status
+dependents__add_event_triggers(struct dependents *d, uint32_t function, const char *needs)
+{
+    struct sql_context *cx = session_context(d->session);
+    struct event_trigger *one;
+    TRY(catalog_event_triggers(cx, &one));
+    for (; one != NULL; one = one->next) {
+        bool is_listed = false;
+        for (unsigned i = 0; one->function == function && i < d->count; i++) {
+            is_listed |= d->items[i].event_trigger == one->id;
+        }
+        if (one->function == function && !is_listed) {
+            const char *text = arena_printf(cx->arena, "event trigger %s", one->name);
+            dependents__push(
+                d, &(struct dependent){.text = text, .needs = needs, .event_trigger = one->id});
         }
     }
     return STATUS_OK;

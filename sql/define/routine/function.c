@@ -3,8 +3,8 @@
 #include "sql/define/routine/function.h"
 #include "sql/bind/added.h"
 #include "sql/bind/stored.h"
+#include "sql/catalog/objects/event_trigger.h"
 #include "sql/catalog/objects/functions.h"
-#include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
@@ -137,6 +137,15 @@ check_trigger_function(struct sql_context *cx, const struct user_function *funct
 }
 
 static enum status
+check_event_trigger_function(struct sql_context *cx, const struct user_function *function)
+{
+    return !function->is_plpgsql ? invalid(cx, "SQL functions cannot return type event_trigger")
+           : function->parameter_count > 0
+               ? invalid(cx, "event trigger functions cannot have declared arguments")
+               : catalog_require_event_triggers(cx, "a function that returns event_trigger");
+}
+
+static enum status
 read_result(struct sql_context *cx, const struct ast_create_function *ast,
             struct user_function *out)
 {
@@ -152,9 +161,10 @@ read_result(struct sql_context *cx, const struct ast_create_function *ast,
         TRY(ast->result.name == NULL
                 ? invalid(cx, "function result type must be specified")
                 : bind_type_name(cx, &ast->result, &out->func.result, &ignored));
-        return out->func.result == TYPE_TRIGGER && !ast->returns_set
-                   ? check_trigger_function(cx, out)
-                   : STATUS_OK;
+        return ast->returns_set                         ? STATUS_OK
+               : out->func.result == TYPE_TRIGGER       ? check_trigger_function(cx, out)
+               : out->func.result == TYPE_EVENT_TRIGGER ? check_event_trigger_function(cx, out)
+                                                        : STATUS_OK;
     }
     out->func.result = out->output_count > 1 ? TYPE_RECORD : out->outputs[0].type;
     const struct type *written = out->func.result;

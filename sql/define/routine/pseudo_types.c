@@ -83,7 +83,7 @@ ddl__check_pseudo_types(struct sql_context *cx, const struct user_function *func
     for (unsigned i = 0; i < function->output_count; i++) {
         TRY(check_determined(cx, &function->func, function->outputs[i].type));
     }
-    if (result == TYPE_VOID || result == TYPE_TRIGGER) {
+    if (result == TYPE_VOID || result == TYPE_TRIGGER || result == TYPE_EVENT_TRIGGER) {
         TRY(function->returns_set ? ddl__refuse_pseudo_type(cx, result) : STATUS_OK);
     } else if (is_pseudo(result) && !type_is_polymorphic(result) && result != TYPE_RECORD) {
         return refuse_for_language(cx, function, result, true);

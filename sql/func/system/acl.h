@@ -44,11 +44,12 @@ enum acl_kind {
     ACL_TABLESPACE = 't',
     ACL_WRAPPER = 'F', /* a foreign-data wrapper */
     ACL_SERVER = 'S',
-    ACL_LARGE_OBJECT = 'L', /* users choose its id, which any other object may have, too */
-    ACL_USER_MAPPING = 'U', /* has an owner, but no privileges */
-    ACL_EXTENSION = 'E',    /* the same */
-    ACL_DEFAULTS = 'D',     /* an entry of ALTER DEFAULT PRIVILEGES */
-    ACL_ROLE = 'R',         /* has members instead of an ACL */
+    ACL_LARGE_OBJECT = 'L',  /* users choose its id, which any other object may have, too */
+    ACL_USER_MAPPING = 'U',  /* has an owner, but no privileges */
+    ACL_EXTENSION = 'E',     /* the same */
+    ACL_EVENT_TRIGGER = 'V', /* the same */
+    ACL_DEFAULTS = 'D',      /* an entry of ALTER DEFAULT PRIVILEGES */
+    ACL_ROLE = 'R',          /* has members instead of an ACL */
 };
 
 struct acl_class {

@@ -355,7 +355,7 @@ describe(struct func_call *call, uint32_t object, struct slice class_name, bool 
     } classes[] = {{"pg_database", 1262}, {"pg_namespace", 2615}, {"pg_proc", 1255},
                    {"pg_class", 1259},    {"pg_type", 1247},      {"pg_constraint", 2606},
                    {"pg_authid", 1260},   {"pg_policy", 3256},    {"pg_trigger", 2620},
-                   {"pg_operator", 2617}, {"pg_extension", 3079}};
+                   {"pg_operator", 2617}, {"pg_extension", 3079}, {"pg_event_trigger", 3466}};
     uint32_t class_id = 0;
     for (unsigned i = 0; i < ARRAY_SIZE(classes); i++) {
         if (slice_equal(class_name, slice_from_text(classes[i].name))) {

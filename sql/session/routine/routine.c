@@ -444,7 +444,8 @@ call_by_oid(struct func_call *call, uint32_t oid, const struct value *args,
         is_skipped |= args[i].is_null;
     }
     enum status status = check_privilege(call, inner.routine);
-    if (status == STATUS_OK && func->result == TYPE_TRIGGER) {
+    if (status == STATUS_OK &&
+        (func->result == TYPE_TRIGGER || func->result == TYPE_EVENT_TRIGGER)) {
         status = diag_fail(call->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                            "trigger functions can only be called as triggers");
     }
@@ -503,6 +504,21 @@ routine__call_trigger(struct sql_context *cx, struct trigger_call *call)
     if (trigger_has_transitions(call->trigger)) {
         detach_cursors(cx->session, call);
     }
+    routine__unref(inner.routine);
+    return status;
+}
+
+enum status
+routine__call_event_trigger(struct sql_context *cx, uint32_t function,
+                            const struct ddl_event *event)
+{
+    struct routine_call inner = {.result_arena = cx->arena};
+    const struct ddl_event *outer = cx->ddl_event;
+    TRY(routine__get(cx, function, &inner.routine));
+    cx->ddl_event = event;
+    const enum status status =
+        visit(cx, &inner, cx->session->settings.tracks_plpgsql ? run_tracked : run_body);
+    cx->ddl_event = outer;
     routine__unref(inner.routine);
     return status;
 }

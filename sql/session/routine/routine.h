@@ -65,6 +65,9 @@ struct routine_call {
 };
 
 /* ---- routine.c ---- */
+/* `cx` is the session's own context. */
+MUST_CHECK enum status routine__call_event_trigger(struct sql_context *cx, uint32_t function,
+                                                   const struct ddl_event *event);
 /* The hook call_function (func_session.h). It checks the privilege EXECUTE. */
 MUST_CHECK enum status routine__call(struct func_call *call, uint32_t oid,
                                      const struct value *args, struct value *result_out);
