@@ -344,6 +344,8 @@ static enum status
 open_engine(struct node *node, struct diag *diag)
 {
     node__init_host(node);
+    struct pages_stats stats;
+    store_stats(node->services->store, &stats);
     struct sql_options options = {
         .store = node->services->store,
         .host = &node->host,
@@ -353,6 +355,9 @@ open_engine(struct node *node, struct diag *diag)
         .node_name = node->services->settings.instance_name,
         .data_dir = node->services->settings.paths_data_dir,
         .max_standbys = CLUSTER_MEMBERS_MAX - 1,
+        .page_size = node->services->settings.storage_page_size,
+        .cache_bytes = (int64_t)stats.pool_pages * node->services->settings.storage_page_size,
+        .vacuums = &node->services->settings.maintenance_auto_vacuum,
         .origin = node->services->identity.id,
         .reserved_connections =
             (unsigned)node->services->settings.server_superuser_reserved_connections,

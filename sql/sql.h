@@ -29,6 +29,8 @@ struct sql_options {
     const char *cluster_name, *node_name, *data_dir;
     uint64_t origin;                                              /* the Raft id of this node */
     unsigned max_connections, reserved_connections, max_standbys; /* to be shown */
+    int64_t page_size, cache_bytes;                               /* the same */
+    const bool *vacuums;                                          /* the same; it may change */
 };
 
 MUST_CHECK enum status sql_engine_open(const struct sql_options *options,
@@ -439,3 +441,4 @@ void sql_each_startup_setting(const struct sql_session *session,
 /* Settings of that name; 0: none. */
 int64_t sql_statement_timeout_ns(const struct sql_session *session);
 int64_t sql_idle_in_transaction_timeout_ns(const struct sql_session *session);
+int64_t sql_idle_session_timeout_ns(const struct sql_session *session);

@@ -90,12 +90,18 @@ client_limit(struct client *client)
     }
 }
 
+#define IDLE_SESSION_TIMEOUT "57P05"
+
 static void
 end_idle(struct client *client)
 {
     struct diag diag = {0};
-    UNUSED(diag_fail(&diag, STATUS_TIMEOUT, SQLSTATE_IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
-                     "terminating connection due to idle-in-transaction timeout"));
+    const bool in_block = relay_idles_in_block(client);
+    UNUSED(diag_fail(&diag, STATUS_TIMEOUT,
+                     in_block ? SQLSTATE_IDLE_IN_TRANSACTION_SESSION_TIMEOUT
+                              : IDLE_SESSION_TIMEOUT,
+                     "terminating connection due to %s timeout",
+                     in_block ? "idle-in-transaction" : "idle-session"));
     client_end(client, &diag);
 }
 

@@ -64,6 +64,7 @@ void relay_note_activity(struct client *client);
 /* Lane, client not busy: how long the session may be idle in its block, by the setting on the
  * node that has the block; 0: for ever, or there is no block. */
 int64_t relay_idle_timeout_ns(const struct client *client);
+bool relay_idles_in_block(const struct client *client); /* on either node */
 /* Runner: a COPY FROM STDIN there takes the client's data. */
 bool relay_copies_in(const struct client *client);
 /* Runner, of what runs here: notes what the session must take along to a primary elsewhere. The

@@ -218,14 +218,20 @@ relay_note_activity(struct client *client)
     }
 }
 
+bool
+relay_idles_in_block(const struct client *client)
+{
+    return sql_txn_status(client->session) != SQL_TXN_IDLE || relay_in_block(client);
+}
+
 int64_t
 relay_idle_timeout_ns(const struct client *client)
 {
     if (client->relay != NULL && client->relay->txn_status != SQL_TXN_IDLE) {
         return client->relay->idle_timeout_ns;
     }
-    bool in_block = sql_txn_status(client->session) != SQL_TXN_IDLE || relay_in_block(client);
-    return in_block ? sql_idle_in_transaction_timeout_ns(client->session) : 0;
+    return relay_idles_in_block(client) ? sql_idle_in_transaction_timeout_ns(client->session)
+                                        : sql_idle_session_timeout_ns(client->session);
 }
 
 static bool

@@ -8,8 +8,8 @@
 #define CASE_INDENT 4
 
 /* A literal in quotes: backslashes are plain in it (standard_conforming_strings). */
-static void
-append_literal(struct buf *out, struct slice text)
+void
+show__literal(struct buf *out, struct slice text)
 {
     buf_append_text(out, "'");
     for (size_t i = 0; i < text.size; i++) {
@@ -128,7 +128,7 @@ show_constant(struct shower *s, const struct expr *expr, const struct type *labe
     if (is_plain) {
         buf_append(s->out, text.data, text.size);
     } else {
-        append_literal(s->out, buf_slice(&text));
+        show__literal(s->out, buf_slice(&text));
     }
     buf_deinit(&text);
     bool labelled = !is_plain || (expr->type == TYPE_NUMERIC && expr->typmod >= 0);
@@ -258,9 +258,9 @@ is_clear(const struct expr *expr, const struct expr *parent)
     }
 }
 
-static enum status
-show_inside(struct shower *s, const struct expr *expr, bool implicit_too,
-            const struct expr *parent)
+enum status
+show__inside(struct shower *s, const struct expr *expr, bool implicit_too,
+             const struct expr *parent)
 {
     bool clear = s->form != EXPR_TEXT_PRETTY || is_clear(expr, parent);
     buf_append_text(s->out, clear ? "" : "(");
@@ -359,77 +359,13 @@ show_operator(struct shower *s, const struct expr *expr, const char *bare)
     s->form = sign != bare && form == EXPR_TEXT_PRETTY ? EXPR_TEXT_PLAIN : form;
     open_form(s);
     if (args + 1 < expr->args + expr->arg_count) {
-        TRY(show_inside(s, args[0], true, expr));
+        TRY(show__inside(s, args[0], true, expr));
         buf_append_text(s->out, " ");
     }
     buf_printf(s->out, "%s ", sign);
-    TRY(show_inside(s, last, true, expr));
+    TRY(show__inside(s, last, true, expr));
     close_form(s);
     s->form = form;
-    return STATUS_OK;
-}
-
-/* Functions with a form of their own in the grammar: words between the arguments, which are in
- * the order `order`. */
-static const struct sql_form {
-    const char *name, *begin, *words[3], *end;
-    unsigned char order[4];
-} sql_forms[] = {
-    {"timezone", "(", {" AT TIME ZONE "}, ")", {1, 0}},
-    {"position", "POSITION((", {") IN ("}, "))", {1, 0}},
-    {"substring", "SUBSTRING(", {" FROM ", " FOR "}, ")", {0, 1, 2}},
-    {"overlaps", "((", {", ", ") OVERLAPS (", ", "}, "))", {0, 1, 2, 3}},
-    {"overlay", "OVERLAY(", {" PLACING ", " FROM ", " FOR "}, ")", {0, 1, 2, 3}},
-    {"overlaps", "((", {", ", ") OVERLAPS (", ", "}, "))", {0, 1, 2, 3}},
-    {"btrim", "TRIM(BOTH ", {" FROM "}, ")", {1, 0}},
-    {"ltrim", "TRIM(LEADING ", {" FROM "}, ")", {1, 0}},
-    {"rtrim", "TRIM(TRAILING ", {" FROM "}, ")", {1, 0}},
-};
-
-/* The field of EXTRACT may be any string. Only a word may go without quotes. */
-static void
-append_field(struct buf *out, struct slice field)
-{
-    bool is_word = field.size > 0;
-    for (size_t i = 0; i < field.size; i++) {
-        is_word =
-            is_word && ((field.data[i] >= 'a' && field.data[i] <= 'z') || field.data[i] == '_');
-    }
-    if (is_word) {
-        buf_append(out, field.data, field.size);
-    } else {
-        append_literal(out, field);
-    }
-}
-
-static enum status
-show_sql_form(struct shower *s, const struct expr *expr)
-{
-    const char *name = expr->op.func->name;
-    if (strcmp(name, "extract") == 0 && expr->args[0]->kind == EXPR_CONST) {
-        buf_append_text(s->out, "EXTRACT(");
-        append_field(s->out, expr->args[0]->constant.bytes);
-        buf_append_text(s->out, " FROM ");
-        TRY(show__expr(s, expr->args[1], false));
-        buf_append_text(s->out, ")");
-        return STATUS_OK;
-    }
-    const struct sql_form *form = NULL;
-    for (unsigned i = 0; i < ARRAY_SIZE(sql_forms); i++) {
-        form = strcmp(name, sql_forms[i].name) == 0 ? &sql_forms[i] : form;
-    }
-    if (form == NULL || expr->arg_count > ARRAY_SIZE(form->order)) {
-        s->shown = false;
-        return STATUS_OK;
-    }
-    buf_append_text(s->out, form->begin);
-    bool is_trim = expr->arg_count == 1;
-    buf_append_text(s->out, is_trim ? "FROM " : "");
-    for (unsigned i = 0; i < expr->arg_count; i++) {
-        buf_append_text(s->out, i == 0 ? "" : form->words[i - 1]);
-        TRY(show_inside(s, expr->args[is_trim ? 0 : form->order[i]], false, expr));
-    }
-    buf_append_text(s->out, form->end);
     return STATUS_OK;
 }
 
@@ -577,7 +513,7 @@ show_call(struct shower *s, const struct expr *expr)
         expr = &written;
     }
     if (expr->op.sql_syntax) {
-        return show_sql_form(s, expr);
+        return show__sql_form(s, expr);
     }
     if (expr->op.func->origin != NULL && expr->op.func->origin->member == 0) {
         return show__subscript(s, expr, false); /* casts do not come here */
@@ -630,13 +566,13 @@ show_cast(struct shower *s, const struct expr *expr, bool implicit_too)
         return show__expr(s, arg, implicit_too);
     }
     if (!expr->op.cast_explicit && !implicit_too) {
-        return show_inside(s, arg, false, expr);
+        return show__inside(s, arg, false, expr);
     }
     if (arg->kind == EXPR_CONST && arg->type == expr->type && arg->typmod < 0) {
         TRY(show_constant(s, arg, TYPE_INVALID));
     } else {
         open_form(s);
-        TRY(show_inside(s, arg, false, expr));
+        TRY(show__inside(s, arg, false, expr));
         close_form(s);
     }
     TRY(append_type(s, expr->type, expr->typmod));
@@ -651,7 +587,7 @@ show_logic(struct shower *s, const struct expr *expr)
     buf_append_text(s->out, expr->kind == EXPR_NOT ? "NOT " : "");
     for (unsigned i = 0; i < expr->arg_count; i++) {
         buf_append_text(s->out, i == 0 ? "" : expr->kind == EXPR_AND ? " AND " : " OR ");
-        TRY(show_inside(s, expr->args[i], false, expr));
+        TRY(show__inside(s, expr->args[i], false, expr));
     }
     close_form(s);
     return STATUS_OK;
@@ -675,10 +611,10 @@ show_test(struct shower *s, const struct expr *expr)
     open_form(s);
     TRY(expr->kind == EXPR_DISTINCT ? show__compared(s, expr, expr->args[0], &is_marked)
                                     : STATUS_OK);
-    TRY(is_marked ? STATUS_OK : show_inside(s, expr->args[0], of_null, expr));
+    TRY(is_marked ? STATUS_OK : show__inside(s, expr->args[0], of_null, expr));
     buf_append_text(s->out, words[expr->kind]);
     if (expr->kind == EXPR_DISTINCT) {
-        TRY(show_inside(s, expr->args[1], true, expr));
+        TRY(show__inside(s, expr->args[1], true, expr));
     }
     close_form(s);
     return STATUS_OK;
@@ -714,7 +650,7 @@ show_in_list(struct shower *s, const struct expr *expr)
     const struct type *type = expr->op.list_type, *wanted = expr->op.func->args[1];
     bool converts = is_array && wanted != type && wanted->category != 'P';
     open_form(s);
-    TRY(show_inside(s, expr->args[0], is_array, expr));
+    TRY(show__inside(s, expr->args[0], is_array, expr));
     const char *sign = negated ? "<>" : "=";
     TRY(expr->op.func->origin != NULL ? qualify_sign(s, expr, &sign) : STATUS_OK);
     buf_printf(s->out, " %s %s(",
@@ -747,9 +683,9 @@ show_any_array(struct shower *s, const struct expr *expr)
     s->shown &= sign != NULL;
     TRY(sign == NULL ? STATUS_OK : qualify_sign(s, expr, &sign));
     open_form(s);
-    TRY(show_inside(s, expr->args[0], true, expr));
+    TRY(show__inside(s, expr->args[0], true, expr));
     buf_printf(s->out, " %s %s (", sign == NULL ? "" : sign, expr->op.negated ? "ALL" : "ANY");
-    TRY(show_inside(s, expr->args[1], true, expr));
+    TRY(show__inside(s, expr->args[1], true, expr));
     if (expr->args[1]->kind == EXPR_SUBQUERY) { /* else it would be read as ANY (query) */
         TRY(append_type(s, expr->args[1]->type, -1));
     }
@@ -869,7 +805,7 @@ show_sublink(struct shower *s, const struct expr *expr)
     if (expr->kind == EXPR_EXISTS) {
         buf_append_text(s->out, "EXISTS ");
     } else {
-        TRY(show_inside(s, expr->args[0], true, expr));
+        TRY(show__inside(s, expr->args[0], true, expr));
         buf_append_text(s->out, " IN ");
     }
     TRY(show__subquery(s, expr->op.subquery));
@@ -885,7 +821,7 @@ show__collated(struct shower *s, const struct expr *expr, const char *collation)
 {
     static const struct expr postfix = {.kind = EXPR_CAST};
     open_form(s);
-    TRY(show_inside(s, expr, true, &postfix));
+    TRY(show__inside(s, expr, true, &postfix));
     buf_printf(s->out, " COLLATE \"%s\"", collation);
     close_form(s);
     return STATUS_OK;

@@ -92,6 +92,12 @@ MUST_CHECK enum status show__with(struct shower *s, const struct query *query);
 MUST_CHECK enum status show__targets(struct shower *s, struct target *targets, unsigned count);
 MUST_CHECK enum status show__query(struct shower *s, const struct query *query);
 
+/* ---- show_sql_form.c, and what it needs of show.c ---- */
+MUST_CHECK enum status show__sql_form(struct shower *s, const struct expr *expr);
+void show__literal(struct buf *out, struct slice text);
+MUST_CHECK enum status show__inside(struct shower *s, const struct expr *expr,
+                                    bool implicit_too, const struct expr *parent);
+
 /* ---- show_body.c ---- */
 void show__parameter(struct shower *s, const struct expr *expr);
 

@@ -156,6 +156,30 @@ fill_context(struct sql_session *session)
     };
 }
 
+static void
+init_settings(struct sql_session *session, struct sql_engine *engine, int64_t port)
+{
+    const struct sql_host *host = engine->options.host;
+    struct settings_facts facts = {
+        .server_version = host->server_version == NULL
+                              ? "15.0"
+                              : host->server_version(engine->options.host_arg),
+        .cluster_name = engine->options.cluster_name,
+        .data_dir = engine->options.data_dir,
+        .max_standbys = engine->options.max_standbys,
+        .max_connections = engine->options.max_connections,
+        .port = port,
+        .page_size = engine->options.page_size,
+        .cache_bytes = engine->options.cache_bytes,
+        .vacuums = engine->options.vacuums,
+        .reserved_connections = engine->options.reserved_connections,
+        .has_tls = engine->options.env->tls != NULL,
+        .zones = zones_open_own(engine->zones),
+        .store = engine->options.store,
+    };
+    settings_init(&session->settings, &facts);
+}
+
 enum status
 sql_session_open(struct sql_engine *engine, const struct sql_session_options *options,
                  struct sql_session **session_out, struct diag *diag)
@@ -201,22 +225,7 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     rng_seed(&session->rng, engine->options.env->seed ^ hash_word(options->session_no + 1) ^
                                 (uint64_t)clock_wall_us(engine->options.env->clock));
     rng_seed(&session->sampling_rng, rng_next(&session->rng));
-    const struct sql_host *host = engine->options.host;
-    struct settings_facts facts = {
-        .server_version = host->server_version == NULL
-                              ? "15.0"
-                              : host->server_version(engine->options.host_arg),
-        .cluster_name = engine->options.cluster_name,
-        .data_dir = engine->options.data_dir,
-        .max_standbys = engine->options.max_standbys,
-        .max_connections = engine->options.max_connections,
-        .port = options->server.port,
-        .reserved_connections = engine->options.reserved_connections,
-        .has_tls = engine->options.env->tls != NULL,
-        .zones = zones_open_own(engine->zones),
-        .store = engine->options.store,
-    };
-    settings_init(&session->settings, &facts);
+    init_settings(session, engine, options->server.port);
     fill_context(session);
     accounted_session_open(session);
     mutex_lock(&engine->sessions_mu);
@@ -373,6 +382,12 @@ int64_t
 sql_idle_in_transaction_timeout_ns(const struct sql_session *session)
 {
     return session->settings.idle_in_transaction_timeout_ns;
+}
+
+int64_t
+sql_idle_session_timeout_ns(const struct sql_session *session)
+{
+    return session->settings.idle_session_timeout_ns;
 }
 
 /* ---- hooks of functions ---- */

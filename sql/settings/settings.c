@@ -142,6 +142,14 @@ value_of(const struct settings *settings, size_t slot)
         return settings->max_connections;
     case SETTING_SUPERUSER_RESERVED_CONNECTIONS:
         return settings->reserved_connections;
+    case SETTING_AUTOVACUUM:
+        return facts->vacuums == NULL || __atomic_load_n(facts->vacuums, __ATOMIC_RELAXED)
+                   ? "on"
+                   : "off";
+    case SETTING_BLOCK_SIZE:
+        return settings->page_size;
+    case SETTING_SHARED_BUFFERS:
+        return settings->cache_size;
     case SETTING_SSL:
         return facts->has_tls ? "on" : "off";
     case SETTING_LC_COLLATE:
@@ -281,6 +289,7 @@ note_change(struct settings *settings)
     settings->statement_timeout_ns = ns_of(settings, SETTING_STATEMENT_TIMEOUT);
     settings->idle_in_transaction_timeout_ns =
         ns_of(settings, SETTING_IDLE_IN_TRANSACTION_SESSION_TIMEOUT);
+    settings->idle_session_timeout_ns = ns_of(settings, SETTING_IDLE_SESSION_TIMEOUT);
     int64_t slow_ns = ns_of(settings, SETTING_LOG_MIN_DURATION_STATEMENT);
     settings->slow_statement_ns = slow_ns < 0 ? -1 : slow_ns;
     settings->statement_memory_bytes = (uint64_t)number_of(settings, SETTING_STATEMENT_MEMORY)
@@ -333,6 +342,18 @@ show_fact(char text_out[24], int64_t value, const char *otherwise)
     }
 }
 
+static void
+show_cache_size(char text_out[24], int64_t bytes)
+{
+    const int64_t mib = bytes >> 20;
+    const bool is_in_gib = mib % 1024 == 0;
+    snprintf(text_out, 24, "%lld%s", (long long)(is_in_gib ? mib / 1024 : mib),
+             is_in_gib ? "GB" : "MB");
+    if (mib == 0) {
+        snprintf(text_out, 24, "%s", setting_table[SETTING_SHARED_BUFFERS].value);
+    }
+}
+
 void
 settings_init(struct settings *settings, const struct settings_facts *facts)
 {
@@ -348,6 +369,8 @@ settings_init(struct settings *settings, const struct settings_facts *facts)
     show_fact(settings->max_standbys, facts->max_standbys,
               setting_table[SETTING_MAX_WAL_SENDERS].value);
     show_fact(settings->port, facts->port, setting_table[SETTING_PORT].value);
+    show_fact(settings->page_size, facts->page_size, setting_table[SETTING_BLOCK_SIZE].value);
+    show_cache_size(settings->cache_size, facts->cache_bytes);
     settings->style.zones = facts->zones;
     settings->slot_capacity = SETTING_COUNT;
     settings->slots = memory_zalloc_anyway(SETTING_COUNT * sizeof(*settings->slots));

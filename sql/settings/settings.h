@@ -35,7 +35,8 @@ struct setting_undo {
 struct settings_facts {
     const char *server_version, *cluster_name, *data_dir;
     /* 0: the setting's default */
-    int64_t max_connections, reserved_connections, max_standbys, port;
+    int64_t max_connections, reserved_connections, max_standbys, port, page_size, cache_bytes;
+    const bool *vacuums; /* as it is now; NULL: the default */
     bool has_tls;
     char collate[16], ctype[16]; /* of the database; "": the setting's default */
     struct zones *zones;
@@ -65,6 +66,7 @@ struct settings {
     bool in_maintenance; /* maintenance_mode is read_only, as the session last read it */
     /* facts as texts */
     char max_connections[24], reserved_connections[24], max_standbys[24], port[24];
+    char page_size[24], cache_size[24];
     struct setting_undo *undo;
     size_t undo_count, undo_capacity;
     /* Counts changes of what a statement's meaning or plan depends on: search_path, the style
@@ -91,6 +93,7 @@ struct settings {
     int64_t max_staleness_ns;
     /* 0: none */
     int64_t lock_timeout_ns, statement_timeout_ns, idle_in_transaction_timeout_ns;
+    int64_t idle_session_timeout_ns;
     uint64_t statement_memory_bytes, work_bytes;
     uint64_t temp_limit_bytes; /* 0: none */
     int64_t slow_statement_ns; /* -1: none is slow */

@@ -135,6 +135,33 @@ wall_clock_find(struct zones *zones, const char *abbreviation, struct wall_clock
     return true;
 }
 
+const char *
+wall_clock_abbreviation(size_t no)
+{
+    return no < ARRAY_SIZE(abbreviations) ? abbreviations[no].name : NULL;
+}
+
+bool
+wall_clock_is_daylight(const char *abbreviation, const struct wall_clock *clock,
+                       int64_t timestamp)
+{
+    static const char *const summer[] = {
+        "acdt",   "acsst", "adt",  "aedt", "aesst", "akdt",   "almst", "awsst", "azost", "bdst",
+        "brst",   "bst",   "cadt", "cdt",  "cest",  "cetdst", "chadt", "clst",  "edt",   "eest",
+        "eetdst", "egst",  "fjst", "fnst", "idt",   "kdt",    "kgst",  "mdt",   "mest",  "mesz",
+        "metdst", "msd",   "must", "ndt",  "nzdt",  "pdt",    "pkst",  "pmdt",  "pyst",  "sadt",
+        "ulast",  "uyst",  "uzst", "wadt", "wdt",   "wetdst", "wgst",  "yekst"};
+    if (clock->zone != NULL) {
+        return !clock->is_standard && zone_at(clock->zone, timestamp).is_daylight;
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(summer); i++) {
+        if (strcasecmp(abbreviation, summer[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 int64_t
 wall_clock_offset(const struct wall_clock *clock, int64_t timestamp)
 {

@@ -73,6 +73,11 @@ struct wall_clock {
 };
 /* By an abbreviation such as "PST", without case; false: it is none. */
 bool wall_clock_find(struct zones *zones, const char *abbreviation, struct wall_clock *out);
+const char *
+wall_clock_abbreviation(size_t no); /* in lower case, sorted; NULL behind the last */
+/* Does the abbreviation, whose clock this is, stand for summer time at that moment? */
+bool wall_clock_is_daylight(const char *abbreviation, const struct wall_clock *clock,
+                            int64_t timestamp);
 /* Microseconds east at a finite moment, or when the clock shows `local`. */
 int64_t wall_clock_offset(const struct wall_clock *clock, int64_t timestamp);
 int64_t wall_clock_offset_showing(const struct wall_clock *clock, int64_t local);

@@ -76,6 +76,21 @@ for port in "$P" $((P + 1)); do
     [[ $GOT == *"FATAL:  25P03: terminating connection due to idle-in-transaction timeout"* ]] ||
         fail "idle block at $port: $GOT"
 done
+
+# The timeout of an idle session spares one that is in a block.
+none_idles() { [ "$(sql "$1" "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'idles'")" = 0 ]; }
+for port in "$P" $((P + 1)); do
+    open_session 2 "$port"
+    expect 2 "BEGIN" "BEGIN"
+    expect 2 "SELECT 1 AS one FROM t WHERE a = 2 FOR UPDATE" "one; 1"
+    expect 2 "SET idle_session_timeout = 100" "SET"
+    sleep 0.3
+    expect 2 "SET application_name = idles\; COMMIT" "SET; COMMIT"
+    wait_for 10 none_idles "$port"
+    send 2 "SELECT 1"
+    last_words 2
+    [[ $GOT == *"FATAL:  57P05: terminating connection due to idle-session timeout"* ]] || fail "idle session at $port: $GOT"
+done
 equal "the idle block's row" 1 "$(must "$P" 'SELECT count(*) FROM t WHERE a = 2')"
 
 # More long statements than cores: others are served, and a cancel reaches each.
