@@ -210,7 +210,7 @@ bind_partition_oid(struct binder *b, const struct query *query, unsigned range_n
         return bind__fail_at(
             b, position,
             diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                      "tableoid of a partitioned table is not supported here"));
+                      "tableoid of a table with partitions or children is not supported here"));
     }
     *expr_out = bind__new(b, EXPR_COLUMN, TYPE_OID, position);
     (*expr_out)->column.level = level;
@@ -232,8 +232,7 @@ bind_tableoid(struct binder *b, const struct query *query, const struct visible_
         const struct range *range =
             column->kind == EXPR_COLUMN ? &query->ranges[column->column.range_no] : NULL;
         if (range != NULL && range->kind == RANGE_TABLE &&
-            (range->table->partitioning != NULL ||
-             (range->table->child_count > 0 && !is_over_row))) {
+            (range->table->partitioning != NULL || range->table->child_count > 0)) {
             return bind_partition_oid(b, query, column->column.range_no, level, position,
                                       expr_out);
         }

@@ -76,7 +76,7 @@ rename_column(struct sql_session *session, const struct ast_rename *ast,
         return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
                          "column \"%s\" does not exist", ast->name);
     }
-    TRY(ddl__check_column_name(cx, ast->new_name));
+    TRY(relation_stores_rows(table) ? ddl__check_column_name(cx, ast->new_name) : STATUS_OK);
     if (ddl_column_no(table, ast->new_name) < table->column_count) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_DUPLICATE_COLUMN,
                          "column \"%s\" of relation \"%s\" already exists", ast->new_name,

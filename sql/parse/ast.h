@@ -449,7 +449,7 @@ enum ast_on_commit {
 struct ast_like { /* LIKE t INCLUDING .. */
     struct ast_relation table;
     unsigned column_no; /* its columns come before that one of the statement */
-    bool comments, constraints, defaults, generated, identity, indexes;
+    bool comments, compression, constraints, defaults, generated, identity, indexes, storage;
 };
 
 #include "sql/parse/ast_partition.h"

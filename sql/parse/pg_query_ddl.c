@@ -118,7 +118,7 @@ constraint_room(const PgQuery__CreateStmt *node)
     return room;
 }
 
-/* The bits are PostgreSQL's. No table has what else can be included (STORAGE, STATISTICS). */
+/* The bits are PostgreSQL's. No table has extended STATISTICS. */
 static enum status
 read_like(struct reader *reader, const PgQuery__TableLikeClause *node,
           struct ast_create_table *create)
@@ -127,11 +127,13 @@ read_like(struct reader *reader, const PgQuery__TableLikeClause *node,
     *like = (struct ast_like){
         .column_no = create->column_count,
         .comments = (node->options & 1U << 0) != 0,
+        .compression = (node->options & 1U << 1) != 0,
         .constraints = (node->options & 1U << 2) != 0,
         .defaults = (node->options & 1U << 3) != 0,
         .generated = (node->options & 1U << 4) != 0,
         .identity = (node->options & 1U << 5) != 0,
         .indexes = (node->options & 1U << 6) != 0,
+        .storage = (node->options & 1U << 8) != 0,
     };
     return parse__relation(reader, node->relation, &like->table);
 }

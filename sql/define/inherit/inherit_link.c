@@ -1,5 +1,6 @@
 /* inherit_link.c: ALTER TABLE .. INHERIT and NO INHERIT, and the locks on linked tables.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/access/policy.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
@@ -40,6 +41,51 @@ check_parent(struct sql_context *cx, const struct table_def *parent, uint32_t sc
                            "%s is not supported", fault);
 }
 
+static bool
+has_text(const char *stored, const char *text)
+{
+    return stored != NULL && strstr(stored, text) != NULL;
+}
+
+/* Where no scan gives `tableoid`, a stored text has it as a choice between NULL and the table's
+ * own number, which would be wrong for the rows of a child. */
+static enum status
+refuse_constant_tableoid(struct sql_context *cx, const struct table_def *parent)
+{
+    const char *own = arena_printf(cx->arena, "ELSE '%u'::oid", parent->id.v);
+    const char *user = NULL;
+    for (unsigned i = 0; i < parent->constraint_count; i++) {
+        const struct constraint_def *check = &parent->constraints[i];
+        user = !check->no_inherit && has_text(check->condition, own) ? check->name : user;
+    }
+    for (unsigned i = 0; i < parent->column_count; i++) {
+        user = has_text(parent->columns[i].default_sql, own) ? parent->columns[i].name : user;
+    }
+    for (const struct policy_def *policy = parent->policies; policy != NULL;
+         policy = policy->next) {
+        for (unsigned i = 0; i < POLICY_CLAUSE_COUNT; i++) {
+            user = has_text(policy->conditions[i], own) ? policy->name : user;
+        }
+    }
+    struct buf views = BUF_EMPTY;
+    enum status status = catalog_view_users(cx, parent->id, 0, &views);
+    for (size_t at = 0; status == STATUS_OK && at < views.size;
+         at += sizeof(struct object_id)) {
+        const struct table_def *view;
+        status = catalog_table_by_id(cx, (struct object_id){get_u32(views.data + at)}, &view);
+        user = status == STATUS_OK && has_text(view->view_query, own) ? view->name : user;
+    }
+    buf_deinit(&views);
+    if (status != STATUS_OK || user == NULL) {
+        return status;
+    }
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "a child of table \"%s\" is not supported while \"%s\" reads its tableoid",
+              parent->name, user);
+    diag_hint(cx->diag, "Replace a view. Drop a constraint, a policy or a generated column.");
+    return STATUS_UNSUPPORTED;
+}
+
 enum status
 inherit__lock_parent(struct sql_session *session, const struct ast_relation *name,
                      uint32_t schema, const struct table_def **parent_out)
@@ -53,7 +99,9 @@ inherit__lock_parent(struct sql_session *session, const struct ast_relation *nam
         TRY(ddl__lock_alone(session, id, TABLE_LOCK_SHARE_UPDATE_EXCLUSIVE));
         TRY(ddl_name_moved(cx, name, id, &moved));
     }
-    return ddl__get_owned(cx, name, parent_out);
+    TRY(ddl__get_owned(cx, name, parent_out));
+    return (*parent_out)->child_count > 0 ? STATUS_OK
+                                          : refuse_constant_tableoid(cx, *parent_out);
 }
 
 /* Children may come and go until their parent is locked, so the tree is read until all of it is

@@ -157,6 +157,7 @@ add_filled_column(struct sql_session *session, const struct table_def *table,
     struct object_id table_id = table->id, sequence = {0};
     unsigned column_no = table->column_count;
     struct new_column column;
+    TRY(relation_stores_rows(table) ? ddl__check_column_name(cx, ast->name) : STATUS_OK);
     TRY(ddl__bind_columns(session, ast, &column));
     TRY(type_sorts_as_key(column.type) ? STATUS_OK : ddl__check_field_unindexed(cx, table));
     struct ast_column_def one = *ast;

@@ -111,7 +111,7 @@ ddl__check_new_column(struct sql_context *cx, const struct new_column *columns, 
                              "column \"%s\" specified more than once", column->name);
         }
     }
-    return ddl__check_column_name(cx, column->name);
+    return STATUS_OK;
 }
 
 enum status
@@ -121,7 +121,6 @@ ddl__bind_columns(struct sql_session *session, const struct ast_column_def *colu
     struct sql_context *cx = session_context(session);
     const struct type *type;
     int32_t typmod;
-    TRY(ddl__check_column_name(cx, column->name));
     TRY(bind_type_name(cx, &column->type, &type, &typmod));
     TRY(access_require_type(cx, type, RIGHT_USAGE));
     TRY(added_check_type(cx, type));
@@ -317,7 +316,8 @@ add_constraints(struct sql_session *session, const struct ast_create_table *stat
     for (unsigned pass = 0; pass < ARRAY_SIZE(order); pass++) {
         for (unsigned i = 0; i < statement->constraint_count; i++) {
             if (statement->constraints[i].kind == order[pass] && !is_redundant(statement, i)) {
-                const struct ast_constraint constraint = with_inherited_name(statement, i);
+                struct ast_constraint constraint = with_inherited_name(statement, i);
+                constraint.not_valid = false; /* the table has no rows */
                 TRY(ddl__add_constraint(session, table, &constraint, sink));
             }
         }
@@ -338,6 +338,7 @@ add_table(struct sql_session *session, const struct ast_create_table *statement,
     for (unsigned i = 0; i < statement->column_count; i++) {
         struct ast_column_def column = statement->columns[i];
         column.default_expr = column.serial_bytes == 0 ? NULL : column.default_expr;
+        TRY(ddl__check_column_name(session_context(session), column.name));
         TRY(ddl__bind_columns(session, &column, &columns[i]));
     }
     struct object_id *sequences =

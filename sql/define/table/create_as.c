@@ -35,6 +35,7 @@ columns_of(struct sql_context *cx, const struct ast_create_as *ast, const struct
             .collation = query_column_collation(query, i),
         };
         TRY(ddl__check_new_column(cx, columns, count));
+        TRY(ddl__check_column_name(cx, columns[count].name));
         count++;
     }
     *columns_out = columns;

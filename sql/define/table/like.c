@@ -244,23 +244,91 @@ copy_index(struct sql_session *session, const struct table_def *from,
 }
 
 static enum status
-copy_comments(struct sql_context *cx, const struct table_def *from, struct object_id to)
+copy_comment(struct sql_context *cx, struct comment_place from, struct comment_place to)
+{
+    struct buf text = BUF_EMPTY;
+    bool found = false;
+    const enum status status = catalog_comment(cx, &from, &text, &found);
+    const char *comment = arena_strndup(cx->arena, text.data, text.size);
+    buf_deinit(&text);
+    return status != STATUS_OK || !found ? status : catalog_set_comment(cx, &to, comment);
+}
+
+static enum status
+copy_column_options(struct sql_context *cx, const struct ast_like *like,
+                    const struct table_def *from, const struct table_def *to)
+{
+    for (unsigned i = 0; i < from->column_count; i++) {
+        const struct column_def *column = &from->columns[i];
+        if (column->dropped) {
+            continue;
+        }
+        const unsigned no = ddl_column_no(to, column->name);
+        if (like->comments) {
+            TRY(copy_comment(cx, (struct comment_place){from->id.v, COMMENT_ON_RELATION, i + 1},
+                             (struct comment_place){to->id.v, COMMENT_ON_RELATION, no + 1}));
+        }
+        if (like->storage && column->storage_mode != to->columns[no].storage_mode) {
+            TRY(catalog_set_storage(cx, to->id, no + 1, column->storage_mode));
+        }
+        if (like->compression && column->compression != to->columns[no].compression) {
+            TRY(catalog_set_compression(cx, to->id, no + 1, column->compression));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+copy_check_comments(struct sql_context *cx, const struct table_def *from, struct object_id to)
+{
+    for (unsigned i = 0; i < from->constraint_count; i++) {
+        const struct constraint_def *check = &from->constraints[i];
+        struct comment_place copy = {.class_id = COMMENT_ON_CONSTRAINT};
+        if (check->kind == CONSTRAINT_CHECK) {
+            TRY(catalog_constraint_id(cx, to, check->name, &copy.object));
+            TRY(copy_comment(cx, (struct comment_place){check->id.v, COMMENT_ON_CONSTRAINT, 0},
+                             copy));
+        }
+    }
+    return STATUS_OK;
+}
+
+static enum status
+write_index_shape(struct sql_context *cx, const struct table_def *table,
+                  const struct index_def *index, const char **shape_out)
+{
+    struct buf text = BUF_EMPTY;
+    struct index_def unnamed = *index;
+    struct table_def nameless = *table;
+    unnamed.name = nameless.name = nameless.schema_name = "x";
+    const enum status status = catalog_index_definition(cx, &nameless, &unnamed, false, &text);
+    *shape_out = arena_printf(cx->arena, "%d %.*s", index->constraint, (int)text.size,
+                              (const char *)text.data);
+    buf_deinit(&text);
+    return status;
+}
+
+/* A copy has a name of its own, so it is found by its definition. */
+static enum status
+copy_index_comments(struct sql_context *cx, const struct table_def *from, struct object_id to)
 {
     const struct table_def *table;
     TRY(catalog_table_by_id(cx, to, &table));
-    for (unsigned i = 0; i < from->column_count; i++) {
-        const struct comment_place place = {from->id.v, COMMENT_ON_RELATION, i + 1};
-        struct buf text = BUF_EMPTY;
-        bool found = false;
-        enum status status =
-            from->columns[i].dropped ? STATUS_OK : catalog_comment(cx, &place, &text, &found);
-        const char *comment = arena_strndup(cx->arena, text.data, text.size);
-        buf_deinit(&text);
-        TRY(status);
-        unsigned no = found ? ddl_column_no(table, from->columns[i].name) : 0;
-        if (found) {
-            const struct comment_place copy = {to.v, COMMENT_ON_RELATION, no + 1};
-            TRY(catalog_set_comment(cx, &copy, comment));
+    const char **shapes = arena_array(cx->arena, const char *, table->index_count + 1);
+    for (unsigned k = 0; k < table->index_count; k++) {
+        TRY(write_index_shape(cx, table, &table->indexes[k], &shapes[k]));
+    }
+    for (unsigned i = 0; i < from->index_count; i++) {
+        const char *shape;
+        TRY(write_index_shape(cx, from, &from->indexes[i], &shape));
+        for (unsigned k = 0; k < table->index_count; k++) {
+            if (strcmp(shapes[k], shape) == 0) {
+                shapes[k] = "";
+                TRY(copy_comment(
+                    cx, (struct comment_place){from->indexes[i].id.v, COMMENT_ON_RELATION, 0},
+                    (struct comment_place){table->indexes[k].id.v, COMMENT_ON_RELATION, 0}));
+                break;
+            }
         }
     }
     return STATUS_OK;
@@ -285,9 +353,10 @@ ddl__finish_likes(struct sql_session *session, const struct ast_create_table *st
                 TRY(copy_index(session, from, &from->indexes[k], &to, sink));
             }
         }
-        if (like->comments) {
-            TRY(copy_comments(cx, from, table));
-        }
+        TRY(copy_column_options(cx, like, from, made));
+        TRY(like->comments && like->constraints ? copy_check_comments(cx, from, table)
+                                                : STATUS_OK);
+        TRY(like->comments && like->indexes ? copy_index_comments(cx, from, table) : STATUS_OK);
     }
     return STATUS_OK;
 }

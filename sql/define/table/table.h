@@ -36,6 +36,7 @@ MUST_CHECK enum status ddl__add_serial_sequences(struct sql_session *session,
                                                  const struct ast_create_table *statement,
                                                  uint32_t schema, struct new_column *columns,
                                                  struct object_id *sequences);
+/* For a relation that stores rows. Views and composite types have no system columns. */
 MUST_CHECK enum status ddl__check_column_name(struct sql_context *cx, const char *name);
 /* Checks that column `no` of a query's result has a storable type and a name of its own. */
 MUST_CHECK enum status ddl__check_new_column(struct sql_context *cx,
