@@ -3,8 +3,10 @@
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/foreign.h"
 #include "sql/catalog/objects/functions.h"
+#include "sql/catalog/objects/operator_class.h"
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
@@ -413,6 +415,51 @@ identify_cast(struct sql_context *cx, struct object_address at, struct object_id
     return STATUS_OK;
 }
 
+/* ---- operator classes and families ---- */
+
+static const struct operator_class *
+class_among(const struct operator_class *all, unsigned count, struct object_address at)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if ((at.class_id == CLASS_OPERATOR_FAMILY ? all[i].family : all[i].oid) == at.id) {
+            return &all[i];
+        }
+    }
+    return NULL;
+}
+
+static enum status
+identify_operator_class(struct sql_context *cx, struct object_address at,
+                        struct object_identity *out)
+{
+    struct installed_extension *extension;
+    unsigned count;
+    uint32_t schema;
+    bool is_visible;
+    const struct operator_class *all = operator_class_table(&count);
+    const struct operator_class *class = class_among(all, count, at);
+    TRY(catalog_extensions(cx, &extension));
+    for (; class == NULL && extension != NULL; extension = extension->next) {
+        TRY(operator_classes_of(cx, extension, &all, &count));
+        class = class_among(all, count, at);
+    }
+    if (class == NULL) {
+        return STATUS_OK;
+    }
+    const char *name = at.class_id == CLASS_OPERATOR_FAMILY ? class->family_name : class->name;
+    const char *method = index_methods[class->method].name;
+    TRY(operator_class_schema(cx, class, &schema));
+    TRY(operator_class_is_visible(cx, class, &is_visible));
+    TRY(set_schema(cx, schema, out));
+    out->name = name;
+    add_name(cx, &out->names, method);
+    qualify(cx, name, out);
+    out->description = arena_printf(cx->arena, "%s %s for access method %s", out->type,
+                                    is_visible ? quoted(cx, name) : out->identity, method);
+    out->identity = arena_printf(cx->arena, "%s USING %s", out->identity, method);
+    return STATUS_OK;
+}
+
 /* ---- objects outside schemas ---- */
 
 static enum status
@@ -503,6 +550,8 @@ static const struct object_class_entry {
     {CLASS_ROUTINE, ACL_FUNCTION, "routine", identify_routine},
     {CLASS_OPERATOR, 0, "operator", identify_operator},
     {CLASS_CAST, 0, "cast", identify_cast},
+    {CLASS_OPERATOR_CLASS, 0, "operator class", identify_operator_class},
+    {CLASS_OPERATOR_FAMILY, 0, "operator family", identify_operator_class},
     {CLASS_CONSTRAINT, 0, "constraint", identify_constraint},
     {CLASS_DEFAULT, 0, "default value", identify_default},
     {CLASS_RULE, 0, "rule", identify_rule},

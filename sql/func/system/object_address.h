@@ -25,9 +25,11 @@ enum object_class {
     CLASS_LANGUAGE = 2612,
     CLASS_LARGE_OBJECT = 2613,
     CLASS_SCHEMA = 2615,
+    CLASS_OPERATOR_CLASS = 2616,
     CLASS_OPERATOR = 2617,
     CLASS_RULE = 2618,
     CLASS_TRIGGER = 2620,
+    CLASS_OPERATOR_FAMILY = 2753,
     CLASS_EXTENSION = 3079,
     CLASS_POLICY = 3256,
     CLASS_EVENT_TRIGGER = 3466,
@@ -48,7 +50,7 @@ struct object_identity {
     const char *identity;    /* "public.t.a"; NULL: there is no such object */
     const char *description; /* "column a of table t" */
     const char *schema;      /* the object's own, or NULL */
-    const char *name; /* NULL unless the name is unique in the object's class and schema */
+    const char *name;        /* NULL for a routine, an operator, a cast and a part of a table */
     bool is_temporary;
     struct name_list names, args; /* as pg_identify_object_as_address() gives them */
 };

@@ -116,6 +116,15 @@ check_known(const char *name, struct diag *diag)
     return status;
 }
 
+/* The key of the node that a setting only shows; NULL: there is none of another name. */
+static const char *
+key_behind(const char *name)
+{
+    return strcasecmp(name, "shared_buffers") == 0 ? "storage.buffer_pool_pages"
+           : strcasecmp(name, "autovacuum") == 0   ? "maintenance.auto_vacuum"
+                                                   : NULL;
+}
+
 /* The messages are those of SET, to which PostgreSQL adds no hint. */
 static enum status
 add_hint(struct sql_session *session, const char *name, enum status status)
@@ -125,7 +134,9 @@ add_hint(struct sql_session *session, const char *name, enum status status)
     if (status == STATUS_OK || value == NULL || diag->hint[0] != '\0') {
         return status;
     }
-    if (strcmp(diag->sqlstate, SQLSTATE_INVALID_PARAMETER_VALUE) == 0) {
+    if (key_behind(name) != NULL) {
+        diag_hint(diag, "Set %s, which this setting shows.", key_behind(name));
+    } else if (strcmp(diag->sqlstate, SQLSTATE_INVALID_PARAMETER_VALUE) == 0) {
         diag_hint(diag, "Give a value like \"%s\", which this session has.", value);
     } else if (strcmp(diag->sqlstate, SQLSTATE_CANT_CHANGE_RUNTIME_PARAM) == 0 ||
                strcmp(diag->sqlstate, SQLSTATE_FEATURE_NOT_SUPPORTED) == 0) {

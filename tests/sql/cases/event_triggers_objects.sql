@@ -123,5 +123,11 @@ DROP SCHEMA s CASCADE;
 CREATE EXTENSION fuzzystrmatch;
 DROP EVENT TRIGGER commands, drops;
 DROP EXTENSION fuzzystrmatch;
+CREATE EXTENSION pg_trgm;
+SELECT pg_describe_object(tableoid, oid, 0), (pg_identify_object(tableoid, oid, 0)).*
+FROM (SELECT tableoid, oid, opcname FROM pg_opclass WHERE opcmethod <> 405 AND opcmethod <> 4000
+      UNION ALL SELECT tableoid, oid, opfname FROM pg_opfamily WHERE opfmethod = 2742) o
+WHERE opcname IN ('gin_trgm_ops', 'text_pattern_ops') ORDER BY 1;
+DROP EXTENSION pg_trgm;
 DROP FUNCTION commands, drops;
 DROP ROLE evt_owner;

@@ -116,8 +116,8 @@ definitions__not_built__0a000(void **state)
         {"SELECT xpath('a', 'b')",
          "ERROR 0A000: function xpath(unknown, unknown) is not supported\n"},
         {"SELECT 'xml'::regtype", "ERROR 0A000: type \"xml\" is not supported\n"},
-        {"SHOW shared_buffers",
-         "ERROR 0A000: configuration parameter \"shared_buffers\" is not supported\n"},
+        {"SHOW wal_buffers",
+         "ERROR 0A000: configuration parameter \"wal_buffers\" is not supported\n"},
         {"GRANT ALL ON FUNCTION pg_read_file(text) TO PUBLIC",
          "ERROR 0A000: this use of PostgreSQL's function pg_read_file(text) is not "
          "supported\n"},
