@@ -268,7 +268,7 @@ take_orphan(void *arg, const struct batch *batch)
     return STATUS_OK;
 }
 
-/* SELECT fk.a FROM ONLY c fk LEFT OUTER JOIN p pk ON pk.id = fk.a WHERE pk.id IS NULL
+/* SELECT fk.a FROM ONLY c fk LEFT OUTER JOIN ONLY p pk ON pk.id = fk.a WHERE pk.id IS NULL
  * AND fk.a IS NOT NULL LIMIT 1
  * The operator has its schema, or that of a user could take its place. */
 static void
@@ -293,9 +293,10 @@ write_query(const struct orphan *orphan, struct buf *out)
         buf_append_text(&given, " IS NOT NULL");
     }
     buf_printf(out, "SELECT %.*s FROM %s", (int)columns.size, (const char *)columns.data,
-               orphan->of_detach ? "" : "ONLY ");
+               orphan->of_detach && child->partitioning != NULL ? "" : "ONLY ");
     ddl__append_table(child, out);
     buf_append_text(out, orphan->of_detach ? " fk JOIN " : " fk LEFT OUTER JOIN ");
+    buf_append_text(out, parent->partitioning != NULL ? "" : "ONLY ");
     ddl__append_table(parent, out);
     buf_printf(out, " pk ON %.*s", (int)joins.size, (const char *)joins.data);
     if (!orphan->of_detach) {
