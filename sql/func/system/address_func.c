@@ -179,9 +179,19 @@ give_objects(SET_PARAMETERS, const struct event_objects *objects, bool are_dropp
         call->state = arena_new(call->call.state_arena, size_t);
     }
     size_t *given = call->state;
-    for (*count_out = 0; *count_out < BATCH_ROWS_MAX && *given < objects->count; ++*count_out) {
-        (are_dropped ? give_dropped : give_command)(call, result, *count_out,
-                                                    &objects->items[(*given)++]);
+    for (*count_out = 0; *count_out < BATCH_ROWS_MAX && *given < objects->count; ++*given) {
+        struct event_object one = objects->items[*given];
+        if (!are_dropped && one.address.class_id != 0) {
+            /* A trigger may have renamed or dropped the object since the command. */
+            const struct value address[] = {{.u32 = one.address.class_id},
+                                            {.u32 = one.address.id},
+                                            {.i32 = one.address.column}};
+            TRY(identify(&call->call, address, &one.identity));
+            if (one.identity.identity == NULL) {
+                continue;
+            }
+        }
+        (are_dropped ? give_dropped : give_command)(call, result, (*count_out)++, &one);
     }
     return STATUS_OK;
 }

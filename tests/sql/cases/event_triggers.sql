@@ -96,6 +96,17 @@ SELECT relrowsecurity FROM pg_class WHERE relname = 'secret';
 ROLLBACK;
 DROP FUNCTION protect();
 DROP FUNCTION protect() CASCADE;
+
+-- The objects of a command have their present names, and dropped ones are left out.
+CREATE FUNCTION undo() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN
+    ALTER TABLE brief RENAME TO briefer;
+    RAISE NOTICE 'renamed: %', (SELECT array_agg(object_identity) FROM pg_event_trigger_ddl_commands());
+    DROP TABLE briefer;
+    RAISE NOTICE 'dropped: %', (SELECT array_agg(object_identity) FROM pg_event_trigger_ddl_commands());
+END$$;
+CREATE EVENT TRIGGER undo ON ddl_command_end WHEN TAG IN ('CREATE TABLE') EXECUTE FUNCTION undo();
+CREATE TABLE brief (id int PRIMARY KEY);
+DROP FUNCTION undo() CASCADE;
 DROP FUNCTION tell, veto, plain CASCADE;
 DROP TABLE t;
 SELECT count(*) FROM pg_event_trigger;
