@@ -295,7 +295,8 @@ relation_refuse_composite(const struct table_def *table, struct diag *diag)
 }
 /* How stored texts name a type of a user, and a field of it. What depends on a type is found by
  * these texts. */
-#define STORED_TYPE_FORMAT "\"$\".\"%u\""
+#define STORED_TYPE_PREFIX "\"$\".\""
+#define STORED_TYPE_FORMAT STORED_TYPE_PREFIX "%u\""
 #define STORED_FUNCTION_FORMAT "\"$f\".\"%u\""
 #define STORED_FIELD_FORMAT STORED_TYPE_FORMAT ").\"$%u\""
 

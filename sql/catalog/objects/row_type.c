@@ -12,6 +12,7 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/types/array.h"
+#include "storage/store.h"
 
 bool
 catalog__has_row_type(uint32_t id, enum relation_kind kind)
@@ -151,56 +152,67 @@ catalog_add_composite(struct sql_context *cx, uint32_t schema, const char *name,
     return catalog__finish_change(cx);
 }
 
-/* `value` is an oid or an array of oids. */
-static bool
-has_row_type_oid(const struct type *type, const struct value *value, uint32_t id)
+static void
+add_row_type(struct buf *ids, uint32_t oid)
 {
-    if (type == TYPE_OID) {
-        return (value->u32 & ~ROW_ARRAY_OID_BIT) == id;
-    }
-    struct array oids = array_open(type, value->bytes);
-    bool found = false;
-    for (struct value one; !found && array_next(&oids, &one);) {
-        found = has_row_type_oid(TYPE_OID, &one, id);
-    }
-    return found;
+    const struct object_id id = {oid & ~ROW_ARRAY_OID_BIT};
+    buf_append(ids, &id.v, relation_has_row_type(id) ? sizeof(id.v) : 0);
 }
 
-/* Does a column of a catalog table, of oids or stored texts, name the row type of `id` or its
- * array type? */
-static enum status
-find_mention(struct sql_context *cx, uint32_t catalog, unsigned column_no, uint32_t id,
-             bool *used_out)
+static void
+add_types_of_text(struct buf *ids, struct slice text)
 {
-    const char *names[] = {arena_printf(cx->arena, STORED_TYPE_FORMAT, id),
-                           arena_printf(cx->arena, STORED_TYPE_FORMAT, id | ROW_ARRAY_OID_BIT)};
+    const size_t prefix_size = strlen(STORED_TYPE_PREFIX);
+    const uint8_t *at = text.data, *end = at + text.size;
+    while ((at = memmem(at, (size_t)(end - at), STORED_TYPE_PREFIX, prefix_size)) != NULL) {
+        uint32_t oid = 0;
+        for (at += prefix_size - 1; at + 1 < end && at[1] >= '0' && at[1] <= '9'; at++) {
+            oid = oid * 10 + (uint32_t)(at[1] - '0');
+        }
+        add_row_type(ids, oid);
+    }
+}
+
+/* `value` is an oid, an array of oids or a stored text. */
+static void
+add_types_of_value(struct buf *ids, const struct type *type, const struct value *value)
+{
+    if (type == TYPE_OID) {
+        add_row_type(ids, value->u32);
+    } else if (type_named(type) == TYPE_OID) {
+        struct array oids = array_open(type, value->bytes);
+        for (struct value one; array_next(&oids, &one);) {
+            add_row_type(ids, one.u32);
+        }
+    } else if (value->bytes.size > 0) {
+        add_types_of_text(ids, value->bytes);
+    }
+}
+
+static enum status
+add_types_of_column(struct sql_context *cx, uint32_t catalog, unsigned column_no,
+                    struct buf *ids)
+{
     struct catalog_scan scan;
-    bool found = true;
-    enum status status = STATUS_OK;
+    bool found;
+    enum status status;
     TRY(catalog__has_table(cx, catalog, &found));
     if (!found) {
         return STATUS_OK;
     }
     TRY(catalog__scan_all(cx, catalog, &scan));
-    const struct type *type = scan.table->columns[column_no].type;
-    bool is_oid = type_named(type) == TYPE_OID;
-    while (status == STATUS_OK && found && !*used_out) {
-        const struct value *value = &scan.values[column_no];
-        status = catalog__scan_next(cx, &scan, &found);
-        for (size_t i = 0;
-             status == STATUS_OK && found && !value->is_null && i < ARRAY_SIZE(names); i++) {
-            *used_out |= is_oid ? has_row_type_oid(type, value, id)
-                                : memmem(value->bytes.data, value->bytes.size, names[i],
-                                         strlen(names[i])) != NULL;
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        if (!scan.values[column_no].is_null) {
+            add_types_of_value(ids, scan.table->columns[column_no].type,
+                               &scan.values[column_no]);
         }
     }
     catalog__scan_close(&scan);
     return status;
 }
 
-enum status
-catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
-                      const struct type **type_out)
+static enum status
+list_used_types(struct sql_context *cx, struct used_row_types *used)
 {
     static const struct {
         uint32_t catalog;
@@ -221,14 +233,45 @@ catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
                   {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROSRC},
                   {PG_INDEX_OID, COL_PG_INDEX_INDEXPRS},
                   {PG_INDEX_OID, COL_PG_INDEX_INDPRED}};
-    bool used = false;
-    for (size_t i = 0;
-         catalog__has_row_type(table->id.v, table->kind) && !used && i < ARRAY_SIZE(places);
-         i++) {
-        TRY(find_mention(cx, places[i].catalog, places[i].column_no, table->id.v, &used));
+    buf_deinit(&used->ids);
+    *used = (struct used_row_types){0};
+    for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
+        TRY(add_types_of_column(cx, places[i].catalog, places[i].column_no, &used->ids));
     }
-    *type_out = used ? catalog_row_type(cx, table) : NULL;
+    if (used->ids.size > 0) {
+        qsort(used->ids.data, used->ids.size / sizeof(uint32_t), sizeof(uint32_t),
+              catalog__compare_ids);
+    }
+    used->csn = txn_snapshot_csn(cx->txn);
     return STATUS_OK;
+}
+
+/* After a wait for a lock, the statement may see definitions that others have made. */
+static bool
+is_complete(const struct sql_context *cx, const struct used_row_types *used)
+{
+    const uint64_t then = used->csn.v, now = txn_snapshot_csn(cx->txn).v;
+    return then != 0 && (then == now || MIN(then, now) >= store_catalog_csn(cx->store));
+}
+
+enum status
+catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
+                      const struct type **type_out)
+{
+    *type_out = NULL;
+    if (!catalog__has_row_type(table->id.v, table->kind)) {
+        return STATUS_OK;
+    }
+    struct used_row_types own = {0};
+    struct used_row_types *used = cx->used_row_types != NULL ? cx->used_row_types : &own;
+    const enum status status = is_complete(cx, used) ? STATUS_OK : list_used_types(cx, used);
+    if (status == STATUS_OK && used->ids.size > 0 &&
+        bsearch(&table->id.v, used->ids.data, used->ids.size / sizeof(uint32_t),
+                sizeof(uint32_t), catalog__compare_ids) != NULL) {
+        *type_out = catalog_row_type(cx, table);
+    }
+    buf_deinit(&own.ids);
+    return status;
 }
 
 enum status
