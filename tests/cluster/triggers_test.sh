@@ -60,6 +60,10 @@ wait_for 30 a_primary_that_is_not "$dead"
 PGDATABASE=shop wait_for 30 sql "$R" "UPDATE t SET m = 'glad' WHERE m = 'sad'"
 PGDATABASE=shop must "$R" "DROP VIEW v"
 equal "the audit" "g1 g2 public.v" "$(audit_of shop)"
+
+say "\`local up\` succeeds although an event trigger refuses all definitions"
+must "$R" "CREATE FUNCTION veto() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN RAISE division_by_zero; END';
+    CREATE EVENT TRIGGER veto ON ddl_command_start EXECUTE FUNCTION veto(); ALTER EVENT TRIGGER veto ENABLE ALWAYS"
 up_again
 wait_for 30 all_healthy
 expect_one_hash
