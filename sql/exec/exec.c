@@ -5,8 +5,10 @@
  *           files are kept until close, so that a prepared statement runs again without
  *           allocating.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/exec/exec_internal.h"
 #include "sql/host.h"
+#include "storage/txn/snapshot.h"
 
 #include <stdlib.h>
 
@@ -130,6 +132,9 @@ static enum status
 lock_tables(struct execution *ex)
 {
     const struct sql_host *host = ex->cx->host;
+    const bool has_several = ex->plan->lock_count > 1;
+    const uint64_t catalog_csn = has_several ? store_catalog_csn(ex->cx->store) : 0;
+    ex->awaited.v = 0;
     for (unsigned i = 0; i < ex->plan->lock_count; i++) {
         const struct plan_lock *lock = &ex->plan->locks[i];
         if (lock->table.v >= CATALOG_OBJECT_ID_END && host != NULL &&
@@ -137,8 +142,23 @@ lock_tables(struct execution *ex)
             TRY(host->check_rows(ex->cx->host_arg, ex->cx->diag));
         }
         TRY(table_lock(ex->cx->txn, lock->table, lock->mode, LOCK_WAIT, ex->cx->diag));
+        if (has_several && ex->awaited.v == 0 &&
+            store_catalog_csn(ex->cx->store) != catalog_csn) {
+            ex->awaited = lock->table;
+        }
     }
     return STATUS_OK;
+}
+
+enum status
+execution_awaited_former_child(struct execution *ex, bool *has_out)
+{
+    const struct plan *plan = ex->plan;
+    *has_out = ex->awaited.v != 0 && ex->awaited.v != plan->locks[0].table.v;
+    for (unsigned i = 0; *has_out && i < plan->lock_count; i++) {
+        *has_out = !txn_sees_replaced_rows(ex->cx->txn, plan->locks[i].table);
+    }
+    return *has_out ? catalog_has_left_parent(ex->cx, ex->awaited, has_out) : STATUS_OK;
 }
 
 enum status

@@ -83,9 +83,10 @@ struct execution {
     struct clock *clock;
     bool done;
     uint64_t changed;
-    uint64_t run_no;      /* what was kept from an older run is void */
-    uint64_t memory_used; /* by rows kept, of all operators */
-    bool has_spilled;     /* an operator has made a temporary file */
+    struct object_id awaited; /* the first table during whose locking definitions changed */
+    uint64_t run_no;          /* what was kept from an older run is void */
+    uint64_t memory_used;     /* by rows kept, of all operators */
+    bool has_spilled;         /* an operator has made a temporary file */
 };
 
 /* ---- failing_row.c ---- */

@@ -173,9 +173,14 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
         TRY(open_or_restart(run));
         run->snapshot = txn_snapshot(session->transaction.txn);
         list_push_back(&session->transaction.open_runs, &run->link);
-        if (attempt == RESTARTS_MAX || !may_renew ||
-            (!session_definitions_moved(session) &&
-             !txn_snapshot_outlived(session->transaction.txn))) {
+        bool goes_on = attempt == RESTARTS_MAX || !may_renew ||
+                       (!session_definitions_moved(session) &&
+                        !txn_snapshot_outlived(session->transaction.txn));
+        /* PostgreSQL lists children before it locks them, so a reader keeps one that leaves. */
+        if (!goes_on && run->unit->query->reads_only && !session->transaction.repeatable_read) {
+            TRY(execution_awaited_former_child(run->execution, &goes_on));
+        }
+        if (goes_on) {
             return session_check_changed_tables(session, &run->cx, compiled->unit->query);
         }
         run_stop(run);

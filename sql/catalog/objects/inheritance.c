@@ -6,6 +6,7 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/objects/stamp.h"
 #include "sql/catalog/rows/rows.h"
+#include "storage/txn/snapshot.h"
 
 #include <stdlib.h>
 
@@ -148,6 +149,24 @@ find_links(struct sql_context *cx, struct object_id table, struct object_id pare
         }
     }
     catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog_has_left_parent(struct sql_context *cx, struct object_id id, bool *has_out)
+{
+    const struct table_def *table;
+    *has_out = false;
+    TRY(catalog_find_table_by_id(cx, id, &table));
+    const struct snapshot own = txn_snapshot(cx->txn);
+    enum status status = STATUS_OK;
+    txn_look_through(cx->txn, txn_newest_snapshot(cx->txn));
+    for (unsigned i = 0; status == STATUS_OK && table != NULL && i < table->parent_count; i++) {
+        struct found_links links;
+        status = find_links(cx, id, table->parents[i], &links);
+        *has_out |= links.row.v == 0;
+    }
+    txn_look_through(cx->txn, own);
     return status;
 }
 

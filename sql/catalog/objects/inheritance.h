@@ -22,6 +22,9 @@ MUST_CHECK enum status catalog_tree_below(struct sql_context *cx, const struct t
 MUST_CHECK enum status catalog_inherits_from(struct sql_context *cx,
                                              const struct table_def *table,
                                              struct object_id ancestor, bool *inherits_out);
+/* Has a transaction that the snapshot does not see taken a parent from the table? */
+MUST_CHECK enum status catalog_has_left_parent(struct sql_context *cx, struct object_id table,
+                                               bool *has_out);
 bool table_has_parent(const struct table_def *table, struct object_id parent);
 
 /* These two leave the origins of columns and constraints to the caller. */
