@@ -34,8 +34,8 @@ for port in $(all_ports); do
 done
 
 say "a function that no index can have"
-must "$P" "$(define inner_of 'BEGIN RETURN n; END' plpgsql); INSERT INTO numbers VALUES (6)"
-wait_for 60 health_says "$primary" '^degraded.*public.by_outer.*language is not SQL'
+must "$P" "$(define inner_of 'BEGIN n := n + 0; RETURN n; END' plpgsql); INSERT INTO numbers VALUES (6)"
+wait_for 60 health_says "$primary" '^degraded.*public.by_outer.*not one RETURN'
 for port in $(all_ports); do
     equal "the third body" "6 6" "$(by_index "$port" "$(found 6)")"
 done
