@@ -74,6 +74,9 @@ bool store_has_many_locks(struct store *store);
 /* ---- in doubt ---- */
 enum txn_outcome { OUTCOME_UNKNOWN, OUTCOME_IN_PROGRESS, OUTCOME_COMMITTED, OUTCOME_ABORTED };
 enum txn_outcome store_txn_outcome(struct store *store, struct gtid gtid);
+/* The same by a transaction id, on the primary. 22023 for an id that has not been given yet. */
+MUST_CHECK enum status store_id_outcome(struct store *store, uint64_t id,
+                                        enum txn_outcome *outcome_out, struct diag *diag);
 
 /* ---- messages of transactions: txn_add_message() ---- */
 /* Apply thread: the entry at `csn` is visible, and no session has heard of its commits yet.

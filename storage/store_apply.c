@@ -20,6 +20,7 @@
 #include "storage/snapshot/snapshots.h"
 #include "storage/store_shared.h"
 #include "storage/txn/objects/sequences.h"
+#include "storage/txn/outcomes.h"
 
 #include <inttypes.h>
 
@@ -218,7 +219,7 @@ move_tables(struct store *store, uint64_t index, uint64_t term)
         parts_drop_older_terms(&store->parts, term);
     }
     for (size_t i = 0; i < a->gtid_count; i++) {
-        gtids_add(&store->gtids, a->gtids[i]);
+        outcomes_note_commit(store, a->gtids[i], (struct csn){index});
         if (store->parts.count > 0) {
             parts_drop(&store->parts, a->gtids[i]);
         }

@@ -11,6 +11,8 @@
 #define REGOPERATOR_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SEVERAL_LOCKS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define TID_SINCE RELEASE_NUMBER(0, 6, 1)
+#define ID_SNAPSHOTS_SINCE RELEASE_NUMBER(0, 6, 1)
+#define ID_AGE_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SUBQUERY_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1)
 
 static const struct {
@@ -61,6 +63,15 @@ note_name(struct addition *newest, const char *name, bool is_relation)
 }
 
 static void
+note_function(struct addition *newest, const struct func *func)
+{
+    note_name(newest, func->name, false);
+    if (strcmp(func->name, "age") == 0 && func->args[0] == TYPE_XID) {
+        note(newest, "age(xid)", ID_AGE_SINCE);
+    }
+}
+
+static void
 note_type(struct addition *newest, const struct type *type)
 {
     if (type == TYPE_REFCURSOR || type == TYPE_REFCURSOR_ARRAY) {
@@ -71,6 +82,10 @@ note_type(struct addition *newest, const struct type *type)
     }
     if (type == TYPE_TID || type == TYPE_TID_ARRAY) {
         note(newest, "the type tid", TID_SINCE);
+    }
+    if (type == TYPE_PG_SNAPSHOT || type == TYPE_PG_SNAPSHOT_ARRAY ||
+        type == TYPE_TXID_SNAPSHOT || type == TYPE_TXID_SNAPSHOT_ARRAY) {
+        note(newest, "a snapshot of transaction ids", ID_SNAPSHOTS_SINCE);
     }
     if (type == TYPE_ANYCOMPATIBLENONARRAY || type == TYPE_ANYCOMPATIBLERANGE ||
         type == TYPE_ANYCOMPATIBLEMULTIRANGE) {
@@ -104,7 +119,7 @@ note_expr(void *newest_io, struct expr *expr, unsigned depth)
     UNUSED(depth);
     note_type(newest, expr->type);
     if (func != NULL) {
-        note_name(newest, func->name, false);
+        note_function(newest, func);
     }
     if (expr->kind == EXPR_CAST && expr->args[0]->type == TYPE_VOID &&
         expr->type != TYPE_VOID) {
@@ -187,7 +202,7 @@ added_check_function(struct sql_context *cx, const struct func *func)
 {
     struct addition newest = no_addition(cx);
     if (func->oid < CATALOG_OBJECT_ID_END) {
-        note_name(&newest, func->name, false);
+        note_function(&newest, func);
     }
     return refuse_addition(cx, newest);
 }

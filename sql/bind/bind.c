@@ -64,6 +64,28 @@ bind_statement(struct binder *b, const struct ast_statement *statement,
     return close_params(b);
 }
 
+/* bind_attempt_fn. After a failure the types of parameters are as open as before. */
+static enum status
+bind_whole(struct binder *b, const void *statement, struct query **query_out)
+{
+    if (b->params == NULL) {
+        return bind_statement(b, statement, query_out);
+    }
+    const struct bind_params before = *b->params;
+    const struct type **given = arena_array(b->arena, const struct type *, before.count + 1);
+    for (unsigned i = 0; i < before.count; i++) {
+        given[i] = before.types[i];
+    }
+    enum status status = bind_statement(b, statement, query_out);
+    if (status == STATUS_OK && before.gives_result) {
+        status = bind__cast_result(b, *query_out);
+    }
+    for (unsigned i = 0; status != STATUS_OK && i < b->params->count; i++) {
+        b->params->types[i] = i < before.count ? given[i] : TYPE_INVALID;
+    }
+    return status;
+}
+
 /* What was not found may be what another transaction is just adding: the error stands once none
  * of them holds a table that was named. */
 static enum status
@@ -110,10 +132,7 @@ bind_query(struct sql_context *cx, const struct ast_statement *statement,
     struct query *query = NULL;
     bool gives_result = params != NULL && params->gives_result;
     TRY(gives_result ? bind__result_frame(&b, &statement) : STATUS_OK);
-    enum status status = bind_statement(&b, statement, &query);
-    if (status == STATUS_OK && gives_result) {
-        status = bind__cast_result(&b, query);
-    }
+    enum status status = bind__either_frozen_ids(&b, bind_whole, statement, &query);
     *query_out = status == STATUS_OK ? query : NULL;
     return status == STATUS_OK || cx->txn == NULL ? status : wait_for_definitions(&b, status);
 }
@@ -126,7 +145,7 @@ bind_locked_query(struct sql_context *cx, const struct ast_statement *statement,
                        .arena = cx->arena,
                        .params = params,
                        .function = params != NULL ? params->routine : NULL};
-    enum status status = bind_statement(&b, statement, query_out);
+    enum status status = bind__either_frozen_ids(&b, bind_whole, statement, query_out);
     if (status != STATUS_OK) {
         return wait_for_definitions(&b, status);
     }

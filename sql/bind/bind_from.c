@@ -180,6 +180,7 @@ enum status
 bind__table_range(struct binder *b, struct query *query, const struct ast_relation *relation,
                   const struct table_def *table, unsigned *range_no_out)
 {
+    table = bind__with_frozen_xids(b, table);
     struct range range = {
         .kind = RANGE_TABLE,
         .alias = relation->alias != NULL ? relation->alias : table->name,
@@ -277,6 +278,32 @@ cast_to_columns(struct binder *b, const struct table_def *view, struct query **q
     return STATUS_OK;
 }
 
+struct view_text {
+    const struct table_def *view;
+    struct scope *parent;
+    const struct ast_select *select;
+};
+
+/* bind_attempt_fn. A view keeps the column types with which it was made. */
+static enum status
+bind_view_text(struct binder *b, const void *arg, struct query **query_out)
+{
+    const struct view_text *text = arg;
+    TRY(bind__select(b, text->parent, NULL, text->select, false, query_out));
+    if (text->view->system_query != NULL) {
+        return cast_to_columns(b, text->view, query_out);
+    }
+    for (unsigned i = 0; b->frozen_ids == FROZEN_IDS_AS_XID && i < text->view->column_count;
+         i++) {
+        if ((*query_out)->targets[i].expr->type->oid != text->view->columns[i].type->oid) {
+            return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_DATATYPE_MISMATCH,
+                             "column \"%s\" of view \"%s\" has changed its type",
+                             text->view->columns[i].name, text->view->name);
+        }
+    }
+    return STATUS_OK;
+}
+
 enum status
 bind__view(struct binder *b, struct scope *parent, const struct table_def *view,
            struct query **query_out)
@@ -304,11 +331,8 @@ bind__view(struct binder *b, struct scope *parent, const struct table_def *view,
     b->stored_over = NULL;
     b->views = &open;
     b->view_owner = is_system ? BOOTSTRAP_ROLE : view->security_invoker ? 0 : view->owner;
-    enum status status =
-        bind__select(b, parent, NULL, &script.statements[0]->select, false, query_out);
-    if (status == STATUS_OK && is_system) {
-        status = cast_to_columns(b, view, query_out);
-    }
+    const struct view_text text = {view, parent, &script.statements[0]->select};
+    enum status status = bind__either_frozen_ids(b, bind_view_text, &text, query_out);
     b->cx = outer.cx;
     b->params = outer.params;
     b->no_positions = outer.no_positions;

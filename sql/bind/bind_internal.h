@@ -140,6 +140,8 @@ struct open_view {
     struct object_id id;
 };
 
+enum frozen_ids { FROZEN_IDS_NOT_MET, FROZEN_IDS_AS_XID, FROZEN_IDS_AS_OID };
+
 struct binder {
     struct sql_context *cx;
     struct arena *arena;
@@ -158,6 +160,7 @@ struct binder {
     const struct open_view *views;
     uint32_t view_owner;                  /* for struct query */
     const struct user_function *function; /* whose body this is; else NULL */
+    enum frozen_ids frozen_ids;           /* see bind_frozen_ids.c */
     bool collates_as_0_6_0;               /* see infer_any_arbiters() */
     bool is_default;                      /* of a column: a wrong type has another message */
 };
@@ -168,6 +171,15 @@ MUST_CHECK enum status bind__no_such_function(struct binder *b, struct scope *sc
 /* 42601 if a name is repeated, or a positional argument follows a named one. */
 MUST_CHECK enum status bind__check_arg_names(struct binder *b, const struct ast_expr_list *args,
                                              bool *named_out);
+
+/* ---- bind_frozen_ids.c ---- */
+typedef enum status bind_attempt_fn(struct binder *b, const void *arg,
+                                    struct query **query_out);
+/* A copy of pg_class or pg_database with columns of type xid, or `table` itself. */
+const struct table_def *bind__with_frozen_xids(struct binder *b, const struct table_def *table);
+/* If both attempts fail, the error is that of the first. */
+MUST_CHECK enum status bind__either_frozen_ids(struct binder *b, bind_attempt_fn *attempt,
+                                               const void *arg, struct query **query_out);
 
 /* ---- bind_variable.c ---- */
 struct row_shape;

@@ -382,6 +382,8 @@ static const struct set_func set_funcs[] = {
     SET_FUNC_OF(1689, "aclexplode", RECORD, acl_explode, TYPE_TEXT_ARRAY, 4,
                 {"grantor", TYPE_OID}, {"grantee", TYPE_OID}, {"privilege_type", TYPE_TEXT},
                 {"is_grantable", TYPE_BOOL}),
+    SET_FUNC(5064, "pg_snapshot_xip", XID8, snapshot_running, true, 1, TYPE_PG_SNAPSHOT),
+    SET_FUNC(2947, "txid_snapshot_xip", INT8, snapshot_running, true, 1, TYPE_TXID_SNAPSHOT),
     SET_FUNC(3035, "pg_listening_channels", TEXT, list_channels, true, 0, TYPE_INVALID),
     SET_FUNC_LIST(1686, "pg_get_keywords", list_keywords, 5, {"word", TYPE_TEXT},
                   {"catcode", TYPE_CHAR}, {"barelabel", TYPE_BOOL}, {"catdesc", TYPE_TEXT},

@@ -20,6 +20,7 @@ enum status regexp_split_to_table(SET_PARAMETERS);
 enum status partition_tree(SET_PARAMETERS);
 enum status partition_ancestors(SET_PARAMETERS);
 enum status list_temp_files(SET_PARAMETERS);
+enum status snapshot_running(SET_PARAMETERS);
 enum status list_channels(SET_PARAMETERS);
 enum status list_keywords(SET_PARAMETERS);
 enum status list_extensions(SET_PARAMETERS);

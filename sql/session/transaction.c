@@ -27,6 +27,7 @@
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "storage/txn/outcomes.h"
 #include "storage/txn/serial/serial.h"
 
 #include <stdio.h>
@@ -484,6 +485,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
     }
     struct txn *txn = session->transaction.txn;
     if (!txn_has_redo(txn)) {
+        txn_note_unlogged_commit(txn);
         if (!txn_has_writes(txn)) {
             txn_end_read_only(txn);
         } else if (txn_end_local(txn, (struct csn){0}, diag) != STATUS_OK) {

@@ -72,6 +72,7 @@ txn_import_snapshot(struct txn *txn, const struct exported_snapshot *export)
         return false;
     }
     txn->snapshot.csn = export->csn;
+    txn->snapshot_rank = atomic_load(&txns->last_rank);
     txn__note_first_snapshot(txn, true);
     return true;
 }

@@ -112,6 +112,7 @@ gtids_add(struct gtids *gtids, struct gtid gtid)
     uint64_t bit = gtid.number - like.first;
     bits_of(gtids, block)[bit / 64] |= UINT64_C(1) << bit % 64;
     block->changed = ++gtids->changes;
+    gtids->last_number = MAX(gtids->last_number, gtid.number);
 }
 
 bool
@@ -121,6 +122,20 @@ gtids_committed(const struct gtids *gtids, struct gtid gtid)
     const struct gtid_block *block = find(gtids, &like);
     uint64_t bit = gtid.number - like.first;
     return block != NULL && (bits_of(gtids, block)[bit / 64] >> bit % 64 & 1) != 0;
+}
+
+bool
+gtids_has_number(const struct gtids *gtids, uint64_t number)
+{
+    const uint64_t bit = number % GTID_BLOCK_NUMBERS;
+    for (uint64_t i = gtids->count; i-- > 0;) {
+        const struct gtid_block *block = block_at(gtids, gtids->first + i);
+        if (block->first == number - bit &&
+            (bits_of(gtids, block)[bit / 64] >> bit % 64 & 1) != 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool
@@ -283,6 +298,21 @@ loaded(const struct reader *in, struct diag *diag)
                       : STATUS_OK;
 }
 
+static void
+find_last_number(struct gtids *gtids)
+{
+    for (uint64_t i = 0; i < gtids->count; i++) {
+        const struct gtid_block *block = block_at(gtids, gtids->first + i);
+        const uint64_t *bits = bits_of(gtids, block);
+        for (uint64_t word = 0; word < GTID_BLOCK_WORDS; word++) {
+            if (bits[word] != 0) {
+                const uint64_t bit = word * 64 + 63 - (unsigned)__builtin_clzll(bits[word]);
+                gtids->last_number = MAX(gtids->last_number, block->first + bit);
+            }
+        }
+    }
+}
+
 enum status
 gtids_load(struct gtids *gtids, struct reader *in, struct diag *diag)
 {
@@ -303,5 +333,6 @@ gtids_load(struct gtids *gtids, struct reader *in, struct diag *diag)
     }
     gtids->forgotten.term = term;
     gtids->forgotten.number = number;
+    find_last_number(gtids);
     return loaded(in, diag);
 }

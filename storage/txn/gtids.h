@@ -33,6 +33,7 @@ struct gtids {
     uint64_t (*bits)[GTID_BLOCK_WORDS];
     uint64_t first, count; /* position of the oldest, counted from the first ever */
     uint64_t changes;
+    uint64_t last_number; /* the highest that was committed */
     struct {
         uint64_t term, number; /* up to here only "committed" is known */
     } forgotten;
@@ -42,6 +43,8 @@ void gtids_init(struct gtids *gtids);
 void gtids_deinit(struct gtids *gtids);
 void gtids_add(struct gtids *gtids, struct gtid gtid); /* the log committed it */
 bool gtids_committed(const struct gtids *gtids, struct gtid gtid);
+/* The same, whoever gave the number and in whichever term. */
+bool gtids_has_number(const struct gtids *gtids, uint64_t number);
 /* Of one that is not known as committed: may it have been, longer ago? */
 bool gtids_forgot(const struct gtids *gtids, struct gtid gtid);
 

@@ -37,6 +37,7 @@ txn_take_snapshot(struct txn *txn)
     atomic_store(&txn->announced, MAX(first, 1));
     txn->snapshot.csn.v =
         txn->is_serializable ? serial_take_snapshot(txn).v : atomic_load(&store->visible_csn);
+    txn->snapshot_rank = atomic_load(&store->txns.last_rank);
     if (!txn->has_snapshot) {
         txn__note_first_snapshot(txn, false);
     }

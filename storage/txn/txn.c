@@ -11,6 +11,7 @@
 #include "storage/txn/exported.h"
 #include "storage/txn/locks/txn_locks.h"
 #include "storage/txn/objects/txn_objects.h"
+#include "storage/txn/outcomes.h"
 #include "storage/txn/serial/serial.h"
 #include "storage/txn/snapshot.h"
 #include "storage/txn/txn_id.h"
@@ -29,10 +30,10 @@ void
 txns_init(struct store *store)
 {
     mutex_init(&store->txns.mu, LOCK_RANK_TXN);
-    store->txns.next_number = 1;
     list_init(&store->txns.writers);
     atomic_init(&store->txns.all, NULL);
     store->txns.serial = serial_set_new();
+    store->txns.outcomes = outcomes_new();
 }
 
 void
@@ -54,6 +55,7 @@ txns_deinit(struct store *store)
         free(txn);
         txn = next;
     }
+    outcomes_delete(store->txns.outcomes);
     serial_set_delete(store->txns.serial);
     mutex_deinit(&store->txns.mu);
 }
@@ -309,7 +311,7 @@ assign_gtid(struct txn *txn)
     txn->gtid = (struct gtid){.origin = txn->store->options.origin,
                               .incarnation = txn->store->options.incarnation,
                               .term = atomic_load(&txn->term),
-                              .number = txns->next_number++};
+                              .number = atomic_load(&txn->rank)};
     struct txn **bucket = &txns->by_number[txn->gtid.number % TXN_BUCKETS];
     txn->number_next = *bucket;
     *bucket = txn;

@@ -10,15 +10,24 @@
 #include "storage/txn/txn_state.h"
 #include "storage/txn/txn_table.h"
 
-#define RANKS_PER_ENTRY (UINT64_C(1) << 20)
-#define LOW_FIRST 3U /* lower numbers have meanings of their own in PostgreSQL */
-#define LOW_COUNT ((UINT64_C(1) << 31) - LOW_FIRST)
+uint64_t
+txn_id_of_rank(uint64_t rank)
+{
+    return (rank / RANKS_PER_EPOCH) << 32 | (TXN_ID_FIRST + rank % RANKS_PER_EPOCH);
+}
+
+uint64_t
+txn_rank_of_id(uint64_t id)
+{
+    const uint32_t offset = (uint32_t)id - TXN_ID_FIRST;
+    return offset < RANKS_PER_EPOCH ? (id >> 32) * RANKS_PER_EPOCH + offset : 0;
+}
 
 uint64_t
 txn_id(const struct txn *txn)
 {
     const uint64_t rank = atomic_load(&txn->rank);
-    return rank == 0 ? 0 : (rank / LOW_COUNT) << 32 | (LOW_FIRST + rank % LOW_COUNT);
+    return rank == 0 ? 0 : txn_id_of_rank(rank);
 }
 
 enum status
@@ -44,13 +53,17 @@ txn_ids_begin_term(struct store *store, uint64_t applied_index)
     while (last < first &&
            !atomic_compare_exchange_weak(&store->txns.last_rank, &last, first)) {
     }
+    atomic_store(&store->txns.term_rank, MAX(first, last));
 }
 
 void
 txn_take_rank(struct txn *txn)
 {
+    /* The addition publishes the flag, for which running_rank() in outcomes.c waits. */
+    atomic_store_explicit(&txn->is_taking_rank, true, memory_order_relaxed);
     atomic_store_explicit(&txn->rank, atomic_fetch_add(&txn->store->txns.last_rank, 1) + 1,
                           memory_order_relaxed);
+    atomic_store_explicit(&txn->is_taking_rank, false, memory_order_release);
 }
 
 void

@@ -11,6 +11,8 @@
 #include "base/release.h"
 #include "storage/txn/txn.h"
 
+#define TXN_ID_FIRST 3U /* lower numbers have meanings of their own in PostgreSQL */
+
 uint64_t txn_id(const struct txn *txn); /* 0: none yet. Any thread */
 /* Gives the transaction an id unless it has one, also if it is read-only. Fails as
  * txn_claim_term() does. */
@@ -21,6 +23,10 @@ uint32_t txn_writer(const struct txn *txn);
 #define WRITERS_SINCE RELEASE_NUMBER(0, 6, 1) /* earlier releases misread such versions */
 
 /* ---- for storage/ ---- */
+#define RANKS_PER_ENTRY (UINT64_C(1) << 20)
+#define RANKS_PER_EPOCH ((UINT64_C(1) << 31) - TXN_ID_FIRST) /* ids with the same high bits */
+uint64_t txn_id_of_rank(uint64_t rank);
+uint64_t txn_rank_of_id(uint64_t id); /* 0: no transaction has that id */
 /* Before a term admits writers. `applied_index` includes the first entry of that term. */
 void txn_ids_begin_term(struct store *store, uint64_t applied_index);
 void txn_take_rank(struct txn *txn);

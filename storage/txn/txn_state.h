@@ -66,7 +66,7 @@ struct txn {
     _Atomic(uint64_t) rank;      /* see txn_rank_of(); only with a term */
     struct fast_lock fast[FAST_LOCKS];
     _Atomic(unsigned) fast_count; /* slots ever used in this life */
-    _Atomic(bool) has_end_waiters;
+    _Atomic(bool) has_end_waiters, is_taking_rank;
 
     /* ---- the session's ---- */
     bool in_use;
@@ -81,6 +81,7 @@ struct txn {
     struct snapshot snapshot; /* what it looks through now */
     struct memory_claim made; /* for the generations that it made */
     uint64_t own_csn;         /* while it looks at the newest (snapshot.h); else 0 */
+    uint64_t snapshot_rank;   /* last_rank just after its newest snapshot */
     uint64_t first_csn;       /* of its first snapshot; only with has_snapshot */
     uint64_t first_term;      /* store_writer_term() at that moment */
     bool is_imported;         /* that snapshot is another transaction's */

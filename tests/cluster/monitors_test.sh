@@ -30,14 +30,24 @@ expect 1 "LOCK held" "LOCK TABLE"
 said=$(timeout 60 vacuumdb -p "$P" --skip-locked --analyze 2>&1) || fail "--skip-locked: $said"
 [[ $said == *'skipping vacuum of "held"'* ]] || fail "--skip-locked said \"$said\""
 close_session 1
-for option in --min-xid-age=1 --min-mxid-age=1 --no-index-cleanup '--full --skip-locked'; do
+for option in --min-xid-age=1 --min-mxid-age=1; do
+    said=$(timeout 60 vacuumdb -p "$P" --echo "$option" 2>&1) || fail "$option: $said"
+    [[ $said != *VACUUM* ]] || fail "$option found a table to freeze"
+done
+for option in --no-index-cleanup '--full --skip-locked'; do
     # shellcheck disable=SC2086
     said=$(timeout 60 vacuumdb -p "$P" $option 2>&1) && fail "$option was taken"
     [[ $said == *'is not supported'* ]] || fail "$option said \"$said\""
 done
 
+say "nothing waits to be frozen"
+equal "ages" "0|0" "$(must "$P" "SELECT max(age(datfrozenxid)), max(mxid_age(datminmxid)) FROM pg_database")"
+must "$P" "CREATE VIEW as_oid AS SELECT relfrozenxid, relminmxid FROM pg_class WHERE relminmxid < 1"
+equal "the same columns as oid" "0|0" "$(must "$P" "SELECT max(relfrozenxid), sum(relminmxid::int8) FROM pg_class WHERE relfrozenxid >= 0")"
+equal "in a view" "oid" "$(must "$P" "SELECT DISTINCT pg_typeof(relminmxid) FROM as_oid")"
+
 say "functions that are not built"
-for call in 'age(datfrozenxid) FROM pg_database' '* FROM pg_ls_waldir()' 'pg_switch_wal()' 'pg_stat_get_live_tuples(1)'; do
+for call in '* FROM pg_ls_waldir()' 'pg_switch_wal()' 'pg_stat_get_live_tuples(1)'; do
     equal "$call" 0A000 "$(sqlstate_of "$P" "SELECT $call")"
 done
 equal "wrong arguments of one that is" 42883 "$(sqlstate_of "$P" "SELECT pg_stat_get_last_vacuum_time()")"

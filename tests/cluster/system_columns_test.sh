@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # system_columns_test: ctid and xmin are the same on all nodes and outlast VACUUM, a failover and a restart; transaction
-# ids keep rising; a look-up by ctid reads no other rows.
+# ids keep rising and keep their outcomes; a look-up by ctid reads no other rows.
 # shellcheck source=tests/cluster/lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -27,11 +27,18 @@ done
 
 digest="SELECT md5(string_agg(concat(id, ctid, xmin), ' ' ORDER BY id)) FROM t"
 expected=$(must "$P" "$digest")
+writes="INSERT INTO seen VALUES (-1) RETURNING txid_current()"
+kept=$(must "$replica" "$writes" | grep -xE '[0-9]+')
+undone=$(must "$replica" "BEGIN; $writes; ROLLBACK" | grep -xE '[0-9]+')
+must "$replica" "INSERT INTO seen VALUES (-2)"
+equal "age on a replica" 3 "$(must "$replica" "SELECT age(xmin) FROM seen WHERE id = -1")"
 last_id=0
 check() {
     local port id
     for port in "${@:2}"; do
         equal "$1: ctid and xmin on port $port" "$expected" "$(must "$port" "$digest")"
+        equal "$1: outcomes on port $port" "committed|aborted|t" "$(must "$port" "SELECT txid_status($kept),
+            txid_status($undone), txid_snapshot_xmin(txid_current_snapshot()) > $undone")"
         id=$(must "$port" "SELECT txid_current()")
         [ "$id" -gt "$last_id" ] || fail "$1: the transaction id $id follows $last_id"
         last_id=$id

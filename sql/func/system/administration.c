@@ -6,8 +6,7 @@
 
 #include <string.h>
 
-#define NO_WRAPAROUND                                                                          \
-    "Transaction ids have 64 bits and do not wrap around, so their age needs no watching."
+#define NO_WRAPAROUND "Transaction ids do not wrap around, so their age needs no watching."
 #define LOG_FILES "Read wal_size_bytes in v$metrics, and v$archive_status."
 #define BACKUPS "Take a backup with rusty-db-backup, or run CREATE SNAPSHOT."
 #define NO_SLOTS "Members need no slots: [wal] keep_mb keeps log for them."
@@ -15,9 +14,8 @@
 
 /* How a signature begins, and what to do instead. The first row that fits counts. */
 static const char *const advice[][2] = {
-    {"age(oid)", NO_WRAPAROUND}, /* the type of relfrozenxid */
-    {"age(xid)", NO_WRAPAROUND},
-    {"mxid_age(", NO_WRAPAROUND},
+    {"age(oid)", NO_WRAPAROUND}, /* the type of relfrozenxid before finalize */
+    {"mxid_age(oid)", NO_WRAPAROUND},
     {"pg_backup_start(", BACKUPS},
     {"pg_backup_stop(", BACKUPS},
     {"pg_control_", "Read v$instance, v$cluster_status and v$raft_status."},
