@@ -150,11 +150,25 @@ lock_tables(struct execution *ex)
     return STATUS_OK;
 }
 
+static bool
+has_kept_its_indexes(const struct execution *ex)
+{
+    struct txn *txn = ex->cx->txn;
+    const struct snapshot own = txn_snapshot(txn);
+    const struct scanned_index *index = ex->plan->indexes;
+    txn_look_through(txn, txn_newest_snapshot(txn));
+    while (index != NULL && index_usable(txn, index->id)) {
+        index = index->next;
+    }
+    txn_look_through(txn, own);
+    return index == NULL;
+}
+
 enum status
 execution_awaited_former_child(struct execution *ex, bool *has_out)
 {
     const struct plan *plan = ex->plan;
-    *has_out = ex->awaited.v != 0 && ex->awaited.v != plan->locks[0].table.v;
+    *has_out = ex->awaited.v != 0 && ex->awaited.v != plan->locks[0].table.v && has_kept_its_indexes(ex);
     for (unsigned i = 0; *has_out && i < plan->lock_count; i++) {
         *has_out = !txn_sees_replaced_rows(ex->cx->txn, plan->locks[i].table);
     }

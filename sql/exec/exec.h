@@ -18,7 +18,7 @@ MUST_CHECK enum status execution_open(struct sql_context *cx, const struct plan 
                                       struct execution **execution_out);
 /* *batch_out NULL at the end. Borrowed until the next call. Holds result columns only. */
 MUST_CHECK enum status execution_next(struct execution *execution, struct batch **batch_out);
-/* Has it waited for the NO INHERIT of a child, and do all its tables still have their rows? */
+/* Has it waited for the NO INHERIT of a child, and can its plan read a new snapshot? */
 MUST_CHECK enum status execution_awaited_former_child(struct execution *execution,
                                                       bool *has_out);
 /* Rows changed (INSERT, UPDATE, DELETE) so far. */

@@ -155,9 +155,12 @@ static enum status
 open_execution(struct sql_session *session, struct run *run, bool may_renew,
                struct sql_result *result)
 {
+    bool keeps_plan = false;
     for (unsigned attempt = 0;; attempt++) {
         struct compiled *compiled = run->compiled;
-        TRY(prepared_compile(session, run->prepared, compiled, &result->diag));
+        if (!keeps_plan) {
+            TRY(prepared_compile(session, run->prepared, compiled, &result->diag));
+        }
         refresh_context(session, run, result); /* it may have waited */
         if (session->transaction.block != BLOCK_NONE && !compiled->unit->query->reads_only &&
             txn_read_only(session->transaction.txn)) {
@@ -176,12 +179,12 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
         bool goes_on = attempt == RESTARTS_MAX || !may_renew ||
                        (!session_definitions_moved(session) &&
                         !txn_snapshot_outlived(session->transaction.txn));
-        /* PostgreSQL lists children before it locks them, so a reader keeps one that leaves. */
-        if (!goes_on && run->unit->query->reads_only && !session->transaction.repeatable_read) {
-            TRY(execution_awaited_former_child(run->execution, &goes_on));
-        }
         if (goes_on) {
             return session_check_changed_tables(session, &run->cx, compiled->unit->query);
+        }
+        /* PostgreSQL lists children before it locks them, so a reader keeps one that leaves. */
+        if (run->unit->query->reads_only && !session->transaction.repeatable_read) {
+            TRY(execution_awaited_former_child(run->execution, &keeps_plan));
         }
         run_stop(run);
         plan_unit_unref(run->unit);
