@@ -96,6 +96,7 @@ start_next_scan(struct append_node *append)
         append->running = append->scans[no];
         exec__restart(append->running);
         exec__set_bound(append->running, node->bound);
+        exec__expect_rows(append->running, node->expected);
     }
     return STATUS_OK;
 }

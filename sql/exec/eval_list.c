@@ -64,14 +64,27 @@ answer(const struct found *found, unsigned count, bool if_hit, struct arena *are
     }
 }
 
+/* *is_done_out: a hashed list has filled in `found`. */
+static enum status
+eval_left(struct execution *ex, const struct px *px, const struct batch *in,
+          struct arena *arena, struct vector *left_out, struct found *found, bool *is_done_out)
+{
+    *is_done_out = false;
+    TRY(px__eval(ex, px->args[0], in, arena, left_out));
+    return px->list_no == 0 ? STATUS_OK
+                            : hashed_list__find(ex, px, left_out, in->row_count, found->hit,
+                                                found->unknown, is_done_out);
+}
+
 static enum status
 eval_in_list(struct execution *ex, const struct px *px, const struct batch *in,
              struct arena *arena, struct vector *out)
 {
     struct vector left;
     struct found found = start_found(in->row_count, arena);
-    TRY(px__eval(ex, px->args[0], in, arena, &left));
-    for (unsigned a = 1; a < px->arg_count; a++) {
+    bool is_done;
+    TRY(eval_left(ex, px, in, arena, &left, &found, &is_done));
+    for (unsigned a = 1; !is_done && a < px->arg_count; a++) {
         struct vector element;
         TRY(px__eval(ex, px->args[a], in, arena, &element));
         TRY(compare_element(ex, px, &left, &element, in->row_count, true, arena, &found));
@@ -108,7 +121,12 @@ eval_any_array(struct execution *ex, const struct px *px, const struct batch *in
 {
     struct vector left, array;
     struct found found = start_found(in->row_count, arena);
-    TRY(px__eval(ex, px->args[0], in, arena, &left));
+    bool is_done;
+    TRY(eval_left(ex, px, in, arena, &left, &found, &is_done));
+    if (is_done) {
+        answer(&found, in->row_count, !px->negated, arena, out);
+        return STATUS_OK;
+    }
     TRY(px__eval(ex, px->args[1], in, arena, &array));
     if (array.is_constant) {
         TRY(compare_array(ex, px, &left, &array, 0, in->row_count, arena, &found));

@@ -24,6 +24,7 @@ exec__ops_of(enum plan_kind kind)
         [PLAN_INDEX_SCAN] = &exec__index_scan_ops,
         [PLAN_GIN_SEARCH] = &exec__gin_search_ops,
         [PLAN_GIN_FETCH] = &exec__gin_fetch_ops,
+        [PLAN_ID_UNION] = &exec__id_union_ops,
         [PLAN_TID_SCAN] = &exec__tid_scan_ops,
         [PLAN_CURSOR_ROW] = &exec__cursor_row_ops,
         [PLAN_APPEND] = &exec__append_ops,
@@ -39,6 +40,8 @@ exec__ops_of(enum plan_kind kind)
         [PLAN_AGGREGATE] = &exec__aggregate_ops,
         [PLAN_WINDOW] = &exec__window_ops,
         [PLAN_SORT] = &exec__sort_ops,
+        [PLAN_SEGMENT] = &exec__segment_ops,
+        [PLAN_INCREMENTAL] = &exec__incremental_ops,
         [PLAN_LIMIT] = &exec__limit_ops,
         [PLAN_DISTINCT] = &exec__distinct_ops,
         [PLAN_SET_OPERATION] = &exec__set_operation_ops,
@@ -108,6 +111,16 @@ exec__set_bound(struct node *node, uint64_t rows)
     }
 }
 
+void
+exec__expect_rows(struct node *node, uint64_t rows)
+{
+    while (node->plan->kind == PLAN_FILTER || node->plan->kind == PLAN_PROJECT ||
+           node->plan->kind == PLAN_NEST_LOOP) {
+        node = node->left;
+    }
+    node->expected = (unsigned)MIN(rows, (uint64_t)BATCH_ROWS_MAX);
+}
+
 struct execution *
 execution__make(struct sql_context *cx, const struct plan *plan)
 {
@@ -168,7 +181,8 @@ enum status
 execution_awaited_former_child(struct execution *ex, bool *has_out)
 {
     const struct plan *plan = ex->plan;
-    *has_out = ex->awaited.v != 0 && ex->awaited.v != plan->locks[0].table.v && has_kept_its_indexes(ex);
+    *has_out = ex->awaited.v != 0 && ex->awaited.v != plan->locks[0].table.v &&
+               has_kept_its_indexes(ex);
     for (unsigned i = 0; *has_out && i < plan->lock_count; i++) {
         *has_out = !txn_sees_replaced_rows(ex->cx->txn, plan->locks[i].table);
     }

@@ -48,9 +48,10 @@ struct node {
     struct node *older; /* all nodes of the execution */
     struct scratch scratch;
     struct batch out;
-    uint64_t bound;  /* nobody will ask for more rows; ROWS_UNBOUNDED */
-    bool has_begun;  /* since it was started; only kept while the run is measured */
-    bool has_failed; /* at a row behind its last batch: the next call reports `failure` */
+    uint64_t bound;    /* nobody will ask for more rows; ROWS_UNBOUNDED */
+    unsigned expected; /* rows that the next batch of an index scan should have; 0: any */
+    bool has_begun;    /* since it was started; only kept while the run is measured */
+    bool has_failed;   /* at a row behind its last batch: the next call reports `failure` */
     struct diag *failure;
 };
 
@@ -105,10 +106,13 @@ static inline void
 exec__restart(struct node *node)
 {
     node->bound = ROWS_UNBOUNDED;
+    node->expected = 0;
     node->has_begun = node->has_failed = false;
     node->ops->restart(node);
 }
-/* The same, counted. */
+/* The reader will probably stop after so many rows, so the first batches should be small. */
+void exec__expect_rows(struct node *node, uint64_t rows);
+/* exec__next(), counted. */
 MUST_CHECK enum status exec__next_measured(struct node *node, struct batch **batch_out);
 static inline enum status
 exec__next(struct node *node, struct batch **batch_out)
@@ -224,6 +228,13 @@ void subplan__close(struct subplan_state *state);
 MUST_CHECK enum status array__values(struct execution *ex, const struct type *type,
                                      struct slice text, struct arena *arena,
                                      struct value **values_out, unsigned *count_out);
+
+/* ---- hashed_list.c ---- */
+/* Looks the rows of `left` up in the list of `px`, which has a list_no. *is_done_out false: too
+ * few rows have asked so far to make the hash table pay. */
+MUST_CHECK enum status hashed_list__find(struct execution *ex, const struct px *px,
+                                         const struct vector *left, unsigned count,
+                                         uint8_t *hit, uint8_t *unknown, bool *is_done_out);
 
 /* ---- with_scan.c ---- */
 /* Changes of a WITH list are made to their end, whatever was read of them. */
@@ -489,4 +500,5 @@ extern const struct node_ops exec__result_ops, exec__filter_ops, exec__project_o
     exec__update_ops, exec__delete_ops, exec__merge_ops, exec__cursor_row_ops,
     exec__tid_scan_ops, exec__window_ops, exec__recursive_ops, exec__working_scan_ops;
 extern const struct node_ops exec__gin_search_ops, exec__gin_fetch_ops, exec__append_ops;
-extern const struct node_ops exec__instead_ops;
+extern const struct node_ops exec__instead_ops, exec__id_union_ops, exec__segment_ops,
+    exec__incremental_ops;

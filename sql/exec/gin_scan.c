@@ -6,8 +6,6 @@
 #include "storage/heap/index/term_scan.h"
 #include "storage/txn/usage.h"
 
-#define SEARCH_ROWS_MAX 128U /* in a batch */
-
 /* ---- search ---- */
 
 struct search_node {
@@ -142,8 +140,10 @@ fetch_views(struct fetch_node *fetch, const struct batch *ids)
             fetch->views[fetch->view_count++] = view;
         }
     }
-    usage_add(cx->txn, fetch->node.plan->scan.index->id, USAGE_TUPLES_FETCHED,
-              fetch->view_count);
+    if (fetch->node.plan->scan.index != NULL) { /* else the scans of an ID_UNION have counted */
+        usage_add(cx->txn, fetch->node.plan->scan.index->id, USAGE_TUPLES_FETCHED,
+                  fetch->view_count);
+    }
     return STATUS_OK;
 }
 

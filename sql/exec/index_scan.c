@@ -291,6 +291,10 @@ fetch_views(struct index_scan_node *scan, bool *any_out)
     struct node *node = &scan->node;
     const struct index_bounds *bounds = node->plan->scan.bounds;
     unsigned capacity = (unsigned)MIN(scan->view_capacity, MAX(node->bound, 1));
+    if (node->expected > 0) {
+        capacity = MIN(capacity, node->expected);
+        node->expected = MIN(node->expected * 4, INDEX_ROWS_MAX);
+    }
     if (node->plan->filter != NULL) { /* if it drops these rows, the next fetch takes more */
         node->bound = (uint64_t)capacity * 4;
     }

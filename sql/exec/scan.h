@@ -5,7 +5,8 @@
 
 #include "sql/exec/exec_internal.h"
 
-#define PAGE_ROWS_MAX 512U /* that a scan takes from a page at a time */
+#define PAGE_ROWS_MAX 512U   /* that a scan takes from a page at a time */
+#define SEARCH_ROWS_MAX 128U /* ids in a batch for a GIN_FETCH */
 
 struct decode_step {
     int slot;      /* -1: stepped over */

@@ -318,6 +318,8 @@ limit_start(struct limit_node *limit)
                     ROWS_UNBOUNDED, &limit->left));
     if (limit->left < ROWS_UNBOUNDED - limit->skip && node->plan->limit.tie_count == 0) {
         exec__set_bound(node->left, limit->left + limit->skip);
+    } else if (limit->left < ROWS_UNBOUNDED - limit->skip) {
+        exec__expect_rows(node->left, limit->left + limit->skip + 1);
     }
     limit->started = true;
     return STATUS_OK;

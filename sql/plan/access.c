@@ -1,4 +1,4 @@
-/* access.c: how the rows of one range are reached: which index, if any; and leaves of FROM.
+/* access.c: how the rows of one range are reached: which index, if any.
  *
  * Costs count rows touched; a look-up by a whole unique key always wins, for statistics may be
  * old and dead versions are not counted.
@@ -50,10 +50,12 @@ struct scan_path {
     int equal[INDEX_COLUMNS_MAX];
     int list_no; /* the column whose condition in `equal` is a list; -1: none */
     int low, high;
-    bool single, ordered, backward;
-    bool is_gin;   /* it searches a GIN index, and has no bounds */
-    bool is_tid;   /* it has no index, and `keys` has ctid as the only column */
-    bool has_null; /* a condition in `equal` is IS NULL */
+    unsigned ordered; /* as of a rel */
+    bool single, backward;
+    const struct conjunct *either; /* an OR whose arms have an index each; it has none itself */
+    bool is_gin;                   /* it searches a GIN index, and has no bounds */
+    bool is_tid;                   /* it has no index, and `keys` has ctid as the only column */
+    bool has_null;                 /* a condition in `equal` is IS NULL */
     double look_ups, rows, cost;
 };
 
@@ -75,19 +77,19 @@ has_one_value(const struct scan_path *path, unsigned range_no, const struct expr
     return false;
 }
 
-/* Do rows come in ORDER BY's order, forward or backward? */
-static bool
+/* By how many leading keys of ORDER BY do the rows come, forward or backward? */
+static unsigned
 serves_order(const struct scan_request *request, struct scan_path *path)
 {
     const struct query *query = request->pl->query;
     const struct index_definition *index = &path->index->storage;
-    unsigned next = 0;
+    unsigned next = 0, served = 0;
     bool decided = false;
     if (request->pl->wants_order == ORDER_ANY) {
-        return false;
+        return 0;
     }
-    for (unsigned i = 0; i < query->sort_count; i++) {
-        const struct sort_key *key = &query->sort_keys[i];
+    for (; served < request->pl->order_keys; served++) {
+        const struct sort_key *key = &query->sort_keys[served];
         const struct expr *expr = query->targets[key->target_no].expr;
         if (has_one_value(path, request->range_no, expr)) {
             continue;
@@ -97,19 +99,21 @@ serves_order(const struct scan_request *request, struct scan_path *path)
         }
         if (next == index->column_count ||
             plan__find_key(expr, request->range_no, &path->keys->columns[next]) != expr) {
-            return false;
+            break;
         }
         bool not_null = path->keys->columns[next].not_null;
         const struct index_column *column = &index->columns[next++];
         bool backward = column->descending != key->descending;
         bool nulls_fit = (column->nulls_first != backward) == key->nulls_first || not_null;
         if (!nulls_fit || (decided && backward != path->backward)) {
-            return false;
+            break;
         }
         path->backward = backward;
         decided = true;
     }
-    return true;
+    bool is_useful =
+        plan__is_final_order(request->pl, served) || (decided && request->pl->may_segment);
+    return is_useful ? served : 0;
 }
 
 /* Of the rows, by a condition's number; -1: there is none. */
@@ -261,8 +265,8 @@ sort_cost(const struct planner *pl, double rows)
 
 /* A catalog table of which the session has a copy is read from end to end: no index has the
  * rows of both. */
-static bool
-is_usable(const struct planner *pl, const struct index_def *index)
+bool
+access__is_usable(const struct planner *pl, const struct index_def *index)
 {
     return pl->cx->store == NULL || (temporary_copy_of(pl->cx, index->storage.table).v == 0 &&
                                      index_usable(pl->cx->txn, index->id));
@@ -278,10 +282,11 @@ static bool
 is_disabled(const struct planner *pl, const struct scan_path *path)
 {
     struct disabled_methods disabled = access__disabled(pl);
-    return path->is_tid          ? false
-           : path->index == NULL ? disabled.seq_scan
-           : path->is_gin        ? disabled.bitmap_scan
-                                 : disabled.index_scan;
+    return path->is_tid           ? false
+           : path->either != NULL ? disabled.bitmap_scan
+           : path->index == NULL  ? disabled.seq_scan
+           : path->is_gin         ? disabled.bitmap_scan
+                                  : disabled.index_scan;
 }
 
 /* As in PostgreSQL, a disabled method still serves a scan that no enabled one can do. */
@@ -338,6 +343,64 @@ take_tid_path(const struct scan_request *request, struct scan_path *path_io)
     }
 }
 
+static bool
+is_bounded(const struct scan_path *path)
+{
+    return path->equal_count > 0 || path->low >= 0 || path->high >= 0 || path->is_gin ||
+           (path->keys->condition != NULL && !index_is_inverted(&path->index->storage));
+}
+
+static bool
+uses_outer_row(const struct scan_request *request, const struct scan_path *path)
+{
+    bool uses = path->is_gin || path->either != NULL || reads_outer(request, path->low) ||
+                reads_outer(request, path->high);
+    for (unsigned i = 0; i < path->equal_count; i++) {
+        uses = uses || reads_outer(request, path->equal[i]);
+    }
+    return uses;
+}
+
+/* With its sort, and for the rows that LIMIT lets the query read. */
+static double
+cost_with_order(const struct scan_request *request, const struct scan_path *path)
+{
+    const struct planner *pl = request->pl;
+    const double stops_early = MIN(path->cost, LOOK_UP_COST + path->rows * 0.1);
+    if (path->ordered == 0) {
+        return path->cost + sort_cost(pl, path->rows);
+    }
+    if (plan__is_final_order(pl, path->ordered)) {
+        return pl->query->limit != NULL ? stops_early : path->cost;
+    }
+    double rows = request->table_rows;
+    for (int i = 0; i < (int)request->count; i++) {
+        rows *= share_of(request, i);
+    }
+    rows = MAX(MIN(rows, path->rows), 1);
+    return MAX(stops_early,
+               (path->cost + sort_cost(pl, rows)) * plan__share_read(pl, rows, path->ordered));
+}
+
+/* Replaces *path_io if several indexes together are better. The other path would ask each of
+ * its rows all arms of the OR. */
+static void
+take_union_path(const struct scan_request *request, struct scan_path *path_io)
+{
+    for (unsigned i = 0; i < request->count && !path_io->single && !path_io->is_tid; i++) {
+        struct scan_path path = {.either = &request->conjuncts[i], .low = -1, .high = -1};
+        struct union_estimate estimate;
+        if (!index_union__estimate(request, path.either, &estimate)) {
+            continue;
+        }
+        struct scan_path rival = *path_io;
+        path.rows = estimate.rows;
+        path.cost = estimate.cost + sort_cost(request->pl, path.rows);
+        rival.cost += rival.ordered == 0 ? rival.rows * estimate.filter_cost : 0;
+        *path_io = is_better(request->pl, &path, &rival) ? path : *path_io;
+    }
+}
+
 static struct scan_path
 best_path(const struct scan_request *request)
 {
@@ -351,26 +414,24 @@ best_path(const struct scan_request *request)
             continue;
         }
         struct scan_path path = index_path(request, keys);
-        bool bounded = path.equal_count > 0 || path.low >= 0 || path.high >= 0 || path.is_gin ||
-                       (keys->condition != NULL && !index_is_inverted(&keys->index->storage));
-        if ((!bounded && !path.ordered) || !is_usable(pl, path.index)) {
+        if ((!is_bounded(&path) && !path.ordered) || !access__is_usable(pl, path.index)) {
             continue;
         }
         if (pl->wants_order == ORDER_NEEDED) {
             if (path.ordered && !is_disabled(pl, &path) &&
-                (!best.ordered || path.cost < best.cost)) {
+                (path.ordered > best.ordered ||
+                 (path.ordered == best.ordered && path.cost < best.cost))) {
                 best = path;
             }
             continue;
         }
-        if (path.ordered && pl->query->limit != NULL) {
-            path.cost = MIN(path.cost, LOOK_UP_COST + path.rows * 0.1); /* stops early */
-        } else if (!path.ordered) {
-            path.cost += sort_cost(pl, path.rows);
-        }
+        path.cost = cost_with_order(request, &path);
         if (is_better(pl, &path, &best)) {
             best = path;
         }
+    }
+    if (pl->wants_order != ORDER_NEEDED) {
+        take_union_path(request, &best);
     }
     return best;
 }
@@ -481,7 +542,8 @@ scan_filter(const struct scan_request *request, const struct scan_path *path, co
         uint64_t own = UINT64_C(1) << request->range_no;
         if (!taken[i] && (request->conjuncts[i].mask & ~own) == 0) {
             exprs[count++] = request->conjuncts[i].expr;
-            bool is_counted = (int)i == path->low || (int)i == path->high;
+            bool is_counted = (int)i == path->low || (int)i == path->high ||
+                              &request->conjuncts[i] == path->either;
             *rows = is_counted ? *rows : MAX(*rows * share_of(request, (int)i), 1);
         }
     }
@@ -509,6 +571,79 @@ access__begin_scan(const struct scan_request *request, enum plan_kind kind, stru
     return node;
 }
 
+static void
+note_index(struct planner *pl, const struct index_def *index)
+{
+    struct scanned_index *scanned = arena_new(pl->cx->arena, struct scanned_index);
+    *scanned = (struct scanned_index){index->id, pl->plan->indexes};
+    pl->plan->indexes = scanned;
+}
+
+/* Gives the scan its bounds, its search, or the scans of its arms. */
+static enum status
+plan_search(const struct scan_request *request, const struct scan_path *path, bool *taken,
+            struct rel *rel)
+{
+    struct planner *pl = request->pl;
+    struct outer_refs *loop = pl->loop;
+    enum status status;
+    if (path->index != NULL) {
+        note_index(pl, path->index);
+    }
+    pl->loop = &rel->loop;
+    if (path->either != NULL) {
+        status = index_union__plan(request, path->either,
+                                   &taken[path->either - request->conjuncts], rel);
+    } else if (path->is_gin) {
+        status = gin_path__plan(request, path->keys, taken, rel);
+    } else {
+        rel->node->scan.bounds = arena_new(pl->cx->arena, struct index_bounds);
+        status = make_bounds(request, path, taken, rel->node->scan.bounds);
+    }
+    pl->loop = loop;
+    return status;
+}
+
+/* The cheapest index that the conditions bound. Its `index` is NULL if there is none. */
+static struct scan_path
+best_search(const struct scan_request *request)
+{
+    struct scan_path best = {0};
+    for (unsigned i = 0; i < request->table->index_count; i++) {
+        const struct index_keys *keys = plan__index_keys(request->pl, request->range_no, i);
+        if (index_keys__serve(request->pl, keys, request->conjuncts, request->count)) {
+            const struct scan_path path = index_path(request, keys);
+            if (is_bounded(&path) && (best.index == NULL || path.cost < best.cost) &&
+                access__is_usable(request->pl, path.index)) {
+                best = path;
+            }
+        }
+    }
+    best.ordered = 0;
+    return best;
+}
+
+bool
+access__estimate_search(const struct scan_request *request, double *rows_out, double *cost_out)
+{
+    const struct scan_path path = best_search(request);
+    *rows_out = path.rows;
+    *cost_out = MAX(path.cost, LOOK_UP_COST);
+    return path.index != NULL;
+}
+
+enum status
+access__search(const struct scan_request *request, bool *taken, struct rel *rel_io)
+{
+    const struct scan_path path = best_search(request);
+    struct plan_node *node =
+        access__begin_scan(request, path.is_gin ? PLAN_GIN_FETCH : PLAN_INDEX_SCAN, rel_io);
+    node->scan.index = path.index;
+    node->rows = path.rows;
+    node->cost = path.cost;
+    return plan_search(request, &path, taken, rel_io);
+}
+
 enum status
 access__scan(const struct scan_request *request, bool *taken, struct rel *rel_out)
 {
@@ -518,21 +653,16 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     struct scan_path path =
         cursor != NULL ? (struct scan_path){.low = -1, .high = -1, .rows = 1, .cost = 1}
                        : best_path(request);
-    enum plan_kind kind = request->table->view_rows != NULL ? PLAN_VIEW_SCAN
-                          : cursor != NULL                  ? PLAN_CURSOR_ROW
-                          : path.is_tid                     ? PLAN_TID_SCAN
-                          : path.is_gin                     ? PLAN_GIN_FETCH
-                          : path.index != NULL              ? PLAN_INDEX_SCAN
-                                                            : PLAN_SEQ_SCAN;
+    enum plan_kind kind = request->table->view_rows != NULL    ? PLAN_VIEW_SCAN
+                          : cursor != NULL                     ? PLAN_CURSOR_ROW
+                          : path.is_tid                        ? PLAN_TID_SCAN
+                          : path.is_gin || path.either != NULL ? PLAN_GIN_FETCH
+                          : path.index != NULL                 ? PLAN_INDEX_SCAN
+                                                               : PLAN_SEQ_SCAN;
     struct plan_node *node = access__begin_scan(request, kind, rel_out);
     node->scan.cursor = cursor;
     node->scan.cursor_param_no = pl->query->cursor_param_no;
     node->scan.index = path.index;
-    if (path.index != NULL) {
-        struct scanned_index *scanned = arena_new(pl->cx->arena, struct scanned_index);
-        *scanned = (struct scanned_index){path.index->id, pl->plan->indexes};
-        pl->plan->indexes = scanned;
-    }
     if (kind == PLAN_SEQ_SCAN && request->table->id.v >= CATALOG_OBJECT_ID_END &&
         !object_is_temporary(request->table->id)) {
         node->scan.wanted = plan__wanted_index(request);
@@ -540,22 +670,15 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     rel_out->ordered = path.ordered;
     node->rows = path.rows;
     node->cost = path.cost;
-    if (path.index != NULL || path.is_tid) {
-        node->scan.bounds = path.is_gin ? NULL : arena_new(pl->cx->arena, struct index_bounds);
-        struct outer_refs *loop = pl->loop;
-        pl->loop = &rel_out->loop;
-        enum status status = path.is_gin
-                                 ? gin_path__plan(request, path.keys, taken, rel_out)
-                                 : make_bounds(request, &path, taken, node->scan.bounds);
-        pl->loop = loop;
-        TRY(status);
+    if (path.index != NULL || path.is_tid || path.either != NULL) {
+        TRY(plan_search(request, &path, taken, rel_out));
     }
     if (rel_out->loop.count > 0) {
         rel_out->depends = request->outer_mask;
     }
     struct px *filter = NULL;
     TRY(scan_filter(request, &path, taken, &rel_out->layout, &node->rows, &filter));
-    if (!path.is_gin) {
+    if (kind != PLAN_GIN_FETCH) {
         node->filter = filter;
     } else if (filter != NULL) { /* it must not see rows that fail the recheck */
         rel_out->node = plan__filter_above(pl, node, filter);
@@ -619,13 +742,8 @@ bool
 access__look_up_cost(const struct scan_request *request, double *cost_out)
 {
     struct scan_path path = best_path(request);
-    bool uses_outer =
-        path.is_gin || reads_outer(request, path.low) || reads_outer(request, path.high);
-    for (unsigned i = 0; i < path.equal_count; i++) {
-        uses_outer = uses_outer || reads_outer(request, path.equal[i]);
-    }
     *cost_out = path.cost;
-    return (path.index != NULL || path.is_tid) && uses_outer;
+    return uses_outer_row(request, &path);
 }
 
 bool
@@ -691,162 +809,4 @@ plan__scan_in_order(struct planner *pl, const struct rel *part, struct rel *rel_
     pl->wants_order = order;
     rel_out->own = part->own;
     return status;
-}
-
-static void
-add_all_columns(struct planner *pl, unsigned range_no, struct layout *layout)
-{
-    for (unsigned i = 0; i < pl->query->ranges[range_no].column_count; i++) {
-        layout__add(pl, layout, (struct slot_ref){.range_no = range_no, .column_no = i});
-    }
-}
-
-static void
-plain_columns(struct planner *pl, unsigned range_no, struct plan_node *node,
-              struct layout *layout)
-{
-    const struct range *range = &pl->query->ranges[range_no];
-    plan__set_types(pl, node, range->column_count);
-    for (unsigned i = 0; i < range->column_count; i++) {
-        node->types[i] = range->columns[i].type;
-    }
-    add_all_columns(pl, range_no, layout);
-}
-
-static enum status
-values_leaf(struct planner *pl, unsigned range_no, struct rel *rel)
-{
-    const struct range *range = &pl->query->ranges[range_no];
-    struct plan_node *node = rel->node = plan__node(pl, PLAN_VALUES_SCAN);
-    node->range = range;
-    node->values.row_count = range->row_count;
-    node->values.rows = arena_array(pl->cx->arena, struct px **, MAX(range->row_count, 1U));
-    for (unsigned r = 0; r < range->row_count; r++) {
-        node->values.rows[r] =
-            arena_array(pl->cx->arena, struct px *, MAX(range->column_count, 1U));
-        for (unsigned c = 0; c < range->column_count; c++) {
-            TRY(plan__scalar(pl, range->rows[r][c], &no_columns, &node->values.rows[r][c]));
-        }
-    }
-    node->rows = range->row_count;
-    node->cost = range->row_count;
-    plain_columns(pl, range_no, node, &rel->layout);
-    return STATUS_OK;
-}
-
-static enum status
-function_leaf(struct planner *pl, unsigned range_no, struct rel *rel)
-{
-    TRY(plan__function_scan(pl, &pl->query->ranges[range_no], &rel->node));
-    plain_columns(pl, range_no, rel->node, &rel->layout);
-    return STATUS_OK;
-}
-
-/* Conditions that can be asked inside are taken out of `conjuncts`. */
-static enum status
-subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts,
-              struct rel *rel)
-{
-    struct planner child;
-    const struct range *range = &pl->query->ranges[range_no];
-    const struct query *query =
-        query__drop_targets(pl->cx->arena, range->subquery, pl->used[range_no]);
-    struct conjuncts outside = {0};
-    for (unsigned i = 0; i < conjuncts->count; i++) {
-        const struct expr *expr = conjuncts->list[i].expr;
-        const struct query *with =
-            i < PUSHED_CONDITIONS_MAX && (!range_is_barrier(range) || expr_is_leakproof(expr))
-                ? query__push_down(pl->cx->arena, query, range_no, expr)
-                : NULL;
-        query = with != NULL ? with : query;
-        conjuncts__add(pl, &outside, with != NULL ? NULL : expr);
-    }
-    *conjuncts = outside;
-    TRY(plan__child(pl, query, plan__starts_once(pl), &child, &rel->node));
-    /* x > ANY (query) is asked for each row, but the query's effects happen once. */
-    if (pl->query->compares_rows && !pl->runs_once && child.outer.count == 0 &&
-        query_has_effects(query)) {
-        plan__keep_rows(pl, range, &rel->node);
-    }
-    add_all_columns(pl, range_no, &rel->layout);
-    plan__inherit(pl, &child.outer, &rel->loop);
-    return STATUS_OK;
-}
-
-static enum status
-with_leaf(struct planner *pl, unsigned range_no, struct rel *rel)
-{
-    add_all_columns(pl, range_no, &rel->layout);
-    return plan__with(pl, &pl->query->ranges[range_no], &rel->node);
-}
-
-uint64_t
-range__depends(const struct range *range)
-{
-    uint64_t mask = 0;
-    if (range->kind == RANGE_SUBQUERY) {
-        return query__mask(range->subquery);
-    }
-    for (unsigned i = 0; range->kind == RANGE_FUNCTION && i < range->call_count; i++) {
-        mask |= expr__mask(range->calls[i]);
-    }
-    for (unsigned r = 0; range->kind == RANGE_VALUES && r < range->row_count; r++) {
-        for (unsigned c = 0; c < range->column_count; c++) {
-            mask |= expr__mask(range->rows[r][c]);
-        }
-    }
-    return mask;
-}
-
-/* The policy comes first, and conditions that could leak run only on rows that fit it. */
-static void
-add_policy(struct planner *pl, const struct range *range, struct conjuncts *conjuncts)
-{
-    struct arena *arena = pl->cx->arena;
-    struct expr all = {.kind = EXPR_AND,
-                       .arg_count = conjuncts->count,
-                       .args = arena_array(arena, struct expr *, conjuncts->count + 1)};
-    for (unsigned i = 0; i < conjuncts->count; i++) {
-        all.args[i] = (struct expr *)conjuncts->list[i].expr;
-    }
-    *conjuncts = (struct conjuncts){0};
-    conjuncts__add(pl, conjuncts, range->policy);
-    conjuncts__add(pl, conjuncts,
-                   all.arg_count == 0 ? NULL : expr_behind_barrier(arena, range->policy, &all));
-}
-
-enum status
-plan__leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts,
-           struct rel *rel_out)
-{
-    const struct range *range = &pl->query->ranges[range_no];
-    if (range->policy != NULL) {
-        add_policy(pl, range, conjuncts);
-    }
-    if (range->kind == RANGE_TABLE) {
-        bool *taken = arena_array(pl->cx->arena, bool, MAX(conjuncts->count, 1U));
-        TRY(plan__scan_table(pl, range_no, conjuncts->list, conjuncts->count, 0, taken,
-                             rel_out));
-        rel_out->own = *conjuncts;
-        return STATUS_OK;
-    }
-    *rel_out = (struct rel){.mask = UINT64_C(1) << range_no, .range_no = range_no};
-    rel_out->depends = range__depends(range);
-    struct outer_refs *loop = pl->loop;
-    pl->loop = rel_out->depends != 0 ? &rel_out->loop : NULL;
-    if (range->kind == RANGE_WORKING) {
-        add_all_columns(pl, range_no, &rel_out->layout);
-        plan__working(pl, range, &rel_out->node);
-        pl->loop = loop;
-        return plan__filter(pl, conjuncts->list, conjuncts->count, rel_out);
-    }
-    enum status status = range->kind == RANGE_SUBQUERY
-                             ? subquery_leaf(pl, range_no, conjuncts, rel_out)
-                         : range->kind == RANGE_WITH   ? with_leaf(pl, range_no, rel_out)
-                         : range->kind == RANGE_VALUES ? values_leaf(pl, range_no, rel_out)
-                                                       : function_leaf(pl, range_no, rel_out);
-    pl->loop = loop;
-    TRY(status);
-    pl->total_rows[range_no] = rel_out->node->rows;
-    return plan__filter(pl, conjuncts->list, conjuncts->count, rel_out);
 }

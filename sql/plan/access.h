@@ -29,6 +29,13 @@ struct plan_node *access__begin_scan(const struct scan_request *request, enum pl
                                      struct rel *rel_io);
 MUST_CHECK enum status access__scan(const struct scan_request *request, bool *taken,
                                     struct rel *rel_io);
+bool access__is_usable(const struct planner *pl, const struct index_def *index);
+/* The cheapest index that the conditions bound; false: there is none. The second function gives
+ * its scan as access__scan() does, but without a filter. */
+bool access__estimate_search(const struct scan_request *request, double *rows_out,
+                             double *cost_out);
+MUST_CHECK enum status access__search(const struct scan_request *request, bool *taken,
+                                      struct rel *rel_io);
 /* As plan__look_up_cost(). */
 bool access__look_up_cost(const struct scan_request *request, double *cost_out);
 
@@ -65,6 +72,19 @@ struct key_side {
 bool key_match__side(const struct scan_request *request, const struct expr *expr,
                      const struct index_keys *keys, unsigned first, char side,
                      struct key_side *out);
+
+/* ---- index_union.c ---- */
+struct union_estimate {
+    double rows, cost;
+    double filter_cost; /* of asking one row all arms instead */
+};
+/* False unless `either` is an OR with an index for each arm, in a loop one on the outer row. */
+bool index_union__estimate(const struct scan_request *request, const struct conjunct *either,
+                           struct union_estimate *out);
+/* Gives rel->node, a GIN_FETCH, its input. *is_exact_out: all rows that it finds fit the OR. */
+MUST_CHECK enum status index_union__plan(const struct scan_request *request,
+                                         const struct conjunct *either, bool *is_exact_out,
+                                         struct rel *rel);
 
 /* ---- wanted_index.c ---- */
 struct wanted_index plan__wanted_index(const struct scan_request *request);

@@ -226,8 +226,11 @@ become_partition(const struct stand_in *s, const struct table_def *partition, co
         range->columns[i].name = partition->columns[i].name;
     }
     for (; node != NULL; node = node->left) {
-        if (node->kind == PLAN_FILTER) {
+        if (node->kind == PLAN_FILTER || node->kind == PLAN_LIMIT) {
             continue;
+        }
+        for (unsigned i = 0; node->kind == PLAN_ID_UNION && i < node->scan.append->count; i++) {
+            become_partition(s, partition, alias, node->scan.append->scans[i]);
         }
         node->scan.table = partition;
         node->range = range;
@@ -264,13 +267,15 @@ follow_in_order(const struct scan_request *request, const struct leaves *leaves)
     return follow;
 }
 
+/* `first_rows`: an ordered scan may end after so many rows; 0: it may not. */
 static enum status
-add_scans(struct stand_in *s, const struct leaves *leaves, struct rel *rel)
+add_scans(struct stand_in *s, const struct leaves *leaves, double first_rows, struct rel *rel)
 {
     struct planner *pl = s->request.pl;
     struct plan_node *node = rel->node;
     struct plan_append *append = node->scan.append;
     bool *taken = arena_array(pl->cx->arena, bool, s->request.count + 1);
+    double total_rows = 0;
     for (unsigned i = 0; i < leaves->count; i++) {
         struct rel scan = {.loop = rel->loop}; /* all scans share the parameters of a loop */
         const char *alias = leaves->count == 1 ? node->range->alias
@@ -278,15 +283,19 @@ add_scans(struct stand_in *s, const struct leaves *leaves, struct rel *rel)
                                                               node->range->alias, i + 1);
         TRY(plan__proceed(pl, s->parent->column_count));
         stand_in_take(s, leaves->tables[i]);
+        pl->total_rows[s->request.range_no] = s->request.table_rows; /* of its statistics */
         TRY(access__scan(&s->request, taken, &scan));
+        TRY(first_rows > 0 && scan.ordered > 0 ? plan__limit_scan(pl, first_rows, &scan)
+                                               : STATUS_OK);
         become_partition(s, leaves->tables[i], alias, scan.node);
         append->scans[append->count++] = scan.node;
         rel->loop = scan.loop;
-        rel->ordered &= scan.ordered;
+        rel->ordered = MIN(rel->ordered, scan.ordered);
         node->rows += scan.node->rows;
         node->cost += scan.node->cost;
-        pl->total_rows[s->request.range_no] += s->request.table_rows;
+        total_rows += s->request.table_rows;
     }
+    pl->total_rows[s->request.range_no] = total_rows;
     return STATUS_OK;
 }
 
@@ -331,11 +340,12 @@ append__plan(struct scan_request request, struct rel *rel)
     append->scans = arena_array(pl->cx->arena, struct plan_node *, leaves.count + 1);
     append->levels = leaves.levels;
     enum wanted_order order = pl->wants_order;
-    rel->ordered = order != ORDER_ANY && follow_in_order(&request, &leaves);
-    pl->wants_order = rel->ordered ? order : ORDER_ANY;
-    pl->total_rows[request.range_no] = 0;
+    rel->ordered =
+        order != ORDER_ANY && follow_in_order(&request, &leaves) ? pl->order_keys : 0;
+    const double first_rows = rel->ordered == 0 ? plan__first_rows(pl) : 0;
+    pl->wants_order = rel->ordered > 0 || first_rows > 0 ? order : ORDER_ANY;
     stand_in_begin(&stand_in, &request);
-    status = add_scans(&stand_in, &leaves, rel);
+    status = add_scans(&stand_in, &leaves, first_rows, rel);
     stand_in_end(&stand_in);
     pl->wants_order = order;
     TRY(status);

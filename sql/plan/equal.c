@@ -16,11 +16,20 @@ is_equality(const struct expr *expr)
     return plan__is_hashable(expr) && expr->args[0]->type == expr->args[1]->type;
 }
 
+/* The same, or "=" of two integers of any sizes. */
+static bool
+is_exact(const struct expr *expr)
+{
+    return is_equality(expr) ||
+           (plan__is_hashable(expr) && type_is_integer(expr->args[0]->type) &&
+            type_is_integer(expr->args[1]->type));
+}
+
 /* Does `expr` say what value the column has? NULL: no. The value reads no row of this query. */
 static struct expr *
 value_of(const struct expr *expr, const struct expr *column)
 {
-    for (unsigned i = 0; is_equality(expr) && i < 2; i++) {
+    for (unsigned i = 0; is_exact(expr) && i < 2; i++) {
         struct expr *value = expr->args[1 - i];
         if (expr_equal(expr->args[i], column) && expr__mask(value) == 0 &&
             !expr__is_volatile(value) && !expr__has_query_inside(value)) {
@@ -45,7 +54,7 @@ known_value(const struct conjuncts *conds, const struct expr *column)
 static struct expr *
 with_value(struct planner *pl, const struct expr *link, const struct conjuncts *conds)
 {
-    if (!is_equality(link) || !is_own_column(link->args[0]) || !is_own_column(link->args[1])) {
+    if (!is_exact(link) || !is_own_column(link->args[0]) || !is_own_column(link->args[1])) {
         return NULL;
     }
     for (unsigned i = 0; i < 2; i++) {
@@ -56,7 +65,10 @@ with_value(struct planner *pl, const struct expr *link, const struct conjuncts *
             equal->args = arena_array(pl->cx->arena, struct expr *, 2);
             equal->args[0] = link->args[1 - i];
             equal->args[1] = (struct expr *)value;
-            return equal;
+            if (!is_equality(link) || value->type != link->args[i]->type) {
+                equal->op.func = operator_func("=", equal->args[0]->type, value->type);
+            }
+            return equal->op.func != NULL ? equal : NULL;
         }
     }
     return NULL;

@@ -158,7 +158,8 @@ add_children(struct children *children, const struct plan_node *top)
         add_with(children, children->e->plan->with, at);
         add_subplans_of_node(children, at);
     }
-    const struct plan_append *append = node->kind == PLAN_APPEND ? node->scan.append : NULL;
+    const struct plan_append *append =
+        node->kind == PLAN_APPEND || node->kind == PLAN_ID_UNION ? node->scan.append : NULL;
     for (unsigned i = 0; append != NULL && i < append->count; i++) {
         const struct plan_node *scan =
             append->scans[append->backward ? append->count - 1 - i : i];

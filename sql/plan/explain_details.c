@@ -159,7 +159,8 @@ write_keys(struct explainer *e, const struct plan_node *node, bool qualified)
 {
     struct explain_row row = {.left = node->left, .qualified = qualified};
     struct text_list keys = {0};
-    for (unsigned i = 0; node->kind == PLAN_SORT && i < node->sort.key_count; i++) {
+    const bool is_ordered = node->kind == PLAN_SORT || node->kind == PLAN_SEGMENT;
+    for (unsigned i = 0; is_ordered && i < node->sort.key_count; i++) {
         const struct plan_sort_key *key = &node->sort.keys[i];
         add_text(e, &keys,
                  explain__order(e, explain__scalar(e, key->px, &row), key->descending,
@@ -173,8 +174,10 @@ write_keys(struct explainer *e, const struct plan_node *node, bool qualified)
             add_text(e, &keys, explain__output(e, node, i, qualified));
         }
     }
-    explain_list(e->out, node->kind == PLAN_SORT ? "Sort Key" : "Group Key", keys.items,
-                 keys.count);
+    const char *name = node->kind == PLAN_SEGMENT ? "Presorted Key"
+                       : is_ordered               ? "Sort Key"
+                                                  : "Group Key";
+    explain_list(e->out, name, keys.items, keys.count);
 }
 
 static void
@@ -241,7 +244,8 @@ void
 explain__outputs(struct explainer *e, const struct plan_node *top)
 {
     struct text_list columns = {0};
-    bool shown = e->options->verbose && top->kind != PLAN_GIN_SEARCH;
+    bool shown =
+        e->options->verbose && top->kind != PLAN_GIN_SEARCH && top->kind != PLAN_ID_UNION;
     for (unsigned i = 0; shown && i < top->column_count; i++) {
         add_text(e, &columns, explain__output(e, top, i, e->plan->range_count > 1));
     }
@@ -259,7 +263,7 @@ explain__details(struct explainer *e, const struct plan_node *top)
         write_index_bounds(e, node, &bounds);
     } else if (node->kind == PLAN_GIN_SEARCH) {
         write_gin_search(e, node);
-    } else if (node->kind == PLAN_GIN_FETCH) {
+    } else if (node->kind == PLAN_GIN_FETCH && node->scan.search != NULL) {
         write_recheck(e, node, &bounds);
     } else if (node->kind == PLAN_NEST_LOOP || node->kind == PLAN_HASH_JOIN) {
         write_join(e, node);

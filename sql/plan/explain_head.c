@@ -19,6 +19,7 @@ static const char *const node_types[] = {
     [PLAN_INDEX_SCAN] = "Index Scan",
     [PLAN_GIN_SEARCH] = "Bitmap Index Scan",
     [PLAN_GIN_FETCH] = "Bitmap Heap Scan",
+    [PLAN_ID_UNION] = "BitmapOr",
     [PLAN_TID_SCAN] = "Tid Scan",
     [PLAN_CURSOR_ROW] = "Tid Scan",
     [PLAN_APPEND] = "Append",
@@ -35,6 +36,8 @@ static const char *const node_types[] = {
     [PLAN_RECURSIVE] = "Recursive Union",
     [PLAN_WORKING_SCAN] = "WorkTable Scan",
     [PLAN_SORT] = "Sort",
+    [PLAN_SEGMENT] = "Segment",
+    [PLAN_INCREMENTAL] = "Incremental",
     [PLAN_LIMIT] = "Limit",
     [PLAN_DISTINCT] = "Aggregate",
     [PLAN_LOCK_ROWS] = "LockRows",
@@ -98,7 +101,7 @@ name_object(const struct plan_node *node, bool verbose, struct operator_head *he
         head->object = node->scan.index->name;
         return;
     }
-    if (node->kind == PLAN_APPEND || scans_transition(node)) {
+    if (node->kind == PLAN_APPEND || node->kind == PLAN_ID_UNION || scans_transition(node)) {
         return;
     }
     head->alias = explain__alias(node);

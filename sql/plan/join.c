@@ -5,10 +5,6 @@
 #include "sql/plan/path.h"
 #include "sql/plan/rewrite.h"
 
-static enum status plan_group(struct planner *pl, struct from_item *const *items,
-                              unsigned item_count, struct conjuncts *conds,
-                              struct rel *rel_out);
-
 static void
 join_layouts(struct planner *pl, const struct rel *left, const struct rel *right,
              struct rel *rel_out)
@@ -95,6 +91,18 @@ make_index_loop(const struct join_request *request, struct rel *rel_out)
 }
 
 static enum status
+make_part_loop(const struct join_request *request, const struct rel *inner, struct rel *rel_out)
+{
+    bool *taken = arena_array(request->pl->cx->arena, bool, MAX(request->count, 1U));
+    for (unsigned i = 0; i < request->count; i++) {
+        taken[i] = loop_part__takes(request->left->mask, inner->mask, request->conds[i].expr);
+    }
+    *rel_out = start_join(request, PLAN_NEST_LOOP, inner);
+    TRY(set_loop_params(request, inner, rel_out));
+    return residual(request, taken, rel_out);
+}
+
+static enum status
 hash_keys(const struct join_request *request, bool *taken, struct plan_node *node)
 {
     struct planner *pl = request->pl;
@@ -175,6 +183,9 @@ make_join(const struct join_request *request, const struct path *path, struct re
         break;
     case JOIN_BY_INDEX:
         status = make_index_loop(request, rel_out);
+        break;
+    case JOIN_BY_PART:
+        status = make_part_loop(request, path->inner, rel_out);
         break;
     case JOIN_BY_ASKING:
         status = make_filter(request, rel_out);
@@ -262,6 +273,7 @@ plan__filter(struct planner *pl, const struct conjunct *conds, unsigned count, s
     memcpy(node->types, rel->node->types, rel->layout.count * sizeof(*node->types));
     rel->node = node;
     rel->is_leaf = false; /* its own conditions alone no longer tell its rows */
+    rel->source = NULL;
     TRY(plan__conjunction(pl, exprs, count, &rel->layout, &node->filter));
     ask_constants_once(pl, rel);
     return STATUS_OK;
@@ -337,6 +349,16 @@ keep_false_term(struct planner *pl, struct conjuncts *on, bool *found_out)
     return STATUS_OK;
 }
 
+static enum status
+add_condition(struct planner *pl, struct conjuncts *conds, const struct expr *written,
+              uint64_t inside)
+{
+    const struct expr *condition;
+    TRY(plan__condition(pl, written, &condition));
+    conjuncts__add_inside(pl, conds, condition, inside);
+    return STATUS_OK;
+}
+
 /* `conds`: conditions of WHERE on this join alone; all of them are applied here. */
 static enum status
 plan_outer(struct planner *pl, const struct from_item *item, struct conjuncts *conds,
@@ -346,7 +368,7 @@ plan_outer(struct planner *pl, const struct from_item *item, struct conjuncts *c
     struct from_item *right = item->join == JOIN_RIGHT ? item->left : item->right;
     bool full = item->join == JOIN_FULL;
     struct conjuncts on = {0}, left_conds = {0}, right_conds = {0};
-    conjuncts__add(pl, &on, expr__factor(pl->cx->arena, item->on));
+    TRY(add_condition(pl, &on, item->on, 0));
     bool never_fits;
     TRY(keep_false_term(pl, &on, &never_fits));
     if (!full && never_fits) { /* the right side does not run, and so locks nothing */
@@ -360,9 +382,11 @@ plan_outer(struct planner *pl, const struct from_item *item, struct conjuncts *c
     struct rel left_rel, right_rel;
     enum wanted_order order = pl->wants_order;
     pl->wants_order = full ? ORDER_ANY : order;
-    TRY(plan_group(pl, &left, 1, &left_conds, &left_rel));
+    TRY(plan__group(pl, &left, 1, &left_conds, &left_rel));
     pl->wants_order = ORDER_ANY;
-    TRY(plan_group(pl, &right, 1, &right_conds, &right_rel));
+    struct part_source *source = loop_part__source(pl, right, &right_conds);
+    TRY(plan__group(pl, &right, 1, &right_conds, &right_rel));
+    right_rel.source = source;
     pl->wants_order = order;
     struct conjunct *list;
     struct join_request request = {
@@ -392,24 +416,23 @@ add_part(struct parts *parts, struct from_item *item, const struct from_item *te
     parts->tests[parts->count++] = test;
 }
 
-static void
+static enum status
 flatten(struct planner *pl, struct from_item *item, struct parts *parts,
         struct conjuncts *conds)
 {
     if (item->is_join && (item->join == JOIN_INNER || item->join == JOIN_CROSS)) {
-        flatten(pl, item->left, parts, conds);
-        flatten(pl, item->right, parts, conds);
-        conjuncts__add(pl, conds, expr__factor(pl->cx->arena, item->on));
-        return;
+        TRY(flatten(pl, item->left, parts, conds));
+        TRY(flatten(pl, item->right, parts, conds));
+        return add_condition(pl, conds, item->on, 0);
     }
     if (item->is_join && item->asked != NULL) {
-        flatten(pl, item->left, parts, conds);
+        TRY(flatten(pl, item->left, parts, conds));
         add_part(parts, item->right, item);
-        conjuncts__add_inside(pl, conds, expr__factor(pl->cx->arena, item->on),
-                              item->join == JOIN_ANTI ? from__mask(item->right) : 0);
-        return;
+        return add_condition(pl, conds, item->on,
+                             item->join == JOIN_ANTI ? from__mask(item->right) : 0);
     }
     add_part(parts, item, NULL);
+    return STATUS_OK;
 }
 
 static enum status
@@ -419,11 +442,12 @@ plan_part(struct planner *pl, const struct parts *parts, unsigned no, struct con
     struct conjuncts own = {0};
     struct from_item *item = parts->items[no];
     move_conditions(pl, conds, from__mask(item), &own);
-    if (!item->is_join) {
-        return plan__leaf(pl, item->range_no, &own, rel_out);
-    }
-    return parts->tests[no] != NULL ? plan_group(pl, &item, 1, &own, rel_out)
-                                    : plan_outer(pl, item, &own, rel_out);
+    struct part_source *source = parts->count > 1 ? loop_part__source(pl, item, &own) : NULL;
+    TRY(!item->is_join             ? plan__leaf(pl, item->range_no, &own, rel_out)
+        : parts->tests[no] != NULL ? plan__group(pl, &item, 1, &own, rel_out)
+                                   : plan_outer(pl, item, &own, rel_out));
+    rel_out->source = source;
+    return STATUS_OK;
 }
 
 /* Another way to have the rows of one part: in ORDER BY's order, by an index. */
@@ -462,13 +486,13 @@ join_parts(struct planner *pl, const struct rel *parts, unsigned count,
     return STATUS_OK;
 }
 
-static enum status
-plan_group(struct planner *pl, struct from_item *const *items, unsigned item_count,
-           struct conjuncts *conds, struct rel *rel_out)
+enum status
+plan__group(struct planner *pl, struct from_item *const *items, unsigned item_count,
+            struct conjuncts *conds, struct rel *rel_out)
 {
     struct parts parts = {0};
     for (unsigned i = 0; i < item_count; i++) {
-        flatten(pl, items[i], &parts, conds);
+        TRY(flatten(pl, items[i], &parts, conds));
     }
     plan__spread_values(pl, conds);
     plan__link_equals(pl, conds);
@@ -513,6 +537,8 @@ plan__from(struct planner *pl, struct rel *rel_out)
     if (query->table != NULL && (mask & 1) == 0) { /* the table changed need not be in FROM */
         items[count++] = arena_new(pl->cx->arena, struct from_item);
     }
-    conjuncts__add(pl, &conds, expr__factor(pl->cx->arena, query->where));
-    return plan_group(pl, items, count, &conds, rel_out);
+    TRY(add_condition(pl, &conds, query->where, 0));
+    TRY(plan__group(pl, items, count, &conds, rel_out));
+    plan__note_blind_cost(pl, rel_out);
+    return STATUS_OK;
 }

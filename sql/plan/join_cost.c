@@ -1,5 +1,6 @@
 /* join_cost.c: what joins cost, in rows of a sequential scan.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/access.h"
 #include "sql/plan/path.h"
 #include "sql/types/cross_type.h"
 
@@ -9,7 +10,6 @@
 #define HALF_FITS 0.5
 #define SHARE_LEAST 0.001 /* of the rows of a semi or anti join: all of this is a guess */
 #define SORT_COST 2.0
-#define LIMIT_UNKNOWN 0.1 /* the part of the rows that a LIMIT $1 reads */
 
 struct path
 path__of_rel(const struct rel *rel)
@@ -153,7 +153,7 @@ price_hash(const struct join_sides *sides, struct path *path)
     if (!has_hash_key(sides)) {
         path->cost += build * probe * PAIR_COST;
     }
-    path->ordered = false; /* beyond its memory it joins in parts */
+    path->ordered = 0; /* beyond its memory it joins in parts */
 }
 
 /* ANY compares each pair of rows once for each element. */
@@ -179,9 +179,15 @@ static bool
 price_index(const struct join_sides *sides, struct path *path)
 {
     double look_up;
-    if (sides->kind == JOIN_FULL ||
-        !plan__look_up_cost(sides->pl, sides->right, sides->conds, sides->count,
-                            sides->left->mask, &look_up)) {
+    if (sides->kind == JOIN_FULL) {
+        return false;
+    }
+    path->inner = loop_part__plan(sides);
+    path->method = path->inner != NULL ? JOIN_BY_PART : JOIN_BY_INDEX;
+    if (path->inner != NULL) {
+        look_up = path->inner->node->cost + 2 * LOOP_LOOK_UP_COST;
+    } else if (!plan__look_up_cost(sides->pl, sides->right, sides->conds, sides->count,
+                                   sides->left->mask, &look_up)) {
         return false;
     }
     path->start = sides->left->start + look_up;
@@ -245,7 +251,6 @@ path__join(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
         ways_out[count++] = path;
         return count;
     }
-    path.method = JOIN_BY_INDEX;
     if (price_index(sides, &path)) {
         ways_out[count++] = path;
     }
@@ -272,10 +277,11 @@ path__join(const struct join_sides *sides, struct path ways_out[JOIN_WAYS_MAX])
 double
 path__price(const struct planner *pl, const struct path *path)
 {
-    double sort = pl->wants_order != ORDER_ANY && !path->ordered ? path->rows * SORT_COST : 0;
-    if (pl->rows_wanted == 0 || sort > 0) {
-        return path->cost + sort;
+    bool sorts = pl->wants_order != ORDER_ANY && !plan__is_final_order(pl, path->ordered);
+    double whole = path->cost + (sorts ? path->rows * SORT_COST : 0);
+    if (sorts && path->ordered == 0) {
+        return whole;
     }
-    double part = pl->rows_wanted < 0 ? LIMIT_UNKNOWN : MIN(pl->rows_wanted / path->rows, 1);
-    return path->start + (path->cost - path->start) * part;
+    return path->start +
+           (whole - path->start) * plan__share_read(pl, path->rows, path->ordered);
 }

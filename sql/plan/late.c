@@ -112,6 +112,7 @@ defer(struct sql_context *cx, struct plan_node *node, struct late *late)
         defer_join(cx, node, late);
         return;
     case PLAN_SORT:
+    case PLAN_SEGMENT:
         for (unsigned i = 0; i < node->sort.key_count; i++) {
             take_out(late, node->sort.keys[i].px, 0);
         }
@@ -119,6 +120,7 @@ defer(struct sql_context *cx, struct plan_node *node, struct late *late)
         return;
     case PLAN_FILTER:
     case PLAN_LIMIT:
+    case PLAN_INCREMENTAL:
         defer(cx, node->left, late);
         return;
     default:

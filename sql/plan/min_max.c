@@ -43,6 +43,23 @@ visit_column(void *arg, struct expr *expr, unsigned depth)
     }
 }
 
+/* Does a term of the condition give the column one value? */
+static bool
+is_fixed(const struct expr *condition, unsigned column_no)
+{
+    bool found = false;
+    for (unsigned i = 0; condition != NULL && !found && i < condition->arg_count; i++) {
+        const struct expr *arg = condition->args[i];
+        found = condition->kind == EXPR_AND
+                    ? is_fixed(arg, column_no)
+                    : plan__is_hashable(condition) && expr__mask(condition->args[1 - i]) == 0 &&
+                          plan__find_key(
+                              arg, 0, &(struct index_key){.column_no = (uint16_t)column_no}) !=
+                              NULL;
+    }
+    return found;
+}
+
 static bool
 has_index(const struct ends *ends, unsigned column_no)
 {
@@ -50,7 +67,13 @@ has_index(const struct ends *ends, unsigned column_no)
         const struct index_definition *index = &ends->table->indexes[i].storage;
         struct columns_read read = {.index = index};
         expr_walk(ends->query->where, 0, visit_column, &read);
-        if (index->columns[0].column_no == column_no && !read.others &&
+        unsigned first = 0;
+        while (first + 1 < index->column_count &&
+               index->columns[first].column_no != column_no &&
+               is_fixed(ends->query->where, index->columns[first].column_no)) {
+            first++;
+        }
+        if (index->columns[first].column_no == column_no && !read.others &&
             !index_is_inverted(index) && ends->table->indexes[i].condition == NULL) {
             return true;
         }

@@ -71,7 +71,8 @@ enum plan_kind {
     PLAN_SEQ_SCAN,
     PLAN_INDEX_SCAN,
     PLAN_GIN_SEARCH, /* ids of the rows that a GIN index has for some conditions */
-    PLAN_GIN_FETCH,  /* these rows; its filter rechecks the conditions */
+    PLAN_GIN_FETCH,  /* these rows; its filter rechecks the conditions. Or those of ID_UNION */
+    PLAN_ID_UNION,   /* the ids that any of several index scans finds, each once and in order */
     PLAN_TID_SCAN,   /* the rows whose ctid is in `bounds` */
     PLAN_CURSOR_ROW, /* the row where a cursor stands */
     PLAN_APPEND,     /* the scans of a partitioned table */
@@ -87,6 +88,8 @@ enum plan_kind {
     PLAN_AGGREGATE,
     PLAN_WINDOW,
     PLAN_SORT,
+    PLAN_SEGMENT,     /* its ordered input, up to a change of the keys: segments.c */
+    PLAN_INCREMENTAL, /* runs its input again for each segment */
     PLAN_LIMIT,
     PLAN_DISTINCT,
     PLAN_SET_OPERATION,
@@ -275,7 +278,7 @@ struct plan_node {
             const struct gin_search *search; /* GIN_SEARCH, GIN_FETCH */
             struct scan_column *columns;     /* column_count */
             struct wanted_index wanted;      /* SEQ_SCAN */
-            struct plan_append *append;      /* APPEND: sql/plan/prune.h */
+            struct plan_append *append;      /* APPEND, ID_UNION: sql/plan/prune.h */
         } scan;
         /* FUNCTION_SCAN, PROJECT_SET: columns are those of the input, then of each call. */
         struct {
@@ -318,7 +321,7 @@ struct plan_node {
             const uint64_t *sets;
         } aggregate;
         const struct plan_window *window;
-        struct {
+        struct { /* SORT, SEGMENT */
             unsigned key_count;
             struct plan_sort_key *keys;
         } sort;
@@ -426,6 +429,8 @@ struct plan {
     const struct scanned_index *indexes;
     bool changes;            /* INSERT, UPDATE, DELETE */
     bool has_zoned_constant; /* see plan_has_zoned_constant() */
+    bool has_values;         /* its conditions have the values of the parameters: values.c */
+    double blind_cost;       /* of the queries whose conditions have parameters instead */
 };
 
 static inline unsigned

@@ -15,6 +15,7 @@ enum join_method {
     JOIN_BY_HASH_OF_LEFT, /* inner joins only: the left side is */
     JOIN_BY_LOOP,
     JOIN_BY_INDEX, /* a loop: each row of the left side is looked up in an index of the right */
+    JOIN_BY_PART,  /* a loop whose right side is planned with the left row: loop_part.c */
     JOIN_BY_ASKING, /* semi and anti: the sub-query is run for each row of the left side */
 };
 
@@ -23,10 +24,11 @@ struct path {
     uint64_t hidden;    /* of them those that were only asked: their columns are gone */
     double rows;        /* a guess that depends on `mask` only */
     double start, cost; /* until the first row; until the last */
-    bool ordered;       /* as ORDER BY wants it */
+    unsigned ordered;   /* as of a rel */
     enum join_method method;
     const struct path *left; /* NULL: `right` by itself */
     const struct rel *right;
+    const struct rel *inner; /* JOIN_BY_PART: what runs in the place of `right` */
 };
 
 /* A join to be estimated. */
@@ -51,6 +53,12 @@ double path__price(const struct planner *pl, const struct path *path);
  * argument is of `right`. */
 bool path__is_hash_key(uint64_t left, uint64_t right, const struct expr *expr,
                        bool *flipped_out);
+
+/* ---- loop_part.c ---- */
+/* The right side for one row of the left, with the conditions of the join that it takes. NULL:
+ * no index makes that much cheaper than all of its rows. */
+const struct rel *loop_part__plan(const struct join_sides *sides);
+bool loop_part__takes(uint64_t left, uint64_t right, const struct expr *condition);
 
 /* ---- join_order.c ---- */
 struct join_search {

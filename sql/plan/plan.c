@@ -5,8 +5,7 @@
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
-#define PLAN_NODES_MAX 30000 /* bounds the depth for passes that do not check the stack */
-#define QUERY_STEPS 10000    /* of waiter_work(), for planning one query */
+#define QUERY_STEPS 10000 /* of waiter_work(), for planning one query */
 
 struct plan_node *
 plan__node(struct planner *pl, enum plan_kind kind)
@@ -152,39 +151,6 @@ plan__note_ranges(struct planner *pl)
     return STATUS_OK;
 }
 
-/* Each row of FROM is one of the result, in the same order. */
-static bool
-gives_rows_as_they_come(const struct query *query)
-{
-    return !query->has_aggregates && query->group_count == 0 && query->having == NULL &&
-           !query->has_set_calls && query->window_count == 0 && !query->distinct &&
-           !query->with_ties && query->set_operation == SET_NONE;
-}
-
-double
-plan__constant_rows(const struct expr *limit)
-{
-    while (limit != NULL && limit->kind == EXPR_CAST) {
-        limit = limit->args[0];
-    }
-    if (limit == NULL || limit->kind != EXPR_CONST || limit->constant.is_null) {
-        return -1;
-    }
-    return type_is_integer(limit->type) ? (double)value_integer(limit->type, &limit->constant)
-                                        : -1;
-}
-
-static double
-rows_wanted(const struct query *query)
-{
-    double limit = plan__constant_rows(query->limit);
-    double offset = query->offset == NULL ? 0 : plan__constant_rows(query->offset);
-    if (query->limit == NULL || !gives_rows_as_they_come(query)) {
-        return 0;
-    }
-    return limit < 0 || offset < 0 ? -1 : MAX(limit + offset, 1);
-}
-
 static enum status
 plan_input(struct planner *pl, struct rel *rel_out)
 {
@@ -192,12 +158,10 @@ plan_input(struct planner *pl, struct rel *rel_out)
     /* HAVING alone makes one group, whatever rows there are. */
     bool reads_rows = query->having == NULL || query->has_aggregates || query->group_count > 0;
     if (query->from_count > 0 && reads_rows) {
-        bool orders = query->sort_count > 0 && gives_rows_as_they_come(query);
-        pl->wants_order = orders ? ORDER_WELCOME : ORDER_ANY;
-        pl->rows_wanted = rows_wanted(query);
-        enum status status = plan__from(pl, rel_out);
+        plan__want_order(pl);
+        TRY(plan__from(pl, rel_out));
         pl->wants_order = ORDER_ANY;
-        return status;
+        return plan__begin_segments(pl, rel_out);
     }
     *rel_out = (struct rel){.node = plan__node(pl, PLAN_RESULT)};
     rel_out->node->rows = 1;
@@ -409,7 +373,8 @@ sort_rows(struct planner *pl, struct rel *rel)
             const struct expr *expr = query->targets[query->sort_keys[i].target_no].expr;
             TRY(plan__scalar(pl, expr, &rel->layout, &rel->node->sort.keys[i].px));
         }
-        rel->ordered = true;
+        rel->node = plan__end_segments(pl, rel->node);
+        rel->ordered = query->sort_count;
     }
     return STATUS_OK;
 }
@@ -596,6 +561,7 @@ plan_targets(struct planner *pl, const struct rel *rel, struct plan_node **node_
             unsigned slot = place[query->sort_keys[i].target_no];
             (*node_out)->sort.keys[i].px = plan__slot(pl, slot, (*node_out)->types[slot], -1);
         }
+        *node_out = plan__end_segments(pl, *node_out);
     }
     if (query->distinct_on_count > 0 && !sorts_first(pl)) {
         *node_out = distinct_on(pl, *node_out, place);
@@ -667,7 +633,7 @@ plan__child(struct planner *pl, const struct query *query, bool runs_once,
 static enum status
 plan_set_operation(struct planner *pl, struct plan_node **node_out)
 {
-    const struct query *query = pl->query;
+    const struct query *query = plan__limit_arms(pl, pl->query);
     struct planner left, right;
     struct plan_node *node = plan__node(pl, PLAN_SET_OPERATION);
     TRY(plan__child(pl, query->left, true, &left, &node->left));
@@ -770,6 +736,8 @@ static enum status
 plan_any(struct planner *pl, struct plan_node **node_out)
 {
     pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));
+    plan__drop_unused_joins(pl);
+    TRY(plan__give_limit_values(pl));
     unsigned with_count = pl->query->with_count;
     if (with_count > 0) {
         pl->with = arena_array(pl->cx->arena, struct with_plan, with_count);
@@ -790,11 +758,13 @@ plan_any(struct planner *pl, struct plan_node **node_out)
     return STATUS_OK;
 }
 
-enum status
-plan_query(struct sql_context *cx, const struct query *query, struct plan **plan_out)
+static enum status
+plan_statement(struct sql_context *cx, const struct query *query, bool has_values,
+               struct plan **plan_out)
 {
     *plan_out = NULL;
     struct plan *plan = arena_new(cx->arena, struct plan);
+    plan->has_values = has_values;
     struct planner pl = {.cx = cx, .plan = plan, .query = query, .runs_once = true};
     ASSERT(query->is_authorized || cx->roles == NULL);
     if (query->refusal != NULL) {
@@ -815,6 +785,18 @@ plan_query(struct sql_context *cx, const struct query *query, struct plan **plan
     plan__load_late(cx, plan);
     *plan_out = plan;
     return STATUS_OK;
+}
+
+enum status
+plan_query(struct sql_context *cx, const struct query *query, struct plan **plan_out)
+{
+    return plan_statement(cx, query, false, plan_out);
+}
+
+enum status
+plan_query_for_values(struct sql_context *cx, const struct query *query, struct plan **plan_out)
+{
+    return plan_statement(cx, query, true, plan_out);
 }
 
 bool

@@ -17,6 +17,14 @@ struct plan; /* operators.h defines it, for sql/plan and sql/exec */
 MUST_CHECK enum status plan_query(struct sql_context *cx, const struct query *query,
                                   struct plan **plan_out);
 
+/* A plan for one run, whose conditions have the values of cx->params. */
+MUST_CHECK enum status plan_query_for_values(struct sql_context *cx, const struct query *query,
+                                             struct plan **plan_out);
+/* The estimated cost of what those values may improve, in multiples of that of planning. */
+double plan_worth_of_values(const struct plan *plan);
+/* Do they have as many operators, and scan the same indexes? */
+bool plans_are_alike(const struct plan *a, const struct plan *b);
+
 /* For a run that may be left before its last row: a plan with the same rows whose volatile
  * calls run only for the rows that are read. It lies in cx->arena, or is `plan` itself. */
 const struct plan *plan_paced(struct sql_context *cx, const struct plan *plan);

@@ -9,6 +9,10 @@
 
 #define RANGES_MAX 64            /* in one FROM, because a set of ranges is a 64-bit mask */
 #define RANGE_NO_EXPR UINT32_MAX /* a slot that holds an expression: of an aggregate */
+#define PLAN_NODES_MAX 30000     /* bounds the depth for passes that do not check the stack */
+/* An EXPR_PARAM from this number on is a parameter of the executor, which a loop sets. Its
+ * outer_ref starts at this level, which is beyond that of any query. */
+#define LOOP_PARAM_FIRST (1U << 30)
 
 struct slot_ref {
     unsigned level; /* of the query whose range it is; 0: the one being planned */
@@ -68,8 +72,9 @@ struct rel {
     bool is_leaf;
     unsigned range_no;
     struct conjuncts own;         /* leaf: conditions on it alone */
-    bool ordered;                 /* rows come in the order that ORDER BY wants */
+    unsigned ordered;             /* by how many leading keys of ORDER BY its rows come */
     const struct part_test *test; /* NULL: its rows are part of the result */
+    struct part_source *source;   /* to plan it again for a loop (loop_part.c); or NULL */
 };
 
 /* A WITH query of the query being planned, once a range has named it. */
@@ -113,7 +118,11 @@ struct planner {
     double *total_rows;       /* [range]: before any condition; once its leaf is planned */
     struct index_keys ***index_keys; /* [range][index]; made when they are asked for */
     enum wanted_order wants_order;
-    double rows_wanted;     /* of FROM, by LIMIT; 0: all, < 0: some, it is not known yet */
+    double rows_wanted;     /* by LIMIT; 0: all, < 0: some, it is not known yet */
+    unsigned order_keys;    /* the leading keys of ORDER BY that a scan may serve */
+    bool may_segment;       /* an order by some of them is of use, too: segments.c */
+    bool has_segments;      /* a SEGMENT waits for its INCREMENTAL */
+    bool has_params;        /* of the client, in its conditions or its LIMIT */
     bool runs_once;         /* in an execution; else it may be started again */
     struct with_plan *with; /* [query->with_count] */
     unsigned round_of;      /* as that of a plan_with */
@@ -234,6 +243,47 @@ void plan__lock_table(struct planner *pl, struct object_id table, enum table_loc
 /* Of the table of a range, and of its partitions. */
 enum table_lock_mode plan__lock_mode(const struct planner *pl, unsigned range_no);
 
+/* ---- order.c: what ORDER BY and LIMIT want of FROM ---- */
+/* Sets the planner's wants_order, rows_wanted, order_keys and may_segment. */
+void plan__want_order(struct planner *pl);
+/* Are rows of FROM with this rel.ordered the result's, in its order? */
+bool plan__is_final_order(const struct planner *pl, unsigned ordered);
+/* The share of these rows of FROM that is read, if they need no sort as a whole. */
+double plan__share_read(const struct planner *pl, double rows, unsigned ordered);
+/* How many of the first rows of its only range the query can use; 0: that is not known. */
+double plan__first_rows(const struct planner *pl);
+/* Ends a scan that is ordered by `rel->ordered` keys after `rows` rows and their ties. */
+MUST_CHECK enum status plan__limit_scan(struct planner *pl, double rows, struct rel *rel);
+/* A UNION ALL whose arms give only the rows that can be among the first ones of its own
+ * ORDER BY and LIMIT. Any other query is returned as it is. */
+const struct query *plan__limit_arms(struct planner *pl, const struct query *query);
+/* The same for the query of the only range, by the ORDER BY and LIMIT of pl->query. */
+const struct query *plan__limit_arms_of_range(struct planner *pl, const struct query *query);
+
+/* ---- segments.c ---- */
+/* Cuts the rows of FROM into segments if they are ordered in part. rel->ordered is then 0. */
+MUST_CHECK enum status plan__begin_segments(struct planner *pl, struct rel *rel);
+/* Returns the operator that gives the rows of `sort` for all segments. */
+struct plan_node *plan__end_segments(struct planner *pl, struct plan_node *sort);
+
+/* ---- values.c ---- */
+/* A WHERE or ON (or NULL) in the form that the planner uses. NULL stands for true. */
+MUST_CHECK enum status plan__condition(struct planner *pl, const struct expr *expr,
+                                       const struct expr **expr_out);
+/* Replaces pl->query by one whose LIMIT and OFFSET have the values, if the plan has those. */
+MUST_CHECK enum status plan__give_limit_values(struct planner *pl);
+/* `rel` is the FROM of the query being planned. */
+void plan__note_blind_cost(struct planner *pl, const struct rel *rel);
+
+/* ---- unused_join.c ---- */
+/* Replaces pl->query by one without the outer joins that change nothing in its result. */
+void plan__drop_unused_joins(struct planner *pl);
+
+/* ---- loop_part.c ---- */
+/* Call it before `item` is planned with `conds`. NULL: the part must run only once. */
+struct part_source *loop_part__source(struct planner *pl, struct from_item *item,
+                                      const struct conjuncts *conds);
+
 /* ---- prefix.c ---- */
 struct prefix_range {
     const struct expr *low, *high; /* with the first, without the second */
@@ -286,6 +336,8 @@ MUST_CHECK enum status plan__scan_in_order(struct planner *pl, const struct rel 
 MUST_CHECK enum status plan__scan_table(struct planner *pl, unsigned range_no,
                                         const struct conjunct *conjuncts, unsigned count,
                                         uint64_t outer_mask, bool *taken, struct rel *rel_out);
+
+/* ---- leaf.c ---- */
 /* `conjuncts`: conditions on it alone; all are applied. */
 MUST_CHECK enum status plan__leaf(struct planner *pl, unsigned range_no,
                                   struct conjuncts *conjuncts, struct rel *rel_out);
@@ -309,6 +361,10 @@ bool plan__starts_once(const struct planner *pl);
 /* ---- join.c ---- */
 /* FROM and WHERE. */
 MUST_CHECK enum status plan__from(struct planner *pl, struct rel *rel_out);
+/* Items that are joined without an outer join between them. Applies all of `conds`. */
+MUST_CHECK enum status plan__group(struct planner *pl, struct from_item *const *items,
+                                   unsigned item_count, struct conjuncts *conds,
+                                   struct rel *rel_out);
 MUST_CHECK enum status plan__filter(struct planner *pl, const struct conjunct *conds,
                                     unsigned count, struct rel *rel);
 /* "=" of two types whose values are equal if, and only if, a hash join finds them so. */

@@ -63,8 +63,8 @@ query__is_grouped_by(const struct query *query, unsigned target_no)
     return false;
 }
 
-static bool
-partitions_all_windows(const struct query *query, const struct expr *expr)
+bool
+query__partitions_all_windows(const struct query *query, const struct expr *expr)
 {
     bool found = true;
     for (unsigned w = 0; found && w < query->window_count; w++) {
@@ -126,12 +126,12 @@ ask(void *arg, struct expr *expr, unsigned depth)
         question->needs_groups |=
             into->group_count > 0 && !query__is_grouped_by(into, target_no);
         question->nodes_added += expr__node_count(into->targets[target_no].expr) - 1;
-        question->refused = question->nodes_added > NODES_ADDED_MAX ||
-                            !is_kept_apart_by(into, target_no) ||
-                            !partitions_all_windows(into, into->targets[target_no].expr) ||
-                            expr__has_query_inside(into->targets[target_no].expr) ||
-                            expr__is_volatile(into->targets[target_no].expr) ||
-                            expr__has_set_call(into->targets[target_no].expr);
+        question->refused =
+            question->nodes_added > NODES_ADDED_MAX || !is_kept_apart_by(into, target_no) ||
+            !query__partitions_all_windows(into, into->targets[target_no].expr) ||
+            expr__has_query_inside(into->targets[target_no].expr) ||
+            expr__is_volatile(into->targets[target_no].expr) ||
+            expr__has_set_call(into->targets[target_no].expr);
     }
 }
 

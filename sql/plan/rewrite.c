@@ -106,12 +106,12 @@ query__conditions(struct arena *arena, const struct query *query)
     return all;
 }
 
-static bool
-has_outer_join(const struct from_item *item)
+bool
+from__has_outer_join(const struct from_item *item)
 {
     return item->is_join &&
            (item->join == JOIN_LEFT || item->join == JOIN_RIGHT || item->join == JOIN_FULL ||
-            has_outer_join(item->left) || has_outer_join(item->right));
+            from__has_outer_join(item->left) || from__has_outer_join(item->right));
 }
 
 static bool
@@ -123,7 +123,7 @@ has_something_to_do(const struct query *query)
         found = found || kind == RANGE_SUBQUERY || kind == RANGE_WITH;
     }
     for (unsigned i = 0; i < query->from_count; i++) {
-        found = found || has_outer_join(query->from[i]);
+        found = found || from__has_outer_join(query->from[i]);
     }
     return found;
 }

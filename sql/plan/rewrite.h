@@ -87,6 +87,7 @@ const struct query *query__find_ends(struct arena *arena, const struct query *qu
 
 /* ---- push_down.c ---- */
 bool query__is_grouped_by(const struct query *query, unsigned target_no);
+bool query__partitions_all_windows(const struct query *query, const struct expr *expr);
 /* `query`, a range of FROM, with `condition` of the query around it inside: NULL if it has to
  * stay outside. The condition reads no other range. */
 const struct query *query__push_down(struct arena *arena, const struct query *query,
@@ -120,6 +121,7 @@ bool query__is_flat(const struct query *query);
  * them. */
 bool query__reads_outer_in_from(const struct query *query);
 uint64_t from__mask(const struct from_item *item);
+bool from__has_outer_join(const struct from_item *item);
 /* What every row of the result fits: WHERE, and ON of inner joins. */
 struct expr *query__conditions(struct arena *arena, const struct query *query);
 /* ---- whole_row.c ---- */

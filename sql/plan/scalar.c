@@ -6,6 +6,7 @@
 #include "sql/plan/rewrite.h"
 
 #define COLUMN_SIZE_OID 1269U /* pg_column_size() */
+#define HASHED_LIST_MIN 9U
 
 void
 layout__add(struct planner *pl, struct layout *layout, struct slot_ref slot)
@@ -410,6 +411,37 @@ plan__domain(struct planner *pl, const struct domain_check *check, struct px *px
     return STATUS_OK;
 }
 
+static bool
+is_fixed_in_run(const struct px *px)
+{
+    return px->kind == EXPR_CAST && px->is_safe
+               ? is_fixed_in_run(px->args[0])
+               : px->kind == EXPR_CONST || (px->kind == EXPR_PARAM && !px->of_executor);
+}
+
+/* May sql/exec/hashed_list.c answer it? */
+static bool
+has_hashable_list(const struct px *px)
+{
+    const bool is_array = px->kind == EXPR_ANY_ARRAY;
+    if (!is_array && (px->kind != EXPR_IN_LIST || px->arg_count <= HASHED_LIST_MIN)) {
+        return false;
+    }
+    const struct type *type = px->args[0]->type;
+    const char *name = func_comparison_name(px->func);
+    bool fits = name != NULL && strcmp(name, is_array && px->negated ? "<>" : "=") == 0 &&
+                plan__types_hash(type, type) && !type_is_row(type) &&
+                type->element_type == NULL;
+    for (unsigned i = 1; fits && i < px->arg_count; i++) {
+        const struct type *other =
+            is_array ? px->args[i]->type->element_type : px->args[i]->type;
+        fits =
+            is_fixed_in_run(px->args[i]) && ((other == type && px->func->args[0] == type) ||
+                                             (type_is_integer(type) && type_is_integer(other)));
+    }
+    return fits;
+}
+
 static enum status
 compile_operation(struct planner *pl, const struct expr *expr, const struct layout *layout,
                   struct px **px_out)
@@ -440,6 +472,9 @@ compile_operation(struct planner *pl, const struct expr *expr, const struct layo
     px_note_slots(pl->cx->arena, px);
     plan__order_operands(px);
     plan__fold(pl->cx, px);
+    if (pl->query != NULL && has_hashable_list(px)) {
+        px->list_no = ++pl->plan->state_count;
+    }
     pl->plan->has_zoned_constant |= expr->kind == EXPR_CAST && px->kind == EXPR_CONST &&
                                     px->cast.method == CAST_FUNC && px->type->category == 'D';
     *px_out = px;
@@ -466,6 +501,13 @@ plan__scalar(struct planner *pl, const struct expr *expr, const struct layout *l
     case EXPR_PARAM:
         *px_out = new_px(pl, EXPR_PARAM, expr->type, expr->typmod);
         (*px_out)->no = expr->param_no - 1;
+        if (expr->param_no >= LOOP_PARAM_FIRST) {
+            (*px_out)->of_executor = true;
+            (*px_out)->no = expr->param_no - LOOP_PARAM_FIRST;
+            outer_refs__add(
+                pl, &pl->outer,
+                (struct outer_ref){.level = LOOP_PARAM_FIRST, .param_no = (*px_out)->no});
+        }
         return STATUS_OK;
     case EXPR_COLUMN:
         return compile_column(pl, expr, layout, px_out);

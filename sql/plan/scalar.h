@@ -32,6 +32,7 @@ struct px {
     unsigned operand_slot; /* the first behind those of the input */
     unsigned no;           /* slot or parameter, from 0 */
     unsigned state_no;     /* of functions: their memory between batches */
+    unsigned list_no;      /* IN, ANY, ALL: from 1, the state that has its hashed list; or 0 */
     struct value constant;
     const struct func *func;
     const struct user_function *user_function; /* that `func` calls; else NULL */

@@ -256,7 +256,7 @@ plan_window(const struct window_parts *parts, bool is_sorted, struct rel *rel)
                     (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = parts->calls[i]});
     }
     rel->node = node;
-    rel->ordered = false;
+    rel->ordered = 0;
     return STATUS_OK;
 }
 

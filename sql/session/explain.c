@@ -196,14 +196,11 @@ write_document(struct sql_session *session, struct run *run, struct options *opt
                     "A transaction is written to the log as a whole, when it commits.");
         return STATUS_UNSUPPORTED;
     }
-    if (options->analyze) {
-        TRY(run_measured(session, run, result, &options->shown.counts));
-    }
+    TRY(options->analyze ? run_measured(session, run, result, &options->shown.counts)
+                         : run_plan(session, run, result));
     int64_t end_ns = clock_monotonic_ns(clock);
-    /* A function that it has run may have planned this same statement anew. */
-    const struct plan_unit *unit = options->analyze ? run->unit : run->compiled->unit;
     explain_begin(out);
-    TRY(plan_explain(cx, unit->plan, &options->shown, out));
+    TRY(plan_explain(cx, run->unit->plan, &options->shown, out));
     if (options->settings) {
         write_settings(&session->settings, out);
     }

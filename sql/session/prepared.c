@@ -39,6 +39,7 @@ plan_unit_unref(struct plan_unit *unit)
     }
     execution_close(unit->idle);
     catalog_unref(unit->catalog);
+    plan_unit_unref(unit->base);
     struct arena arena = unit->arena; /* the unit lies in it */
     arena_deinit(&arena);
 }

@@ -48,6 +48,9 @@ struct plan_unit {
     struct plan *plan;
     const struct plan *paced; /* plan_paced() of `plan`; NULL until a run asks for it */
     struct execution *idle;   /* of an earlier run, for the next */
+    struct plan_unit *base;   /* of a unit for one run: a reference to the one that it copies */
+    double unplanned_worth;   /* plan_worth_of_values() of the runs since the last such unit */
+    unsigned vain_count;      /* of the last such units, how many had no other plan */
     bool has_result;          /* it returns rows, possibly without columns */
     unsigned column_count;
     struct sql_column *columns;
@@ -140,6 +143,9 @@ MUST_CHECK enum status prepared_compile(struct sql_session *session,
 
 struct plan_unit *plan_unit_ref(struct plan_unit *unit);
 void plan_unit_unref(struct plan_unit *unit);
+/* A reference to `unit`, or to a copy whose plan is made for the values of cx->params. */
+MUST_CHECK enum status plan_unit_for_run(struct plan_unit *unit, const struct sql_context *cx,
+                                         struct plan_unit **unit_out);
 
 bool statement_is_query(const struct ast_statement *statement);
 /* Returns the query that is planned for a statement: itself, one inside it, or NULL. */

@@ -148,6 +148,13 @@ write_name(const struct compiled *compiled)
                : query->effect;
 }
 
+enum status
+run_plan(struct sql_session *session, struct run *run, struct sql_result *result)
+{
+    refresh_context(session, run, result);
+    return plan_unit_for_run(run->compiled->unit, &run->cx, &run->unit);
+}
+
 /* execution_open() locks the tables and may wait for it; what others committed meanwhile may
  * have changed them, or their rows behind a LOCK TABLE: then plan and snapshot are taken anew,
  * as PostgreSQL takes both after locking. */
@@ -172,7 +179,7 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
             TRY(routine_query__check_tables(session->routines.call, &run->cx,
                                             compiled->unit->plan));
         }
-        run->unit = plan_unit_ref(compiled->unit);
+        TRY(keeps_plan ? STATUS_OK : run_plan(session, run, result));
         TRY(open_or_restart(run));
         run->snapshot = txn_snapshot(session->transaction.txn);
         list_push_back(&session->transaction.open_runs, &run->link);
@@ -187,8 +194,10 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
             TRY(execution_awaited_former_child(run->execution, &keeps_plan));
         }
         run_stop(run);
-        plan_unit_unref(run->unit);
-        run->unit = NULL;
+        if (!keeps_plan) {
+            plan_unit_unref(run->unit);
+            run->unit = NULL;
+        }
         TRY(session_snapshot(session, &result->diag));
         refresh_context(session, run, result);
     }

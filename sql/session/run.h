@@ -53,6 +53,9 @@ MUST_CHECK enum status run_init_execute(struct sql_session *session,
 void run_close(struct run *run);
 
 /* ---- reading a query in steps ---- */
+/* Sets run->unit to the plan that a run of the compiled query gets for its parameters. */
+MUST_CHECK enum status run_plan(struct sql_session *session, struct run *run,
+                                struct sql_result *result);
 /* Binds, plans and begins a query, with the session's snapshot. */
 MUST_CHECK enum status run_open(struct sql_session *session, struct run *run,
                                 struct sql_result *result);

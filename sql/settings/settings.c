@@ -242,6 +242,9 @@ is_off(const struct settings *settings, enum setting_id id)
 static void
 note_disabled_methods(struct settings *settings)
 {
+    const char *cache_mode = value_of(settings, SETTING_PLAN_CACHE_MODE);
+    settings->plans_generic = strcmp(cache_mode, "force_generic_plan") == 0;
+    settings->plans_custom = strcmp(cache_mode, "force_custom_plan") == 0;
     const struct disabled_methods disabled = {
         .seq_scan = is_off(settings, SETTING_ENABLE_SEQSCAN),
         .index_scan = is_off(settings, SETTING_ENABLE_INDEXSCAN),

@@ -87,6 +87,7 @@ struct settings {
     bool repeatable_read;                  /* also under SERIALIZABLE */
     bool tracks_plpgsql, tracks_sql;       /* track_functions */
     bool is_replica;                       /* session_replication_role */
+    bool plans_generic, plans_custom;      /* plan_cache_mode forces that */
     bool checks_asserts;                   /* plpgsql.check_asserts */
     unsigned extra_errors, extra_warnings; /* of PL/pgSQL: bits of enum extra_check */
     enum settings_reads reads;

@@ -77,14 +77,14 @@ drop_copies() { seq -f "DROP DATABASE copy%g;" $COPIES | psql -Xq -v ON_ERROR_ST
 # measure SYSTEM TEST: prints the microseconds of processor time for each operation. The checkpoint at the end counts, so that
 # neither system leaves work behind.
 measure() {
-    local port before done
+    local port before operations
     port=$(resume "$1") || fail "$1 does not come back"
     must "$port" CHECKPOINT 2>/dev/null
     before=$(ticks_of "$1")
-    done=$("run_$2" "$port") || fail "$1: $2"
+    operations=$("run_$2" "$port") || fail "$1: $2"
     must "$port" CHECKPOINT 2>/dev/null
     sleep 0.2 # PostgreSQL's processes end
-    echo $((($(ticks_of "$1") - before) * 1000000 / TICKS / done))
+    echo $((($(ticks_of "$1") - before) * 1000000 / TICKS / operations))
     [ "$2" != template ] || drop_copies "$port"
     pause "$1"
 }

@@ -90,6 +90,9 @@ explain__conditions_on_the_key__leave_partitions_out(void **state)
         {"EXPLAIN (COSTS OFF) DELETE FROM orders WHERE day IN ('2026-01-01', '2027-01-01')",
          "Delete on orders\n  ->  Append\n        Pruning: no partition is left\n"},
         {"PREPARE q (date) AS SELECT id FROM orders WHERE day = $1", ""},
+        {"EXPLAIN (COSTS OFF) EXECUTE q ('2025-05-05')",
+         "Seq Scan on orders_2025 orders\n  Filter: (day = '2025-05-05'::date)\n"},
+        {"SET plan_cache_mode = force_generic_plan", ""},
         {"EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF, SUMMARY OFF) EXECUTE q ('2025-05-05')",
          "Append (actual rows=0 loops=1)\n"
          "  Pruning: at run time\n"

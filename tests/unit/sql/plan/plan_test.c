@@ -94,7 +94,8 @@ static const struct {
     {"select * from t order by id desc limit 5",
      "Limit; Index Scan Backward using t_pkey on t"},
     {"select * from t order by g, h desc limit 5", "Limit; Index Scan using t_gh on t"},
-    {"select * from t order by g, h limit 5", "Limit; Sort; Seq Scan on t"},
+    {"select * from t order by g, h limit 5",
+     "Limit; Incremental; Sort; Segment; Index Scan using t_gh on t"},
     {"select * from t where g = 1 order by h", "Index Scan Backward using t_gh on t"},
     {"select * from t order by name", "Sort; Seq Scan on t"},
     {"select * from t, u where t.id = u.t_id and u.id = 7",
@@ -135,7 +136,7 @@ static const struct {
     {"select * from (select id, count(*) from t group by id) z where id = 5",
      "HashAggregate; Index Scan using t_pkey on t"},
     {"select * from t left join u on t.id = u.id where u.id = 5",
-     "Nested Loop; Index Scan using u_pkey on u; Index Scan using t_pkey on t"},
+     "Nested Loop; Index Scan using t_pkey on t; Index Scan using u_pkey on u"},
     /* a join keeps the order of its left side: LIMIT stops early */
     {"select * from t join u on t.id = u.id order by t.id limit 5",
      "Limit; Nested Loop; Index Scan using t_pkey on t; Index Scan using u_pkey on u"},

@@ -1,0 +1,191 @@
+/* loop_part.c: a sub-query or an outer join as the inner side of a nested loop. It is planned a
+ * second time, with the keys of the join as conditions of its own. The columns of the left side
+ * are parameters in them, which reach indexes at any depth, as constants would.
+ *
+ *   FROM sale JOIN (product LEFT JOIN maker ON ..) ON product.id = sale.product
+ *   for each sale:  product LEFT JOIN maker ON .. WHERE product.id = $sale.product
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/access.h"
+#include "sql/plan/path.h"
+#include "sql/plan/rewrite.h"
+
+/* A loop is a disaster if its left side has many more rows than estimated and its right side
+ * finds no index. So the right side must cost at most this share of all of its rows. */
+#define COST_SHARE_MAX 0.05
+/* Parts inside of parts are planned twice at each level. This bounds that work. */
+#define NODES_BEFORE_TRIAL_MAX 2000
+
+struct trial {
+    struct trial *next;
+    unsigned count;
+    const struct expr **keys;
+    const struct rel *rel; /* NULL: it is of no use */
+};
+
+struct part_source {
+    struct from_item *item;
+    struct conjuncts conds; /* on the part alone */
+    struct trial *trials;
+};
+
+static bool
+may_run_again(const struct range *range)
+{
+    return range->kind == RANGE_SUBQUERY
+               ? !query_has_effects(range->subquery) && range__depends(range) == 0
+               : range->kind == RANGE_TABLE && range->table->view_rows == NULL;
+}
+
+struct part_source *
+loop_part__source(struct planner *pl, struct from_item *item, const struct conjuncts *conds)
+{
+    const struct range *ranges = pl->query->ranges;
+    if (!item->is_join && ranges[item->range_no].kind != RANGE_SUBQUERY) {
+        return NULL;
+    }
+    for (uint64_t rest = from__mask(item); rest != 0; rest &= rest - 1) {
+        if (!may_run_again(&ranges[__builtin_ctzll(rest)])) {
+            return NULL;
+        }
+    }
+    struct part_source *source = arena_new(pl->cx->arena, struct part_source);
+    source->item = item;
+    for (unsigned i = 0; i < conds->count; i++) {
+        conjuncts__add(pl, &source->conds, conds->list[i].expr);
+    }
+    return source;
+}
+
+bool
+loop_part__takes(uint64_t left, uint64_t right, const struct expr *condition)
+{
+    bool flipped;
+    return path__is_hash_key(left, right, condition, &flipped) &&
+           !expr__has_query_inside(condition);
+}
+
+struct outer_row {
+    struct planner *pl;
+    uint64_t mask;
+    struct outer_refs refs;
+};
+
+/* expr_replace_fn */
+static struct expr *
+as_parameter(void *arg, const struct expr *expr, unsigned depth)
+{
+    struct outer_row *row = arg;
+    if (expr->kind != EXPR_COLUMN || expr->column.level != depth ||
+        (row->mask >> expr->column.range_no & 1) == 0) {
+        return NULL;
+    }
+    const struct outer_ref ref = {.range_no = expr->column.range_no,
+                                  .column_no = expr->column.column_no,
+                                  .type = expr->type,
+                                  .typmod = expr->typmod,
+                                  .param_no = row->pl->plan->param_count++};
+    outer_refs__add(row->pl, &row->refs, ref);
+    struct expr *param = arena_new(row->pl->cx->arena, struct expr);
+    *param = (struct expr){.kind = EXPR_PARAM, .type = expr->type, .typmod = expr->typmod};
+    param->param_no = LOOP_PARAM_FIRST + ref.param_no;
+    return param;
+}
+
+/* The loop that sets these parameters is part of the query, so they do not make the query
+ * depend on anything outside. */
+static void
+forget_parameters(struct outer_refs *outer, unsigned first, unsigned end)
+{
+    unsigned kept = 0;
+    for (unsigned i = 0; i < outer->count; i++) {
+        if (outer->refs[i].param_no < first || outer->refs[i].param_no >= end) {
+            outer->refs[kept++] = outer->refs[i];
+        }
+    }
+    outer->count = kept;
+}
+
+/* A failure only rules this way out. A cancel or a lack of memory shows again at the next step
+ * of planning. */
+static const struct rel *
+plan_trial(const struct join_sides *sides, const struct trial *trial)
+{
+    struct planner *pl = sides->pl;
+    const struct part_source *source = sides->right->source;
+    struct arena *arena = pl->cx->arena;
+    struct outer_row row = {.pl = pl, .mask = sides->left->mask};
+    struct conjuncts conds = {0};
+    const unsigned first_param = pl->plan->param_count;
+    for (unsigned i = 0; i < source->conds.count; i++) {
+        conjuncts__add(pl, &conds, source->conds.list[i].expr);
+    }
+    for (unsigned i = 0; i < trial->count; i++) {
+        conjuncts__add(
+            pl, &conds,
+            expr_copy(&(struct tree_copy){arena, as_parameter, &row}, trial->keys[i], 0));
+    }
+    const struct planner before = *pl;
+    const size_t size = pl->query->range_count * sizeof(*pl->total_rows);
+    struct diag *diag = pl->cx->diag, ignored;
+    struct rel *rel = arena_new(arena, struct rel);
+    diag_clear(&ignored);
+    pl->cx->diag = &ignored;
+    pl->total_rows = memcpy(arena_alloc(arena, size), before.total_rows, size);
+    pl->wants_order = ORDER_ANY;
+    pl->rows_wanted = 0;
+    pl->runs_once = false;
+    const enum status status = plan__group(pl, &source->item, 1, &conds, rel);
+    pl->cx->diag = diag;
+    pl->total_rows = before.total_rows;
+    pl->wants_order = before.wants_order;
+    pl->rows_wanted = before.rows_wanted;
+    pl->runs_once = before.runs_once;
+    forget_parameters(&pl->outer, first_param, first_param + row.refs.count);
+    if (status != STATUS_OK || rel->loop.count > 0 ||
+        rel->node->cost > sides->right->node->cost * COST_SHARE_MAX) {
+        return NULL;
+    }
+    rel->loop = row.refs;
+    return rel;
+}
+
+static bool
+may_pay(const struct join_sides *sides)
+{
+    const struct planner *pl = sides->pl;
+    const struct path *left = sides->left;
+    const double loops = left->rows * plan__share_read(pl, left->rows, left->ordered);
+    return sides->right->node->cost > (loops + 2) * 2 * LOOP_LOOK_UP_COST;
+}
+
+const struct rel *
+loop_part__plan(const struct join_sides *sides)
+{
+    struct planner *pl = sides->pl;
+    struct part_source *source = sides->right->source;
+    if (source == NULL || sides->count == 0 || !may_pay(sides)) {
+        return NULL;
+    }
+    struct trial wanted = {.next = source->trials,
+                           .keys =
+                               arena_array(pl->cx->arena, const struct expr *, sides->count)};
+    for (unsigned i = 0; i < sides->count; i++) {
+        if (loop_part__takes(sides->left->mask, sides->right->mask, sides->conds[i].expr)) {
+            wanted.keys[wanted.count++] = sides->conds[i].expr;
+        }
+    }
+    for (const struct trial *trial = source->trials; trial != NULL; trial = trial->next) {
+        if (trial->count == wanted.count &&
+            memcmp((const void *)trial->keys, (const void *)wanted.keys,
+                   wanted.count * sizeof(const struct expr *)) == 0) {
+            return trial->rel;
+        }
+    }
+    if (wanted.count > 0 && pl->plan->node_count <= NODES_BEFORE_TRIAL_MAX &&
+        !query__is_volatile(pl->query)) {
+        wanted.rel = plan_trial(sides, &wanted);
+    }
+    source->trials = arena_new(pl->cx->arena, struct trial);
+    *source->trials = wanted;
+    return wanted.rel;
+}

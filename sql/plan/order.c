@@ -1,0 +1,252 @@
+/* order.c: what ORDER BY and LIMIT want of FROM: which order of its rows helps, how many of
+ * them are read, and which partitions or arms of a UNION ALL may stop early.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/barrier.h"
+#include "sql/plan/planner.h"
+#include "sql/plan/rewrite.h"
+
+#define LIMIT_UNKNOWN 0.1  /* the share of the rows that a LIMIT $1 or a cursor reads */
+#define VALUES_UNKNOWN 200 /* of a key without statistics */
+#define HAVING_SHARE 0.1   /* of the groups that a HAVING keeps */
+#define FIRST_ROWS_MAX 1e9 /* a double holds this exactly */
+
+/* Each row of FROM is one of the result, in the same order. */
+static bool
+gives_rows_as_they_come(const struct query *query)
+{
+    return !query->has_aggregates && query->group_count == 0 && query->having == NULL &&
+           !query->has_set_calls && query->window_count == 0 && !query->distinct &&
+           !query->with_ties && query->set_operation == SET_NONE;
+}
+
+double
+plan__constant_rows(const struct expr *limit)
+{
+    while (limit != NULL && limit->kind == EXPR_CAST) {
+        limit = limit->args[0];
+    }
+    if (limit == NULL || limit->kind != EXPR_CONST || limit->constant.is_null) {
+        return -1;
+    }
+    return type_is_integer(limit->type) ? (double)value_integer(limit->type, &limit->constant)
+                                        : -1;
+}
+
+static double
+rows_wanted(const struct query *query)
+{
+    double limit = plan__constant_rows(query->limit);
+    double offset = query->offset == NULL ? 0 : plan__constant_rows(query->offset);
+    if (query->limit == NULL) {
+        return query->is_cursor && query->sort_count > 0 ? -1 : 0;
+    }
+    return limit < 0 || offset < 0 ? -1 : MAX(limit + offset, 1);
+}
+
+static const struct expr *
+sort_key(const struct query *query, unsigned no)
+{
+    return query->targets[query->sort_keys[no].target_no].expr;
+}
+
+static bool
+is_among_targets(const struct query *query, const unsigned *targets, unsigned count,
+                 const struct expr *expr)
+{
+    bool found = false;
+    for (unsigned i = 0; !found && i < count; i++) {
+        found = expr_equal(query->targets[targets[i]].expr, expr);
+    }
+    return found;
+}
+
+/* Do rows that differ in this key never meet in a group or a window? The keys of ORDER BY are
+ * among those of a DISTINCT. DISTINCT ON comes behind the sort, and so needs no segments. */
+static bool
+keeps_rows_apart(const struct query *query, const struct expr *key)
+{
+    bool is_grouped = query->has_aggregates || query->having != NULL || query->group_count > 0;
+    return (!is_grouped ||
+            is_among_targets(query, query->group_targets, query->group_count, key)) &&
+           query__partitions_all_windows(query, key);
+}
+
+void
+plan__want_order(struct planner *pl)
+{
+    const struct query *query = pl->query;
+    const bool is_direct = gives_rows_as_they_come(query);
+    pl->rows_wanted = rows_wanted(query);
+    pl->may_segment = pl->rows_wanted != 0 && query->sort_count > 0 && !query->has_set_calls &&
+                      query->grouping_set_count == 0 && !query__is_volatile(query);
+    pl->order_keys = is_direct ? query->sort_count : 0;
+    while (pl->may_segment && pl->order_keys < query->sort_count &&
+           keeps_rows_apart(query, sort_key(query, pl->order_keys))) {
+        pl->order_keys++;
+    }
+    pl->wants_order = pl->order_keys > 0 ? ORDER_WELCOME : ORDER_ANY;
+}
+
+bool
+plan__is_final_order(const struct planner *pl, unsigned ordered)
+{
+    return ordered == pl->query->sort_count && gives_rows_as_they_come(pl->query);
+}
+
+double
+plan__share_read(const struct planner *pl, double rows, unsigned ordered)
+{
+    const struct query *query = pl->query;
+    if (pl->rows_wanted == 0 || (ordered == 0 && !gives_rows_as_they_come(query))) {
+        return 1;
+    }
+    if (ordered == 0 || plan__is_final_order(pl, ordered)) {
+        return pl->rows_wanted < 0 ? LIMIT_UNKNOWN : MIN(pl->rows_wanted / rows, 1);
+    }
+    double values = 1;
+    for (unsigned i = 0; i < ordered; i++) {
+        const double known = plan__distinct_values(pl, sort_key(query, i));
+        values = MIN(values * (known > 0 ? known : VALUES_UNKNOWN), rows);
+    }
+    double results = query->group_count > 0 || query->distinct ? values : rows;
+    results *= query->having != NULL ? HAVING_SHARE : 1;
+    /* The rows of the last value are read to their end. */
+    return MIN((pl->rows_wanted < 0 ? LIMIT_UNKNOWN : pl->rows_wanted / results) + 1 / values,
+               1);
+}
+
+/* ---- members that stop early ---- */
+
+static double
+first_rows(const struct query *query)
+{
+    const double rows = query->sort_count > 0 && !query->with_ties ? rows_wanted(query) : 0;
+    return rows > 0 && rows <= FIRST_ROWS_MAX && !query__is_volatile(query) ? rows : 0;
+}
+
+double
+plan__first_rows(const struct planner *pl)
+{
+    const struct query *query = pl->query;
+    return pl->wants_order == ORDER_WELCOME && query->range_count == 1 &&
+                   query->lock.mode == 0 && gives_rows_as_they_come(query)
+               ? first_rows(query)
+               : 0;
+}
+
+static struct expr *
+row_count(struct arena *arena, double rows)
+{
+    struct expr *count = arena_new(arena, struct expr);
+    *count = (struct expr){.kind = EXPR_CONST, .type = TYPE_INT8, .typmod = -1};
+    count->constant.i64 = (int64_t)rows;
+    return count;
+}
+
+enum status
+plan__limit_scan(struct planner *pl, double rows, struct rel *rel)
+{
+    const bool has_ties = rel->ordered < pl->query->sort_count;
+    unsigned *ties = arena_array(pl->cx->arena, unsigned, rel->ordered);
+    for (unsigned i = 0; has_ties && i < rel->ordered; i++) {
+        const struct expr *key = sort_key(pl->query, i);
+        if (key->kind != EXPR_COLUMN || key->column.level != 0) {
+            return STATUS_OK;
+        }
+        ties[i] =
+            (unsigned)layout__find(&rel->layout, key->column.range_no, key->column.column_no);
+    }
+    struct plan_node *limit = plan__filter_above(pl, rel->node, NULL);
+    limit->kind = PLAN_LIMIT;
+    limit->limit.tie_count = has_ties ? rel->ordered : 0;
+    limit->limit.ties = ties;
+    limit->rows = MIN(limit->rows, rows);
+    rel->node = limit;
+    return plan__scalar(pl, row_count(pl->cx->arena, rows), &rel->layout, &limit->limit.limit);
+}
+
+/* The first rows of a UNION ALL. The keys name its columns. */
+struct top {
+    struct arena *arena;
+    unsigned key_count;
+    struct sort_key *keys;
+    struct expr *limit;
+};
+
+static bool
+is_union_all(const struct query *query)
+{
+    return query->set_operation == SET_UNION_ALL && query->recursion == NULL;
+}
+
+static bool
+has_own_order(const struct query *query)
+{
+    return query->sort_count > 0 || query->limit != NULL || query->offset != NULL;
+}
+
+static struct query *limit_arm(const struct top *top, struct query *arm);
+
+static struct query *
+limit_both(const struct top *top, const struct query *query)
+{
+    struct query *both = arena_new(top->arena, struct query);
+    *both = *query;
+    both->left = limit_arm(top, query->left);
+    both->right = limit_arm(top, query->right);
+    return both;
+}
+
+/* A flat query without ORDER BY has no targets but its columns. */
+static struct query *
+limit_arm(const struct top *top, struct query *arm)
+{
+    if (has_own_order(arm)) {
+        return arm;
+    }
+    if (is_union_all(arm)) {
+        return limit_both(top, arm);
+    }
+    if (!query__is_flat(arm) || arm->from_count == 0 || query_has_effects(arm)) {
+        return arm;
+    }
+    struct query *first = arena_new(top->arena, struct query);
+    *first = *arm;
+    first->sort_count = top->key_count;
+    first->sort_keys = top->keys;
+    first->limit = top->limit;
+    return first;
+}
+
+const struct query *
+plan__limit_arms(struct planner *pl, const struct query *query)
+{
+    const double rows = is_union_all(query) ? first_rows(query) : 0;
+    struct arena *arena = pl->cx->arena;
+    return rows == 0 ? query
+                     : limit_both(&(struct top){arena, query->sort_count, query->sort_keys,
+                                                row_count(arena, rows)},
+                                  query);
+}
+
+const struct query *
+plan__limit_arms_of_range(struct planner *pl, const struct query *query)
+{
+    const double rows = is_union_all(query) && !has_own_order(query) ? plan__first_rows(pl) : 0;
+    if (rows == 0 || range_is_barrier(&pl->query->ranges[0])) {
+        return query;
+    }
+    struct arena *arena = pl->cx->arena;
+    const unsigned count = pl->query->sort_count;
+    const struct top top = {arena, count, arena_array(arena, struct sort_key, count),
+                            row_count(arena, rows)};
+    for (unsigned i = 0; i < count; i++) {
+        const struct expr *key = sort_key(pl->query, i);
+        if (key->kind != EXPR_COLUMN || key->column.level != 0) {
+            return query;
+        }
+        top.keys[i] = pl->query->sort_keys[i];
+        top.keys[i].target_no = key->column.column_no;
+    }
+    return limit_both(&top, query);
+}

@@ -1,0 +1,125 @@
+/* unused_join.c: a LEFT JOIN to at most one row of a table whose columns nobody reads gives
+ * each row of its other side once. Views and ORMs have many. The table is still locked.
+ *
+ *   SELECT sale.id FROM sale LEFT JOIN product ON product.id = sale.product
+ *   SELECT sale.id FROM sale
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/access.h"
+#include "sql/plan/rewrite.h"
+
+/* How often the columns of each range are named. */
+struct uses {
+    int step;
+    int counts[RANGES_MAX];
+};
+
+/* expr_visit_fn */
+static void
+count_use(void *arg, struct expr *expr, unsigned depth)
+{
+    struct uses *uses = arg;
+    if (expr->kind == EXPR_COLUMN && expr->column.level == depth) {
+        uses->counts[expr->column.range_no] += uses->step;
+    }
+}
+
+static bool
+has_value(const struct scan_request *request, const struct expr *terms,
+          const struct index_key *key)
+{
+    const struct expr *value = NULL;
+    for (unsigned i = 0; i < terms->arg_count; i++) {
+        if (key_match__equal(request, terms->args[i], key, &value) && value != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+finds_one_row(struct planner *pl, unsigned range_no, const struct expr *on)
+{
+    const struct table_def *table = pl->query->ranges[range_no].table;
+    const struct scan_request request = {.pl = pl,
+                                         .range_no = range_no,
+                                         .table = table,
+                                         .outer_mask = ~(UINT64_C(1) << range_no)};
+    const struct expr *terms = expr__flatten(pl->cx->arena, on, EXPR_AND);
+    bool finds = false;
+    for (unsigned i = 0; !finds && i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        finds = index->storage.unique && index_is_plain(index) && access__is_usable(pl, index);
+        for (unsigned k = 0; finds && k < index->storage.column_count; k++) {
+            const struct index_key key = {.column_no = index->storage.columns[k].column_no,
+                                          .type = index_key_type(table, index, k)};
+            finds = has_value(&request, terms, &key);
+        }
+    }
+    return finds;
+}
+
+/* `optional` is the side of `join` that may have no row. */
+static bool
+is_unused(struct planner *pl, const struct from_item *join, const struct from_item *optional,
+          struct uses *uses)
+{
+    const struct range *range =
+        optional->is_join ? NULL : &pl->query->ranges[optional->range_no];
+    if (range == NULL || range->kind != RANGE_TABLE || range_has_partitions(range) ||
+        range->table->as_of != NULL || range->table->id.v < CATALOG_OBJECT_ID_END ||
+        join->on == NULL || expr__is_volatile(join->on) || expr__has_query_inside(join->on)) {
+        return false;
+    }
+    struct uses rest = *uses;
+    rest.step = -1;
+    expr_walk(join->on, 0, count_use, &rest);
+    if (rest.counts[optional->range_no] > 0 ||
+        !finds_one_row(pl, optional->range_no, join->on)) {
+        return false;
+    }
+    *uses = rest;
+    return true;
+}
+
+/* Outer joins go first, because their conditions may be the only readers of inner ones. */
+static struct from_item *
+without_unused(struct planner *pl, struct from_item *item, struct uses *uses)
+{
+    if (!item->is_join || from__is_test(item)) {
+        return item;
+    }
+    if (item->join == JOIN_LEFT && is_unused(pl, item, item->right, uses)) {
+        return without_unused(pl, item->left, uses);
+    }
+    if (item->join == JOIN_RIGHT && is_unused(pl, item, item->left, uses)) {
+        return without_unused(pl, item->right, uses);
+    }
+    struct from_item *join = arena_new(pl->cx->arena, struct from_item);
+    *join = *item;
+    join->right = without_unused(pl, item->right, uses);
+    join->left = without_unused(pl, item->left, uses);
+    return join;
+}
+
+void
+plan__drop_unused_joins(struct planner *pl)
+{
+    const struct query *query = pl->query;
+    bool has_outer_join = false;
+    for (unsigned i = 0; i < query->from_count; i++) {
+        has_outer_join |= from__has_outer_join(query->from[i]);
+    }
+    if (!has_outer_join || query->kind != QUERY_SELECT || query->lock.mode != 0 ||
+        query->range_count > RANGES_MAX) {
+        return;
+    }
+    struct uses uses = {.step = 1};
+    query_walk(query, 0, count_use, &uses);
+    struct query *less = arena_new(pl->cx->arena, struct query);
+    *less = *query;
+    less->from = arena_array(pl->cx->arena, struct from_item *, query->from_count);
+    for (unsigned i = query->from_count; i-- > 0;) {
+        less->from[i] = without_unused(pl, query->from[i], &uses);
+    }
+    pl->query = less;
+}

@@ -1,0 +1,225 @@
+/* values.c: conditions with what is known of their values. A plan for one run has constants in
+ * the place of parameters. In any plan, the arms of an OR that constants decide are gone.
+ *
+ *   WHERE ($1 IS NULL OR guest = $1) AND ($2 IS NULL OR room = $2)   with 77 and NULL
+ *   WHERE guest = 77
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/implied.h"
+#include "sql/plan/path.h"
+#include "sql/plan/rewrite.h"
+
+/* Of planning a statement and each of its operators, in rows of a sequential scan. */
+#define STATEMENT_PLANNING_COST 500.0
+#define OPERATOR_PLANNING_COST 100.0
+#define USUAL_LIMIT 20.0
+
+static const struct layout no_columns = {0};
+
+static bool
+is_client_param(const struct expr *expr)
+{
+    return expr->kind == EXPR_PARAM && expr->param_no < LOOP_PARAM_FIRST;
+}
+
+static struct expr *
+constant_like(struct planner *pl, const struct expr *expr, struct value value)
+{
+    struct expr *constant = arena_new(pl->cx->arena, struct expr);
+    *constant = (struct expr){
+        .kind = EXPR_CONST, .type = expr->type, .typmod = expr->typmod, .constant = value};
+    if (!value.is_null && expr->type->physical == PHYSICAL_BYTES) {
+        constant->constant.bytes = arena_copy(pl->cx->arena, value.bytes);
+    }
+    return constant;
+}
+
+/* Computes an operation whose arguments have just become constants, where that is possible. */
+static enum status
+fold(struct planner *pl, struct expr **expr_io)
+{
+    struct expr *expr = *expr_io;
+    if (expr->kind == EXPR_COALESCE) {
+        while (expr->arg_count > 1 && expr->args[0]->kind == EXPR_CONST &&
+               expr->args[0]->constant.is_null) {
+            expr->args++;
+            expr->arg_count--;
+        }
+        *expr_io =
+            expr->arg_count == 1 || expr->args[0]->kind == EXPR_CONST ? expr->args[0] : expr;
+        return STATUS_OK;
+    }
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        if (expr->args[i]->kind != EXPR_CONST) {
+            return STATUS_OK;
+        }
+    }
+    struct px *px = NULL;
+    if ((expr->kind == EXPR_CAST || expr->kind == EXPR_ARRAY || expr->kind == EXPR_FUNC) &&
+        !expr__is_volatile(expr)) {
+        TRY(plan__scalar(pl, expr, &no_columns, &px));
+    }
+    *expr_io =
+        px != NULL && px->kind == EXPR_CONST ? constant_like(pl, expr, px->constant) : expr;
+    return STATUS_OK;
+}
+
+/* Sub-queries get their values when they are planned. They also must stay the same nodes, by
+ * which the recheck of a changed row finds their plans. The conditions of CASE x WHEN must keep
+ * their form. */
+static enum status
+give_values(struct planner *pl, struct expr **expr_io)
+{
+    const struct expr *expr = *expr_io;
+    if (is_client_param(expr)) {
+        pl->has_params = true;
+        if (pl->plan->has_values && expr->param_no <= pl->cx->param_count) {
+            *expr_io = constant_like(pl, expr, pl->cx->params[expr->param_no - 1]);
+        }
+        return STATUS_OK;
+    }
+    if (expr->arg_count == 0 || expr_has_query(expr) ||
+        (expr->kind == EXPR_CASE && expr->op.has_operand)) {
+        return STATUS_OK;
+    }
+    TRY(thread_check_stack(pl->cx->diag));
+    struct expr *copy = NULL;
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        struct expr *arg = expr->args[i];
+        TRY(give_values(pl, &arg));
+        if (arg != expr->args[i] && copy == NULL) {
+            const size_t size = expr->arg_count * sizeof(struct expr *);
+            *expr_io = copy = arena_new(pl->cx->arena, struct expr);
+            *copy = *expr;
+            copy->args = memcpy(arena_alloc(pl->cx->arena, size), (void *)expr->args, size);
+        }
+        if (copy != NULL) {
+            copy->args[i] = arg;
+        }
+    }
+    return copy != NULL ? fold(pl, expr_io) : STATUS_OK;
+}
+
+/* ---- arms that constants decide ---- */
+
+enum truth { TRUTH_OPEN, TRUTH_ALWAYS, TRUTH_NEVER }; /* NEVER: false or NULL */
+
+static enum status
+judge_term(struct planner *pl, const struct expr *term, enum truth *truth_out)
+{
+    struct px *px;
+    *truth_out = TRUTH_OPEN;
+    if (expr__mask(term) != 0 || expr__has_query_inside(term) || expr__is_volatile(term)) {
+        return STATUS_OK;
+    }
+    TRY(plan__scalar(pl, term, &no_columns, &px));
+    const bool negates = px->kind == EXPR_NOT;
+    px = negates ? px->args[0] : px;
+    if (px->kind == EXPR_CONST) {
+        *truth_out =
+            !px->constant.is_null && px->constant.b != negates ? TRUTH_ALWAYS : TRUTH_NEVER;
+    } else if ((px->kind == EXPR_IS_NULL || px->kind == EXPR_IS_NOT_NULL) &&
+               px->args[0]->kind == EXPR_CONST && !type_is_row(px->args[0]->type)) {
+        const bool holds = px->args[0]->constant.is_null == (px->kind == EXPR_IS_NULL);
+        *truth_out = holds != negates ? TRUTH_ALWAYS : TRUTH_NEVER;
+    }
+    return STATUS_OK;
+}
+
+/* Takes the decided operands out of an AND or OR. *expr_io stays if all of it is decided. */
+static enum status
+judge(struct planner *pl, struct expr **expr_io, enum truth *truth_out)
+{
+    const struct expr *expr = *expr_io;
+    if (expr->kind != EXPR_AND && expr->kind != EXPR_OR) {
+        return judge_term(pl, expr, truth_out);
+    }
+    const enum truth decisive = expr->kind == EXPR_OR ? TRUTH_ALWAYS : TRUTH_NEVER;
+    struct logic_list open = {.kind = expr->kind};
+    TRY(thread_check_stack(pl->cx->diag));
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        struct expr *operand = expr->args[i];
+        TRY(judge(pl, &operand, truth_out));
+        if (*truth_out == decisive) {
+            return STATUS_OK;
+        }
+        logic_list_add(&open, pl->cx->arena, *truth_out == TRUTH_OPEN ? operand : NULL);
+    }
+    if (open.expr != NULL) {
+        *expr_io = open.expr;
+        *truth_out = TRUTH_OPEN;
+    }
+    return STATUS_OK;
+}
+
+enum status
+plan__condition(struct planner *pl, const struct expr *expr, const struct expr **expr_out)
+{
+    struct arena *arena = pl->cx->arena;
+    struct expr *given = (struct expr *)expr;
+    TRY(given != NULL ? give_values(pl, &given) : STATUS_OK);
+    *expr_out = expr_lower_nots(arena, given);
+    if (given == NULL || ((*expr_out)->kind != EXPR_AND && (*expr_out)->kind != EXPR_OR)) {
+        return STATUS_OK;
+    }
+    const struct expr *terms = expr__flatten(arena, *expr_out, EXPR_AND);
+    struct logic_list rest = {.kind = EXPR_AND};
+    for (unsigned i = 0; i < terms->arg_count; i++) {
+        struct expr *term = terms->args[i];
+        enum truth truth = TRUTH_OPEN;
+        TRY(term->kind == EXPR_OR ? judge(pl, &term, &truth) : STATUS_OK);
+        logic_list_add(&rest, arena,
+                       truth == TRUTH_OPEN ? term
+                       : truth == TRUTH_NEVER
+                           ? constant_like(pl, term, (struct value){.b = false})
+                           : NULL);
+    }
+    *expr_out = expr__factor(arena, rest.expr);
+    return STATUS_OK;
+}
+
+enum status
+plan__give_limit_values(struct planner *pl)
+{
+    struct expr *limit = pl->query->limit, *offset = pl->query->offset;
+    TRY(limit != NULL ? give_values(pl, &limit) : STATUS_OK);
+    TRY(offset != NULL ? give_values(pl, &offset) : STATUS_OK);
+    if (limit != pl->query->limit || offset != pl->query->offset) {
+        struct query *query = arena_new(pl->cx->arena, struct query);
+        *query = *pl->query;
+        query->limit = limit;
+        query->offset = offset;
+        pl->query = query;
+    }
+    return STATUS_OK;
+}
+
+/* ---- is a plan for one run worth its planning? ---- */
+
+void
+plan__note_blind_cost(struct planner *pl, const struct rel *rel)
+{
+    if (pl->has_params) {
+        struct planner usual = *pl;
+        const struct path path = path__of_rel(rel);
+        usual.rows_wanted = pl->rows_wanted < 0 ? USUAL_LIMIT : pl->rows_wanted;
+        pl->plan->blind_cost += path__price(&usual, &path);
+    }
+}
+
+double
+plan_worth_of_values(const struct plan *plan)
+{
+    return plan->blind_cost /
+           (STATEMENT_PLANNING_COST + plan->node_count * OPERATOR_PLANNING_COST);
+}
+
+bool
+plans_are_alike(const struct plan *a, const struct plan *b)
+{
+    const struct scanned_index *of_a = a->indexes, *of_b = b->indexes;
+    while (of_a != NULL && of_b != NULL && of_a->id.v == of_b->id.v) {
+        of_a = of_a->next;
+        of_b = of_b->next;
+    }
+    return a->node_count == b->node_count && of_a == NULL && of_b == NULL;
+}

@@ -1,0 +1,59 @@
+/* custom_plan.c: when a run gets a plan of its own, which sees the values of the parameters.
+ *
+ * A prepared statement whose plan costs less than planning always keeps that plan. Any other is
+ * planned for each run. While the values lead to the same plan, that is tried less and less
+ * often, so that it takes at most a thirty-second of the time.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/exec/exec.h"
+#include "sql/session/prepared.h"
+#include "sql/session/session_state.h"
+
+#define VAIN_COUNT_MAX 5U
+
+static bool
+is_due(struct plan_unit *unit, const struct sql_context *cx)
+{
+    const double worth = cx->param_count > 0 ? plan_worth_of_values(unit->plan) : 0;
+    const struct settings *settings = &cx->session->settings;
+    if (worth < 1 || settings->plans_generic || settings->plans_custom) {
+        return worth > 0 && settings->plans_custom;
+    }
+    unit->unplanned_worth += worth;
+    return unit->unplanned_worth >= (double)(1U << unit->vain_count);
+}
+
+enum status
+plan_unit_for_run(struct plan_unit *unit, const struct sql_context *cx,
+                  struct plan_unit **unit_out)
+{
+    *unit_out = NULL;
+    if (!is_due(unit, cx)) {
+        *unit_out = plan_unit_ref(unit);
+        return STATUS_OK;
+    }
+    struct arena arena;
+    arena_init(&arena);
+    arena.budget_bytes = cx->memory_limit_bytes;
+    struct plan_unit *custom = arena_new(&arena, struct plan_unit);
+    *custom = *unit;
+    custom->arena = arena;
+    custom->reference_count = 1;
+    custom->catalog = catalog_ref(unit->catalog);
+    custom->base = plan_unit_ref(unit);
+    custom->paced = NULL;
+    custom->idle = NULL;
+    struct sql_context planning = *cx;
+    planning.arena = &custom->arena;
+    planning.acting = unit->acting;
+    const enum status status = plan_query_for_values(&planning, unit->query, &custom->plan);
+    if (status != STATUS_OK) {
+        plan_unit_unref(custom);
+        return status;
+    }
+    unit->unplanned_worth = 0;
+    unit->vain_count = plans_are_alike(unit->plan, custom->plan)
+                           ? MIN(unit->vain_count + 1, VAIN_COUNT_MAX)
+                           : 0;
+    *unit_out = custom;
+    return STATUS_OK;
+}
