@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/release.h"
+#include "cluster/archive.h"
 #include "node/accounting/keeper.h"
 #include "node/background/checkpointer.h"
 #include "node/background/jobs.h"
@@ -17,6 +18,7 @@
 #include "node/operate/overrides.h"
 #include "node/services/log_files.h"
 #include "node/views/views.h"
+#include "sql/sql_move.h"
 #include "storage/page/pages_versions.h"
 
 static struct services *
@@ -72,17 +74,33 @@ applied(void *arg, uint64_t index)
     }
 }
 
+/* The term of the newest entry before those of `term`; 0: it is not known. */
+static uint64_t
+term_before(struct services *services, uint64_t term)
+{
+    uint64_t index = store_applied_index(services->store);
+    while (index > 0 && cluster_term_of(services->cluster, index) == term) {
+        index--;
+    }
+    return cluster_term_of(services->cluster, index);
+}
+
 static void
 leadership(void *arg, uint64_t term, bool leader)
 {
     struct node *node = arg;
+    struct sql_engine *engine = node->services->engine;
+    if (leader && engine != NULL) {
+        sql_locks_begin_term(engine, term, term_before(node->services, term));
+    }
     role_change(node->services->role, term, leader);
     if (leader) {
         history_note_primary(node->history, term);
         bootstrap_request(node->bootstrap);
         scheduler_wake(node->services->scheduler, TASK_SETTINGS);
-    } else if (node->services->engine != NULL) {
-        sql_engine_end_temporary(node->services->engine);
+    } else if (engine != NULL) {
+        sql_locks_end_term(engine);
+        sql_engine_end_temporary(engine);
     }
 }
 

@@ -191,7 +191,7 @@ node__make_modules(struct node *node)
         switchover_new(services, node->frontend, node->history, node->checkpointer);
     node->member_admin =
         member_admin_new(services, node->frontend, node->history, node->switchover);
-    node->upgrade = upgrade_new(services, node->frontend, node->history);
+    node->upgrade = upgrade_new(services, node->history);
     node->bootstrap = bootstrap_new(services, node->upgrade);
     const struct measured_modules measured = {.archiver = node->archiver,
                                               .backup_records = node->backup_records,

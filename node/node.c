@@ -34,7 +34,6 @@
 #include "node/operate/operate.h"
 #include "node/operate/overrides.h"
 #include "node/operate/switchover.h"
-#include "node/operate/upgrade.h"
 #include "node/rest/rest.h"
 #include "node/rpc/dispatcher.h"
 #include "node/rpc/peer_calls.h"
@@ -56,6 +55,9 @@
 
 #define STOP_PATIENCE_NS ((int64_t)10 * 1000 * 1000 * 1000)
 #define LEAVE_PATIENCE_NS ((int64_t)200 * 1000 * 1000)
+#define LOGIN_PATIENCE_NS ((int64_t)1000 * 1000 * 1000)
+#define RESTART_NOTICE_US 500000 /* for the caller's answer, the members and load balancers */
+#define DRAIN_SECONDS 5
 #define LOCK_PATIENCE_MS 3000
 #define LOCK_RETRY_MS 20
 
@@ -569,9 +571,16 @@ node_stop(struct node *node)
     cluster_note_trouble(node->services->cluster, TROUBLE_STOPPING, true);
     switchover_away(node->switchover, "it is being stopped");
     if (lifecycle_has_reason(node->services->lifecycle, NODE_RESTARTS)) {
-        upgrade_drain(node->upgrade);
+        thread_sleep_us(RESTART_NOTICE_US);
     }
-    if (!end_work(node)) {
+    if (!lifecycle_has_reason(node->services->lifecycle, NODE_DAMAGED) &&
+        !hold_drain_for_stop(node->frontend, DRAIN_SECONDS)) {
+        log_warning(&node->services->log, "node",
+                    "transactions still run after %d s, and are ended", DRAIN_SECONDS);
+    }
+    bool is_quiet = end_work(node);
+    lanes_close_port(node->frontend, LOGIN_PATIENCE_NS);
+    if (!is_quiet) {
         log_warning(&node->services->log, "node", "stopped, though a statement has not ended");
         return false;
     }

@@ -621,7 +621,6 @@ client_delete(struct client *client)
     ASSERT(!client_in_work(client));
     client_login_abandon(client);
     clients_remove(&client->frontend->clients, client);
-    hold_leave(client);
     relay_close(client->relay);
     parameters_deinit(&client->told);
     if (client->script != NULL) {
@@ -654,6 +653,8 @@ client_free(void *arg)
     buf_deinit(&client->out);
     buf_deinit(&client->flushing);
     buf_deinit(&client->repeated);
+    buf_deinit(&client->block_told);
+    buf_deinit(&client->unnamed_parse);
     waiter_deinit(&client->waiter);
     mutex_deinit(&client->mu);
     memory_account_close(client->memory);

@@ -14,6 +14,7 @@
 #include "base/wait.h"
 #include "node/client/client_state.h"
 #include "node/client/clients.h"
+#include "node/client/hold.h"
 #include "node/client/lane.h"
 #include "node/client/parameters.h"
 #include "node/client/wire.h"
@@ -88,8 +89,9 @@ struct client {
     size_t script_out;      /* of `out`, before its first answer */
     int64_t waits_since_ns; /* the text at hand, for a primary that serves it; 0: it does not */
     struct buf repeated;    /* a signature, for a router's next Parse or PREPARE; else empty */
-    struct parameters told; /* by ParameterStatus */
-    uint64_t told_version;  /* sql_settings_version() that `told` agrees with; 0: none */
+    struct buf unnamed_parse; /* the message of that statement, if the router has no note */
+    struct parameters told;   /* by ParameterStatus */
+    uint64_t told_version;    /* sql_settings_version() that `told` agrees with; 0: none */
     const struct encoding_map *told_map; /* of the client_encoding in `told` */
     bool lacks_name; /* `diag` says which column of the running statement cannot be named */
     struct sql_sink sink;
@@ -102,8 +104,8 @@ struct client {
     char user[64], database[64];
     uint32_t role_id;      /* that logged in; fixed, as `database` is, once it has a place */
     uint32_t rest_role_id; /* as which a REST call has logged in; 0: not such a client */
-    bool is_active;        /* counted by hold.h: in a transaction or a statement */
-    bool is_relayed;       /* the other end is a replica's router */
+    _Atomic(enum hold_state) hold_state; /* any thread reads it */
+    bool is_relayed;                     /* the other end is a replica's router */
     bool
         router_repeats; /* it announces a repeated Parse and takes signatures; 0.6.0 does not */
     bool has_committed_part;       /* a CALL or DO of the running unit has; or is about to */
@@ -112,9 +114,12 @@ struct client {
     uint64_t role_changes_told;
     size_t customs_told;             /* how many of the custom settings the router knows */
     bool keeps_told;                 /* to it: sql_session_keeps() */
+    uint64_t lock_stamp_told;        /* to it: sql_lock_stamp() */
+    struct buf block_told;           /* to it: the record of sql_describe_block(), or nothing */
     struct sql_series series_there;  /* what the other session of this client has */
     uint64_t channels_there;         /* the sql_channels_version() that it agrees with */
     struct sql_series query_series;  /* before the latest Query that ran here */
+    uint64_t query_lock_stamp;       /* the same */
     int64_t rest_start_us;           /* of the text whose rest the next Query is; 0: none */
     _Atomic(uint64_t) router_id;     /* whose; any thread reads it */
     char peer[80];                   /* stream_peer_name(), for the runner */
@@ -235,6 +240,10 @@ void client_pass_notifications(struct client *client);
 /* sql_session_options.notified, which posts client_heed_notifications() to the lane. */
 void client_notified(void *arg);
 void client_heed_notifications(void *arg);
+
+/* ---- hold.c ---- */
+/* Do all nodes know how advisory locks and blocks follow a change of the primary? */
+bool sessions_may_move(const struct services *services);
 
 /* ---- client_tls.c ---- */
 /* Runner: an SSLRequest has come, and the node has TLS. */

@@ -5,6 +5,7 @@
 #include "node/client/hold.h"
 #include "node/router/relay.h"
 #include "node/services/services.h"
+#include "sql/sql_move.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -94,6 +95,7 @@ runs_anew(struct client *client, const struct diag *diag)
 {
     if (client->script == NULL || diag->status != STATUS_NOT_LEADER || client->is_relayed ||
         client->calls_function || client->answers_sent || client->has_committed_part ||
+        sql_lock_stamp(client->session) != client->query_lock_stamp ||
         sql_txn_status(client->session) != SQL_TXN_IDLE) {
         return false;
     }
@@ -119,7 +121,8 @@ run_anew(struct client *client)
 }
 
 /* What failed because this node does not lead can be tried elsewhere: by a router at once, for
- * outside a block nothing of it is left; else by the client. */
+ * outside a block nothing of it is left, and a block that had only read can move; else by the
+ * client. */
 static void
 report_failure(struct client *client, const struct diag *diag)
 {
@@ -130,7 +133,9 @@ report_failure(struct client *client, const struct diag *diag)
         client_describe_part(&refusal);
         diag = &refusal;
     } else if (diag->status == STATUS_NOT_LEADER) {
-        bool by_router = client->is_relayed && sql_txn_status(client->session) == SQL_TXN_IDLE;
+        bool by_router =
+            client->is_relayed &&
+            (sql_txn_status(client->session) == SQL_TXN_IDLE || client->block_told.size > 0);
         refusal = *diag;
         memcpy(refusal.sqlstate,
                by_router ? SQLSTATE_NOT_PRIMARY : SQLSTATE_SERIALIZATION_FAILURE,
@@ -159,6 +164,7 @@ statement_failed(struct client *client, const struct diag *diag)
 static void
 statement_done(struct client *client)
 {
+    UNUSED(relay_tell_locks(client)); /* the client may rely on them before its Sync */
     if (client->script != NULL ? sql_script_count(client->script) == 0
                                : client->result.empty_query) {
         wire_empty(&client->out, 'I');
@@ -301,6 +307,7 @@ simple_query(struct client *client, struct reader *body)
     }
     client->row_format_count = 0;
     client->query_series = sql_series(client->session);
+    client->query_lock_stamp = sql_lock_stamp(client->session);
     open_script(client, text);
 }
 
@@ -767,7 +774,9 @@ client_is_at_rest(const struct client *client)
 static bool
 route_message(struct client *client, const struct wire_message *message, bool *comes_again_out)
 {
-    relay_move_chained_block(client);
+    if (!relay_follow_primary(client)) {
+        return true;
+    }
     if (relay_takes(client, message)) {
         bool go_on = relay_step(client, message);
         client->at_unit_end = !relay_in_block(client);
@@ -848,8 +857,6 @@ client_step(struct client *client)
     if (client->relay != NULL) {
         relay_note_activity(client);
     }
-    if (client_is_at_rest(client)) { /* a hold may keep it here */
-        hold_leave(client);
-    }
+    hold_note_step(client);
     return go_on && !client_is(client, CLIENT_WAITING);
 }

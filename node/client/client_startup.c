@@ -229,7 +229,7 @@ static enum status
 check_serving(const struct client *client, struct diag *diag)
 {
     struct frontend *frontend = client->frontend;
-    if (atomic_load(&client->lane->stopping)) {
+    if (atomic_load(&frontend->hold.stops) || atomic_load(&client->lane->stopping)) {
         UNUSED(diag_fail(diag, STATUS_AGAIN, SQLSTATE_CANNOT_CONNECT_NOW,
                          "the database system is shutting down"));
         diag_routine(diag, ERROR_ROUTINE_SHUTDOWN);
@@ -413,6 +413,11 @@ advance_login(struct client *client, enum status status, struct diag *diag)
         open_session(client, client->login->startup, diag) == STATUS_OK) {
         client_login_end(client, NULL);
         return;
+    }
+    if (strcmp(diag->sqlstate, SQLSTATE_ADMIN_SHUTDOWN) == 0 &&
+        atomic_load(&client->lane->stopping)) {
+        diag_clear(diag); /* only after 57P03 does libpq try its next host */
+        STATUS_IGNORED(check_serving(client, diag));
     }
     client_login_end(client, diag);
     client_fail(client, "FATAL", diag);

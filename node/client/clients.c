@@ -115,6 +115,18 @@ clients_count_in(struct clients *clients, enum client_place place)
     return count;
 }
 
+unsigned
+clients_count_if(struct clients *clients, bool (*counts)(const struct client *))
+{
+    unsigned count = 0;
+    mutex_lock(&clients->mu);
+    for (unsigned i = 0; i < clients->slot_count; i++) {
+        count += clients->slots[i] != NULL && counts(clients->slots[i]);
+    }
+    mutex_unlock(&clients->mu);
+    return count;
+}
+
 /* Under mu. */
 static enum status
 check_limits(const struct clients *clients, const struct client *client,

@@ -29,6 +29,8 @@ MUST_CHECK enum status lanes_start(struct frontend *frontend, unsigned lane_coun
 /* Tells all clients 57P01 and returns when none is in work; who still comes is told 57P03.
  * False: a statement has not ended for so long. */
 MUST_CHECK bool lanes_shut_clients(struct frontend *frontend, int64_t timeout_ns);
+/* Closes the port, and gives those who are logging in that long to get their 57P03. */
+void lanes_close_port(struct frontend *frontend, int64_t timeout_ns);
 
 /* The node's place among the members, which makes its pids differ from theirs. */
 void frontend_set_rank(struct frontend *frontend, unsigned rank);
@@ -62,12 +64,22 @@ MUST_CHECK enum status signals_list_clients(struct frontend *frontend, struct wa
 void hold_close(struct frontend *frontend);
 /* Every session looks at its input again. */
 void hold_release(struct frontend *frontend);
-enum drain_kind {
-    DRAIN_FOR_RESTART,
-    /* The sessions of jobs_count_waiting_sessions() outlive it, and are not waited for. They
-     * may still begin to write. */
-    DRAIN_FOR_SWITCHOVER,
+/* Waits until a change of the primary would harm no session, for `seconds` at most; false: it
+ * still would. The sessions of jobs_count_waiting_sessions() are not waited for. They may still
+ * begin to write. */
+bool hold_drain(struct frontend *frontend, double seconds);
+bool hold_has_active_sessions(struct frontend *frontend);
+/* From now on logins get 57P03, and sessions 57P01 in place of their next transaction. Waits
+ * for the open ones, for `seconds` at most. True: all have ended. */
+bool hold_drain_for_stop(struct frontend *frontend, double seconds);
+
+/* ---- the advisory locks of sessions follow a switchover ---- */
+struct lock_move {
+    uint64_t term, target_id;
+    uint64_t number; /* of the offer; 0: there are no locks */
 };
-/* Waits until no session is active, for `seconds` at most. True: all came to rest. */
-bool hold_drain(struct frontend *frontend, enum drain_kind kind, double seconds);
-bool hold_has_active_sessions(const struct frontend *frontend);
+/* Before the transfer: freezes them, and gives them to the target. False: it has not taken
+ * them, and nothing has changed. */
+MUST_CHECK bool lock_moves_begin(struct frontend *frontend, struct lock_move *move);
+/* After it, whether it has succeeded or not. */
+void lock_moves_end(struct frontend *frontend, const struct lock_move *move);

@@ -12,6 +12,7 @@ struct silent_members {
     uint64_t ids[CLUSTER_MEMBERS_MAX];
     unsigned count;
 };
+bool silent_members_have(const struct silent_members *members, uint64_t id);
 
 struct frontend {
     struct services *services;
@@ -29,6 +30,7 @@ struct frontend {
     unsigned lane_count, next_lane;
     struct drivers drivers;
     struct hold hold;
+    uint64_t lock_offer_count; /* of the one switchover that may run */
 
     /* the watch task's */
     struct silent_members silent;
@@ -38,3 +40,7 @@ struct frontend {
 
 /* descriptors.c: the most connections that leave enough open files for the node itself. */
 unsigned descriptors_for_clients(const struct settings *settings);
+/* The watch task: frees the locks that are reserved for clients which have left, or whose nodes
+ * are `gone`. */
+void lock_moves_watch(struct frontend *frontend, const struct cluster_state *state,
+                      const struct silent_members *gone);

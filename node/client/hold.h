@@ -1,7 +1,9 @@
-/* hold.h: keeping new transactions back at their first statement while the primary changes.
+/* hold.h: keeping new transactions back while the primary changes, or the node stops.
  *
- * Promises: while held, a session outside a transaction does not start another statement; those
- *           in a transaction go on. Releasing makes every session look at its input again.
+ * Promises: while held, a session does not start another statement if it is outside a
+ *           transaction, or in one that the change does not harm; other transactions go on.
+ *           Releasing makes every session look at its input again. Once the node stops, a
+ *           session ends in place of its next transaction.
  * Thread:   lanes; frontend.h has the functions for other threads.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -13,11 +15,17 @@ struct lane;
 
 struct hold {
     _Atomic(bool) held;
-    _Atomic(unsigned) active_count; /* sessions with a transaction or statement under way */
+    _Atomic(bool) stops; /* never unset */
 };
 
-/* Runner, before a message is taken: false while it must wait. Counts the session as active. */
+enum hold_state {
+    HOLD_AT_REST,
+    HOLD_PAUSED, /* in a transaction that outlasts a change of the primary */
+    HOLD_ACTIVE, /* any other transaction or statement is under way */
+};
+
+/* Runner, before a message is taken: false while it must wait, or if the session has ended. */
 bool hold_admits(struct client *client);
-/* Runner or lane: the session is outside a transaction again, or gone. */
-void hold_leave(struct client *client);
+/* Runner, after each step: the session may have come to rest, or to a pause. */
+void hold_note_step(struct client *client);
 void hold_lane_init(struct lane *lane);

@@ -105,12 +105,26 @@ lane_ended(struct lane *lane)
     return lane->ending && quiet;
 }
 
+/* The kernel resets connections that it has completed and nobody has accepted. So the loop
+ * takes one more turn, just before the port is closed. */
+static void
+close_port(struct lane *lane)
+{
+    loop_run_once(lane->loop, false);
+    listener_close(lane->listener);
+    lane->listener = NULL;
+    atomic_store(&lane->closes_port, false);
+}
+
 static void
 drive(struct driver *driver)
 {
     struct lane *lane = driver->lane;
     while (!lane_ended(lane)) {
         loop_run_once(lane->loop, list_empty(&lane->ready));
+        if (UNLIKELY(atomic_load(&lane->closes_port))) {
+            close_port(lane);
+        }
         if (!run_ready(driver, lane)) {
             return;
         }
@@ -402,6 +416,20 @@ lanes_shut_clients(struct frontend *frontend, int64_t timeout_ns)
         }
     }
     return true;
+}
+
+void
+lanes_close_port(struct frontend *frontend, int64_t timeout_ns)
+{
+    struct lane *first = &frontend->lanes[0];
+    int64_t end_ns = clock_monotonic_ns(frontend->services->env.clock) + timeout_ns;
+    atomic_store(&first->closes_port, true);
+    loop_post(first->loop, &first->wake_call);
+    while ((atomic_load(&first->closes_port) ||
+            clients_count_in(&frontend->clients, PLACE_UNNAMED) > 0) &&
+           clock_monotonic_ns(frontend->services->env.clock) < end_ns) {
+        thread_sleep_us(SHUT_POLL_US);
+    }
 }
 
 void

@@ -33,6 +33,7 @@ struct lane {
     unsigned number;
     struct loop *loop;
     struct listener *listener; /* lane 0 only */
+    _Atomic(bool) closes_port; /* until the listener is closed */
     struct list clients;       /* lane thread */
     struct list ready;         /* lane thread: clients with work to do */
     unsigned ready_count;

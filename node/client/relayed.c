@@ -10,11 +10,11 @@
 
 #define SILENCE_NS ((int64_t)4 * 1000 * 1000 * 1000)
 
-static bool
-was_silent(const struct silent_members *last, uint64_t id)
+bool
+silent_members_have(const struct silent_members *members, uint64_t id)
 {
-    for (unsigned i = 0; i < last->count; i++) {
-        if (last->ids[i] == id) {
+    for (unsigned i = 0; i < members->count; i++) {
+        if (members->ids[i] == id) {
             return true;
         }
     }
@@ -25,7 +25,7 @@ void
 relayed_watch(struct frontend *frontend)
 {
     struct silent_members *last = &frontend->silent;
-    struct silent_members now = {0};
+    struct silent_members now = {0}, gone = {0};
     struct cluster_state state;
     cluster_state(frontend->services->cluster, &state);
     int64_t now_ns = clock_monotonic_ns(frontend->services->env.clock);
@@ -35,9 +35,11 @@ relayed_watch(struct frontend *frontend)
             continue;
         }
         now.ids[now.count++] = member->member.id;
-        unsigned ended = was_silent(last, member->member.id)
-                             ? clients_end_of(&frontend->clients, member->member.id)
-                             : 0;
+        if (!silent_members_have(last, member->member.id)) {
+            continue;
+        }
+        gone.ids[gone.count++] = member->member.id;
+        unsigned ended = clients_end_of(&frontend->clients, member->member.id);
         if (ended > 0) {
             log_warning(&frontend->services->log, "node",
                         "ended %u sessions of node=%s, which is silent", ended,
@@ -45,6 +47,7 @@ relayed_watch(struct frontend *frontend)
         }
     }
     *last = now;
+    lock_moves_watch(frontend, &state, &gone);
 }
 
 /* A router takes the end of the session here for a change of primary, and would run the

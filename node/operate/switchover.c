@@ -1,7 +1,8 @@
 /* switchover.c: the planned change of the primary.
  *
  *   check the target -> wait until it is hardly late -> hold new transactions
- *   -> let running ones finish within the drain timeout (then 40001) -> transfer leadership
+ *   -> let running ones finish within the drain timeout (then 40001)
+ *   -> give the target the advisory locks -> transfer leadership
  *   -> wait until the target leads -> release the held statements, which go to the new primary
  *
  * After a failed transfer a barrier commits before they are released on the old one, so that no
@@ -260,14 +261,27 @@ go_on_leading(struct switchover *switchover, uint64_t term)
     }
 }
 
+static uint64_t
+id_of(struct switchover *switchover, const char *name)
+{
+    struct cluster_state state;
+    cluster_state(switchover->services->cluster, &state);
+    const struct member_state *member = cluster_find(&state, name);
+    return member == NULL ? 0 : member->member.id;
+}
+
 static enum status
 hand_over(struct switchover *switchover, const struct switchover_request *request,
           bool *drained_out, struct diag *diag)
 {
     uint64_t term = role_term(switchover->services->role);
+    struct lock_move locks = {.term = term, .target_id = id_of(switchover, request->to)};
     hold_close(switchover->frontend);
-    *drained_out =
-        hold_drain(switchover->frontend, DRAIN_FOR_SWITCHOVER, request->drain_seconds);
+    *drained_out = hold_drain(switchover->frontend, request->drain_seconds);
+    if (!lock_moves_begin(switchover->frontend, &locks)) {
+        hold_release(switchover->frontend);
+        return refuse_for_now(diag, request->to, "has not taken the advisory locks");
+    }
     if (hold_has_active_sessions(switchover->frontend)) {
         store_refuse_writers(switchover->services->store); /* what still runs gets 40001 */
     }
@@ -276,6 +290,7 @@ hand_over(struct switchover *switchover, const struct switchover_request *reques
     if (!moved && term != 0) {
         go_on_leading(switchover, term);
     }
+    lock_moves_end(switchover->frontend, &locks);
     hold_release(switchover->frontend);
     if (status == STATUS_OK && !moved) {
         status = refuse(diag, request->to, "has not taken over in time");

@@ -3,7 +3,6 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "base/thread.h"
-#include "node/client/frontend.h"
 #include "node/operate/history.h"
 #include "node/operate/installed.h"
 #include "node/rpc/peer_calls.h"
@@ -13,25 +12,21 @@
 #include <stdio.h>
 
 #define LAG_SECONDS_MAX 5
-#define NOTICE_US 500000 /* for the caller's answer, the members and load balancers */
-#define DRAIN_SECONDS 5
 
 #define refuse(diag, ...)                                                                      \
     diag_fail(diag, STATUS_CONFLICT, SQLSTATE_OBJECT_NOT_IN_PREREQUISITE_STATE, __VA_ARGS__)
 
 struct upgrade {
     struct services *services;
-    struct frontend *frontend;
     struct history *history;
     atomic_bool is_busy; /* a step of an upgrade is under way here */
 };
 
 struct upgrade *
-upgrade_new(struct services *services, struct frontend *frontend, struct history *history)
+upgrade_new(struct services *services, struct history *history)
 {
     struct upgrade *upgrade = arena_new(&services->arena, struct upgrade);
     upgrade->services = services;
-    upgrade->frontend = frontend;
     upgrade->history = history;
     return upgrade;
 }
@@ -241,17 +236,6 @@ upgrade_restart(struct upgrade *upgrade, const struct upgrade_request *request,
                 struct diag *diag)
 {
     return run_step(upgrade, "upgrade", request, restart, diag);
-}
-
-void
-upgrade_drain(struct upgrade *upgrade)
-{
-    thread_sleep_us(NOTICE_US);
-    hold_close(upgrade->frontend);
-    if (!hold_drain(upgrade->frontend, DRAIN_FOR_RESTART, DRAIN_SECONDS)) {
-        log_warning(&upgrade->services->log, "node",
-                    "transactions still run after %d s, and are ended", DRAIN_SECONDS);
-    }
 }
 
 /* ---- the cluster version ---- */

@@ -14,13 +14,11 @@
 
 #include <stdint.h>
 
-struct frontend;
 struct history;
 struct services;
 struct upgrade;
 
-struct upgrade *upgrade_new(struct services *services, struct frontend *frontend,
-                            struct history *history);
+struct upgrade *upgrade_new(struct services *services, struct history *history);
 
 struct upgrade_request {
     uint32_t version;
@@ -36,8 +34,6 @@ struct upgrade_request {
 MUST_CHECK enum status upgrade_restart(struct upgrade *upgrade,
                                        const struct upgrade_request *request,
                                        struct diag *diag);
-/* While the node closes for that: holds new transactions, and lets running ones end. */
-void upgrade_drain(struct upgrade *upgrade);
 /* On the primary: raises the cluster version to `version`, which all members must run. */
 MUST_CHECK enum status upgrade_finalize(struct upgrade *upgrade,
                                         const struct upgrade_request *request,

@@ -7,9 +7,11 @@
 #include "base/errors.h"
 #include "base/release.h"
 #include "base/tls.h"
+#include "cluster/archive.h"
 #include "cluster/transport/proof.h"
 #include "node/router/relay_internal.h"
 #include "node/security/certificate.h"
+#include "sql/sql_move.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -302,6 +304,8 @@ relay_delete(struct relay *relay)
     buf_deinit(&relay->prepared);
     buf_deinit(&relay->literals);
     buf_deinit(&relay->channels);
+    buf_deinit(&relay->block);
+    buf_deinit(&relay->sequences);
     buf_deinit(&relay->signatures);
     relay__forget_session(relay);
     buf_deinit(&relay->in);
@@ -437,9 +441,26 @@ primary_silent_ns(const struct relay *relay)
     return INT64_MAX;
 }
 
+/* It has applied an entry of a later primary, so it will answer each unit by itself. */
+static bool
+former_primary_follows(const struct relay *relay)
+{
+    struct cluster *cluster = relay->client->services->cluster;
+    struct cluster_state state;
+    cluster_state(cluster, &state);
+    for (unsigned i = 0; i < state.member_count; i++) {
+        if (state.members[i].member.id == relay->primary_id) {
+            return primary_moved(relay) &&
+                   cluster_term_of(cluster, MIN(state.members[i].applied_index,
+                                                state.durable_index)) == state.term;
+        }
+    }
+    return false;
+}
+
 /* While a link is made nothing is lost by trying another node. A former primary that is alive
  * says soon what became of a unit: one waits until it is silent, for it hangs or is cut off;
- * but not for long, for it may be heard and hear nothing itself. */
+ * but not for long unless it follows the new one, for it may be heard and hear nothing. */
 static bool
 is_given_up(struct relay *relay, enum relay_wait wait)
 {
@@ -451,7 +472,8 @@ is_given_up(struct relay *relay, enum relay_wait wait)
         return false;
     }
     relay->deposed_ns = relay->deposed_ns == 0 ? now(relay) : relay->deposed_ns;
-    return now(relay) - relay->deposed_ns >= DEPOSED_NS_MAX ||
+    return (now(relay) - relay->deposed_ns >= DEPOSED_NS_MAX &&
+            !former_primary_follows(relay)) ||
            (primary_moved(relay) && primary_silent_ns(relay) >= SILENCE_NS_MAX);
 }
 
@@ -692,6 +714,28 @@ tell_custom_settings(struct relay *relay, struct diag *diag)
     return STATUS_OK;
 }
 
+/* The claim comes last, because the locks end with the link from then on. STATUS_CONFLICT: they
+ * are lost. */
+static enum status
+tell_sequences_and_locks(struct relay *relay, struct diag *diag)
+{
+    struct buf unit = BUF_EMPTY;
+    bool has_sequences = relay__write_sequences(relay, &unit);
+    if (!relay__write_claim(relay, &unit) && !has_sequences) {
+        return STATUS_OK;
+    }
+    wire_empty(&unit, 'S');
+    relay_send(relay, buf_slice(&unit));
+    buf_deinit(&unit);
+    relay->own_error[0] = '\0';
+    TRY(skip_to_ready(relay, diag));
+    if (strcmp(relay->own_error, SQLSTATE_LOCK_NOT_AVAILABLE) == 0) {
+        relay->lost_kept = true;
+        return STATUS_CONFLICT;
+    }
+    return relay->own_error[0] == '\0' ? STATUS_OK : STATUS_IO;
+}
+
 /* Settings that were SET here since. */
 static enum status
 prime(struct relay *relay, struct diag *diag)
@@ -713,7 +757,8 @@ prime(struct relay *relay, struct diag *diag)
         send_query(relay, text);
         TRY(skip_to_ready(relay, diag)); /* failing, the link is given up */
     }
-    return tell_roles(relay, diag);
+    TRY(tell_roles(relay, diag));
+    return tell_sequences_and_locks(relay, diag);
 }
 
 /* The value of a DataRow that has one column, a number. */
@@ -773,7 +818,7 @@ static bool
 link_once(struct relay *relay)
 {
     struct diag ignored = {0};
-    if (!relay_is_down(relay) || relay->keeps) {
+    if (!relay_is_down(relay) || relay->keeps || sql_lock_stamp(relay->client->session) != 0) {
         return false;
     }
     relay->attempt_end_ns = now(relay) + ATTEMPT_NS;
@@ -892,12 +937,11 @@ relay_ready_link(struct relay *relay, int64_t deadline_ns, struct diag *diag)
     if (relay_is_up(relay) && prime(relay, NULL) == STATUS_OK) {
         return STATUS_OK;
     }
-    bool in_block = relay->txn_status != SQL_TXN_IDLE || relay->keeps;
+    if (relay->txn_status != SQL_TXN_IDLE || relay->keeps) {
+        return STATUS_CONFLICT;
+    }
     if (link_of(relay) != RELAY_DOWN) {
         relay_hang_up(relay);
-    }
-    if (in_block) {
-        return STATUS_CONFLICT;
     }
     for (bool is_first = true;; is_first = false) {
         struct diag reason = {0};
@@ -914,6 +958,9 @@ relay_ready_link(struct relay *relay, int64_t deadline_ns, struct diag *diag)
         }
         if (status == STATUS_CANCELLED) {
             return patience_ended(relay, status, diag);
+        }
+        if (relay->lost_kept) {
+            return STATUS_CONFLICT;
         }
         if (status == STATUS_INVALID) {
             return diag_fail(diag, status, reason.sqlstate, "%s", reason.message);

@@ -5,8 +5,9 @@
  *           everything else, and every block not READ ONLY, runs in a session of the same
  *           user, database, settings and prepared statements on the
  *           primary, whose answers are passed on byte by byte. Before a transaction has begun,
- *           a change of primary is masked: the statement goes to the new one. Afterwards it is
- *           40001, and the session here has the block, failed; a commit in flight is 08007.
+ *           a change of primary is masked: the statement goes to the new one. So it is in a
+ *           block that sql_describe_block() describes. Otherwise it is 40001, and the session
+ *           here has the block, failed; a commit in flight is 08007.
  *           A primary that hangs is left as soon as another one leads.
  * Picture:  client <-> client.c <-> relay_route.c (what goes where)
  *                      <-> relay_there.c (a unit's fate) <-> relay.c (the connection)
@@ -49,9 +50,16 @@ MUST_CHECK enum status relay_close_portal(struct client *client, const char *nam
                                           struct reader *rest, struct diag *diag);
 /* Runner, before ParseComplete: a router learns the signature of its client's statement. */
 void relay_tell_signature(struct client *client, const char *name);
-/* Runner, before any message: a READ WRITE block that AND CHAIN has just begun on a replica
- * moves to the primary. It stays here if there is no primary. */
-void relay_move_chained_block(struct client *client);
+/* Runner, before any message. On a replica, a block that needs the primary and has only read
+ * moves there; it stays here if there is no primary. On the primary, the session claims its
+ * advisory locks. False: they are lost, and the session has ended. */
+bool relay_follow_primary(struct client *client);
+/* Runner, between two messages: the open transaction would not be harmed if this node ceased
+ * to be the primary. */
+bool relay_may_pause(struct client *client);
+/* Tells a router that the advisory locks of its session have changed. False: it would not
+ * understand that. */
+bool relay_tell_locks(struct client *client);
 /* Runner, between two statements of a script: true if the script has ended a block here and its
  * rest is for the primary. That rest is the next Query of the input then. */
 bool relay_cuts_query(struct client *client);

@@ -4,10 +4,12 @@
  *   'R'  the place in the series of setseed() (16 bytes), which comes back as rustydb.random
  *   'S'  the statement_timestamp() of the next Query, which is the rest of a text (8 bytes)
  *   'L'  the channels of LISTEN (sql_describe_channels()), which come back as rustydb.channels
+ *   'N'  values of currval() (sql_describe_sequences()), which come back as rustydb.sequences
  *   'P'  the name, text and signature of a statement, for pg_prepared_statements
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 #include "node/router/relay_internal.h"
+#include "sql/sql_move.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -121,10 +123,12 @@ relay__take_carried(struct client *client, struct slice record)
     if (kind == 'P') {
         return take_listing(client, &reader);
     }
-    if (kind == 'L') {
+    if (kind == 'L' || kind == 'N') {
         const char *text = read_cstring(&reader);
-        if (reader_done(&reader)) {
+        if (reader_done(&reader) && kind == 'L') {
             adopt_channels(client, text);
+        } else if (reader_done(&reader)) {
+            sql_adopt_sequences(client->session, text);
         }
         return reader_done(&reader);
     }
@@ -207,4 +211,39 @@ relay__notify_before_ready(struct client *client)
     STATUS_IGNORED(log_waits_await(waits, log_waits_seen_index(waits), &client->waiter,
                                    now_ns + OWN_NOTIFICATIONS_WAIT_NS, &ignored));
     client_notify_before_ready(client);
+}
+
+bool
+relay__write_sequences(struct relay *relay, struct buf *out)
+{
+    struct buf text = BUF_EMPTY, record = BUF_EMPTY;
+    if (relay->primary_release <= RELEASE_FIRST ||
+        !sql_describe_sequences(relay->client->session, &text)) {
+        return false;
+    }
+    buf_u8(&record, 'N');
+    buf_append(&record, text.data, text.size);
+    relay__write_record(out, buf_slice(&record));
+    buf_deinit(&record);
+    buf_deinit(&text);
+    return true;
+}
+
+void
+relay__tell_sequences(struct client *client)
+{
+    struct buf text = BUF_EMPTY;
+    if (sql_describe_sequences(client->session, &text)) {
+        wire_parameter(&client->out, "rustydb.sequences", (const char *)text.data);
+        buf_deinit(&text);
+    }
+}
+
+void
+relay__adopt_sequences(struct relay *relay)
+{
+    if (relay->sequences.size > 0) {
+        sql_adopt_sequences(relay->client->session, (const char *)relay->sequences.data);
+        buf_clear(&relay->sequences);
+    }
 }

@@ -12,6 +12,7 @@
 
 #define LAST_ANSWERS "123TnCIs" /* one of them ends each extended message that succeeds */
 #define SENT_AS_PLACEHOLDER UINT64_MAX
+#define RECORD_CLAIM 'A' /* with a stamp of 8 bytes: relay_locks.c */
 
 /* A statement that the client has made with Parse: relay_statements.c. */
 struct relay_statement {
@@ -65,6 +66,11 @@ struct relay {
     bool lacks_role;           /* the session here could not take the role that is set there */
     bool keeps;                /* it has what lives only there: everything goes there */
     bool lost_kept;            /* that is gone: the client's session ends, too */
+    uint64_t lock_stamp_there; /* sql_lock_stamp() of the session there */
+    bool has_changed_locks;    /* that stamp is not adopted yet */
+    struct buf block;     /* the record that continues the block there; empty: it cannot move */
+    bool moves_block;     /* `steps` continue the client's block */
+    struct buf sequences; /* the values of rustydb.sequences, until they are adopted */
     bool changes_channels;     /* the commit of the block there will */
     struct buf channels;       /* the value of rustydb.channels, until it is adopted */
     struct buf literals;       /* the values of rustydb.literals in the answers to the unit */
@@ -107,8 +113,8 @@ bool relay_is_up(struct relay *relay);         /* and goes to the primary, as fa
 bool relay_is_down(struct relay *relay);       /* there is no session there, nor will be soon */
 /* Runner: a session on the primary that is ready for a query, primed with settings.
  * STATUS_AGAIN: this node is the primary now. STATUS_CONFLICT: the link is gone, and with it
- * the block that was open there (txn_status before the call). 57P03 when no primary can be had
- * by `deadline_ns`. */
+ * the block that was open there or the session's advisory locks; the caller hangs up.
+ * 57P03 when no primary can be had by `deadline_ns`. */
 MUST_CHECK enum status relay_ready_link(struct relay *relay, int64_t deadline_ns,
                                         struct diag *diag);
 /* Runner: opens a block there with the statement `begin`, which the client does not see. False:
@@ -209,7 +215,10 @@ void relay__add_to_batch(struct relay *relay, const struct wire_message *message
 /* Notes what a message that was not skipped has done to the client's statements. */
 void relay__note_message(struct relay *relay, const struct wire_message *message,
                          bool ran_there, bool succeeded);
-/* The same for DEALLOCATE and DISCARD ALL. True: `part` needs no other note. */
+/* Notes the unnamed statement that was parsed here while this node was the primary. */
+void relay__note_unnamed(struct client *client);
+/* As relay__note_message(), for DEALLOCATE and DISCARD ALL. True: `part` needs no other
+ * note. */
 bool relay__note_deallocate(struct relay *relay, const struct sql_part *part, bool ran_there);
 /* A Query of the router has dropped the unnamed statement of one session. */
 void relay__note_own_query(struct relay *relay, bool ran_there);
@@ -231,6 +240,13 @@ void relay__leave_here(struct relay *relay);
 MUST_CHECK enum status relay__resume_there(struct relay *relay, struct diag *diag);
 /* Takes them in the session here, without the portals: this node has become the primary. */
 MUST_CHECK enum status relay__resume_here(struct relay *relay, struct diag *diag);
+/* On the primary, before ReadyForQuery: tells a router whether the block could move. */
+void relay__tell_block(struct client *client);
+void relay__hear_block(struct relay *relay, const char *value);
+/* The block of a former primary's own client becomes one whose link is lost, if it can move. */
+void relay__release_block(struct client *client);
+/* Before the hang-up: fills relay->steps with the block there. False: it cannot move. */
+bool relay__take_block(struct relay *relay);
 /* The unit has been answered: forgets the steps. */
 void relay__end_move(struct relay *relay);
 void relay__forget_portals(struct relay *relay);
@@ -251,6 +267,8 @@ void relay__send_empty(struct relay *relay, char type);
 bool relay__run_there(struct client *client, struct slice unit);
 /* The next message of a COPY may be sent, now that there is room. False: it is lost. */
 bool relay__may_copy(struct client *client);
+/* Ends the client's session, because what it kept on the primary is lost. */
+void relay__end_session(struct client *client);
 /* Finds out whether the COPY has failed on the data sent so far, and passes the error on. */
 void relay__check_copy(struct client *client);
 /* CopyDone or CopyFail was sent: passes on the answers, to the end of the Query or Execute. */
@@ -333,6 +351,22 @@ void relay__adopt_channels(struct relay *relay);
 void relay__notify_before_ready(struct client *client);
 void relay__tell_series(struct client *client); /* on the primary, before ReadyForQuery */
 void relay__adopt_series(struct client *client, const char *value);
+/* The values of currval() and lastval(), as the channels. */
+bool relay__write_sequences(struct relay *relay, struct buf *out);
+void relay__tell_sequences(struct client *client);
+void relay__adopt_sequences(struct relay *relay);
+
+/* ---- relay_locks.c ---- */
+void relay__hear_locks(struct relay *relay, const char *value);
+void relay__adopt_locks(struct relay *relay); /* after the statements that run here again */
+/* The session is outside a block here, and has advisory locks that it does not hold here. */
+bool relay__locks_are_elsewhere(const struct client *client);
+/* Appends a message for the session there, or returns false: it has the locks. */
+bool relay__write_claim(struct relay *relay, struct buf *out);
+/* On the primary, for that message or for a client of its own. As sql_claim_locks(). */
+MUST_CHECK enum status relay__take_claim(struct client *client, struct reader *record,
+                                         struct diag *diag);
+MUST_CHECK enum status relay__claim_here(struct client *client);
 
 /* ---- relay_literals.c ---- */
 void relay__tell_literals(struct client *client); /* on the primary, before ReadyForQuery */

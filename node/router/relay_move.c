@@ -7,10 +7,16 @@
  * For a portal the router repeats the Parse and the Bind. The primary closes the portal again
  * if the new Bind has another snapshot than the first one. A portal that has begun to run
  * cannot follow, because another node might not give the rest of the same rows.
+ *
+ * A block that has only read moves in the same way when the primary changes. Its session tells
+ * the router the one step that this takes, as rustydb.block.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "base/release.h"
 #include "node/router/relay_internal.h"
+#include "sql/sql_move.h"
+
+#include <stdlib.h>
 
 enum step_kind { STEP_TRANSACTION, STEP_SETTING, STEP_PORTAL };
 
@@ -101,6 +107,10 @@ relay_close_portal(struct client *client, const char *name, struct reader *rest,
 {
     bool is_routers = client->router_repeats && reader_left(rest) >= sizeof(uint64_t);
     uint64_t snapshot = is_routers ? read_be64(rest) : 0;
+    if (is_routers && reader_left(rest) > 0 && rest->next[0] == RECORD_CLAIM) {
+        UNUSED(read_u8(rest));
+        return relay__take_claim(client, rest, diag);
+    }
     if (is_routers && reader_left(rest) > 0) {
         struct slice record = read_slice(rest, reader_left(rest));
         return relay__take_carried(client, record)
@@ -255,8 +265,75 @@ forget_steps(struct relay *relay, bool portals_only)
 void
 relay__end_move(struct relay *relay)
 {
+    relay->moves_block = false;
     forget_steps(relay, false);
     relay__forget_suspended_notes(relay);
+}
+
+/* ---- a block leaves a former primary ---- */
+
+void
+relay__tell_block(struct client *client)
+{
+    struct buf record = BUF_EMPTY, value = BUF_EMPTY;
+    UNUSED(sql_describe_block(client->session, &record));
+    if (slice_equal(buf_slice(&record), buf_slice(&client->block_told))) {
+        buf_deinit(&record);
+        return;
+    }
+    for (size_t i = 0; i < record.size; i++) {
+        buf_u8(&value, (uint8_t) "0123456789abcdef"[record.data[i] >> 4]);
+        buf_u8(&value, (uint8_t) "0123456789abcdef"[record.data[i] & 15]);
+    }
+    buf_u8(&value, 0);
+    wire_parameter(&client->out, "rustydb.block", (const char *)value.data);
+    buf_deinit(&value);
+    buf_deinit(&client->block_told);
+    client->block_told = record;
+}
+
+void
+relay__hear_block(struct relay *relay, const char *value)
+{
+    buf_clear(&relay->block);
+    for (; value[0] != '\0' && value[1] != '\0'; value += 2) {
+        const char digits[] = {value[0], value[1], '\0'};
+        buf_u8(&relay->block, (uint8_t)strtoul(digits, NULL, 16));
+    }
+}
+
+void
+relay__release_block(struct client *client)
+{
+    struct buf record = BUF_EMPTY;
+    if (!sql_describe_block(client->session, &record)) {
+        return;
+    }
+    struct relay *relay = relay_of(client);
+    sql_leave_block(client->session);
+    relay_block_ended(client, false);
+    relay_hang_up(relay); /* a link from an earlier term has no such block */
+    buf_deinit(&relay->block);
+    relay->block = record;
+    relay->txn_status = SQL_TXN_BLOCK;
+    relay->idle_timeout_ns = sql_idle_in_transaction_timeout_ns(client->session);
+}
+
+bool
+relay__take_block(struct relay *relay)
+{
+    if (relay->moves_block) {
+        return true; /* the next primary has refused it, too */
+    }
+    if (relay->block.size == 0 || !sessions_may_move(relay->client->services)) {
+        return false;
+    }
+    struct step *step = step_new(STEP_TRANSACTION, "");
+    buf_append(&step->bytes, relay->block.data, relay->block.size);
+    list_push_back(&relay->steps, &step->link);
+    relay->moves_block = true;
+    relay_block_ended(relay->client, false); /* this keeps what it has prepared */
+    return true;
 }
 
 /* ---- arriving ---- */
@@ -375,6 +452,10 @@ relay__resume_there(struct relay *relay, struct diag *diag)
         if (step->kind == STEP_PORTAL) {
             note_rebind(relay, step);
         }
+    }
+    if (relay->moves_block) {
+        relay->txn_status = SQL_TXN_BLOCK;
+        relay->gtid[0] = '\0';
     }
     return STATUS_OK;
 }

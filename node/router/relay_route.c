@@ -8,6 +8,7 @@
 #include "base/errors.h"
 #include "base/memory.h"
 #include "node/router/relay_internal.h"
+#include "sql/sql_move.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -244,7 +245,8 @@ static bool
 block_is_there(struct client *client)
 {
     const struct relay *relay = client->relay;
-    return relay != NULL && (relay->txn_status != SQL_TXN_IDLE || relay->keeps);
+    return (relay != NULL && (relay->txn_status != SQL_TXN_IDLE || relay->keeps)) ||
+           relay__locks_are_elsewhere(client);
 }
 
 static const char *
@@ -258,7 +260,7 @@ static bool
 refuse_as_replica(struct client *client, const struct wire_message *message)
 {
     const char *text = query_text(message);
-    if (text != NULL && relay_is_session_text(client, text)) {
+    if (text != NULL && !block_is_here(client) && relay_is_session_text(client, text)) {
         return false;
     }
     return strchr("QFPBE", message->type) != NULL;
@@ -282,7 +284,7 @@ relay_takes(struct client *client, const struct wire_message *message)
     if (client->is_relayed) {
         return !primary && client->state == CLIENT_IDLE && refuse_as_replica(client, message);
     }
-    bool there = relay_in_block(client) || (client->relay != NULL && client->relay->keeps);
+    bool there = relay_in_block(client) || block_is_there(client);
     if ((primary && !there) || type == 'X' || type == '\0' ||
         client_is(client, CLIENT_COPYING)) {
         return false;
@@ -336,8 +338,9 @@ chained_block(struct client *client)
                : NULL;
 }
 
-void
-relay_move_chained_block(struct client *client)
+/* A READ WRITE block that AND CHAIN has just begun on a replica. */
+static void
+move_chained_block(struct client *client)
 {
     const char *begin = chained_block(client);
     if (begin != NULL && client->state == CLIENT_IDLE && !relay_in_block(client) &&
@@ -345,6 +348,45 @@ relay_move_chained_block(struct client *client)
         relay__begin_there(relay_of(client), begin)) {
         UNUSED(relay__run_quietly(client, "ROLLBACK"));
     }
+}
+
+bool
+relay_follow_primary(struct client *client)
+{
+    if (client->is_relayed || client->state != CLIENT_IDLE) {
+        return true;
+    }
+    if (role_is_primary(client->services->role)) {
+        if (sql_locks_are_away(client->session) &&
+            relay__claim_here(client) == STATUS_CONFLICT) {
+            relay__end_session(client);
+            return false;
+        }
+        return true;
+    }
+    move_chained_block(client);
+    if (relay_in_block(client)) {
+        return true;
+    }
+    if (sql_has_read_in_pipeline(client->session)) { /* it began while this node led */
+        relay__move_here(relay_of(client), HERE_ON_READ_PART);
+    } else if (block_is_here(client) && !sql_block_may_stay(client->session) &&
+               cluster_leader_id(client->services->cluster) != 0 &&
+               sessions_may_move(client->services)) {
+        relay__release_block(client);
+    }
+    return true;
+}
+
+bool
+relay_may_pause(struct client *client)
+{
+    const struct relay *relay = client->relay;
+    if (!relay_in_block(client)) {
+        return sql_transaction_outlasts_primary(client->session);
+    }
+    return relay->batch.size == 0 && relay->there == THERE_NOTHING &&
+           relay->here == HERE_NOTHING;
 }
 
 bool
@@ -359,8 +401,8 @@ relay_cuts_query(struct client *client)
     relay->query_in_block = false;
     const char *text = sql_script_text(client->script);
     size_t rest_at = sql_script_rest_offset(client->script);
-    if (rest_at == 0 ||
-        !(block_is_here(client) || chars_need_primary(client, text + rest_at))) {
+    if (rest_at == 0 || !(block_is_here(client) || relay__locks_are_elsewhere(client) ||
+                          chars_need_primary(client, text + rest_at))) {
         return false;
     }
     struct buf rest = BUF_EMPTY;
@@ -612,6 +654,7 @@ relay_step(struct client *client, const struct wire_message *message)
     if (client->is_relayed) {
         return step_relayed(client, message);
     }
+    relay__note_unnamed(client);
     if (settles_earlier(client, message->type, whole)) {
         return true;
     }
@@ -660,8 +703,12 @@ relay_tell_position(struct client *client)
         relay__tell_literals(client);
         relay__tell_series(client);
         relay__tell_channels(client);
+        relay__tell_sequences(client);
     }
-    bool keeps = sql_session_keeps(client->session);
+    if (client->router_repeats && block_is_here(client)) {
+        relay__tell_block(client);
+    }
+    bool keeps = !relay_tell_locks(client) || sql_session_keeps(client->session);
     if (keeps != client->keeps_told) {
         client->keeps_told = keeps;
         wire_parameter(&client->out, "rustydb.keeps", keeps ? "on" : "off");

@@ -11,6 +11,7 @@
 #include "base/memory.h"
 #include "base/release.h"
 #include "node/router/relay_internal.h"
+#include "sql/sql_move.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -211,6 +212,11 @@ relay__untell(struct relay *relay)
     relay->client->series_there = (struct sql_series){0};
     relay->client->channels_there = 0;
     relay->changes_channels = false;
+    relay->lock_stamp_there = 0;
+    relay->has_changed_locks = false;
+    buf_clear(&relay->block);
+    buf_clear(&relay->sequences);
+    sql_untell_sequences(relay->client->session);
     parameters_deinit(&relay->parameters);
     forget_notes(&relay->bound_texts);
     if (relay->executed != NULL && relay->executed->ran_there) {
@@ -296,6 +302,9 @@ relay__note_parameter(struct relay *relay, struct slice body)
 {
     struct reader reader = reader_make(body);
     const char *name = read_cstring(&reader), *value = read_cstring(&reader);
+    if (value != NULL && strcmp(name, "rustydb.block") == 0) {
+        relay__hear_block(relay, value); /* also behind a BEGIN of the router */
+    }
     if (name == NULL || value == NULL || strncmp(name, "rustydb.", 8) == 0 ||
         !relay__shares_setting(relay, name)) {
         return;

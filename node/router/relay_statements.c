@@ -11,6 +11,8 @@
 #include "base/release.h"
 #include "node/router/relay_internal.h"
 
+#define UNNAMED_KEPT_BYTES ((size_t)16 << 10)
+
 struct relay_statement *
 relay__find_statement(struct relay *relay, const char *name)
 {
@@ -216,12 +218,33 @@ relay_note_message(struct client *client, const struct wire_message *message)
         (type != 'P' && type != 'C' && type != 'Q')) {
         return;
     }
-    /* A primary does not pay for a copy of each unnamed statement. */
     const char *name = relay__statement_named(message);
-    bool counts = client->state == CLIENT_IDLE && name != NULL &&
-                  (name[0] != '\0' || !role_is_primary(client->services->role));
+    bool is_unnamed = name != NULL && name[0] == '\0';
+    bool counts = client->state == CLIENT_IDLE && name != NULL;
+    if (is_unnamed || type == 'Q') {
+        buf_clear(&client->unnamed_parse);
+        buf_trim(&client->unnamed_parse, UNNAMED_KEPT_BYTES);
+    }
+    if (counts && is_unnamed && role_is_primary(client->services->role)) {
+        counts = false; /* a primary does not pay for a note of each unnamed statement */
+        if (type == 'P') {
+            buf_append(&client->unnamed_parse, message->body.data - 5, message->body.size + 5);
+        }
+    }
     if (counts || client->relay != NULL) {
         relay__note_message(relay_of(client), message, false, counts);
+    }
+}
+
+void
+relay__note_unnamed(struct client *client)
+{
+    struct unit_reader reader = {buf_slice(&client->unnamed_parse)};
+    struct wire_message message;
+    struct slice whole;
+    if (reader.rest.size > 0 && relay__next_message(&reader, &message, &whole)) {
+        relay__note_message(relay_of(client), &message, false, true);
+        buf_deinit(&client->unnamed_parse);
     }
 }
 

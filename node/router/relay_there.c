@@ -3,14 +3,17 @@
  *   ready link --> sent --> answers passed on --> ended
  *       |           |  RN001, the link broken, or the primary deposed and silent
  *       | block     v
- *       +------> judged --> again: nothing of it was done, and nothing said
- *         lost      |-----> told:  the COMMIT of a lost primary went through (relay_doubt.c)
+ *       +------> judged --> again: nothing of it was done, and nothing said; a block that
+ *         lost      |              has only read comes along (relay_move.c)
+ *                   |-----> told:  the COMMIT of a lost primary went through (relay_doubt.c)
  *                   |-----> here:  it gives up a block that is lost, or that is
  *                   |              failed: the session here takes it over as failed
  *                   +-----> told:  40001, or 08007 where a commit may have gone through
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
+#include "base/thread.h"
 #include "node/router/relay_internal.h"
+#include "sql/sql_move.h"
 
 #include <limits.h>
 #include <stdatomic.h>
@@ -20,6 +23,8 @@
 #define PUSH_BYTES ((size_t)256 << 10) /* of answers, before they go on to the client */
 /* A lost primary is noticed within this time: by pings, or by is_given_up() of relay.c. */
 #define NOTICE_NS (STREAM_PING_NS + INT64_C(1000) * 1000 * 1000)
+#define COMMIT_AT_STOP_NS (INT64_C(5000) * 1000 * 1000)
+#define COMMIT_POLL_US 1000
 
 /* A unit on its way, and what its answers have shown so far. */
 struct attempt {
@@ -242,6 +247,11 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         relay__adopt_series(relay->client, value);
     } else if (message_is(message, "rustydb.channels")) {
         relay__hear_channels(relay, value);
+    } else if (message_is(message, "rustydb.locks")) {
+        relay__hear_locks(relay, value);
+    } else if (message_is(message, "rustydb.sequences")) {
+        buf_clear(&relay->sequences);
+        wire_cstring(&relay->sequences, value);
     } else if (message_is(message, "rustydb.keeps")) {
         relay->keeps = relay->lacks_role || strcmp(value, "on") == 0;
     } else if (message_is(message, "rustydb.configured")) {
@@ -299,8 +309,9 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
 {
     char type = (char)message->data[0];
     bool is_own = attempt->own.size > 0 && attempt->own.data[0] != 0;
-    if (type == 'S' && attempt->not_primary && message_is(message, "rustydb.random")) {
-        return true; /* a unit that is repeated draws the same numbers */
+    if (type == 'S' && attempt->not_primary &&
+        (message_is(message, "rustydb.random") || message_is(message, "rustydb.block"))) {
+        return true; /* a unit that is repeated draws the same numbers, in the same block */
     }
     if (type == 'S') {
         take_parameter(relay, message, is_own);
@@ -380,13 +391,37 @@ pass_cancel(struct relay *relay, struct diag *diag)
     return waiter_report_cancel(waiter, diag);
 }
 
+/* A node that stops still waits for the answer to a commit, from the first call until
+ * *end_ns_io. It polls, because its waiter stays cancelled. True: the caller looks again. */
+static bool
+outwaits_stop(struct relay *relay, const struct attempt *attempt, int64_t *end_ns_io)
+{
+    struct client *client = relay->client;
+    int64_t now_ns = clock_monotonic_ns(client->services->env.clock);
+    if (!atomic_load(&client->lane->stopping)) {
+        return false;
+    }
+    if (*end_ns_io == 0) {
+        bool commits = attempt->block == SQL_TXN_IDLE
+                           ? relay->gtid[0] != '\0'
+                           : (unit_says(client, attempt->unit) & SQL_SAYS_COMMIT) != 0;
+        *end_ns_io = commits ? now_ns + COMMIT_AT_STOP_NS : now_ns;
+    }
+    struct diag ignored = {0};
+    if (now_ns >= *end_ns_io || waiter_leave_lane(&client->waiter, &ignored) != STATUS_OK) {
+        return false;
+    }
+    thread_sleep_us(COMMIT_POLL_US);
+    return true;
+}
+
 /* Passes answers on until the unit has ended. STATUS_IO: the link is lost. */
 static enum status
 pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
 {
     struct buf message = BUF_EMPTY;
     struct clock *clock = relay->client->services->env.clock;
-    int64_t sent_ns = clock_monotonic_ns(clock);
+    int64_t sent_ns = clock_monotonic_ns(clock), stop_end_ns = 0;
     enum status status = STATUS_OK;
     while (status == STATUS_OK && !attempt->ended) {
         status = relay_receive(relay, RELAY_WAIT_ANSWER, &message, diag);
@@ -397,9 +432,12 @@ pass_answers(struct relay *relay, struct attempt *attempt, struct diag *diag)
                 status = client_push(relay->client);
             }
         }
-        if (status == STATUS_CANCELLED ||
-            (status == STATUS_OK && !attempt->ended &&
-             atomic_load(&relay->client->waiter.cancelled) == CANCEL_USER)) {
+        if (status == STATUS_CANCELLED && outwaits_stop(relay, attempt, &stop_end_ns)) {
+            diag_clear(diag);
+            status = STATUS_OK;
+        } else if (status == STATUS_CANCELLED ||
+                   (status == STATUS_OK && !attempt->ended &&
+                    atomic_load(&relay->client->waiter.cancelled) == CANCEL_USER)) {
             status = pass_cancel(relay, diag);
         }
     }
@@ -464,6 +502,7 @@ note_unit(struct client *client, const struct attempt *attempt)
 {
     note_messages(client, attempt, attempt->succeeded, true);
     if (client->relay->there != THERE_NOTHING) {
+        relay__adopt_locks(client->relay);
         return;
     }
     relay_unit_ended(client, attempt->failed || attempt->is_skipped);
@@ -475,6 +514,8 @@ note_unit(struct client *client, const struct attempt *attempt)
     }
     relay__adopt_literals(client->relay);
     relay__adopt_channels(client->relay);
+    relay__adopt_sequences(client->relay);
+    relay__adopt_locks(client->relay);
     if (client->relay->txn_status == SQL_TXN_IDLE) {
         client->relay->changes_channels = false;
         relay__notify_before_ready(client);
@@ -571,8 +612,14 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     bool refused = attempt->not_primary && !cancelled;
     bool in_doubt =
         relay->commits_part || (!refused && may_have_committed(client, attempt, said));
-    relay->lost_kept |= in_doubt && relay->changes_channels;
+    bool is_undone = !attempt->pushed && !attempt->goes_on && !cancelled &&
+                     !attempt->committed && !relay->has_changed_locks;
     relay__adopt_channels(relay);
+    relay__adopt_locks(relay);
+    relay->lost_kept |= (in_doubt && relay->changes_channels) ||
+                        (!refused && sql_lock_stamp(client->session) != 0);
+    bool moves_block = attempt->block == SQL_TXN_BLOCK && refused && is_undone && !in_doubt &&
+                       !gives_up_block(attempt, said) && relay__take_block(relay);
     relay_hang_up(relay);
     bool one_commit =
         !relay->commits_part && relay__has_one_commit(attempt->unit, attempt->block, said);
@@ -597,8 +644,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     }
     /* Whatever may have ended one server must not be sent to the next. */
     bool repeats = refused || (is_plain(attempt->unit, said) && relay->lost_count++ == 0);
-    if (attempt->block == SQL_TXN_IDLE && !attempt->pushed && !attempt->goes_on && !cancelled &&
-        !in_doubt && !attempt->committed && repeats) {
+    if (moves_block || (attempt->block == SQL_TXN_IDLE && is_undone && !in_doubt && repeats)) {
         return UNIT_AGAIN;
     }
     if (!cancelled || in_doubt) { /* a cancel does not say what became of the unit */
@@ -612,9 +658,21 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     return UNIT_TOLD;
 }
 
-/* What the session had there and nowhere else is lost with the link. The client must not go on
- * as if it were there: a table of the same name may be another one. It connects anew, as after
- * the end of a server. */
+/* The client must not go on as if it were there: a table of the same name may be another one.
+ * It connects anew, as after the end of a server. */
+void
+relay__end_session(struct client *client)
+{
+    struct diag end = {0};
+    UNUSED(diag_fail(&end, STATUS_IO, SQLSTATE_ADMIN_SHUTDOWN,
+                     "terminating connection because the primary has changed"));
+    diag_detail(&end,
+                "The session's held cursors, temporary tables and advisory locks are gone, "
+                "and so is a LISTEN of its last transaction.");
+    client_fail(client, "FATAL", &end);
+}
+
+/* What the session had there and nowhere else is lost with the link. */
 static enum verdict
 judge(struct client *client, const struct attempt *attempt, unsigned said, enum status status,
       struct diag *diag)
@@ -623,13 +681,7 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
     if (!client->relay->lost_kept) {
         return verdict;
     }
-    struct diag end = {0};
-    UNUSED(diag_fail(&end, STATUS_IO, SQLSTATE_ADMIN_SHUTDOWN,
-                     "terminating connection because the primary has changed"));
-    diag_detail(&end,
-                "The session's held cursors, temporary tables and advisory locks are gone, "
-                "and so is a LISTEN of its last transaction.");
-    client_fail(client, "FATAL", &end);
+    relay__end_session(client);
     return UNIT_TOLD;
 }
 
@@ -648,6 +700,31 @@ refuse_stray_message(struct client *client, const struct attempt *attempt)
     }
 }
 
+static enum sql_txn_status
+block_of_client(const struct relay *relay)
+{
+    return relay->moves_block ? SQL_TXN_BLOCK : (enum sql_txn_status)relay->txn_status;
+}
+
+/* This node has become the primary. */
+static enum verdict
+come_here(struct client *client, const struct attempt *attempt)
+{
+    struct diag diag = {0};
+    enum status status = relay__claim_here(client);
+    if (status == STATUS_NOT_LEADER) {
+        return UNIT_AGAIN;
+    }
+    if (status != STATUS_OK) {
+        relay__end_session(client);
+    } else if (relay__resume_here(client->relay, &diag) == STATUS_OK) {
+        return UNIT_HERE;
+    } else {
+        tell_loss(client, attempt, unit_says(client, attempt->unit), &diag);
+    }
+    return UNIT_TOLD;
+}
+
 /* One try. UNIT_TOLD: the client has its answer. */
 static enum verdict
 try_unit(struct client *client, struct slice unit)
@@ -655,7 +732,7 @@ try_unit(struct client *client, struct slice unit)
     struct relay *relay = client->relay;
     struct diag diag = {0};
     struct attempt attempt = {.unit = unit,
-                              .block = (enum sql_txn_status)relay->txn_status,
+                              .block = block_of_client(relay),
                               .is_part = relay__is_part(unit),
                               .goes_on = relay__there_is(relay, THERE_IN_PART),
                               .is_skipped = relay->there == THERE_PART_FAILED,
@@ -674,11 +751,9 @@ try_unit(struct client *client, struct slice unit)
         }
     }
     if (status == STATUS_AGAIN) {
-        status = relay__resume_here(relay, &diag);
-        if (status == STATUS_OK) {
-            return UNIT_HERE;
-        }
-    } else if (status == STATUS_CONFLICT) {
+        return come_here(client, &attempt);
+    }
+    if (status == STATUS_CONFLICT) {
         attempt.not_primary = true;
         return judge(client, &attempt, unit_says(client, unit), status, &diag);
     }
@@ -734,7 +809,8 @@ relay__run_there(struct client *client, struct slice unit)
     while ((verdict = try_unit(client, unit)) == UNIT_AGAIN) {
         struct diag diag = {0};
         if (relay_rest(client->relay, client->relay->patience_end_ns, &diag) != STATUS_OK) {
-            struct attempt attempt = {.block = SQL_TXN_IDLE, .is_part = relay__is_part(unit)};
+            struct attempt attempt = {.block = block_of_client(client->relay),
+                                      .is_part = relay__is_part(unit)};
             tell_loss(client, &attempt, unit_says(client, unit), &diag);
             break;
         }

@@ -1,56 +1,46 @@
 /* advisory.c: see advisory.h. A waiter takes its lock by itself once nothing is in its way.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/session/advisory.h"
-
 #include "base/env.h"
 #include "base/memory.h"
+#include "sql/session/advisory_internal.h"
 #include "sql/session/notice.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "sql/sql_move.h"
 
 #include <stdio.h>
 
 #define HOLDS_MAX 16384U /* of one session */
-#define KEY_TEXT_BYTES 32
 #define DEADLOCK_CHECK_NS INT64_C(1000000000)
 
-struct advisory_lock {
-    struct named named;
-    char key[KEY_TEXT_BYTES];
-    struct advisory_request request; /* the first one, for its key */
-    struct list link;                /* in advisory_locks.all */
-    struct list holds, queue;
-};
-
-struct advisory_hold {
-    struct list lock_link, owner_link;
-    struct advisory_lock *lock;
-    struct advisory_owner *owner;
-    bool shared, of_transaction;
-    uint64_t savepoint; /* within which it was first taken */
-    uint64_t count;
-};
-
 void
-advisory_locks_init(struct advisory_locks *locks)
+advisory_locks_init(struct advisory_locks *locks, uint64_t seed)
 {
     mutex_init(&locks->mu, LOCK_RANK_SESSIONS);
     names_init(&locks->locks);
+    names_init(&locks->reserved_by_stamp);
     list_init(&locks->all);
     list_init(&locks->waiting);
+    list_init(&locks->reserved);
+    locks->stamp_count = hash_word(seed) >> 1;
 }
 
 void
 advisory_locks_deinit(struct advisory_locks *locks)
 {
+    advisory__drop_reserved(locks);
+    buf_deinit(&locks->offer.bytes);
+    names_deinit(&locks->reserved_by_stamp);
     names_deinit(&locks->locks);
     mutex_deinit(&locks->mu);
 }
 
 void
-advisory_owner_init(struct advisory_owner *owner, struct waiter *waiter, uint64_t session_no)
+advisory_owner_init(struct advisory_owner *owner, struct waiter *waiter, uint64_t session_no,
+                    uint64_t node_id)
 {
     owner->session_no = session_no;
+    owner->node_id = node_id;
     list_init(&owner->of_session);
     list_init(&owner->of_transaction);
     owner->waiter = waiter;
@@ -128,7 +118,7 @@ find_deadlock(struct advisory_locks *locks, struct store *store,
         walk.pending = next->walk_next;
         if (next->wanted != NULL) {
             (void)visit_blockers(next, &walk);
-        } else {
+        } else if (next->waiter != NULL) {
             locks_visit_awaited(store, next->waiter, reach_by_waiter, &walk);
         }
     }
@@ -167,9 +157,9 @@ let_one_pass(struct advisory_locks *locks, struct store *store)
 }
 
 /* ---- locks and holds; the mutex is held ---- */
-static struct advisory_lock *
-find_or_add_lock(struct advisory_locks *locks, uint32_t database,
-                 const struct advisory_request *request)
+struct advisory_lock *
+advisory__find_or_add_lock(struct advisory_locks *locks, uint32_t database,
+                           const struct advisory_request *request)
 {
     char key[KEY_TEXT_BYTES];
     snprintf(key, sizeof(key), "%x:%d:%llx", database, request->is_pair,
@@ -180,6 +170,7 @@ find_or_add_lock(struct advisory_locks *locks, uint32_t database,
     }
     struct advisory_lock *lock = memory_zalloc_anyway(sizeof(*lock));
     lock->named.name = memcpy(lock->key, key, sizeof(key));
+    lock->database = database;
     lock->request = *request;
     list_push_back(&locks->all, &lock->link);
     list_init(&lock->holds);
@@ -196,6 +187,7 @@ settle(struct advisory_locks *locks, struct advisory_lock *lock)
     {
         struct advisory_owner *owner = LIST_ITEM(it, struct advisory_owner, queue_link);
         if (visit_blockers(owner, NULL) == 0) {
+            atomic_store(&owner->is_blocked, false);
             waiter_wake(owner->waiter);
         }
     }
@@ -221,28 +213,44 @@ find_hold(struct advisory_lock *lock, const struct advisory_owner *owner,
     return NULL;
 }
 
-static void
-add_hold(struct sql_session *session, struct advisory_lock *lock,
-         const struct advisory_request *request)
+struct advisory_hold *
+advisory__find_or_add_hold(struct advisory_lock *lock, struct advisory_owner *owner,
+                           const struct advisory_request *request)
 {
-    struct advisory_owner *owner = &session->advisory;
     struct advisory_hold *hold = find_hold(lock, owner, request);
     if (hold == NULL) {
         hold = memory_zalloc_anyway(sizeof(*hold));
-        *hold =
-            (struct advisory_hold){.lock = lock,
-                                   .owner = owner,
-                                   .shared = request->shared,
-                                   .of_transaction = request->of_transaction,
-                                   .savepoint = session->transaction.savepoints == NULL
-                                                    ? 0
-                                                    : session->transaction.savepoints->number};
+        *hold = (struct advisory_hold){.lock = lock,
+                                       .owner = owner,
+                                       .shared = request->shared,
+                                       .of_transaction = request->of_transaction};
         list_push_back(&lock->holds, &hold->lock_link);
         list_push_back(request->of_transaction ? &owner->of_transaction : &owner->of_session,
                        &hold->owner_link);
         atomic_fetch_add(&owner->hold_count, 1);
     }
-    hold->count++;
+    return hold;
+}
+
+/* After each change of the holds that outlast transactions. */
+static void
+renew_stamp(struct advisory_locks *locks, struct advisory_owner *owner)
+{
+    atomic_store(&owner->stamp, list_empty(&owner->of_session) ? 0 : ++locks->stamp_count);
+}
+
+static void
+add_hold(struct sql_session *session, struct advisory_lock *lock,
+         const struct advisory_request *request)
+{
+    const struct savepoint *savepoint = session->transaction.savepoints;
+    struct advisory_hold *hold = advisory__find_or_add_hold(lock, &session->advisory, request);
+    if (hold->count++ == 0 && savepoint != NULL) {
+        hold->savepoint = savepoint->number;
+    }
+    if (!request->of_transaction) {
+        renew_stamp(&session->engine->advisory, &session->advisory);
+    }
 }
 
 static void
@@ -254,7 +262,37 @@ delete_hold(struct advisory_hold *hold)
     memory_free(hold);
 }
 
+void
+advisory__delete_holds(struct advisory_locks *locks, struct list *holds, uint64_t savepoint)
+{
+    LIST_EACH(it, holds)
+    {
+        struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, owner_link);
+        struct advisory_lock *lock = hold->lock;
+        if (hold->savepoint >= savepoint) {
+            delete_hold(hold);
+            settle(locks, lock);
+        }
+    }
+}
+
 /* ---- taking and releasing ---- */
+static enum status
+refuse_as_replica(struct sql_context *cx, const char *verb)
+{
+    return diag_fail(cx->diag, STATUS_NOT_LEADER, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
+                     "cannot %s an advisory lock: this node is not the primary", verb);
+}
+
+/* The mutex is held, so a node that steps down later sees a hold that is added now. */
+static enum status
+check_role(struct sql_context *cx)
+{
+    return session__in_recovery(cx) || sql_locks_are_away(cx->session)
+               ? refuse_as_replica(cx, "take")
+               : STATUS_OK;
+}
+
 /* A wait for a row may close a cycle later, which storage cannot see. So the sleep ends from
  * time to time, and the caller looks again. */
 static enum status
@@ -287,17 +325,17 @@ acquire(struct sql_context *cx, const struct advisory_request *request, bool *do
     int64_t deadline_ns = timeout_ns == 0
                               ? WAIT_FOREVER
                               : clock_monotonic_ns(cx->engine->options.env->clock) + timeout_ns;
-    enum status status = STATUS_OK;
     mutex_lock(&locks->mu);
+    enum status status = check_role(cx);
     struct advisory_lock *lock = owner->wanted =
-        find_or_add_lock(locks, cx->database_id, request);
+        advisory__find_or_add_lock(locks, cx->database_id, request);
     owner->wants_shared = request->shared;
     owner->wanted_since_us = clock_wall_us(cx->engine->options.env->clock);
     list_push_back(&lock->queue, &owner->queue_link);
     list_push_back(&locks->waiting, &owner->waiting_link);
-    while (status == STATUS_OK && request->verb == ADVISORY_LOCK &&
-           visit_blockers(owner, NULL) > 0) {
-        if (find_deadlock(locks, cx->store, owner)) {
+    while (status == STATUS_OK && (locks->is_frozen || (request->verb == ADVISORY_LOCK &&
+                                                        visit_blockers(owner, NULL) > 0))) {
+        if (!locks->is_frozen && find_deadlock(locks, cx->store, owner)) {
             if (let_one_pass(locks, cx->store)) {
                 continue;
             }
@@ -306,9 +344,12 @@ acquire(struct sql_context *cx, const struct advisory_request *request, bool *do
             break;
         }
         waiter_arm(owner->waiter);
+        atomic_store(&owner->is_blocked, true);
         mutex_unlock(&locks->mu);
         status = sleep_until(cx, deadline_ns);
         mutex_lock(&locks->mu);
+        atomic_store(&owner->is_blocked, false);
+        status = status == STATUS_OK ? check_role(cx) : status;
     }
     *done_out = status == STATUS_OK && visit_blockers(owner, NULL) == 0;
     if (*done_out) {
@@ -322,52 +363,45 @@ acquire(struct sql_context *cx, const struct advisory_request *request, bool *do
     return status;
 }
 
-/* False: the session does not hold the lock in this way. */
-static bool
-release(struct sql_session *session, const struct advisory_request *request)
+/* *was_held_out is false if the session does not hold the lock in this way. */
+static enum status
+release(struct sql_context *cx, const struct advisory_request *request, bool *was_held_out)
 {
-    struct advisory_locks *locks = &session->engine->advisory;
+    struct advisory_locks *locks = &cx->engine->advisory;
+    struct advisory_owner *owner = &cx->session->advisory;
     mutex_lock(&locks->mu);
-    struct advisory_lock *lock = find_or_add_lock(locks, session->cx.database_id, request);
-    struct advisory_hold *hold = find_hold(lock, &session->advisory, request);
-    bool was_held = hold != NULL;
-    if (was_held && --hold->count == 0) {
-        delete_hold(hold);
+    bool is_away = sql_locks_are_away(cx->session);
+    struct advisory_lock *lock = advisory__find_or_add_lock(locks, cx->database_id, request);
+    struct advisory_hold *hold = find_hold(lock, owner, request);
+    *was_held_out = hold != NULL;
+    if (hold != NULL) {
+        if (--hold->count == 0) {
+            delete_hold(hold);
+        }
+        renew_stamp(locks, owner);
     }
     settle(locks, lock);
     mutex_unlock(&locks->mu);
-    return was_held;
-}
-
-static void
-release_holds(struct advisory_locks *locks, struct list *holds, uint64_t savepoint)
-{
-    if (list_empty(holds)) {
-        return;
-    }
-    mutex_lock(&locks->mu);
-    LIST_EACH(it, holds)
-    {
-        struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, owner_link);
-        struct advisory_lock *lock = hold->lock;
-        if (hold->savepoint >= savepoint) {
-            delete_hold(hold);
-            settle(locks, lock);
-        }
-    }
-    mutex_unlock(&locks->mu);
+    return is_away ? refuse_as_replica(cx, "release") : STATUS_OK;
 }
 
 void
 advisory_release_since(struct sql_session *session, uint64_t savepoint)
 {
-    release_holds(&session->engine->advisory, &session->advisory.of_transaction, savepoint);
+    struct advisory_locks *locks = &session->engine->advisory;
+    if (!list_empty(&session->advisory.of_transaction)) {
+        mutex_lock(&locks->mu);
+        advisory__delete_holds(locks, &session->advisory.of_transaction, savepoint);
+        mutex_unlock(&locks->mu);
+    }
 }
 
 void
 advisory_release_session(struct sql_session *session)
 {
-    release_holds(&session->engine->advisory, &session->advisory.of_session, 0);
+    if (sql_lock_stamp(session) != 0) {
+        sql_set_lock_stamp(session, 0);
+    }
 }
 
 enum status
@@ -380,7 +414,7 @@ advisory_run(struct sql_context *cx, const struct advisory_request *request, boo
         return STATUS_OK;
     }
     if (request->verb == ADVISORY_UNLOCK) {
-        *done_out = release(session, request);
+        TRY(release(cx, request, done_out));
         if (!*done_out && session->sink != NULL) {
             session_notice(session, session->sink, "WARNING", SQLSTATE_WARNING,
                            "you don't own a lock of type %s",
@@ -392,17 +426,7 @@ advisory_run(struct sql_context *cx, const struct advisory_request *request, boo
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_OUT_OF_MEMORY,
                          "a session can hold at most %u advisory locks", HOLDS_MAX);
     }
-    TRY(acquire(cx, request, done_out));
-    /* The role is read after the hold is counted: a node that steps down later sees the
-     * hold. */
-    if (!session__in_recovery(cx)) {
-        return STATUS_OK;
-    }
-    if (*done_out) {
-        (void)release(session, request);
-    }
-    return diag_fail(cx->diag, STATUS_NOT_LEADER, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
-                     "cannot take an advisory lock: this node is not the primary");
+    return acquire(cx, request, done_out);
 }
 
 /* ---- for sql/monitor.h ---- */

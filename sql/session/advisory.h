@@ -1,7 +1,8 @@
 /* advisory.h: advisory locks: keys that applications lock, for a transaction or a session.
  *
  * Promises: PostgreSQL's modes and counting; waiters are served in order. Only the primary
- *           gives locks, and sessions that hold some end when it steps down.
+ *           gives locks. Those of sessions follow a switchover (sql/sql_move.h); otherwise
+ *           sessions that hold some end when it steps down.
  *           A deadlock that also has waits for rows or tables is found within a second.
  * Thread:   the session's.
  * Fails:    40P01, 55P03 (lock_timeout), 57014, 53200 (too many), 25006 (on a replica).
@@ -13,33 +14,56 @@
 #include "base/names.h"
 #include "sql/func/func_session.h"
 
+/* The locks that a primary has offered to this node, in case it leads the next term. */
+struct advisory_offer {
+    uint64_t number, term, size;
+    bool is_confirmed;
+    struct buf bytes;
+};
+
 /* Of an engine. */
 struct advisory_locks {
-    struct mutex mu; /* rank SESSIONS; guards all locks, and owners but for their lists */
+    struct mutex mu; /* rank SESSIONS; guards all of this, and the owners */
     struct names locks;
     struct list all;     /* the same, as a list */
     struct list waiting; /* the owners in all queues */
     uint64_t walk_count;
+    uint64_t stamp_count; /* begins at a random number */
+
+    /* advisory_move.c */
+    uint64_t term;  /* that this node leads; 0: none */
+    bool is_frozen; /* nothing is granted */
+    struct advisory_offer offer;
+    struct list reserved; /* for sessions that have yet to claim their locks */
+    struct names reserved_by_stamp;
+    uint64_t offer_number; /* that they came with */
+    bool is_confirmed;     /* they may be claimed */
+    int64_t reserved_ns;
 };
 
-/* Of a session. */
+/* Of a session, or of a reservation. Any thread may read the atomic fields. */
 struct advisory_owner {
-    struct list of_session, of_transaction; /* its holds; only its own thread uses the lists */
-    _Atomic(unsigned) hold_count;           /* sql_engine_end_temporary() reads it */
-    struct waiter *waiter;
+    struct list of_session;     /* its holds */
+    struct list of_transaction; /* the same; only its own thread changes this list */
+    _Atomic(unsigned) hold_count;
+    _Atomic(uint64_t) stamp; /* sql_lock_stamp() */
+    _Atomic(bool) is_away;   /* sql_locks_are_away() */
+    _Atomic(bool) is_blocked;
+    struct waiter *waiter;        /* NULL in a reservation */
     struct advisory_lock *wanted; /* that it queues for; NULL: none */
     bool wants_shared;
     int64_t wanted_since_us; /* wall clock */
     uint64_t session_no;
+    uint64_t node_id; /* that the client is connected to */
     struct list queue_link, waiting_link;
     uint64_t walk_mark; /* of the search for a deadlock */
     struct advisory_owner *walk_next;
 };
 
-void advisory_locks_init(struct advisory_locks *locks);
+void advisory_locks_init(struct advisory_locks *locks, uint64_t seed);
 void advisory_locks_deinit(struct advisory_locks *locks);
 void advisory_owner_init(struct advisory_owner *owner, struct waiter *waiter,
-                         uint64_t session_no);
+                         uint64_t session_no, uint64_t node_id);
 /* func_session_hooks.advisory */
 MUST_CHECK enum status advisory_run(struct sql_context *cx,
                                     const struct advisory_request *request, bool *done_out);

@@ -66,7 +66,8 @@ sql_engine_open(const struct sql_options *options, struct sql_engine **engine_ou
     mutex_init(&engine->sessions_mu, LOCK_RANK_SESSIONS);
     list_init(&engine->sessions);
     list_init(&engine->left);
-    advisory_locks_init(&engine->advisory);
+    advisory_locks_init(&engine->advisory, options->env->seed ^ hash_word(options->origin) ^
+                                               (uint64_t)clock_wall_us(options->env->clock));
     channels_init(&engine->channels, (struct csn){store_visible_csn(options->store)});
     store_set_receiver(options->store, channels_publish, &engine->channels);
     *engine_out = engine;

@@ -6,10 +6,12 @@
  *   'V'  enum value_flag (1 byte), name and value, each with a zero byte, and the id of the
  *        role that the value names, or 0 (4 bytes)
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/portal.h"
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "sql/sql_move.h"
 #include "storage/txn/serial/serial.h"
 
 enum mode_flag {
@@ -17,7 +19,8 @@ enum mode_flag {
     MODE_SAYS_UNCOMMITTED = 2,
     MODE_READ_ONLY = 4,
     MODE_KEEPS_SNAPSHOT = 8,
-    MODE_SERIALIZABLE = 16
+    MODE_SERIALIZABLE = 16,
+    MODE_IS_BLOCK = 32
 };
 
 enum value_flag { VALUE_IS_LOCAL = 1, VALUE_IS_DEFAULT = 2, VALUE_IS_CONFIGURED = 4 };
@@ -57,7 +60,8 @@ sql_describe_transaction(struct sql_session *session, struct buf *record)
                        (txn_is_serializable(transaction->txn) ? MODE_SERIALIZABLE : 0) |
                        (transaction->says_uncommitted ? MODE_SAYS_UNCOMMITTED : 0) |
                        (txn_read_only(transaction->txn) ? MODE_READ_ONLY : 0) |
-                       (keeps_snapshot ? MODE_KEEPS_SNAPSHOT : 0));
+                       (keeps_snapshot ? MODE_KEEPS_SNAPSHOT : 0) |
+                       (transaction->block == BLOCK_OPEN ? MODE_IS_BLOCK : 0));
     foreign_keys_write_timing(session, record);
     return true;
 }
@@ -126,7 +130,8 @@ apply_transaction(struct sql_session *session, struct reader *record, struct dia
     if (record->failed || session->transaction.block != BLOCK_NONE) {
         return refuse_record(diag);
     }
-    TRY(session__begin_at(session, BLOCK_IMPLICIT, start_us, diag));
+    TRY(session__begin_at(session, (modes & MODE_IS_BLOCK) != 0 ? BLOCK_OPEN : BLOCK_IMPLICIT,
+                          start_us, diag));
     session__set_repeatable_read(session, (modes & MODE_REPEATABLE_READ) != 0);
     txn_set_serializable(session->transaction.txn, (modes & MODE_SERIALIZABLE) != 0);
     session->transaction.says_uncommitted = (modes & MODE_SAYS_UNCOMMITTED) != 0;
@@ -221,4 +226,108 @@ sql_apply_record(struct sql_session *session, struct slice record, struct diag *
         session__fail(session);
     }
     return status;
+}
+
+/* ---- what a change of the primary does not harm ---- */
+
+/* Locks of tables that only keep them from being dropped or altered do not count. */
+static bool
+has_only_read(const struct sql_session *session)
+{
+    const struct txn *txn = session->transaction.txn;
+    return txn != NULL && txn_term(txn) == 0 && !txn_has_writes(txn) &&
+           list_empty(&session->advisory.of_transaction) &&
+           list_empty(&session->notify.actions);
+}
+
+/* `runs`: the unnamed portal may be that of the running statement. */
+static bool
+has_live_portal(struct sql_session *session, bool runs)
+{
+    const struct portal *unnamed = portal_find(session, "");
+    bool is_spent =
+        unnamed != NULL && (runs || unnamed->run.finished || unnamed->is_superseded);
+    return session->portals.count > (is_spent ? 1 : 0);
+}
+
+static bool
+block_may_move(struct sql_session *session, bool runs)
+{
+    const struct session_transaction *transaction = &session->transaction;
+    return transaction->block == BLOCK_OPEN && has_only_read(session) &&
+           !(transaction->repeatable_read && (runs || transaction->snapshot_taken)) &&
+           transaction->savepoints == NULL && transaction->large_descriptors == NULL &&
+           transaction->deferrable == AST_CHOICE_DEFAULT && !transaction->executed.is_pending &&
+           sql_setting_changes(session) == 0 && !has_live_portal(session, runs) &&
+           !temporary_used(&session->cx);
+}
+
+bool
+sql_describe_block(struct sql_session *session, struct buf *record)
+{
+    return block_may_move(session, false) && sql_describe_transaction(session, record);
+}
+
+void
+sql_leave_block(struct sql_session *session)
+{
+    session__abort(session, BLOCK_NONE);
+}
+
+bool
+sql_block_may_stay(const struct sql_session *session)
+{
+    const struct session_transaction *transaction = &session->transaction;
+    return has_only_read(session) && txn_read_only(transaction->txn) &&
+           !txn_is_serializable(transaction->txn) && session->activity.router_id == 0 &&
+           !(transaction->repeatable_read && transaction->snapshot_taken &&
+             transaction->snapshot_unconfirmed) &&
+           sql_lock_stamp(session) == 0 && !temporary_used(&session->cx);
+}
+
+bool
+sql_transaction_outlasts_primary(struct sql_session *session)
+{
+    switch (session->transaction.block) {
+    case BLOCK_FAILED:
+        return session->transaction.txn == NULL && !sql_session_keeps(session);
+    case BLOCK_IMPLICIT:
+        return has_only_read(session) && session->transaction.has_read &&
+               !session->transaction.repeatable_read && !has_live_portal(session, false) &&
+               !temporary_used(&session->cx);
+    default:
+        return sql_block_may_stay(session) || block_may_move(session, false);
+    }
+}
+
+bool
+sql_has_read_in_pipeline(const struct sql_session *session)
+{
+    return session->transaction.block == BLOCK_IMPLICIT && has_only_read(session);
+}
+
+bool
+session__read_outlasts_primary(struct sql_session *session, const struct run *run)
+{
+    const struct ast_statement *ast = run->compiled->ast;
+    if ((ast->kind != AST_SELECT && ast->kind != AST_COPY && ast->kind != AST_FETCH) ||
+        run->prepared->needs_primary || (run->unit != NULL && !run->unit->query->reads_only) ||
+        temporary_used(&session->cx) ||
+        (session->activity.router_id != 0 && sql_lock_stamp(session) != 0)) {
+        return false;
+    }
+    switch (session->transaction.block) {
+    case BLOCK_NONE:
+        return !session->settings.serializable;
+    case BLOCK_IMPLICIT:
+        return has_only_read(session) && !txn_is_serializable(session->transaction.txn);
+    default:
+        return sql_block_may_stay(session) || block_may_move(session, true);
+    }
+}
+
+bool
+sql_only_reads_or_waits(const struct sql_session *session)
+{
+    return atomic_load(&session->only_reads) || atomic_load(&session->advisory.is_blocked);
 }

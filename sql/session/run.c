@@ -155,6 +155,12 @@ run_plan(struct sql_session *session, struct run *run, struct sql_result *result
     return plan_unit_for_run(run->compiled->unit, &run->cx, &run->unit);
 }
 
+static void
+note_reading(struct sql_session *session, bool only_reads)
+{
+    atomic_store_explicit(&session->only_reads, only_reads, memory_order_relaxed);
+}
+
 /* execution_open() locks the tables and may wait for it; what others committed meanwhile may
  * have changed them, or their rows behind a LOCK TABLE: then plan and snapshot are taken anew,
  * as PostgreSQL takes both after locking. */
@@ -174,6 +180,9 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
             return diag_fail(&result->diag, STATUS_INVALID, SQLSTATE_READ_ONLY_SQL_TRANSACTION,
                              "cannot execute %s in a read-only transaction",
                              write_name(compiled));
+        }
+        if (!compiled->unit->query->reads_only) {
+            note_reading(session, false);
         }
         if (session->routines.call != NULL) {
             TRY(routine_query__check_tables(session->routines.call, &run->cx,
@@ -811,7 +820,9 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
     session->sink = sink;
     struct crash_context scope;
     crash_scope_of_statement(session, prepared, run->compiled, &scope);
+    note_reading(session, outer_sink == NULL && session__read_outlasts_primary(session, run));
     step(session, run, row_limit, sink, result);
+    note_reading(session, false);
     crash_context_leave(&scope);
     audited_statement(session, prepared, ast, result);
     session->sink = outer_sink;

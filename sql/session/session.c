@@ -19,6 +19,7 @@
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "sql/sql_move.h"
 #include "sql/types/encoding_map.h"
 #include "sql/types/zone.h"
 #include "storage/txn/serial/serial.h"
@@ -217,7 +218,8 @@ sql_session_open(struct sql_engine *engine, const struct sql_session_options *op
     list_init(&session->transaction.open_runs);
     list_init(&session->cache.texts);
     list_init(&session->routines.cached);
-    advisory_owner_init(&session->advisory, session->waiter, session->session_no);
+    advisory_owner_init(&session->advisory, session->waiter, session->session_no,
+                        options->router_id != 0 ? options->router_id : engine->options.origin);
     notify_init(session, options->notified);
     names_init(&session->cache.names);
     names_init(&session->cache.listings);
@@ -430,10 +432,64 @@ note_value(struct sql_session *session, uint32_t sequence, int64_t value)
             ASSERT(session->sequences != NULL);
         }
         seen = &session->sequences[session->sequence_count++];
-        seen->sequence = sequence;
+        *seen = (struct sequence_seen){.sequence = sequence};
     }
     seen->value = value;
+    seen->is_untold = session->has_untold_sequences = true;
     return seen;
+}
+
+/* The id of a temporary sequence means nothing on another node. */
+static uint32_t
+id_for_others(uint32_t sequence)
+{
+    return object_is_temporary((struct object_id){sequence}) ? 0 : sequence;
+}
+
+/* The text has the sequence that was used last, and then pairs of a sequence and its value. */
+bool
+sql_describe_sequences(struct sql_session *session, struct buf *text_out)
+{
+    char words[40];
+    if (!session->has_untold_sequences) {
+        return false;
+    }
+    session->has_untold_sequences = false;
+    snprintf(words, sizeof(words), "%u", id_for_others(session->last_sequence));
+    buf_append_text(text_out, words);
+    for (unsigned i = 0; i < session->sequence_count; i++) {
+        struct sequence_seen *seen = &session->sequences[i];
+        if (seen->is_untold && id_for_others(seen->sequence) != 0) {
+            snprintf(words, sizeof(words), " %u %lld", seen->sequence, (long long)seen->value);
+            buf_append_text(text_out, words);
+        }
+        seen->is_untold = false;
+    }
+    buf_u8(text_out, 0);
+    return true;
+}
+
+void
+sql_adopt_sequences(struct sql_session *session, const char *text)
+{
+    bool had_untold = session->has_untold_sequences;
+    char *rest = NULL;
+    session->last_sequence = (uint32_t)strtoul(text, &rest, 10);
+    for (uint32_t sequence; (sequence = (uint32_t)strtoul(rest, &rest, 10)) != 0;) {
+        struct sequence_seen *seen = note_value(session, sequence, strtoll(rest, &rest, 10));
+        seen->cache = (struct sequence_cache){0};
+        seen->is_untold = false;
+    }
+    session->has_untold_sequences = had_untold;
+}
+
+void
+sql_untell_sequences(struct sql_session *session)
+{
+    for (unsigned i = 0; i < session->sequence_count; i++) {
+        session->sequences[i].is_untold = true;
+    }
+    session->has_untold_sequences = session->sequence_count > 0;
 }
 
 static enum status

@@ -77,6 +77,7 @@ struct savepoint {
 
 struct sequence_seen {
     uint32_t sequence;
+    bool is_untold; /* the client's other session lacks the value */
     int64_t value;
     struct sequence_cache cache;
 };
@@ -200,6 +201,7 @@ struct sql_session {
 
     /* the running statement */
     const char *query;        /* the client's text; NULL between statements */
+    _Atomic(bool) only_reads; /* sql_only_reads_or_waits() */
     bool runs_executed;       /* the statement has taken the place of an EXECUTE */
     enum read_gate read_gate; /* until the statement that asked has run */
     bool read_awaited;        /* it or its message has waited for a fresh enough state */
@@ -231,6 +233,7 @@ struct sql_session {
     struct sequence_seen *sequences;
     unsigned sequence_count, sequence_capacity;
     uint32_t last_sequence;
+    bool has_untold_sequences;
     bool primary_is_silent; /* it has not told a last_value in this transaction */
     struct asked_sequence *asked_sequences; /* the primary's answers, in transaction.arena */
 };

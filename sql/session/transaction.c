@@ -276,7 +276,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->primary_is_silent = false;
     buf_deinit(&session->transaction.follow_ups);
     session->temporary.others_changed = session->temporary.discarded = false;
-    session->temporary.lost_routine = false;
+    session->temporary.may_be_empty = session->temporary.was_unused = false;
     foreign_keys_forget(&session->foreign_keys);
     literals_end_transaction(session);
     advisory_release_since(session, 0);
@@ -301,6 +301,7 @@ session__abort(struct sql_session *session, enum block block_after)
         txn_abort(session->transaction.txn);
         count_transaction(session, false);
     }
+    temporary_aborted(&session->temporary);
     settings_rollback(&session->settings, 0);
     audited_transaction_end(session, "rolled back");
     forget_transaction(session, block_after);

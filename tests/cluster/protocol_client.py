@@ -244,7 +244,8 @@ def calls(port):
 
 
 def moves(port, rest_port, source, target):
-    """A unit in parts whose node becomes the primary meanwhile: what it wrote waits for its Sync."""
+    """A unit in parts whose node becomes the primary meanwhile: what it wrote waits for its Sync.
+    A block on the former primary moves with its unnamed statement."""
     client, other = Client(port), Client(port)
     client.query("CREATE TABLE moved (a int)")
 
@@ -257,10 +258,19 @@ def moves(port, rest_port, source, target):
             pass
         return message[1].rstrip(b"\0").decode() if message[0] == "C" else fields(message[1])["C"]
 
+    former = Client(rest_port - 1000)
+    former.query("BEGIN")
+    former.send("P", b"\0INSERT INTO moved VALUES (3)\0\0\0")
+    former.send("S")
+    former.until_ready()
     print(part(b"SELECT 1"))
     body = b'{"from":"n%d","to":"n%d"}' % (source, target)
     urllib.request.urlopen(urllib.request.Request("http://127.0.0.1:%d/api/v1/cluster/switchover" % rest_port, body,
                                                   {"Content-Type": "application/json"})).read()
+    former.send("B", b"\0\0" + struct.pack("!hhh", 0, 0, 0))
+    former.send("E", b"\0\0\0\0\0")
+    former.send("S")
+    print(former.until_ready(), former.query("ROLLBACK"))
     print(part(b"INSERT INTO moved VALUES (1)"), part(b"INSERT INTO moved VALUES (2)"))
     print(other.query("SELECT count(*) FROM moved"), part(b"SELECT 3"))
     client.send("S")

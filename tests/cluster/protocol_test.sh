@@ -152,6 +152,7 @@ along SHOW T / repeatable read SHOW T" "$standby"
 # That standby becomes the primary between two parts of a unit.
 number() { local name; for name in $(node_names); do [ "$(port_of "$name")" != "$1" ] || echo "${name#n}"; done; }
 case_is moves "SELECT 1
+INSERT 0 1 T ROLLBACK I
 INSERT 0 1 INSERT 0 1
 0 SELECT 1 I SELECT 1
 I / 2 SELECT 1 I DROP TABLE I" "$standby" $((primary + 1000)) "$(number "$primary")" "$(number "$standby")"

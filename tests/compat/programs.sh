@@ -12,7 +12,7 @@ NAME=${1:?the name of a program}
 PACKAGES=$BUILD/programs/$NAME
 export PGUSER=postgres DO_NOT_TRACK=1 LC_ALL=C.UTF-8 NODE_PATH=$PACKAGES/node_modules:$PROGRAMS
 PATH=$PACKAGES/node_modules/.bin:$PACKAGES/conda/bin:$PATH
-DEBIAN=() UNPACKED=() NPM=() CONDA=() HOLDS='' REFUSAL='' SERVER=''
+DEBIAN=() UNPACKED=() NPM=() CONDA=() REFUSAL='' SERVER=''
 
 # ---- for the file of a program ----
 
@@ -129,12 +129,6 @@ switch_over() {
     PRIMARY=$next
 }
 
-work_after_switchover() {
-    switch_over
-    must_step work "after a switchover"
-    say "works after a switchover between two rounds; one within a round ends its session, which holds $HOLDS"
-}
-
 # Rounds follow each other until two switchovers are done, and switchovers go on until the last round has ended.
 work_through_switchovers() {
     local rounds count=0
@@ -170,7 +164,7 @@ PRIMARY=$(as_operator primary_name)
 [ "$PRIMARY" != n3 ] || switch_over
 start_program "$(port_of n3)" "through a replica"
 say "works through a replica"
-if [ -z "$HOLDS" ]; then work_through_switchovers; else work_after_switchover; fi
+work_through_switchovers
 work_after_kill
 stop_program
 as_operator up_again

@@ -504,7 +504,7 @@ catalog_drop_function(struct sql_context *cx, uint32_t oid)
                     : references_check_others(
                           cx, oid, 0, copy_text(cx, &row[COL_RUSTYDB_FUNCTION_PRONAME])));
     if (object_is_temporary((struct object_id){oid})) {
-        cx->temporary->lost_routine = true;
+        cx->temporary->may_be_empty = true;
     }
     TRY(catalog__drop_securable(cx, oid));
     TRY(catalog__drop_comments(cx, oid));

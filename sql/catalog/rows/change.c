@@ -707,6 +707,9 @@ catalog__delete_relation_rows(struct sql_context *cx, uint32_t id)
 {
     struct value key = value_oid(id);
     struct object_id toast;
+    if (object_is_temporary((struct object_id){id})) {
+        cx->temporary->may_be_empty = true;
+    }
     TRY(catalog_toast_of(cx, (struct object_id){id}, &toast));
     TRY(toast.v != 0 ? catalog__delete_relation_rows(cx, toast.v) : STATUS_OK);
     TRY(catalog__delete_where(cx, CLASS_OID_INDEX, &key, 1));

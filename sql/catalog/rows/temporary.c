@@ -44,6 +44,14 @@ temporary_copy_of(const struct sql_context *cx, struct object_id table)
     return copy == NULL ? (struct object_id){0} : copy->table;
 }
 
+static void
+note_use(struct temporary *temporary)
+{
+    if (!atomic_exchange(&temporary->used, true)) {
+        temporary->was_unused = temporary->may_be_empty = true;
+    }
+}
+
 static struct object_id
 next_id(struct sql_context *cx)
 {
@@ -76,7 +84,7 @@ temporary__make(struct sql_context *cx, const struct table_def *table,
 {
     struct temporary *temporary = cx->temporary;
     ASSERT(temporary != NULL);
-    atomic_store(&temporary->used, true);
+    note_use(temporary);
     *copy_out = temporary__find(cx, table->id);
     if (*copy_out != NULL) {
         return STATUS_OK;
@@ -131,7 +139,7 @@ catalog__relation_id(struct sql_context *cx, uint32_t schema, struct object_id *
     if (!schema_is_temporary(schema)) {
         return object_id_next(cx->txn, id_out, cx->diag);
     }
-    atomic_store(&cx->temporary->used, true); /* copies from before DISCARD count again */
+    note_use(cx->temporary); /* earlier copies count again */
     cx->temporary->discarded = false;
     TRY(describe_schema(cx));
     *id_out = next_id(cx);
@@ -172,6 +180,14 @@ void
 temporary_committed(struct temporary *temporary)
 {
     if (temporary->discarded) {
+        atomic_store(&temporary->used, false);
+    }
+}
+
+void
+temporary_aborted(struct temporary *temporary)
+{
+    if (temporary->was_unused) {
         atomic_store(&temporary->used, false);
     }
 }

@@ -24,9 +24,10 @@ struct temporary_copy {
 };
 
 struct temporary {
-    atomic_bool used;    /* the session has temporary objects, or had some since DISCARD */
+    atomic_bool used;    /* the session may have temporary objects */
     bool discarded;      /* this transaction left none: not used once it is committed */
-    bool lost_routine;   /* this transaction dropped one, which may have been the last object */
+    bool may_be_empty;   /* this transaction dropped one, or made the first */
+    bool was_unused;     /* when this transaction began, and has become used in it */
     bool others_changed; /* this transaction changed definitions that others see, too */
     uint32_t schema;     /* 0: it has no number yet */
     char schema_name[32];
@@ -58,5 +59,6 @@ struct object_id temporary_copy_of(const struct sql_context *cx, struct object_i
 /* Has the session nothing left but its schema? */
 MUST_CHECK enum status temporary_is_empty(struct sql_context *cx, bool *is_empty_out);
 void temporary_committed(struct temporary *temporary); /* after each commit */
+void temporary_aborted(struct temporary *temporary);
 /* Storage forgets it all. No transaction of the session is open any more. */
 void temporary_close(struct temporary *temporary, struct store *store);

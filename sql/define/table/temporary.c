@@ -87,13 +87,12 @@ act(struct sql_session *session, const struct on_commit *item)
     return has_rows ? table_truncate(session_txn(session), item->table, cx->diag) : STATUS_OK;
 }
 
-/* Sequelize makes and drops a temporary function for a single INSERT. That must not tie its
- * pooled sessions to the primary for good. */
+/* A temporary object that is gone must not tie a pooled session to the primary for good. */
 static enum status
 note_if_empty(struct sql_session *session)
 {
     struct sql_context *cx = session_context(session);
-    return cx->temporary->lost_routine && !cx->temporary->discarded
+    return cx->temporary->may_be_empty && !cx->temporary->discarded
                ? temporary_is_empty(cx, &cx->temporary->discarded)
                : STATUS_OK;
 }
@@ -145,7 +144,7 @@ ddl_run_on_commit(struct sql_session *session, struct diag *diag)
 {
     const struct temporary *temporary = session_context(session)->temporary;
     if ((session_on_commit(session)->size == 0 && !temporary->may_refer &&
-         !temporary->lost_routine) ||
+         !temporary->may_be_empty) ||
         !txn_has_writes(session_txn(session))) {
         return STATUS_OK;
     }

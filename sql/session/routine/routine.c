@@ -321,6 +321,7 @@ visit(struct sql_context *caller, struct routine_call *call,
     call->outer = session->routines.call;
     call->outer_cx = session->cx;
     session->routines.call = call;
+    atomic_store_explicit(&session->only_reads, false, memory_order_relaxed); /* it may write */
     enter(&session->cx, caller, call->routine);
     session->cx.trigger = call->trigger;
     session->cx.trigger_depth += call->trigger != NULL;

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 DEBIAN=(sqitch libdbd-pg-perl)
-HOLDS='an advisory lock'
 export SQITCH_FULLNAME=Tester SQITCH_EMAIL=tester@example.invalid SQITCH_TARGET=db:pg:app
 
 prepare() {

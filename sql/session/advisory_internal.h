@@ -1,0 +1,38 @@
+/* advisory_internal.h: what advisory.c and advisory_move.c share. The caller of each function
+ * holds the mutex of the locks.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/session/advisory.h"
+
+#define KEY_TEXT_BYTES 32
+
+struct advisory_lock {
+    struct named named;
+    char key[KEY_TEXT_BYTES];
+    uint32_t database;
+    struct advisory_request request; /* the first one, for its key */
+    struct list link;                /* in advisory_locks.all */
+    struct list holds, queue;
+};
+
+struct advisory_hold {
+    struct list lock_link, owner_link;
+    struct advisory_lock *lock;
+    struct advisory_owner *owner;
+    bool shared, of_transaction;
+    uint64_t savepoint; /* within which it was first taken */
+    uint64_t count;
+};
+
+struct advisory_lock *advisory__find_or_add_lock(struct advisory_locks *locks,
+                                                 uint32_t database,
+                                                 const struct advisory_request *request);
+/* Returns the owner's hold of that kind; a new one has the count 0. */
+struct advisory_hold *advisory__find_or_add_hold(struct advisory_lock *lock,
+                                                 struct advisory_owner *owner,
+                                                 const struct advisory_request *request);
+/* Deletes those of an owner's `holds` that were taken since the savepoint; 0: all of them. */
+void advisory__delete_holds(struct advisory_locks *locks, struct list *holds,
+                            uint64_t savepoint);
+void advisory__drop_reserved(struct advisory_locks *locks);

@@ -1,0 +1,378 @@
+/* advisory_move.c: the advisory locks of sessions go to the next primary. See sql/sql_move.h.
+ *
+ * An offer has a record for each hold: u64 stamp, u64 node, u64 session, u32 database, u64 key,
+ * u8 whether that is a pair, u8 whether it is shared, u64 count.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/env.h"
+#include "base/memory.h"
+#include "sql/session/advisory_internal.h"
+#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
+#include "sql/sql_move.h"
+
+#include <stdio.h>
+
+#define STAMP_TEXT_BYTES 17
+#define CONFIRMATION_NS INT64_C(5000000000)
+/* The answer with a client's newest stamp may still be on its way to the client's node. */
+#define FIRST_QUESTION_NS INT64_C(500000000)
+
+/* It holds the locks of a session until that comes. */
+struct reservation {
+    struct named named; /* in advisory_locks.reserved_by_stamp */
+    struct list link;   /* in advisory_locks.reserved */
+    char stamp[STAMP_TEXT_BYTES];
+    bool is_wanted; /* for sql_locks_keep_only() */
+    struct advisory_owner owner;
+};
+
+static int64_t
+now_ns(const struct sql_engine *engine)
+{
+    return clock_monotonic_ns(engine->options.env->clock);
+}
+
+/* ---- reservations; the mutex is held ---- */
+static void
+format_stamp(uint64_t stamp, char text_out[STAMP_TEXT_BYTES])
+{
+    snprintf(text_out, STAMP_TEXT_BYTES, "%llx", (unsigned long long)stamp);
+}
+
+static struct reservation *
+find_reservation(struct advisory_locks *locks, uint64_t stamp)
+{
+    char text[STAMP_TEXT_BYTES];
+    format_stamp(stamp, text);
+    struct named *named = names_find(&locks->reserved_by_stamp, text);
+    return named == NULL ? NULL : CONTAINER_OF(named, struct reservation, named);
+}
+
+static void
+drop_reservation(struct advisory_locks *locks, struct reservation *reservation)
+{
+    advisory__delete_holds(locks, &reservation->owner.of_session, 0);
+    names_remove(&locks->reserved_by_stamp, &reservation->named);
+    list_remove(&reservation->link);
+    memory_free(reservation);
+}
+
+void
+advisory__drop_reserved(struct advisory_locks *locks)
+{
+    LIST_EACH(it, &locks->reserved)
+    {
+        drop_reservation(locks, LIST_ITEM(it, struct reservation, link));
+    }
+}
+
+static void
+reserve_next(struct advisory_locks *locks, struct reader *in)
+{
+    uint64_t stamp = read_u64(in), node_id = read_u64(in), session_no = read_u64(in);
+    uint32_t database = read_u32(in);
+    struct advisory_request request = {.key = read_u64(in)};
+    request.is_pair = read_u8(in) != 0;
+    request.shared = read_u8(in) != 0;
+    uint64_t count = read_u64(in);
+    if (in->failed) {
+        return;
+    }
+    struct reservation *reservation = find_reservation(locks, stamp);
+    if (reservation == NULL) {
+        reservation = memory_zalloc_anyway(sizeof(*reservation));
+        format_stamp(stamp, reservation->stamp);
+        reservation->named.name = reservation->stamp;
+        names_add(&locks->reserved_by_stamp, &reservation->named);
+        list_push_back(&locks->reserved, &reservation->link);
+        advisory_owner_init(&reservation->owner, NULL, session_no, node_id);
+        atomic_store(&reservation->owner.stamp, stamp);
+    }
+    struct advisory_lock *lock = advisory__find_or_add_lock(locks, database, &request);
+    advisory__find_or_add_hold(lock, &reservation->owner, &request)->count = count;
+}
+
+/* ---- on the former primary ---- */
+static void
+write_hold(const struct advisory_hold *hold, struct buf *out)
+{
+    buf_u64(out, atomic_load(&hold->owner->stamp));
+    buf_u64(out, hold->owner->node_id);
+    buf_u64(out, hold->owner->session_no);
+    buf_u32(out, hold->lock->database);
+    buf_u64(out, hold->lock->request.key);
+    buf_u8(out, hold->lock->request.is_pair);
+    buf_u8(out, hold->shared);
+    buf_u64(out, hold->count);
+}
+
+static void
+freeze(struct advisory_locks *locks, struct buf *out)
+{
+    locks->is_frozen = true;
+    if (!locks->is_confirmed) {
+        advisory__drop_reserved(locks); /* this node cannot vouch for them */
+    }
+    LIST_EACH(link, &locks->all)
+    {
+        LIST_EACH(it, &LIST_ITEM(link, struct advisory_lock, link)->holds)
+        {
+            const struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, lock_link);
+            if (!hold->of_transaction) {
+                write_hold(hold, out);
+            }
+        }
+    }
+}
+
+void
+sql_locks_freeze(struct sql_engine *engine, uint64_t term, struct buf *locks_out)
+{
+    struct advisory_locks *locks = &engine->advisory;
+    mutex_lock(&locks->mu);
+    if (term != 0 && term == locks->term) {
+        freeze(locks, locks_out);
+    }
+    mutex_unlock(&locks->mu);
+}
+
+static void
+thaw(struct advisory_locks *locks)
+{
+    locks->is_frozen = false;
+    LIST_EACH(it, &locks->waiting)
+    {
+        waiter_wake(LIST_ITEM(it, struct advisory_owner, waiting_link)->waiter);
+    }
+}
+
+void
+sql_locks_thaw(struct sql_engine *engine)
+{
+    mutex_lock(&engine->advisory.mu);
+    thaw(&engine->advisory);
+    mutex_unlock(&engine->advisory.mu);
+}
+
+/* A relayed session keeps its locks here, and so it ends: its router opens another one. */
+static void
+send_away(struct sql_engine *engine)
+{
+    struct advisory_locks *locks = &engine->advisory;
+    struct advisory_owner *leaving = NULL;
+    LIST_EACH(link, &locks->all)
+    {
+        LIST_EACH(it, &LIST_ITEM(link, struct advisory_lock, link)->holds)
+        {
+            const struct advisory_hold *hold = LIST_ITEM(it, struct advisory_hold, lock_link);
+            if (!hold->of_transaction && hold->owner->node_id == engine->options.origin &&
+                !atomic_exchange(&hold->owner->is_away, true)) {
+                hold->owner->walk_next = leaving;
+                leaving = hold->owner;
+            }
+        }
+    }
+    for (; leaving != NULL; leaving = leaving->walk_next) {
+        advisory__delete_holds(locks, &leaving->of_session, 0);
+    }
+}
+
+void
+sql_locks_end_term(struct sql_engine *engine)
+{
+    struct advisory_locks *locks = &engine->advisory;
+    mutex_lock(&locks->mu);
+    locks->term = 0;
+    advisory__drop_reserved(locks);
+    if (locks->is_frozen) {
+        send_away(engine);
+    }
+    thaw(locks);
+    mutex_unlock(&locks->mu);
+}
+
+/* ---- on the next primary ---- */
+bool
+sql_locks_take_offer(struct sql_engine *engine, const struct lock_offer *offer)
+{
+    struct advisory_locks *locks = &engine->advisory;
+    struct advisory_offer *kept = &locks->offer;
+    mutex_lock(&locks->mu);
+    if (offer->offset == 0 && offer->term >= kept->term) {
+        buf_deinit(&kept->bytes);
+        *kept = (struct advisory_offer){offer->number, offer->term, offer->size,
+                                        .bytes = BUF_EMPTY};
+    }
+    bool fits = offer->number == kept->number && offer->offset == kept->bytes.size;
+    if (fits) {
+        buf_append(&kept->bytes, offer->bytes.data, offer->bytes.size);
+    }
+    mutex_unlock(&locks->mu);
+    return fits;
+}
+
+void
+sql_locks_confirm(struct sql_engine *engine, uint64_t number)
+{
+    struct advisory_locks *locks = &engine->advisory;
+    mutex_lock(&locks->mu);
+    locks->offer.is_confirmed |= number == locks->offer.number;
+    locks->is_confirmed |= number == locks->offer_number;
+    mutex_unlock(&locks->mu);
+}
+
+void
+sql_locks_begin_term(struct sql_engine *engine, uint64_t term, uint64_t term_before)
+{
+    struct advisory_locks *locks = &engine->advisory;
+    struct advisory_offer *offer = &locks->offer;
+    mutex_lock(&locks->mu);
+    locks->term = term;
+    locks->offer_number = offer->number;
+    locks->is_confirmed = offer->is_confirmed;
+    locks->reserved_ns = now_ns(engine);
+    struct reader in = reader_make(buf_slice(&offer->bytes));
+    bool is_due = offer->term == term_before && offer->size == offer->bytes.size;
+    while (is_due && !in.failed && reader_left(&in) > 0) {
+        reserve_next(locks, &in);
+    }
+    buf_deinit(&offer->bytes);
+    *offer = (struct advisory_offer){.bytes = BUF_EMPTY};
+    mutex_unlock(&locks->mu);
+}
+
+static bool
+has_id(const struct buf *ids, uint64_t id)
+{
+    struct reader in = reader_make(buf_slice(ids));
+    while (reader_left(&in) > 0) {
+        if (read_u64(&in) == id) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint64_t
+sql_locks_awaited_nodes(struct sql_engine *engine, struct buf *ids_out)
+{
+    struct advisory_locks *locks = &engine->advisory;
+    mutex_lock(&locks->mu);
+    int64_t age_ns = now_ns(engine) - locks->reserved_ns;
+    if (!locks->is_confirmed && age_ns >= CONFIRMATION_NS) {
+        advisory__drop_reserved(locks);
+    }
+    LIST_EACH(it, &locks->reserved)
+    {
+        uint64_t id = LIST_ITEM(it, struct reservation, link)->owner.node_id;
+        if (age_ns >= FIRST_QUESTION_NS && !has_id(ids_out, id)) {
+            buf_u64(ids_out, id);
+        }
+    }
+    uint64_t number = locks->offer_number;
+    mutex_unlock(&locks->mu);
+    return number;
+}
+
+void
+sql_locks_list_stamps(struct sql_engine *engine, struct buf *stamps_out)
+{
+    mutex_lock(&engine->sessions_mu);
+    LIST_EACH(it, &engine->sessions)
+    {
+        const struct sql_session *session = LIST_ITEM(it, struct sql_session, link);
+        uint64_t stamp = sql_lock_stamp(session);
+        if (stamp != 0 && session->advisory.node_id == engine->options.origin) {
+            buf_u64(stamps_out, stamp);
+        }
+    }
+    mutex_unlock(&engine->sessions_mu);
+}
+
+void
+sql_locks_keep_only(struct sql_engine *engine, uint64_t number, uint64_t node_id,
+                    struct slice stamps)
+{
+    struct advisory_locks *locks = &engine->advisory;
+    struct reader in = reader_make(stamps);
+    mutex_lock(&locks->mu);
+    while (reader_left(&in) >= sizeof(uint64_t)) {
+        struct reservation *wanted = find_reservation(locks, read_u64(&in));
+        if (wanted != NULL) {
+            wanted->is_wanted = true;
+        }
+    }
+    LIST_EACH(it, &locks->reserved)
+    {
+        struct reservation *reservation = LIST_ITEM(it, struct reservation, link);
+        if (number == locks->offer_number && reservation->owner.node_id == node_id &&
+            !reservation->is_wanted) {
+            drop_reservation(locks, reservation);
+        } else {
+            reservation->is_wanted = false;
+        }
+    }
+    mutex_unlock(&locks->mu);
+}
+
+/* ---- of a session ---- */
+uint64_t
+sql_lock_stamp(const struct sql_session *session)
+{
+    return atomic_load(&session->advisory.stamp);
+}
+
+bool
+sql_locks_are_away(const struct sql_session *session)
+{
+    return atomic_load(&session->advisory.is_away);
+}
+
+void
+sql_set_lock_stamp(struct sql_session *session, uint64_t stamp)
+{
+    struct advisory_locks *locks = &session->engine->advisory;
+    mutex_lock(&locks->mu);
+    advisory__delete_holds(locks, &session->advisory.of_session, 0);
+    atomic_store(&session->advisory.stamp, stamp);
+    atomic_store(&session->advisory.is_away, stamp != 0);
+    mutex_unlock(&locks->mu);
+}
+
+static enum status
+claim(struct sql_session *session, uint64_t stamp, struct diag *diag)
+{
+    struct advisory_locks *locks = &session->engine->advisory;
+    struct advisory_owner *owner = &session->advisory;
+    struct reservation *reservation = find_reservation(locks, stamp);
+    if (locks->term == 0 || session__in_recovery(&session->cx) ||
+        (reservation != NULL && !locks->is_confirmed)) {
+        return diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                         "the primary is changing");
+    }
+    if (reservation == NULL || reservation->owner.node_id != owner->node_id ||
+        reservation->owner.session_no != owner->session_no) {
+        return diag_fail(diag, STATUS_CONFLICT, SQLSTATE_LOCK_NOT_AVAILABLE,
+                         "the session's advisory locks are lost");
+    }
+    advisory__delete_holds(locks, &owner->of_session, 0);
+    LIST_EACH(it, &reservation->owner.of_session)
+    {
+        LIST_ITEM(it, struct advisory_hold, owner_link)->owner = owner;
+        atomic_fetch_add(&owner->hold_count, 1);
+    }
+    list_move_all(&owner->of_session, &reservation->owner.of_session);
+    drop_reservation(locks, reservation);
+    atomic_store(&owner->stamp, stamp);
+    atomic_store(&owner->is_away, false);
+    return STATUS_OK;
+}
+
+enum status
+sql_claim_locks(struct sql_session *session, uint64_t stamp, struct diag *diag)
+{
+    mutex_lock(&session->engine->advisory.mu);
+    enum status status = claim(session, stamp, diag);
+    mutex_unlock(&session->engine->advisory.mu);
+    return status;
+}

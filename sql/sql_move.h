@@ -1,0 +1,79 @@
+/* sql_move.h: what lets a session outlast a planned change of the primary.
+ *
+ * Promises: a session that has advisory locks has a stamp, which changes whenever they do. It
+ *           gets them back on the next primary only with the stamp that they had when the
+ *           former one froze them, and nobody else has had them in between.
+ * Picture:  former primary   freeze --> offer --> (transfer) --> end of term --> confirm
+ *           next primary                  +--> begin of term --> reserved --claim--> held
+ * Thread:   functions of the engine on any, and they never block; those of a session on the one
+ *           that runs it.
+ * See:      docs/adr/0039-advisory-locks.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/sql.h"
+
+/* ---- advisory locks of sessions ---- */
+/* Appends the locks that sessions hold or have reserved. None is granted until sql_locks_thaw()
+ * or the end of the term. It does nothing if this node does not lead `term`. */
+void sql_locks_freeze(struct sql_engine *engine, uint64_t term, struct buf *locks_out);
+void sql_locks_thaw(struct sql_engine *engine);
+
+/* A piece of what sql_locks_freeze() has written. */
+struct lock_offer {
+    uint64_t number; /* of this try to hand over; never 0 */
+    uint64_t term, size, offset;
+    struct slice bytes;
+};
+/* Keeps it in case this node leads the next term. False: an earlier piece is missing. */
+bool sql_locks_take_offer(struct sql_engine *engine, const struct lock_offer *offer);
+/* The locks of that offer have stayed frozen to the end of their term. */
+void sql_locks_confirm(struct sql_engine *engine, uint64_t number);
+
+/* Before this node serves as the primary: reserves the locks that were offered in
+ * `term_before`, the term of the entries before its own. */
+void sql_locks_begin_term(struct sql_engine *engine, uint64_t term, uint64_t term_before);
+/* After it has ceased to serve. Frozen locks of this node's clients are away from now on. */
+void sql_locks_end_term(struct sql_engine *engine);
+
+/* Appends the u64 id of each node whose clients have not claimed their locks yet, and returns
+ * the number of their offer. Locks of an offer that stays unconfirmed are dropped. */
+uint64_t sql_locks_awaited_nodes(struct sql_engine *engine, struct buf *ids_out);
+/* Appends the u64 stamps of this node's clients. */
+void sql_locks_list_stamps(struct sql_engine *engine, struct buf *stamps_out);
+/* Drops what is reserved for clients of that node, except for those with these stamps. */
+void sql_locks_keep_only(struct sql_engine *engine, uint64_t number, uint64_t node_id,
+                         struct slice stamps);
+
+uint64_t sql_lock_stamp(const struct sql_session *session); /* 0: it has no such locks */
+/* It has a stamp, but the locks are on another node, or are reserved here. */
+bool sql_locks_are_away(const struct sql_session *session);
+/* The client's session on the primary has this stamp. */
+void sql_set_lock_stamp(struct sql_session *session, uint64_t stamp);
+/* Takes the locks that are reserved under the stamp. STATUS_NOT_LEADER: the caller may try
+ * again, here or on the primary. STATUS_CONFLICT (55P03): they are lost. */
+MUST_CHECK enum status sql_claim_locks(struct sql_session *session, uint64_t stamp,
+                                       struct diag *diag);
+
+/* ---- currval() and lastval() ---- */
+/* Appends a text, with its zero byte, of the values that the client's other session lacks.
+ * False: it lacks none. */
+bool sql_describe_sequences(struct sql_session *session, struct buf *text_out);
+void sql_adopt_sequences(struct sql_session *session, const char *text);
+void sql_untell_sequences(struct sql_session *session); /* the other session is gone */
+
+/* ---- transactions that have only read ---- */
+/* Appends the record by which sql_apply_record() continues the open block in another session.
+ * False: the block has something that could not follow, or there is none. */
+bool sql_describe_block(struct sql_session *session, struct buf *record);
+/* Ends that block here. */
+void sql_leave_block(struct sql_session *session);
+/* The transaction is READ ONLY, and may go on here when this node is a replica. */
+bool sql_block_may_stay(const struct sql_session *session);
+/* Between two messages: a change of the primary would not harm the open transaction. */
+bool sql_transaction_outlasts_primary(struct sql_session *session);
+/* An implicit transaction is open, and has neither written nor locked anything. */
+bool sql_has_read_in_pipeline(const struct sql_session *session);
+/* Any thread: the running statement only reads and would outlast a change of the primary, or it
+ * waits for an advisory lock. */
+bool sql_only_reads_or_waits(const struct sql_session *session);
