@@ -430,10 +430,16 @@ const struct encoding_map *sql_encoding_map(struct sql_session *session,
                                             const struct encoding *encoding);
 /* The same for client_encoding. `session` may be NULL. */
 const struct encoding_map *sql_client_map(struct sql_session *session);
-/* backslash_quote = safe_encoding: 22P06 for \' in a client's text, if a character of its
- * encoding can swallow the backslash that the client has put before a quote. */
+/* Refuses in a client's text what its settings forbid: \' (22P06) by backslash_quote, and
+ * U&'..' (0A000) by standard_conforming_strings. */
 MUST_CHECK enum status sql_check_quotes(const struct sql_session *session, const char *text,
                                         struct diag *diag);
+/* Is standard_conforming_strings off? `session` may be NULL. Sessions read all texts as if it
+ * were on, so those of the client must then go through sql_mark_escape_strings(). */
+bool sql_escapes_strings(const struct sql_session *session);
+/* Appends the text in standard form. `warned` gets escape_string_warning's, or is NULL. */
+void sql_mark_escape_strings(struct sql_session *session, struct slice text,
+                             struct sql_sink *warned, struct buf *text_out);
 /* Calls `each` for the settings that the start-up packet brought. */
 void sql_each_startup_setting(const struct sql_session *session,
                               void (*each)(void *arg, const char *name, const char *value),

@@ -93,7 +93,9 @@ struct client {
     struct parameters told;   /* by ParameterStatus */
     uint64_t told_version;    /* sql_settings_version() that `told` agrees with; 0: none */
     const struct encoding_map *told_map; /* of the client_encoding in `told` */
-    bool lacks_name; /* `diag` says which column of the running statement cannot be named */
+    bool told_escapes;                   /* standard_conforming_strings is off in `told` */
+    bool comes_again; /* the message at hand was read before, and had to wait */
+    bool lacks_name;  /* `diag` says which column of the running statement cannot be named */
     struct sql_sink sink;
     struct diag diag;
     struct sql_result result;
@@ -211,7 +213,8 @@ void client_report_settings(struct client *client);
 void client_report_parameters(struct client *client, const struct parameters *of_primary);
 
 /* ---- client_encoding.c; runner ---- */
-/* Converts the SQL text and the names of a message to UTF8. It may then lie in `copy`. */
+/* Converts the SQL text and the names of a message to UTF8, and its string literals to the
+ * standard form. It may then lie in `copy`. */
 void client_decode_message(struct client *client, struct wire_message *message,
                            struct buf *copy);
 /* Fails with 22021 or 22P05 for a SQL text that could not be converted, and as

@@ -1,7 +1,9 @@
-/* client_encoding.c: the messages of a client whose encoding is not UTF8.
+/* client_encoding.c: the messages of a client whose encoding is not UTF8, or whose string
+ * literals are not standard.
  *
  * The node that the client is connected to converts SQL texts and names as they come, so that
- * sessions and routers see only UTF8. It also converts ParameterStatus and notifications.
+ * sessions and routers see only UTF8 and standard literals. It also converts ParameterStatus
+ * and notifications.
  * Parameters, rows, COPY data and reports are converted by the session that runs the statement,
  * which knows their types and can fail; a router passes them on as they are.
  *
@@ -56,15 +58,9 @@ find_strings(const struct wire_message *message)
     return slice_make("", 0);
 }
 
-void
-client_decode_message(struct client *client, struct wire_message *message, struct buf *copy)
+static void
+decode_strings(const struct encoding_map *map, struct wire_message *message, struct buf *copy)
 {
-    /* This session hears of a SET on the primary only when the block has ended. */
-    const struct encoding_map *map =
-        relay_in_block(client) ? client->told_map : sql_client_map(client->session);
-    if (map == NULL || client->is_relayed) {
-        return;
-    }
     const struct slice strings = find_strings(message), body = message->body;
     if (utf8_is_ascii(strings)) {
         return;
@@ -80,14 +76,55 @@ client_decode_message(struct client *client, struct wire_message *message, struc
     message->body = slice_make(copy->data + HEADER_BYTES, copy->size - HEADER_BYTES);
 }
 
+/* The SQL text is the last string of a Query or Parse. */
+static void
+mark_escape_strings(struct client *client, struct wire_message *message, struct buf *copy)
+{
+    const struct slice strings = find_strings(message), body = message->body;
+    if (strings.size == 0 || memchr(strings.data, '\\', strings.size) == NULL) {
+        return;
+    }
+    const size_t offset = message->type == 'P' ? strlen((const char *)body.data) + 1 : 0;
+    const struct slice text = slice_from_text((const char *)body.data + offset);
+    struct buf marked = BUF_EMPTY;
+    const size_t start = wire_begin(&marked, message->type);
+    buf_append(&marked, body.data, offset);
+    sql_mark_escape_strings(client->session, text, client->comes_again ? NULL : &client->sink,
+                            &marked);
+    buf_append(&marked, text.data + text.size, body.size - offset - text.size);
+    wire_end(&marked, start);
+    buf_deinit(copy);
+    *copy = marked;
+    message->body = slice_make(copy->data + HEADER_BYTES, copy->size - HEADER_BYTES);
+}
+
+void
+client_decode_message(struct client *client, struct wire_message *message, struct buf *copy)
+{
+    if (client->is_relayed) {
+        return;
+    }
+    /* This session hears of a SET on the primary only when the block has ended. */
+    const bool is_there = relay_in_block(client);
+    const struct encoding_map *map =
+        is_there ? client->told_map : sql_client_map(client->session);
+    if (UNLIKELY(map != NULL)) {
+        decode_strings(map, message, copy);
+    }
+    if (UNLIKELY(is_there ? client->told_escapes : sql_escapes_strings(client->session)) &&
+        (message->type == 'Q' || message->type == 'P')) {
+        mark_escape_strings(client, message, copy);
+    }
+}
+
 enum status
 client_check_text(struct client *client, const char *text, struct diag *diag)
 {
     const struct encoding_map *map = sql_client_map(client->session);
-    if (LIKELY(map == NULL) || client->repeated.size > 0) {
+    if (client->repeated.size > 0) {
         return STATUS_OK; /* a text that a router repeats was checked when it came */
     }
-    if ((uint8_t)text[0] != UNCONVERTED_MARK) {
+    if (LIKELY(map == NULL) || (uint8_t)text[0] != UNCONVERTED_MARK) {
         return sql_check_quotes(client->session, text, diag);
     }
     struct buf utf8 = BUF_EMPTY;

@@ -816,8 +816,7 @@ step_input(struct client *client)
     }
     const size_t decoded_size = MIN(client->in_decoded, size);
     struct buf copy = BUF_EMPTY;
-    if (UNLIKELY(client->told_map != NULL || sql_client_map(client->session) != NULL) &&
-        decoded_size == 0) {
+    if (decoded_size == 0) {
         client_decode_message(client, &message, &copy);
     }
     client->in_used += size;
@@ -826,6 +825,7 @@ step_input(struct client *client)
                             (client->holds_answers || client->out.size == 0);
     bool comes_again = false;
     bool go_on = route_message(client, &message, &comes_again);
+    client->comes_again = comes_again;
     if (comes_again) { /* it stays in the input until its read is admitted */
         client->in_used -= size;
         client->in_decoded += decoded_size;

@@ -17,6 +17,9 @@ report(struct client *client, const char *name, const char *value)
         client->told_map =
             encoding == NULL ? NULL : sql_encoding_map(client->session, encoding);
     }
+    if (strcmp(name, "standard_conforming_strings") == 0) {
+        client->told_escapes = strcmp(value, "off") == 0;
+    }
     const size_t start = client->out.size;
     wire_parameter(&client->out, name, value);
     client_encode_message(client, client->told_map, start, 0);

@@ -7,14 +7,15 @@
 
 #define CASE_INDENT 4
 
-/* A literal in quotes: backslashes are plain in it (standard_conforming_strings). */
 void
-show__literal(struct buf *out, struct slice text)
+show__literal(const struct shower *s, struct slice text)
 {
+    const struct text_style *style = s->form == EXPR_TEXT_STORED ? NULL : s->cx->style;
+    struct buf *out = s->out;
     buf_append_text(out, "'");
     for (size_t i = 0; i < text.size; i++) {
-        if (text.data[i] == '\'') {
-            buf_u8(out, '\'');
+        if (text_style_doubles(style, text.data[i])) {
+            buf_u8(out, text.data[i]);
         }
         buf_u8(out, text.data[i]);
     }
@@ -128,7 +129,7 @@ show_constant(struct shower *s, const struct expr *expr, const struct type *labe
     if (is_plain) {
         buf_append(s->out, text.data, text.size);
     } else {
-        show__literal(s->out, buf_slice(&text));
+        show__literal(s, buf_slice(&text));
     }
     buf_deinit(&text);
     bool labelled = !is_plain || (expr->type == TYPE_NUMERIC && expr->typmod >= 0);

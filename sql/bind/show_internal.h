@@ -94,7 +94,7 @@ MUST_CHECK enum status show__query(struct shower *s, const struct query *query);
 
 /* ---- show_sql_form.c, and what it needs of show.c ---- */
 MUST_CHECK enum status show__sql_form(struct shower *s, const struct expr *expr);
-void show__literal(struct buf *out, struct slice text);
+void show__literal(const struct shower *s, struct slice text);
 MUST_CHECK enum status show__inside(struct shower *s, const struct expr *expr,
                                     bool implicit_too, const struct expr *parent);
 

@@ -21,7 +21,7 @@ static const struct sql_form {
 
 /* The field of EXTRACT may be any string. Only a word may go without quotes. */
 static void
-append_field(struct buf *out, struct slice field)
+append_field(const struct shower *s, struct slice field)
 {
     bool is_word = field.size > 0;
     for (size_t i = 0; i < field.size; i++) {
@@ -29,9 +29,9 @@ append_field(struct buf *out, struct slice field)
             is_word && ((field.data[i] >= 'a' && field.data[i] <= 'z') || field.data[i] == '_');
     }
     if (is_word) {
-        buf_append(out, field.data, field.size);
+        buf_append(s->out, field.data, field.size);
     } else {
-        show__literal(out, field);
+        show__literal(s, field);
     }
 }
 
@@ -60,7 +60,7 @@ show__sql_form(struct shower *s, const struct expr *expr)
     }
     if (strcmp(name, "extract") == 0 && expr->args[0]->kind == EXPR_CONST) {
         buf_append_text(s->out, "EXTRACT(");
-        append_field(s->out, expr->args[0]->constant.bytes);
+        append_field(s, expr->args[0]->constant.bytes);
         buf_append_text(s->out, " FROM ");
         TRY(show__expr(s, expr->args[1], false));
         buf_append_text(s->out, ")");

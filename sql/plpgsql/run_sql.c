@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/collate.h"
 #include "sql/plpgsql/frame.h"
+#include "sql/session/session.h"
 #include "sql/types/record.h"
 
 #define FETCH_FIRST 10U /* rows that a FOR loop reads ahead, as in PostgreSQL */
@@ -476,6 +477,7 @@ pl__read_dynamic(struct pl_frame *f, struct pl_rows *rows, struct sql_prepared *
     }
     TRY(read_arguments(f, rows->statement->arguments, &rows->arguments,
                        &rows->argument_values));
+    text = session_standard_text(f->call->session, text, &f->scratch);
     return prepared_read(f->call->session, text, NULL, 0, prepared_out, f->cx->diag);
 }
 

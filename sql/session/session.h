@@ -51,3 +51,8 @@ bool session_is_superuser_setting(const char *name);
  * PostgreSQL, custom settings are for superusers, too. */
 MUST_CHECK enum status session_may_store_setting(struct sql_context *cx, const char *name,
                                                  bool *may_out);
+
+/* A user's text that no client has sent, such as a body, as the parser must get it under the
+ * present standard_conforming_strings. It is `text` itself, or lies in `arena`. */
+const char *session_standard_text(const struct sql_session *session, const char *text,
+                                  struct arena *arena);

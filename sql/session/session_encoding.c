@@ -1,6 +1,9 @@
-/* session_encoding.c: what a session knows of its client's encoding; see sql.h.
+/* session_encoding.c: the encoding and the string literals of a session's client; see sql.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/parse/escape_strings.h"
 #include "sql/parse/parse_limits.h"
+#include "sql/session/notice.h"
+#include "sql/session/session.h"
 #include "sql/session/session_state.h"
 
 const struct encoding_map *
@@ -17,38 +20,70 @@ sql_client_map(struct sql_session *session)
     return encoding == NULL ? NULL : sql_encoding_map(session, encoding);
 }
 
-static bool
-escapes_quote(struct slice token)
-{
-    if (token.size < 2 || (token.data[0] != 'e' && token.data[0] != 'E') ||
-        token.data[1] != '\'') {
-        return false;
-    }
-    for (size_t at = 2; at + 1 < token.size; at++) {
-        if (token.data[at] == '\\' && token.data[++at] == '\'') {
-            return true;
-        }
-    }
-    return false;
-}
-
 enum status
 sql_check_quotes(const struct sql_session *session, const char *text, struct diag *diag)
 {
-    const struct encoding *encoding = session->settings.client_encoding;
-    if (encoding == NULL || !encoding_hides_ascii(encoding) || strstr(text, "\\'") == NULL) {
+    const struct settings *settings = &session->settings;
+    const bool checks_quotes = settings->refuses_escaped_quotes && strstr(text, "\\'") != NULL;
+    const bool checks_unicode = settings->style.escapes_strings && strstr(text, "&'") != NULL;
+    if (LIKELY(!checks_quotes && !checks_unicode)) {
         return STATUS_OK;
     }
-    struct slice rest = slice_from_text(text);
-    TRY(parse_limits_check(rest, NULL, diag));
-    for (struct slice token; (token = parse_next_token(&rest)).size > 0;) {
-        if (escapes_quote(token)) {
-            diag_fail(diag, STATUS_INVALID, SQLSTATE_NONSTANDARD_USE_OF_ESCAPE_CHARACTER,
-                      "unsafe use of \\' in a string literal");
-            diag_hint(diag, "Write the quote as ''. In %s, a character may hide a backslash.",
-                      encoding->name);
-            return STATUS_INVALID;
-        }
+    TRY(parse_limits_check(slice_from_text(text), NULL, diag));
+    if (checks_quotes && parse_escapes_quote(slice_from_text(text))) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_NONSTANDARD_USE_OF_ESCAPE_CHARACTER,
+                  "unsafe use of \\' in a string literal");
+        diag_hint(
+            diag,
+            "Use '' to write quotes in strings. \\' is insecure in client-only encodings.");
+        return STATUS_INVALID;
+    }
+    if (checks_unicode && parse_has_unicode_string(slice_from_text(text))) {
+        diag_fail(diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "unsafe use of string constant with Unicode escapes");
+        diag_detail(diag, "String constants with Unicode escapes cannot be used when "
+                          "standard_conforming_strings is off.");
+        return STATUS_INVALID;
     }
     return STATUS_OK;
+}
+
+bool
+sql_escapes_strings(const struct sql_session *session)
+{
+    return session != NULL && session->settings.style.escapes_strings;
+}
+
+struct warned_client {
+    struct sql_session *session;
+    struct sql_sink *sink;
+};
+
+static void
+warn_client(void *arg, const struct diag *warning)
+{
+    const struct warned_client *client = arg;
+    session_send_notice(client->session, client->sink, "WARNING", warning);
+}
+
+void
+sql_mark_escape_strings(struct sql_session *session, struct slice text, struct sql_sink *warned,
+                        struct buf *text_out)
+{
+    const struct escape_warner warner = {warn_client, &(struct warned_client){session, warned}};
+    parse_mark_escape_strings(text, session->settings.warns_of_escapes ? &warner : NULL,
+                              text_out);
+}
+
+const char *
+session_standard_text(const struct sql_session *session, const char *text, struct arena *arena)
+{
+    if (!sql_escapes_strings(session)) {
+        return text;
+    }
+    struct buf marked = BUF_EMPTY;
+    parse_mark_escape_strings(slice_from_text(text), NULL, &marked);
+    text = arena_strndup(arena, marked.data, marked.size);
+    buf_deinit(&marked);
+    return text;
 }

@@ -263,6 +263,12 @@ note_encoding(struct settings *settings)
         name == NULL || strcmp(name, "UTF8") == 0 ? NULL : encoding_find(slice_from_text(name));
     settings->client_encoding =
         encoding != NULL && encoding->iconv_name != NULL ? encoding : NULL;
+    settings->refuses_escaped_quotes =
+        is_off(settings, SETTING_BACKSLASH_QUOTE) ||
+        (settings->client_encoding != NULL && encoding_hides_ascii(encoding) &&
+         strcmp(value_of(settings, SETTING_BACKSLASH_QUOTE), "safe_encoding") == 0);
+    settings->warns_of_escapes = !is_off(settings, SETTING_ESCAPE_STRING_WARNING);
+    settings->style.escapes_strings = is_off(settings, SETTING_STANDARD_CONFORMING_STRINGS);
 }
 
 /* What statements read without a look-up. */
@@ -322,7 +328,7 @@ static bool
 gives_meaning(size_t slot)
 {
     return holds_style(slot) || slot == SETTING_SEARCH_PATH || slot == SETTING_BYTEA_OUTPUT ||
-           slot == SETTING_ROW_SECURITY;
+           slot == SETTING_ROW_SECURITY || slot == SETTING_STANDARD_CONFORMING_STRINGS;
 }
 
 /* Takes `value`. note_change() has to follow. */
@@ -452,15 +458,24 @@ keep_shown(const struct settings *settings, size_t slot, const char *value, stru
                      "parameter \"%s\" cannot be changed", setting->name);
 }
 
-/* A router and its primary each convert a part of the messages, and 0.6.0 converts none. */
+/* A router and its primary each convert a part of the messages, and 0.6.0 converts none. It
+ * also refuses other rules for string literals. */
 static enum status
-require_conversions(const struct settings *settings, const char *encoding, struct diag *diag)
+require_release(const struct settings *settings, size_t slot, const char *value,
+                struct diag *diag)
 {
     struct sql_context cx = {.store = settings->facts.store, .diag = diag};
-    return encoding_find(slice_from_text(encoding))->iconv_name == NULL
-               ? STATUS_OK
-               : catalog_require_release(&cx, RELEASE_NUMBER(0, 6, 1),
-                                         "a client_encoding other than UTF8 or SQL_ASCII");
+    const char *what = NULL;
+    if (slot == SETTING_CLIENT_ENCODING &&
+        encoding_find(slice_from_text(value))->iconv_name != NULL) {
+        what = "a client_encoding other than UTF8 or SQL_ASCII";
+    } else if ((slot == SETTING_STANDARD_CONFORMING_STRINGS ||
+                slot == SETTING_BACKSLASH_QUOTE) &&
+               strcmp(value, setting_table[slot].value) != 0) {
+        what = "another rule for backslashes in strings";
+    }
+    return what == NULL ? STATUS_OK
+                        : catalog_require_release(&cx, RELEASE_NUMBER(0, 6, 1), what);
 }
 
 /* *member_out NULL: no extension of the database has this setting. */
@@ -521,8 +536,7 @@ settings_set(struct settings *settings, const char *name, const char *value, boo
     char normal[SETTING_VALUE_MAX];
     if (value != NULL && slot < SETTING_COUNT) {
         TRY(setting_check((enum setting_id)slot, &settings->style, &value, normal, diag));
-        TRY(slot == SETTING_CLIENT_ENCODING ? require_conversions(settings, value, diag)
-                                            : STATUS_OK);
+        TRY(require_release(settings, slot, value, diag));
     }
     if (in_transaction && settings->undo_count >= UNDO_COUNT_FREE &&
         !memory_has_room(MEMORY_TINY_BYTES)) {

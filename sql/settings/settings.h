@@ -82,6 +82,7 @@ struct settings {
     const char *search_path; /* borrowed from its slot */
     struct text_style style;
     const struct encoding *client_encoding; /* NULL: it needs no conversion */
+    bool refuses_escaped_quotes, warns_of_escapes;
     struct disabled_methods disabled;
     bool read_only, says_uncommitted, serializable;
     bool repeatable_read;                  /* also under SERIALIZABLE */

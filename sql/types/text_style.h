@@ -27,6 +27,7 @@ struct text_style {
     enum date_order date_order;
     enum interval_style interval_style;
     bool bytea_escape;
+    bool escapes_strings;    /* standard_conforming_strings is off */
     int float_digits_cut;    /* 1 - extra_float_digits; 0 or less: the shortest exact text */
     bool *now_was_read;      /* set when a text reads `now_us`; NULL: such texts are 0A000 */
     bool *was_read;          /* set when a date, a time or an interval is read; or NULL */
@@ -41,6 +42,13 @@ text_style_note_read(const struct text_style *style)
     if (style != NULL && style->was_read != NULL) {
         *style->was_read = true;
     }
+}
+
+/* Must a byte be written twice in a literal of a definition that is shown to the client? */
+static inline bool
+text_style_doubles(const struct text_style *style, int byte)
+{
+    return byte == '\'' || (byte == '\\' && style != NULL && style->escapes_strings);
 }
 
 #define DATE_STYLE_TEXT_MAX 16u

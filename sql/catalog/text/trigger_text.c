@@ -81,7 +81,7 @@ append_call(struct sql_context *cx, const struct trigger_def *trigger, struct bu
     for (unsigned i = 0; i < trigger->argument_count; i++) {
         buf_append_text(out, i == 0 ? "'" : ", '");
         for (const char *at = trigger->arguments[i]; *at != '\0'; at++) {
-            buf_append(out, "'", *at == '\'');
+            buf_append(out, at, text_style_doubles(cx->style, *at));
             buf_append(out, at, 1);
         }
         buf_append_text(out, "'");

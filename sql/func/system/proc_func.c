@@ -107,28 +107,31 @@ append_body(const char *body, const char *tag, struct buf *out)
 }
 
 static void
-append_literal(const char *lead, const char *text, struct buf *out)
+append_literal(const struct text_style *style, const char *lead, const char *text,
+               struct buf *out)
 {
     buf_printf(out, "%s'", lead);
     for (const char *at = text; *at != '\0'; at++) {
-        buf_printf(out, "%c%s", *at, *at == '\'' ? "'" : "");
+        buf_append(out, at, text_style_doubles(style, *at));
+        buf_append(out, at, 1);
     }
     buf_append_text(out, "'");
 }
 
 static void
-append_setting(const struct routine_setting *setting, struct buf *out)
+append_setting(const struct text_style *style, const struct routine_setting *setting,
+               struct buf *out)
 {
     const char *list = setting->value;
     char name[NAME_TEXT_MAX];
     buf_append_text(out, " SET ");
     identifier_quote(slice_from_text(setting->name), out);
     if (strcmp(setting->name, "search_path") != 0 || *list == '\0') {
-        append_literal(" TO ", setting->value, out);
+        append_literal(style, " TO ", setting->value, out);
         list = "";
     }
     for (const char *lead = " TO "; *list != '\0' && name_list_next(&list, name); lead = ", ") {
-        append_literal(lead, name, out);
+        append_literal(style, lead, name, out);
     }
     buf_append_text(out, "\n");
 }
@@ -178,7 +181,7 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
     }
     buf_append_text(out, out->size > before ? "\n" : "");
     for (unsigned i = 0; i < proc->setting_count; i++) {
-        append_setting(&proc->settings[i], out);
+        append_setting(cx->style, &proc->settings[i], out);
     }
     if (proc->body_form != BODY_QUOTED) {
         TRY(append_standard_body(cx, proc, out));

@@ -11,6 +11,7 @@
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/portal.h"
+#include "sql/session/session.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
 #include "sql/session/statements.h"
@@ -142,6 +143,10 @@ read_body(struct sql_context *caller, struct routine *routine)
     session->cx.arena = &routine->arena;
     struct settings_call settings;
     enum status status = take_settings(&session->cx, routine, &settings);
+    if (function->body_form == BODY_QUOTED) {
+        routine->function->body =
+            session_standard_text(session, function->body, &routine->arena);
+    }
     if (status == STATUS_OK) {
         status = function->is_plpgsql ? plpgsql_read(session, routine)
                                       : routine_sql__read(session, routine);
