@@ -12,6 +12,7 @@
 #include "sql/types/postgres_names.h"
 #include "sql/types/record.h"
 
+#include "sql/func/system/acl.h"
 #include "sql/types/text_style.h"
 
 #include <stdio.h>
@@ -27,7 +28,8 @@ static bool
 has_named_elements(const struct type *type)
 {
     return type_is_array(type) &&
-           (type_is_named(type->element_type) || type_is_row(type->element_type));
+           (type_is_named(type->element_type) || type->element_type == TYPE_ACLITEM ||
+            type_is_row(type->element_type));
 }
 
 static const struct func_catalog_hooks *
@@ -260,6 +262,13 @@ value_read(struct sql_context *cx, const struct value_source *source, struct are
         const struct styled_text row = {.type = type, .text = source->text};
         *value_out = (struct value){0};
         return record_read_with(&row, read_field, cx, arena, &value_out->bytes, diag);
+    }
+    if (type == TYPE_ACLITEM && hooks_of(cx)->role_id != NULL && cx->txn != NULL) {
+        struct sql_context reader = *cx;
+        reader.arena = arena;
+        reader.diag = diag;
+        *value_out = (struct value){0};
+        return acl_normalize_item(&reader, number_text_trim(source->text), &value_out->bytes);
     }
     struct slice name = type_is_named(type) ? number_text_trim(source->text) : source->text;
     bool is_dash = name.size == 1 && name.data[0] == '-';

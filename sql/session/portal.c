@@ -257,8 +257,8 @@ read_param(struct sql_session *session, struct portal *portal, const struct type
         strchr("ADR", type->category) != NULL) { /* 'now', before its transaction */
         session->cx.txn_start_us = session->cx.session_hooks->now_us(&session->cx);
     }
-    bool needs_catalog =
-        (!param->binary && type_is_named(type_named(type))) || type_is_row(type_named(type));
+    bool needs_catalog = (!param->binary && type_is_named(type_named(type))) ||
+                         type_named(type) == TYPE_ACLITEM || type_is_row(type_named(type));
     if (needs_catalog && session->transaction.block != BLOCK_FAILED) {
         if (session->transaction.block == BLOCK_NONE) {
             TRY(session__begin(session, BLOCK_IMPLICIT, diag));

@@ -69,3 +69,6 @@ typedef enum status (*array_element_read)(void *arg, const struct type *type, st
 MUST_CHECK enum status array_read_with(const struct type *type, struct slice text,
                                        array_element_read read, void *arg, struct arena *arena,
                                        struct slice *bytes_out, struct diag *diag);
+
+/* What stands between the elements in the text of an array of `element`. */
+char array_delimiter(const struct type *element);

@@ -19,10 +19,16 @@ is_space(uint8_t c)
     return c == ' ' || (c >= '\t' && c <= '\r');
 }
 
+char
+array_delimiter(const struct type *element)
+{
+    return type_without_domain(element) == TYPE_BOX ? ';' : ',';
+}
+
 /* ---- out ---- */
 
 static bool
-must_quote(struct slice element)
+must_quote(struct slice element, char delimiter)
 {
     if (element.size == 0 ||
         (element.size == 4 && strncasecmp((const char *)element.data, "null", 4) == 0)) {
@@ -30,7 +36,7 @@ must_quote(struct slice element)
     }
     for (size_t i = 0; i < element.size; i++) {
         uint8_t c = element.data[i];
-        if (c == '"' || c == '\\' || c == '{' || c == '}' || c == ',' || is_space(c)) {
+        if (c == '"' || c == '\\' || c == '{' || c == '}' || c == delimiter || is_space(c)) {
             return true;
         }
     }
@@ -38,9 +44,9 @@ must_quote(struct slice element)
 }
 
 static void
-append_element(struct slice element, struct buf *out)
+append_element(struct slice element, char delimiter, struct buf *out)
 {
-    if (!must_quote(element)) {
+    if (!must_quote(element, delimiter)) {
         buf_append(out, element.data, element.size);
         return;
     }
@@ -100,6 +106,7 @@ array_show_with(const struct type *type, struct slice bytes, array_element_show 
         buf_append_text(out, "{}");
         return STATUS_OK;
     }
+    const char delimiter = array_delimiter(array.element);
     append_bounds(&array.shape, out);
     struct buf element = BUF_EMPTY;
     struct value value;
@@ -107,14 +114,14 @@ array_show_with(const struct type *type, struct slice bytes, array_element_show 
     for (uint32_t i = 0;
          status == STATUS_OK && !waiter_work(1 + element.size) && array_next(&array, &value);
          i++) {
-        buf_append_text(out, i > 0 ? "," : "");
+        repeat(delimiter, i > 0, out);
         repeat('{', levels_at(&array.shape, i), out);
         if (value.is_null) {
             buf_append_text(out, "NULL");
         } else {
             buf_clear(&element);
             status = show(arg, array.element, &value, &element);
-            append_element(buf_slice(&element), out);
+            append_element(buf_slice(&element), delimiter, out);
         }
         repeat('}', levels_at(&array.shape, i + 1), out);
     }
@@ -127,6 +134,7 @@ array_show_with(const struct type *type, struct slice bytes, array_element_show 
 struct scan {
     struct slice text;
     size_t at;
+    char delimiter;
     size_t shown_from; /* errors show the text from here */
     struct diag *diag;
 };
@@ -287,18 +295,19 @@ static enum status
 take_character(struct scan *scan, struct levels *l, uint8_t c)
 {
     bool begins = l->place == LEVEL || l->place == AFTER_COMMA;
+    if (c == scan->delimiter) {
+        if (!after_item(l->place)) {
+            return malformed(scan, "Unexpected", scan->delimiter);
+        }
+        l->place = l->place == LEVEL_END ? LEVEL_COMMA : AFTER_COMMA;
+        l->counts[l->depth - 1]++;
+        return STATUS_OK;
+    }
     switch (c) {
     case '{':
         return open_level(scan, l);
     case '}':
         return close_level(scan, l);
-    case ',':
-        if (!after_item(l->place)) {
-            return malformed(scan, "Unexpected", ',');
-        }
-        l->place = l->place == LEVEL_END ? LEVEL_COMMA : AFTER_COMMA;
-        l->counts[l->depth - 1]++;
-        return STATUS_OK;
     case '"':
         if (!begins) {
             return malformed(scan, "Unexpected array element.", 0);
@@ -406,14 +415,14 @@ next_element(struct scan *scan, struct buf *element, bool *quoted_out)
     buf_clear(element);
     *quoted_out = false;
     while (is_space(peek(scan)) || peek(scan) == '{' || peek(scan) == '}' ||
-           peek(scan) == ',') {
+           peek(scan) == scan->delimiter) {
         scan->at++;
     }
     bool in_quotes = false;
     size_t kept = 0; /* without the spaces at the end */
     for (;; scan->at++) {
         uint8_t c = peek(scan);
-        if (!in_quotes && (c == ',' || c == '}')) {
+        if (!in_quotes && (c == scan->delimiter || c == '}')) {
             break;
         }
         if (c == '"') {
@@ -437,7 +446,8 @@ enum status
 array_read_with(const struct type *type, struct slice text, array_element_read read, void *arg,
                 struct arena *arena, struct slice *out, struct diag *diag)
 {
-    struct scan scan = {.text = text, .diag = diag};
+    struct scan scan = {
+        .text = text, .delimiter = array_delimiter(type->element_type), .diag = diag};
     struct array_shape shape;
     size_t begin = 0;
     TRY(read_shape(&scan, &shape, &begin));

@@ -131,17 +131,7 @@ snapshot_receive(const struct type *type, int32_t typmod, struct slice bytes,
     return finish(ids, count, arena, out) ? STATUS_OK : type__bad_binary(diag);
 }
 
-static enum status
-snapshot_send(const struct type *type, const struct value *value, struct buf *out,
-              struct diag *diag)
-{
-    UNUSED(type);
-    UNUSED(diag);
-    buf_append(out, value->bytes.data, value->bytes.size);
-    return STATUS_OK;
-}
-
 const struct type_ops type_id_snapshot_ops = {.read = snapshot_read,
                                               .show = snapshot_show,
                                               .receive = snapshot_receive,
-                                              .send = snapshot_send};
+                                              .send = type__send_stored};

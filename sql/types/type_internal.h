@@ -32,6 +32,9 @@ MUST_CHECK enum status type__short_binary(struct slice bytes, struct diag *diag)
 /* The plain receive and send: the bytes of `physical`, the highest first. */
 MUST_CHECK enum status type__receive_fixed(enum physical physical, struct slice bytes,
                                            struct value *value_out, struct diag *diag);
+/* For a type whose stored bytes are its binary form. */
+MUST_CHECK enum status type__send_stored(const struct type *type, const struct value *value,
+                                         struct buf *out, struct diag *diag);
 void type__put_big(struct buf *out, uint64_t value, unsigned size);
 /* For type_ops.recode: converts a C string, or copies up to `size` bytes. */
 MUST_CHECK enum status type__recode_word(const struct encoding_map *map, struct reader *in,

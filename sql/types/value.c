@@ -366,3 +366,13 @@ value_to_column(const struct type *type, const struct value *value, uint8_t *scr
     memcpy(scratch, &value->b, size);
     column_out->bytes = slice_make(scratch, size);
 }
+
+enum status
+type__send_stored(const struct type *type, const struct value *value, struct buf *out,
+                  struct diag *diag)
+{
+    UNUSED(type);
+    UNUSED(diag);
+    buf_append(out, value->bytes.data, value->bytes.size);
+    return STATUS_OK;
+}

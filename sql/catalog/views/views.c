@@ -14,6 +14,7 @@
 #include "sql/func/func.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
+#include "sql/types/array.h"
 #include "sql/types/collation.h"
 #include "sql/types/span.h"
 
@@ -118,7 +119,7 @@ add_type(void *arg, const struct type *type, uint32_t schema)
     v[COL_PG_TYPE_TYPCATEGORY] = value_char(type->category);
     v[COL_PG_TYPE_TYPISPREFERRED] = value_bool(type->preferred);
     v[COL_PG_TYPE_TYPISDEFINED] = value_bool(true);
-    v[COL_PG_TYPE_TYPDELIM] = value_char(',');
+    v[COL_PG_TYPE_TYPDELIM] = value_char(array_delimiter(type_named(type)));
     v[COL_PG_TYPE_TYPRELID] = value_oid(type_is_of_relation(type) ? type->oid : 0);
     bool has_elements = type->category != 'R' && type->base == NULL;
     v[COL_PG_TYPE_TYPELEM] = value_oid(has_elements ? type_oid(type->element_type) : 0);

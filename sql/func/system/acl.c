@@ -162,17 +162,19 @@ cut_name(char *text, char end)
     return rest;
 }
 
+/* *lacking_out names the first role that does not exist, or is NULL. */
 static enum status
-read_item(struct sql_context *cx, struct slice text, struct acl *acl)
+parse_item(struct sql_context *cx, struct slice text, struct acl_item *item_out,
+           const char **lacking_out)
 {
     char *grantee = arena_strndup(cx->arena, text.data, text.size);
     char *at = cut_name(grantee, '=');
-    struct acl_item item = {0};
+    *item_out = (struct acl_item){0};
     for (const char *letter;
          at != NULL && *at != '\0' && (letter = strchr(letters, *at)) != NULL; at++) {
         uint32_t privilege = 1U << (letter - letters);
         bool has_option = at[1] == '*';
-        item.rights |= privilege | (has_option ? GRANT_OPTIONS(privilege) : 0);
+        item_out->rights |= privilege | (has_option ? GRANT_OPTIONS(privilege) : 0);
         at += has_option;
     }
     if (at == NULL || *at != '/') {
@@ -180,12 +182,35 @@ read_item(struct sql_context *cx, struct slice text, struct acl *acl)
                          "malformed item in an access control list");
     }
     cut_name(at + 1, '\0');
-    TRY(cx->catalog_hooks->role_id(cx, grantee, &item.grantee));
-    TRY(cx->catalog_hooks->role_id(cx, at + 1, &item.grantor));
-    if (item.grantor != 0 && (item.grantee != 0 || grantee[0] == '\0')) {
+    TRY(cx->catalog_hooks->role_id(cx, grantee, &item_out->grantee));
+    TRY(cx->catalog_hooks->role_id(cx, at + 1, &item_out->grantor));
+    *lacking_out = item_out->grantee == 0 && grantee[0] != '\0' ? grantee
+                   : item_out->grantor == 0                     ? at + 1
+                                                                : NULL;
+    return waiter_progress(ITEM_STEPS, cx->diag);
+}
+
+static enum status
+read_item(struct sql_context *cx, struct slice text, struct acl *acl)
+{
+    struct acl_item item;
+    const char *lacking = NULL;
+    TRY(parse_item(cx, text, &item, &lacking));
+    if (lacking == NULL) {
         acl_add(cx->arena, acl, item);
     }
-    return waiter_progress(ITEM_STEPS, cx->diag);
+    return STATUS_OK;
+}
+
+enum status
+acl_normalize_item(struct sql_context *cx, struct slice text, struct slice *text_out)
+{
+    struct acl_item item;
+    const char *lacking = NULL;
+    TRY(parse_item(cx, text, &item, &lacking));
+    return lacking == NULL ? acl_write_item(cx, item, text_out)
+                           : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                                       "role \"%s\" does not exist", lacking);
 }
 
 enum status

@@ -90,3 +90,6 @@ MUST_CHECK enum status acl_write(struct sql_context *cx, const struct acl *acl,
                                  struct slice *array_out);
 MUST_CHECK enum status acl_write_item(struct sql_context *cx, struct acl_item item,
                                       struct slice *text_out);
+/* The input of aclitem. 22P02, or 42704 for a role that does not exist. */
+MUST_CHECK enum status acl_normalize_item(struct sql_context *cx, struct slice text,
+                                          struct slice *text_out);

@@ -261,9 +261,10 @@ operator_func__stored_types__all_comparable(void **state)
     const struct type *const *types = type_table(&count);
     for (unsigned i = 0; i < count; i++) {
         bool is_text_only = types[i] == TYPE_JSON || types[i] == TYPE_JSONPATH ||
-                            types[i] == TYPE_POINT || types[i] == TYPE_TSQUERY ||
-                            types[i] == TYPE_PG_SNAPSHOT || types[i] == TYPE_TXID_SNAPSHOT ||
-                            types[i] == TYPE_REFCURSOR || types[i] == TYPE_XID; /* only = */
+                            types[i] == TYPE_POINT || types[i] == TYPE_BOX ||
+                            types[i] == TYPE_TSQUERY || types[i] == TYPE_PG_SNAPSHOT ||
+                            types[i] == TYPE_TXID_SNAPSHOT || types[i] == TYPE_REFCURSOR ||
+                            types[i] == TYPE_XID;         /* only = */
         if (types[i]->column_kind == 0 || is_text_only) { /* these have no order */
             continue;
         }
