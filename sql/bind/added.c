@@ -6,13 +6,10 @@
 
 #define VOID_CASTS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define GENERATED_CALLS_SINCE RELEASE_NUMBER(0, 6, 1)
-#define REFCURSOR_SINCE RELEASE_NUMBER(0, 6, 1)
-#define COMPATIBLE_TYPES_SINCE RELEASE_NUMBER(0, 6, 1)
-#define REGOPERATOR_SINCE RELEASE_NUMBER(0, 6, 1)
+#define TYPES_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SEVERAL_LOCKS_SINCE RELEASE_NUMBER(0, 6, 1)
-#define TID_SINCE RELEASE_NUMBER(0, 6, 1)
-#define ID_SNAPSHOTS_SINCE RELEASE_NUMBER(0, 6, 1)
 #define ID_AGE_SINCE RELEASE_NUMBER(0, 6, 1)
+#define SAMPLES_SINCE RELEASE_NUMBER(0, 6, 1)
 #define SUBQUERY_FIELDS_SINCE RELEASE_NUMBER(0, 6, 1)
 
 static const struct {
@@ -74,22 +71,20 @@ note_function(struct addition *newest, const struct func *func)
 static void
 note_type(struct addition *newest, const struct type *type)
 {
-    if (type == TYPE_REFCURSOR || type == TYPE_REFCURSOR_ARRAY) {
-        note(newest, "the type refcursor", REFCURSOR_SINCE);
-    }
-    if (type == TYPE_REGOPERATOR || type == TYPE_REGOPERATOR_ARRAY) {
-        note(newest, "the type regoperator", REGOPERATOR_SINCE);
-    }
-    if (type == TYPE_TID || type == TYPE_TID_ARRAY) {
-        note(newest, "the type tid", TID_SINCE);
-    }
-    if (type == TYPE_PG_SNAPSHOT || type == TYPE_PG_SNAPSHOT_ARRAY ||
-        type == TYPE_TXID_SNAPSHOT || type == TYPE_TXID_SNAPSHOT_ARRAY) {
-        note(newest, "a snapshot of transaction ids", ID_SNAPSHOTS_SINCE);
-    }
-    if (type == TYPE_ANYCOMPATIBLENONARRAY || type == TYPE_ANYCOMPATIBLERANGE ||
-        type == TYPE_ANYCOMPATIBLEMULTIRANGE) {
-        note(newest, type->name, COMPATIBLE_TYPES_SINCE);
+    const struct type *const added[] = {TYPE_ACLITEM,
+                                        TYPE_ANYCOMPATIBLEMULTIRANGE,
+                                        TYPE_ANYCOMPATIBLENONARRAY,
+                                        TYPE_ANYCOMPATIBLERANGE,
+                                        TYPE_BOX,
+                                        TYPE_PG_SNAPSHOT,
+                                        TYPE_REFCURSOR,
+                                        TYPE_REGOPERATOR,
+                                        TYPE_TID,
+                                        TYPE_TXID_SNAPSHOT};
+    for (size_t i = 0; i < ARRAY_SIZE(added); i++) {
+        if (type != NULL && (type == added[i] || type == added[i]->array_type)) {
+            note(newest, added[i]->name, TYPES_SINCE);
+        }
     }
 }
 
@@ -142,6 +137,9 @@ note_beside_walk(void *newest_io, struct query *query)
     }
     for (unsigned i = 0; i < query->range_count; i++) {
         const struct table_def *table = query->ranges[i].table;
+        if (query->ranges[i].sample != NULL) {
+            note(newest_io, "TABLESAMPLE", SAMPLES_SINCE);
+        }
         if (table != NULL && table->id.v < CATALOG_OBJECT_ID_END) {
             note_name(newest_io, table->name, true);
         }

@@ -2,7 +2,7 @@
  *
  * Until finalize the cluster can go back to an earlier binary, which must be able to bind all
  * definitions. The additions are the functions and system relations of sql/func/added.def,
- * the type refcursor, casts of void, and fields of a record that a scalar sub-query gives. What
+ * several types, casts of void, and fields of a record that a scalar sub-query gives. What
  * that binary accepts in a definition is no addition, even if it cannot run it, as with some
  * regular expressions.
  *

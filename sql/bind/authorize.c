@@ -266,7 +266,10 @@ authorize_range(struct authorizer *a, struct query *query, unsigned no, bool is_
         need = new_need(a, query, range->table);
         need.range_no = no;
         need.rights = RIGHT_SELECT | (is_locked ? RIGHT_UPDATE : 0);
+        struct expr *sample = range->sample; /* the ctid that it reads needs no privilege */
+        query->ranges[no].sample = NULL;
         query_walk(query, 0, note_read, &need);
+        query->ranges[no].sample = sample;
         TRY(check_need(a, &need));
     }
     TRY(bind__add_policies(a, query, no, need.role, need.rights));

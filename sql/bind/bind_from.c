@@ -715,6 +715,7 @@ bind_item(struct binder *b, struct scope *scope, const struct ast_from *ast, str
         break;
     }
     }
+    TRY(ast->sample == NULL ? STATUS_OK : bind__sample(b, scope, ast, range_no));
     out->item = bind__leaf(b, range_no);
     out->names = bind__range_names(b, scope->query, range_no, schema);
     return STATUS_OK;

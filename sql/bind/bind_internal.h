@@ -172,6 +172,10 @@ MUST_CHECK enum status bind__no_such_function(struct binder *b, struct scope *sc
 MUST_CHECK enum status bind__check_arg_names(struct binder *b, const struct ast_expr_list *args,
                                              bool *named_out);
 
+/* ---- bind_sample.c ---- */
+MUST_CHECK enum status bind__sample(struct binder *b, struct scope *scope,
+                                    const struct ast_from *ast, unsigned range_no);
+
 /* ---- bind_frozen_ids.c ---- */
 typedef enum status bind_attempt_fn(struct binder *b, const void *arg,
                                     struct query **query_out);

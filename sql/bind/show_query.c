@@ -9,6 +9,7 @@
 #include "sql/bind/tree_walk.h"
 #include "sql/catalog/cache/as_of.h"
 #include "sql/catalog/objects/inheritance.h"
+#include "sql/func/system/sample.h"
 
 #include <limits.h>
 
@@ -347,6 +348,21 @@ show_alias(struct shower *s, const struct range *range, const char *name,
 }
 
 static enum status
+show_sample(struct shower *s, const struct expr *sample)
+{
+    struct expr *const *args = sample->args;
+    buf_printf(s->out, " TABLESAMPLE %s (",
+               args[SAMPLE_BY_BLOCKS]->constant.b ? "system" : "bernoulli");
+    TRY(show__expr(s, args[SAMPLE_PERCENT], false));
+    if (args[SAMPLE_IS_REPEATABLE]->constant.b) {
+        buf_append_text(s->out, ") REPEATABLE (");
+        TRY(show__expr(s, args[SAMPLE_SEED], false));
+    }
+    buf_append_text(s->out, ")");
+    return STATUS_OK;
+}
+
+static enum status
 show_range(struct shower *s, unsigned range_no)
 {
     const struct range *range = &s->frames->query->ranges[range_no];
@@ -354,7 +370,8 @@ show_range(struct shower *s, unsigned range_no)
     if (range->table != NULL) {
         plain_name = range->has_alias ? "" : range->table->name;
         TRY(show__table(s, range));
-        return show_alias(s, range, name, plain_name);
+        TRY(show_alias(s, range, name, plain_name));
+        return range->sample == NULL ? STATUS_OK : show_sample(s, range->sample);
     }
     buf_append_text(s->out, is_lateral(range) ? "LATERAL " : "");
     switch (range->kind) {

@@ -226,6 +226,8 @@ struct range {
     const struct table_def *table; /* TABLE; SUBQUERY: the view that it is, or NULL */
     struct query *subquery;        /* SUBQUERY; `lateral` may see earlier ranges (level 1) */
     struct expr *policy; /* TABLE: only rows that fit exist for the query; NULL: all */
+    struct expr
+        *sample; /* TABLE: the condition of TABLESAMPLE, see bind_sample.c; NULL: none */
     bool lateral;
     bool has_alias; /* TABLE: `alias` was written */
     bool is_only;   /* TABLE: ONLY was written */

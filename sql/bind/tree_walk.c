@@ -106,6 +106,7 @@ places_of_range(struct pass *pass, struct range *range, unsigned depth)
     }
     range->with = copied(pass, range->with);
     pass->expr(pass, &range->policy, depth);
+    pass->expr(pass, &range->sample, depth);
     exprs_at(pass, &range->calls, range->call_count, depth);
     OWN(pass, range->rows, range->row_count);
     for (unsigned i = 0; i < range->row_count; i++) {

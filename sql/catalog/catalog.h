@@ -193,7 +193,8 @@ struct table_def {
     char check_option;      /* of a view: 'l' LOCAL, 'c' CASCADED; 0: none */
     bool security_barrier, security_invoker; /* of a view */
     bool is_unpopulated;                     /* a materialized view WITH NO DATA */
-    bool is_unlogged; /* as declared; its changes go through the log all the same */
+    struct object_id of_type; /* CREATE TABLE .. OF this composite type; else 0 */
+    bool is_unlogged;         /* as declared; its changes go through the log all the same */
     /* DISABLE TRIGGER ALL: changes of this table ignore foreign keys with ids up to this. */
     uint32_t disabled_keys;
     /* The table is read AS OF this snapshot (as_of.h), and has no indexes; else NULL. */

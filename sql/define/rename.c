@@ -9,6 +9,7 @@
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
 #include "sql/define/table/trigger.h"
+#include "sql/define/table/typed.h"
 #include "sql/session/notice.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
@@ -85,6 +86,29 @@ rename_column(struct sql_session *session, const struct ast_rename *ast,
     TRY(partition__rename_below(cx, table, ast));
     TRY(inherit__rename_below(session, table, ast));
     return catalog_rename_column(cx, table->id, no + 1, ast->new_name);
+}
+
+/* An attribute of a type is renamed in its tables, too. */
+static enum status
+rename_with_typed_tables(struct sql_session *session, const struct ast_rename *ast,
+                         const struct table_def *relation)
+{
+    struct sql_context *cx = session_context(session);
+    struct typed_tables tables = {0};
+    TRY(typed__refuse(cx, relation, "rename column of typed table"));
+    TRY(relation->kind == RELATION_COMPOSITE
+            ? typed__lock_tables(session, relation->id, ast->cascade, &tables)
+            : STATUS_OK);
+    TRY(rename_column(session, ast, relation));
+    struct ast_rename with_children = *ast;
+    with_children.relation.only = false;
+    for (unsigned i = 0; i < tables.count; i++) {
+        const struct table_def *table;
+        TRY(ddl__lock_tree(session, tables.ids[i], TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(catalog_table_by_id(cx, tables.ids[i], &table));
+        TRY(rename_column(session, &with_children, table));
+    }
+    return STATUS_OK;
 }
 
 static enum status
@@ -181,6 +205,6 @@ statement_rename(struct sql_session *session, struct run *run, struct sql_sink *
     if (!is_view) {
         TRY(ddl_find_table(session, &ast->relation, "ALTER TABLE", &table));
     }
-    return ast->kind == AST_RENAME_COLUMN ? rename_column(session, ast, table)
+    return ast->kind == AST_RENAME_COLUMN ? rename_with_typed_tables(session, ast, table)
                                           : rename_constraint(session, ast, table);
 }

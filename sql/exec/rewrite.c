@@ -1,6 +1,7 @@
 /* rewrite.c: see rewrite.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/rewrite.h"
 #include "sql/exec/exec_internal.h"
+#include "sql/exec/spill.h"
 #include "storage/heap/scan_value.h"
 #include "storage/txn/snapshot.h"
 #include "storage/txn/usage.h"
@@ -16,6 +17,9 @@ struct rewrite {
     const struct px **values; /* by column */
     struct row_writer from, to;
     struct scratch scratch;
+    unsigned key_count; /* rewrite_rows_in_order() */
+    const struct px *keys[INDEX_COLUMNS_MAX];
+    struct row_sorter sorter; /* of the keys and the tuple */
 };
 
 enum status
@@ -36,30 +40,37 @@ rewrite_begin(struct sql_context *cx, const struct table_def *table, bool is_vis
     return (is_visible ? table_truncate : table_renew)(cx->txn, table->id, cx->diag);
 }
 
-/* All expressions in one plan, for their functions' states. */
+/* All expressions in one plan, for their functions' states. They are its px's arguments. */
 static enum status
-plan_values(struct rewrite *rewrite, const struct table_def *table, struct expr *const *values)
+plan_together(struct rewrite *rewrite, struct expr *const *exprs, unsigned count,
+              struct px_scope *scope_out)
 {
     struct sql_context *cx = rewrite->cx;
     struct expr *all = arena_new(cx->arena, struct expr);
     *all = (struct expr){.kind = EXPR_COALESCE, .type = TYPE_TEXT, .typmod = -1};
-    all->args = arena_array(cx->arena, struct expr *, table->column_count + 1);
-    for (unsigned i = 0; i < table->column_count; i++) {
-        if (values[i] != NULL) {
-            all->args[all->arg_count++] = values[i];
+    all->args = arena_array(cx->arena, struct expr *, count + 1);
+    for (unsigned i = 0; i < count; i++) {
+        if (exprs[i] != NULL) {
+            all->args[all->arg_count++] = exprs[i];
         }
     }
+    if (all->arg_count > 0) {
+        TRY(plan_over_row(cx, rewrite->from.table, all, scope_out));
+        rewrite->ex = execution__make(cx, scope_out->plan);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+plan_values(struct rewrite *rewrite, const struct table_def *table, struct expr *const *values)
+{
+    struct px_scope scope = {0};
     rewrite->values =
         arena_array(&rewrite->arena, const struct px *, MAX(table->column_count, 1U));
-    if (all->arg_count == 0) {
-        return STATUS_OK;
-    }
-    struct px_scope scope;
-    TRY(plan_over_row(cx, rewrite->from.table, all, &scope));
-    for (unsigned i = 0, next = 0; i < table->column_count; i++) {
+    TRY(plan_together(rewrite, values, table->column_count, &scope));
+    for (unsigned i = 0, next = 0; scope.px != NULL && i < table->column_count; i++) {
         rewrite->values[i] = values[i] == NULL ? NULL : scope.px->args[next++];
     }
-    rewrite->ex = execution__make(cx, scope.plan);
     return STATUS_OK;
 }
 
@@ -113,27 +124,104 @@ write_row(struct rewrite *rewrite, struct slice old)
     return status == STATUS_OK ? STATUS_OK : row_writer__refused(to, cx, &result, status);
 }
 
-enum status
-rewrite_rows(struct rewrite *rewrite, const struct table_def *table, struct expr *const *values)
+static enum status
+each_old_row(struct rewrite *rewrite, enum status (*take)(struct rewrite *, struct slice))
 {
     struct sql_context *cx = rewrite->cx;
     struct row_view rows[64];
     unsigned count = 0;
+    do {
+        TRY(table_scan_next(rewrite->scan, rows, ARRAY_SIZE(rows), &count, cx->diag));
+        for (unsigned i = 0; i < count; i++) {
+            TRY(take(rewrite, rows[i].tuple));
+        }
+        TRY(txn_check(cx->txn, cx->diag));
+    } while (count > 0);
+    return STATUS_OK;
+}
+
+enum status
+rewrite_rows(struct rewrite *rewrite, const struct table_def *table, struct expr *const *values)
+{
+    struct sql_context *cx = rewrite->cx;
     row_writer__init(&rewrite->to, table, &rewrite->arena);
     TRY(plan_values(rewrite, table, values));
     txn_look_at_newest(cx->txn);
-    enum status status = STATUS_OK;
-    do {
-        status = table_scan_next(rewrite->scan, rows, ARRAY_SIZE(rows), &count, cx->diag);
-        for (unsigned i = 0; status == STATUS_OK && i < count; i++) {
-            status = write_row(rewrite, rows[i].tuple);
-        }
-        if (status == STATUS_OK) {
-            status = txn_check(cx->txn, cx->diag);
-        }
-    } while (status == STATUS_OK && count > 0);
+    enum status status = each_old_row(rewrite, write_row);
     txn_look_again(cx->txn);
     txn_next_command(cx->txn); /* what comes next sees the rows */
+    return status;
+}
+
+/* ---- in the order of an index ---- */
+
+static enum status
+sort_row(struct rewrite *rewrite, struct slice old)
+{
+    struct arena *arena = &rewrite->scratch.arena;
+    struct vector columns[INDEX_COLUMNS_MAX + 1];
+    struct batch row;
+    scratch__reset(&rewrite->scratch);
+    row_writer__load(&rewrite->from, old);
+    TRY(load_values(rewrite));
+    row_writer__lend(&rewrite->from, arena, &row);
+    for (unsigned i = 0; i < rewrite->key_count; i++) {
+        TRY(px__eval(rewrite->ex, rewrite->keys[i], &row, arena, &columns[i]));
+    }
+    vector_set_constant(&columns[rewrite->key_count], TYPE_BYTEA, &(struct value){.bytes = old},
+                        arena);
+    return row_sorter__add(&rewrite->sorter, columns, 1);
+}
+
+static enum status
+write_sorted(struct rewrite *rewrite)
+{
+    struct sql_context *cx = rewrite->cx;
+    struct vector columns[INDEX_COLUMNS_MAX + 1];
+    struct scratch batch = {0};
+    unsigned count = 1;
+    enum status status = row_sorter__finish(&rewrite->sorter);
+    while (status == STATUS_OK && count > 0) {
+        scratch__reset(&batch);
+        status = row_sorter__next(&rewrite->sorter, columns, &count, &batch.arena);
+        for (unsigned i = 0; status == STATUS_OK && i < count; i++) {
+            struct value tuple;
+            vector_get(&columns[rewrite->key_count], i, &tuple);
+            status = write_row(rewrite, tuple.bytes);
+        }
+        status = status == STATUS_OK ? txn_check(cx->txn, cx->diag) : status;
+    }
+    scratch__deinit(&batch);
+    return status;
+}
+
+enum status
+rewrite_rows_in_order(struct rewrite *rewrite, const struct index_definition *index,
+                      struct expr *const *keys)
+{
+    struct sql_context *cx = rewrite->cx;
+    const struct table_def *table = rewrite->from.table;
+    const unsigned count = rewrite->key_count = index->column_count;
+    const struct type *types[INDEX_COLUMNS_MAX + 1];
+    struct row_order_key order[INDEX_COLUMNS_MAX];
+    struct px_scope scope;
+    row_writer__init(&rewrite->to, table, &rewrite->arena);
+    rewrite->values = arena_array(&rewrite->arena, const struct px *, table->column_count + 1);
+    TRY(plan_together(rewrite, keys, count, &scope));
+    for (unsigned i = 0; i < count; i++) {
+        const struct index_column *column = &index->columns[i];
+        rewrite->keys[i] = scope.px->args[i];
+        types[i] = keys[i]->type;
+        order[i] = (struct row_order_key){i, column->descending, column->nulls_first};
+    }
+    types[count] = TYPE_BYTEA;
+    row_sorter__init(&rewrite->sorter, rewrite->ex, types, count + 1, order, count);
+    txn_look_at_newest(cx->txn);
+    enum status status = each_old_row(rewrite, sort_row);
+    status = status == STATUS_OK ? write_sorted(rewrite) : status;
+    txn_look_again(cx->txn);
+    row_sorter__deinit(&rewrite->sorter);
+    txn_next_command(cx->txn);
     return status;
 }
 

@@ -1,4 +1,4 @@
-/* rewrite.h: all rows of a table written anew: to change a column, or to remove dropped ones.
+/* rewrite.h: all rows of a table written anew: to change a column, or to order them.
  *
  *   rewrite_begin() -- the table is empty, its definition changes -- rewrite_rows()
  *
@@ -22,4 +22,8 @@ MUST_CHECK enum status rewrite_begin(struct sql_context *cx, const struct table_
  * the column is what it was. */
 MUST_CHECK enum status rewrite_rows(struct rewrite *rewrite, const struct table_def *table,
                                     struct expr *const *values);
+/* Writes the rows as they are, in the order of a B-tree index. keys[i] is its column i. */
+MUST_CHECK enum status rewrite_rows_in_order(struct rewrite *rewrite,
+                                             const struct index_definition *index,
+                                             struct expr *const *keys);
 void rewrite_end(struct rewrite *rewrite); /* takes it; NULL is fine */

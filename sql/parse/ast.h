@@ -225,12 +225,20 @@ struct ast_field_list {
     struct ast_column_def *items;
 };
 
+struct ast_sample { /* TABLESAMPLE */
+    const char *method;
+    struct ast_expr_list args;
+    struct ast_expr *seed; /* REPEATABLE; NULL: none */
+    int position;
+};
+
 struct ast_from {
     enum ast_from_kind kind;
     int position;
     const char *alias; /* NULL: none */
     struct ast_name_list column_aliases;
     bool lateral;
+    struct ast_sample *sample; /* of a table; NULL: all rows */
     union {
         struct ast_relation table;
         struct ast_select *subquery;
@@ -464,6 +472,7 @@ struct ast_create_table {
     unsigned like_count;
     struct ast_like *likes;
     struct ast_relation_list parents; /* INHERITS */
+    struct ast_type_name *of_type;    /* or NULL; then `columns` have no types */
     struct ast_option_list options;
     enum ast_on_commit on_commit;
     const char *tablespace;
@@ -586,6 +595,8 @@ enum ast_alter_kind {
     AST_ALTER_SET_TABLESPACE, /* `name` */
     AST_ALTER_INHERIT,
     AST_ALTER_NO_INHERIT,
+    AST_ALTER_OF, /* the type is in `column` */
+    AST_ALTER_NOT_OF,
     AST_ALTER_ATTACH, /* `partition`, as of the next two */
     AST_ALTER_DETACH,
     AST_ALTER_ADD_PARTITION,
@@ -644,6 +655,7 @@ struct ast_rename {
     const char *name; /* of the column, constraint or schema */
     const char *new_name;
     bool if_exists;
+    bool cascade; /* of an attribute: to the tables of its type */
 };
 
 /* CREATE TABLE .. AS, and SELECT .. INTO */
@@ -800,6 +812,12 @@ struct ast_reindex {
     struct ast_option_list options; /* "concurrently", "verbose", "tablespace" */
 };
 
+struct ast_cluster {
+    struct ast_relation table; /* without a name: all tables that were clustered before */
+    const char *index;         /* NULL: the one that is marked */
+    struct ast_option_list options;
+};
+
 struct ast_explain {
     struct ast_statement *statement;
     struct ast_option_list options;
@@ -930,6 +948,7 @@ struct ast_statement {
         struct ast_show show;
         struct ast_vacuum vacuum; /* ANALYZE, too */
         struct ast_reindex reindex;
+        struct ast_cluster cluster;
         struct ast_explain explain;
         struct ast_prepare prepare;
         struct ast_execute execute;

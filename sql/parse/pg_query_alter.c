@@ -111,6 +111,8 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
         {PG_QUERY__ALTER_TABLE_TYPE__AT_SetTableSpace, AST_ALTER_SET_TABLESPACE},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AddInherit, AST_ALTER_INHERIT},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DropInherit, AST_ALTER_NO_INHERIT},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_AddOf, AST_ALTER_OF},
+        {PG_QUERY__ALTER_TABLE_TYPE__AT_DropOf, AST_ALTER_NOT_OF},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_AttachPartition, AST_ALTER_ATTACH},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartition, AST_ALTER_DETACH},
         {PG_QUERY__ALTER_TABLE_TYPE__AT_DetachPartitionFinalize, AST_ALTER_DETACH},
@@ -185,6 +187,8 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
     case AST_ALTER_INHERIT:
     case AST_ALTER_NO_INHERIT:
         return parse__relation(reader, node->def->range_var, &command->parent);
+    case AST_ALTER_OF:
+        return parse__type(reader, node->def->type_name, &command->column.type);
     case AST_ALTER_OWNER:
         command->name = parse__role_name(reader, node->newowner);
         return STATUS_OK;
@@ -270,6 +274,7 @@ parse__rename(struct reader *reader, const PgQuery__RenameStmt *node,
     }
     statement->tag = kind->tag;
     statement->rename.object = kind->object;
+    statement->rename.cascade = node->behavior == PG_QUERY__DROP_BEHAVIOR__DROP_CASCADE;
     statement->rename.name = parse__text(reader, node->subname);
     statement->rename.new_name = parse__text(reader, node->newname);
     statement->rename.if_exists = node->missing_ok;

@@ -93,9 +93,6 @@ parse__relations(struct reader *reader, size_t count, PgQuery__Node **nodes,
 static enum status
 refuse_table_features(struct reader *reader, const PgQuery__CreateStmt *node)
 {
-    if (node->of_typename != NULL) {
-        return parse__unsupported(reader, "CREATE TABLE OF a type", node->relation->location);
-    }
     if (node->access_method[0] != '\0' && strcmp(node->access_method, "heap") != 0) {
         enum status status =
             diag_fail(reader->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_OBJECT,
@@ -197,6 +194,10 @@ read_create_table(struct reader *reader, const PgQuery__CreateStmt *node,
     create->if_not_exists = node->if_not_exists;
     create->tablespace = parse__text(reader, node->tablespacename);
     create->on_commit = on_commit_of(node->oncommit);
+    if (node->of_typename != NULL) {
+        create->of_type = arena_new(reader->arena, struct ast_type_name);
+        TRY(parse__type(reader, node->of_typename, create->of_type));
+    }
     TRY(read_table_elements(reader, node, create));
     if (node->partbound == NULL) {
         TRY(parse__relations(reader, node->n_inh_relations, node->inh_relations,

@@ -148,6 +148,22 @@ read_range_function(struct reader *reader, const PgQuery__RangeFunction *node,
 }
 
 static enum status
+read_sample(struct reader *reader, const PgQuery__RangeTableSample *node,
+            struct ast_sample **sample_out)
+{
+    struct ast_sample *sample = *sample_out = arena_new(reader->arena, struct ast_sample);
+    sample->method = parse__string(reader, node->method[node->n_method - 1]);
+    if (node->n_method > 1 &&
+        strcmp(parse__string(reader, node->method[0]), "pg_catalog") != 0) {
+        sample->method = arena_printf(reader->arena, "%s.%s",
+                                      parse__string(reader, node->method[0]), sample->method);
+    }
+    sample->position = parse__position(reader, node->location);
+    TRY(parse__exprs(reader, node->n_args, node->args, &sample->args));
+    return parse__expr(reader, node->repeatable, &sample->seed);
+}
+
+static enum status
 read_from(struct reader *reader, const PgQuery__Node *node, struct ast_from **from_out)
 {
     TRY(parse__check(reader));
@@ -176,7 +192,8 @@ read_from(struct reader *reader, const PgQuery__Node *node, struct ast_from **fr
     case PG_QUERY__NODE__NODE_JOIN_EXPR:
         return read_join(reader, node->join_expr, from);
     case PG_QUERY__NODE__NODE_RANGE_TABLE_SAMPLE:
-        return parse__unsupported(reader, "TABLESAMPLE", node->range_table_sample->location);
+        TRY(read_from(reader, node->range_table_sample->relation, from_out));
+        return read_sample(reader, node->range_table_sample, &(*from_out)->sample);
     case PG_QUERY__NODE__NODE_RANGE_TABLE_FUNC:
         return parse__unsupported(reader, "XMLTABLE", node->range_table_func->location);
     default:

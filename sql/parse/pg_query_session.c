@@ -254,6 +254,16 @@ read_reindex(struct reader *reader, const PgQuery__ReindexStmt *node,
 }
 
 static enum status
+read_cluster(struct reader *reader, const PgQuery__ClusterStmt *node,
+             struct ast_cluster *cluster)
+{
+    cluster->index = parse__text(reader, node->indexname);
+    TRY(parse__options(reader, node->n_params, node->params, &cluster->options));
+    return node->relation == NULL ? STATUS_OK
+                                  : parse__relation(reader, node->relation, &cluster->table);
+}
+
+static enum status
 read_explain(struct reader *reader, const PgQuery__ExplainStmt *node,
              struct ast_explain *explain)
 {
@@ -466,6 +476,9 @@ parse__session(struct reader *reader, const PgQuery__Node *node,
     case PG_QUERY__NODE__NODE_REINDEX_STMT:
         statement->kind = AST_REINDEX;
         return read_reindex(reader, node->reindex_stmt, &statement->reindex);
+    case PG_QUERY__NODE__NODE_CLUSTER_STMT:
+        statement->kind = AST_CLUSTER;
+        return read_cluster(reader, node->cluster_stmt, &statement->cluster);
     case PG_QUERY__NODE__NODE_EXPLAIN_STMT:
         statement->kind = AST_EXPLAIN;
         statement->returns_rows = true;

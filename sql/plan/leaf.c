@@ -135,6 +135,7 @@ plan__leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts,
            struct rel *rel_out)
 {
     const struct range *range = &pl->query->ranges[range_no];
+    conjuncts__add(pl, conjuncts, range->sample);
     if (range->policy != NULL) {
         add_policy(pl, range, conjuncts);
     }

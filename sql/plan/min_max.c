@@ -183,7 +183,7 @@ is_of_one_table(const struct query *query)
            query->grouping_set_count == 0 && query->window_count == 0 &&
            query->lock.mode == 0 && query->range_count == 1 && query->from_count == 1 &&
            query->ranges[0].kind == RANGE_TABLE && query->ranges[0].table->view_rows == NULL &&
-           query->ranges[0].policy == NULL;
+           query->ranges[0].policy == NULL && query->ranges[0].sample == NULL;
 }
 
 const struct query *

@@ -11,7 +11,6 @@ import argparse
 import collections
 import itertools
 import random
-import re
 import subprocess
 import sys
 
@@ -119,16 +118,13 @@ def calls(connection, arguments):
 
 
 def smith_statements(port, seed, count):
-    """Each is rolled back. sqlsmith ends a statement with a semicolon at the end of a line.
-
-    Four of five statements have TABLESAMPLE, which is refused before anything is planned. So that clause is left out.
-    """
+    """Each is rolled back. sqlsmith ends a statement with a semicolon at the end of a line."""
     command = ["sqlsmith", "--dry-run", f"--seed={seed}", f"--max-queries={count}",
                f"--target=host=127.0.0.1 port={port} user=postgres dbname=postgres"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as smith:
         text = ""
         for line in smith.stdout:
-            text += re.sub(r"tablesample \w+ \([\d.]+\)", "", line)
+            text += line
             if line.endswith(";\n"):
                 yield f"ROLLBACK; BEGIN; {text}"
                 text = ""

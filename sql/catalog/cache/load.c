@@ -397,6 +397,7 @@ table_from_class_row(const struct value *values)
     def->schema = values[COL_PG_CLASS_RELNAMESPACE].u32;
     def->owner = values[COL_PG_CLASS_RELOWNER].u32;
     def->storage.tablespace = values[COL_PG_CLASS_RELTABLESPACE].u32;
+    def->of_type.v = values[COL_PG_CLASS_RELOFTYPE].u32;
     def->row_security = values[COL_PG_CLASS_RELROWSECURITY].b != 0;
     def->forces_row_security = values[COL_PG_CLASS_RELFORCEROWSECURITY].b != 0;
     def->kind = catalog__kind_of(values);

@@ -150,6 +150,12 @@ catalog_mark_index(struct sql_context *cx, struct object_id index, enum index_ma
 }
 
 enum status
+catalog_set_of_type(struct sql_context *cx, struct object_id table, struct object_id type)
+{
+    return set_class(cx, table, COL_PG_CLASS_RELOFTYPE, value_oid(type.v));
+}
+
+enum status
 catalog_set_replica_identity(struct sql_context *cx, struct object_id table, char identity)
 {
     return set_class(cx, table, COL_PG_CLASS_RELREPLIDENT, value_char(identity));

@@ -250,6 +250,8 @@ MUST_CHECK enum status catalog_mark_index(struct sql_context *cx, struct object_
                                           enum index_mark mark, bool has);
 MUST_CHECK enum status catalog_set_replica_identity(struct sql_context *cx,
                                                     struct object_id table, char identity);
+MUST_CHECK enum status catalog_set_of_type(struct sql_context *cx, struct object_id table,
+                                           struct object_id type);
 /* See table_def.disabled_keys. */
 MUST_CHECK enum status catalog_set_disabled_keys(struct sql_context *cx, struct object_id table,
                                                  uint32_t last_id);

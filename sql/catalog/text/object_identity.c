@@ -116,6 +116,16 @@ relation_noun(char kind)
     return "table";
 }
 
+/* NULL: the relation has no system column of that number. */
+static const char *
+system_column_name(const struct value *class_row, int32_t number)
+{
+    static const char *const names[] = {"ctid", "xmin", "cmin", "xmax", "cmax", "tableoid"};
+    const bool has_them = strchr("rpmSt", class_row[COL_PG_CLASS_RELKIND].b) != NULL;
+    return has_them && number < 0 && number >= -(int32_t)ARRAY_SIZE(names) ? names[-number - 1]
+                                                                           : NULL;
+}
+
 static enum status
 identify_relation(struct sql_context *cx, struct object_address at, struct object_identity *out)
 {
@@ -128,13 +138,15 @@ identify_relation(struct sql_context *cx, struct object_address at, struct objec
     }
     const char *noun = relation_noun((char)row[COL_PG_CLASS_RELKIND].b);
     out->type = at.column == 0 ? noun : arena_printf(cx->arena, "%s column", noun);
-    if (at.column != 0) {
+    const char *name = system_column_name(row, at.column);
+    if (at.column != 0 && name == NULL) {
         TRY(at.column != (int16_t)at.column
                 ? STATUS_OK
                 : catalog__read_row(cx, ATTRIBUTE_INDEX, keys, 2, &column));
         if (column == NULL || column[COL_PG_ATTRIBUTE_ATTISDROPPED].b != 0) {
             return STATUS_OK;
         }
+        name = text_of(cx, &column[COL_PG_ATTRIBUTE_ATTNAME]);
     }
     out->name = text_of(cx, &row[COL_PG_CLASS_RELNAME]);
     TRY(set_schema(cx, row[COL_PG_CLASS_RELNAMESPACE].u32, out));
@@ -142,8 +154,7 @@ identify_relation(struct sql_context *cx, struct object_address at, struct objec
     qualify(cx, out->name, out);
     TRY(show(cx, TYPE_REGCLASS, at.id, &shown));
     out->description = arena_printf(cx->arena, "%s %s", noun, shown);
-    if (column != NULL) {
-        const char *name = text_of(cx, &column[COL_PG_ATTRIBUTE_ATTNAME]);
+    if (name != NULL) {
         add_name(cx, &out->names, name);
         out->identity = arena_printf(cx->arena, "%s.%s", out->identity, quoted(cx, name));
         out->description = arena_printf(cx->arena, "column %s of %s", name, out->description);

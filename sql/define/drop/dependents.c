@@ -693,7 +693,8 @@ add_users_of_type(void *arg, struct sql_context *cx, const struct table_def *tab
     }
     bool is_in_key;
     TRY(key_needs_type(names, table, &is_in_key));
-    if (is_in_key && !dependents__has_relation(names->d, table->id)) {
+    const bool is_typed = names->type != NULL && table->of_type.v == names->type->oid;
+    if ((is_in_key || is_typed) && !dependents__has_relation(names->d, table->id)) {
         return add_going_relation(names, table);
     }
     TRY(add_columns_of_type(names, table));

@@ -12,6 +12,7 @@
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
 #include "sql/define/table/trigger.h"
+#include "sql/define/table/typed.h"
 #include "sql/define/tablespace.h"
 #include "sql/exec/exec.h"
 #include "sql/session/session.h"
@@ -107,11 +108,16 @@ partition__lock_parent(struct sql_session *session, struct object_id id,
 }
 
 static enum status
-refuse_temporary(struct sql_context *cx, const char *verb, const struct table_def *parent)
+check_same_persistence(struct sql_context *cx, const char *verb, bool is_temporary,
+                       const struct table_def *parent)
 {
+    if (is_temporary == object_is_temporary(parent->id)) {
+        return STATUS_OK;
+    }
     return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
-                     "cannot %s a temporary relation as partition of permanent relation \"%s\"",
-                     verb, parent->name);
+                     "cannot %s a %s relation as partition of %s relation \"%s\"", verb,
+                     is_temporary ? "temporary" : "permanent",
+                     is_temporary ? "permanent" : "temporary", parent->name);
 }
 
 /* ---- CREATE TABLE ---- */
@@ -124,29 +130,6 @@ partition__columns_of(struct sql_session *session, const struct table_def *paren
                             .generated = true};
     return ddl__add_likes(session, &(struct ast_create_table){.like_count = 1, .likes = &like},
                           out);
-}
-
-static enum status
-add_column_options(struct sql_context *cx, const struct ast_column_def *options,
-                   struct ast_create_table *all)
-{
-    if (options->identity != 0 || options->generated != NULL) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "%s columns are not supported on partitions",
-                         options->identity != 0 ? "identity" : "generated");
-    }
-    for (unsigned i = 0; i < all->column_count; i++) {
-        struct ast_column_def *column = &all->columns[i];
-        if (strcmp(column->name, options->name) == 0) {
-            column->not_null |= options->not_null;
-            if (options->default_expr != NULL && column->generated == NULL) {
-                column->default_expr = options->default_expr;
-            }
-            return STATUS_OK;
-        }
-    }
-    return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
-                     "column \"%s\" does not exist", options->name);
 }
 
 enum status
@@ -166,7 +149,7 @@ partition__begin_create(struct sql_session *session, const struct ast_create_tab
         TRY(partition__lock_parent(session, parent->id, TABLE_LOCK_ACCESS_EXCLUSIVE, &parent));
         TRY(ddl_name_moved(cx, name, parent->id, &moved));
     }
-    TRY(schema_is_temporary(schema) ? refuse_temporary(cx, "create", parent) : STATUS_OK);
+    TRY(check_same_persistence(cx, "create", schema_is_temporary(schema), parent));
     *out = *statement;
     TRY(ddl__inherit_tablespace(cx, parent->storage.tablespace, &out->tablespace));
     out->partition_of = arena_new(cx->arena, struct ast_partition);
@@ -179,7 +162,7 @@ partition__begin_create(struct sql_session *session, const struct ast_create_tab
     out->column_count = inherited.column_count;
     out->columns = inherited.columns;
     for (unsigned i = 0; i < statement->column_count; i++) {
-        TRY(add_column_options(cx, &statement->columns[i], out));
+        TRY(ddl__add_column_options(cx, &statement->columns[i], out));
     }
     return STATUS_OK;
 }
@@ -336,6 +319,7 @@ check_attachable(struct sql_context *cx, const struct table_def *parent,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "\"%s\" is already a partition", table->name);
     }
+    TRY(typed__refuse(cx, table, "attach a typed table as partition"));
     if (table->parent_count > 0 || table->child_count > 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                          "cannot attach inheritance %s as partition",
@@ -352,7 +336,7 @@ check_attachable(struct sql_context *cx, const struct table_def *parent,
                     table->name);
         return STATUS_INVALID;
     }
-    TRY(object_is_temporary(table->id) ? refuse_temporary(cx, "attach", parent) : STATUS_OK);
+    TRY(check_same_persistence(cx, "attach", object_is_temporary(table->id), parent));
     TRY(refuse_other_columns(cx, parent, table));
     TRY(partition__require_columns(cx, parent, table));
     TRY(ddl__check_triggers_attachable(cx, table, true));

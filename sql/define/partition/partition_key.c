@@ -97,10 +97,6 @@ partition__set_key(struct sql_context *cx, struct object_id table_id,
     struct index_exprs computed = {.exprs = arena_array(cx->arena, struct expr *, p.key_count)};
     const struct table_def *table;
     const char *no_condition;
-    if (object_is_temporary(table_id)) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "temporary partitioned tables are not supported");
-    }
     if (statement->options.count > 0) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_PARAMETER_VALUE,
                          "unrecognized parameter \"%s\"", statement->options.items[0].name);

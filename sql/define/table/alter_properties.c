@@ -106,29 +106,45 @@ move_mark(struct sql_context *cx, const struct table_def *table, enum index_mark
 }
 
 enum status
-ddl__set_cluster(struct sql_session *session, struct object_id relation,
-                 const struct ast_alter_command *command, struct sql_sink *sink)
+ddl__find_cluster_index(struct sql_context *cx, const struct table_def *table, const char *name,
+                        const struct index_def **index_out)
 {
-    UNUSED(sink);
-    struct sql_context *cx = session_context(session);
-    const struct table_def *table;
-    const struct index_def *index;
-    TRY(catalog_table_by_id(cx, relation, &table));
-    if (command->kind == AST_ALTER_WITHOUT_CLUSTER) {
-        return move_mark(cx, table, MARK_CLUSTERED, NULL);
-    }
-    TRY(find_index(cx, table, command->name, &index));
+    TRY(find_index(cx, table, name, index_out));
+    const struct index_def *index = *index_out;
     if (index_method_of(index) != METHOD_BTREE) {
         return diag_fail(
             cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
             "cannot cluster on index \"%s\" because access method does not support clustering",
             index->name);
     }
-    if (index->condition != NULL) {
+    if (index->condition != NULL || index->lacks_partitions) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "cannot cluster on partial index \"%s\"", index->name);
+                         "cannot cluster on %s index \"%s\"",
+                         index->condition != NULL ? "partial" : "invalid", index->name);
     }
+    return STATUS_OK;
+}
+
+enum status
+ddl__mark_clustered(struct sql_context *cx, const struct table_def *table,
+                    const struct index_def *index)
+{
     return move_mark(cx, table, MARK_CLUSTERED, index);
+}
+
+enum status
+ddl__set_cluster(struct sql_session *session, struct object_id relation,
+                 const struct ast_alter_command *command, struct sql_sink *sink)
+{
+    UNUSED(sink);
+    struct sql_context *cx = session_context(session);
+    const struct table_def *table;
+    const struct index_def *index = NULL;
+    TRY(catalog_table_by_id(cx, relation, &table));
+    TRY(command->kind == AST_ALTER_WITHOUT_CLUSTER
+            ? STATUS_OK
+            : ddl__find_cluster_index(cx, table, command->name, &index));
+    return ddl__mark_clustered(cx, table, index);
 }
 
 static enum status

@@ -16,6 +16,7 @@
 #include "sql/define/partition/partition.h"
 #include "sql/define/rename.h"
 #include "sql/define/table/table.h"
+#include "sql/define/table/typed.h"
 #include "sql/define/tablespace.h"
 #include "sql/define/type/user_type.h"
 #include "sql/exec/rewrite.h"
@@ -488,6 +489,8 @@ static const struct {
     [AST_ALTER_OWNER] = {PASS_COLUMN, change_owner, "rmviS", "OWNER TO"},
     [AST_ALTER_INHERIT] = {PASS_PROPERTY, inherit__add_parent, "r", "INHERIT"},
     [AST_ALTER_NO_INHERIT] = {PASS_PROPERTY, inherit__drop_parent, "r", "NO INHERIT"},
+    [AST_ALTER_OF] = {PASS_PROPERTY, typed__alter, "r", "OF"},
+    [AST_ALTER_NOT_OF] = {PASS_PROPERTY, typed__alter, "r", "NOT OF"},
     [AST_ALTER_ATTACH] = {PASS_PROPERTY, NULL, "ri", "ATTACH PARTITION"},
     [AST_ALTER_DETACH] = {PASS_PROPERTY, NULL, "r", "DETACH PARTITION"},
     [AST_ALTER_ADD_PARTITION] = {PASS_PROPERTY, NULL, "r", "ADD PARTITION"},
@@ -779,6 +782,28 @@ lock_altered(struct sql_session *session, const struct ast_alter_table *statemen
     return table == NULL ? STATUS_OK : inherit__lock_for_alter(session, id, statement, mode);
 }
 
+static enum status
+alter_locked(struct sql_session *session, const struct altered_relation *relation,
+             const struct ast_alter_table *statement, struct sql_sink *sink)
+{
+    struct sql_context *cx = session_context(session);
+    TRY(ddl__check_idle(session, relation->table, "ALTER TABLE"));
+    if (relation->kind != RELATION_TABLE) {
+        return run_passes(session, relation, statement, sink);
+    }
+    TRY(partition__check_alter(cx, relation->table, statement));
+    if (!table_has_tables_below(relation->table)) {
+        return run_passes(session, relation, statement, sink);
+    }
+    cx->refilled = relation->id; /* the tables below it change one after another */
+    enum status status = alter_tree(session, relation, statement, 0, PASS_TYPE, sink);
+    if (status == STATUS_OK) {
+        status = alter_tree(session, relation, statement, PASS_TYPE + 1, PASS_COUNT, sink);
+    }
+    cx->refilled.v = 0;
+    return status;
+}
+
 enum status
 ddl__alter_table(struct sql_session *session, const struct ast_alter_table *statement,
                  struct sql_sink *sink)
@@ -801,21 +826,22 @@ ddl__alter_table(struct sql_session *session, const struct ast_alter_table *stat
                        "relation \"%s\" does not exist, skipping", statement->table.name);
         return STATUS_OK;
     }
-    TRY(ddl__check_idle(session, relation.table, "ALTER TABLE"));
-    if (relation.kind != RELATION_TABLE) {
-        return run_passes(session, &relation, statement, sink);
-    }
-    TRY(partition__check_alter(cx, relation.table, statement));
-    if (!table_has_tables_below(relation.table)) {
-        return run_passes(session, &relation, statement, sink);
-    }
-    cx->refilled = relation.id; /* the tables below it change one after another */
-    enum status status = alter_tree(session, &relation, statement, 0, PASS_TYPE, sink);
-    if (status == STATUS_OK) {
-        status = alter_tree(session, &relation, statement, PASS_TYPE + 1, PASS_COUNT, sink);
-    }
-    cx->refilled.v = 0;
-    return status;
+    TRY(typed__check_alter(cx, relation.table, statement));
+    return alter_locked(session, &relation, statement, sink);
+}
+
+enum status
+ddl__alter_with_type(struct sql_session *session, struct object_id id,
+                     const struct ast_alter_command *command)
+{
+    struct sql_context *cx = session_context(session);
+    struct ast_alter_command copy = *command;
+    const struct ast_alter_table statement = {.command_count = 1, .commands = &copy};
+    struct altered_relation relation = {.id = id, .kind = RELATION_TABLE};
+    TRY(catalog_table_by_id(cx, id, &relation.table));
+    TRY(lock_altered(session, &statement, &relation));
+    TRY(catalog_table_by_id(cx, id, &relation.table));
+    return alter_locked(session, &relation, &statement, session_sink(session));
 }
 
 enum status

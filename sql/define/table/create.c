@@ -9,6 +9,7 @@
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
+#include "sql/define/table/typed.h"
 #include "sql/define/tablespace.h"
 #include "sql/exec/exec.h"
 #include "sql/foreign_key/foreign_key.h"
@@ -397,6 +398,9 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
     if (statement->partition_of != NULL) {
         TRY(partition__begin_create(session, statement, schema, &with_parent));
         statement = &with_parent;
+    } else if (statement->of_type != NULL) {
+        TRY(typed__begin_create(session, statement, &with_parent));
+        statement = &with_parent;
     } else if (statement->parents.count > 0) {
         TRY(inherit__begin_create(session, statement, schema, &with_parent, &inherited));
         statement = &with_parent;
@@ -410,6 +414,8 @@ ddl__create_table(struct sql_session *session, const struct ast_create_table *st
     TRY(check_primary_keys(cx, statement));
     struct object_id table;
     TRY(add_table(session, statement, schema, &table));
+    TRY(statement->of_type == NULL ? STATUS_OK
+                                   : typed__attach(session, table, statement->of_type));
     TRY(partition__create(session, statement, table));
     TRY(inherited == NULL ? STATUS_OK : inherit__finish_create(inherited, table));
     TRY(ddl__keep_toast_options(cx, table, &statement->options));

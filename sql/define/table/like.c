@@ -360,3 +360,27 @@ ddl__finish_likes(struct sql_session *session, const struct ast_create_table *st
     }
     return STATUS_OK;
 }
+
+enum status
+ddl__add_column_options(struct sql_context *cx, const struct ast_column_def *options,
+                        struct ast_create_table *all)
+{
+    if (options->identity != 0 || options->generated != NULL) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "%s columns are not supported on %s",
+                         options->identity != 0 ? "identity" : "generated",
+                         all->of_type != NULL ? "typed tables" : "partitions");
+    }
+    for (unsigned i = 0; i < all->column_count; i++) {
+        struct ast_column_def *column = &all->columns[i];
+        if (strcmp(column->name, options->name) == 0) {
+            column->not_null |= options->not_null;
+            if (options->default_expr != NULL && column->generated == NULL) {
+                column->default_expr = options->default_expr;
+            }
+            return STATUS_OK;
+        }
+    }
+    return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_COLUMN,
+                     "column \"%s\" does not exist", options->name);
+}

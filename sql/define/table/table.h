@@ -49,6 +49,9 @@ MUST_CHECK enum status ddl__bind_columns(struct sql_session *session,
 MUST_CHECK enum status ddl__alter_table(struct sql_session *session,
                                         const struct ast_alter_table *statement,
                                         struct sql_sink *sink);
+/* Runs a command of ALTER TYPE on a table of that type, and on the tables below it. */
+MUST_CHECK enum status ddl__alter_with_type(struct sql_session *session, struct object_id table,
+                                            const struct ast_alter_command *command);
 /* Runs the statement's commands on a table that is locked and supports them. */
 MUST_CHECK enum status ddl__run_commands(struct sql_session *session, struct object_id table,
                                          const struct ast_alter_table *statement,
@@ -145,6 +148,14 @@ MUST_CHECK enum status ddl__keep_toast_options(struct sql_context *cx, struct ob
                                                const struct ast_option_list *options);
 
 /* ---- alter_properties.c ---- */
+/* An index of the table that can order its rows. */
+MUST_CHECK enum status ddl__find_cluster_index(struct sql_context *cx,
+                                               const struct table_def *table, const char *name,
+                                               const struct index_def **index_out);
+/* `index` NULL: none keeps the mark. */
+MUST_CHECK enum status ddl__mark_clustered(struct sql_context *cx,
+                                           const struct table_def *table,
+                                           const struct index_def *index);
 alter_command_fn ddl__set_replica_identity, ddl__set_cluster, ddl__set_logged;
 /* Marks a new relation as UNLOGGED if the statement has named it so. */
 MUST_CHECK enum status ddl__note_unlogged(struct sql_context *cx,
@@ -152,6 +163,10 @@ MUST_CHECK enum status ddl__note_unlogged(struct sql_context *cx,
                                           struct object_id relation);
 
 /* ---- like.c ---- */
+/* Applies `name WITH OPTIONS ..` to a column that `all` has from its parent or its type. */
+MUST_CHECK enum status ddl__add_column_options(struct sql_context *cx,
+                                               const struct ast_column_def *options,
+                                               struct ast_create_table *all);
 /* CREATE TABLE (LIKE ..) has two steps. The first returns the statement with the copied
  * columns and constraints. The second copies the rest, once the table exists. */
 MUST_CHECK enum status ddl__add_likes(struct sql_session *session,

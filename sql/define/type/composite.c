@@ -8,6 +8,7 @@
 #include "sql/define/common.h"
 #include "sql/define/locked_names.h"
 #include "sql/define/table/table.h"
+#include "sql/define/table/typed.h"
 #include "sql/define/type/user_type.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
@@ -199,10 +200,15 @@ statement_alter_composite(struct sql_session *session, struct run *run, struct s
             return diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
                              "type \"serial\" does not exist");
         }
+        struct typed_tables tables;
+        TRY(typed__lock_tables(session, id, command->cascade, &tables));
         TRY(command->kind == AST_ALTER_ADD_COLUMN ? ddl__add_column(session, id, command, sink)
             : command->kind == AST_ALTER_DROP_COLUMN
                 ? ddl__drop_column(session, id, command, sink)
                 : alter_attribute(session, id, command));
+        for (unsigned k = 0; k < tables.count; k++) {
+            TRY(ddl__alter_with_type(session, tables.ids[k], command));
+        }
     }
     return STATUS_OK;
 }

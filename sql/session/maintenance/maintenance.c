@@ -220,6 +220,7 @@ statement__commits_itself(const struct ast_statement *ast)
 {
     return ast->kind == AST_VACUUM || ast->kind == AST_REINDEX ||
            ast->kind == AST_RESTORE_SNAPSHOT ||
+           (ast->kind == AST_CLUSTER && ast->cluster.table.name == NULL) ||
            (ast->kind == AST_CREATE_INDEX && ast->create_index.concurrently) ||
            (ast->kind == AST_ALTER_TABLE && ast->alter_table.command_count == 1 &&
             ast->alter_table.commands->partition.concurrently) ||

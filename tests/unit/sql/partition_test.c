@@ -372,7 +372,6 @@ static void
 combinations__not_built__0A000(void **state)
 {
     static const char *const texts[] = {
-        "CREATE TEMP TABLE t (a int) PARTITION BY LIST (a)",
         "CREATE INDEX CONCURRENTLY ON p (a)",
         "CREATE TABLE t (a text) PARTITION BY RANGE (a COLLATE \"C\")",
         "CREATE TABLE t (a text) PARTITION BY RANGE (a text_pattern_ops)",

@@ -58,8 +58,9 @@ prepare__executed__runs_with_its_values(void **state)
         {"DEALLOCATE q; EXECUTE q(2)",
          "DEALLOCATE\nERROR 26000: prepared statement \"q\" does not exist\n"},
         {"DEALLOCATE ALL", "DEALLOCATE ALL\n"},
-        {"DECLARE c CURSOR WITH HOLD FOR SELECT 1 FROM pg_class TABLESAMPLE SYSTEM (5)",
-         "ERROR 0A000: TABLESAMPLE is not supported\n"}, /* of a query that is refused */
+        {"DECLARE c CURSOR WITH HOLD FOR SELECT 1 FROM XMLTABLE('/a' PASSING '<a/>' COLUMNS b "
+         "int)",
+         "ERROR 0A000: XMLTABLE is not supported\n"}, /* of a query that is refused */
         {"SELECT (random(), 1) IN (SELECT 1, 1)",
          "ERROR 0A000: window and volatile functions in a row that is compared with "
          "a sub-query are not supported\n"},
@@ -362,8 +363,8 @@ prepare__parameters_of_no_type__refused_by_parse(void **state)
         {"COPY (SELECT $1) TO STDOUT", 0, untyped, NULL},
         {"COPY (SELECT $1) TO STDOUT", INT4_OID, NULL,
          "ERROR 42P02: there is no parameter $1\n"},
-        {"SELECT xmlcomment('a'), $1 FROM t TABLESAMPLE system (1)", 0,
-         "TABLESAMPLE is not supported", NULL},
+        {"SELECT xmlcomment('a'), $1 FROM XMLTABLE('/a' PASSING '<a/>' COLUMNS b int)", 0,
+         "XMLTABLE is not supported", NULL},
         {"CREATE VIEW v AS SELECT $1", 0, untyped, NULL},
         {"CREATE TABLE made AS SELECT generate_series(0, $1)", 0, NULL, "SELECT 2\n"},
         {"SELECT $1 AS a INTO copied", INT4_OID, NULL, "SELECT 1\n"},

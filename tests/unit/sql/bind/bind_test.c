@@ -393,9 +393,10 @@ static void
 bind_query__unsupported_statement__0a000(void **state)
 {
     struct bind_fixture *f = *state;
-    assert_int_equal(bind(f, "select id from t1 tablesample system (1)"), STATUS_UNSUPPORTED);
+    assert_int_equal(bind(f, "select * from XMLTABLE('/a' PASSING '<a/>' COLUMNS b int)"),
+                     STATUS_UNSUPPORTED);
     assert_string_equal(f->diag.sqlstate, SQLSTATE_FEATURE_NOT_SUPPORTED);
-    assert_string_equal(f->diag.message, "TABLESAMPLE is not supported");
+    assert_string_equal(f->diag.message, "XMLTABLE is not supported");
 }
 
 /* The deepest tree that the parser lets through binds on a thread's stack. */

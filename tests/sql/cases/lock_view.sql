@@ -1,0 +1,18 @@
+CREATE TABLE low (a int);
+CREATE TABLE aside (a int);
+CREATE TABLE heir () INHERITS (low);
+CREATE VIEW inner_view AS SELECT a FROM low;
+CREATE VIEW outer_view AS SELECT a FROM inner_view WHERE a IN (SELECT a FROM aside);
+CREATE VIEW as_caller WITH (security_invoker) AS SELECT a FROM ONLY low;
+CREATE ROLE locker;
+GRANT UPDATE ON outer_view, as_caller TO locker;
+BEGIN;
+SET LOCAL ROLE locker;
+LOCK outer_view IN EXCLUSIVE MODE;
+SELECT relation::regclass::text FROM pg_locks WHERE mode = 'ExclusiveLock' AND locktype = 'relation' ORDER BY 1;
+LOCK as_caller;
+ROLLBACK;
+SELECT pg_describe_object('pg_class'::regclass, 'low'::regclass, -1), pg_describe_object('pg_class'::regclass, 'inner_view'::regclass, -1);
+DROP VIEW outer_view, inner_view, as_caller;
+DROP TABLE heir, low, aside;
+DROP ROLE locker;

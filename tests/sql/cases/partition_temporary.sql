@@ -1,0 +1,37 @@
+CREATE TEMP TABLE visits (day int, page text, PRIMARY KEY (day, page)) PARTITION BY RANGE (day);
+CREATE TEMP TABLE early PARTITION OF visits FOR VALUES FROM (0) TO (10) PARTITION BY LIST (page);
+CREATE TEMP TABLE early_all PARTITION OF early DEFAULT;
+CREATE TEMP TABLE late (page text NOT NULL, day int NOT NULL);
+ALTER TABLE visits ATTACH PARTITION late DEFAULT;
+CREATE TABLE lasting PARTITION OF visits FOR VALUES FROM (10) TO (20);
+CREATE TABLE lasting (LIKE visits);
+ALTER TABLE visits ATTACH PARTITION lasting FOR VALUES FROM (10) TO (20);
+CREATE TEMP TABLE notes (day int, page text, FOREIGN KEY (day, page) REFERENCES visits ON UPDATE CASCADE);
+CREATE INDEX ON visits (lower(page));
+INSERT INTO visits VALUES (1, 'a'), (2, 'b'), (30, 'c');
+INSERT INTO notes VALUES (2, 'b');
+UPDATE visits SET day = 40 WHERE day = 2;
+ALTER TABLE visits ADD hits int DEFAULT 1;
+ANALYZE visits;
+SELECT tableoid::regclass, * FROM visits ORDER BY day;
+TABLE notes;
+DROP TABLE notes;
+ALTER TABLE visits DETACH PARTITION late;
+TRUNCATE visits;
+SELECT count(*) FROM late;
+
+-- ON COMMIT of the parent: DROP takes the partitions along, DELETE ROWS leaves their rows.
+BEGIN;
+CREATE TEMP TABLE brief (a int) PARTITION BY LIST (a) ON COMMIT DROP;
+CREATE TEMP TABLE brief_1 PARTITION OF brief FOR VALUES IN (1) ON COMMIT DELETE ROWS;
+CREATE TEMP TABLE emptied (a int) PARTITION BY LIST (a) ON COMMIT DELETE ROWS;
+CREATE TEMP TABLE emptied_1 PARTITION OF emptied FOR VALUES IN (1);
+CREATE TEMP TABLE emptied_2 PARTITION OF emptied FOR VALUES IN (2) ON COMMIT DELETE ROWS;
+CREATE TEMP TABLE emptied_3 PARTITION OF emptied FOR VALUES IN (3) ON COMMIT DROP;
+INSERT INTO emptied VALUES (1), (2), (3);
+COMMIT;
+SELECT to_regclass('brief'), to_regclass('brief_1'), to_regclass('emptied_3');
+TABLE emptied;
+DISCARD TEMP;
+SELECT count(*) FROM pg_class WHERE relpersistence = 't' AND relnamespace = pg_my_temp_schema();
+DROP TABLE lasting;
