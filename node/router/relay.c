@@ -719,6 +719,11 @@ tell_custom_settings(struct relay *relay, struct diag *diag)
 static enum status
 tell_sequences_and_locks(struct relay *relay, struct diag *diag)
 {
+    if (relay->primary_release == RELEASE_FIRST &&
+        sql_lock_stamp(relay->client->session) != 0) {
+        relay->lost_kept = true; /* it would ignore the claim */
+        return STATUS_CONFLICT;
+    }
     struct buf unit = BUF_EMPTY;
     bool has_sequences = relay__write_sequences(relay, &unit);
     if (!relay__write_claim(relay, &unit) && !has_sequences) {

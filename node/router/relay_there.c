@@ -69,7 +69,8 @@ add_block_end(void *said, const struct sql_part *part)
     *(unsigned *)said |= part->says & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK);
 }
 
-/* Of all its statements: enum sql_says. */
+/* Of all its statements: enum sql_says. A cancel must not interrupt the parser here, or a
+ * COMMIT whose answer is lost would pass for a statement that commits nothing. */
 static unsigned
 unit_says(struct client *client, struct slice unit)
 {
@@ -77,6 +78,7 @@ unit_says(struct client *client, struct slice unit)
     struct relay *relay = client->relay;
     unsigned said = relay__executed_says(relay);
     const char *bound_last = NULL; /* the portal of the unit's latest Bind */
+    waiter_set_current(NULL);
     for (relay__walk_init(&walk, relay, unit); relay__walk_next(&walk);) {
         char type = walk.message.type;
         struct sql_text *text = text_of(client, &walk.message, walk.text);
@@ -96,6 +98,7 @@ unit_says(struct client *client, struct slice unit)
         }
     }
     relay__walk_deinit(&walk);
+    waiter_set_current(&client->waiter);
     return said;
 }
 
@@ -127,6 +130,7 @@ unit_binds_call(struct client *client, struct slice unit)
 {
     struct unit_walk walk;
     bool found = false;
+    waiter_set_current(NULL); /* as in unit_says() */
     for (relay__walk_init(&walk, client->relay, unit); relay__walk_next(&walk);) {
         const char *chars = walk.message.type == 'B' ? walk.text : NULL;
         if (chars != NULL) {
@@ -134,6 +138,7 @@ unit_binds_call(struct client *client, struct slice unit)
         }
     }
     relay__walk_deinit(&walk);
+    waiter_set_current(&client->waiter);
     return found;
 }
 
