@@ -2,6 +2,7 @@
  * the name that a result column gets from its expression.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/types/postgres_names.h"
 
@@ -59,6 +60,11 @@ check_schema(struct binder *b, struct scope *scope, const struct ast_expr *ast)
     }
     uint32_t schema_id = SCHEMA_PG_CATALOG;
     TRY(schema == NULL ? STATUS_OK : catalog_schema_id(b->cx, schema, &schema_id));
+    bool is_shown;
+    TRY(catalog_shows_built_in(b->cx, schema_id, ast->op.name, &is_shown));
+    if (is_shown) {
+        return STATUS_OK;
+    }
     enum status status;
     if (!is_other && postgres_has(POSTGRES_FUNCTION, schema, ast->op.name)) {
         status = postgres_refuse("function", ast->op.name, b->cx->diag);

@@ -5,7 +5,7 @@ source "$(dirname "$0")/lib.sh"
 dump_of() { pg_dump -p "$R" --schema-only "$1" | grep -v '^\\'; }
 extensions_of() { PGDATABASE=$1 must "$R" "SELECT string_agg(extname || ':' || extnamespace::regnamespace, ' ' ORDER BY extname) FROM pg_extension"; }
 works_in() {
-    equal "extensions of $1" "pg_stat_statements:pg_catalog plpgsql:pg_catalog uuid-ossp:e" "$(extensions_of "$1")"
+    equal "extensions of $1" "pg_stat_statements:public plpgsql:pg_catalog uuid-ossp:e" "$(extensions_of "$1")"
     equal "a default in $1" t "$(PGDATABASE=$1 must "$R" "INSERT INTO t DEFAULT VALUES RETURNING id <> e.uuid_nil()")"
     equal "a member of $1" 2BP01 "$(PGDATABASE=$1 sqlstate_of "$R" "DROP FUNCTION e.uuid_nil()")"
 }
@@ -78,7 +78,9 @@ close_session 1
 
 say "pg_stat_statements, as release 0.6.0 accepts it"
 must "$R" "TABLE pg_stat_statements; CREATE EXTENSION pg_stat_statements SCHEMA public VERSION '1.9'; CREATE EXTENSION pg_stat_statements;
-    DROP EXTENSION pg_stat_statements; TABLE pg_stat_statements" >/dev/null 2>&1
+    TABLE public.pg_stat_statements; CREATE SCHEMA moved; ALTER EXTENSION pg_stat_statements SET SCHEMA moved;
+    TABLE moved.pg_stat_statements_info; SELECT moved.pg_stat_statements_reset(); DROP SCHEMA moved CASCADE;
+    CREATE EXTENSION pg_stat_statements SCHEMA missing; DROP EXTENSION pg_stat_statements; TABLE pg_stat_statements" >/dev/null 2>&1
 for port in $(all_ports); do
     must "$port" "BEGIN READ ONLY; CREATE EXTENSION pg_stat_statements; CREATE EXTENSION IF NOT EXISTS pg_stat_statements; COMMIT" 2>/dev/null
     PGOPTIONS="-c default_transaction_read_only=on" must "$port" "CREATE EXTENSION pg_stat_statements" 2>/dev/null
@@ -96,7 +98,7 @@ ask 1 COMMIT >/dev/null
 close_session 1
 wait "$second" || fail "the second creator: $(cat "$WORK/second")"
 must "$R" "DROP ROLE installer; DROP EXTENSION IF EXISTS plpgsql, other; SET ROLE plain; DROP EXTENSION IF EXISTS pg_stat_statements" 2>/dev/null
-equal "after skipped drops" "pg_stat_statements:pg_catalog plpgsql:pg_catalog" "$(extensions_of postgres)"
+equal "after skipped drops" "pg_stat_statements:public plpgsql:pg_catalog" "$(extensions_of postgres)"
 equal "a drop by another role" 42501 "$(sqlstate_of "$R" "SET ROLE plain; DROP EXTENSION pg_stat_statements")"
 must "$R" "DROP EXTENSION IF EXISTS pg_stat_statements"
 equal "after a drop" plpgsql:pg_catalog "$(extensions_of postgres)"

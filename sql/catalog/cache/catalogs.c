@@ -9,6 +9,7 @@
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/cache/search_path.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/host.h"
 #include "sql/types/postgres_names.h"
@@ -419,8 +420,15 @@ find_by_name(struct sql_context *cx, const char *schema, const char *name,
     if (schema != NULL) {
         uint32_t schema_id = 0;
         TRY(catalog__usable_schema(cx, schema, &schema_id));
-        return schema_id == 0 ? STATUS_OK
-                              : find_in_schema(cx, schema_id, schema, name, table_out);
+        if (schema_id == 0) {
+            return STATUS_OK;
+        }
+        bool is_shown = false;
+        TRY(find_in_schema(cx, schema_id, schema, name, table_out));
+        TRY(*table_out == NULL ? catalog_shows_built_in(cx, schema_id, name, &is_shown)
+                               : STATUS_OK);
+        return is_shown ? find_in_schema(cx, SCHEMA_PG_CATALOG, NULL, name, table_out)
+                        : STATUS_OK;
     }
     struct search_path_walk walk;
     TRY(search_path_first_for(cx, name, &walk));

@@ -74,6 +74,22 @@ catalog_extension_by_name(struct sql_context *cx, const char *name,
 }
 
 enum status
+catalog_shows_built_in(struct sql_context *cx, uint32_t schema, const char *name,
+                       bool *shows_out)
+{
+    const struct extension *code;
+    *shows_out = false;
+    for (unsigned i = 0; !*shows_out && (code = extension_at(i)) != NULL; i++) {
+        struct installed_extension *installed = NULL;
+        if (code->is_built_in && strncmp(name, code->name, strlen(code->name)) == 0) {
+            TRY(catalog_extension_by_name(cx, code->name, &installed));
+        }
+        *shows_out = installed != NULL && installed->schema == schema;
+    }
+    return STATUS_OK;
+}
+
+enum status
 catalog_extension_by_id(struct sql_context *cx, uint32_t id,
                         struct installed_extension **extension_out)
 {

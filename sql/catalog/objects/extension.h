@@ -20,6 +20,10 @@ struct installed_extension {
 /* Each finds the first extension that fits; NULL: none. */
 MUST_CHECK enum status catalog_extension_by_name(struct sql_context *cx, const char *name,
                                                  struct installed_extension **extension_out);
+/* The objects of a built-in extension lie in pg_catalog, and their names begin with its name.
+ * They can also be named with the schema in which it was created. */
+MUST_CHECK enum status catalog_shows_built_in(struct sql_context *cx, uint32_t schema,
+                                              const char *name, bool *shows_out);
 MUST_CHECK enum status catalog_extension_by_id(struct sql_context *cx, uint32_t id,
                                                struct installed_extension **extension_out);
 MUST_CHECK enum status catalog_extension_of_member(struct sql_context *cx, uint32_t member,

@@ -31,7 +31,7 @@ view_extensions(const struct table_def *table, struct sql_context *cx,
         v[COL_PG_EXTENSION_EXTNAME] = value_text(one->name);
         v[COL_PG_EXTENSION_EXTOWNER] = value_oid(object.owner);
         v[COL_PG_EXTENSION_EXTNAMESPACE] = value_oid(one->schema);
-        v[COL_PG_EXTENSION_EXTRELOCATABLE] = value_bool(code != NULL && !code->is_built_in);
+        v[COL_PG_EXTENSION_EXTRELOCATABLE] = value_bool(code != NULL && code->fixed_id == 0);
         v[COL_PG_EXTENSION_EXTVERSION] = value_text(one->version);
     }
     return view_rows_give(&rows, values_out, row_count_out);
@@ -74,9 +74,9 @@ view_extension_versions(const struct table_def *table, struct sql_context *cx,
             value_bool(installed != NULL && strcmp(installed->version, one->version) == 0);
         v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_SUPERUSER] = value_bool(true);
         v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_TRUSTED] = value_bool(one->is_trusted);
-        v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_RELOCATABLE] = value_bool(!one->is_built_in);
+        v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_RELOCATABLE] = value_bool(one->fixed_id == 0);
         v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_SCHEMA] =
-            value_text(one->is_built_in ? "pg_catalog" : NULL);
+            value_text(one->fixed_id != 0 ? "pg_catalog" : NULL);
         v[COL_PG_AVAILABLE_EXTENSION_VERSIONS_COMMENT] = value_text(one->comment);
     }
     return view_rows_give(&rows, values_out, row_count_out);

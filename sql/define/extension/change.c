@@ -119,7 +119,7 @@ set_schema(struct sql_session *session, struct installed_extension *installed, c
     if (schema == installed->schema) {
         return STATUS_OK;
     }
-    if (extension == NULL || extension->is_built_in) {
+    if (extension == NULL || extension->fixed_id != 0) {
         return refuse_moving(cx, installed->name);
     }
     if (schema == SCHEMA_PG_CATALOG) {

@@ -231,7 +231,8 @@ lock_if_missing(struct sql_session *session, const char *name, bool *missing_out
 }
 
 /* Release 0.6.0 answers each such statement with a notice, so none of them fails here: not a
- * repeated one, one with another schema or version, a read-only one, or one before finalize.
+ * repeated one, one with a missing schema or another version, a read-only one, or one before
+ * finalize.
  * The bootstrap role owns the extension, so that its creator can still be dropped. */
 static enum status
 install_built_in(struct sql_session *session, const struct ast_extension *ast,
@@ -245,16 +246,20 @@ install_built_in(struct sql_session *session, const struct ast_extension *ast,
                        "extension \"%s\" is built in, skipping", ast->name);
         return STATUS_OK;
     }
+    uint32_t schema = 0;
+    TRY(ast->schema != NULL ? catalog_schema_id(cx, ast->schema, &schema)
+                            : search_path_creation(cx, &schema));
+    bool has_schema = schema != 0 && !schema_is_temporary(schema);
     const struct acting before = cx->acting;
     cx->acting.role = BOOTSTRAP_ROLE;
-    enum status status = install(session, extension, SCHEMA_PG_CATALOG);
+    enum status status = install(session, extension, has_schema ? schema : SCHEMA_PG_CATALOG);
     cx->acting = before;
     TRY(status);
-    if ((ast->schema != NULL && strcmp(ast->schema, "pg_catalog") != 0) ||
+    if (!has_schema ||
         (ast->version != NULL && strcmp(ast->version, extension->version) != 0)) {
         session_notice(session, sink, "NOTICE", SQLSTATE_SUCCESS,
-                       "extension \"%s\" is built in, with version %s in schema pg_catalog",
-                       ast->name, extension->version);
+                       "extension \"%s\" is built in, with version %s%s", ast->name,
+                       extension->version, has_schema ? "" : " in schema pg_catalog");
     }
     return STATUS_OK;
 }
