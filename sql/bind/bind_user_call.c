@@ -7,7 +7,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/added.h"
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/inline_calls.h"
 #include "sql/bind/stored.h"
+#include "sql/catalog/objects/functions.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/instance.h"
 #include "sql/func/polymorphic.h"
@@ -668,16 +670,16 @@ bind_as_call(struct sql_context *cx, struct query *query)
 
 /* ---- definitions ---- */
 
-/* Finds what would change the routing of a call, or need dependencies that functions do not
- * have. */
+/* Finds what needs dependencies that functions do not have. */
 static void
 note_unsupported(void *arg, struct expr *expr, unsigned depth)
 {
     UNUSED(depth);
-    *(bool *)arg |= expr->kind == EXPR_FUNC &&
-                    ((expr->op.func->flags & FUNC_WRITES) != 0 || expr->op.user_call != NULL ||
-                     expr_calls(expr, "record_field"));
-    *(bool *)arg |= expr->kind == EXPR_CAST && expr->op.user_cast != NULL;
+    *(bool *)arg |=
+        expr->kind == EXPR_FUNC && expr->op.user_call == NULL &&
+        ((expr->op.func->flags & FUNC_WRITES) != 0 || expr_calls(expr, "record_field"));
+    *(bool *)arg |=
+        (expr->kind == EXPR_CAST || expr->kind == EXPR_FUNC) && expr->op.user_cast != NULL;
 }
 
 enum status
@@ -692,6 +694,10 @@ bind_parameter_default(struct sql_context *cx, const struct ast_expr *ast,
         (given != TYPE_UNKNOWN && !polymorphic_takes(type, given))) {
         TRY(bind__require(&b, *expr_out, type, "DEFAULT", expr_out));
     }
+    if (expr_calls_user_function(*expr_out)) {
+        TRY(catalog_require_routines(cx,
+                                     "a user-defined function in the default of a parameter"));
+    }
     unsigned count;
     bool is_unsupported = bind_named_relations(*expr_out, cx->arena, &count) != NULL;
     expr_walk(*expr_out, 0, note_unsupported, &is_unsupported);
@@ -699,7 +705,7 @@ bind_parameter_default(struct sql_context *cx, const struct ast_expr *ast,
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                            "a function whose default uses a relation, a field or a "
-                           "user-defined function is not supported");
+                           "user-defined cast is not supported");
 }
 
 const struct ast_expr *

@@ -524,19 +524,12 @@ names_type(const struct type_mentions *names, const char *text)
            (strstr(text, names->numbers[0]) != NULL || strstr(text, names->numbers[1]) != NULL);
 }
 
-const char *
-dependents__type_name(struct sql_context *cx, const struct type *type)
+static bool
+routine_names(const struct type_mentions *names, const struct user_function *routine)
 {
-    struct buf text = BUF_EMPTY;
-    struct diag ignored;
-    struct sql_context quiet = *cx;
-    diag_clear(&ignored);
-    quiet.diag = &ignored;
-    const char *name = type_show(&quiet, type, -1, &text) == STATUS_OK
-                           ? arena_strndup(cx->arena, text.data, text.size)
-                           : type->sql_name;
-    buf_deinit(&text);
-    return arena_printf(cx->arena, "type %s", name);
+    struct arena *arena = session_context(names->d->session)->arena;
+    return names_type(names, function_stored_body(routine)) ||
+           names_type(names, catalog_default_list(arena, routine));
 }
 
 static enum status
@@ -867,10 +860,9 @@ dependents__add_callers(struct dependents *d, uint32_t function, const char *nee
     struct user_function *one;
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {
-        bool calls =
-            one->steps.transition == function || one->steps.final == function ||
-            one->parts.function == function ||
-            (one->func.oid != function && names_type(&names, function_stored_body(one)));
+        bool calls = one->steps.transition == function || one->steps.final == function ||
+                     one->parts.function == function ||
+                     (one->func.oid != function && routine_names(&names, one));
         TRY(calls ? dependents__add_routine(d, one, needs) : STATUS_OK);
     }
     TRY(dependents__add_event_triggers(d, function, needs));
@@ -890,12 +882,11 @@ add_functions(const struct type_mentions *names, uint32_t schema)
                                &one));
     for (; one != NULL; one = one->next) {
         bool goes =
-            one->schema == schema || names_type(names, function_stored_body(one)) ||
+            one->schema == schema || routine_names(names, one) ||
             type_named(one->func.result) == type ||
             (one->kind == ROUTINE_AGGREGATE && type_named(one->steps.state_type) == type);
         for (unsigned i = 0; i < one->parameter_count; i++) {
-            goes |= type_named(one->parameters[i].type) == type ||
-                    names_type(names, one->parameters[i].default_sql);
+            goes |= type_named(one->parameters[i].type) == type;
         }
         TRY(goes ? dependents__add_routine(d, one, names->needs) : STATUS_OK);
     }

@@ -4,6 +4,7 @@
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/define/drop/dependents.h"
+#include "sql/func/value_text.h"
 #include "sql/session/session.h"
 
 static bool
@@ -107,6 +108,21 @@ dependents__add_extension_with(struct dependents *d, uint32_t member, const char
     struct installed_extension *extension;
     TRY(catalog_extension_of_member(session_context(d->session), member, &extension));
     return extension == NULL ? STATUS_OK : add_extension(d, extension, needs);
+}
+
+const char *
+dependents__type_name(struct sql_context *cx, const struct type *type)
+{
+    struct buf text = BUF_EMPTY;
+    struct diag ignored;
+    struct sql_context quiet = *cx;
+    diag_clear(&ignored);
+    quiet.diag = &ignored;
+    const char *name = type_show(&quiet, type, -1, &text) == STATUS_OK
+                           ? arena_strndup(cx->arena, text.data, text.size)
+                           : type->sql_name;
+    buf_deinit(&text);
+    return arena_printf(cx->arena, "type %s", name);
 }
 
 const char *

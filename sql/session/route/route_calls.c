@@ -5,6 +5,7 @@
  * cannot be read, or a function that this replica does not know yet.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/thread.h"
+#include "sql/catalog/objects/functions.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/plpgsql/plpgsql.h"
 #include "sql/session/route/route.h"
@@ -86,6 +87,16 @@ texts_need(struct call_walk *w, const struct routine *routine)
 }
 
 static bool
+defaults_need(struct call_walk *w, const struct user_function *function)
+{
+    const char *list = catalog_default_list(w->cx.arena, function);
+    struct parsed_script script;
+    return list != NULL && (parse_script(arena_printf(w->cx.arena, "SELECT %s", list),
+                                         w->cx.arena, &script, w->cx.diag) != STATUS_OK ||
+                            route__needs_primary(&w->walk, script.statements[0]));
+}
+
+static bool
 routine_needs(struct call_walk *w, const struct user_function *function)
 {
     struct routine *routine;
@@ -105,7 +116,7 @@ routine_needs(struct call_walk *w, const struct user_function *function)
     const char *const *search_path = w->cx.search_path;
     w->cx.search_path = function->search_path != NULL ? &function->search_path : search_path;
     bool needs = (function->is_plpgsql && plpgsql_has_dynamic_sql(routine->program)) ||
-                 texts_need(w, routine);
+                 texts_need(w, routine) || defaults_need(w, function);
     w->cx.search_path = search_path;
     routine__unref(routine);
     return needs;

@@ -108,7 +108,7 @@ definitions__not_built__0a000(void **state)
          "ERROR 0A000: a function over pseudo-type anyelement is not supported\n"},
         {"CREATE FUNCTION f(a regclass = 'pg_class') RETURNS int LANGUAGE sql AS ''",
          "ERROR 0A000: a function whose default uses a relation, a field or a user-defined "
-         "function is not supported\n"},
+         "cast is not supported\n"},
         {"SELECT 'a:3'::tsvector || 'b:1'",
          "ERROR 0A000: operator || of tsvector and tsquery is not supported\n"},
         {"SELECT to_tsvector('a')",
