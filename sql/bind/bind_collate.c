@@ -36,6 +36,12 @@ bind_check_collation_of(const struct type *type, const char *schema, const char 
     return bind_check_collation(schema, name, diag);
 }
 
+static bool
+is_stored_text(const struct binder *b)
+{
+    return b->stored_query || b->stored_over != NULL;
+}
+
 enum status
 bind__collate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
               struct expr **expr_out)
@@ -44,7 +50,12 @@ bind__collate(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     /* A literal gets its type from where it stands, and takes the collation along. */
     TRY((*expr_out)->kind == EXPR_CONST ? STATUS_OK : bind__resolve_unknown(b, expr_out));
     const struct type *type = (*expr_out)->type == TYPE_UNKNOWN ? TYPE_TEXT : (*expr_out)->type;
-    (*expr_out)->collation = ast->op.name;
+    if (!is_stored_text(b) || ast->op.schema == NULL) {
+        (*expr_out)->collation = ast->op.name;
+    }
+    if (!is_stored_text(b) || ast->op.schema != NULL) {
+        (*expr_out)->written_collation = ast->op.name;
+    }
     enum status status =
         bind_check_collation_of(type, ast->op.schema, ast->op.name, b->cx->diag);
     return status == STATUS_OK ? status : bind__fail_at(b, ast->position, status);
@@ -119,8 +130,9 @@ expr_collation(const struct expr *expr)
         return 0;
     }
     const struct expr *call = call_in(expr);
-    if (expr->collation != NULL) {
-        found = collation_by_name(expr->collation)->oid;
+    const char *named = expr->collation != NULL ? expr->collation : expr->written_collation;
+    if (named != NULL) {
+        found = collation_by_name(named)->oid;
     } else if (expr->kind == EXPR_COLUMN) {
         found = expr->column.collation;
     } else if (expr->kind == EXPR_CAST && type_named(expr->type)->collation != 0 &&
@@ -314,12 +326,6 @@ make_translate(struct binder *b, struct expr *call)
     call->op.func = operator_func(is_ilike ? "~~" : "!~~", TYPE_TEXT, TYPE_TEXT);
     call->args[0] = change_ascii_case(b, call->args[0], false);
     call->args[1] = change_ascii_case(b, call->args[1], false);
-}
-
-static bool
-is_stored_text(const struct binder *b)
-{
-    return b->stored_query || b->stored_over != NULL;
 }
 
 /* Does a column that was declared with such a collation reach `expr`? */

@@ -112,6 +112,7 @@ literal_to(struct binder *b, const struct expr *literal, const struct type *type
     struct expr *expr = bind__new(b, EXPR_CONST, type, literal->position);
     expr->typmod = typmod;
     expr->collation = type_collation(type) != 0 ? literal->collation : NULL;
+    expr->written_collation = type_collation(type) != 0 ? literal->written_collation : NULL;
     *expr_out = expr;
     if (literal->constant.is_null) {
         expr->constant.is_null = true;

@@ -4,6 +4,8 @@
  * translate(), which every release computes alike. Other calls that follow the collation get
  * the flag `is_ascii`. A stored text marks those with COLLATE "C", and no other collation
  * counts in it. So a definition keeps the meaning that it had when it was made.
+ * From finalize on, the text also has each COLLATE that was written, with the schema
+ * pg_catalog, so that it can be shown.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

@@ -259,11 +259,31 @@ is_clear(const struct expr *expr, const struct expr *parent)
     }
 }
 
+/* The COLLATE that is shown right behind `expr`; NULL: none. As in PostgreSQL, one below a cast
+ * moves above it. A tree that no stored text has given gets its COLLATE from its calls. */
+static const char *
+written_collation(const struct shower *s, const struct expr *expr)
+{
+    if (s->form == EXPR_TEXT_STORED) {
+        return expr->written_collation != NULL && show__is_finalized(s)
+                   ? expr->written_collation
+                   : NULL;
+    }
+    if (s->form == EXPR_TEXT_LINE || expr->collation != NULL) {
+        return NULL;
+    }
+    return expr->written_collation == NULL && expr->kind == EXPR_CAST && expr->arg_count > 0 &&
+                   type_collation(expr->type) != 0
+               ? written_collation(s, expr->args[0])
+               : expr->written_collation;
+}
+
 enum status
 show__inside(struct shower *s, const struct expr *expr, bool implicit_too,
              const struct expr *parent)
 {
-    bool clear = s->form != EXPR_TEXT_PRETTY || is_clear(expr, parent);
+    bool clear = s->form != EXPR_TEXT_PRETTY ||
+                 (written_collation(s, expr) == NULL && is_clear(expr, parent));
     buf_append_text(s->out, clear ? "" : "(");
     TRY(show__expr(s, expr, implicit_too));
     buf_append_text(s->out, clear ? "" : ")");
@@ -828,6 +848,31 @@ show__collated(struct shower *s, const struct expr *expr, const char *collation)
     return STATUS_OK;
 }
 
+static struct expr *
+without_collation(struct shower *s, const struct expr *expr)
+{
+    struct expr *copy = arena_new(s->cx->arena, struct expr);
+    *copy = *expr;
+    copy->written_collation = NULL;
+    if (written_collation(s, copy) != NULL) {
+        copy->args = arena_new(s->cx->arena, struct expr *);
+        copy->args[0] = without_collation(s, expr->args[0]);
+    }
+    return copy;
+}
+
+static enum status
+show_written_collation(struct shower *s, const struct expr *expr, bool implicit_too)
+{
+    static const struct expr postfix = {.kind = EXPR_CAST};
+    open_form(s);
+    TRY(show__inside(s, without_collation(s, expr), implicit_too, &postfix));
+    buf_printf(s->out, " COLLATE %s\"%s\"", s->form == EXPR_TEXT_STORED ? "pg_catalog." : "",
+               written_collation(s, expr));
+    close_form(s);
+    return STATUS_OK;
+}
+
 /* Replaces a call by a copy in which one argument has the COLLATE that the call needs. */
 static enum status
 write_collation(struct shower *s, const struct expr **call_io)
@@ -861,6 +906,9 @@ enum status
 show__expr(struct shower *s, const struct expr *expr, bool implicit_too)
 {
     TRY(thread_check_stack(s->cx->diag));
+    if (written_collation(s, expr) != NULL) {
+        return show_written_collation(s, expr, implicit_too);
+    }
     TRY(write_collation(s, &expr));
     if ((expr->kind == EXPR_FUNC || expr->kind == EXPR_CAST) && expr->op.words != NULL) {
         buf_append_text(s->out, expr->op.words);

@@ -449,7 +449,8 @@ show_from(struct shower *s, const struct query *query)
 static const char *
 name_by_itself(const struct shower *s, const struct expr *expr)
 {
-    if (expr->kind != EXPR_COLUMN || s->form == EXPR_TEXT_STORED) {
+    if (expr->kind != EXPR_COLUMN || s->form == EXPR_TEXT_STORED ||
+        expr->written_collation != NULL) {
         return NULL;
     }
     const struct show_frame *frame = s->frames;

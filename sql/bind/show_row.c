@@ -13,23 +13,24 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/func/func_catalog.h"
 #include "sql/types/array.h"
+#include "sql/types/collation.h"
 #include "storage/page/pages_versions.h"
 
-/* Release 0.6.0 cannot run a view after the drop of a column or field that its text counts. */
-static bool
-may_leave_loose(const struct shower *s)
+bool
+show__is_finalized(const struct shower *s)
 {
     return s->assumes_finalize ||
            (s->cx->store != NULL &&
             pages_versions(store_pages(s->cx->store)).cluster >= RELEASE_NUMBER(0, 6, 1));
 }
 
-/* The first column only says which range it is, so the view does not need it. */
+/* The first column only says which range it is, so the view does not need it. Release 0.6.0
+ * cannot run a view after the drop of a column or field that its text counts. */
 static enum status
 show_stored_range(struct shower *s, const struct expr *first)
 {
     struct buf *needs = s->needs;
-    s->needs = may_leave_loose(s) ? NULL : needs;
+    s->needs = show__is_finalized(s) ? NULL : needs;
     enum status status = show__expr(s, first, false);
     s->needs = needs;
     return status;
@@ -204,6 +205,14 @@ show_definitions(struct shower *s, const struct type *row, const struct range_co
                                  s->out);
         buf_append_text(s->out, " ");
         TRY(show__type(s, row->fields[i].type, row->fields[i].typmod));
+        const struct collation *collation = collation_by_oid(row->fields[i].collation);
+        if (collation != NULL && s->form == EXPR_TEXT_STORED && !show__is_finalized(s)) {
+            return release_refuse_until(s->cx->diag, RELEASE_NUMBER(0, 6, 1),
+                                        "COLLATE in a column definition list of a view");
+        }
+        if (collation != NULL) {
+            buf_printf(s->out, " COLLATE \"%s\"", collation->name);
+        }
     }
     buf_append_text(s->out, ")");
     return STATUS_OK;
@@ -232,7 +241,7 @@ needed_columns(const struct shower *s, const struct range *range)
     const struct query *query = s->frames->query;
     struct read_columns read = {(unsigned)(range - query->ranges), range->column_count,
                                 arena_array(s->cx->arena, bool, range->column_count + 1)};
-    if (may_leave_loose(s)) {
+    if (show__is_finalized(s)) {
         query_walk(query, 0, note_read, &read);
     } else {
         memset(read.is_read, true, read.count);

@@ -67,8 +67,9 @@ struct expr {
     enum expr_kind kind;
     const struct type *type;
     int32_t typmod;
-    int position;          /* in the text, 1-based; 0: none */
-    const char *collation; /* named by COLLATE, here or in an operand; NULL: none */
+    int position;                  /* in the text, 1-based; 0: none */
+    const char *collation;         /* named by COLLATE, here or in an operand; NULL: none */
+    const char *written_collation; /* of a COLLATE right here, for the text of a definition */
     union {
         struct value constant;
         struct {

@@ -14,8 +14,9 @@ parse__fields(struct reader *reader, size_t count, PgQuery__Node **nodes,
     for (size_t i = 0; i < count; i++) {
         const PgQuery__ColumnDef *node = nodes[i]->column_def;
         if (node->coll_clause != NULL) {
-            return parse__unsupported(reader, "COLLATE of a field",
-                                      node->coll_clause->location);
+            const PgQuery__CollateClause *clause = node->coll_clause;
+            list_out->items[i].collation =
+                parse__string(reader, clause->collname[clause->n_collname - 1]);
         }
         list_out->items[i].name = parse__text(reader, node->colname);
         list_out->items[i].position = parse__position(reader, node->location);

@@ -14,6 +14,8 @@
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
 
+#define FIELD_COLLATION_SINCE RELEASE_NUMBER(0, 6, 1) /* 0.6.0 would ignore it */
+
 enum status
 statement_create_composite(struct sql_session *session, struct run *run, struct sql_sink *sink,
                            struct sql_result *result)
@@ -34,6 +36,9 @@ statement_create_composite(struct sql_session *session, struct run *run, struct 
         cx->diag->position = 0; /* PostgreSQL shows no place here */
         TRY(status);
         TRY(ddl__check_new_column(cx, fields, i));
+        TRY(fields[i].collation == 0
+                ? STATUS_OK
+                : catalog_require_release(cx, FIELD_COLLATION_SINCE, "COLLATE of a field"));
     }
     return catalog_add_composite(cx, schema, ast->name.name, fields, count);
 }
@@ -84,6 +89,14 @@ check_values(void *arg, struct sql_context *cx, const struct table_def *table)
     }
     for (unsigned i = 0; i < table->constraint_count; i++) {
         used |= is_used_in(use, table->constraints[i].condition);
+    }
+    for (unsigned i = 0; i < table->index_count; i++) {
+        const struct index_def *index = &table->indexes[i];
+        used |= is_used_in(use, index->expressions) || is_used_in(use, index->condition);
+        for (unsigned k = 0; k < index->storage.column_count; k++) {
+            used |=
+                has_rows && type_contains(index_key_type(table, index, k), use->relation->id.v);
+        }
     }
     return used ? refuse(cx, use->relation, arena_printf(cx->arena, "\"%s\"", table->name))
                 : STATUS_OK;
@@ -172,7 +185,7 @@ alter_attribute(struct sql_session *session, struct object_id id,
     TRY(ddl_find_column(session, id, command->name, &relation, &no));
     TRY(ddl__bind_columns(session, &ast, &field));
     TRY(ddl__check_field_unused(cx, relation, no));
-    return catalog_set_type(cx, relation, no + 1, field.type, field.typmod, 0);
+    return catalog_set_type(cx, relation, no + 1, field.type, field.typmod, field.collation);
 }
 
 enum status
