@@ -25,6 +25,8 @@ struct ddl_log;
 struct used_row_types;
 struct access_cache;
 struct tally_writer;
+struct expr;
+struct user_function;
 struct func_session_hooks; /* sql/func/func_session.h */
 struct func_catalog_hooks; /* sql/func/func_catalog.h */
 
@@ -67,8 +69,11 @@ struct sql_context {
     void *host_arg;
     const struct func_session_hooks *session_hooks; /* what functions ask of the session */
     const struct func_catalog_hooks *catalog_hooks; /* and of the catalog */
-    struct txn *txn;                                /* NULL while binding outside one */
-    struct arena *arena;                            /* of the statement */
+    /* plpgsql_as_steps(), which lies above the binder */
+    enum status (*as_steps)(struct sql_context *cx, const struct user_function *function,
+                            bool is_ascii, struct expr **expr_out);
+    struct txn *txn;     /* NULL while binding outside one */
+    struct arena *arena; /* of the statement */
     struct diag *diag;
     struct rng *rng;      /* of the session: random() */
     bool *rng_is_seeded;  /* by setseed(); NULL: nobody asks */

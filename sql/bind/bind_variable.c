@@ -325,3 +325,22 @@ bind_variable_cast(struct sql_context *cx, const struct type *from, const struct
     TRY(status);
     return bind__coerce(&b, constant, to->type, to->typmod, CAST_ASSIGNMENT, 0, expr_out);
 }
+
+enum status
+bind_variable_conversion(struct sql_context *cx, struct expr *value, const struct type *type,
+                         int32_t typmod, struct expr **expr_out)
+{
+    struct binder b = {.cx = cx, .arena = cx->arena};
+    TRY(bind__try_coerce(&b, value, type, typmod, CAST_ASSIGNMENT, expr_out));
+    if (*expr_out != NULL ||
+        (type_is_row(type_without_domain(type)) && value->kind != EXPR_CONST)) {
+        return STATUS_OK;
+    }
+    if (value->kind == EXPR_CONST && (value->type == TYPE_TEXT || value->constant.is_null)) {
+        value->type = TYPE_UNKNOWN;
+    } else {
+        TRY(bind__coerce(&b, value, TYPE_TEXT, -1, CAST_EXPLICIT, 0, &value));
+        TRY(bind__coerce(&b, value, type, -1, CAST_EXPLICIT, 0, &value));
+    }
+    return bind__coerce(&b, value, type, typmod, CAST_ASSIGNMENT, 0, expr_out);
+}

@@ -3,8 +3,9 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
 #include "sql/bind/show.h"
+#include "sql/extensions/extension.h"
 #include "sql/func/func_catalog.h"
-#include "sql/parse/parse_limits.h"
+#include "sql/func/key_step.h"
 
 #include <strings.h>
 
@@ -14,6 +15,8 @@
 struct totals {
     unsigned size; /* operations of the result so far */
     unsigned work; /* operations that were looked at, also in arguments that no body reads */
+    enum volatility outside;            /* of the operations outside the bodies */
+    const struct user_function *untrue; /* the first that is wrongly marked IMMUTABLE */
     enum status status;
 };
 
@@ -23,6 +26,7 @@ struct frame {
     struct totals *totals;
     const struct frame *outer;
     const struct user_function *function; /* NULL: the expression of the index */
+    const struct user_function *marked;   /* the nearest IMMUTABLE one around; NULL: none */
     struct expr **args;
     unsigned *arg_sizes;
 };
@@ -51,15 +55,20 @@ expr_calls_user_function(const struct expr *expr)
     return found;
 }
 
+enum status
+inline_refuse(struct sql_context *cx, const struct user_function *function, const char *why)
+{
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "function %s in an index is not supported", function->func.name);
+    diag_detail(cx->diag, "%s", why);
+    diag_hint(cx->diag, "Index a generated column that calls the function.");
+    return STATUS_UNSUPPORTED;
+}
+
 static enum status
 refuse(const struct frame *frame, const char *why)
 {
-    struct diag *diag = frame->cx->diag;
-    diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-              "function %s in an index is not supported", frame->function->func.name);
-    diag_detail(diag, "%s", why);
-    diag_hint(diag, "Index a generated column that calls the function.");
-    return STATUS_UNSUPPORTED;
+    return inline_refuse(frame->cx, frame->function, why);
 }
 
 static enum status
@@ -74,26 +83,26 @@ check_function(const struct frame *frame)
     if (function->library != NULL) {
         return refuse(frame, "Its language is neither SQL nor PL/pgSQL.");
     }
-    if (function->func.volatility != VOLATILITY_IMMUTABLE &&
-        (function->is_plpgsql || function->setting_count > 0)) {
+    if (frame->marked == NULL && (function->is_plpgsql || function->setting_count > 0)) {
         return refuse(frame, "It is not IMMUTABLE.");
     }
     if (function->security_definer || user_function_has_other_settings(function)) {
         return refuse(frame, "It is SECURITY DEFINER, or sets more than search_path.");
     }
-    return type_is_row(type_without_domain(function->func.result))
-               ? refuse(frame, "It returns a row.")
+    return type_named(function->func.result)->category == 'P'
+               ? refuse(frame, "It returns a pseudo-type.")
                : STATUS_OK;
 }
 
-static bool
-is_one_expression(const struct query *query)
+bool
+query_is_one_expression(const struct query *query)
 {
     return query->target_count == 1 && query->range_count == 0 && query->left == NULL &&
-           query->with_count == 0 && query->where == NULL && query->having == NULL &&
-           query->limit == NULL && query->offset == NULL && query->group_count == 0 &&
-           query->grouping_count == 0 && query->window_count == 0 && !query->has_aggregates &&
-           !query->has_set_calls && !expr__has_query_inside(query->targets[0].expr);
+           query->with_count == 0 && !expr__has_query_inside(query->where) &&
+           query->having == NULL && query->limit == NULL && query->offset == NULL &&
+           query->group_count == 0 && query->grouping_count == 0 && query->window_count == 0 &&
+           !query->has_aggregates && !query->has_set_calls &&
+           !expr__has_query_inside(query->targets[0].expr);
 }
 
 static bool
@@ -103,36 +112,17 @@ is_word(struct slice text, const char *word)
            strncasecmp((const char *)text.data, word, text.size) == 0;
 }
 
-static bool
-ends_statement(struct slice token)
+/* CASE WHEN condition THEN value END */
+static struct expr *
+only_where(struct binder *b, struct expr *condition, struct expr *value)
 {
-    return token.size == 0 || is_word(token, ";");
-}
-
-static bool
-take_word(struct slice *text_io, const char *word)
-{
-    return is_word(parse_next_token(text_io), word);
-}
-
-/* "SELECT x" for a body in PL/pgSQL that is BEGIN RETURN x; END. NULL for any other. */
-static const char *
-select_of_return(const struct user_function *function, struct arena *arena)
-{
-    struct slice rest = slice_from_text(function->body);
-    if (function->output_count > 0 ||
-        parse_limits_check(rest, NULL, &(struct diag){0}) != STATUS_OK ||
-        !take_word(&rest, "begin") || !take_word(&rest, "return")) {
-        return NULL;
-    }
-    const struct slice value = rest;
-    while (!ends_statement(parse_next_token(&rest))) {
-    }
-    int size = (int)(value.size - rest.size);
-    return take_word(&rest, "end") && ends_statement(parse_next_token(&rest)) &&
-                   parse_next_token(&rest).size == 0
-               ? arena_printf(arena, "SELECT %.*s", size, (const char *)value.data)
-               : NULL;
+    struct expr *choice = bind__new(b, EXPR_CASE, value->type, 0);
+    choice->arg_count = 3;
+    choice->args = arena_array(b->arena, struct expr *, 3);
+    choice->args[0] = condition;
+    choice->args[1] = value;
+    choice->args[2] = bind__null(b, value->type);
+    return choice;
 }
 
 /* Its parameters are those of the function, and its type is that of the result. */
@@ -143,13 +133,10 @@ bind_body(const struct frame *frame, bool is_ascii, struct expr **body_out)
     const struct func *func = &frame->function->func;
     struct sql_context *cx = frame->cx;
     struct parsed_script script;
-    const char *text = frame->function->is_plpgsql
-                           ? select_of_return(frame->function, cx->arena)
-                           : frame->function->body;
-    if (text == NULL) {
-        return refuse(frame, "Its body is not one RETURN of an expression.");
+    if (frame->function->is_plpgsql) {
+        return cx->as_steps(cx, frame->function, is_ascii, body_out);
     }
-    TRY(parse_script(text, cx->arena, &script, cx->diag));
+    TRY(parse_script(frame->function->body, cx->arena, &script, cx->diag));
     if (script.count != 1 || script.statements[0]->kind != AST_SELECT ||
         script.statements[0]->select.from.count > 0) {
         return refuse(frame, other_form);
@@ -158,12 +145,16 @@ bind_body(const struct frame *frame, bool is_ascii, struct expr **body_out)
     params.is_ascii = is_ascii;
     struct query *query;
     TRY(bind_query(cx, script.statements[0], &params, &query));
-    if (!is_one_expression(query)) {
+    if (!query_is_one_expression(query) ||
+        (type_is_row(type_without_domain(func->result)) &&
+         !type_is_row(type_without_domain(query->targets[0].expr->type)))) {
         return refuse(frame, other_form);
     }
     struct binder b = {.cx = cx, .arena = cx->arena};
-    return bind__coerce(&b, query->targets[0].expr, func->result, -1, CAST_ASSIGNMENT, 0,
-                        body_out);
+    TRY(bind__coerce(&b, query->targets[0].expr, func->result, -1, CAST_ASSIGNMENT, 0,
+                     body_out));
+    *body_out = query->where != NULL ? only_where(&b, query->where, *body_out) : *body_out;
+    return STATUS_OK;
 }
 
 /* CASE WHEN an argument IS NULL THEN NULL .. ELSE body END */
@@ -186,6 +177,44 @@ make_strict(const struct frame *frame, struct expr *body)
     return choice;
 }
 
+/* For an operation whose result depends on more than its arguments. */
+static enum status
+note_mutable(const struct frame *frame, enum volatility volatility)
+{
+    struct totals *totals = frame->totals;
+    if (frame->function == NULL) {
+        totals->outside = MAX(totals->outside, volatility);
+        return STATUS_OK;
+    }
+    totals->untrue = totals->untrue != NULL ? totals->untrue : frame->marked;
+    return frame->marked != NULL
+               ? STATUS_OK
+               : refuse(frame, "Its body has an operation that is not immutable.");
+}
+
+/* Is it an operation that is STABLE by its mark alone? */
+static bool
+is_stable_in_name(const struct expr *expr)
+{
+    const struct func_origin *origin = expr->kind == EXPR_FUNC ? expr->op.func->origin : NULL;
+    const struct extension_function *member =
+        origin != NULL ? extension_function(origin->extension, origin->symbol) : NULL;
+    return member != NULL ? member->is_pure : expr__writes_fixed_texts(expr);
+}
+
+static enum status
+check_operation(const struct frame *frame, const struct expr *expr)
+{
+    bool is_call = expr->kind == EXPR_FUNC;
+    if (expr__operation_is_immutable(expr) || (is_call && expr->op.func == &key_step) ||
+        (frame->marked != NULL && is_stable_in_name(expr))) {
+        return STATUS_OK;
+    }
+    bool is_volatile =
+        expr_has_query(expr) || (is_call && expr->op.func->volatility == VOLATILITY_VOLATILE);
+    return note_mutable(frame, is_volatile ? VOLATILITY_VOLATILE : VOLATILITY_STABLE);
+}
+
 static struct expr *replace(void *arg, const struct expr *expr, unsigned depth);
 
 static enum status
@@ -201,12 +230,14 @@ expand_call(struct frame *caller, const struct expr *call, struct expr **expr_ou
     const struct user_function *function = call->op.user_call->function;
     struct totals *totals = caller->totals;
     struct sql_context cx = *caller->cx;
-    struct frame frame = {.cx = &cx,
-                          .totals = totals,
-                          .outer = caller,
-                          .function = function,
-                          .args = arena_array(cx.arena, struct expr *, call->arg_count),
-                          .arg_sizes = arena_array(cx.arena, unsigned, call->arg_count)};
+    struct frame frame = {
+        .cx = &cx,
+        .totals = totals,
+        .outer = caller,
+        .function = function,
+        .marked = function->func.volatility == VOLATILITY_IMMUTABLE ? function : caller->marked,
+        .args = arena_array(cx.arena, struct expr *, call->arg_count),
+        .arg_sizes = arena_array(cx.arena, unsigned, call->arg_count)};
     cx.search_path = function->search_path != NULL ? &function->search_path : cx.search_path;
     TRY(cx.catalog_hooks->require(&cx, ACL_FUNCTION, function->func.oid, RIGHT_EXECUTE));
     TRY(check_function(&frame));
@@ -217,11 +248,10 @@ expand_call(struct frame *caller, const struct expr *call, struct expr **expr_ou
         totals->size = before;
     }
     struct expr *body = NULL;
+    cx.now_was_read = false;
     TRY(bind_body(&frame, call_is_ascii(&cx, call), &body));
+    TRY(cx.now_was_read ? note_mutable(&frame, VOLATILITY_STABLE) : STATUS_OK);
     TRY(copy_in(&frame, body, &body));
-    if (totals->size <= OPERATIONS_MAX && !expr_is_immutable(body)) {
-        return refuse(&frame, "Its body has an operation that is not immutable.");
-    }
     bool is_strict = function->func.strict && function->func.arg_count > 0;
     *expr_out = is_strict ? make_strict(&frame, body) : body;
     return STATUS_OK;
@@ -232,9 +262,7 @@ expand_call(struct frame *caller, const struct expr *call, struct expr **expr_ou
 static bool
 is_epoch_of_moment(const struct frame *frame, const struct expr *expr)
 {
-    return frame->function != NULL &&
-           frame->function->func.volatility == VOLATILITY_IMMUTABLE &&
-           expr->kind == EXPR_FUNC &&
+    return frame->marked != NULL && expr->kind == EXPR_FUNC &&
            (strcmp(expr->op.func->name, "extract") == 0 ||
             strcmp(expr->op.func->name, "date_part") == 0) &&
            expr->args[1]->type == TYPE_TIMESTAMPTZ && expr->args[0]->kind == EXPR_CONST &&
@@ -285,6 +313,7 @@ replace_node(struct frame *frame, const struct expr *expr, struct expr **expr_ou
         *expr_out = frame->args[expr->param_no - 1];
         totals->size += frame->arg_sizes[expr->param_no - 1];
     } else {
+        TRY(check_operation(frame, expr));
         totals->size++;
     }
     return MAX(totals->size, totals->work) <= OPERATIONS_MAX
@@ -307,9 +336,21 @@ replace(void *arg, const struct expr *expr, unsigned depth)
     return frame->totals->status == STATUS_OK ? other : (struct expr *)expr;
 }
 
+enum volatility
+inlined_volatility(struct sql_context *cx, const struct expr *expr)
+{
+    struct sql_context quiet = *cx;
+    struct totals totals = {.status = STATUS_OK};
+    struct expr *copy;
+    quiet.diag = &(struct diag){0};
+    return copy_in(&(struct frame){.cx = &quiet, .totals = &totals}, expr, &copy) == STATUS_OK
+               ? totals.outside
+               : VOLATILITY_VOLATILE;
+}
+
 enum status
 inline_calls(struct sql_context *cx, const struct table_def *table, struct expr *expr,
-             struct buf *text, struct expr **expr_out)
+             struct buf *text, const struct user_function **untrue_out, struct expr **expr_out)
 {
     *expr_out = expr;
     if (!expr_calls_user_function(expr)) {
@@ -319,6 +360,14 @@ inline_calls(struct sql_context *cx, const struct table_def *table, struct expr 
     if (copy_in(&(struct frame){.cx = cx, .totals = &totals}, expr, expr_out) != STATUS_OK) {
         cx->diag->position = 0; /* it would be one in a body */
         return totals.status;
+    }
+    if (totals.untrue != NULL && untrue_out == NULL) {
+        return inline_refuse(cx, totals.untrue,
+                             "Its body has an operation that is not immutable.");
+    }
+    if (totals.untrue != NULL) {
+        *untrue_out = totals.untrue;
+        *expr_out = bind__null(&(struct binder){.cx = cx, .arena = cx->arena}, expr->type);
     }
     struct sql_context stored = sql_context_of_stored_text(cx);
     bool shown = false;

@@ -5,8 +5,8 @@
  *           that need no session. Equal texts mean equal results.
  * Owns:     results lie in cx->arena.
  * Thread:   the session's; needs a transaction in cx->txn.
- * Fails:    0A000 unless the body of each function is one SELECT or RETURN of such an
- *           expression; a function in PL/pgSQL or with a SET clause must be IMMUTABLE;
+ * Fails:    0A000 for a body that runs a query or is not immutable; a function in PL/pgSQL or
+ *           with a SET clause must be IMMUTABLE, or be called by one that is;
  *           42501 without the privilege EXECUTE on one of them.
  * See:      docs/adr/0017-computed-index-keys.md.
  * SPDX-License-Identifier: Apache-2.0 */
@@ -15,8 +15,20 @@
 #include "sql/bind/tree.h"
 
 /* Gives `expr` itself if it is NULL or calls no function of a user. Otherwise it appends the
- * result to `text` as a stored text over `table`. */
+ * result to `text` as a stored text over `table`.
+ * If a function is wrongly marked IMMUTABLE, no stored key could be right. The result is then a
+ * NULL, and *untrue_out becomes that function. If `untrue_out` is NULL, that is 0A000. */
 MUST_CHECK enum status inline_calls(struct sql_context *cx, const struct table_def *table,
                                     struct expr *expr, struct buf *text,
+                                    const struct user_function **untrue_out,
                                     struct expr **expr_out);
 bool expr_calls_user_function(const struct expr *expr); /* NULL is fine */
+/* As in PostgreSQL, a simple function in SQL is judged by its body, whatever its mark says. */
+enum volatility inlined_volatility(struct sql_context *cx, const struct expr *expr);
+
+/* ---- for those who translate a body ---- */
+/* Is it a SELECT of one value, with at most a WHERE, and without sub-queries? */
+bool query_is_one_expression(const struct query *query);
+/* 0A000, with `why` as its detail. */
+enum status inline_refuse(struct sql_context *cx, const struct user_function *function,
+                          const char *why);

@@ -8,23 +8,10 @@
 #include "sql/types/zone.h"
 
 /* ---- CREATE INDEX ---- */
-/* As in PostgreSQL, a simple function in SQL is judged by its body, whatever its mark says. */
-static bool
-is_immutable_inlined(struct sql_context *cx, const struct table_def *table, struct expr *expr)
-{
-    struct sql_context quiet = *cx;
-    struct index_exprs inlined = {.condition = expr};
-    struct slice text;
-    quiet.diag = &(struct diag){0};
-    return index_exprs_inline(&quiet, table, &inlined, &text) == STATUS_OK &&
-           expr_is_immutable(inlined.condition);
-}
-
 static enum status
-check_immutable(struct sql_context *cx, const struct table_def *table, struct expr *expr,
-                const char *what)
+check_immutable(struct sql_context *cx, struct expr *expr, const char *what)
 {
-    return expr_is_immutable(expr) || is_immutable_inlined(cx, table, expr)
+    return expr_is_immutable(expr) || inlined_volatility(cx, expr) == VOLATILITY_IMMUTABLE
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
                            "functions in index %s must be marked IMMUTABLE", what);
@@ -35,7 +22,8 @@ check_immutable(struct sql_context *cx, const struct table_def *table, struct ex
 static enum status
 check_user_calls(struct sql_context *cx, const struct table_def *table, struct expr *expr)
 {
-    struct index_exprs here = {.condition = expr}, everywhere = here;
+    struct index_exprs here = {.count = 1, .exprs = &expr, .may_omit_keys = true};
+    struct index_exprs everywhere = here;
     struct slice text_here, text;
     struct sql_context stored = sql_context_of_stored_text(cx);
     stored.diag = &(struct diag){0};
@@ -63,7 +51,7 @@ bind_index_expr(struct sql_context *cx, const struct ast_expr *ast,
         const struct column_def text = {.name = "expr", .type = TYPE_TEXT, .typmod = -1};
         TRY(bind__assign(&b, *expr_out, &text, expr_out));
     }
-    TRY(check_immutable(cx, table, *expr_out, "expression"));
+    TRY(check_immutable(cx, *expr_out, "expression"));
     return check_user_calls(cx, table, *expr_out);
 }
 
@@ -72,7 +60,7 @@ bind_index_condition(struct sql_context *cx, const struct ast_expr *ast,
                      const struct table_def *table, struct expr **expr_out)
 {
     TRY(bind__over_row(cx, ast, table, CLAUSE_INDEX_WHERE, expr_out));
-    TRY(check_immutable(cx, table, *expr_out, "predicate"));
+    TRY(check_immutable(cx, *expr_out, "predicate"));
     return check_user_calls(cx, table, *expr_out);
 }
 
@@ -132,7 +120,7 @@ enum status
 stored_bind_index(struct sql_context *cx, const struct table_def *table,
                   const struct index_def *index, struct index_exprs *out)
 {
-    *out = (struct index_exprs){0};
+    *out = (struct index_exprs){.may_omit_keys = !index->storage.unique};
     if (index->expressions != NULL) {
         TRY(stored_bind_list(cx, index->expressions, table, &out->exprs, &out->count));
     }
@@ -160,9 +148,11 @@ index_exprs_inline(struct sql_context *cx, const struct table_def *table,
 {
     struct buf text = BUF_EMPTY;
     struct expr **inlined = arena_array(cx->arena, struct expr *, exprs->count + 1);
-    enum status status = inline_calls(cx, table, exprs->condition, &text, &exprs->condition);
+    enum status status =
+        inline_calls(cx, table, exprs->condition, &text, NULL, &exprs->condition);
     for (unsigned i = 0; status == STATUS_OK && i < exprs->count; i++) {
-        status = inline_calls(cx, table, exprs->exprs[i], &text, &inlined[i]);
+        status = inline_calls(cx, table, exprs->exprs[i], &text,
+                              exprs->may_omit_keys ? &exprs->untrue : NULL, &inlined[i]);
     }
     exprs->exprs = inlined;
     *text_out = arena_copy(cx->arena, buf_slice(&text));
@@ -189,7 +179,7 @@ expr_add_key_basis(const struct expr *expr, struct key_basis *basis_io)
 
 enum index_staleness
 stored_index_staleness(struct sql_context *cx, const struct table_def *table,
-                       const struct index_def *index, const struct index_exprs *exprs)
+                       const struct index_def *index, struct index_exprs *exprs)
 {
     struct reader program = reader_make(
         cx->store == NULL ? (struct slice){0} : index_program_bytes(cx->txn, index->id));
@@ -205,6 +195,7 @@ stored_index_staleness(struct sql_context *cx, const struct table_def *table,
         !slice_equal(text, stored.inlined)) {
         return STALE_OUTDATED;
     }
+    exprs->untrue = inlined.untrue;
     struct key_basis here = stored;
     for (unsigned i = 0; i < inlined.count; i++) {
         expr_add_key_basis(inlined.exprs[i], &here);

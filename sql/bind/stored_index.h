@@ -18,6 +18,10 @@ struct index_exprs {
     struct expr *condition; /* NULL: every row is in the index */
     unsigned read_count;    /* columns that all of these read, from 0, each once */
     uint16_t *reads;
+    /* An index that is not unique may store NULL for a key whose function is wrongly marked
+     * IMMUTABLE. Inlining notes that function, and no query may then search the index. */
+    bool may_omit_keys;
+    const struct user_function *untrue;
 };
 
 /* A key column that is no plain column, as CREATE INDEX has it; and WHERE. 42P17 if it is not
@@ -48,11 +52,12 @@ bool index_exprs_call_user_function(const struct index_exprs *exprs);
 void expr_add_key_basis(const struct expr *expr, struct key_basis *basis_io);
 /* Whether queries on this node compute `exprs` as the program of the index does, in the
  * generation that the transaction reads. Storage cannot tell that alone, because a program
- * holds only the result of a call with constant arguments, and a function can be replaced. */
+ * holds only the result of a call with constant arguments, and a function can be replaced.
+ * It sets exprs->untrue. */
 enum index_staleness stored_index_staleness(struct sql_context *cx,
                                             const struct table_def *table,
                                             const struct index_def *index,
-                                            const struct index_exprs *exprs);
+                                            struct index_exprs *exprs);
 
 /* As pg_get_indexdef() shows them: computed column `no`, and the condition. */
 MUST_CHECK enum status stored_show_index_key(struct sql_context *cx,

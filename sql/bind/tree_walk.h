@@ -26,6 +26,9 @@ bool expr_has_query(const struct expr *expr); /* itself: EXISTS (..), IN (SELECT
 bool expr__has_query_inside(const struct expr *expr);
 /* Is a volatile function called anywhere inside? */
 bool expr__is_volatile(const struct expr *expr);
+bool expr__operation_is_immutable(const struct expr *expr); /* whatever its arguments are */
+/* Is it a call such as concat() that is STABLE only for the sake of other argument types? */
+bool expr__writes_fixed_texts(const struct expr *expr);
 bool query__is_volatile(const struct query *query);
 /* Does a sub-query inside lock or change rows? */
 bool expr__locks_rows(const struct expr *expr);

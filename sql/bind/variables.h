@@ -62,3 +62,7 @@ enum status variable_report_no_field(struct diag *diag, const char *name, const 
 MUST_CHECK enum status bind_variable_cast(struct sql_context *cx, const struct type *from,
                                           const struct value *value,
                                           const struct type_field *to, struct expr **expr_out);
+/* The same for an expression. NULL: it would be a conversion between two row types. */
+MUST_CHECK enum status bind_variable_conversion(struct sql_context *cx, struct expr *value,
+                                                const struct type *type, int32_t typmod,
+                                                struct expr **expr_out);

@@ -79,6 +79,33 @@ visit(void *arg, struct expr *expr, unsigned depth)
 }
 
 bool
+expr__operation_is_immutable(const struct expr *expr)
+{
+    bool is_immutable = true;
+    visit(&is_immutable, (struct expr *)expr, 0);
+    return is_immutable;
+}
+
+bool
+expr__writes_fixed_texts(const struct expr *expr)
+{
+    static const char *const names[] = {"array_to_string",   "concat",
+                                        "concat_ws",         "format",
+                                        "json_build_array",  "json_build_object",
+                                        "jsonb_build_array", "jsonb_build_object",
+                                        "to_json",           "to_jsonb"};
+    bool is_fixed = false;
+    for (size_t i = 0; expr->kind == EXPR_FUNC && i < ARRAY_SIZE(names); i++) {
+        is_fixed |= strcmp(expr->op.func->name, names[i]) == 0;
+    }
+    for (unsigned i = 0; is_fixed && i < expr->arg_count; i++) {
+        const struct type *type = type_named(type_without_domain(expr->args[i]->type));
+        is_fixed = type_by_oid(type->oid) == type && text_is_fixed(type, false);
+    }
+    return is_fixed;
+}
+
+bool
 expr_is_immutable(const struct expr *expr)
 {
     bool is_immutable = true;

@@ -14,7 +14,6 @@
 
 #include <stdlib.h>
 
-#define PROGRAM_BYTES_MAX ((size_t)256 << 10) /* it goes into the log in one piece */
 #define MACHINES_KEPT 16
 #define KEPT_BYTES_MAX ((size_t)256 << 10) /* of what functions keep */
 /* Memory and steps of one run, and more of both for each byte of the row. No cancel ends a run,
@@ -25,20 +24,13 @@
 #define WORK_STEPS_A_BYTE 32U
 #define USED_MACHINE_SHARE 4U /* of these limits */
 
-struct machine {
-    struct sql_context cx;
-    struct execution *ex;
-    struct scratch scratch;
-    struct vector *columns;
-};
-
 struct key_program {
     struct arena arena;
     struct key_program_parts parts;
     struct plan plan;        /* of scalars alone */
     struct text_style style; /* has the zones that the program carries, if any */
     bool is_outdated;
-    _Atomic(struct machine *) idle[MACHINES_KEPT];
+    _Atomic(struct key_machine *) idle[MACHINES_KEPT];
 };
 
 /* ---- what the keys depend on ---- */
@@ -69,6 +61,34 @@ with_calls(struct key_basis basis, const struct key_program_parts *parts)
 }
 
 /* ---- making ---- */
+static bool
+has_composite(struct px *const *exprs, unsigned count)
+{
+    bool found = false;
+    for (unsigned i = 0; i < count && exprs[i] != NULL && !found; i++) {
+        const struct type *type = type_without_domain(exprs[i]->type);
+        found = (type != NULL && type_is_composite(type_named(type))) ||
+                has_composite(exprs[i]->args, exprs[i]->arg_count);
+    }
+    return found;
+}
+
+/* For what release 0.6.0 cannot read. */
+static enum status
+check_release(const struct sql_context *cx, const struct key_program_parts *parts,
+              struct slice inlined)
+{
+    bool has_rows =
+        has_composite(parts->exprs, parts->expr_count) || has_composite(&parts->condition, 1);
+    if (cx->store == NULL || cx->key_release >= KEY_BASIS_SINCE ||
+        (inlined.size == 0 && !has_rows)) {
+        return STATUS_OK;
+    }
+    return release_refuse_until(cx->diag, KEY_BASIS_SINCE,
+                                inlined.size > 0 ? "a user-defined function in an index"
+                                                 : "a composite type in an index expression");
+}
+
 /* `source` calls no function of a user; `inlined` is for its basis. */
 static enum status
 compile(struct sql_context *cx, const struct key_program_source *source, struct slice inlined,
@@ -104,10 +124,7 @@ compile(struct sql_context *cx, const struct key_program_source *source, struct 
         return release_refuse_until(cx->diag, KEY_BASIS_SINCE,
                                     "this mathematical function in an index");
     }
-    if (inlined.size > 0 && cx->store != NULL && folding.key_release < KEY_BASIS_SINCE) {
-        return release_refuse_until(cx->diag, KEY_BASIS_SINCE,
-                                    "a user-defined function in an index");
-    }
+    TRY(check_release(&folding, &parts, inlined));
     parts.basis.inlined = inlined;
     struct buf out = BUF_EMPTY;
     struct key_program *opened = NULL;
@@ -118,10 +135,10 @@ compile(struct sql_context *cx, const struct key_program_source *source, struct 
     sql_key_programs.close(opened);
     *bytes_out = arena_copy(cx->arena, buf_slice(&out));
     buf_deinit(&out);
-    if (bytes_out->size > PROGRAM_BYTES_MAX) {
+    if (bytes_out->size > KEY_PROGRAM_BYTES_MAX) {
         return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
                          "the expressions of an index take %zu bytes, maximum size is %zu",
-                         bytes_out->size, PROGRAM_BYTES_MAX);
+                         bytes_out->size, KEY_PROGRAM_BYTES_MAX);
     }
     return good ? STATUS_OK
                 : diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -135,7 +152,8 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
     struct sql_context stored = sql_context_of_stored_text(cx);
     struct index_exprs exprs = {.count = source->expr_count,
                                 .exprs = (struct expr **)source->exprs,
-                                .condition = source->condition};
+                                .condition = source->condition,
+                                .may_omit_keys = source->may_omit_keys};
     struct slice text;
     TRY(index_exprs_inline(&stored, source->table, &exprs, &text));
     struct key_program_source inlined = *source;
@@ -145,10 +163,10 @@ key_program_make(struct sql_context *cx, const struct key_program_source *source
 }
 
 /* ---- machines ---- */
-static struct machine *
+static struct key_machine *
 machine_new(struct key_program *program)
 {
-    struct machine *machine = calloc(1, sizeof(*machine));
+    struct key_machine *machine = calloc(1, sizeof(*machine));
     ASSERT(machine != NULL);
     machine->cx.key_release = program->parts.basis.release;
     machine->cx.style = program->style.zones != NULL ? &program->style : NULL;
@@ -159,7 +177,7 @@ machine_new(struct key_program *program)
 }
 
 static void
-machine_delete(struct machine *machine)
+machine_delete(struct key_machine *machine)
 {
     if (machine != NULL) {
         execution_close(machine->ex);
@@ -168,11 +186,11 @@ machine_delete(struct machine *machine)
     }
 }
 
-static struct machine *
+static struct key_machine *
 take_machine(struct key_program *program)
 {
     for (unsigned i = 0; i < MACHINES_KEPT; i++) {
-        struct machine *machine = atomic_load(&program->idle[i]);
+        struct key_machine *machine = atomic_load(&program->idle[i]);
         if (machine != NULL &&
             atomic_compare_exchange_strong(&program->idle[i], &machine, NULL)) {
             return machine;
@@ -182,7 +200,7 @@ take_machine(struct key_program *program)
 }
 
 static void
-give_machine(struct key_program *program, struct machine *machine)
+give_machine(struct key_program *program, struct key_machine *machine)
 {
     struct execution *ex = machine->ex;
     if (ex->run_arena.used_bytes > KEPT_BYTES_MAX) {
@@ -190,7 +208,7 @@ give_machine(struct key_program *program, struct machine *machine)
         arena_reset(&ex->run_arena);
     }
     for (unsigned i = 0; i < MACHINES_KEPT; i++) {
-        struct machine *none = NULL;
+        struct key_machine *none = NULL;
         if (atomic_compare_exchange_strong(&program->idle[i], &none, machine)) {
             return;
         }
@@ -255,7 +273,7 @@ program_is_outdated(const struct key_program *program)
 /* Gives the number of their bytes. */
 static size_t
 load_columns(const struct key_program_parts *parts, const struct column_value *values,
-             struct machine *machine)
+             struct key_machine *machine)
 {
     struct arena *arena = &machine->scratch.arena;
     size_t bytes = 0;
@@ -275,7 +293,7 @@ load_columns(const struct key_program_parts *parts, const struct column_value *v
 }
 
 static enum status
-compute(const struct key_program_parts *parts, struct machine *machine, struct buf *out,
+compute(const struct key_program_parts *parts, struct key_machine *machine, struct buf *out,
         struct column_value *keys, bool *holds_out)
 {
     struct arena *arena = &machine->scratch.arena;
@@ -320,7 +338,7 @@ too_much_work(struct diag *diag)
 /* Loads the row and sets the limits, divided by `share`. The statement's waiter stays out of a
  * run: half an answer would be a wrong key. */
 static void
-begin_run(const struct key_program *program, struct machine *machine,
+begin_run(const struct key_program *program, struct key_machine *machine,
           const struct column_value *values, unsigned share, struct bounded_work *work)
 {
     scratch__reset(&machine->scratch);
@@ -342,7 +360,8 @@ program_run(struct key_program *program, const struct column_value *values, stru
     bool fits = false;
     *holds_out = false;
     for (unsigned attempt = 0; attempt < 2 && !fits; attempt++) {
-        struct machine *machine = attempt == 0 ? take_machine(program) : machine_new(program);
+        struct key_machine *machine =
+            attempt == 0 ? take_machine(program) : machine_new(program);
         struct bounded_work work;
         machine->cx.diag = diag;
         buf_clear(out);

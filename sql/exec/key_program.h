@@ -3,7 +3,7 @@
  * Promises: a program needs no catalog, no session and no setting: storage runs it on every
  *           node, also while the log is applied. What key_program_make() gives can be opened.
  * Thread:   making: the session's. The operations: any.
- * Fails:    0A000 for what cannot be kept (types of users other than enums).
+ * Fails:    0A000 for what cannot be kept (ranges of users, domains with constraints).
  * See:      storage/heap/index/key_program.h, docs/format/key_program.md.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
@@ -18,6 +18,7 @@ struct key_program_source {
     struct expr *condition; /* NULL: all rows */
     unsigned read_count;    /* columns that they read, from 0 */
     const uint16_t *reads;
+    bool may_omit_keys; /* as in struct index_exprs */
 };
 /* The bytes lie in cx->arena. */
 MUST_CHECK enum status key_program_make(struct sql_context *cx,

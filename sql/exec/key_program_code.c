@@ -4,12 +4,21 @@
 #include "base/codec.h"
 #include "sql/exec/key_program_internal.h"
 #include "sql/extensions/extension.h"
+#include "sql/func/key_step.h"
 
 _Static_assert(EXPR_ARRAY == 30 && CAST_DOMAIN == 4, "these numbers are stored");
 
 /* Enums have numbers that only the catalog knows. To compare their values none is needed. */
-enum { TYPE_NONE_HERE, TYPE_BUILT_IN, TYPE_ENUM_HERE, TYPE_MEMBER, TYPE_MEMBER_ARRAY };
-enum { FUNC_NONE_HERE, FUNC_BUILT_IN, FUNC_MEMBER };
+enum {
+    TYPE_NONE_HERE,
+    TYPE_BUILT_IN,
+    TYPE_ENUM_HERE,
+    TYPE_MEMBER,
+    TYPE_MEMBER_ARRAY,
+    TYPE_COMPOSITE,
+    TYPE_COMPOSITE_ARRAY
+};
+enum { FUNC_NONE_HERE, FUNC_BUILT_IN, FUNC_MEMBER, FUNC_STEP };
 
 static const struct enum_labels no_labels;
 static _Atomic(const struct enum_labels *) no_labels_pointer = &no_labels;
@@ -24,6 +33,22 @@ static const struct type some_enum = {.name = "enum",
                                       .labels = &no_labels_pointer};
 
 /* ---- writing ---- */
+static bool write_type(const struct type *type, struct buf *out);
+
+static bool
+write_composite(const struct type *type, struct buf *out)
+{
+    bool good = type->depth <= TYPE_DEPTH_MAX;
+    buf_u32(out, type->oid);
+    buf_u16(out, (uint16_t)type->field_count);
+    for (unsigned i = 0; good && i < type->field_count; i++) {
+        buf_u16(out, type->fields[i].attribute_no);
+        buf_bytes(out, slice_from_text(type->fields[i].name));
+        good = out->size <= KEY_PROGRAM_BYTES_MAX && write_type(type->fields[i].type, out);
+    }
+    return good;
+}
+
 static bool
 write_type(const struct type *type, struct buf *out)
 {
@@ -35,6 +60,10 @@ write_type(const struct type *type, struct buf *out)
         buf_u8(out, type_is_array(type) ? TYPE_MEMBER_ARRAY : TYPE_MEMBER);
         buf_bytes(out, slice_from_text(type_model(type_named(type))->name));
         return true;
+    }
+    if (type != NULL && type_is_composite(type_named(type))) {
+        buf_u8(out, type_is_array(type) ? TYPE_COMPOSITE_ARRAY : TYPE_COMPOSITE);
+        return write_composite(type_named(type), out);
     }
     bool is_built_in = type != NULL && type_by_oid(type->oid) == type;
     bool is_enum = type != NULL && !is_built_in && type->labels != NULL;
@@ -49,9 +78,10 @@ static bool
 write_func(const struct func *func, struct buf *out)
 {
     buf_u8(out, func == NULL           ? FUNC_NONE_HERE
+                : func == &key_step    ? FUNC_STEP
                 : func->origin != NULL ? FUNC_MEMBER
                                        : FUNC_BUILT_IN);
-    if (func == NULL) {
+    if (func == NULL || func == &key_step) {
         return true;
     }
     if (func->origin != NULL) {
@@ -132,7 +162,15 @@ key_program__encode(const struct key_program_parts *parts, struct buf *out)
 }
 
 /* ---- reading ---- */
+/* A type that the program describes, and the array of it. */
+struct own_type {
+    struct own_type *next;
+    struct type both[2];
+};
+
 struct reading {
+    struct own_type *types;
+    unsigned type_depth;
     struct reader in;
     struct arena *arena;
     struct key_program_parts *parts;
@@ -146,22 +184,61 @@ read_name(struct reading *r)
     return arena_strndup(r->arena, name.data, name.size);
 }
 
+/* Functions of rows compare types by their addresses, so each is made once. */
+static const struct type *
+own_type(struct reading *r, const struct type_description *of, bool is_array)
+{
+    struct own_type *one = r->types;
+    while (one != NULL &&
+           (one->both[0].oid != of->oid || strcmp(one->both[0].name, of->name) != 0)) {
+        one = one->next;
+    }
+    if (one == NULL) {
+        one = arena_new(r->arena, struct own_type);
+        (of->model != NULL ? type_make_from_model : type_make_composite)(of, &one->both[0],
+                                                                         &one->both[1]);
+        one->next = r->types;
+        r->types = one;
+    }
+    return &one->both[is_array];
+}
+
+static struct type_description
+named(const char *name)
+{
+    return (struct type_description){
+        .name = name, .sql_name = name, .array_name = name, .array_sql_name = name};
+}
+
 static const struct type *
 read_member_type(struct reading *r, bool is_array)
 {
-    const char *name = read_name(r);
-    const struct type_description of = {.name = name,
-                                        .sql_name = name,
-                                        .array_name = name,
-                                        .array_sql_name = name,
-                                        .model = extension_model(name)};
-    if (of.model == NULL) {
-        r->failed = true;
-        return NULL;
+    struct type_description of = named(read_name(r));
+    of.model = extension_model(of.name);
+    r->failed = r->failed || of.model == NULL;
+    return r->failed ? NULL : own_type(r, &of, is_array);
+}
+
+static const struct type *read_type(struct reading *r);
+
+static const struct type *
+read_composite(struct reading *r, bool is_array)
+{
+    struct type_description of = named("record");
+    of.oid = read_u32(&r->in);
+    of.field_count = read_u16(&r->in);
+    struct type_field *fields = arena_array(r->arena, struct type_field, of.field_count + 1);
+    r->failed |= ++r->type_depth > TYPE_DEPTH_MAX;
+    for (unsigned i = 0; i < of.field_count && !r->failed; i++) {
+        fields[i].attribute_no = read_u16(&r->in);
+        fields[i].name = read_name(r);
+        fields[i].type = read_type(r);
+        fields[i].typmod = -1;
+        r->failed = r->failed || fields[i].type == NULL;
     }
-    struct type *both = arena_array(r->arena, struct type, 2);
-    type_make_from_model(&of, &both[0], &both[1]);
-    return &both[is_array];
+    r->type_depth--;
+    of.fields = fields;
+    return r->failed ? NULL : own_type(r, &of, is_array);
 }
 
 static const struct type *
@@ -172,6 +249,9 @@ read_type(struct reading *r)
     case TYPE_MEMBER:
     case TYPE_MEMBER_ARRAY:
         return read_member_type(r, form == TYPE_MEMBER_ARRAY);
+    case TYPE_COMPOSITE:
+    case TYPE_COMPOSITE_ARRAY:
+        return read_composite(r, form == TYPE_COMPOSITE_ARRAY);
     case TYPE_NONE_HERE:
         return NULL;
     case TYPE_ENUM_HERE:
@@ -241,8 +321,8 @@ static const struct func *
 read_func(struct reading *r)
 {
     unsigned form = read_u8(&r->in);
-    if (form == FUNC_NONE_HERE) {
-        return NULL;
+    if (form == FUNC_NONE_HERE || form == FUNC_STEP) {
+        return form == FUNC_STEP ? &key_step : NULL;
     }
     const struct type **args =
         arena_array(r->arena, const struct type *, FUNC_ARGS_DECLARED_MAX);
@@ -343,7 +423,9 @@ read_operation(struct reading *r, struct px *px, unsigned depth)
         px->args[i] = read_px(r, depth + 1);
     }
     r->failed = r->failed || !is_sound(px);
-    if (!r->failed) {
+    if (!r->failed && px->func == &key_step) {
+        r->failed = px->kind != EXPR_FUNC || !key_program__read_step(r->arena, px);
+    } else if (!r->failed) {
         px_note_slots(r->arena, px);
     }
 }

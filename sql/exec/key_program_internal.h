@@ -6,7 +6,8 @@
 #include "sql/exec/key_program.h"
 #include "sql/func/key_basis.h"
 
-#define KEY_PROGRAM_DEPTH_MAX 100U /* no thread's stack is too small for it */
+#define KEY_PROGRAM_BYTES_MAX ((size_t)256 << 10) /* it goes into the log in one piece */
+#define KEY_PROGRAM_DEPTH_MAX 100U                /* no thread's stack is too small for it */
 
 /* What a program consists of; px lie in somebody's arena. */
 struct key_program_parts {
@@ -16,6 +17,16 @@ struct key_program_parts {
     struct px *condition; /* NULL: all rows */
     struct key_basis basis;
 };
+/* What one run needs. */
+struct key_machine {
+    struct sql_context cx;
+    struct execution *ex;
+    struct scratch scratch;
+    struct vector *columns;
+};
+
+/* Makes a call of `key_step` that has just been read ready to run. False: it is malformed. */
+bool key_program__read_step(struct arena *arena, struct px *px);
 /* False: there is something that cannot be written. */
 bool key_program__encode(const struct key_program_parts *parts, struct buf *out);
 /* False: these bytes are no program of this version. */

@@ -22,6 +22,7 @@ struct extension_function {
     func_fn batch;     /* is called as a built-in function is, so an index can hold it */
     const char *sql;   /* a body in SQL */
     enum volatility volatility;
+    bool is_pure; /* it is STABLE as in PostgreSQL, but `batch` reads its arguments only */
     const struct type *result;
     const struct type *args[FUNC_ARGS_DECLARED_MAX]; /* up to the first NULL */
     const char *arg_names[FUNC_ARGS_DECLARED_MAX];   /* NULL: it has none */

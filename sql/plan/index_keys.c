@@ -28,7 +28,8 @@ load_computed(struct planner *pl, const struct key_source *source, struct index_
     diag_clear(&ignored);
     quiet.diag = &ignored;
     if (stored_bind_index(&quiet, source->table, index, &exprs) != STATUS_OK ||
-        stored_index_staleness(&quiet, source->table, index, &exprs) != STALE_NOT) {
+        stored_index_staleness(&quiet, source->table, index, &exprs) != STALE_NOT ||
+        exprs.untrue != NULL) {
         return false;
     }
     unsigned next = 0;

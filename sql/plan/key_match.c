@@ -1,5 +1,6 @@
 /* key_match.c: what one condition says about the columns of a B-tree index.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/inline_calls.h"
 #include "sql/plan/access.h"
 #include "sql/types/cross_type.h"
 
@@ -15,7 +16,9 @@ types_fit(const struct type *column, const struct type *value)
 static bool
 is_known_before(const struct scan_request *request, const struct expr *value)
 {
-    return (expr__mask(value) & ~request->outer_mask) == 0 && !expr__is_volatile(value);
+    return (expr__mask(value) & ~request->outer_mask) == 0 &&
+           (!expr__is_volatile(value) ||
+            inlined_volatility(request->pl->cx, value) != VOLATILITY_VOLATILE);
 }
 
 static bool

@@ -13,8 +13,7 @@ pl__check_size(struct pl_parser *p)
                          "a PL/pgSQL routine cannot have more than %u variables",
                          VARIABLES_MAX);
     }
-    return arena_is_spent(p->arena) ? sql_out_of_memory(session_context(p->session))
-                                    : waiter_progress(1000, p->diag);
+    return arena_is_spent(p->arena) ? sql_out_of_memory(p->cx) : waiter_progress(1000, p->diag);
 }
 
 /* ---- branches ---- */
@@ -290,8 +289,7 @@ read_commit(struct pl_parser *p, struct pl_statement *s)
         s->chains = !pl__take(p, "NO");
         TRY(pl__expect(p, "CHAIN"));
     }
-    return p->routine->is_checked ? routine_require_commits(session_context(p->session))
-                                  : STATUS_OK;
+    return p->routine->is_checked ? routine_require_commits(p->cx) : STATUS_OK;
 }
 
 static bool
@@ -389,16 +387,17 @@ read_program(struct pl_parser *p)
     const struct user_function *function = p->routine->function;
     function = function->declared != NULL ? function->declared : function;
     struct buf signature = BUF_EMPTY;
-    enum status status =
-        function->schema_name == NULL
-            ? STATUS_OK
-            : user_function_show(session_context(p->session), function, true, &signature);
+    enum status status = function->schema_name == NULL
+                             ? STATUS_OK
+                             : user_function_show(p->cx, function, true, &signature);
     p->program->signature = signature.size == 0
                                 ? function->func.name
                                 : arena_strndup(p->arena, signature.data, signature.size);
     buf_deinit(&signature);
     TRY(status);
-    read_settings(p);
+    if (p->session != NULL) {
+        read_settings(p);
+    }
     while (pl__take(p, "#")) {
         TRY(read_directive(p));
     }
@@ -410,31 +409,36 @@ read_program(struct pl_parser *p)
 }
 
 enum status
-plpgsql_read(struct sql_session *session, struct routine *routine)
+pl__read(struct pl_parser *p)
 {
-    struct sql_context *cx = session_context(session);
+    struct routine *routine = p->routine;
     const struct pl_enclosing function = {.label = routine->function->func.name};
     struct buf tokens = BUF_EMPTY;
-    routine->program = arena_new(&routine->arena, struct pl_program);
-    enum status status = pl__tokenize(cx, routine->function->body, &tokens);
-    struct pl_parser parser = {.session = session,
-                               .routine = routine,
-                               .program = routine->program,
-                               .arena = &routine->arena,
-                               .diag = cx->diag,
-                               .at = (const struct pl_token *)tokens.data,
-                               .enclosing = &function,
-                               .variables_end = &routine->program->variables};
+    enum status status = pl__tokenize(p->cx, routine->function->body, &tokens);
+    p->program = routine->program = arena_new(p->arena, struct pl_program);
+    p->diag = p->cx->diag;
+    p->at = (const struct pl_token *)tokens.data;
+    p->enclosing = &function;
+    p->variables_end = &p->program->variables;
     if (status == STATUS_OK) {
-        status = read_program(&parser);
+        status = read_program(p);
     }
     if (status != STATUS_OK) {
-        routine__add_context(parser.diag,
-                             "compilation of PL/pgSQL function \"%s\" near line %d",
-                             function.label, parser.at->line);
+        routine__add_context(p->diag, "compilation of PL/pgSQL function \"%s\" near line %d",
+                             function.label, p->at->line);
     }
+    p->enclosing = NULL;
     buf_deinit(&tokens);
     return status;
+}
+
+enum status
+plpgsql_read(struct sql_session *session, struct routine *routine)
+{
+    return pl__read(&(struct pl_parser){.cx = session_context(session),
+                                        .session = session,
+                                        .routine = routine,
+                                        .arena = &routine->arena});
 }
 
 bool

@@ -1,7 +1,13 @@
 /* parse_declare.c: parameters and DECLARE. SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "sql/bind/added.h"
+#include "sql/bind/bind.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/func/polymorphic.h"
 #include "sql/plpgsql/parser.h"
+#include "sql/types/collation.h"
+
+#define VARIABLE_COLLATION_SINCE RELEASE_NUMBER(0, 6, 1)
 
 static void
 add_name(struct pl_parser *p, const char *name, unsigned no)
@@ -99,7 +105,7 @@ static enum status
 find_row_type(struct pl_parser *p, const char *const *names, unsigned count,
               struct type_field *out)
 {
-    struct sql_context *cx = session_context(p->session);
+    struct sql_context *cx = p->cx;
     const struct table_def *table;
     TRY(catalog_get_table(cx, count > 1 ? names[count - 2] : NULL, names[count - 1], &table));
     out->type = catalog_row_type(cx, table);
@@ -122,8 +128,7 @@ find_type_of(struct pl_parser *p, const char *const *names, unsigned count,
     if (count == 1) {
         return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "\"%s\" is not a known variable", names[0]);
     }
-    TRY(catalog_get_table(session_context(p->session), count > 2 ? names[0] : NULL,
-                          names[count - 2], &table));
+    TRY(catalog_get_table(p->cx, count > 2 ? names[0] : NULL, names[count - 2], &table));
     for (unsigned i = 0; i < table->column_count; i++) {
         const struct column_def *column = &table->columns[i];
         if (!column->dropped && strcmp(column->name, names[count - 1]) == 0) {
@@ -166,7 +171,7 @@ read_type(struct pl_parser *p, struct type_field *out)
     if (cast->kind != AST_CAST) {
         return pl__fail(p, SQLSTATE_SYNTAX_ERROR, "invalid type name \"%s\"", text);
     }
-    return bind_type_name(session_context(p->session), &cast->type, &out->type, &out->typmod);
+    return bind_type_name(p->cx, &cast->type, &out->type, &out->typmod);
 }
 
 enum status
@@ -200,6 +205,20 @@ read_alias(struct pl_parser *p, const char *name)
     return STATUS_OK;
 }
 
+static enum status
+read_collation(struct pl_parser *p, struct type_field *variable)
+{
+    const char *names[2];
+    unsigned count;
+    TRY(pl__names(p, names, ARRAY_SIZE(names), &count));
+    TRY(bind_check_collation_of(variable->type, count > 1 ? names[0] : NULL, names[count - 1],
+                                p->diag));
+    variable->collation = collation_by_name(names[count - 1])->oid;
+    return p->routine->is_checked ? catalog_require_release(p->cx, VARIABLE_COLLATION_SINCE,
+                                                            "COLLATE of a variable")
+                                  : STATUS_OK;
+}
+
 /* The default is read before the name is visible, so it may use an outer namesake. */
 static enum status
 read_variable(struct pl_parser *p, const char *name)
@@ -207,9 +226,7 @@ read_variable(struct pl_parser *p, const char *name)
     struct pl_variable read = {.line = p->at[-1].line, .is_constant = pl__take(p, "CONSTANT")};
     TRY(pl__type(p, name, &read.declared));
     const struct type *type = read.declared.type;
-    if (pl__is(p->at, "COLLATE")) {
-        return pl__unsupported(p, "COLLATE of a variable");
-    }
+    TRY(pl__take(p, "COLLATE") ? read_collation(p, &read.declared) : STATUS_OK);
     read.not_null = pl__take(p, "NOT");
     TRY(read.not_null ? pl__expect(p, "NULL") : STATUS_OK);
     TRY(pl__take(p, "DEFAULT := =") ? pl__expression(p, ";", &read.initial) : STATUS_OK);
@@ -230,9 +247,11 @@ static enum status
 check_shadowing(struct pl_parser *p, const char *name)
 {
     struct sql_session *session = p->session;
+    if (!p->routine->is_checked) {
+        return STATUS_OK;
+    }
     unsigned taken, errors = session_settings(session)->extra_errors;
-    if (!p->routine->is_checked ||
-        ((errors | session_settings(session)->extra_warnings) & EXTRA_SHADOWED_VARIABLES) ==
+    if (((errors | session_settings(session)->extra_warnings) & EXTRA_SHADOWED_VARIABLES) ==
             0 ||
         variable_find(p->names, &name, 1, &taken) == NULL) {
         return STATUS_OK;
@@ -285,7 +304,7 @@ pl__declarations(struct pl_parser *p, struct pl_block *block)
     }
     for (const struct pl_variable *one = *first; p->routine->is_checked && one != NULL;
          one = one->next) {
-        TRY(added_check_type(session_context(p->session), one->declared.type));
+        TRY(added_check_type(p->cx, one->declared.type));
     }
     block->variables = *first;
     block->variable_count = p->program->variable_count - count_before;

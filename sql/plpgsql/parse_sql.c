@@ -5,12 +5,6 @@
 
 #include <stdlib.h>
 
-static struct ast_statement *
-tree_of(const struct pl_sql *sql)
-{
-    return (struct ast_statement *)(uintptr_t)sql->prepared->statements[0].ast;
-}
-
 /* The binder takes any variable for a parameter, but only the routine's own have numbers. */
 static enum status
 check_parameters(struct pl_parser *p, const struct pl_token *first, const struct pl_token *end)
@@ -65,6 +59,22 @@ note_fields(struct pl_parser *p, const struct pl_token *first, struct variable_f
     return STATUS_OK;
 }
 
+static enum status
+parse_one(struct pl_parser *p, struct pl_sql *sql)
+{
+    const struct ast_statement *tree;
+    if (p->session != NULL) {
+        TRY(routine__add_text(p->session, p->routine, sql->text, &sql->prepared));
+        tree = sql->prepared->count == 1 ? sql->prepared->statements[0].ast : NULL;
+    } else {
+        struct parsed_script script;
+        TRY(parse_script(sql->text, p->arena, &script, p->diag));
+        tree = script.count == 1 ? script.statements[0] : NULL;
+    }
+    sql->tree = (struct ast_statement *)(uintptr_t)tree;
+    return tree != NULL ? STATUS_OK : pl__syntax_error(p, "syntax error");
+}
+
 /* `text` stands for the tokens from `first` up to the next one. */
 static enum status
 add_sql(struct pl_parser *p, const struct pl_token *first, const char *text,
@@ -74,12 +84,9 @@ add_sql(struct pl_parser *p, const struct pl_token *first, const char *text,
     *sql = (struct pl_sql){.text = text,
                            .noun = "SQL statement",
                            .variables = {.names = p->names, .conflict = p->conflict}};
-    TRY(routine__add_text(p->session, p->routine, text, &sql->prepared));
-    if (sql->prepared->count != 1) {
-        return pl__syntax_error(p, "syntax error");
-    }
+    TRY(parse_one(p, sql));
     TRY(note_fields(p, first, &sql->variables.fields));
-    struct ast_statement *tree = tree_of(sql);
+    struct ast_statement *tree = sql->tree;
     return statement_planned_query(tree) != NULL ? check_parameters(p, first, p->at)
                                                  : STATUS_OK;
 }
@@ -111,7 +118,7 @@ read_expression(struct pl_parser *p, const char *ends, const char *before, const
                 sql_out));
     (*sql_out)->text = text;
     (*sql_out)->noun = "SQL expression";
-    enum ast_statement_kind kind = tree_of(*sql_out)->kind;
+    enum ast_statement_kind kind = (*sql_out)->tree->kind;
     return kind == AST_SELECT || kind == AST_UNSUPPORTED
                ? STATUS_OK
                : pl__fail(p, SQLSTATE_SYNTAX_ERROR, "syntax error at or near \"INTO\"");
@@ -198,8 +205,8 @@ read_assignment_to_part(struct pl_parser *p, const struct pl_token *first,
                             : arena_printf(p->arena, "%s, ", pl__text(p, first, p->at));
     TRY(pl__expect(p, ":= ="));
     TRY(read_expression(p, ";", place, "", &s->sql));
-    struct ast_target_list *columns = &tree_of(s->sql)->select.targets;
-    if (tree_of(s->sql)->kind == AST_UNSUPPORTED) {
+    struct ast_target_list *columns = &s->sql->tree->select.targets;
+    if (s->sql->tree->kind == AST_UNSUPPORTED) {
         return STATUS_OK;
     }
     const struct ast_expr *root = columns->count == 2 ? columns->items[0].expr : NULL;
@@ -245,7 +252,7 @@ read_into(struct pl_parser *p, struct pl_statement *s)
 static void
 limit_rows(struct pl_parser *p, const struct pl_statement *s)
 {
-    struct ast_statement *tree = tree_of(s->sql);
+    struct ast_statement *tree = s->sql->tree;
     if (s->targets != NULL && tree->kind == AST_SELECT && tree->select.limit == NULL) {
         tree->select.limit = s->sql->limit = arena_new(p->arena, struct ast_expr);
         *tree->select.limit =

@@ -18,7 +18,8 @@ struct pl_enclosing {
 };
 
 struct pl_parser {
-    struct sql_session *session;
+    struct sql_context *cx;
+    struct sql_session *session; /* NULL: the program is only read, and will not run */
     struct routine *routine;
     struct pl_program *program;
     struct arena *arena;
@@ -97,6 +98,8 @@ pl_read_fn pl__read_raise, pl__read_assert, pl__read_diagnostics;
 MUST_CHECK enum status pl__handlers(struct pl_parser *p, struct pl_block *block);
 
 /* ---- parse.c ---- */
+/* As plpgsql_read(), for a parser that has `cx`, `session`, `routine` and `arena`. */
+MUST_CHECK enum status pl__read(struct pl_parser *p);
 /* Up to the word that ends them: END, ELSE, WHEN .. */
 MUST_CHECK enum status pl__statements(struct pl_parser *p, struct pl_statement **list_out);
 /* After each statement and declaration: 54000, 53200, or a cancel. */

@@ -13,6 +13,7 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/cursor/cursor.h"
 #include "sql/exec/key_text.h"
+#include "sql/plpgsql/as_steps.h"
 #include "sql/session/commit.h"
 #include "sql/session/prepared_view.h"
 #include "sql/session/session_internal.h"
@@ -363,6 +364,7 @@ sql_engine_examine_index(struct sql_engine *engine, struct waiter *waiter,
     const struct text_style style = {.zones = zones_open_own(engine->zones)};
     cx.style = &style;
     cx.catalog_hooks = catalog_func_hooks();
+    cx.as_steps = plpgsql_as_steps;
     enum status status = examine_index(&cx, index_io, name_out);
     zones_close(style.zones);
     catalog_unref(cx.catalog);

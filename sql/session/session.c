@@ -9,6 +9,7 @@
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/func_session.h"
+#include "sql/plpgsql/as_steps.h"
 #include "sql/session/commit.h"
 #include "sql/session/large_objects.h"
 #include "sql/session/monitor/activity.h"
@@ -139,6 +140,7 @@ fill_context(struct sql_session *session)
         .host_arg = engine->options.host_arg,
         .session_hooks = session__hooks(),
         .catalog_hooks = catalog_func_hooks(),
+        .as_steps = plpgsql_as_steps,
         .arena = &session->statement,
         .rng = &session->rng,
         .rng_is_seeded = &session->rng_is_seeded,

@@ -34,8 +34,8 @@ for port in $(all_ports); do
 done
 
 say "a function that no index can have"
-must "$P" "$(define inner_of 'BEGIN n := n + 0; RETURN n; END' plpgsql); INSERT INTO numbers VALUES (6)"
-wait_for 60 health_says "$primary" '^degraded.*public.by_outer.*not one RETURN'
+must "$P" "$(define inner_of 'BEGIN PERFORM 1; RETURN n; END' plpgsql); INSERT INTO numbers VALUES (6)"
+wait_for 60 health_says "$primary" '^degraded.*public.by_outer.*statement PERFORM'
 for port in $(all_ports); do
     equal "the third body" "6 6" "$(by_index "$port" "$(found 6)")"
 done
@@ -47,13 +47,40 @@ for port in $(all_ports); do
 done
 
 say "refusals"
-for body in 'SELECT bad(n)' 'SELECT n + length(now()::text)' 'SELECT n WHERE n > 0' 'SELECT (SELECT n)' 'SELECT max(n)' \
+for body in 'SELECT bad(n)' 'SELECT (SELECT n)' 'SELECT max(n)' \
     'SELECT n FROM numbers' 'SELECT 1; SELECT n'; do
     must "$P" "$(define bad 'SELECT 1'); $(define bad "$body")"
     equal "$body" 0A000 "$(sqlstate_of "$P" "CREATE INDEX ON numbers (bad(n))")"
 done
 must "$P" "$(define twice 'SELECT n + n')"
 equal "a body that doubles" 54000 "$(sqlstate_of "$P" "CREATE INDEX ON numbers ($(printf 'twice(%.0s' {1..40})n$(printf ')%.0s' {1..40}))")"
+
+say "loops, also endless ones"
+must "$P" "$(define inner_of 'DECLARE r int := 0; BEGIN FOR i IN 1..n LOOP r := r + 3; END LOOP; RETURN r; END' plpgsql)"
+for port in $(all_ports); do
+    wait_for 60 uses "$port" "$(found 6)"
+done
+must "$P" "INSERT INTO numbers VALUES (1000)"
+for port in $(all_ports); do
+    equal "a loop" 1000 "$(by_index "$port" "SET rustydb.read_consistency = strong; $(found 3000)")"
+done
+for body in 'LOOP END LOOP' 'LOOP BEGIN n := 1 / (n - n); EXCEPTION WHEN others THEN END; END LOOP' \
+    'LOOP n := length(repeat(n::text, 500000)); END LOOP'; do
+    must "$P" "$(define endless "BEGIN $body; END" plpgsql)"
+    equal "$body" 54000 "$(sqlstate_of "$P" "CREATE INDEX ON numbers (endless(n))")"
+done
+
+say "a function that reads the clock"
+must "$P" "$(define aged 'BEGIN RETURN n + (now() < to_timestamp(0))::int; END' plpgsql)"
+must "$P" "CREATE INDEX by_age ON numbers (aged(n))" 2>&1 | grep -q 'WARNING.*will not use index "by_age"' || fail "no warning"
+must "$P" "INSERT INTO numbers VALUES (77); REINDEX INDEX by_age"
+equal "its rows" 77 "$(by_index "$primary" "SELECT n FROM numbers WHERE aged(n) = 77")"
+equal "its unique keys" 0A000 "$(sqlstate_of "$P" "CREATE UNIQUE INDEX ON numbers (aged(n))")"
+equal "its condition" 0A000 "$(sqlstate_of "$P" "CREATE INDEX ON numbers (n) WHERE aged(n) > 0")"
+
+say "a VOLATILE function in SQL"
+must "$P" "CREATE FUNCTION unmarked(n int) RETURNS int LANGUAGE sql AS 'SELECT -n'; CREATE INDEX by_sign ON numbers (unmarked(n))"
+by_index "$primary" "EXPLAIN SELECT FROM numbers WHERE unmarked(n) = unmarked(77)" | grep -q 'Index Cond' || fail "no index condition"
 
 say "a copy of the database"
 must "$P" "CREATE DATABASE model"

@@ -9,6 +9,7 @@
 #include "sql/define/tablespace.h"
 #include "sql/exec/key_program.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/func/user_function.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
 #include "sql/session/run.h"
@@ -120,7 +121,8 @@ add_expression(struct index_maker *m, const struct ast_expr *ast, unsigned no,
     TRY(bind_index_expr(session_context(m->session), ast, m->table, &expr));
     *type_out = expr->type;
     m->index.collations[no] =
-        expr->collation == NULL ? 0 : collation_by_name(expr->collation)->oid;
+        expr->written_collation == NULL ? 0 : collation_by_name(expr->written_collation)->oid;
+    expr->written_collation = NULL;  /* it is that of the key */
     if (expr->kind == EXPR_COLUMN) { /* in parentheses */
         column->column_no = (uint16_t)expr->column.column_no;
         (void)add_name(m, m->table->columns[column->column_no].name);
@@ -214,6 +216,21 @@ add_includes(struct index_maker *m)
     return STATUS_OK;
 }
 
+static enum status
+warn_of_omitted_keys(struct index_maker *m, struct sql_sink *sink)
+{
+    struct index_exprs exprs = m->exprs;
+    struct slice text;
+    TRY(index_exprs_inline(session_context(m->session), m->table, &exprs, &text));
+    if (exprs.untrue != NULL) {
+        session_notice(m->session, sink, "WARNING", SQLSTATE_WARNING,
+                       "queries will not use index \"%s\", because function %s is marked "
+                       "IMMUTABLE but depends on more than its arguments",
+                       m->index.name, exprs.untrue->func.name);
+    }
+    return STATUS_OK;
+}
+
 /* What the index computes, in its three forms. */
 static enum status
 make_program(struct index_maker *m)
@@ -243,7 +260,8 @@ ddl__compile_index(struct sql_context *cx, const struct table_def *table,
                                               .exprs = exprs->exprs,
                                               .condition = exprs->condition,
                                               .read_count = exprs->read_count,
-                                              .reads = exprs->reads};
+                                              .reads = exprs->reads,
+                                              .may_omit_keys = exprs->may_omit_keys};
     return key_program_make(cx, &source, code_out);
 }
 
@@ -326,6 +344,7 @@ create_index(struct sql_session *session, const struct ast_create_index *stateme
     TRY(lock_table(session, statement, job != NULL, &m->table));
     TRY(ddl__choose_tablespace(session, statement->tablespace, m->table->schema,
                                &m->index.tablespace));
+    m->exprs.may_omit_keys = !statement->unique;
     m->exprs.exprs = arena_array(cx->arena, struct expr *, statement->column_count);
     for (unsigned i = 0; i < statement->column_count; i++) {
         TRY(add_column(m, i));
@@ -341,6 +360,7 @@ create_index(struct sql_session *session, const struct ast_create_index *stateme
     if (taken) {
         return STATUS_OK;
     }
+    TRY(warn_of_omitted_keys(m, sink));
     struct work work = {.kind = WORK_BUILD_INDEX_CONCURRENTLY, .table = m->table->id};
     if (job == NULL) {
         TRY(catalog_add_index(cx, m->table, &m->index, &work.index));

@@ -60,10 +60,10 @@ EXTENSION_ROWS(unaccent_by_dictionary)
 
 static const struct extension_function functions[] = {
     {EXTENSION_FUNCTION("unaccent", "unaccent", NULL, STABLE, TYPE_TEXT, TYPE_TEXT),
-     .batch = unaccent},
+     .batch = unaccent, .is_pure = true},
     {EXTENSION_FUNCTION("unaccent", "unaccent_dict", NULL, STABLE, TYPE_TEXT, TYPE_TEXT,
                         TYPE_TEXT),
-     .batch = unaccent_by_dictionary},
+     .batch = unaccent_by_dictionary, .is_pure = true},
 };
 
 const struct extension extension_unaccent = {

@@ -1,0 +1,25 @@
+-- Definitions show each COLLATE that was written; fields have collations.
+CREATE TABLE c (t text, v varchar(9), low text GENERATED ALWAYS AS (lower(t) COLLATE "C") STORED, d text DEFAULT ('x' COLLATE "C"), CONSTRAINT one CHECK (t COLLATE "C" > 'A'), CONSTRAINT two CHECK (v COLLATE "POSIX" <> ''), CONSTRAINT three CHECK (upper(t COLLATE "C") <> 'É'), CONSTRAINT four CHECK (t COLLATE "C" !~ '^\w$'));
+SELECT pg_get_expr(adbin, adrelid), pg_get_expr(adbin, adrelid, true) FROM pg_attrdef WHERE adrelid = 'c'::regclass ORDER BY adnum;
+SELECT pg_get_constraintdef(oid), pg_get_constraintdef(oid, true) FROM pg_constraint WHERE conrelid = 'c'::regclass ORDER BY conname;
+INSERT INTO c (t) VALUES ('é'), ('Éa') RETURNING low;
+INSERT INTO c (t) VALUES ('e');
+CREATE TABLE copied (LIKE c INCLUDING ALL);
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 'copied'::regclass ORDER BY conname;
+CREATE INDEX c_low ON c ((lower(t) COLLATE "C"), (t COLLATE "C"), substr(t COLLATE "C", 2)) WHERE t COLLATE "C" > 'b';
+SELECT pg_get_indexdef('c_low'::regclass);
+CREATE VIEW cv AS SELECT t COLLATE "C", t COLLATE "C" || 'x' AS more, upper(v) AS up FROM c WHERE t > 'a' COLLATE "C" ORDER BY low COLLATE "POSIX";
+SELECT pg_get_viewdef('cv');
+SELECT upper(t), upper(more) FROM cv;
+CREATE TYPE pair AS (ascii text COLLATE "C", other text);
+SELECT upper((p).ascii), upper((p).other) FROM (SELECT ('é', 'é')::pair AS p OFFSET 0) s;
+ALTER TYPE pair ALTER ATTRIBUTE other TYPE text COLLATE "POSIX", ADD ATTRIBUTE third text COLLATE "C";
+SELECT attname, collname FROM pg_attribute JOIN pg_collation c ON c.oid = attcollation WHERE attrelid = 'pair'::regclass ORDER BY attnum;
+CREATE TYPE wrong AS (n int COLLATE "C");
+CREATE VIEW listed AS SELECT upper(a) AS a, upper(b) AS b FROM json_to_record('{"a": "é", "b": "é"}') r (a text COLLATE "C", b text);
+SELECT * FROM listed;
+SELECT pg_get_viewdef('listed') LIKE '%r(a text COLLATE "C", b text)%';
+DO $$ DECLARE a text COLLATE "C" := 'é'; b text COLLATE pg_catalog."default" NOT NULL := a; BEGIN RAISE NOTICE '% %', upper(a), upper(b); END $$;
+DROP VIEW cv, listed;
+DROP TABLE c, copied;
+DROP TYPE pair;
