@@ -5,11 +5,12 @@
  * A member of an extension that has code for batches is bound as a built-in function is.
  * The call of a set-returning function is the argument of user_function_rows.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "sql/bind/added.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/inline_calls.h"
 #include "sql/bind/stored.h"
-#include "sql/catalog/objects/functions.h"
+#include "sql/catalog/rows/change.h"
 #include "sql/extensions/extension.h"
 #include "sql/func/instance.h"
 #include "sql/func/polymorphic.h"
@@ -363,6 +364,20 @@ make_batch_call(struct binder *b, const struct func *func, const struct func_mat
     return fills_row ? bind__check_filled_row(b, args[0], expr_out) : STATUS_OK;
 }
 
+/* Puts named arguments into the order of the parameters. */
+static void
+place_named(struct binder *b, const struct user_call *written, struct expr *call)
+{
+    if (written->positional_count == written->count) {
+        return;
+    }
+    struct expr **placed = arena_array(b->arena, struct expr *, call->arg_count);
+    for (unsigned i = 0; i < call->arg_count; i++) {
+        placed[written->places[i]] = call->args[i];
+    }
+    call->args = placed;
+}
+
 /* An operator becomes the call of its function. */
 static enum status
 call_chosen(struct binder *b, struct scope *scope, const struct candidate *chosen,
@@ -371,7 +386,9 @@ call_chosen(struct binder *b, struct scope *scope, const struct candidate *chose
 {
     const struct func *func = batch_func(b, chosen->call.function);
     if (func != NULL) {
-        return make_batch_call(b, func, match, ast->position, args, expr_out);
+        TRY(make_batch_call(b, func, match, ast->position, args, expr_out));
+        place_named(b, &chosen->call, *expr_out);
+        return STATUS_OK;
     }
     if (scope != NULL && scope->clause == CLAUSE_PARTITION_KEY) {
         return diag_fail(b->cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
@@ -670,6 +687,8 @@ bind_as_call(struct sql_context *cx, struct query *query)
 
 /* ---- definitions ---- */
 
+#define DEFAULT_CALLS_SINCE RELEASE_NUMBER(0, 6, 1) /* 0.6.0 would let the callee be dropped */
+
 /* Finds what needs dependencies that functions do not have. */
 static void
 note_unsupported(void *arg, struct expr *expr, unsigned depth)
@@ -695,8 +714,8 @@ bind_parameter_default(struct sql_context *cx, const struct ast_expr *ast,
         TRY(bind__require(&b, *expr_out, type, "DEFAULT", expr_out));
     }
     if (expr_calls_user_function(*expr_out)) {
-        TRY(catalog_require_routines(cx,
-                                     "a user-defined function in the default of a parameter"));
+        TRY(catalog_require_release(cx, DEFAULT_CALLS_SINCE,
+                                    "a user-defined function in the default of a parameter"));
     }
     unsigned count;
     bool is_unsupported = bind_named_relations(*expr_out, cx->arena, &count) != NULL;

@@ -107,7 +107,7 @@ say "what is not built"
 for statement in "CREATE EXTENSION postgis" "DROP EXTENSION plpgsql" "COMMENT ON EXTENSION plpgsql IS 'other'" \
     'ALTER EXTENSION "uuid-ossp" ADD TABLE t' 'ALTER EXTENSION "uuid-ossp" SET SCHEMA pg_catalog' \
     "ALTER FUNCTION e.uuid_generate_v5 CALLED ON NULL INPUT" "CREATE OR REPLACE FUNCTION e.uuid_nil() RETURNS uuid LANGUAGE sql AS 'SELECT NULL::uuid'" \
-    "CREATE INDEX ON t (e.uuid_generate_v5(id, 'a'))" "CREATE FUNCTION f() RETURNS uuid LANGUAGE c AS 'uuid-ossp uuid_nil'"; do
+    "CREATE FUNCTION f() RETURNS uuid LANGUAGE c AS 'uuid-ossp uuid_nil'"; do
     equal "$statement" 0A000 "$(PGDATABASE=shop sqlstate_of "$R" "$statement")"
 done
 

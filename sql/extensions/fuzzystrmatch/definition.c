@@ -64,26 +64,22 @@ give_distance(struct func_call *call, const struct value *v, struct costs costs,
                                 : func__out_of_range(call, "integer");
 }
 
-static enum status
-levenshtein(struct func_call *call, const struct value *v, struct value *out)
+EXTENSION_ROWS(levenshtein)
 {
     return give_distance(call, v, unit_costs, -1, out);
 }
 
-static enum status
-levenshtein_with_costs(struct func_call *call, const struct value *v, struct value *out)
+EXTENSION_ROWS(levenshtein_with_costs)
 {
     return give_distance(call, v, (struct costs){v[2].i32, v[3].i32, v[4].i32}, -1, out);
 }
 
-static enum status
-bounded(struct func_call *call, const struct value *v, struct value *out)
+EXTENSION_ROWS(bounded)
 {
     return give_distance(call, v, unit_costs, v[2].i32, out);
 }
 
-static enum status
-bounded_with_costs(struct func_call *call, const struct value *v, struct value *out)
+EXTENSION_ROWS(bounded_with_costs)
 {
     return give_distance(call, v, (struct costs){v[2].i32, v[3].i32, v[4].i32}, v[5].i32, out);
 }
@@ -133,16 +129,14 @@ soundex_of(struct slice text)
     return result;
 }
 
-static enum status
-soundex(struct func_call *call, const struct value *v, struct value *out)
+EXTENSION_ROWS(soundex)
 {
     const struct soundex result = soundex_of(v[0].bytes);
     out->bytes = func__text(call, result.code);
     return STATUS_OK;
 }
 
-static enum status
-difference(struct func_call *call, const struct value *v, struct value *out)
+EXTENSION_ROWS(difference)
 {
     UNUSED(call);
     const struct soundex a = soundex_of(v[0].bytes), b = soundex_of(v[1].bytes);
@@ -155,8 +149,7 @@ difference(struct func_call *call, const struct value *v, struct value *out)
 
 #define TEXT TYPE_TEXT
 #define INT TYPE_INT4
-#define ROW(name, symbol, run, ...)                                                            \
-    EXTENSION_FUNCTION(name, symbol, run, IMMUTABLE, __VA_ARGS__)
+#define ROW EXTENSION_BATCH
 static const struct extension_function functions[] = {
     {ROW("levenshtein", "levenshtein", levenshtein, INT, TEXT, TEXT)},
     {ROW("levenshtein", "levenshtein_with_costs", levenshtein_with_costs, INT, TEXT, TEXT, INT,

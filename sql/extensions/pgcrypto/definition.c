@@ -35,10 +35,10 @@ random_uuid(struct func_call *call, const struct value *v, struct value *out)
 #define BYTEA TYPE_BYTEA
 #define ROW EXTENSION_FUNCTION
 static const struct extension_function functions[] = {
-    {ROW("digest", "pg_digest", pgcrypto__digest, IMMUTABLE, BYTEA, TEXT, TEXT)},
-    {ROW("digest", "pg_digest", pgcrypto__digest, IMMUTABLE, BYTEA, BYTEA, TEXT)},
-    {ROW("hmac", "pg_hmac", pgcrypto__hmac, IMMUTABLE, BYTEA, TEXT, TEXT, TEXT)},
-    {ROW("hmac", "pg_hmac", pgcrypto__hmac, IMMUTABLE, BYTEA, BYTEA, BYTEA, TEXT)},
+    {EXTENSION_BATCH("digest", "pg_digest", pgcrypto__digest, BYTEA, TEXT, TEXT)},
+    {EXTENSION_BATCH("digest", "pg_digest", pgcrypto__digest, BYTEA, BYTEA, TEXT)},
+    {EXTENSION_BATCH("hmac", "pg_hmac", pgcrypto__hmac, BYTEA, TEXT, TEXT, TEXT)},
+    {EXTENSION_BATCH("hmac", "pg_hmac", pgcrypto__hmac, BYTEA, BYTEA, BYTEA, TEXT)},
     {ROW("crypt", "pg_crypt", pgcrypto__crypt, IMMUTABLE, TEXT, TEXT, TEXT)},
     {ROW("gen_salt", "pg_gen_salt", pgcrypto__gen_salt, VOLATILE, TEXT, TEXT)},
     {ROW("gen_salt", "pg_gen_salt_rounds", pgcrypto__gen_salt_rounds, VOLATILE, TEXT, TEXT,

@@ -1,11 +1,13 @@
 /* digest.c: digest() and hmac(), with any digest that OpenSSL knows by name.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/context.h"
 #include "sql/extensions/pgcrypto/pgcrypto.h"
 #include "sql/func/implement.h"
 
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
+#include <strings.h>
 
 enum status
 pgcrypto__refuse_name(struct func_call *call, struct slice name, const char *reason)
@@ -16,11 +18,27 @@ pgcrypto__refuse_name(struct func_call *call, struct slice name, const char *rea
                      reason);
 }
 
+/* Other digests depend on how a node has configured OpenSSL. */
+static bool
+is_on_every_node(struct slice name)
+{
+    static const char *const names[] = {"md5", "sha1", "sha224", "sha256", "sha384", "sha512"};
+    bool found = false;
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+        found |= name.size == strlen(names[i]) &&
+                 strncasecmp((const char *)name.data, names[i], name.size) == 0;
+    }
+    return found;
+}
+
 /* `key` NULL: a plain digest. */
 static enum status
 compute(struct func_call *call, struct slice data, const struct slice *key, struct slice name,
         struct value *out)
 {
+    if (call->cx != NULL && call->cx->key_release != 0 && !is_on_every_node(name)) {
+        return func__unsupported(call, "a digest other than MD5, SHA-1 and SHA-2 in an index");
+    }
     const EVP_MD *method =
         EVP_get_digestbyname(arena_strndup(call->arena, name.data, name.size));
     if (method == NULL) {
@@ -41,14 +59,12 @@ compute(struct func_call *call, struct slice data, const struct slice *key, stru
     return STATUS_OK;
 }
 
-enum status
-pgcrypto__digest(struct func_call *call, const struct value *v, struct value *out)
+DEFINE_ROWS(pgcrypto__digest, 2)
 {
     return compute(call, v[0].bytes, NULL, v[1].bytes, out);
 }
 
-enum status
-pgcrypto__hmac(struct func_call *call, const struct value *v, struct value *out)
+DEFINE_ROWS(pgcrypto__hmac, 3)
 {
     return compute(call, v[0].bytes, &v[1].bytes, v[2].bytes, out);
 }

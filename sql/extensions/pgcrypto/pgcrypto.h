@@ -6,9 +6,11 @@
 
 #include "base/errors.h"
 #include "sql/extensions/extension.h"
+#include "sql/func/implement.h"
 
 /* digest.c */
-extension_fn pgcrypto__digest, pgcrypto__hmac;
+PROTOTYPE(pgcrypto__digest);
+PROTOTYPE(pgcrypto__hmac);
 /* password.c */
 extension_fn pgcrypto__crypt, pgcrypto__gen_salt, pgcrypto__gen_salt_rounds;
 /* cipher.c */

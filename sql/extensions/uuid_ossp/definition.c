@@ -13,8 +13,7 @@
 #define EPOCH_OFFSET_US (INT64_C(152384) * 86400 * 1000000)
 #define NODE_OFFSET 10
 
-static enum status
-generate_nil(struct func_call *call, const struct value *v, struct value *out)
+EXTENSION_ROWS(generate_nil)
 {
     UNUSED(call);
     UNUSED(v);
@@ -24,7 +23,7 @@ generate_nil(struct func_call *call, const struct value *v, struct value *out)
 
 /* The name spaces of appendix C differ in one byte. */
 #define DEFINE_NAME_SPACE(name, byte)                                                          \
-    static enum status name(struct func_call *call, const struct value *v, struct value *out)  \
+    EXTENSION_ROWS(name)                                                                       \
     {                                                                                          \
         UNUSED(call);                                                                          \
         UNUSED(v);                                                                             \
@@ -75,14 +74,12 @@ generate_from_name(struct func_call *call, const struct value *v, unsigned versi
     return STATUS_OK;
 }
 
-static enum status
-generate_v3(struct func_call *call, const struct value *v, struct value *out)
+EXTENSION_ROWS(generate_v3)
 {
     return generate_from_name(call, v, 3, out);
 }
 
-static enum status
-generate_v5(struct func_call *call, const struct value *v, struct value *out)
+EXTENSION_ROWS(generate_v5)
 {
     return generate_from_name(call, v, 5, out);
 }
@@ -96,20 +93,21 @@ generate_v4(struct func_call *call, const struct value *v, struct value *out)
     return STATUS_OK;
 }
 
-#define ROW(name, run, kind) EXTENSION_FUNCTION(name, name, run, kind, TYPE_UUID, NULL)
+#define CONSTANT(name, run) EXTENSION_BATCH(name, name, run, TYPE_UUID, NULL)
+#define ROW(name, run) EXTENSION_FUNCTION(name, name, run, VOLATILE, TYPE_UUID, NULL)
 #define OF_NAME(name, run)                                                                     \
-    EXTENSION_FUNCTION(name, name, run, IMMUTABLE, TYPE_UUID, TYPE_UUID, TYPE_TEXT),           \
+    EXTENSION_BATCH(name, name, run, TYPE_UUID, TYPE_UUID, TYPE_TEXT),                         \
         .arg_names = {"namespace", "name"}
 static const struct extension_function functions[] = {
-    {ROW("uuid_nil", generate_nil, IMMUTABLE)},
-    {ROW("uuid_ns_dns", name_space_dns, IMMUTABLE)},
-    {ROW("uuid_ns_url", name_space_url, IMMUTABLE)},
-    {ROW("uuid_ns_oid", name_space_oid, IMMUTABLE)},
-    {ROW("uuid_ns_x500", name_space_x500, IMMUTABLE)},
-    {ROW("uuid_generate_v1", generate_from_time, VOLATILE)},
-    {ROW("uuid_generate_v1mc", generate_from_time, VOLATILE)},
+    {CONSTANT("uuid_nil", generate_nil)},
+    {CONSTANT("uuid_ns_dns", name_space_dns)},
+    {CONSTANT("uuid_ns_url", name_space_url)},
+    {CONSTANT("uuid_ns_oid", name_space_oid)},
+    {CONSTANT("uuid_ns_x500", name_space_x500)},
+    {ROW("uuid_generate_v1", generate_from_time)},
+    {ROW("uuid_generate_v1mc", generate_from_time)},
     {OF_NAME("uuid_generate_v3", generate_v3)},
-    {ROW("uuid_generate_v4", generate_v4, VOLATILE)},
+    {ROW("uuid_generate_v4", generate_v4)},
     {OF_NAME("uuid_generate_v5", generate_v5)},
 };
 

@@ -1,6 +1,7 @@
 /* fake_catalog.c: see fake_catalog.h. SPDX-License-Identifier: Apache-2.0 */
 #include "tests/unit/sql/bind/fake_catalog.h"
 #include "sql/catalog/cache/as_of.h"
+#include "sql/catalog/objects/extension.h"
 #include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/rows/change.h"
 
@@ -274,5 +275,16 @@ catalog_require_release(struct sql_context *cx, uint32_t release, const char *wh
     UNUSED(cx);
     UNUSED(release);
     UNUSED(what);
+    return STATUS_OK;
+}
+
+enum status
+catalog_shows_built_in(struct sql_context *cx, uint32_t schema, const char *name,
+                       bool *shows_out)
+{
+    UNUSED(cx);
+    UNUSED(schema);
+    UNUSED(name);
+    *shows_out = false;
     return STATUS_OK;
 }
