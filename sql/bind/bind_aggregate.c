@@ -1,6 +1,7 @@
 /* bind_aggregate.c: calls of aggregates, with DISTINCT, ORDER BY, FILTER and WITHIN GROUP.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/collate.h"
 
 #include <limits.h>
 
@@ -120,7 +121,9 @@ static enum status
 order_by_one(struct binder *b, const struct ast_sort *by, struct expr *key, struct expr *call)
 {
     unsigned at = 0, given_count = call->arg_count - call->op.order_only_count;
-    while (at < call->arg_count && !is_argument(call->args[at], key)) {
+    while (at < call->arg_count &&
+           !(is_argument(call->args[at], key) &&
+             (call->op.distinct || expr_collated_alike(call->args[at], key)))) {
         at++;
     }
     if (call->op.distinct && at >= given_count) {

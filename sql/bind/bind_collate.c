@@ -153,6 +153,13 @@ expr_collation(const struct expr *expr)
     return found == usual ? 0 : found;
 }
 
+bool
+expr_collated_alike(const struct expr *a, const struct expr *b)
+{
+    const char *one = a->written_collation, *other = b->written_collation;
+    return one == NULL || other == NULL ? one == other : strcmp(one, other) == 0;
+}
+
 uint32_t
 query_column_collation(const struct query *query, unsigned column_no)
 {

@@ -472,6 +472,7 @@ join_using(struct binder *b, const struct ast_from *ast, const struct ast_name_l
     }
     names->column_count = at;
     out->item->on = on.expr;
+    out->item->is_using = columns->count > 0;
     out->names = names;
     return STATUS_OK;
 }
@@ -567,11 +568,15 @@ bind_join_condition(struct binder *b, struct scope *scope, const struct ast_from
     if (ast->join.on == NULL) {
         return STATUS_OK;
     }
+    const struct ast_expr *on = ast->join.on;
+    out->item->is_using = b->stored_query && on->kind == AST_FUNC && on->op.schema != NULL &&
+                          strcmp(on->op.schema, "$") == 0 && strcmp(on->op.name, "using") == 0;
+    on = out->item->is_using ? on->args.items[0] : on; /* see show_join.c */
     const struct name_space *names = scope->names;
     enum clause outer = scope->clause;
     scope->names = out->names;
     scope->clause = CLAUSE_ON;
-    enum status status = bind__condition(b, scope, ast->join.on, "JOIN/ON", &out->item->on);
+    enum status status = bind__condition(b, scope, on, "JOIN/ON", &out->item->on);
     scope->names = names;
     scope->clause = outer;
     return status;

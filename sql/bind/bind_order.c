@@ -2,6 +2,7 @@
  * rule that columns are grouped or aggregated.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/bind/bind_internal.h"
+#include "sql/bind/collate.h"
 
 #define TARGET_STEPS 32 /* to compare a target with a new one, and to copy it */
 
@@ -92,7 +93,9 @@ find_expression(struct binder *b, struct scope *scope, const struct ast_expr *as
     }
     TRY(bind__resolve_unknown(b, &expr));
     for (unsigned i = 0; i < query->target_count; i++) {
-        if (expr_equal(query->targets[i].expr, expr)) {
+        const struct expr *target = query->targets[i].expr;
+        if (expr_equal(target, expr) &&
+            (query->distinct || expr_collated_alike(target, expr))) {
             *target_no_out = i;
             return STATUS_OK;
         }

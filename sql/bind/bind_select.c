@@ -275,6 +275,7 @@ cast_branch(struct binder *b, struct query **query, unsigned i, const struct typ
                                        bind__type_text(b, type)));
     }
     (*query)->targets[i].expr = as_type;
+    (*query)->targets[i].is_converted = as_type->kind == EXPR_CAST && as_type->args[0] == expr;
     return STATUS_OK;
 }
 

@@ -16,6 +16,10 @@ uint32_t expr_collation(const struct expr *expr);
 uint32_t query_column_collation(const struct query *query, unsigned column_no);
 uint32_t range_column_collation(const struct range *range, unsigned column_no);
 
+/* Do both have the same COLLATE behind them, or none? Only then may a text show one for the
+ * other. */
+bool expr_collated_alike(const struct expr *a, const struct expr *b);
+
 /* Has this output column a collation that knows only ASCII letters? */
 bool query_column_is_ascii(const struct query *query, unsigned column_no);
 /* For struct func_call. The LC_CTYPE of the database counts only here, so that it leaves no

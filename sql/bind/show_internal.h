@@ -25,6 +25,7 @@ struct shower {
     const struct show_frame *frames;     /* of a query; innermost first */
     struct buf *needs;                   /* struct column_need; NULL: nobody asks */
     const struct user_function *routine; /* whose parameters it may name; else NULL */
+    const struct merged_column *merged;  /* by the joins that it has shown with USING */
     unsigned indent;
     bool takes_params;
     bool assumes_finalize; /* it writes the stored text of a finalized cluster */
@@ -59,6 +60,9 @@ MUST_CHECK enum status show__window_call(struct shower *s, const struct expr *ex
 MUST_CHECK enum status show__named_window(struct shower *s, const struct window *window);
 /* In the place of an expression: "( SELECT ..)". */
 MUST_CHECK enum status show__subquery(struct shower *s, const struct query *query);
+/* ON or USING, after both sides have been shown. */
+MUST_CHECK enum status show__join_condition(struct shower *s, const struct from_item *join);
+const char *show__column_name(const struct shower *s, const struct range *range, unsigned no);
 /* A column of a range of s->frames. */
 /* The system column for a CASE that stands for tableoid, so that a view still gives it when the
  * table gets children. NULL: the CASE is shown as it is. */

@@ -81,8 +81,8 @@ count_named(const struct range_column *columns, unsigned count, const char *name
 }
 
 /* Later columns of one name become "a_1", "a_2". Stored texts go by numbers. */
-static const char *
-column_name(const struct shower *s, const struct range *range, unsigned no)
+const char *
+show__column_name(const struct shower *s, const struct range *range, unsigned no)
 {
     const char *name = range_column(range, no)->name;
     unsigned before = s->form == EXPR_TEXT_STORED || column_is_system(no)
@@ -209,7 +209,7 @@ show__range_column(struct shower *s, const struct expr *expr)
         catalog_quote_identifier(frame->names[range_no], s->out);
         buf_append_text(s->out, ".");
     }
-    catalog_quote_identifier(column_name(s, range, no), s->out);
+    catalog_quote_identifier(show__column_name(s, range, no), s->out);
     return STATUS_OK;
 }
 
@@ -259,7 +259,7 @@ renames_columns(const struct shower *s, const struct range *range)
 {
     bool differ = false;
     for (unsigned i = 0; i < range->column_count; i++) {
-        differ |= strcmp(column_name(s, range, i), given_name(range, i)) != 0;
+        differ |= strcmp(show__column_name(s, range, i), given_name(range, i)) != 0;
     }
     return differ;
 }
@@ -275,7 +275,7 @@ show_column_names(struct shower *s, const struct range *range)
                                                   : range_field_is_dropped(range, i);
         if (!dropped || s->form == EXPR_TEXT_STORED) {
             buf_append_text(s->out, shown ? ", " : "(");
-            catalog_quote_identifier(column_name(s, range, i), s->out);
+            catalog_quote_identifier(show__column_name(s, range, i), s->out);
             shown = true;
         }
     }
@@ -419,11 +419,7 @@ show__from_item(struct shower *s, const struct from_item *item, bool is_right)
     TRY(show__from_item(s, item->left, false));
     show__new_line(s, 5, words[item->join]);
     TRY(show__from_item(s, item->right, true));
-    if (item->join != JOIN_CROSS) {
-        buf_append_text(s->out, pretty ? " ON " : " ON (");
-        TRY(show__expr(s, item->on, false));
-        buf_append_text(s->out, pretty ? "" : ")");
-    }
+    TRY(item->join != JOIN_CROSS ? show__join_condition(s, item) : STATUS_OK);
     buf_append_text(s->out, !pretty || is_right ? ")" : "");
     return STATUS_OK;
 }
@@ -457,7 +453,8 @@ name_by_itself(const struct shower *s, const struct expr *expr)
     for (unsigned i = 0; i < expr->column.level; i++) {
         frame = frame->outer;
     }
-    return column_name(s, &frame->query->ranges[expr->column.range_no], expr->column.column_no);
+    return show__column_name(s, &frame->query->ranges[expr->column.range_no],
+                             expr->column.column_no);
 }
 
 static enum status
@@ -476,11 +473,13 @@ show_targets(struct shower *s, const struct query *query, const struct place *pl
             buf_append_text(s->out, " ");
         }
         const char *name = place->names != NULL ? place->names[shown] : target->name;
-        const char *own = name_by_itself(s, target->expr);
+        const struct expr *expr = target->is_converted && target->expr->kind == EXPR_CAST
+                                      ? target->expr->args[0]
+                                      : target->expr;
+        const char *own = name_by_itself(s, expr);
         own = own != NULL ? own : place->names_matter ? "" : "?column?";
         const char *collation = s->form == EXPR_TEXT_STORED ? NULL : target->collation;
-        TRY(collation != NULL ? show__collated(s, target->expr, collation)
-                              : show__item(s, target->expr, true));
+        TRY(collation != NULL ? show__collated(s, expr, collation) : show__item(s, expr, true));
         if (collation != NULL || strcmp(name, own) != 0) {
             buf_append_text(s->out, " AS ");
             catalog_quote_identifier(name, s->out);

@@ -282,6 +282,7 @@ struct from_item {
     unsigned range_no; /* leaf */
     enum join_kind join;
     struct from_item *left, *right;
+    bool is_using;      /* USING or NATURAL has made `on` */
     struct expr *on;    /* NULL for CROSS */
     struct expr *asked; /* SEMI, ANTI: the condition of WHERE that this join stands for */
 };
@@ -291,6 +292,7 @@ struct target {
     const char *name;
     bool junk;         /* only for ORDER BY or GROUP BY: not in the result */
     bool hidden;       /* the row id of a table, behind all columns of a cursor's result */
+    bool is_converted; /* to the type of the set operation that its query is an arm of */
     uint32_t table_id; /* of a plain column, for RowDescription; 0 */
     uint16_t attribute_no;
     const char *collation; /* that the text of a view shows for this column; NULL: none */

@@ -20,6 +20,9 @@ CREATE VIEW listed AS SELECT upper(a) AS a, upper(b) AS b FROM json_to_record('{
 SELECT * FROM listed;
 SELECT pg_get_viewdef('listed') LIKE '%r(a text COLLATE "C", b text)%';
 DO $$ DECLARE a text COLLATE "C" := 'é'; b text COLLATE pg_catalog."default" NOT NULL := a; BEGIN RAISE NOTICE '% %', upper(a), upper(b); END $$;
-DROP VIEW cv, listed;
+CREATE VIEW keys AS SELECT t COLLATE "C" AS x, string_agg(low, ',' ORDER BY low COLLATE "C") AS lows, v FROM c GROUP BY t, v ORDER BY v COLLATE "C", 1;
+SELECT pg_get_viewdef('keys');
+SELECT * FROM keys;
+DROP VIEW keys, cv, listed;
 DROP TABLE c, copied;
 DROP TYPE pair;
