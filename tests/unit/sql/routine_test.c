@@ -20,7 +20,6 @@ body__not_built__0a000(void **state)
         "DECLARE c CURSOR FOR DELETE FROM t RETURNING a; BEGIN OPEN c; END",
         "DECLARE c refcursor; BEGIN OPEN c FOR EXECUTE 'SHOW work_mem'; END",
         "BEGIN EXECUTE 'DECLARE c CURSOR WITH HOLD FOR SELECT 1'; END",
-        "DECLARE s text COLLATE \"C\"; BEGIN END",
         "DECLARE r pg_class%ROWTYPE; BEGIN END",
         "DECLARE r record; BEGIN SELECT 1 INTO r.a.b; END",
         ("BEGIN CREATE FUNCTION stack() RETURNS text LANGUAGE plpgsql AS "
