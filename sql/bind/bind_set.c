@@ -36,12 +36,30 @@ check_place(struct binder *b, const struct scope *scope, const struct ast_expr *
                                    bind__clause_name(clause)));
 }
 
+/* A function with one row of several columns is computed by a sub-query, which may stand where
+ * no set-returning function may. */
+static enum status
+bind_as_subquery(struct binder *b, struct scope *scope, const struct ast_expr *call,
+                 struct expr **expr_out)
+{
+    struct parsed_script script;
+    TRY(parse_script("SELECT (SELECT pg_row FROM f() pg_row)", b->arena, &script, b->cx->diag));
+    struct ast_expr *subquery = script.statements[0]->select.targets.items[0].expr;
+    subquery->position = call->position;
+    *subquery->op.subquery->from.items[0]->function.calls.items[0] = *call;
+    return bind__expr(b, scope, subquery, expr_out);
+}
+
 enum status
 bind__set_call(struct binder *b, struct scope *scope, const struct ast_expr *ast,
                const struct func_match *match, struct expr **args, struct expr **expr_out)
 {
-    TRY(check_place(b, scope, ast));
     const struct set_func *set_func = match->set_func;
+    if (set_func->is_scalar && scope != NULL && scope->clause != CLAUSE_FROM &&
+        !b->stored_query) {
+        return bind_as_subquery(b, scope, ast, expr_out);
+    }
+    TRY(check_place(b, scope, ast));
     struct expr *call = bind__new(b, EXPR_SET_CALL, match->result, ast->position);
     call->op.set_func = set_func;
     call->arg_count = ast->args.count;

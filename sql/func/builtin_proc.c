@@ -249,7 +249,7 @@ builtin_proc_describe(const struct builtin_proc *proc, struct arena *arena)
                                .schema_name = "pg_catalog",
                                .kind = proc->kind == 'a' ? ROUTINE_AGGREGATE : ROUTINE_FUNCTION,
                                .body = proc->kind == 'a' ? "aggregate_dummy" : func->name,
-                               .returns_set = proc->set != NULL,
+                               .returns_set = proc->set != NULL && !proc->set->is_scalar,
                                .aggregate_kind = proc->aggregate_kind,
                                .parallel = proc->parallel};
     user_function_set_parameters(function, all, count, arena);

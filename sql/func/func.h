@@ -110,6 +110,7 @@ struct set_func_call {
 };
 struct set_func {
     struct func func;
+    bool is_scalar; /* it gives exactly one row, and SQL knows it as returning a record */
     unsigned column_count; /* 0: one, of the type func.result */
     struct {
         const char *name;

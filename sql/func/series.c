@@ -355,7 +355,8 @@ options_to_table(SET_PARAMETERS)
                  .result = TYPE_RECORD,                                                        \
                  .arg_count = 3,                                                               \
                  .args = FUNC_TYPES(TYPE_OID, TYPE_OID, TYPE_INT4)},                           \
-        .column_count = column_count_, .columns = {__VA_ARGS__}, .next = next_                 \
+        .is_scalar = true, .column_count = column_count_, .columns = {__VA_ARGS__},            \
+        .next = next_                                                                          \
     }
 static const struct set_func set_funcs[] = {
     SET_FUNC(1066, "generate_series", INT4, series_i32_step, true, 3, TYPE_INT4, TYPE_INT4,

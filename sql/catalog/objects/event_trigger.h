@@ -10,6 +10,7 @@
 #define EVENT_COMMAND_START "ddl_command_start"
 #define EVENT_COMMAND_END "ddl_command_end"
 #define EVENT_DROP "sql_drop"
+#define EVENT_REWRITE "table_rewrite"
 
 struct event_trigger {
     struct event_trigger *next; /* in the order of the names */

@@ -17,26 +17,25 @@
 static enum status
 check_event(struct sql_context *cx, const char *event)
 {
-    if (strcmp(event, "table_rewrite") == 0) {
-        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                         "the event table_rewrite is not supported");
-    }
     return strcmp(event, EVENT_COMMAND_START) == 0 || strcmp(event, EVENT_COMMAND_END) == 0 ||
-                   strcmp(event, EVENT_DROP) == 0
+                   strcmp(event, EVENT_DROP) == 0 || strcmp(event, EVENT_REWRITE) == 0
                ? STATUS_OK
                : diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                            "unrecognized event name \"%s\"", event);
 }
 
 static enum status
-read_tag(struct sql_context *cx, const char *written, const char **tag_out)
+read_tag(struct sql_context *cx, const char *event, const char *written, const char **tag_out)
 {
     char *tag = arena_strdup(cx->arena, written);
     for (char *at = tag; *at != '\0'; at++) {
         *at = (char)toupper((unsigned char)*at);
     }
     *tag_out = tag;
-    switch (event_tag_kind(tag)) {
+    const bool rewrites = strcmp(tag, "ALTER TABLE") == 0 || strcmp(tag, "ALTER TYPE") == 0 ||
+                          strcmp(tag, "ALTER MATERIALIZED VIEW") == 0;
+    switch (strcmp(event, EVENT_REWRITE) == 0 && !rewrites ? EVENT_TAG_SILENT
+                                                           : event_tag_kind(tag)) {
     case EVENT_TAG_UNKNOWN:
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                          "filter value \"%s\" not recognized for filter variable \"tag\"",
@@ -70,7 +69,8 @@ read_filters(struct sql_context *cx, const struct ast_event_trigger *ast,
     const struct ast_name_list *values = &ast->filters[0].values;
     const char **tags = arena_array(cx->arena, const char *, values->count + 1);
     for (unsigned i = 0; i < values->count; i++) {
-        TRY(read_tag(cx, values->items[i].name != NULL ? values->items[i].name : "", &tags[i]));
+        TRY(read_tag(cx, ast->text, values->items[i].name != NULL ? values->items[i].name : "",
+                     &tags[i]));
     }
     struct array_builder array;
     array_begin(&array, TYPE_TEXT);

@@ -199,7 +199,7 @@ give_objects(SET_PARAMETERS, const struct event_objects *objects, bool are_dropp
 static enum status
 refuse_outside(struct func_call *call, const char *function, const char *event)
 {
-    return diag_fail(call->cx->diag, STATUS_INVALID, EVENT_TRIGGER_PROTOCOL_VIOLATED,
+    return diag_fail(call->diag, STATUS_INVALID, EVENT_TRIGGER_PROTOCOL_VIOLATED,
                      "%s() can only be called in %s trigger function", function, event);
 }
 
@@ -220,4 +220,28 @@ event_trigger_dropped(SET_PARAMETERS)
                ? refuse_outside(&call->call, "pg_event_trigger_dropped_objects",
                                 "a sql_drop event")
                : give_objects(call, result, count_out, event->dropped, true);
+}
+
+static enum status
+require_rewrite(struct func_call *call, const char *function)
+{
+    return call->cx->ddl_event != NULL && call->cx->ddl_event->rewritten != 0
+               ? STATUS_OK
+               : refuse_outside(call, function, "a table_rewrite event");
+}
+
+DEFINE_ROWS(rewritten_table, 0)
+{
+    UNUSED(v);
+    TRY(require_rewrite(call, "pg_event_trigger_table_rewrite_oid"));
+    out->u32 = call->cx->ddl_event->rewritten;
+    return STATUS_OK;
+}
+
+DEFINE_ROWS(reason_of_rewrite, 0)
+{
+    UNUSED(v);
+    TRY(require_rewrite(call, "pg_event_trigger_table_rewrite_reason"));
+    out->i32 = call->cx->ddl_event->rewrite_reason;
+    return STATUS_OK;
 }

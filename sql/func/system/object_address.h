@@ -73,4 +73,6 @@ struct event_objects {
 struct ddl_event {
     const char *name, *tag;
     const struct event_objects *commands, *dropped;
+    uint32_t rewritten; /* the table of table_rewrite; else 0 */
+    int32_t rewrite_reason;
 };

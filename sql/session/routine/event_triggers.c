@@ -103,7 +103,9 @@ fire(struct sql_session *session, const struct ddl_event *event)
     struct sql_context *cx = &session->cx;
     struct event_trigger *one;
     const char *busy_with = session->routines.busy_with;
-    session->routines.busy_with = NULL; /* the command holds no definition at this moment */
+    if (event->rewritten == 0) { /* the command holds no definition at this moment */
+        session->routines.busy_with = NULL;
+    }
     enum status status = catalog_event_triggers(cx, &one);
     for (; status == STATUS_OK && one != NULL; one = one->next) {
         if (fires(cx, one, event->name, event->tag)) {
@@ -145,9 +147,29 @@ event_triggers_begin(struct sql_session *session, const struct ast_statement *as
     ddl_log_init(&command->log, any_fires(cx, all, EVENT_DROP, tag_of(ast)));
     describe_command(ast, command);
     const struct event_objects none = {0};
-    TRY(fire(session, &(struct ddl_event){EVENT_COMMAND_START, command->tag, &none, NULL}));
+    TRY(fire(session, &(struct ddl_event){.name = EVENT_COMMAND_START,
+                                          .tag = command->tag,
+                                          .commands = &none}));
     cx->ddl_log = &command->log;
     return STATUS_OK;
+}
+
+enum status
+event_triggers_before_rewrite(struct sql_session *session, const struct table_def *table,
+                              enum rewrite_reason reason)
+{
+    if (session->cx.ddl_log == NULL || !relation_stores_rows(table) ||
+        table->partitioning != NULL) {
+        return STATUS_OK;
+    }
+    const struct watched_command *command =
+        CONTAINER_OF(session->cx.ddl_log, struct watched_command, log);
+    const struct event_objects none = {0};
+    return fire(session, &(struct ddl_event){.name = EVENT_REWRITE,
+                                             .tag = command->tag,
+                                             .commands = &none,
+                                             .rewritten = table->id.v,
+                                             .rewrite_reason = (int32_t)reason});
 }
 
 static enum status
@@ -159,9 +181,13 @@ fire_after(struct sql_session *session, struct watched_command *command)
     TRY(event_commands__list(cx, command, &commands));
     TRY(ddl_log_dropped(cx, &command->log, &dropped));
     TRY(dropped.count == 0 ? STATUS_OK
-                           : fire(session, &(struct ddl_event){EVENT_DROP, command->tag,
-                                                               &commands, &dropped}));
-    return fire(session, &(struct ddl_event){EVENT_COMMAND_END, command->tag, &commands, NULL});
+                           : fire(session, &(struct ddl_event){.name = EVENT_DROP,
+                                                               .tag = command->tag,
+                                                               .commands = &commands,
+                                                               .dropped = &dropped}));
+    return fire(session, &(struct ddl_event){.name = EVENT_COMMAND_END,
+                                             .tag = command->tag,
+                                             .commands = &commands});
 }
 
 enum status

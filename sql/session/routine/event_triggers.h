@@ -26,6 +26,13 @@ struct watched_command {
 MUST_CHECK enum status event_triggers_begin(struct sql_session *session,
                                             const struct ast_statement *ast,
                                             struct watched_command *command_out);
+/* PostgreSQL's numbers. */
+enum rewrite_reason { REWRITE_FOR_DEFAULT = 2, REWRITE_FOR_TYPE = 4 };
+struct table_def;
+/* Fires table_rewrite, in the middle of the command. */
+MUST_CHECK enum status event_triggers_before_rewrite(struct sql_session *session,
+                                                     const struct table_def *table,
+                                                     enum rewrite_reason reason);
 /* Fires sql_drop and ddl_command_end if `status`, that of the command, is STATUS_OK. */
 MUST_CHECK enum status event_triggers_finish(struct sql_session *session,
                                              struct watched_command *command,

@@ -47,8 +47,6 @@ body__not_built__0a000(void **state)
         expect_block(&f->a, bodies[i], "0A000");
     }
     expect_state(&f->a, "DO LANGUAGE plperl ''", "0A000");
-    expect_state(&f->a, "CREATE EVENT TRIGGER e ON table_rewrite EXECUTE FUNCTION f()",
-                 "0A000");
     expect_state(&f->a,
                  "CREATE TABLE fired (a int);"
                  "CREATE FUNCTION defines() RETURNS trigger LANGUAGE plpgsql AS "
