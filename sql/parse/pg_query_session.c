@@ -92,6 +92,23 @@ read_transaction(struct reader *reader, const PgQuery__TransactionStmt *node,
     return read_modes(reader, node->n_options, node->options, &transaction->modes);
 }
 
+static enum status
+read_any_transaction(struct reader *reader, const PgQuery__TransactionStmt *node,
+                     struct ast_statement *statement)
+{
+    const bool commits =
+        node->kind == PG_QUERY__TRANSACTION_STMT_KIND__TRANS_STMT_COMMIT_PREPARED;
+    if (commits ||
+        node->kind == PG_QUERY__TRANSACTION_STMT_KIND__TRANS_STMT_ROLLBACK_PREPARED) {
+        statement->kind = AST_END_PREPARED;
+        statement->tag = commits ? NULL : "ROLLBACK PREPARED";
+        statement->transaction.savepoint = arena_strdup(reader->arena, node->gid);
+        return STATUS_OK;
+    }
+    statement->kind = AST_TRANSACTION;
+    return read_transaction(reader, node, &statement->transaction);
+}
+
 /* ---- settings ---- */
 
 static enum status
@@ -443,8 +460,7 @@ parse__session(struct reader *reader, const PgQuery__Node *node,
 {
     switch (node->node_case) {
     case PG_QUERY__NODE__NODE_TRANSACTION_STMT:
-        statement->kind = AST_TRANSACTION;
-        return read_transaction(reader, node->transaction_stmt, &statement->transaction);
+        return read_any_transaction(reader, node->transaction_stmt, statement);
     case PG_QUERY__NODE__NODE_VARIABLE_SET_STMT:
         statement->kind = AST_SET;
         TRY(read_set_statement(reader, node->variable_set_stmt, &statement->set));

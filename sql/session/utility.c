@@ -475,6 +475,20 @@ statement_discard(struct sql_session *session, struct run *run, struct sql_sink 
     return STATUS_OK;
 }
 
+/* No transaction can be prepared, so a transaction manager that recovers finds none. */
+enum status
+statement_end_prepared(struct sql_session *session, struct run *run, struct sql_sink *sink,
+                       struct sql_result *result)
+{
+    UNUSED(sink);
+    UNUSED(result);
+    const struct ast_statement *ast = run->compiled->ast;
+    TRY(session_forbid_block(session, ast->tag, session->cx.diag));
+    return diag_fail(session->cx.diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                     "prepared transaction with identifier \"%s\" does not exist",
+                     ast->transaction.savepoint);
+}
+
 /* ---- all of them ---- */
 enum status
 session_forbid_read_only(struct sql_session *session, const char *command)
