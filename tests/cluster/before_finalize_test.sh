@@ -22,6 +22,11 @@ WAITING=(
     "CREATE TABLE names (c refcursor[])"
     "CREATE VIEW v9 AS SELECT ctid::text AS place FROM t"
     "SELECT xmin FROM t"
+    "CREATE VIEW sampled AS SELECT s FROM t TABLESAMPLE SYSTEM (1)"
+    "CREATE VIEW aged AS SELECT age('5'::xid)"
+    "CREATE TABLE marks (s pg_snapshot)"
+    "CREATE TYPE pair AS (a int, b int); CREATE TABLE pairs OF pair"
+    "SET standard_conforming_strings = off"
     "CREATE TABLE long1 (s text UNIQUE); INSERT INTO long1 VALUES (repeat('a', 784))"
     "CREATE TABLE long2 AS SELECT repeat('a', 784) AS s; CREATE INDEX ON long2 (s)"
     "CREATE TABLE wide AS SELECT $(seq -s , -f '1::int8 c%g' 493)"
@@ -80,7 +85,8 @@ must "$P" "CREATE TABLE t (s text); CREATE TABLE patterns (s text); CREATE INDEX
            CREATE TABLE unusable (a int, s text, g bool GENERATED ALWAYS AS (s ~ '(?b)a') STORED);
            CREATE TABLE keys (s text); CREATE UNIQUE INDEX ON keys (regexp_instr(s, 'a', 1, 1, 0, '', 1));
            INSERT INTO keys VALUES ('a'); CREATE TABLE ids (id int PRIMARY KEY);
-           CREATE TABLE w (a int, b int); CREATE VIEW whole AS SELECT count(w) FROM w"
+           CREATE TABLE w (a int, b int); CREATE VIEW whole AS SELECT count(w) FROM w;
+           CREATE VIEW frozen AS SELECT datfrozenxid FROM pg_database"
 for statement in "${ACCEPTED[@]}"; do
     must "$P" "BEGIN; $statement; ROLLBACK"
 done
@@ -151,3 +157,5 @@ for name in postgres shop; do
     PGDATABASE=$name must "$P" "SELECT lo_from_bytea(4711, '$name'); ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC" >/dev/null
 done
 equal "a large object from before" old "$(must "$P" "SELECT encode(lo_get(4710), 'escape')")"
+equal "a view of 0.6.0 keeps its type" oid "$(must "$P" "SELECT DISTINCT pg_typeof(datfrozenxid) FROM frozen")"
+equal "the age after finalize" 0 "$(must "$P" "SELECT max(age(datfrozenxid)) FROM pg_database")"
