@@ -118,9 +118,8 @@ is_same_condition(const struct expr *a, const struct expr *b)
 }
 
 /* ---- x IS NOT NULL ---- */
-/* Is `expr` NULL whenever `value` is? */
-static bool
-is_strict_in(const struct expr *expr, const struct expr *value)
+bool
+expr_is_null_with(const struct expr *expr, const struct expr *value)
 {
     if (expr_equal(expr, value)) {
         return true;
@@ -128,11 +127,11 @@ is_strict_in(const struct expr *expr, const struct expr *value)
     bool strict = (expr->kind == EXPR_FUNC && expr->op.func->strict) ||
                   expr->kind == EXPR_CAST || expr->kind == EXPR_NOT;
     for (unsigned i = 0; strict && i < expr->arg_count; i++) {
-        if (is_strict_in(expr->args[i], value)) {
+        if (expr_is_null_with(expr->args[i], value)) {
             return true;
         }
     }
-    return expr->kind == EXPR_IN_LIST && is_strict_in(expr->args[0], value);
+    return expr->kind == EXPR_IN_LIST && expr_is_null_with(expr->args[0], value);
 }
 
 /* Is `condition` false or NULL whenever `value` is NULL? ANY of an empty array is false. */
@@ -143,7 +142,7 @@ rejects_null(const struct expr *condition, const struct expr *value)
         return rejects_null(condition->args[0], value);
     }
     bool is_any = condition->kind == EXPR_ANY_ARRAY && !condition->op.negated;
-    return is_strict_in(is_any ? condition->args[0] : condition, value);
+    return expr_is_null_with(is_any ? condition->args[0] : condition, value);
 }
 
 /* ---- x = ANY (ARRAY[a, b]) ---- */

@@ -36,12 +36,14 @@ load_computed(struct planner *pl, const struct key_source *source, struct index_
     for (unsigned i = 0; i < index->storage.column_count; i++) {
         if (index->storage.columns[i].column_no == COLUMN_COMPUTED) {
             keys->columns[i].expr =
-                expr_map_columns(arena, exprs.exprs[next++], source->map, source->range_no);
+                plan__inline_calls(pl, expr_map_columns(arena, exprs.exprs[next++], source->map,
+                                                        source->range_no));
         }
     }
     if (exprs.condition != NULL) {
         keys->condition = expr__factor(
-            arena, expr_map_columns(arena, exprs.condition, source->map, source->range_no));
+            arena, plan__inline_calls(pl, expr_map_columns(arena, exprs.condition, source->map,
+                                                           source->range_no)));
     }
     return true;
 }

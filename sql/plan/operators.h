@@ -424,6 +424,7 @@ struct plan {
     unsigned row_lock_count;   /* operators PLAN_LOCK_ROWS */
     unsigned ordered_count;    /* calls that must run row by row */
     unsigned sequence_count;   /* calls that use a sequence */
+    unsigned body_count;       /* of functions that were read to be inlined */
     unsigned lock_count;
     struct plan_lock *locks;
     const struct scanned_index *indexes;

@@ -735,6 +735,7 @@ with_old_row(struct arena *arena, const struct query *query)
 static enum status
 plan_any(struct planner *pl, struct plan_node **node_out)
 {
+    pl->query = plan__inline_functions(pl, pl->query);
     pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));
     plan__drop_unused_joins(pl);
     TRY(plan__give_limit_values(pl));

@@ -275,6 +275,12 @@ MUST_CHECK enum status plan__give_limit_values(struct planner *pl);
 /* `rel` is the FROM of the query being planned. */
 void plan__note_blind_cost(struct planner *pl, const struct rel *rel);
 
+/* ---- inline.c: each returns its argument if no call is replaced ---- */
+const struct expr *plan__inline_calls(struct planner *pl, const struct expr *expr);
+const struct expr *plan__inline_call(struct planner *pl,
+                                     const struct expr *expr); /* at its top */
+const struct query *plan__inline_functions(struct planner *pl, const struct query *query);
+
 /* ---- unused_join.c ---- */
 /* Replaces pl->query by one without the outer joins that change nothing in its result. */
 void plan__drop_unused_joins(struct planner *pl);

@@ -176,6 +176,23 @@ replace_nothing(void *arg, const struct expr *expr, unsigned depth)
 }
 
 struct expr *
+expr__with_arg(struct arena *arena, const struct expr *original, struct expr *current,
+               unsigned no, struct expr *arg)
+{
+    if (arg == current->args[no]) {
+        return current;
+    }
+    if (current == original) {
+        const size_t size = original->arg_count * sizeof(struct expr *);
+        current = arena_new(arena, struct expr);
+        *current = *original;
+        current->args = memcpy(arena_alloc(arena, size), (void *)original->args, size);
+    }
+    current->args[no] = arg;
+    return current;
+}
+
+struct expr *
 expr__duplicate(struct arena *arena, const struct expr *expr)
 {
     const struct tree_copy copy = {.arena = arena, .replace = replace_nothing};

@@ -110,6 +110,10 @@ rewrite__may_grow(unsigned operation_count, unsigned nodes_added)
     return nodes_added <= (operation_count <= GROWING_OPERATIONS_MAX ? NODES_ADDED_MAX : 0);
 }
 unsigned expr__node_count(const struct expr *expr);
+/* Sets argument `no` of `current`, which is `original` or a copy that this function has made.
+ * Returns it; the original is copied when its first argument changes. */
+struct expr *expr__with_arg(struct arena *arena, const struct expr *original,
+                            struct expr *current, unsigned no, struct expr *arg);
 struct expr *expr__duplicate(struct arena *arena, const struct expr *expr);
 struct expr *expr__null_like(struct arena *arena, const struct expr *expr);   /* of its type */
 struct expr *expr__both(struct arena *arena, struct expr *a, struct expr *b); /* a AND b */

@@ -511,11 +511,16 @@ plan__scalar(struct planner *pl, const struct expr *expr, const struct layout *l
         return STATUS_OK;
     case EXPR_COLUMN:
         return compile_column(pl, expr, layout, px_out);
-    default:
+    default: {
+        const struct expr *body = plan__inline_call(pl, expr);
+        if (body != expr) {
+            return plan__scalar(pl, body, layout, px_out);
+        }
         TRY(expr->kind == EXPR_EXISTS ? plan__choose_exists(pl, &expr) : STATUS_OK);
         TRY(expr->kind == EXPR_IN_SUBQUERY ? plan__hash_row_in(pl, expr, layout, px_out)
                                            : STATUS_OK);
         return *px_out != NULL ? STATUS_OK : compile_operation(pl, expr, layout, px_out);
+    }
     }
 }
 

@@ -82,21 +82,12 @@ give_values(struct planner *pl, struct expr **expr_io)
         return STATUS_OK;
     }
     TRY(thread_check_stack(pl->cx->diag));
-    struct expr *copy = NULL;
     for (unsigned i = 0; i < expr->arg_count; i++) {
         struct expr *arg = expr->args[i];
         TRY(give_values(pl, &arg));
-        if (arg != expr->args[i] && copy == NULL) {
-            const size_t size = expr->arg_count * sizeof(struct expr *);
-            *expr_io = copy = arena_new(pl->cx->arena, struct expr);
-            *copy = *expr;
-            copy->args = memcpy(arena_alloc(pl->cx->arena, size), (void *)expr->args, size);
-        }
-        if (copy != NULL) {
-            copy->args[i] = arg;
-        }
+        *expr_io = expr__with_arg(pl->cx->arena, expr, *expr_io, i, arg);
     }
-    return copy != NULL ? fold(pl, expr_io) : STATUS_OK;
+    return *expr_io != expr ? fold(pl, expr_io) : STATUS_OK;
 }
 
 /* ---- arms that constants decide ---- */
@@ -155,7 +146,7 @@ enum status
 plan__condition(struct planner *pl, const struct expr *expr, const struct expr **expr_out)
 {
     struct arena *arena = pl->cx->arena;
-    struct expr *given = (struct expr *)expr;
+    struct expr *given = (struct expr *)plan__inline_calls(pl, expr);
     TRY(given != NULL ? give_values(pl, &given) : STATUS_OK);
     *expr_out = expr_lower_nots(arena, given);
     if (given == NULL || ((*expr_out)->kind != EXPR_AND && (*expr_out)->kind != EXPR_OR)) {

@@ -83,6 +83,34 @@ SET plan_cache_mode = force_generic_plan;
 SELECT few('SELECT loans(77, NULL, 9)');
 RESET plan_cache_mode;
 
+\echo functions in SQL
+CREATE FUNCTION same(a int, b int) RETURNS bool IMMUTABLE STRICT LANGUAGE sql AS 'SELECT a = b';
+CREATE FUNCTION gives(l loan, who int) RETURNS bool STABLE LANGUAGE sql RETURN same(who, l.giver);
+CREATE FUNCTION given(who int) RETURNS SETOF loan STABLE LANGUAGE sql AS 'SELECT * FROM loan WHERE who IS NULL OR same(giver, who)';
+CREATE FUNCTION either(int, int) RETURNS int STRICT LANGUAGE sql AS 'SELECT coalesce($1, $2)';
+CREATE FUNCTION twice(bigint) RETURNS bigint LANGUAGE sql AS 'SELECT $1 + $1';
+CREATE FUNCTION steps(n int) RETURNS int LANGUAGE sql AS 'SELECT CASE WHEN n = 0 THEN 0 ELSE 1 + steps(n - 1) END';
+CREATE FUNCTION taken(int) RETURNS TABLE (id bigint) STABLE LANGUAGE sql AS 'SELECT id FROM loan WHERE taker = $1';
+CREATE SEQUENCE ticket;
+SELECT few('SELECT id FROM loan WHERE same(giver, 77) ORDER BY id + 0');
+SELECT few('SELECT day FROM given(NULL) WHERE id = 77');
+SELECT few('SELECT g.id FROM (SELECT * FROM given(77)) g ORDER BY g.id + 0');
+SELECT few('SELECT g.id FROM reader, taken(reader.id) g WHERE mail = ''m7'' ORDER BY g.id + 0');
+SELECT count(*) FROM loan WHERE gives(loan, 3);
+SELECT either(NULL, 1), twice(nextval('ticket')), steps(5);
+\set SHOW_CONTEXT never
+CREATE ROLE few_pages_guest;
+SET ROLE few_pages_guest;
+SELECT count(*) FROM given(1);
+RESET ROLE;
+REVOKE ALL ON FUNCTION same FROM PUBLIC;
+SET ROLE few_pages_guest;
+SELECT same(1, 1);
+RESET ROLE;
+DROP ROLE few_pages_guest;
+DROP SEQUENCE ticket;
+DROP FUNCTION gives, given, same, either, twice, steps, taken;
+
 \echo long lists
 PREPARE listed(int[]) AS SELECT count(*) FILTER (WHERE taker = ANY ($1)), count(*) FILTER (WHERE taker <> ALL ($1)),
     count(*) FILTER (WHERE (id = ANY ($1)) IS NULL), count(*) FILTER (WHERE (taker = ANY ($1)) IS NULL) FROM loan;

@@ -141,7 +141,7 @@ spill__returned_rows__as_in_memory(void **state)
         "WITH moved AS (DELETE FROM many RETURNING *) "
         "INSERT INTO skewed SELECT k, length(t) FROM moved RETURNING *",
         "SELECT * FROM in_sql(12000) WITH ORDINALITY",
-        "SELECT i, m.* FROM generate_series(0, 12000, 6000) i, in_sql(i) m",
+        "SELECT i, m.* FROM generate_series(0, 12000, 6000) i, in_sql(i) WITH ORDINALITY m",
         "SELECT in_plpgsql(), in_sql(7000)",
         "SELECT * FROM ROWS FROM (in_plpgsql(), in_plpgsql())",
     };

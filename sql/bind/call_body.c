@@ -1,0 +1,76 @@
+/* call_body.c: see call_body.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/call_body.h"
+#include "sql/bind/bind_internal.h"
+#include "sql/bind/collate.h"
+
+static bool
+runs_as_its_caller(const struct sql_context *cx, const struct user_function *function)
+{
+    return function->kind == ROUTINE_FUNCTION && !function->is_plpgsql &&
+           function->library == NULL && !function->security_definer &&
+           function->setting_count == 0 && cx->acting.exempt[0] == 0 && cx->trigger == NULL;
+}
+
+static bool
+is_one_value(const struct query *query)
+{
+    return query->target_count == 1 && query->range_count == 0 && query->left == NULL &&
+           query->with_count == 0 && query->where == NULL && query->having == NULL &&
+           query->limit == NULL && query->offset == NULL && query->group_count == 0 &&
+           query->grouping_count == 0 && query->window_count == 0 && !query->has_aggregates &&
+           !query->has_set_calls && !expr__has_query_inside(query->targets[0].expr);
+}
+
+/* `quiet` has a diag of its own. A plan is kept beyond the moment and the settings that
+ * literals such as 'today' are read by, so a body must have none. */
+static struct query *
+bind_body(struct sql_context *quiet, const struct expr *call, bool may_have_from)
+{
+    const struct user_function *function = call->op.user_call->function;
+    struct parsed_script script;
+    struct query *query = NULL;
+    if (quiet->txn == NULL || !runs_as_its_caller(quiet, function) ||
+        (quiet->style != NULL && quiet->style->escapes_strings) ||
+        parse_script(function->body, quiet->arena, &script, quiet->diag) != STATUS_OK ||
+        script.count != 1 || script.statements[0]->kind != AST_SELECT ||
+        (!may_have_from && script.statements[0]->select.from.count > 0)) {
+        return NULL;
+    }
+    struct bind_params params = bind_params_of_routine(function, quiet->arena);
+    params.is_ascii = call_is_ascii(quiet, call);
+    quiet->now_was_read = quiet->style_was_read = false;
+    const bool is_bound =
+        bind_query(quiet, script.statements[0], &params, &query) == STATUS_OK &&
+        query_authorize(quiet, query) == STATUS_OK && query->refusal == NULL;
+    return is_bound && !quiet->now_was_read && !quiet->style_was_read &&
+                   !query_has_effects(query)
+               ? query
+               : NULL;
+}
+
+struct query *
+call_body(struct sql_context *cx, const struct expr *call)
+{
+    struct sql_context quiet = *cx;
+    quiet.diag = &(struct diag){0};
+    return bind_body(&quiet, call, true);
+}
+
+struct expr *
+call_body_value(struct sql_context *cx, const struct expr *call)
+{
+    struct sql_context quiet = *cx;
+    quiet.diag = &(struct diag){0};
+    const struct type *result = call->op.user_call->function->func.result;
+    const bool is_plain =
+        result == type_without_domain(result) && !type_is_row(result) && result != TYPE_VOID;
+    const struct query *query = is_plain ? bind_body(&quiet, call, false) : NULL;
+    struct binder b = {.cx = &quiet, .arena = quiet.arena};
+    struct expr *value = NULL;
+    return query != NULL && is_one_value(query) &&
+                   bind__coerce(&b, query->targets[0].expr, result, -1, CAST_ASSIGNMENT, 0,
+                                &value) == STATUS_OK &&
+                   value->type == call->type
+               ? value
+               : NULL;
+}

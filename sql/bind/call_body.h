@@ -1,0 +1,17 @@
+/* call_body.h: the body of a function in LANGUAGE sql, for the planner to put in the place of
+ * its call.
+ *
+ * Promises: a body is bound and authorized as it would be when the call runs. It only reads,
+ *           and has the parameters of the function. A body that fails to bind is not given:
+ *           its call reports the error, if it ever runs.
+ * Owns:     results lie in cx->arena.
+ * Thread:   the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/bind/tree.h"
+
+/* `call` is an EXPR_FUNC with a user_call. NULL: the body is not one such SELECT. */
+struct query *call_body(struct sql_context *cx, const struct expr *call);
+/* call_body() for a body without FROM and sub-queries, as a value of the result's type. */
+struct expr *call_body_value(struct sql_context *cx, const struct expr *call);

@@ -1,0 +1,246 @@
+/* inline.c: the body of a function in LANGUAGE sql takes the place of its call, so that indexes
+ * serve its conditions and no row opens a query. The rules are PostgreSQL's.
+ *
+ *   FROM articles(false) WHERE is_id(id, 77)
+ *   FROM (SELECT * FROM article WHERE false OR NOT hidden) WHERE id = 77
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/call_body.h"
+#include "sql/bind/implied.h"
+#include "sql/bind/inline_calls.h"
+#include "sql/func/user_function.h"
+#include "sql/plan/planner.h"
+#include "sql/plan/rewrite.h"
+
+#define BODIES_MAX 500U       /* that one plan reads; further calls stay calls */
+#define REPEATED_NODES_MAX 8U /* of an argument that the body names twice */
+#define VALUE_NODES_MAX 2000U /* of what replaces a call */
+
+/* A call whose body is being expanded. */
+struct open_call {
+    struct planner *pl;
+    struct open_call *outer;
+    const struct expr *call; /* args[0] is the function's oid; NULL: this is the query itself */
+    unsigned levels;         /* queries between the call and its body */
+    bool is_recursive;
+};
+
+static bool
+is_user_call(const struct expr *expr)
+{
+    return expr->kind == EXPR_FUNC && expr->op.user_call != NULL;
+}
+
+/* Marks the calls that lead back to the function. They stay calls. */
+static bool
+closes_circle(struct open_call *outer, const struct expr *call)
+{
+    const uint32_t oid = call->op.user_call->function->func.oid;
+    struct open_call *same = outer;
+    while (same->call != NULL && same->call->op.user_call->function->func.oid != oid) {
+        same = same->outer;
+    }
+    for (; same->call != NULL && outer != same->outer; outer = outer->outer) {
+        outer->is_recursive = true;
+    }
+    return same->call != NULL;
+}
+
+static bool
+may_read_body(struct open_call *outer, const struct expr *call)
+{
+    struct planner *pl = outer->pl;
+    const struct user_function *function = call->op.user_call->function;
+    bool may = !function->is_plpgsql && function->library == NULL &&
+               pl->plan->body_count < BODIES_MAX && !closes_circle(outer, call);
+    for (unsigned i = 1; may && i < call->arg_count; i++) {
+        may = !expr__is_volatile(call->args[i]) && !expr__has_query_inside(call->args[i]);
+    }
+    struct sql_context quiet = *pl->cx;
+    quiet.diag = &(struct diag){0};
+    pl->plan->body_count += may;
+    return may && plan__require_call(&(struct planner){.cx = &quiet}, call) == STATUS_OK;
+}
+
+/* expr_replace_fn */
+static struct expr *
+put_argument(void *arg, const struct expr *expr, unsigned depth)
+{
+    const struct open_call *open = arg;
+    return expr->kind == EXPR_PARAM
+               ? expr_move(open->pl->cx->arena, open->call->args[expr->param_no],
+                           (int)(depth + open->levels))
+               : NULL;
+}
+
+/* ---- values ---- */
+
+struct uses {
+    unsigned counts[FUNC_ARGS_MAX + 1];
+    const struct expr *params[FUNC_ARGS_MAX + 1];
+};
+
+/* expr_visit_fn, over a body that nobody else reads. Its positions are not in the statement. */
+static void
+count_use(void *arg, struct expr *expr, unsigned depth)
+{
+    struct uses *uses = arg;
+    UNUSED(depth);
+    expr->position = 0;
+    if (expr->kind == EXPR_PARAM) {
+        uses->counts[expr->param_no]++;
+        uses->params[expr->param_no] = expr;
+    }
+}
+
+static bool
+takes_arguments(struct arena *arena, const struct expr *call, const struct expr *body)
+{
+    struct uses *uses = arena_new(arena, struct uses);
+    bool takes = true;
+    expr_walk(body, 0, count_use, uses);
+    for (unsigned i = 1; takes && i < call->arg_count; i++) {
+        takes =
+            (uses->counts[i] <= 1 || expr__node_count(call->args[i]) <= REPEATED_NODES_MAX) &&
+            (!call->op.user_call->function->func.strict ||
+             (uses->counts[i] > 0 && expr_is_null_with(body, uses->params[i])));
+    }
+    return takes;
+}
+
+static struct expr *expand(struct open_call *outer, struct expr *expr);
+
+static struct expr *
+expand_call(struct open_call *outer, struct expr *call)
+{
+    struct planner *pl = outer->pl;
+    struct open_call open = {.pl = pl, .outer = outer, .call = call};
+    struct expr *body = may_read_body(outer, call) ? call_body_value(pl->cx, call) : NULL;
+    body = body != NULL ? expand(&open, body) : NULL;
+    if (body == NULL || open.is_recursive || !takes_arguments(pl->cx->arena, call, body)) {
+        return call;
+    }
+    body = expr_copy(&(struct tree_copy){pl->cx->arena, put_argument, &open}, body, 0);
+    return expr__node_count(body) <= VALUE_NODES_MAX ? body : call;
+}
+
+/* Copies only what changes, and leaves sub-queries and CASE x WHEN as they are. */
+static struct expr *
+expand(struct open_call *outer, struct expr *expr)
+{
+    struct expr *result = expr;
+    if (expr->arg_count == 0 || expr_has_query(expr) || expr->kind == EXPR_SET_CALL ||
+        (expr->kind == EXPR_CASE && expr->op.has_operand) ||
+        thread_check_stack(&(struct diag){0}) != STATUS_OK) {
+        return expr;
+    }
+    for (unsigned i = 0; i < expr->arg_count; i++) {
+        result =
+            expr__with_arg(outer->pl->cx->arena, expr, result, i, expand(outer, expr->args[i]));
+    }
+    return is_user_call(result) ? expand_call(outer, result) : result;
+}
+
+const struct expr *
+plan__inline_calls(struct planner *pl, const struct expr *expr)
+{
+    return expr != NULL && expr_calls_user_function(expr)
+               ? expand(&(struct open_call){.pl = pl}, (struct expr *)expr)
+               : expr;
+}
+
+const struct expr *
+plan__inline_call(struct planner *pl, const struct expr *expr)
+{
+    return is_user_call(expr) && pl->query != NULL
+               ? expand_call(&(struct open_call){.pl = pl}, (struct expr *)expr)
+               : expr;
+}
+
+/* ---- functions of FROM ---- */
+
+static bool
+has_columns_of(const struct query *body, const struct range *range)
+{
+    unsigned no = 0;
+    for (unsigned i = 0; i < body->target_count; i++) {
+        const struct expr *target = body->targets[i].expr;
+        if (body->targets[i].junk) {
+            continue;
+        }
+        if (no == range->column_count || range_field_is_dropped(range, no) ||
+            target->type != range->columns[no].type ||
+            (range->columns[no].typmod >= 0 && target->typmod != range->columns[no].typmod)) {
+            return false;
+        }
+        no++;
+    }
+    return no == range->column_count;
+}
+
+static const struct query *expand_ranges(struct open_call *outer, const struct query *query);
+
+/* The sub-query that may stand for the function; NULL: none. */
+static const struct query *
+expand_function(struct open_call *outer, const struct range *range)
+{
+    const struct expr *rows = range->call_count == 1 ? range->calls[0] : NULL;
+    if (rows == NULL || rows->kind != EXPR_SET_CALL || range->with_ordinality ||
+        rows->op.set_func != &user_function_rows || rows->op.domain != NULL) {
+        return NULL;
+    }
+    struct planner *pl = outer->pl;
+    struct open_call open = {.pl = pl, .outer = outer, .call = rows->args[0], .levels = 1};
+    const struct func *func = &open.call->op.user_call->function->func;
+    if (func->strict || func->volatility == VOLATILITY_VOLATILE ||
+        func->result != type_without_domain(func->result) || !may_read_body(outer, open.call)) {
+        return NULL;
+    }
+    const struct query *body = call_body(pl->cx, open.call);
+    if (body == NULL || !has_columns_of(body, range)) {
+        return NULL;
+    }
+    body = expand_ranges(&open, body);
+    return open.is_recursive
+               ? NULL
+               : query_copy(&(struct tree_copy){pl->cx->arena, put_argument, &open}, body, 0);
+}
+
+/* Sub-queries of FROM are entered, because they may be pulled up before they are planned. */
+static const struct query *
+expand_ranges(struct open_call *outer, const struct query *query)
+{
+    struct arena *arena = outer->pl->cx->arena;
+    struct query *copy = NULL;
+    for (unsigned i = 0; i < query->range_count; i++) {
+        const struct range *range = &query->ranges[i];
+        const struct query *rows = range->kind == RANGE_FUNCTION ? expand_function(outer, range)
+                                   : range->kind == RANGE_SUBQUERY
+                                       ? expand_ranges(outer, range->subquery)
+                                       : NULL;
+        if (rows == NULL || rows == range->subquery) {
+            continue;
+        }
+        if (copy == NULL) {
+            const size_t size = query->range_count * sizeof(*range);
+            copy = arena_new(arena, struct query);
+            *copy = *query;
+            copy->ranges = memcpy(arena_alloc(arena, size), query->ranges, size);
+        }
+        if (range->kind == RANGE_FUNCTION) {
+            copy->ranges[i] = (struct range){.kind = RANGE_SUBQUERY,
+                                             .alias = range->alias,
+                                             .column_count = range->column_count,
+                                             .columns = range->columns,
+                                             .lateral = true,
+                                             .is_unlocked = true};
+        }
+        copy->ranges[i].subquery = (struct query *)rows;
+    }
+    return copy != NULL ? copy : query;
+}
+
+const struct query *
+plan__inline_functions(struct planner *pl, const struct query *query)
+{
+    return expand_ranges(&(struct open_call){.pl = pl}, query);
+}
