@@ -45,6 +45,7 @@ exec__ops_of(enum plan_kind kind)
         [PLAN_LIMIT] = &exec__limit_ops,
         [PLAN_DISTINCT] = &exec__distinct_ops,
         [PLAN_SET_OPERATION] = &exec__set_operation_ops,
+        [PLAN_MERGE_APPEND] = &exec__merge_append_ops,
         [PLAN_RECURSIVE] = &exec__recursive_ops,
         [PLAN_WORKING_SCAN] = &exec__working_scan_ops,
         [PLAN_LOCK_ROWS] = &exec__lock_rows_ops,
@@ -100,6 +101,9 @@ exec__set_bound(struct node *node, uint64_t rows)
             node->plan->filters_once) { /* it only passes rows on */
             exec__set_bound(node->left, rows);
         }
+        return;
+    case PLAN_NEST_LOOP:
+        exec__expect_rows(node->left, rows);
         return;
     case PLAN_SEQ_SCAN:
         if (node->plan->filter != NULL) {

@@ -160,9 +160,10 @@ incremental_next(struct node *node, struct batch **batch_out)
 {
     struct incremental_node *incremental = (struct incremental_node *)node;
     struct segment_node *segment = incremental->segment;
-    if (!incremental->has_started && node->bound != ROWS_UNBOUNDED) {
+    if (!incremental->has_started) {
         bound_segment(incremental);
-        exec__expect_rows(segment->node.left, node->bound + 1);
+        exec__expect_rows(segment->node.left,
+                          node->bound != ROWS_UNBOUNDED ? node->bound + 1 : node->expected);
     }
     incremental->has_started = true;
     while (incremental->given < node->bound) {

@@ -371,7 +371,7 @@ cost_with_order(const struct scan_request *request, const struct scan_path *path
         return path->cost + sort_cost(pl, path->rows);
     }
     if (plan__is_final_order(pl, path->ordered)) {
-        return pl->query->limit != NULL ? stops_early : path->cost;
+        return pl->rows_wanted != 0 ? stops_early : path->cost;
     }
     double rows = request->table_rows;
     for (int i = 0; i < (int)request->count; i++) {

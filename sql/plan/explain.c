@@ -152,7 +152,8 @@ static void
 add_children(struct children *children, const struct plan_node *top)
 {
     const struct plan_node *node = explain__shown_node(top);
-    bool is_append = node->kind == PLAN_SET_OPERATION && node->set.operation == SET_UNION_ALL;
+    bool is_append = node->kind == PLAN_MERGE_APPEND ||
+                     (node->kind == PLAN_SET_OPERATION && node->set.operation == SET_UNION_ALL);
     children->wants_init = true;
     for (const struct plan_node *at = top; at != node->left; at = at->left) {
         add_with(children, children->e->plan->with, at);

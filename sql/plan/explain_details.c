@@ -159,7 +159,8 @@ write_keys(struct explainer *e, const struct plan_node *node, bool qualified)
 {
     struct explain_row row = {.left = node->left, .qualified = qualified};
     struct text_list keys = {0};
-    const bool is_ordered = node->kind == PLAN_SORT || node->kind == PLAN_SEGMENT;
+    const bool is_ordered = node->kind == PLAN_SORT || node->kind == PLAN_SEGMENT ||
+                            node->kind == PLAN_MERGE_APPEND;
     for (unsigned i = 0; is_ordered && i < node->sort.key_count; i++) {
         const struct plan_sort_key *key = &node->sort.keys[i];
         add_text(e, &keys,

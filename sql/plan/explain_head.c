@@ -33,6 +33,7 @@ static const char *const node_types[] = {
     [PLAN_AGGREGATE] = "Aggregate",
     [PLAN_WINDOW] = "WindowAgg",
     [PLAN_SET_OPERATION] = "Append",
+    [PLAN_MERGE_APPEND] = "Merge Append",
     [PLAN_RECURSIVE] = "Recursive Union",
     [PLAN_WORKING_SCAN] = "WorkTable Scan",
     [PLAN_SORT] = "Sort",

@@ -458,8 +458,10 @@ order_part(struct planner *pl, struct join_search *search)
     unsigned range_no = plan__order_range(pl);
     for (unsigned i = 0; i < search->count; i++) {
         const struct rel *part = &search->parts[i];
-        if (part->is_leaf && part->test == NULL && part->range_no == range_no) {
-            TRY(plan__scan_in_order(pl, part, ordered));
+        const bool has_key = range_no < RANGES_MAX && (part->mask >> range_no & 1) != 0;
+        if (has_key && part->test == NULL && (part->is_leaf || part->source != NULL)) {
+            TRY(part->is_leaf ? plan__scan_in_order(pl, part, ordered)
+                              : loop_part__in_order(pl, part, ordered));
             search->ordered = ordered->ordered ? ordered : NULL;
             search->ordered_no = i;
         }

@@ -76,8 +76,10 @@ subquery_leaf(struct planner *pl, unsigned range_no, struct conjuncts *conjuncts
         conjuncts__add(pl, &outside, with != NULL ? NULL : expr);
     }
     *conjuncts = outside;
-    query = outside.count == 0 ? plan__limit_arms_of_range(pl, query) : query;
-    TRY(plan__child(pl, query, plan__starts_once(pl), &child, &rel->node));
+    TRY(plan__ordered_subquery(pl, query, &child, rel));
+    if (rel->ordered == 0) {
+        TRY(plan__child(pl, query, plan__starts_once(pl), &child, &rel->node));
+    }
     /* x > ANY (query) is asked for each row, but the query's effects happen once. */
     if (pl->query->compares_rows && !pl->runs_once && child.outer.count == 0 &&
         query_has_effects(query)) {

@@ -12,8 +12,6 @@
 /* A loop is a disaster if its left side has many more rows than estimated and its right side
  * finds no index. So the right side must cost at most this share of all of its rows. */
 #define COST_SHARE_MAX 0.05
-/* Parts inside of parts are planned twice at each level. This bounds that work. */
-#define NODES_BEFORE_TRIAL_MAX 2000
 
 struct trial {
     struct trial *next;
@@ -36,6 +34,17 @@ may_run_again(const struct range *range)
                : range->kind == RANGE_TABLE && range->table->view_rows == NULL;
 }
 
+/* Planning changes the conditions that it is given. */
+static struct conjuncts
+copy_conditions(struct planner *pl, const struct conjuncts *conds)
+{
+    struct conjuncts copy = {0};
+    for (unsigned i = 0; i < conds->count; i++) {
+        conjuncts__add(pl, &copy, conds->list[i].expr);
+    }
+    return copy;
+}
+
 struct part_source *
 loop_part__source(struct planner *pl, struct from_item *item, const struct conjuncts *conds)
 {
@@ -50,10 +59,18 @@ loop_part__source(struct planner *pl, struct from_item *item, const struct conju
     }
     struct part_source *source = arena_new(pl->cx->arena, struct part_source);
     source->item = item;
-    for (unsigned i = 0; i < conds->count; i++) {
-        conjuncts__add(pl, &source->conds, conds->list[i].expr);
-    }
+    source->conds = copy_conditions(pl, conds);
     return source;
+}
+
+enum status
+loop_part__in_order(struct planner *pl, const struct rel *part, struct rel *rel_out)
+{
+    struct conjuncts conds = copy_conditions(pl, &part->source->conds);
+    *rel_out = (struct rel){0};
+    return pl->may_segment && pl->plan->node_count <= NODES_BEFORE_TRIAL_MAX
+               ? plan__group(pl, &part->source->item, 1, &conds, rel_out)
+               : STATUS_OK;
 }
 
 bool
@@ -114,11 +131,8 @@ plan_trial(const struct join_sides *sides, const struct trial *trial)
     const struct part_source *source = sides->right->source;
     struct arena *arena = pl->cx->arena;
     struct outer_row row = {.pl = pl, .mask = sides->left->mask};
-    struct conjuncts conds = {0};
+    struct conjuncts conds = copy_conditions(pl, &source->conds);
     const unsigned first_param = pl->plan->param_count;
-    for (unsigned i = 0; i < source->conds.count; i++) {
-        conjuncts__add(pl, &conds, source->conds.list[i].expr);
-    }
     for (unsigned i = 0; i < trial->count; i++) {
         conjuncts__add(
             pl, &conds,

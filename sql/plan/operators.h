@@ -93,6 +93,7 @@ enum plan_kind {
     PLAN_LIMIT,
     PLAN_DISTINCT,
     PLAN_SET_OPERATION,
+    PLAN_MERGE_APPEND, /* the UNION ALL of two ordered inputs, in that order */
     PLAN_RECURSIVE,    /* left once, then right as long as it gives rows */
     PLAN_WORKING_SCAN, /* what the last round of a RECURSIVE gave */
     PLAN_LOCK_ROWS,
@@ -321,7 +322,7 @@ struct plan_node {
             const uint64_t *sets;
         } aggregate;
         const struct plan_window *window;
-        struct { /* SORT, SEGMENT */
+        struct { /* SORT, SEGMENT, MERGE_APPEND */
             unsigned key_count;
             struct plan_sort_key *keys;
         } sort;

@@ -1,7 +1,6 @@
 /* order.c: what ORDER BY and LIMIT want of FROM: which order of its rows helps, how many of
- * them are read, and which partitions or arms of a UNION ALL may stop early.
+ * them are read, and which partitions may stop early.
  * SPDX-License-Identifier: Apache-2.0 */
-#include "sql/bind/barrier.h"
 #include "sql/plan/planner.h"
 #include "sql/plan/rewrite.h"
 
@@ -32,13 +31,14 @@ plan__constant_rows(const struct expr *limit)
                                         : -1;
 }
 
-static double
-rows_wanted(const struct query *query)
+double
+plan__rows_wanted(const struct planner *pl)
 {
+    const struct query *query = pl->query;
     double limit = plan__constant_rows(query->limit);
     double offset = query->offset == NULL ? 0 : plan__constant_rows(query->offset);
     if (query->limit == NULL) {
-        return query->is_cursor && query->sort_count > 0 ? -1 : 0;
+        return query->is_cursor && query->sort_count > 0 ? -1 : pl->rows_asked;
     }
     return limit < 0 || offset < 0 ? -1 : MAX(limit + offset, 1);
 }
@@ -76,7 +76,7 @@ plan__want_order(struct planner *pl)
 {
     const struct query *query = pl->query;
     const bool is_direct = gives_rows_as_they_come(query);
-    pl->rows_wanted = rows_wanted(query);
+    pl->rows_wanted = plan__rows_wanted(pl);
     pl->may_segment = pl->rows_wanted != 0 && query->sort_count > 0 && !query->has_set_calls &&
                       query->grouping_set_count == 0 && !query__is_volatile(query);
     pl->order_keys = is_direct ? query->sort_count : 0;
@@ -115,22 +115,18 @@ plan__share_read(const struct planner *pl, double rows, unsigned ordered)
                1);
 }
 
-/* ---- members that stop early ---- */
-
-static double
-first_rows(const struct query *query)
-{
-    const double rows = query->sort_count > 0 && !query->with_ties ? rows_wanted(query) : 0;
-    return rows > 0 && rows <= FIRST_ROWS_MAX && !query__is_volatile(query) ? rows : 0;
-}
+/* ---- partitions that stop early ---- */
 
 double
 plan__first_rows(const struct planner *pl)
 {
     const struct query *query = pl->query;
-    return pl->wants_order == ORDER_WELCOME && query->range_count == 1 &&
-                   query->lock.mode == 0 && gives_rows_as_they_come(query)
-               ? first_rows(query)
+    const bool is_known =
+        query->limit != NULL && pl->rows_wanted > 0 && pl->rows_wanted <= FIRST_ROWS_MAX;
+    return is_known && pl->wants_order == ORDER_WELCOME && pl->may_segment &&
+                   query->range_count == 1 && query->lock.mode == 0 &&
+                   gives_rows_as_they_come(query)
+               ? pl->rows_wanted
                : 0;
 }
 
@@ -163,90 +159,4 @@ plan__limit_scan(struct planner *pl, double rows, struct rel *rel)
     limit->rows = MIN(limit->rows, rows);
     rel->node = limit;
     return plan__scalar(pl, row_count(pl->cx->arena, rows), &rel->layout, &limit->limit.limit);
-}
-
-/* The first rows of a UNION ALL. The keys name its columns. */
-struct top {
-    struct arena *arena;
-    unsigned key_count;
-    struct sort_key *keys;
-    struct expr *limit;
-};
-
-static bool
-is_union_all(const struct query *query)
-{
-    return query->set_operation == SET_UNION_ALL && query->recursion == NULL;
-}
-
-static bool
-has_own_order(const struct query *query)
-{
-    return query->sort_count > 0 || query->limit != NULL || query->offset != NULL;
-}
-
-static struct query *limit_arm(const struct top *top, struct query *arm);
-
-static struct query *
-limit_both(const struct top *top, const struct query *query)
-{
-    struct query *both = arena_new(top->arena, struct query);
-    *both = *query;
-    both->left = limit_arm(top, query->left);
-    both->right = limit_arm(top, query->right);
-    return both;
-}
-
-/* A flat query without ORDER BY has no targets but its columns. */
-static struct query *
-limit_arm(const struct top *top, struct query *arm)
-{
-    if (has_own_order(arm)) {
-        return arm;
-    }
-    if (is_union_all(arm)) {
-        return limit_both(top, arm);
-    }
-    if (!query__is_flat(arm) || arm->from_count == 0 || query_has_effects(arm)) {
-        return arm;
-    }
-    struct query *first = arena_new(top->arena, struct query);
-    *first = *arm;
-    first->sort_count = top->key_count;
-    first->sort_keys = top->keys;
-    first->limit = top->limit;
-    return first;
-}
-
-const struct query *
-plan__limit_arms(struct planner *pl, const struct query *query)
-{
-    const double rows = is_union_all(query) ? first_rows(query) : 0;
-    struct arena *arena = pl->cx->arena;
-    return rows == 0 ? query
-                     : limit_both(&(struct top){arena, query->sort_count, query->sort_keys,
-                                                row_count(arena, rows)},
-                                  query);
-}
-
-const struct query *
-plan__limit_arms_of_range(struct planner *pl, const struct query *query)
-{
-    const double rows = is_union_all(query) && !has_own_order(query) ? plan__first_rows(pl) : 0;
-    if (rows == 0 || range_is_barrier(&pl->query->ranges[0])) {
-        return query;
-    }
-    struct arena *arena = pl->cx->arena;
-    const unsigned count = pl->query->sort_count;
-    const struct top top = {arena, count, arena_array(arena, struct sort_key, count),
-                            row_count(arena, rows)};
-    for (unsigned i = 0; i < count; i++) {
-        const struct expr *key = sort_key(pl->query, i);
-        if (key->kind != EXPR_COLUMN || key->column.level != 0) {
-            return query;
-        }
-        top.keys[i] = pl->query->sort_keys[i];
-        top.keys[i].target_no = key->column.column_no;
-    }
-    return limit_both(&top, query);
 }

@@ -618,6 +618,13 @@ enum status
 plan__child(struct planner *pl, const struct query *query, bool runs_once,
             struct planner *child_out, struct plan_node **node_out)
 {
+    return plan__child_for_rows(pl, query, runs_once, 0, child_out, node_out);
+}
+
+enum status
+plan__child_for_rows(struct planner *pl, const struct query *query, bool runs_once, double rows,
+                     struct planner *child_out, struct plan_node **node_out)
+{
     TRY(plan__proceed(pl, QUERY_STEPS));
     *child_out = (struct planner){
         .cx = pl->cx,
@@ -626,14 +633,31 @@ plan__child(struct planner *pl, const struct query *query, bool runs_once,
         .query = query,
         .runs_once = pl->runs_once && runs_once,
         .round_of = pl->round_of,
+        .rows_asked = rows,
     };
     return plan_any(child_out, node_out);
+}
+
+struct plan_node *
+plan__sort_columns(struct planner *pl, struct plan_node *input)
+{
+    struct plan_node *node = sort_above(pl, input);
+    for (unsigned i = 0; i < pl->query->sort_count; i++) {
+        unsigned slot = pl->query->sort_keys[i].target_no;
+        ASSERT(slot < node->column_count);
+        node->sort.keys[i].px = plan__slot(pl, slot, node->types[slot], -1);
+    }
+    return node;
 }
 
 static enum status
 plan_set_operation(struct planner *pl, struct plan_node **node_out)
 {
-    const struct query *query = plan__limit_arms(pl, pl->query);
+    const struct query *query = pl->query;
+    TRY(plan__merge_arms(pl, node_out));
+    if (*node_out != NULL) {
+        return plan_limit(pl, node_out, NULL);
+    }
     struct planner left, right;
     struct plan_node *node = plan__node(pl, PLAN_SET_OPERATION);
     TRY(plan__child(pl, query->left, true, &left, &node->left));
@@ -657,15 +681,7 @@ plan_set_operation(struct planner *pl, struct plan_node **node_out)
         node->set.operation = SET_UNION_ALL;
         node = above(pl, PLAN_DISTINCT, node);
     }
-    if (query->sort_count > 0) {
-        node = sort_above(pl, node);
-        for (unsigned i = 0; i < query->sort_count; i++) {
-            unsigned slot = query->sort_keys[i].target_no;
-            ASSERT(slot < node->column_count);
-            node->sort.keys[i].px = plan__slot(pl, slot, node->types[slot], -1);
-        }
-    }
-    *node_out = node;
+    *node_out = query->sort_count > 0 ? plan__sort_columns(pl, node) : node;
     return plan_limit(pl, node_out, NULL);
 }
 
@@ -736,9 +752,9 @@ static enum status
 plan_any(struct planner *pl, struct plan_node **node_out)
 {
     pl->query = plan__inline_functions(pl, pl->query);
+    TRY(plan__give_values(pl));
     pl->query = query__rewrite(pl->cx->arena, with_old_row(pl->cx->arena, pl->query));
     plan__drop_unused_joins(pl);
-    TRY(plan__give_limit_values(pl));
     unsigned with_count = pl->query->with_count;
     if (with_count > 0) {
         pl->with = arena_array(pl->cx->arena, struct with_plan, with_count);

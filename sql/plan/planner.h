@@ -7,9 +7,10 @@
 #include "sql/bind/tree_walk.h"
 #include "sql/plan/operators.h"
 
-#define RANGES_MAX 64            /* in one FROM, because a set of ranges is a 64-bit mask */
-#define RANGE_NO_EXPR UINT32_MAX /* a slot that holds an expression: of an aggregate */
-#define PLAN_NODES_MAX 30000     /* bounds the depth for passes that do not check the stack */
+#define RANGES_MAX 64               /* in one FROM, because a set of ranges is a 64-bit mask */
+#define RANGE_NO_EXPR UINT32_MAX    /* a slot that holds an expression: of an aggregate */
+#define NODES_BEFORE_TRIAL_MAX 2000 /* bounds the work of planning parts twice at each level */
+#define PLAN_NODES_MAX 30000 /* bounds the depth for passes that do not check the stack */
 /* An EXPR_PARAM from this number on is a parameter of the executor, which a loop sets. Its
  * outer_ref starts at this level, which is beyond that of any query. */
 #define LOOP_PARAM_FIRST (1U << 30)
@@ -118,14 +119,15 @@ struct planner {
     double *total_rows;       /* [range]: before any condition; once its leaf is planned */
     struct index_keys ***index_keys; /* [range][index]; made when they are asked for */
     enum wanted_order wants_order;
-    double rows_wanted;     /* by LIMIT; 0: all, < 0: some, it is not known yet */
-    unsigned order_keys;    /* the leading keys of ORDER BY that a scan may serve */
-    bool may_segment;       /* an order by some of them is of use, too: segments.c */
-    bool has_segments;      /* a SEGMENT waits for its INCREMENTAL */
-    bool has_params;        /* of the client, in its conditions or its LIMIT */
-    bool runs_once;         /* in an execution; else it may be started again */
-    struct with_plan *with; /* [query->with_count] */
-    unsigned round_of;      /* as that of a plan_with */
+    double rows_wanted;  /* by LIMIT; 0: all, < 0: some, it is not known yet */
+    double rows_asked;   /* the same, as the query around it guesses for a query without one */
+    unsigned order_keys; /* the leading keys of ORDER BY that a scan may serve */
+    bool may_segment;    /* an order by some of them is of use, too: segments.c */
+    bool has_segments;   /* a SEGMENT waits for its INCREMENTAL */
+    bool has_params;     /* of the client, in its conditions or its LIMIT */
+    bool runs_once;      /* in an execution; else it may be started again */
+    struct with_plan *with;              /* [query->with_count] */
+    unsigned round_of;                   /* as that of a plan_with */
     struct planned_subquery *subqueries; /* that are compiled more than once: scalar.c */
     bool shares_subqueries;
     struct lateral_recheck **laterals; /* [range], or NULL: recheck.c */
@@ -236,6 +238,13 @@ struct plan_node *plan__filter_above(struct planner *pl, struct plan_node *input
 MUST_CHECK enum status plan__child(struct planner *pl, const struct query *query,
                                    bool runs_once, struct planner *child_out,
                                    struct plan_node **node_out);
+/* The same for a query of which about `rows` first rows will be read; < 0: some. */
+MUST_CHECK enum status plan__child_for_rows(struct planner *pl, const struct query *query,
+                                            bool runs_once, double rows,
+                                            struct planner *child_out,
+                                            struct plan_node **node_out);
+/* A SORT of the columns of `input` by the ORDER BY of the set operation being planned. */
+struct plan_node *plan__sort_columns(struct planner *pl, struct plan_node *input);
 /* Checks stack, cancel and memory; `steps` as for waiter_work(). */
 MUST_CHECK enum status plan__proceed(struct planner *pl, uint64_t steps);
 void plan__lock_table(struct planner *pl, struct object_id table, enum table_lock_mode mode);
@@ -244,6 +253,8 @@ void plan__lock_table(struct planner *pl, struct object_id table, enum table_loc
 enum table_lock_mode plan__lock_mode(const struct planner *pl, unsigned range_no);
 
 /* ---- order.c: what ORDER BY and LIMIT want of FROM ---- */
+/* As the field rows_wanted. */
+double plan__rows_wanted(const struct planner *pl);
 /* Sets the planner's wants_order, rows_wanted, order_keys and may_segment. */
 void plan__want_order(struct planner *pl);
 /* Are rows of FROM with this rel.ordered the result's, in its order? */
@@ -254,11 +265,15 @@ double plan__share_read(const struct planner *pl, double rows, unsigned ordered)
 double plan__first_rows(const struct planner *pl);
 /* Ends a scan that is ordered by `rel->ordered` keys after `rows` rows and their ties. */
 MUST_CHECK enum status plan__limit_scan(struct planner *pl, double rows, struct rel *rel);
-/* A UNION ALL whose arms give only the rows that can be among the first ones of its own
- * ORDER BY and LIMIT. Any other query is returned as it is. */
-const struct query *plan__limit_arms(struct planner *pl, const struct query *query);
-/* The same for the query of the only range, by the ORDER BY and LIMIT of pl->query. */
-const struct query *plan__limit_arms_of_range(struct planner *pl, const struct query *query);
+
+/* ---- ordered_query.c ---- */
+/* Plans the query of a range in the order that ORDER BY wants of it, if its first rows come
+ * early that way. Then rel_io->ordered is above 0, and the node and *child_out are set. */
+MUST_CHECK enum status plan__ordered_subquery(struct planner *pl, const struct query *query,
+                                              struct planner *child_out, struct rel *rel_io);
+/* pl->query is a set operation. *node_out: a MERGE_APPEND in the order of its ORDER BY, without
+ * its LIMIT; NULL if that is impossible or of no use. */
+MUST_CHECK enum status plan__merge_arms(struct planner *pl, struct plan_node **node_out);
 
 /* ---- segments.c ---- */
 /* Cuts the rows of FROM into segments if they are ordered in part. rel->ordered is then 0. */
@@ -270,8 +285,8 @@ struct plan_node *plan__end_segments(struct planner *pl, struct plan_node *sort)
 /* A WHERE or ON (or NULL) in the form that the planner uses. NULL stands for true. */
 MUST_CHECK enum status plan__condition(struct planner *pl, const struct expr *expr,
                                        const struct expr **expr_out);
-/* Replaces pl->query by one whose LIMIT and OFFSET have the values, if the plan has those. */
-MUST_CHECK enum status plan__give_limit_values(struct planner *pl);
+/* Replaces pl->query by one whose WHERE, LIMIT and OFFSET have the values that are known. */
+MUST_CHECK enum status plan__give_values(struct planner *pl);
 /* `rel` is the FROM of the query being planned. */
 void plan__note_blind_cost(struct planner *pl, const struct rel *rel);
 
@@ -286,6 +301,9 @@ const struct query *plan__inline_functions(struct planner *pl, const struct quer
 void plan__drop_unused_joins(struct planner *pl);
 
 /* ---- loop_part.c ---- */
+/* Plans a part that has a source again, in the order of ORDER BY if it can be had early. */
+MUST_CHECK enum status loop_part__in_order(struct planner *pl, const struct rel *part,
+                                           struct rel *rel_out);
 /* Call it before `item` is planned with `conds`. NULL: the part must run only once. */
 struct part_source *loop_part__source(struct planner *pl, struct from_item *item,
                                       const struct conjuncts *conds);

@@ -29,8 +29,8 @@ raise_level(void *arg, const struct expr *expr, unsigned depth)
     return column;
 }
 
-static unsigned
-target_of_column(const struct query *query, unsigned column_no)
+unsigned
+query__target_of_column(const struct query *query, unsigned column_no)
 {
     unsigned target_no = 0;
     while (query->targets[target_no].junk || column_no-- > 0) {
@@ -47,7 +47,8 @@ put_in(void *arg, const struct expr *expr, unsigned depth)
     if (expr->kind == EXPR_COLUMN && expr->column.level == depth) {
         ASSERT(depth == 0);
         ASSERT(expr->column.range_no == down->range_no);
-        return down->into->targets[target_of_column(down->into, expr->column.column_no)].expr;
+        return down->into->targets[query__target_of_column(down->into, expr->column.column_no)]
+            .expr;
     }
     return raise_level(arg, expr, depth);
 }
@@ -122,7 +123,7 @@ ask(void *arg, struct expr *expr, unsigned depth)
         }
     } else if (expr->kind == EXPR_COLUMN && expr->column.level == 0 &&
                into->set_operation == SET_NONE) {
-        unsigned target_no = target_of_column(into, expr->column.column_no);
+        unsigned target_no = query__target_of_column(into, expr->column.column_no);
         question->needs_groups |=
             into->group_count > 0 && !query__is_grouped_by(into, target_no);
         question->nodes_added += expr__node_count(into->targets[target_no].expr) - 1;

@@ -86,6 +86,7 @@ void query__pass_locks(struct query *query);
 const struct query *query__find_ends(struct arena *arena, const struct query *query);
 
 /* ---- push_down.c ---- */
+unsigned query__target_of_column(const struct query *query, unsigned column_no);
 bool query__is_grouped_by(const struct query *query, unsigned target_no);
 bool query__partitions_all_windows(const struct query *query, const struct expr *expr);
 /* `query`, a range of FROM, with `condition` of the query around it inside: NULL if it has to

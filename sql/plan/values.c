@@ -126,6 +126,7 @@ judge(struct planner *pl, struct expr **expr_io, enum truth *truth_out)
     }
     const enum truth decisive = expr->kind == EXPR_OR ? TRUTH_ALWAYS : TRUTH_NEVER;
     struct logic_list open = {.kind = expr->kind};
+    bool has_changed = false;
     TRY(thread_check_stack(pl->cx->diag));
     for (unsigned i = 0; i < expr->arg_count; i++) {
         struct expr *operand = expr->args[i];
@@ -133,53 +134,68 @@ judge(struct planner *pl, struct expr **expr_io, enum truth *truth_out)
         if (*truth_out == decisive) {
             return STATUS_OK;
         }
+        has_changed |= *truth_out != TRUTH_OPEN || operand != expr->args[i];
         logic_list_add(&open, pl->cx->arena, *truth_out == TRUTH_OPEN ? operand : NULL);
     }
     if (open.expr != NULL) {
-        *expr_io = open.expr;
+        *expr_io = has_changed ? open.expr : *expr_io;
         *truth_out = TRUTH_OPEN;
     }
+    return STATUS_OK;
+}
+
+/* *expr_io stays the same node if nothing is known. It becomes NULL if it is always true. */
+static enum status
+simplify(struct planner *pl, struct expr **expr_io)
+{
+    struct arena *arena = pl->cx->arena;
+    if (*expr_io == NULL) {
+        return STATUS_OK;
+    }
+    *expr_io = (struct expr *)plan__inline_calls(pl, *expr_io);
+    TRY(give_values(pl, expr_io));
+    const struct expr *lowered = expr_lower_nots(arena, *expr_io);
+    if (lowered->kind != EXPR_AND && lowered->kind != EXPR_OR) {
+        return STATUS_OK;
+    }
+    const struct expr *terms = expr__flatten(arena, lowered, EXPR_AND);
+    struct logic_list rest = {.kind = EXPR_AND};
+    bool has_changed = false;
+    for (unsigned i = 0; i < terms->arg_count; i++) {
+        struct expr *term = terms->args[i];
+        enum truth truth = TRUTH_OPEN;
+        TRY(term->kind == EXPR_OR ? judge(pl, &term, &truth) : STATUS_OK);
+        if (truth != TRUTH_OPEN) {
+            term = truth == TRUTH_NEVER ? constant_like(pl, term, (struct value){.b = false})
+                                        : NULL;
+        }
+        has_changed |= term != terms->args[i];
+        logic_list_add(&rest, arena, term);
+    }
+    *expr_io = has_changed ? rest.expr : *expr_io;
     return STATUS_OK;
 }
 
 enum status
 plan__condition(struct planner *pl, const struct expr *expr, const struct expr **expr_out)
 {
-    struct arena *arena = pl->cx->arena;
-    struct expr *given = (struct expr *)plan__inline_calls(pl, expr);
-    TRY(given != NULL ? give_values(pl, &given) : STATUS_OK);
-    *expr_out = expr_lower_nots(arena, given);
-    if (given == NULL || ((*expr_out)->kind != EXPR_AND && (*expr_out)->kind != EXPR_OR)) {
-        return STATUS_OK;
-    }
-    const struct expr *terms = expr__flatten(arena, *expr_out, EXPR_AND);
-    struct logic_list rest = {.kind = EXPR_AND};
-    for (unsigned i = 0; i < terms->arg_count; i++) {
-        struct expr *term = terms->args[i];
-        enum truth truth = TRUTH_OPEN;
-        TRY(term->kind == EXPR_OR ? judge(pl, &term, &truth) : STATUS_OK);
-        logic_list_add(&rest, arena,
-                       truth == TRUTH_OPEN ? term
-                       : truth == TRUTH_NEVER
-                           ? constant_like(pl, term, (struct value){.b = false})
-                           : NULL);
-    }
-    *expr_out = expr__factor(arena, rest.expr);
+    struct expr *simple = (struct expr *)expr;
+    TRY(simplify(pl, &simple));
+    *expr_out = expr__factor(pl->cx->arena, simple);
     return STATUS_OK;
 }
 
+/* WHERE is simplified before the rewrites, because it may then reduce outer joins. */
 enum status
-plan__give_limit_values(struct planner *pl)
+plan__give_values(struct planner *pl)
 {
-    struct expr *limit = pl->query->limit, *offset = pl->query->offset;
-    TRY(limit != NULL ? give_values(pl, &limit) : STATUS_OK);
-    TRY(offset != NULL ? give_values(pl, &offset) : STATUS_OK);
-    if (limit != pl->query->limit || offset != pl->query->offset) {
-        struct query *query = arena_new(pl->cx->arena, struct query);
-        *query = *pl->query;
-        query->limit = limit;
-        query->offset = offset;
-        pl->query = query;
+    struct query query = *pl->query;
+    TRY(query.range_count > 0 && query.table == NULL ? simplify(pl, &query.where) : STATUS_OK);
+    TRY(query.limit != NULL ? give_values(pl, &query.limit) : STATUS_OK);
+    TRY(query.offset != NULL ? give_values(pl, &query.offset) : STATUS_OK);
+    if (query.where != pl->query->where || query.limit != pl->query->limit ||
+        query.offset != pl->query->offset) {
+        pl->query = memcpy(arena_new(pl->cx->arena, struct query), &query, sizeof(query));
     }
     return STATUS_OK;
 }

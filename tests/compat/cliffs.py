@@ -71,7 +71,9 @@ class Server:
             before = self.nanoseconds()
             self.ask(text, values)
             times.append(max(self.nanoseconds() - before, 1) / 1000)
-        plan = json.loads(self.ask(f"EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) {text}", values)[0][0])[0]["Plan"]
+        shown = self.ask(f"EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) {text}", values)
+        assert isinstance(shown, list), f"EXPLAIN fails with {shown} at port {self.connection.port}: {text} {values}"
+        plan = json.loads(shown[0][0])[0]["Plan"]
         return Cost(statistics.median(times), plan["Shared Hit Blocks"] + plan["Shared Read Blocks"])
 
 

@@ -1,0 +1,119 @@
+/* ordered_query.c: a sub-query gets the ORDER BY of the query around it, so that a LIMIT
+ * further out ends its work early. The arms of a UNION ALL are then merged.
+ *
+ *   FROM (SELECT .. FROM a UNION ALL SELECT .. FROM b) s JOIN c .. ORDER BY s.id LIMIT 9
+ *   FROM ((SELECT .. FROM a ORDER BY id) merged with (SELECT .. FROM b ORDER BY id)) s ..
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plan/planner.h"
+#include "sql/plan/rewrite.h"
+
+/* The query with an ORDER BY that begins with at least one of `keys`, which name its columns.
+ * *count_io says how many. NULL: its own clauses do not allow that. */
+static const struct query *
+with_order(struct arena *arena, const struct query *query, const struct sort_key *keys,
+           unsigned *count_io)
+{
+    if (query->kind != QUERY_SELECT || query->limit != NULL || query->offset != NULL ||
+        query->recursion != NULL || query_has_effects(query) ||
+        (query->sort_count == 0 && query->distinct_on_count > 0)) {
+        return NULL;
+    }
+    struct query *ordered = arena_new(arena, struct query);
+    *ordered = *query;
+    if (query->sort_count == 0) {
+        ordered->sort_count = *count_io;
+        ordered->sort_keys = arena_array(arena, struct sort_key, *count_io);
+    }
+    unsigned count = 0;
+    for (; count < MIN(*count_io, ordered->sort_count); count++) {
+        struct sort_key key = keys[count], *own = &ordered->sort_keys[count];
+        key.target_no = query__target_of_column(query, key.target_no);
+        if (query->sort_count == 0) {
+            *own = key;
+        } else if (own->target_no != key.target_no || own->descending != key.descending ||
+                   own->nulls_first != key.nulls_first) {
+            break;
+        }
+    }
+    *count_io = count;
+    return count > 0 ? ordered : NULL;
+}
+
+/* Of the plan of a query with ORDER BY. */
+static bool
+starts_early(const struct plan_node *node)
+{
+    while (node->kind == PLAN_PROJECT || node->kind == PLAN_FILTER ||
+           node->kind == PLAN_PROJECT_SET || node->kind == PLAN_DISTINCT) {
+        node = node->left;
+    }
+    return node->kind == PLAN_MERGE_APPEND
+               ? starts_early(node->left) || starts_early(node->right)
+               : node->kind != PLAN_SORT;
+}
+
+enum status
+plan__ordered_subquery(struct planner *pl, const struct query *query, struct planner *child_out,
+                       struct rel *rel_io)
+{
+    const struct query *outer = pl->query;
+    if (pl->wants_order != ORDER_WELCOME || !pl->may_segment || rel_io->depends != 0 ||
+        pl->plan->node_count > NODES_BEFORE_TRIAL_MAX) {
+        return STATUS_OK;
+    }
+    struct sort_key *keys = arena_array(pl->cx->arena, struct sort_key, pl->order_keys);
+    unsigned count = 0;
+    for (; count < pl->order_keys; count++) {
+        const struct expr *key = outer->targets[outer->sort_keys[count].target_no].expr;
+        if (key->kind != EXPR_COLUMN || key->column.level != 0 ||
+            key->column.range_no != rel_io->range_no) {
+            break;
+        }
+        keys[count] = outer->sort_keys[count];
+        keys[count].target_no = key->column.column_no;
+    }
+    const struct query *ordered =
+        count > 0 ? with_order(pl->cx->arena, query, keys, &count) : NULL;
+    if (ordered != NULL) {
+        TRY(plan__child_for_rows(pl, ordered, plan__starts_once(pl), pl->rows_wanted, child_out,
+                                 &rel_io->node));
+        rel_io->ordered = starts_early(rel_io->node) ? count : 0;
+    }
+    return STATUS_OK;
+}
+
+static enum status
+plan_arm(struct planner *pl, const struct query *arm, double rows, struct plan_node **node_out)
+{
+    const struct query *query = pl->query;
+    struct planner child;
+    unsigned count = query->sort_count;
+    const struct query *ordered = with_order(pl->cx->arena, arm, query->sort_keys, &count);
+    const bool is_ordered = ordered != NULL && count == query->sort_count;
+    TRY(plan__child_for_rows(pl, is_ordered ? ordered : arm, true, is_ordered ? rows : 0,
+                             &child, node_out));
+    plan__inherit(pl, &child.outer, NULL);
+    *node_out = is_ordered ? *node_out : plan__sort_columns(pl, *node_out);
+    return STATUS_OK;
+}
+
+enum status
+plan__merge_arms(struct planner *pl, struct plan_node **node_out)
+{
+    const struct query *query = pl->query;
+    const double rows = query->sort_count > 0 ? plan__rows_wanted(pl) : 0;
+    *node_out = NULL;
+    if (rows == 0 || query->set_operation != SET_UNION_ALL || query->recursion != NULL ||
+        pl->plan->node_count > NODES_BEFORE_TRIAL_MAX || query_has_effects(query)) {
+        return STATUS_OK;
+    }
+    struct plan_node *left, *right;
+    TRY(plan_arm(pl, query->left, rows, &left));
+    TRY(plan_arm(pl, query->right, rows, &right));
+    struct plan_node *node = *node_out = plan__sort_columns(pl, left);
+    node->kind = PLAN_MERGE_APPEND;
+    node->right = right;
+    node->rows = left->rows + right->rows;
+    node->cost = left->cost + right->cost;
+    return STATUS_OK;
+}
