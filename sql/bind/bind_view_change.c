@@ -41,6 +41,7 @@ bind_view_fault(const struct query *query, bool needs_column)
         {query->has_set_calls, "that return set-returning functions"},
         {from == NULL || (from->kind != RELATION_TABLE && !relation_is_user_view(from)),
          "that do not select from a single table or view"},
+        {from != NULL && query->ranges[0].sample != NULL, "containing TABLESAMPLE"},
         {needs_column && !has_column, "that have no updatable columns"},
     };
     for (unsigned i = 0; i < ARRAY_SIZE(faults); i++) {
