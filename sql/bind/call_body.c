@@ -21,6 +21,15 @@ is_one_value(const struct query *query)
            !query->has_set_calls && !expr__has_query_inside(query->targets[0].expr);
 }
 
+/* query_visit_fn. Grouping sets tell their keys from other values by the form of expressions,
+ * and an argument may give two of them the same form. */
+static void
+note_grouping_sets(void *found, struct query *query)
+{
+    *(bool *)found |= query->grouping_set_count > 0;
+    query_each_child(query, note_grouping_sets, found);
+}
+
 /* `quiet` has a diag of its own. A plan is kept beyond the moment and the settings that
  * literals such as 'today' are read by, so a body must have none. */
 static struct query *
@@ -53,7 +62,12 @@ call_body(struct sql_context *cx, const struct expr *call)
 {
     struct sql_context quiet = *cx;
     quiet.diag = &(struct diag){0};
-    return bind_body(&quiet, call, true);
+    struct query *query = bind_body(&quiet, call, true);
+    bool has_grouping_sets = false;
+    if (query != NULL) {
+        note_grouping_sets(&has_grouping_sets, query);
+    }
+    return has_grouping_sets ? NULL : query;
 }
 
 struct expr *

@@ -126,6 +126,11 @@ EXECUTE listed(NULL);
 SELECT count(*) FROM loan WHERE taker NOT IN (1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 5000000000);
 SELECT count(*) FROM reader WHERE mail || '' IN ('m1', 'm2', 'm3', 'm4', 'm5', 'm6', 'm7', 'm8', 'm9', 'm', NULL);
 SELECT count(*) FROM reader WHERE id / 2.0 IN (1, 1.50, 2.000, 4, 5, 6, 7, 8, 9, 0.1, 'NaN');
-DROP FUNCTION few, loans;
+
+\echo an argument that looks like another value of the body
+CREATE FUNCTION rolled(int) RETURNS TABLE (one int, given int) STABLE LANGUAGE sql
+    AS 'SELECT * FROM (SELECT 1, $1 FROM reader GROUP BY ROLLUP ($1)) sums';
+SELECT * FROM rolled(1) ORDER BY given;
+DROP FUNCTION few, loans, rolled;
 DROP VIEW amounts;
 DROP TABLE reader, loan, fee, visit;
