@@ -22,7 +22,7 @@ struct translation {
     struct pl_program *program;
     struct bind_params params;
     struct bind_variables variables;
-    /* Behind those of the program come one for each FOREACH, and then the result. */
+    /* Behind those of the program come those of FOREACH and of notices, and then the result. */
     struct buf hidden_types;
     const struct labelled *around;
     struct expr *result_no; /* the constant that steps name the result by */
@@ -110,7 +110,7 @@ read_variable(void *arg, const struct expr *expr, unsigned depth)
 }
 
 static enum status
-value_of(struct translation *t, const struct pl_sql *sql, struct expr **expr_out)
+bind_value(struct translation *t, const struct pl_sql *sql, struct expr **expr_out)
 {
     const struct ast_statement *tree = sql->tree;
     struct query *query;
@@ -123,8 +123,21 @@ value_of(struct translation *t, const struct pl_sql *sql, struct expr **expr_out
     if (!query_is_one_expression(query) || query->where != NULL) {
         return refuse(t, "a query");
     }
-    *expr_out = expr_copy(&(struct tree_copy){t->cx->arena, read_variable, t},
-                          query->targets[0].expr, 0);
+    *expr_out = query->targets[0].expr;
+    return STATUS_OK;
+}
+
+static struct expr *
+reading_variables(struct translation *t, const struct expr *bound)
+{
+    return expr_copy(&(struct tree_copy){t->cx->arena, read_variable, t}, bound, 0);
+}
+
+static enum status
+value_of(struct translation *t, const struct pl_sql *sql, struct expr **expr_out)
+{
+    TRY(bind_value(t, sql, expr_out));
+    *expr_out = reading_variables(t, *expr_out);
     return STATUS_OK;
 }
 
@@ -397,12 +410,53 @@ set_code(struct translation *t, struct expr *step, const char *condition)
     return STATUS_OK;
 }
 
+/* expr_visit_fn */
+static void
+note_mutable(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr->kind != EXPR_PARAM && !expr__operation_is_immutable(expr);
+}
+
+/* Nobody gets the message, but a value of it may fail, and a handler may then decide the key.
+ * SQLERRM and the like are NULL here. Values that are not immutable are left out. */
+static enum status
+add_unsent_value(struct translation *t, struct expr *list, const struct pl_sql *sql)
+{
+    bool *used = t->variables.used;
+    struct expr *value = NULL;
+    t->variables.used = arena_array(t->cx->arena, bool, t->program->variable_count);
+    const enum status status = bind_value(t, sql, &value);
+    t->variables.used = used;
+    TRY(status);
+    bool is_mutable = false;
+    expr_walk(value, 0, note_mutable, &is_mutable);
+    if (value->arg_count > 0 && !is_mutable) {
+        add(t, list,
+            add(t, new_step(t, STEP_SET, add_hidden(t, value->type)),
+                reading_variables(t, value)));
+    }
+    return STATUS_OK;
+}
+
+static enum status
+add_notice(struct translation *t, struct expr *list, const struct pl_statement *s)
+{
+    for (const struct pl_sql *one = s->arguments; one != NULL; one = one->next) {
+        TRY(add_unsent_value(t, list, one));
+    }
+    for (const struct pl_item *item = s->items; item != NULL; item = item->next) {
+        TRY(add_unsent_value(t, list, item->value));
+    }
+    return STATUS_OK;
+}
+
 static enum status
 add_raise(struct translation *t, struct expr *list, const struct pl_statement *s)
 {
     const char *condition = s->raise.condition;
     if (s->raise.severity != NULL) {
-        return STATUS_OK;
+        return add_notice(t, list, s);
     }
     if (condition == NULL && s->raise.format == NULL && s->items == NULL) {
         return refuse(t, "RAISE without parameters");

@@ -67,7 +67,20 @@ INSERT INTO words VALUES ('óne twö', 2, '{1,2,3}');
 CREATE FUNCTION canon(text) RETURNS text LANGUAGE sql AS $$ SELECT replace(lower($1), '-', ' ') $$;
 CREATE INDEX by_canon ON words (canon(w));
 SELECT n FROM words WHERE canon(w) = canon('One-Two');
-DROP TABLE words, checked, versions;
+-- a value of a notice fails
+CREATE FUNCTION noisy(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$
+BEGIN
+    RAISE DEBUG 'share %', 100 / n;
+    RETURN n;
+EXCEPTION WHEN division_by_zero THEN
+    RAISE DEBUG '% at %', 'failed: ' || SQLERRM, clock_timestamp();
+    RETURN -1;
+END $$;
+CREATE TABLE shares AS SELECT generate_series(0, 3) AS n;
+CREATE UNIQUE INDEX ON shares (noisy(n));
+SELECT n FROM shares WHERE noisy(n) = -1;
+DROP TABLE words, checked, versions, shares;
+DROP FUNCTION noisy;
 DROP FUNCTION collatz, backwards, digest_of, as_number, picky, triple_of, plain, canon;
 DROP TYPE triple;
 DROP EXTENSION unaccent;
