@@ -6,6 +6,7 @@
 #include "sql/extensions/extension.h"
 #include "sql/func/func_catalog.h"
 #include "sql/func/key_step.h"
+#include "sql/parse/escape_strings.h"
 
 #include <strings.h>
 
@@ -133,10 +134,14 @@ bind_body(const struct frame *frame, bool is_ascii, struct expr **body_out)
     const struct func *func = &frame->function->func;
     struct sql_context *cx = frame->cx;
     struct parsed_script script;
-    if (frame->function->is_plpgsql) {
-        return cx->as_steps(cx, frame->function, is_ascii, body_out);
+    struct user_function function = *frame->function;
+    if (function.body_form == BODY_QUOTED && cx->style != NULL && cx->style->escapes_strings) {
+        function.body = parse_marked_text(function.body, cx->arena);
     }
-    TRY(parse_script(frame->function->body, cx->arena, &script, cx->diag));
+    if (function.is_plpgsql) {
+        return cx->as_steps(cx, &function, is_ascii, body_out);
+    }
+    TRY(parse_script(function.body, cx->arena, &script, cx->diag));
     if (script.count != 1 || script.statements[0]->kind != AST_SELECT ||
         script.statements[0]->select.from.count > 0) {
         return refuse(frame, other_form);

@@ -35,9 +35,8 @@ check_user_calls(struct sql_context *cx, const struct table_def *table, struct e
     diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
               "a function whose body depends on the session's settings is not supported in an "
               "index");
-    diag_hint(cx->diag,
-              "Name the schemas of objects, and write dates and times in ISO form with "
-              "their offset.");
+    diag_hint(cx->diag, "Name the schemas of objects, write dates and times in ISO form with "
+                        "their offset, and write strings with backslashes as E'..'.");
     return STATUS_UNSUPPORTED;
 }
 

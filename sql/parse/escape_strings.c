@@ -1,5 +1,6 @@
 /* escape_strings.c: see escape_strings.h. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/parse/escape_strings.h"
+#include "base/arena.h"
 #include "base/codec.h"
 #include "base/errors.h"
 #include "sql/parse/parse_limits.h"
@@ -98,6 +99,16 @@ parse_mark_escape_strings(struct slice text, const struct escape_warner *warner,
         }
     }
     buf_append(text_out, copied, (size_t)(end - copied));
+}
+
+const char *
+parse_marked_text(const char *text, struct arena *arena)
+{
+    struct buf marked = BUF_EMPTY;
+    parse_mark_escape_strings(slice_from_text(text), NULL, &marked);
+    text = arena_strndup(arena, marked.data, marked.size);
+    buf_deinit(&marked);
+    return text;
 }
 
 bool

@@ -9,6 +9,7 @@
 #include "base/slice.h"
 #include "base/status.h"
 
+struct arena;
 struct buf;
 
 struct escape_warner {
@@ -20,6 +21,8 @@ struct escape_warner {
  * NULL. */
 void parse_mark_escape_strings(struct slice text, const struct escape_warner *warner,
                                struct buf *text_out);
+/* The same without warnings. The result lies in `arena`. */
+const char *parse_marked_text(const char *text, struct arena *arena);
 /* Has one of its E'..' a \' ? */
 bool parse_escapes_quote(struct slice text);
 bool parse_has_unicode_string(struct slice text); /* U&'..' */

@@ -78,12 +78,5 @@ sql_mark_escape_strings(struct sql_session *session, struct slice text, struct s
 const char *
 session_standard_text(const struct sql_session *session, const char *text, struct arena *arena)
 {
-    if (!sql_escapes_strings(session)) {
-        return text;
-    }
-    struct buf marked = BUF_EMPTY;
-    parse_mark_escape_strings(slice_from_text(text), NULL, &marked);
-    text = arena_strndup(arena, marked.data, marked.size);
-    buf_deinit(&marked);
-    return text;
+    return sql_escapes_strings(session) ? parse_marked_text(text, arena) : text;
 }

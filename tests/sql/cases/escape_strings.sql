@@ -30,6 +30,15 @@ ALTER TABLE copied ALTER p TYPE varchar(9);
 INSERT INTO copied DEFAULT VALUES RETURNING p;
 INSERT INTO copied VALUES ('\\');
 
+-- An index may be refused, but its keys must not come from another reading of the body.
+CREATE FUNCTION untabbed(text) RETURNS text IMMUTABLE LANGUAGE sql AS $$ SELECT replace($1, '\t', ' ') $$;
+CREATE TABLE lines AS SELECT E'a\tb' AS line;
+DO $$ BEGIN CREATE INDEX ON lines (untabbed(line)); EXCEPTION WHEN feature_not_supported THEN END $$;
+SET enable_seqscan = off;
+SELECT count(*) FROM lines WHERE untabbed(line) = 'a b';
+DROP TABLE lines;
+DROP FUNCTION untabbed;
+
 SET backslash_quote = off;
 \set VERBOSITY sqlstate
 SELECT 'it\'s';
