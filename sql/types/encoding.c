@@ -105,6 +105,8 @@ encoding_character_size(const struct encoding *encoding, struct slice text)
         return 2;
     case ENCODING_EUC_JP:
         return first == 0x8f ? 3 : 2;
+    case ENCODING_EUC_TW:
+        return first == 0x8e ? 4 : first == 0x8f ? 3 : 2;
     case ENCODING_SJIS:
         return is_katakana(first) ? 1 : 2;
     case ENCODING_GB18030:
@@ -129,6 +131,9 @@ is_well_formed(enum encoding_kind kind, const uint8_t *at, size_t size)
         return is_euc(at);
     case ENCODING_EUC_JP:
         return at[0] == 0x8e ? is_katakana(at[1]) : is_euc(at + size - 2);
+    case ENCODING_EUC_TW:
+        return size == 4 ? is_within(at[1], 0xa1, 0xa7) && is_euc(at + 2)
+                         : size == 2 && is_within(at[1], 0xa1, 0xfe);
     case ENCODING_SJIS:
         return (is_within(at[0], 0x81, 0x9f) || is_within(at[0], 0xe0, 0xfc)) &&
                is_within(at[1], 0x40, 0xfc) && at[1] != 0x7f;

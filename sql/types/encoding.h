@@ -19,6 +19,7 @@ enum encoding_kind {
     ENCODING_DOUBLE_BYTE, /* every other character has two bytes */
     ENCODING_EUC,         /* the same, and both are from 0xa1 to 0xfe */
     ENCODING_EUC_JP,      /* like EUC, with the prefixes 0x8e and 0x8f */
+    ENCODING_EUC_TW,      /* two bytes, or four that begin with 0x8e and a plane */
     ENCODING_SJIS,        /* one or two bytes */
     ENCODING_GB18030,     /* two or four bytes */
     ENCODING_UNSUPPORTED,

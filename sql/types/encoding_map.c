@@ -14,6 +14,9 @@
 
 #define CHARACTER_BYTES_MAX 4U     /* in UTF8 and in all others */
 #define PIECE_BYTES ((size_t)4096) /* of output, for which room is made at once */
+#define FIRST_UNIFIED_IDEOGRAPH 0x4e00U
+#define LAST_UNIFIED_IDEOGRAPH 0x9fffU
+#define EUC_TW_PLANE(number) (0x8ea00000U + (number)*0x10000U) /* its lowest bytes */
 
 /* Here the bytes of a character are one number, with the first byte highest; 0: none. */
 static const struct patch {
@@ -95,6 +98,9 @@ look_up_code(const struct encoding_map *map, struct slice character)
             return patch->code + (bytes - patch->bytes);
         }
     }
+    if (map->encoding->kind == ENCODING_EUC_TW && bytes >= EUC_TW_PLANE(3)) {
+        return 0; /* PostgreSQL reads only two planes */
+    }
     uint8_t utf8[CHARACTER_BYTES_MAX] = {0};
     size_t size = convert_character(map->decoder, character, utf8);
     if (size != utf8_size(utf8[0])) {
@@ -103,6 +109,20 @@ look_up_code(const struct encoding_map *map, struct slice character)
     const uint32_t code = utf8_decode(utf8);
     const struct patch *patch = patch_of_code(map, code);
     return patch != NULL && patch->bytes == 0 ? 0 : code;
+}
+
+/* Returns PostgreSQL's bytes for those of iconv. PostgreSQL follows the first edition of CNS
+ * 11643, which has only the planes 1, 2 and 14. Later editions moved the last to plane 3. */
+static uint32_t
+in_first_edition(uint32_t code, uint32_t bytes)
+{
+    if (bytes < EUC_TW_PLANE(3)) {
+        return bytes;
+    }
+    return bytes < EUC_TW_PLANE(4) && code >= FIRST_UNIFIED_IDEOGRAPH &&
+                   code <= LAST_UNIFIED_IDEOGRAPH
+               ? bytes - EUC_TW_PLANE(3) + EUC_TW_PLANE(14)
+               : 0;
 }
 
 /* Returns the bytes of a UTF8 character beyond ASCII. */
@@ -123,7 +143,9 @@ look_up_bytes(const struct encoding_map *map, struct slice character)
         return patch->bytes == 0 ? 0 : patch->bytes + (code - patch->code);
     }
     uint8_t bytes[CHARACTER_BYTES_MAX] = {0};
-    return number_of(slice_make(bytes, convert_character(map->encoder, character, bytes)));
+    const uint32_t number =
+        number_of(slice_make(bytes, convert_character(map->encoder, character, bytes)));
+    return map->encoding->kind == ENCODING_EUC_TW ? in_first_edition(code, number) : number;
 }
 
 static struct encoding_map *
