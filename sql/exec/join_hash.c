@@ -143,6 +143,15 @@ locks_rows(const struct plan *plan)
     return found;
 }
 
+/* Do the partners of a left row come in the order of the right side, and not in reverse? Locks
+ * against the order of scans would invite deadlocks. Where an index finds the rows, PostgreSQL
+ * mostly has a nested loop, and applications rely on its order. */
+static bool
+keeps_right_order(const struct node *node)
+{
+    return locks_rows(node->ex->plan) || node->plan->right->kind == PLAN_INDEX_SCAN;
+}
+
 /* *split_out: there are parts now, and nothing in memory. */
 static enum status
 build(struct hash_join_node *join, bool *split_out)
@@ -162,7 +171,7 @@ build(struct hash_join_node *join, bool *split_out)
         *split_out = true;
         return split(join);
     }
-    if (locks_rows(node->ex->plan)) { /* against the order of scans it would invite deadlocks */
+    if (keeps_right_order(node)) {
         row_hash__put_oldest_first(&join->hash);
     }
     if (node->plan->join.kind == JOIN_FULL) {

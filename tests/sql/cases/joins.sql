@@ -22,3 +22,11 @@ SELECT * FROM a JOIN a ON true;
 SELECT x, n FROM a, LATERAL (SELECT count(*) AS n FROM b WHERE b.a_id = a.id) s ORDER BY x;
 SELECT count(*) FROM a JOIN b ON a.id = b.a_id JOIN a c ON c.id = b.a_id;
 DROP TABLE a, b;
+-- The children of one parent come in the order of their index, as in PostgreSQL's usual plan.
+CREATE TABLE parent (id int PRIMARY KEY);
+CREATE TABLE child (n int, parent_id int);
+CREATE INDEX ON child (parent_id);
+INSERT INTO parent VALUES (1), (2);
+INSERT INTO child VALUES (1, 2), (2, 2), (3, 1), (4, 2);
+SELECT array_agg(n) FROM parent LEFT JOIN child ON parent_id = id WHERE id = 2;
+DROP TABLE parent, child;
