@@ -8,12 +8,14 @@
 #include <unistd.h>
 
 static _Thread_local struct crash_context *current;
+static _Thread_local const atomic_int *witness;
 static _Thread_local char assertion[256];
 
 void
 crash_context_enter(struct crash_context *context)
 {
     context->outer = current;
+    context->witness = context->witness != NULL ? context->witness : witness;
     if (current == NULL || current->gives_way) {
         current = context;
     }
@@ -29,6 +31,20 @@ struct crash_context *
 crash_context_current(void)
 {
     return current != NULL && !atomic_load(&current->has_ended) ? current : NULL;
+}
+
+void
+crash_set_witness(const atomic_int *fd)
+{
+    witness = fd;
+}
+
+int
+crash_witness(void)
+{
+    const struct crash_context *context = crash_context_current();
+    const atomic_int *fd = context != NULL ? context->witness : witness;
+    return fd == NULL ? -1 : atomic_load(fd);
 }
 
 const char *

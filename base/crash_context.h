@@ -14,10 +14,11 @@
 struct crash_context {
     const char *role;
     struct slice statement;
-    bool is_of_client;     /* else the node runs the statement for itself */
-    bool gives_way;        /* to the statement that it runs, as EXECUTE does */
-    bool is_admitted;      /* the statement has been found not to be refused */
-    atomic_bool has_ended; /* for a copy on another thread: its texts may be gone */
+    bool is_of_client;         /* else the node runs the statement for itself */
+    bool gives_way;            /* to the statement that it runs, as EXECUTE does */
+    bool is_admitted;          /* the statement has been found not to be refused */
+    atomic_bool has_ended;     /* for a copy on another thread: its texts may be gone */
+    const atomic_int *witness; /* of the thread that has entered it first */
     struct crash_context *outer;
 };
 
@@ -27,6 +28,11 @@ void crash_context_enter(struct crash_context *context);
 void crash_context_leave(const struct crash_context *context);
 /* NULL: the thread runs no statement. */
 struct crash_context *crash_context_current(void);
+
+/* The socket that is to hear of a crash on this thread, or in a copy of its context. NULL, or a
+ * negative descriptor: there is none. `fd` is borrowed until the next call. */
+void crash_set_witness(const atomic_int *fd);
+int crash_witness(void); /* may be called in a signal handler */
 
 /* The text of the assertion that has failed on this thread; "" if none has. */
 const char *crash_assertion(void);

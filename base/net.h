@@ -99,6 +99,8 @@ MUST_CHECK enum status net_system_pair(const struct sockaddr_storage *peer,
  * another kind of stream. */
 struct address;
 bool net_system_own_address(struct stream *stream, struct address *address_out);
+/* Its socket, for a signal handler; -1 for another kind of stream. */
+int net_system_descriptor(struct stream *stream);
 
 /* Port 0 picks a free one. A port in use is STATUS_CONFLICT. */
 MUST_CHECK enum status net_listen(struct net *net, struct loop *loop, const char *host,

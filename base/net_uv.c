@@ -287,6 +287,12 @@ net_system_pair(const struct sockaddr_storage *peer, struct stream **stream_out,
     return STATUS_OK;
 }
 
+int
+net_system_descriptor(struct stream *stream)
+{
+    return stream->ops->read == tcp_read ? of(stream)->fd : -1;
+}
+
 bool
 net_system_own_address(struct stream *stream, struct address *address_out)
 {

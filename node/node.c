@@ -410,6 +410,7 @@ open_parts(struct node *node, struct diag *diag)
     TRY(open_cluster(node, diag));
     crash_loop_open(node->crash_loop);
     TRY(open_engine(node, diag));
+    frontend_hear_receipts(node->frontend);
     calendar_open(node->calendar);
     keeper_open(node->keeper);
     capacity_open(node->measurements);

@@ -7,6 +7,7 @@
  * client_step goes on with the answer.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
+#include "base/crash_context.h"
 #include "base/errors.h"
 #include "base/long_texts.h"
 #include "node/client/client_login.h"
@@ -36,11 +37,13 @@ flush_locked(struct client *client)
         enum status status = stream_write(client->stream, client->flushing.data,
                                           client->flushing.size, &wrote, NULL);
         if (status == STATUS_AGAIN) {
+            atomic_store_explicit(&client->witness, -1, memory_order_relaxed);
             return;
         }
         client->out_broken = status != STATUS_OK;
         buf_consume(&client->flushing, wrote);
     }
+    atomic_store_explicit(&client->witness, client->fd, memory_order_relaxed);
     buf_clear(&client->flushing);
     buf_trim(&client->flushing, IDLE_BYTES_MAX);
 }
@@ -110,7 +113,7 @@ send_out(struct client *client)
         buf_trim(&client->out, IDLE_BYTES_MAX);
         return;
     }
-    client->answers_sent = true;
+    client->answers_sent = client->named.has_sent = true;
     mutex_lock(&client->mu);
     if (client->flushing.size == 0) {
         struct buf empty = client->flushing;
@@ -129,7 +132,7 @@ send_out(struct client *client)
 enum status
 client_push(struct client *client)
 {
-    client->answers_sent = true;
+    client->answers_sent = client->named.has_sent = true;
     mutex_lock(&client->mu);
     buf_append(&client->flushing, client->out.data, client->out.size);
     buf_clear(&client->out);
@@ -239,6 +242,7 @@ client_run(struct client *client, struct driver *driver)
     client->driver = driver;
     waiter_set_current(&client->waiter); /* a page read from disk gives the lane away, too */
     UNUSED(memory_swap_account(client->memory));
+    crash_set_witness(client->is_relayed ? &client->witness : NULL);
     lane_lend(driver);
     struct long_texts texts;
     long_texts_begin(&texts);
@@ -246,6 +250,7 @@ client_run(struct client *client, struct driver *driver)
         client->has_more = client_step(client);
     } while (client->has_more && client->out.size <= CLIENT_OUT_BYTES_MAX);
     long_texts_end(&texts);
+    crash_set_witness(NULL);
     waiter_set_current(NULL);
     UNUSED(memory_swap_account(NULL));
     if (lane_hold(driver)) {
@@ -528,6 +533,7 @@ client_accept_logged_in(struct frontend *frontend, struct stream *stream, uint32
     client->services = frontend->services;
     client->memory = memory;
     client->stream = stream;
+    client->fd = net_system_descriptor(stream);
     client->rest_role_id = role_id;
     client->machine = machine;
     snprintf(client->peer, sizeof(client->peer), "%s", stream_peer_name(stream));
@@ -653,6 +659,7 @@ client_free(void *arg)
     buf_deinit(&client->out);
     buf_deinit(&client->flushing);
     buf_deinit(&client->repeated);
+    buf_deinit(&client->kept);
     buf_deinit(&client->block_told);
     buf_deinit(&client->unnamed_parse);
     waiter_deinit(&client->waiter);

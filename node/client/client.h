@@ -17,6 +17,7 @@
 #include "node/client/hold.h"
 #include "node/client/lane.h"
 #include "node/client/parameters.h"
+#include "node/client/receipts.h"
 #include "node/client/wire.h"
 #include "node/services/services.h"
 #include "sql/monitor.h"
@@ -27,6 +28,9 @@
 
 struct relay;
 struct memory_account;
+
+/* How far the unit at hand has come, if it may run anew on the next primary. */
+enum kept_stage { KEPT_NOT, KEPT_BEGUN, KEPT_BOUND, KEPT_EXECUTED, KEPT_REFUSED };
 
 struct client {
     /* lane */
@@ -89,6 +93,8 @@ struct client {
     size_t script_out;      /* of `out`, before its first answer */
     int64_t waits_since_ns; /* the text at hand, for a primary that serves it; 0: it does not */
     struct buf repeated;    /* a signature, for a router's next Parse or PREPARE; else empty */
+    enum kept_stage kept_stage;
+    struct buf kept;          /* the messages of that unit, from its Bind on */
     struct buf unnamed_parse; /* the message of that statement, if the router has no note */
     struct parameters told;   /* by ParameterStatus */
     uint64_t told_version;    /* sql_settings_version() that `told` agrees with; 0: none */
@@ -111,6 +117,7 @@ struct client {
     bool
         router_repeats; /* it announces a repeated Parse and takes signatures; 0.6.0 does not */
     bool has_committed_part;       /* a CALL or DO of the running unit has; or is about to */
+    struct named_unit named;       /* by it */
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */
     uint64_t role_changes_told;
@@ -134,6 +141,8 @@ struct client {
     struct buf flushing; /* bytes on their way to the stream */
     bool runner_waits;   /* for room in flushing */
     bool out_broken;     /* the stream takes no more */
+    int fd;              /* of the stream; -1: it has none. Fixed */
+    atomic_int witness;  /* crash_set_witness(): `fd`, or -1 while a message is half written */
 };
 
 /* net_accept_fn of the SQL listener, lane 0; arg is the frontend. */
@@ -204,6 +213,20 @@ int64_t client_patience_end(const struct client *client);
 /* Runner: asks the voters for a read position. The client is run again when that is applied
  * here, or when they have refused. */
 void client_ask_read(struct client *client);
+
+/* ---- client_anew.c; runner ---- */
+/* Before a Query or a Bind runs: remembers where it began. */
+void client_mark_start(struct client *client);
+/* Before a message of the client runs here. */
+void client_keep_message(struct client *client, const struct wire_message *message);
+/* True: the failure is not to be reported, because the statement runs anew. The caller sees to
+ * that for a Query. Extended messages need client_take_unit_back() after the step. */
+bool client_may_run_anew(struct client *client, const struct diag *diag);
+void client_take_unit_back(struct client *client);
+/* The statement at hand waits for a primary from now on, unless it has begun to. */
+void client_note_wait(struct client *client);
+/* These decoded messages are the next of the input again. */
+void client_put_back(struct client *client, struct slice bytes);
 
 /* ---- client_report.c; runner ---- */
 /* ReadyForQuery of this node's session, behind the settings that have changed. */

@@ -71,40 +71,6 @@ script_ended(struct client *client)
 }
 
 static void
-note_wait(struct client *client)
-{
-    if (client->waits_since_ns == 0) {
-        client->waits_since_ns = clock_monotonic_ns(client->services->env.clock);
-    }
-}
-
-int64_t
-client_patience_end(const struct client *client)
-{
-    int64_t since_ns = client->waits_since_ns != 0
-                           ? client->waits_since_ns
-                           : clock_monotonic_ns(client->services->env.clock);
-    return since_ns + PRIMARY_TIMEOUT_NS;
-}
-
-/* Refused because this node did not lead any more, before anything of the text was done or
- * said: the primary runs it anew, which may be this node again in a later term. False also when
- * the text has been refused for as long as one waits for a primary. */
-static bool
-runs_anew(struct client *client, const struct diag *diag)
-{
-    if (client->script == NULL || diag->status != STATUS_NOT_LEADER || client->is_relayed ||
-        client->calls_function || client->answers_sent || client->has_committed_part ||
-        sql_lock_stamp(client->session) != client->query_lock_stamp ||
-        sql_txn_status(client->session) != SQL_TXN_IDLE) {
-        return false;
-    }
-    note_wait(client);
-    return clock_monotonic_ns(client->services->env.clock) < client_patience_end(client) &&
-           sql_script_says(client->script) == SQL_SAYS_OTHER;
-}
-
-static void
 run_anew(struct client *client)
 {
     struct diag diag = {0};
@@ -149,8 +115,10 @@ report_failure(struct client *client, const struct diag *diag)
 static void
 statement_failed(struct client *client, const struct diag *diag)
 {
-    if (runs_anew(client, diag)) {
-        run_anew(client);
+    if (client_may_run_anew(client, diag)) {
+        if (client->script != NULL) {
+            run_anew(client);
+        }
         return;
     }
     report_failure(client, diag);
@@ -179,6 +147,9 @@ static void
 sync_ended(struct client *client)
 {
     if (client->result.state == SQL_FAILED) {
+        if (!client->unit_failed && client_may_run_anew(client, &client->result.diag)) {
+            return;
+        }
         report_failure(client, &client->result.diag);
     }
     ready_for_query(client, client->unit_failed || client->result.state == SQL_FAILED);
@@ -188,7 +159,7 @@ static void
 ask_read(struct client *client)
 {
     client_move(client, CLIENT_ON_READ);
-    note_wait(client);
+    client_note_wait(client);
     client_ask_read(client);
 }
 
@@ -273,8 +244,7 @@ open_script(struct client *client, const char *text)
 {
     struct diag diag = {0};
     client->began_failed = sql_txn_status(client->session) == SQL_TXN_FAILED;
-    client->answers_sent = false;
-    client->script_out = client->out.size;
+    client_mark_start(client);
     enum status status = client->query.chars != NULL
                              ? sql_text_open_script(&client->query, &client->script, &diag)
                              : sql_script_open(client->session, text, &client->script, &diag);
@@ -306,8 +276,6 @@ simple_query(struct client *client, struct reader *body)
         return;
     }
     client->row_format_count = 0;
-    client->query_series = sql_series(client->session);
-    client->query_lock_stamp = sql_lock_stamp(client->session);
     open_script(client, text);
 }
 
@@ -778,10 +746,12 @@ route_message(struct client *client, const struct wire_message *message, bool *c
         return true;
     }
     if (relay_takes(client, message)) {
+        client->kept_stage = KEPT_NOT;
         bool go_on = relay_step(client, message);
         client->at_unit_end = !relay_in_block(client);
         return go_on;
     }
+    client_keep_message(client, message);
     bool go_on = !relay_parse_named(client, message) || client_step_message(client, message);
     *comes_again_out = client->state == CLIENT_PORTAL_READ;
     return go_on;
@@ -853,6 +823,9 @@ client_step(struct client *client)
         next_of_script(client);
     } else {
         go_on = step_input(client);
+    }
+    if (UNLIKELY(client->kept_stage == KEPT_REFUSED)) {
+        client_take_unit_back(client);
     }
     if (client->relay != NULL) {
         relay_note_activity(client);

@@ -1,9 +1,11 @@
 /* frontend.c: the limits of the SQL port, and what other modules ask of it. See frontend.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/hash.h"
 #include "base/process.h"
 #include "base/side_call.h"
 #include "node/client/client.h"
 #include "node/client/frontend_internal.h"
+#include "sql/sql_receipt.h"
 
 #include <malloc.h>
 
@@ -73,7 +75,16 @@ frontend_open(struct frontend *frontend)
     open_client_memory(frontend);
     frontend->side_calls = services->is_simulated ? NULL : side_calls_new();
     open_clients(frontend);
+    uint64_t now_us = (uint64_t)clock_wall_us(services->env.clock);
+    receipts_init(&frontend->receipts, hash64(slice_from_text(services->settings.instance_name),
+                                              services->env.seed ^ hash_word(now_us)));
     frontend->is_open = true;
+}
+
+void
+frontend_hear_receipts(struct frontend *frontend)
+{
+    sql_hear_receipts(frontend->services->engine, receipts_hear, &frontend->receipts);
 }
 
 void
@@ -88,6 +99,7 @@ frontend_delete(struct frontend *frontend)
 {
     if (frontend->is_open) {
         clients_deinit(&frontend->clients);
+        receipts_deinit(&frontend->receipts);
     }
 }
 

@@ -23,6 +23,8 @@ void frontend_stop(struct frontend *frontend);
 void frontend_delete(struct frontend *frontend);
 /* Sets the limits of connections and memory. Before the cluster is opened. */
 void frontend_open(struct frontend *frontend);
+/* After the SQL engine is opened, and before entries are applied. */
+void frontend_hear_receipts(struct frontend *frontend);
 /* Listens. `lane_count` 0: as the settings say. */
 MUST_CHECK enum status lanes_start(struct frontend *frontend, unsigned lane_count,
                                    struct diag *diag);

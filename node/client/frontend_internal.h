@@ -5,6 +5,7 @@
 #include "node/client/frontend.h"
 #include "node/client/hold.h"
 #include "node/client/lane.h"
+#include "node/client/receipts.h"
 #include "node/services/services.h"
 
 /* The members that were silent in the last round of relayed_watch(). */
@@ -30,6 +31,7 @@ struct frontend {
     unsigned lane_count, next_lane;
     struct drivers drivers;
     struct hold hold;
+    struct receipts receipts;
     uint64_t lock_offer_count; /* of the one switchover that may run */
 
     /* the watch task's */

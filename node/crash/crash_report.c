@@ -17,6 +17,7 @@
 #include <link.h>
 #include <signal.h>
 #include <stdio.h>
+#include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -188,12 +189,28 @@ say_backtrace(const struct services *services)
     say(services, "backtrace:%s", text);
 }
 
+/* A router must not carry its statement to the next primary. These bytes begin a message that
+ * never ends, and are no TLS record, so it can tell them from the mere end of a connection. */
+static void
+warn_router(void)
+{
+    static const uint8_t last_word[] = {'!', 0, 0, 1, 0};
+    int fd = crash_witness();
+    if (fd >= 0) {
+        (void)send(fd, last_word, sizeof(last_word), MSG_NOSIGNAL | MSG_DONTWAIT);
+        (void)shutdown(fd, SHUT_WR);
+    }
+}
+
 static void
 report(const struct services *services, int signal_no, const siginfo_t *info)
 {
     bool is_own = info->si_code > 0 || (info->si_code == SI_TKILL && info->si_pid == getpid());
     const struct crash_context *context = is_own ? crash_context_current() : NULL;
     struct crashed_statement crash = {0};
+    if (is_own) {
+        warn_router();
+    }
     if (context != NULL) {
         describe(services, context, &crash);
     }

@@ -1,10 +1,10 @@
 /* crash_report.h: the last words of a node after a fatal signal or a failed assertion.
  *
  * Promises: the log gets the signal, the role and the statement of the faulting thread, without
- *           literals, and a backtrace. If a client's statement has caused the signal, a note
- *           for the next start is left first. Then the process ends by the same signal. A
- *           signal that another process has sent blames no statement. Under a sanitizer, which
- *           has its own reports, no handler is installed.
+ *           literals, and a backtrace. If a client's statement has caused the signal, its
+ *           router is warned and a note for the next start is left first. Then the process ends
+ *           by the same signal. A signal that another process has sent blames no statement.
+ *           Under a sanitizer, which has its own reports, no handler is installed.
  * Owns:     the process's handlers of the fatal signals, which serve the node that began last.
  * Thread:   the one that opens and closes the node.
  * See:      crashed_statements.h, docs/ops/crashes.md.

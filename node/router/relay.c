@@ -811,6 +811,7 @@ try_link(struct relay *relay, struct diag *diag)
         return role_is_primary(relay->client->services->role) ? STATUS_AGAIN : STATUS_NOT_FOUND;
     }
     relay->primary_id = state.leader_id;
+    relay->primary_term = state.term;
     relay->primary_release = release_parse(primary->version);
     send_startup(relay);
     TRY(connect_to(relay, &primary->member, diag));

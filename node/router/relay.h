@@ -7,7 +7,7 @@
  *           primary, whose answers are passed on byte by byte. Before a transaction has begun,
  *           a change of primary is masked: the statement goes to the new one. So it is in a
  *           block that sql_describe_block() describes. Otherwise it is 40001, and the session
- *           here has the block, failed; a commit in flight is 08007.
+ *           here has the block, failed. The log tells what became of a commit in flight.
  *           A primary that hangs is left as soon as another one leads.
  * Picture:  client <-> client.c <-> relay_route.c (what goes where)
  *                      <-> relay_there.c (a unit's fate) <-> relay.c (the connection)
@@ -93,6 +93,8 @@ void relay_unit_ended(struct client *client, bool failed);
 /* Runner: the session's transaction is over, and with it what was noted in it counts, or not.
  */
 void relay_block_ended(struct client *client, bool committed);
+/* Runner: before a statement that this node has refused runs anew. Fails: 57014. */
+MUST_CHECK enum status relay_before_anew(struct client *client, struct diag *diag);
 /* Runner: a Query that this node refused because it did not lead any more, of which nothing was
  * done or said, runs on the primary: another node, or this one again.
  * Fails: 57014 when it is cancelled before. */
@@ -107,6 +109,8 @@ void relay_tell_position(struct client *client);
 /* Tells a router which transaction its client's next commit is about; "": one without
  * changes. */
 void relay_tell_gtid(struct client *client, const char *gtid);
+/* Tells a router the values of currval() and lastval() that it lacks. */
+void relay_tell_sequences(struct client *client);
 /* Lane: ends the connection; relay_delete() comes later, from the loop. NULL is fine. */
 void relay_close(struct relay *relay);
 void relay_delete(struct relay *relay); /* takes relay; NULL is fine */

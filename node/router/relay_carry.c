@@ -1,6 +1,7 @@
 /* relay_carry.c: what follows a client's statements from node to node, whatever becomes of
  * their transactions. It goes to the primary as a record before the statement:
  *
+ *   'U'  the name of the unit that begins, and its term (8 bytes each): receipts.h
  *   'R'  the place in the series of setseed() (16 bytes), which comes back as rustydb.random
  *   'S'  the statement_timestamp() of the next Query, which is the rest of a text (8 bytes)
  *   'L'  the channels of LISTEN (sql_describe_channels()), which come back as rustydb.channels
@@ -38,6 +39,16 @@ write_words(struct buf *out, char kind, const uint64_t *words, size_t count)
     }
     relay__write_record(out, buf_slice(&record));
     buf_deinit(&record);
+}
+
+bool
+relay__write_name(struct relay *relay, struct buf *out)
+{
+    if (relay->named_term == 0) {
+        return false;
+    }
+    write_words(out, 'U', (const uint64_t[]){relay->awaited.name, relay->named_term}, 2);
+    return true;
 }
 
 bool
@@ -132,11 +143,13 @@ relay__take_carried(struct client *client, struct slice record)
         }
         return reader_done(&reader);
     }
-    uint64_t first = read_be64(&reader), second = kind == 'R' ? read_be64(&reader) : 0;
-    if ((kind != 'R' && kind != 'S') || !reader_done(&reader)) {
+    uint64_t first = read_be64(&reader), second = kind == 'S' ? 0 : read_be64(&reader);
+    if ((kind != 'R' && kind != 'S' && kind != 'U') || !reader_done(&reader)) {
         return false;
     }
-    if (kind == 'S') {
+    if (kind == 'U') {
+        receipts_name_unit(client, first, second);
+    } else if (kind == 'S') {
         client->rest_start_us = (int64_t)first;
     } else {
         client->series_there = (struct sql_series){{first, second}};
@@ -230,7 +243,7 @@ relay__write_sequences(struct relay *relay, struct buf *out)
 }
 
 void
-relay__tell_sequences(struct client *client)
+relay_tell_sequences(struct client *client)
 {
     struct buf text = BUF_EMPTY;
     if (sql_describe_sequences(client->session, &text)) {

@@ -1,12 +1,84 @@
 /* relay_doubt.c: a commit was under way on a primary that is lost: what became of it?
  *
- * The primary tells a transaction's name once that has written, and before it submits a commit.
- * This node applies the same log: there the commit comes, or an entry of a newer term, after
- * which it cannot come any more (rule 4). A replacement for a primary that ended takes a
- * fraction of a second.
+ * The primary tells the gtid of a block once that has written. A unit outside a block is named
+ * here before it is sent (rule 15). This node applies the same log: there the commit comes, or
+ * an entry of a newer term, after which it cannot come any more (rule 4). A replacement for a
+ * primary that ended takes a fraction of a second.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/router/relay_internal.h"
 #include "proto/ids.h"
+
+/* ---- a unit outside a block ---- */
+
+void
+relay__name_unit(struct relay *relay)
+{
+    struct services *services = relay->client->services;
+    if (sessions_may_move(services)) {
+        /* The primary may have won another term since the link was made. */
+        relay->named_term = MAX(relay->primary_term, store_applied_term(services->store));
+        receipts_await(relay->client, &relay->awaited);
+    }
+}
+
+void
+relay__forget_name(struct relay *relay)
+{
+    if (relay->named_term != 0) {
+        relay->named_term = 0;
+        receipts_forget(relay->client, &relay->awaited);
+    }
+}
+
+enum txn_outcome
+relay__await_receipt(struct relay *relay, struct receipt *receipt_out)
+{
+    struct diag diag = {0};
+    do {
+        /* The term is read first: receipts are heard before a later term is applied. */
+        bool is_over = store_applied_term(relay->client->services->store) > relay->named_term;
+        *receipt_out = receipts_heard(relay->client, &relay->awaited);
+        if (receipt_out->ends_unit) {
+            return OUTCOME_COMMITTED;
+        }
+        if (is_over) {
+            return receipt_out->commit_count == 0 ? OUTCOME_ABORTED : OUTCOME_UNKNOWN;
+        }
+    } while (relay_rest(relay, relay->patience_end_ns, &diag) == STATUS_OK);
+    return OUTCOME_UNKNOWN;
+}
+
+/* The gtid is the primary's last word before a commit, so all earlier answers came with it. */
+bool
+relay__rebuild_answers(const struct relay *relay, const struct receipt *receipt, bool has_heard,
+                       struct buf *out)
+{
+    bool has_earlier = relay->gtid[0] != '\0';
+    if (receipt->commit_count > 1 || receipt->changes_session ||
+        (!has_earlier && (has_heard || receipt->answers_size == 0))) {
+        return false;
+    }
+    if (!has_earlier) {
+        buf_append(out, receipt->answers, receipt->answers_size);
+    }
+    if (receipt->tag[0] != '\0') {
+        wire_complete(out, receipt->tag);
+    }
+    wire_ready(out, SQL_TXN_IDLE);
+    return true;
+}
+
+/* See warn_router() of node/crash/crash_report.c. */
+bool
+relay__was_warned(struct relay *relay)
+{
+    mutex_lock(&relay->mu);
+    bool was_warned = relay->in.size > relay->in_used || relay->tls_failure != NULL;
+    mutex_unlock(&relay->mu);
+    return was_warned;
+}
+
+/* ---- a transaction with a gtid ---- */
 
 /* Messages whose answers are known without having been seen: those of a COMMIT. */
 static bool

@@ -71,17 +71,20 @@ struct relay {
     struct buf block;     /* the record that continues the block there; empty: it cannot move */
     bool moves_block;     /* `steps` continue the client's block */
     struct buf sequences; /* the values of rustydb.sequences, until they are adopted */
-    bool changes_channels;     /* the commit of the block there will */
-    struct buf channels;       /* the value of rustydb.channels, until it is adopted */
-    struct buf literals;       /* the values of rustydb.literals in the answers to the unit */
-    struct buf prepared;       /* the values of rustydb.prepared in the answers to the unit */
-    struct buf copy_query;     /* the text of that unit, if it is a Query */
-    unsigned copy_done_count;  /* its statements that have succeeded so far */
-    unsigned copy_says;        /* of the unit that the COPY is of: enum sql_says */
-    unsigned lost_count;       /* links that were lost under the unit under way */
-    uint64_t primary_id;       /* whom the link goes to */
-    uint32_t primary_release;  /* of its binary; 0: unknown */
-    int64_t attempt_end_ns;    /* of making a link */
+    bool changes_channels;    /* the commit of the block there will */
+    struct buf channels;      /* the value of rustydb.channels, until it is adopted */
+    struct buf literals;      /* the values of rustydb.literals in the answers to the unit */
+    struct buf prepared;      /* the values of rustydb.prepared in the answers to the unit */
+    struct buf copy_query;    /* the text of that unit, if it is a Query */
+    unsigned copy_done_count; /* its statements that have succeeded so far */
+    unsigned copy_says;       /* of the unit that the COPY is of: enum sql_says */
+    unsigned lost_count;      /* links that were lost under the unit under way */
+    uint64_t primary_id;      /* whom the link goes to */
+    uint64_t primary_term;    /* which it led when the link was made */
+    uint64_t named_term;      /* the last in which the unit under way may commit; 0: no name */
+    struct awaited_receipt awaited; /* of that unit */
+    uint32_t primary_release;       /* of its binary; 0: unknown */
+    int64_t attempt_end_ns;         /* of making a link */
     int64_t deposed_ns;        /* since when the primary of a unit under way leads no more; 0 */
     int64_t patience_end_ns;   /* when the client of the unit under way must hear of a loss */
     int64_t idle_timeout_ns;   /* of the block there, as told */
@@ -275,6 +278,18 @@ void relay__check_copy(struct client *client);
 void relay__end_copy(struct client *client);
 
 /* ---- relay_doubt.c ---- */
+/* Names the next unit that is sent, if all nodes can read its receipts. */
+void relay__name_unit(struct relay *relay);
+void relay__forget_name(struct relay *relay); /* fine if it has none */
+/* Waits until the log has said all about the named unit. COMMITTED: it has run to its end.
+ * ABORTED: it has committed nothing, and never will. UNKNOWN: a part, or it cannot be told. */
+enum txn_outcome relay__await_receipt(struct relay *relay, struct receipt *receipt_out);
+/* Appends the answers that a committed unit lacks. `has_heard`: some have come. False: they
+ * cannot be rebuilt. */
+bool relay__rebuild_answers(const struct relay *relay, const struct receipt *receipt,
+                            bool has_heard, struct buf *out);
+/* Before the hang-up: the lost link did not simply end, as it does when its node is killed. */
+bool relay__was_warned(struct relay *relay);
 /* Only one transaction can have been committed by the unit: the one that relay->gtid names. */
 bool relay__has_one_commit(struct slice unit, enum sql_txn_status block, unsigned said);
 /* Waits until it is known here what became of the commit that was under way there; UNKNOWN or
@@ -336,6 +351,7 @@ bool relay__shares_setting(const struct relay *relay, const char *name);
 
 /* ---- relay_carry.c ---- */
 /* Each appends one message for the session there, or returns false: none is needed. */
+bool relay__write_name(struct relay *relay, struct buf *out);
 bool relay__write_series(struct relay *relay, struct buf *out);
 bool relay__write_rest_start(struct relay *relay, struct buf *out);
 void relay__write_listing(const struct relay_statement *statement, struct buf *out);
@@ -353,7 +369,6 @@ void relay__tell_series(struct client *client); /* on the primary, before ReadyF
 void relay__adopt_series(struct client *client, const char *value);
 /* The values of currval() and lastval(), as the channels. */
 bool relay__write_sequences(struct relay *relay, struct buf *out);
-void relay__tell_sequences(struct client *client);
 void relay__adopt_sequences(struct relay *relay);
 
 /* ---- relay_locks.c ---- */

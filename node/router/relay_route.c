@@ -148,19 +148,6 @@ check_cancel(struct client *client, struct diag *diag)
                                              : STATUS_OK;
 }
 
-/* Bytes taken too early are the next of the input again. */
-static void
-put_back(struct client *client, struct slice bytes)
-{
-    struct buf in = BUF_EMPTY;
-    buf_append(&in, bytes.data, bytes.size);
-    buf_append(&in, client->in.data + client->in_used, client->in.size - client->in_used);
-    buf_deinit(&client->in);
-    client->in = in;
-    client->in_used = 0;
-    client->in_decoded += bytes.size;
-}
-
 static void
 run_unit_here(struct client *client, struct slice unit)
 {
@@ -176,13 +163,13 @@ run_unit_here(struct client *client, struct slice unit)
         UNUSED(relay_parse_named(client, &message));
         UNUSED(client_step_message(client, &message));
         if (client_is(client, CLIENT_READING)) { /* it comes again, and the rest behind it */
-            put_back(client, slice_make(whole.data, whole.size + reader.rest.size));
+            client_put_back(client, slice_make(whole.data, whole.size + reader.rest.size));
             return;
         }
         if (client_is(
                 client,
                 CLIENT_COMMITTING)) { /* this is the primary by now: the rest comes behind it */
-            put_back(client, reader.rest);
+            client_put_back(client, reader.rest);
             return;
         }
         if (client->relay->here == HERE_READ && client->state == CLIENT_IDLE) {
@@ -407,7 +394,7 @@ relay_cuts_query(struct client *client)
     }
     struct buf rest = BUF_EMPTY;
     make_rest(text, rest_at, &rest);
-    put_back(client, buf_slice(&rest));
+    client_put_back(client, buf_slice(&rest));
     buf_deinit(&rest);
     client->rest_start_us = sql_script_start_us(client->script);
     return true;
@@ -459,15 +446,21 @@ step_query(struct client *client, const struct wire_message *message, struct sli
 }
 
 enum status
-relay_run_refused(struct client *client, const char *text, struct diag *diag)
+relay_before_anew(struct client *client, struct diag *diag)
 {
     struct relay *relay = relay_of(client);
-    if (cluster_leader_id(client->services->cluster) == client->services->identity.id) {
-        /* It leads again and is about to take writes: not at once, or the text would be
-         * refused again and again until then. */
-        TRY(relay_rest(relay, INT64_MAX, diag));
-    }
     sql_set_series(client->session, client->query_series); /* it draws the same again */
+    /* If it leads again, it is about to take writes. Until then the statement would be refused
+     * again and again. */
+    return cluster_leader_id(client->services->cluster) == client->services->identity.id
+               ? relay_rest(relay, INT64_MAX, diag)
+               : STATUS_OK;
+}
+
+enum status
+relay_run_refused(struct client *client, const char *text, struct diag *diag)
+{
+    TRY(relay_before_anew(client, diag));
     struct buf query = BUF_EMPTY;
     make_rest(text, 0, &query);
     struct wire_message message = {'Q', slice_make(query.data + 5, query.size - 5)};
@@ -627,12 +620,12 @@ settles_earlier(struct client *client, char type, struct slice whole)
 {
     struct relay *relay = client->relay;
     if (relay_copies_in(client) && relay->copy_unchecked && strchr("dcf", type) == NULL) {
-        put_back(client, whole);
+        client_put_back(client, whole);
         relay__check_copy(client);
         return true;
     }
     if (relay != NULL && relay->batch.size > 0 && strchr("QFdcf", type) != NULL) {
-        put_back(client, whole);
+        client_put_back(client, whole);
         wire_empty(&relay->batch, 'H');
         run_batch(client);
         return true;
@@ -703,7 +696,7 @@ relay_tell_position(struct client *client)
         relay__tell_literals(client);
         relay__tell_series(client);
         relay__tell_channels(client);
-        relay__tell_sequences(client);
+        relay_tell_sequences(client);
     }
     if (client->router_repeats && block_is_here(client)) {
         relay__tell_block(client);

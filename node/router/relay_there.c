@@ -5,7 +5,8 @@
  *       | block     v
  *       +------> judged --> again: nothing of it was done, and nothing said; a block that
  *         lost      |              has only read comes along (relay_move.c)
- *                   |-----> told:  the COMMIT of a lost primary went through (relay_doubt.c)
+ *                   |-----> again: once, if the log has no commit of it and it caused no crash
+ *                   |-----> told:  the commit of a lost primary went through (relay_doubt.c)
  *                   |-----> here:  it gives up a block that is lost, or that is
  *                   |              failed: the session here takes it over as failed
  *                   +-----> told:  40001, or 08007 where a commit may have gone through
@@ -14,6 +15,7 @@
 #include "base/thread.h"
 #include "node/router/relay_internal.h"
 #include "sql/sql_move.h"
+#include "sql/sql_receipt.h"
 
 #include <limits.h>
 #include <stdatomic.h>
@@ -39,12 +41,15 @@ struct attempt {
     bool is_skipped;           /* an earlier part has failed */
     bool checks_copy;          /* CopyInResponse only says that the COPY goes on */
     unsigned due;              /* of a part: answers still to come before it has ended */
-    bool pushed;      /* answers are on their way to the client: not to be taken back */
-    bool committed;   /* a COMMIT of it has ended well */
-    bool failed;      /* it was answered with an error */
-    bool ended;       /* ReadyForQuery, CopyInResponse, or all answers up to a Flush */
-    bool not_primary; /* the other side is a replica by now, or stops */
-    bool rolled_back; /* the newest command tag is ROLLBACK */
+    bool pushed;              /* answers are on their way to the client: not to be taken back */
+    bool committed;           /* a COMMIT of it has ended well */
+    bool failed;              /* it was answered with an error */
+    bool ended;               /* ReadyForQuery, CopyInResponse, or all answers up to a Flush */
+    bool not_primary;         /* the other side is a replica by now, or stops */
+    bool rolled_back;         /* the newest command tag is ROLLBACK */
+    bool has_heard;           /* any message has come */
+    bool is_looked_up;        /* it has a name, and the log was asked about it */
+    enum txn_outcome outcome; /* what the log has said then */
 };
 
 /* ---- what a unit says ---- */
@@ -102,19 +107,20 @@ unit_says(struct client *client, struct slice unit)
     return said;
 }
 
+/* False also if a text is not known here. */
 static bool
-unit_only_reads(struct client *client, struct slice unit)
+holds_for_all_texts(struct client *client, struct slice unit, bool (*holds)(struct sql_text *))
 {
     struct unit_walk walk;
-    bool reads = true;
+    bool all = true;
     for (relay__walk_init(&walk, client->relay, unit); relay__walk_next(&walk);) {
         if (walk.message.type == 'B' || walk.message.type == 'Q') {
             struct sql_text *text = text_of(client, &walk.message, walk.text);
-            reads = reads && text != NULL && sql_text_only_reads(text);
+            all = all && text != NULL && holds(text);
         }
     }
     relay__walk_deinit(&walk);
-    return reads;
+    return all;
 }
 
 /* sql_part_fn */
@@ -204,7 +210,8 @@ may_have_committed(struct client *client, const struct attempt *attempt, unsigne
         return is_outside && attempt->is_part && (said & SQL_SAYS_BEGIN) == 0 &&
                unit_binds_call(client, attempt->unit);
     }
-    return attempt->goes_on || !is_outside || !unit_only_reads(client, attempt->unit);
+    return attempt->goes_on || !is_outside ||
+           !holds_for_all_texts(client, attempt->unit, sql_text_only_reads);
 }
 
 /* It only ends the block that the client is in. */
@@ -348,6 +355,7 @@ static void
 take_answer(struct relay *relay, const struct buf *message, struct attempt *attempt)
 {
     char type = (char)message->data[0];
+    attempt->has_heard = true;
     if (keep_answer(relay, message, attempt)) {
         return;
     }
@@ -461,6 +469,9 @@ exchange(struct relay *relay, struct attempt *attempt, struct diag *diag)
     attempt->due = attempt->is_part ? relay__answers_due(attempt->unit) : 0;
     if (attempt->block == SQL_TXN_IDLE && !attempt->goes_on) {
         relay->gtid[0] = '\0';
+        if (!attempt->is_part && list_empty(&relay->steps)) {
+            relay__name_unit(relay);
+        }
     }
     relay__send_unit(relay, attempt->unit);
     attempt->own = buf_slice(&relay->sent_own);
@@ -580,6 +591,15 @@ describe_loss(const struct relay *relay, bool in_doubt, bool alone, struct diag 
     }
 }
 
+static void
+describe_lost_answer(struct diag *diag)
+{
+    diag_clear(diag);
+    UNUSED(diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
+                     "the statement was committed, but its result was lost with the primary"));
+    diag_hint(diag, "Do not run it again.");
+}
+
 /* Had it failed where it ran, the client would be in a failed block now: its own, or one that
  * the unit begins and does something in ("BEGIN; INSERT .."). */
 static bool
@@ -606,6 +626,17 @@ tell_loss(struct client *client, const struct attempt *attempt, unsigned said,
 
 enum verdict { UNIT_AGAIN, UNIT_HERE, UNIT_TOLD }; /* see above */
 
+/* Whatever may have ended one server must not be sent to the next. A node that crashes warns
+ * the router, unless it is in the middle of an answer. So a unit is suspect if some answers
+ * have come, but not the gtid of its commit. */
+static bool
+is_innocent(struct relay *relay, const struct attempt *attempt, unsigned said)
+{
+    return is_plain(attempt->unit, said) ||
+           (attempt->is_looked_up && !relay__was_warned(relay) &&
+            (!attempt->has_heard || relay->gtid[0] != '\0'));
+}
+
 /* A unit that was not answered to its end, for the reason `status`; or was not sent, and is as
  * if the other side had refused it. */
 static enum verdict
@@ -625,6 +656,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
                         (!refused && sql_lock_stamp(client->session) != 0);
     bool moves_block = attempt->block == SQL_TXN_BLOCK && refused && is_undone && !in_doubt &&
                        !gives_up_block(attempt, said) && relay__take_block(relay);
+    bool repeats = refused || (is_innocent(relay, attempt, said) && relay->lost_count++ == 0);
     relay_hang_up(relay);
     bool one_commit =
         !relay->commits_part && relay__has_one_commit(attempt->unit, attempt->block, said);
@@ -633,12 +665,12 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
     if (takes_back) {
         client->out.size = attempt->out_size;
     }
-    enum txn_outcome outcome = OUTCOME_UNKNOWN;
+    enum txn_outcome outcome = attempt->outcome;
     if (in_doubt && !cancelled && !attempt->pushed && !attempt->goes_on && !attempt->is_part &&
-        one_commit) {
+        one_commit && !attempt->is_looked_up) {
         outcome = relay__outcome(relay, attempt->block);
-        in_doubt = outcome != OUTCOME_ABORTED;
     }
+    in_doubt = in_doubt && outcome != OUTCOME_ABORTED;
     if (outcome == OUTCOME_COMMITTED && relay__answer_commit(client, attempt->unit, said)) {
         note_lost_unit(client, attempt, UINT_MAX);
         return UNIT_TOLD;
@@ -647,12 +679,12 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
         sql_enter_failed_block(client->session);
         return UNIT_HERE;
     }
-    /* Whatever may have ended one server must not be sent to the next. */
-    bool repeats = refused || (is_plain(attempt->unit, said) && relay->lost_count++ == 0);
     if (moves_block || (attempt->block == SQL_TXN_IDLE && is_undone && !in_doubt && repeats)) {
         return UNIT_AGAIN;
     }
-    if (!cancelled || in_doubt) { /* a cancel does not say what became of the unit */
+    if (attempt->outcome == OUTCOME_COMMITTED) {
+        describe_lost_answer(diag);
+    } else if (!cancelled || in_doubt) { /* a cancel does not say what became of the unit */
         diag_clear(diag);
         bool alone =
             !refused && outcome != OUTCOME_ABORTED && !leaves_failed_block(attempt, said);
@@ -688,6 +720,41 @@ judge(struct client *client, const struct attempt *attempt, unsigned said, enum 
     }
     relay__end_session(client);
     return UNIT_TOLD;
+}
+
+/* Asks the log about a named unit whose link is lost. True: it has committed, and the client
+ * has its answers. */
+static bool
+look_up(struct client *client, struct attempt *attempt)
+{
+    struct relay *relay = client->relay;
+    struct receipt receipt;
+    if (relay->named_term == 0 || attempt->not_primary || relay->commits_part ||
+        !may_have_committed(client, attempt, unit_says(client, attempt->unit)) ||
+        !holds_for_all_texts(client, attempt->unit, sql_text_leaves_receipts)) {
+        return false;
+    }
+    attempt->is_looked_up = true;
+    attempt->outcome = relay__await_receipt(relay, &receipt);
+    if (attempt->outcome != OUTCOME_COMMITTED) {
+        return false;
+    }
+    log_waits_note_seen(client->services->log_waits, receipt.index);
+    struct buf answers = BUF_EMPTY, message = BUF_EMPTY;
+    if (relay->keeps ||
+        !relay__rebuild_answers(relay, &receipt, attempt->has_heard, &answers)) {
+        return false;
+    }
+    for (size_t at = 0; at < answers.size; at += message.size) {
+        buf_clear(&message);
+        buf_append(&message, answers.data + at, 1 + (size_t)get_be32(answers.data + at + 1));
+        take_answer(relay, &message, attempt);
+    }
+    buf_deinit(&message);
+    buf_deinit(&answers);
+    note_unit(client, attempt);
+    relay_hang_up(relay);
+    return true;
 }
 
 /* The primary ends its session if a message of the unit is behind the Execute of a COPY FROM.
@@ -767,6 +834,11 @@ try_unit(struct client *client, struct slice unit)
         return UNIT_TOLD;
     }
     status = exchange(relay, &attempt, &diag);
+    bool is_answered = status == STATUS_IO && look_up(client, &attempt);
+    relay__forget_name(relay);
+    if (is_answered) {
+        return UNIT_TOLD;
+    }
     if (status != STATUS_OK || attempt.not_primary) {
         return judge(client, &attempt, unit_says(client, unit), status, &diag);
     }
@@ -824,6 +896,8 @@ relay__run_there(struct client *client, struct slice unit)
     relay__end_move(client->relay);
     if (verdict == UNIT_HERE) {
         client->relay->shows_activity = false; /* ReadyForQuery of this node ends it */
+    } else {
+        client->waits_since_ns = 0;
     }
     return verdict != UNIT_HERE;
 }

@@ -15,6 +15,7 @@
 #include "sql/exec/key_text.h"
 #include "sql/plpgsql/as_steps.h"
 #include "sql/session/commit.h"
+#include "sql/session/notify/commit_messages.h"
 #include "sql/session/prepared_view.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
@@ -70,7 +71,7 @@ sql_engine_open(const struct sql_options *options, struct sql_engine **engine_ou
     advisory_locks_init(&engine->advisory, options->env->seed ^ hash_word(options->origin) ^
                                                (uint64_t)clock_wall_us(options->env->clock));
     channels_init(&engine->channels, (struct csn){store_visible_csn(options->store)});
-    store_set_receiver(options->store, channels_publish, &engine->channels);
+    store_set_receiver(options->store, commit_messages_receive, engine);
     *engine_out = engine;
     return STATUS_OK;
 }

@@ -19,6 +19,7 @@
 #include "sql/session/run.h"
 #include "sql/session/transaction.h"
 #include "sql/settings/settings.h"
+#include "sql/sql_receipt.h"
 #include "storage/txn/objects/sequence_cache.h"
 
 struct asked_sequence;
@@ -35,6 +36,8 @@ struct sql_engine {
     struct accounting *accounting;
     struct advisory_locks advisory;
     struct channels channels;
+    sql_hear_receipt_fn hear_receipt; /* NULL: nobody does */
+    void *receipt_arg;
     struct mutex sessions_mu; /* rank SESSIONS; below it: sessions */
     struct list sessions;
     uint64_t retired_counters[SQL_COUNTERS]; /* of sessions that have ended */
@@ -183,8 +186,10 @@ struct sql_session {
     void (*submitting)(void *arg);
     void (*commits_part)(void *arg);
     void (*terminate)(void *arg);
+    sql_write_receipt_fn write_receipt; /* NULL: its commits have none */
     bool (*ask_primary)(void *arg, const char *query, bool may_connect, int64_t *number_out);
     void *node_arg; /* of these functions */
+    uint64_t receipt_term;
     struct sql_end client, server;
     struct rng rng, sampling_rng; /* of random(), and of ANALYZE */
     bool rng_is_seeded;           /* by setseed() */

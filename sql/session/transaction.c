@@ -23,6 +23,7 @@
 #include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/notice.h"
+#include "sql/session/notify/commit_messages.h"
 #include "sql/session/routine/saved_context.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
@@ -461,6 +462,16 @@ run_deferred(struct sql_session *session, struct diag *diag)
     return status;
 }
 
+/* A statement that awaits its commit by itself goes on afterwards. */
+static enum status
+add_receipt(struct sql_session *session, const char *tag, void (*committed)(void *arg),
+            struct diag *diag)
+{
+    bool goes_on = committed != session->committed || session->transaction.chain ||
+                   session->transaction.follow_ups.size > 0;
+    return commit_messages_add_receipt(session, goes_on ? NULL : tag, diag);
+}
+
 enum sql_state
 session__commit(struct sql_session *session, const char *tag, struct diag *diag)
 {
@@ -479,6 +490,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
     portal__close_all(session); /* those that deferred triggers have opened */
     if (!is_checked || ddl_run_on_commit(session, diag) != STATUS_OK ||
         notify_before_commit(session, diag) != STATUS_OK ||
+        add_receipt(session, tag, committed, diag) != STATUS_OK ||
         txn_certify(session->transaction.txn, diag) != STATUS_OK) {
         STATUS_IGNORED(session__confirm_snapshot(session, NULL, diag->status, diag));
         session__abort(session, BLOCK_NONE);

@@ -53,10 +53,10 @@ in_time newcomers
 # ---- whoever has a link to it: at rest, in a block, in a statement ----
 strong_readers_said() { [ "$(cat "$WORK"/strong/? | wc -l)" = "$1" ]; }
 sessions_go_on() {
-    for number in 4 8; do
-        answer $number
-        [ "${GOT#ERROR:  08007: }" != "$GOT" ] || fail "session $number in a statement: $GOT"
-    done
+    answer 4
+    equal "a statement outside a block" "UPDATE 1" "$GOT"
+    answer 8
+    [ "${GOT#ERROR:  08007: }" != "$GOT" ] || fail "a statement behind the end of a block: $GOT"
     expect 8 "ROLLBACK" "ROLLBACK"
     for number in 1 5; do
         expect $number "INSERT INTO notes VALUES ('rest')" "INSERT 0 1"

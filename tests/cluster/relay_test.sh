@@ -322,49 +322,7 @@ close_session 3
 cluster local start "$primary" --dir "$DIR" || fail "local start $primary"
 wait_for 30 all_healthy
 
-# kill -9 of the primary under single inserts at a standby: the one in doubt names its gtid.
-found=no
-for round in {1..10}; do
-    primary=$(primary_name)
-    standby=$(node_names | grep -vx "$primary" | head -n 1)
-    for ((i = round * 1000000; i < round * 1000000 + 30000; i++)); do
-        echo "INSERT INTO t VALUES ($i);"
-    done >"$WORK/in.sql"
-    rm -f "$WORK/in.log" # of the round before: this one is not under way yet
-    timeout 60 psql -XAtqe -v VERBOSITY=verbose -p "$(port_of "$standby")" -f "$WORK/in.sql" \
-        >"$WORK/in.log" 2>&1 &
-    client=$!
-    is_under_way() { [ "$(grep -c INSERT "$WORK/in.log")" -gt 100 ]; }
-    wait_for 20 is_under_way
-    # On a fast disk a kill at a random moment seldom hits a commit. One waits while no replica can sync its log.
-    for name in $(node_names | grep -vx "$primary"); do
-        hang_thread "$name" log-writer fdatasync
-        wait_for 30 test -s "$HUNG"
-    done
-    kill_node "$primary"
-    let_go
-    wait_for 30 a_primary_that_is_not "$primary"
-    sleep 0.3
-    pkill -P "$client" psql # what comes now says nothing new
-    cluster local start "$primary" --dir "$DIR" || fail "local start $primary"
-    wait_for 30 all_healthy
-    wait "$client"
-    if grep -q 'ERROR:  08007: the connection to the primary was lost' "$WORK/in.log"; then
-        gtid=$(sed -n 's/^DETAIL:  Transaction \([0-9-]*\) was submitted.*/\1/p' "$WORK/in.log")
-        if [ -n "$gtid" ]; then
-            found=yes
-            row=$(grep -B 3 'ERROR:  08007' "$WORK/in.log" | sed -n 's/^INSERT.*(\([0-9]*\));$/\1/p' | tail -n 1)
-            there=$(must "$P" "SELECT count(*) FROM t WHERE a = $row")
-            said=$(must "$P" "SELECT rustydb_transaction_status('$gtid')")
-            case $said,$there in
-            committed,1 | aborted,0 | unknown,0) ;;
-            *) fail "$gtid is $said, row $row is there $there times" ;;
-            esac
-            break
-        fi
-    fi
-done
-[ $found = yes ] || fail "no commit was in doubt with its gtid: $(grep -A 3 ERROR "$WORK/in.log" | head -n 20)"
+standby=$(node_names | grep -vx "$(primary_name)" | head -n 1)
 expect_one_hash
 
 # A node that is cut off takes the PREPARE of a write at every level.

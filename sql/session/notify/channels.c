@@ -231,18 +231,14 @@ publish(struct channels *channels, struct notification *one)
 }
 
 void
-channels_publish(void *arg, struct csn csn, struct slice messages)
+channels_publish(struct channels *channels, struct csn csn, struct slice message)
 {
-    struct channels *channels = arg;
-    struct reader in = reader_make(messages);
-    while (!in.failed && reader_left(&in) > 0) {
-        struct notification *one = decode(read_bytes(&in));
-        if (one != NULL) {
-            one->csn = csn.v;
-            mutex_lock(&channels->mu);
-            publish(channels, one);
-            mutex_unlock(&channels->mu);
-        }
+    struct notification *one = decode(message);
+    if (one != NULL) {
+        one->csn = csn.v;
+        mutex_lock(&channels->mu);
+        publish(channels, one);
+        mutex_unlock(&channels->mu);
     }
 }
 

@@ -68,8 +68,8 @@ void channels_init(struct channels *channels, struct csn applied);
 void channels_deinit(struct channels *channels);
 /* Appends the message that stands for a notification in the log. */
 void channels_encode(struct buf *out, uint32_t database, const struct sql_notification *sent);
-/* store_receive_fn, with a struct channels. */
-void channels_publish(void *arg, struct csn csn, struct slice messages);
+/* Apply thread: a message of the commit at `csn`. */
+void channels_publish(struct channels *channels, struct csn csn, struct slice message);
 /* The share of QUEUED_BYTES_MAX that the slowest listener takes. */
 double channels_usage(struct channels *channels);
 

@@ -5,6 +5,7 @@
 #include "sql/session/route/statement_route.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
+#include "sql/sql_receipt.h"
 #include "sql/sql_text.h"
 #include "storage/txn/serial/serial.h"
 
@@ -136,6 +137,17 @@ sql_text_only_reads(struct sql_text *text)
                 ast->kind != AST_EXPLAIN;
     }
     return reads;
+}
+
+bool
+sql_text_leaves_receipts(struct sql_text *text)
+{
+    const struct sql_prepared *prepared = parsed(text);
+    bool leaves = prepared != NULL;
+    for (unsigned i = 0; leaves && i < prepared->count; i++) {
+        leaves = prepared->statements[i].ast->kind != AST_ALTER_SYSTEM;
+    }
+    return leaves;
 }
 
 static unsigned

@@ -1,0 +1,161 @@
+#!/usr/bin/env bash
+# lost_answers_test.sh: statements outside a block whose primary is lost. The client of a node that lives gets the answer
+# of one that has committed. One that has not runs again, unless it has crashed the primary. A preloaded library is the
+# fault point: it drops what a primary says to a router while a file names that word, and its cbrt(1) crashes.
+source "$(dirname "$0")/lib.sh"
+[ -z "$SANITIZER" ] || { echo "SKIPPED: a sanitizer reports crashes itself"; exit 77; }
+ulimit -c 0
+
+cc -shared -fPIC -o "$WORK/fault.so" -DWORK="\"$WORK\"" -x c - <<'C' || fail "building the fault point"
+#define _GNU_SOURCE
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+#define DROPS(word) (memmem(data, size, word, strlen(word)) && access(WORK "/" word, F_OK) == 0)
+ssize_t send(int fd, const void *data, size_t size, int flags) {
+    return DROPS("rustydb.gtid") || DROPS("rustydb.position") ? size : sendto(fd, data, size, flags, 0, 0);
+}
+double cbrt(double x) { return x == 1 ? *(volatile int *)8 : x; }
+C
+LD_PRELOAD=$WORK/fault.so up 3
+must "$P" "CREATE TABLE t (id serial, note text); CREATE TABLE ledger (client int, n int)"
+
+choose_nodes() {
+    wait_for 60 all_healthy
+    primary=$(primary_name)
+    replica=$(port_of "$(node_names | grep -vx "$primary" | head -n 1)")
+    clients=()
+}
+restart_primary() { LD_PRELOAD=$WORK/fault.so cluster local start "$primary" --dir "$DIR" >/dev/null || fail "local start"; }
+# talk NAME PORT STEP...: a client with a session on the primary. It takes the steps after go(), and then asks for lastval().
+talk() {
+    local name=$1 port=$2
+    shift 2
+    PYTHONPATH=$ROOT/tests/cluster python3 -B -c \
+        'import sys, conversations_client as c; print(c.converse(int(sys.argv[1]), sys.argv[2:]).partition("Z[I] ")[2])' "$port" \
+        "Q DELETE FROM t WHERE false" "W Z" "! touch $WORK/$name.ready; until [ -e $WORK/go.$round ]; do sleep 0.05; done" \
+        "$@" "W Z" "Q SELECT count(*) FROM t WHERE note = '$name' AND id = lastval()" >"$WORK/$name" &
+    clients+=($!)
+    HELPERS+=($!)
+    wait_for 30 test -e "$WORK/$name.ready"
+}
+go() { touch "$WORK/go.$round"; }
+heard() {
+    equal "what '$1' heard" "$2" "$(cat "$WORK/$1")"
+    equal "the rows of '$1'" "${3:-1}" "$(must "$replica" "SELECT count(*) FROM t WHERE note = '$1'")"
+}
+has_rows() { [ "$(sql "$replica" "SELECT count(*) FROM t WHERE note LIKE '$round-%'")" = "$1" ]; }
+insert() { echo "INSERT INTO t (note) VALUES ('$round-$1')"; }
+GOES_ON="Z[I] T D[1] C[SELECT 1] Z[I]"
+
+for round in position gtid; do
+    say "committed, and nothing has come from the $round on"
+    choose_nodes
+    talk "$round-query" "$replica" "Q $(insert query)"
+    talk "$round-block" "$replica" "Q BEGIN; $(insert block); COMMIT"
+    talk "$round-bound" "$replica" "P:s $(insert bound)" R:s S
+    talk "$round-rows" "$replica" "Q $(insert rows) RETURNING 7"
+    talk "$round-sets" "$replica" "Q $(insert sets); SET work_mem = '7MB'"
+    touch "$WORK/rustydb.position" "$WORK/rustydb.$round"
+    go
+    wait_for 30 has_rows 5
+    pause_pids "$(node_pid "$primary")"
+    rm -f "$WORK"/rustydb.*
+    kill_node "$primary"
+    wait "${clients[@]}"
+    heard "$round-query" "C[INSERT 0 1] $GOES_ON"
+    heard "$round-block" "C[BEGIN] C[INSERT 0 1] C[COMMIT] $GOES_ON"
+    heard "$round-bound" "1 2 C[INSERT 0 1] $GOES_ON"
+    grep -q '^E\[08007\]' "$WORK/$round-sets" || fail "a session whose setting is lost heard: $(cat "$WORK/$round-sets")"
+    if [ $round = position ]; then
+        heard "$round-rows" "T D[7] C[INSERT 0 1] $GOES_ON"
+    else
+        grep -q '^E\[08007\]' "$WORK/$round-rows" || fail "a client whose rows are lost heard: $(cat "$WORK/$round-rows")"
+    fi
+    has_rows 5 || fail "a statement has run twice"
+    restart_primary
+done
+
+say "a procedure has committed a part, and the router has not heard of it"
+round=part
+choose_nodes
+talk part-call "$replica" "Q DO \$\$BEGIN $(insert call); COMMIT; PERFORM pg_sleep(60); END\$\$"
+touch "$WORK/rustydb.gtid"
+go
+wait_for 30 has_rows 1
+kill_node "$primary"
+rm "$WORK/rustydb.gtid"
+wait "${clients[@]}"
+grep -q '^E\[08007\]' "$WORK/part-call" || fail "the caller heard: $(cat "$WORK/part-call")"
+has_rows 1 || fail "the procedure has run twice"
+restart_primary
+
+say "the primary is deposed while the statements wait for a lock"
+round=late
+choose_nodes
+open_session 1 "$(port_of "$primary")"
+talk late-relayed "$replica" "Q $(insert relayed)"
+talk late-query "$(port_of "$primary")" "Q $(insert query)"
+talk late-bound "$(port_of "$primary")" "P:s $(insert bound)" R:s S
+talk late-portal "$(port_of "$primary")" "P $(insert portal) RETURNING 7" B@p D@p E@p S
+expect 1 "BEGIN; LOCK t IN SHARE MODE" "BEGIN; LOCK TABLE"
+go
+wait_for 30 sessions_are "$(port_of "$primary")" 4 "wait_event_type = 'Lock'"
+cluster switchover --drain-timeout 0 --dir "$DIR" >/dev/null || fail "switchover"
+wait "${clients[@]}"
+close_session 1
+heard late-relayed "C[INSERT 0 1] $GOES_ON"
+heard late-query "C[INSERT 0 1] $GOES_ON"
+heard late-bound "1 2 C[INSERT 0 1] $GOES_ON"
+heard late-portal "1 2 T D[7] C[INSERT 0 1] $GOES_ON"
+
+crash_stays() {
+    choose_nodes
+    equal "the error of a crash" 40001 "$(sqlstate_of "$replica" "$2")"
+    wait_for 30 stopped "$primary"
+    equal "crashes" "$1" "$(cat "$DIR"/*/logs/rustydb.log | grep -c 'crash: RustyDB .* ends by')"
+    restart_primary
+}
+say "a statement that crashes the primary stays there"
+crash_stays 1 "INSERT INTO t (note) VALUES (cbrt(1))"
+
+# write_through ROUND [PORT OF THE PRIMARY]
+write_through() {
+    local ports
+    ports=$(for name in $(node_names | grep -vx "$primary"); do port_of "$name"; done)
+    python3 -B "$ROOT/tests/cluster/lost_answers_client.py" "$1" "$(node_pid "$primary")" "$ports" "${@:2}" >>"$WORK/acknowledged" ||
+        fail "the writers of round $1"
+}
+say "writers without any retry, over three kills and a hang"
+for round in 1 2 3; do
+    choose_nodes
+    write_through $round
+    wait_for 30 stopped "$primary"
+    restart_primary
+done
+choose_nodes
+write_through 4 "$(port_of "$primary")"
+equal "the ledger" "$(sort -n "$WORK/acknowledged")" \
+    "$(must "$replica" "SELECT client, count(*), count(DISTINCT n) FROM ledger GROUP BY 1 ORDER BY 1")"
+expect_one_hash
+
+say "over TLS, too, the router tells a crash from a kill"
+id=$(must "$P" "SELECT DISTINCT cluster_id FROM v_cluster_nodes")
+cluster local down --dir "$DIR" >/dev/null || fail "local down"
+for name in $(node_names); do
+    cluster init --cluster-name rustydb-cluster --cluster-id "$id" --out "$WORK/ca" --node "$name=localhost" >/dev/null || fail "init"
+    mkdir -p "$DIR/$name/conf/secrets/tls"
+    cp "$WORK/ca/node-$name"/server.* "$WORK/ca/ca.crt" "$DIR/$name/conf/secrets/tls"
+    printf '[tls]\nenabled = true\n' >>"$DIR/$name/conf/rustydb.toml"
+done
+export PGSSLMODE=verify-full PGSSLROOTCERT=$WORK/ca/ca.crt
+LD_PRELOAD=$WORK/fault.so up_again
+crash_stays 2 "INSERT INTO t (note) SELECT cbrt(1)"
+choose_nodes
+started=$(must "$(port_of "$primary")" "SELECT pg_postmaster_start_time()")
+sqlstate_of "$replica" "INSERT INTO t (note) SELECT 'tls' FROM pg_sleep(CASE WHEN pg_postmaster_start_time() = '$started' THEN 60 ELSE 0 END)" >"$WORK/tls" &
+clients=($!)
+wait_for 30 sessions_are "$(port_of "$primary")" 1 "wait_event = 'PgSleep'"
+kill_node "$primary"
+wait "${clients[@]}"
+heard tls ok
