@@ -395,6 +395,20 @@ received(void *arg, uint64_t key, const struct peer_message *message)
     }
 }
 
+/* On a slow link one message can take longer than an election timeout, and all others wait
+ * behind it. Its bytes are the signs of life then. */
+static void
+receiving(void *arg, uint64_t key)
+{
+    struct cluster *cluster = arg;
+    uint64_t from_id = directory_of(cluster, key);
+    roster_note_bytes(cluster->roster, from_id);
+    if (cluster->begun && log_recovery_shares_log(cluster->recovery, from_id) &&
+        !log_recovery_is_listing(cluster->recovery)) {
+        core_receiving(cluster->core, from_id);
+    }
+}
+
 /* Nobody seems to listen there. A firewall says so, too, when it refuses our way to a member
  * that lives: its own connection to us stands then. */
 static void
@@ -462,6 +476,7 @@ fetcher(void *arg, struct stream *stream)
 }
 
 const struct transport_ops cluster__transport_ops = {.received = received,
+                                                     .receiving = receiving,
                                                      .member = address_of,
                                                      .introduced = introduced,
                                                      .gone = gone,

@@ -81,6 +81,8 @@ void core_receive(struct core *core, uint64_t from_id, const struct peer_message
  */
 MUST_CHECK enum status core_submit(struct core *core, struct wal_item **items, unsigned count,
                                    uint64_t *first_index_out);
+/* A long message of that member is arriving. If it leads, that counts as a heartbeat. */
+void core_receiving(struct core *core, uint64_t from_id);
 /* The process of that member has ended. If it led, the others elect at once and not when its
  * silence has lasted: it takes tens of milliseconds, however long the election timeout. */
 void core_member_gone(struct core *core, uint64_t id);

@@ -236,6 +236,26 @@ renew_transfer(struct core *core, uint64_t from_id, const struct peer_message *r
     }
 }
 
+/* The answer confirms no entry. It only keeps the leader from stepping down. The timer needs no
+ * arming, because it looks at its start when it runs. */
+void
+core_receiving(struct core *core, uint64_t from_id)
+{
+    struct raft *raft = &core->raft;
+    if (core->halted || !core->started || raft->state != RAFT_FOLLOWER || from_id == 0 ||
+        raft->follower_state.current_leader.id != from_id) {
+        return;
+    }
+    int64_t now_ms = core__now_ms(core);
+    raft->election_timer_start = (raft_time)now_ms;
+    if (now_ms - core->answered_ms > SILENT_HEARTBEATS_MAX * core->options.heartbeat_ms) {
+        const struct peer_message answer = {.kind = PEER_APPEND_RESULT,
+                                            .term = raft_current_term(raft)};
+        core->answered_ms = now_ms;
+        core->options.ops->send(core->options.arg, from_id, &answer);
+    }
+}
+
 void
 core_receive(struct core *core, uint64_t from_id, const struct peer_message *m)
 {

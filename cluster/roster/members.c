@@ -319,6 +319,17 @@ roster_note_hello(struct roster *roster, uint64_t key, const struct peer_hello *
 }
 
 void
+roster_note_bytes(struct roster *roster, uint64_t id)
+{
+    mutex_lock(roster->options.mu);
+    unsigned i = row_of_id(roster, id);
+    if (i < roster->member_count && roster->members[i].connected) {
+        note_heard(roster, &roster->members[i]);
+    }
+    mutex_unlock(roster->options.mu);
+}
+
+void
 roster_note_state(struct roster *roster, uint64_t id, const struct peer_message *message)
 {
     mutex_lock(roster->options.mu);

@@ -159,6 +159,8 @@ void roster_copy_state(const struct roster *roster, struct cluster_state *state)
  * contact, or NULL if no member has this key. */
 const struct contact *roster_note_hello(struct roster *roster, uint64_t key,
                                         const struct peer_hello *hello);
+/* Directory `id` is heard, although no message of it is whole yet. */
+void roster_note_bytes(struct roster *roster, uint64_t id);
 /* Notes the state that directory `id` has told in a ping, a pong or a PEER_FOUNDING. */
 void roster_note_state(struct roster *roster, uint64_t id, const struct peer_message *message);
 /* Notes the PEER_PROMISE of a member whose directory is new. */

@@ -27,6 +27,8 @@ struct stream;
 struct transport_ops {
     /* `message` lives until this returns. */
     void (*received)(void *arg, uint64_t from_id, const struct peer_message *message);
+    /* More bytes of a message have come, but not its end. May be NULL. */
+    void (*receiving)(void *arg, uint64_t from_id);
     /* Who it is: NULL when no member has this id. */
     const struct member *(*member)(void *arg, uint64_t id);
     /* A caller of this cluster has proved itself, member or not. Returns a reason to turn it

@@ -312,7 +312,11 @@ caller_drain(struct caller *caller)
     }
     buf_consume(&caller->input, caller->used);
     caller->used = 0;
-    return caller->id != 0 || caller->input.size <= HELLO_BYTES_MAX;
+    const struct transport_options *options = &caller->transport->options;
+    if (caller->id != 0 && caller->input.size > 0 && options->ops->receiving != NULL) {
+        options->ops->receiving(options->arg, caller->id);
+    }
+    return !caller->closed && (caller->id != 0 || caller->input.size <= HELLO_BYTES_MAX);
 }
 
 static void

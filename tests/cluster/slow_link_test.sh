@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# slow_link_test.sh: a load whose log entries each take several election timeouts on the links costs the primary nothing.
+# A preloaded library has the kernel pace every connection that a node makes.
+source "$(dirname "$0")/lib.sh"
+[ -z "$SANITIZER" ] || { echo "SKIPPED: a sanitizer must be the first library"; exit 77; }
+
+cc -shared -fPIC -o "$WORK/slow.so" -x c - <<'C' || fail "building the slow link"
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+int connect(int fd, const struct sockaddr *to, socklen_t size) {
+    setsockopt(fd, SOL_SOCKET, SO_MAX_PACING_RATE, &(unsigned){300000}, sizeof(unsigned));
+    return syscall(SYS_connect, fd, to, size);
+}
+C
+LD_PRELOAD=$WORK/slow.so up 3
+must "$P" "CREATE TABLE t (try int, n int, v text)"
+
+# A machine that stalls may cause an election of its own, so one try of three is enough.
+for try in 1 2 3; do
+    wait_for 60 all_healthy
+    port=$(port_of "$(primary_name)")
+    state=$(sqlstate_of "$port" "BEGIN; INSERT INTO t SELECT $try, n, (SELECT string_agg(md5(n || ' ' || i), '')
+        FROM generate_series(1, 32) i) FROM generate_series(1, 1200) n; COMMIT")
+    [ "$state" != ok ] || break
+done
+equal "the load" ok "$state"
+equal "its rows" "1200|1200" "$(must "$port" "SELECT count(*), count(DISTINCT n) FROM t WHERE try = $try")"
+expect_one_hash
