@@ -5,14 +5,12 @@ int
 switchover_main(int argc, char **argv)
 {
     struct verb verb;
-    const char *from = NULL, *to = NULL, *drain = "5";
+    const char *from = "", *to = "", *drain = "5";
     bool dry_run = false, allows_older = false;
-    const struct verb_option options[] = {{"from", .text = &from, .required = true},
-                                          {"to", .text = &to, .required = true},
-                                          {"drain-timeout", .text = &drain},
-                                          {"allow-older", .flag = &allows_older},
-                                          {"dry-run", .flag = &dry_run},
-                                          {0}};
+    const struct verb_option options[] = {
+        {"from", .text = &from},           {"to", .text = &to},
+        {"drain-timeout", .text = &drain}, {"allow-older", .flag = &allows_older},
+        {"dry-run", .flag = &dry_run},     {0}};
     verb_parse(&verb, argc, argv, options);
     verb.is_relayed = true; /* a primary whose disk hangs may not finish a login */
     return verb_post(&verb, NULL, "/api/v1/cluster/switchover",

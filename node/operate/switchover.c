@@ -456,11 +456,32 @@ is_about_to_serve(struct switchover *switchover, const char *name)
            cluster_term_of(cluster, target->applied_index) != state.term;
 }
 
+/* Without names, the role goes from this node to the one that is best placed. */
+static enum status
+fill_in_names(struct switchover *switchover, struct switchover_request *request_io,
+              struct diag *diag)
+{
+    const char *self = switchover->services->settings.instance_name;
+    if (request_io->from[0] == '\0') {
+        snprintf(request_io->from, sizeof(request_io->from), "%s", self);
+    }
+    if (request_io->to[0] != '\0' ||
+        find_successor(switchover, request_io->allows_older, INT64_MAX, request_io->to)) {
+        return STATUS_OK;
+    }
+    refuse(diag, self, "has no other voter that could take over");
+    diag_hint(diag, "`rusty-db-cluster status` says what the cluster needs.");
+    return STATUS_AGAIN;
+}
+
 enum status
 switchover__run_until_served(struct switchover *switchover,
-                             const struct switchover_request *request,
+                             const struct switchover_request *asked,
                              char report_out[DIAG_TEXT_MAX], struct diag *diag)
 {
+    struct switchover_request whole = *asked;
+    const struct switchover_request *request = &whole;
+    TRY(fill_in_names(switchover, &whole, diag));
     TRY(switchover_run(switchover, request, report_out, DIAG_TEXT_MAX, diag));
     int64_t deadline_ms = now_ms(switchover) + LEADER_MS;
     while (is_about_to_serve(switchover, request->to) && now_ms(switchover) < deadline_ms) {

@@ -19,7 +19,7 @@ struct switchover *switchover_new(struct services *services, struct frontend *fr
                                   struct history *history, struct checkpointer *checkpointer);
 
 struct switchover_request {
-    char from[NODE_NAME_MAX], to[NODE_NAME_MAX];
+    char from[NODE_NAME_MAX], to[NODE_NAME_MAX]; /* switchover_ask() fills in empty ones */
     double drain_seconds;
     const char *user;   /* who asks; NULL: the node itself */
     const char *reason; /* of the node itself; may be NULL */

@@ -20,6 +20,6 @@ struct switchover {
  * It then waits up to 5 s until the target serves as the primary. It fails only as
  * switchover_run() does: the roles have changed even if that wait runs out. */
 MUST_CHECK enum status switchover__run_until_served(struct switchover *switchover,
-                                                    const struct switchover_request *request,
+                                                    const struct switchover_request *asked,
                                                     char report_out[DIAG_TEXT_MAX],
                                                     struct diag *diag);

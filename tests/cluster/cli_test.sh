@@ -90,8 +90,11 @@ says 2 'unexpected argument "nosuch"' "$CLUSTER" nosuch
 for seconds in nan -1 61 '' x; do
     says 2 'takes 0 to 60' "$CLUSTER" switchover --from a --to b --drain-timeout "$seconds" --dir "$DIR"
 done
-says 2 'switchover needs --from' "$CLUSTER" --switchover --to a --dir "$DIR"
 primary=$(primary_name)
+says 0 'is the primary now' "$CLUSTER" switchover --dir "$DIR"
+wait_for 30 a_primary_that_is_not "$primary"
+says 0 'is the primary now' "$CLUSTER" switchover --to "$primary" --dir "$DIR"
+wait_for 30 primary_is "$primary"
 standby=$(node_names | grep -vx "$primary" | head -n 1)
 says 1 "switchover --from $primary --to" "$CLUSTER" --switchover --from "$standby" --to "$standby" --dir "$DIR"
 says 1 'nosuch' "$CLUSTER" --switchover --from "$primary" --to nosuch --dir "$DIR"
