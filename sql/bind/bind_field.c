@@ -132,14 +132,17 @@ describe(struct binder *b, struct scope *scope, const struct ast_expr *ast,
     return maker != NULL ? describe_made(b, maker, out) : no_such_field(b, ast, row);
 }
 
-/* A row that is made on the spot is not needed: its argument is the field. */
+/* A row that is made on the spot is not needed: its argument is the field, unless a composite
+ * type gives the field another collation. */
 static struct expr *
 select_field(struct binder *b, const struct described_row *of, unsigned no)
 {
     struct expr *row = of->row;
     const struct type_field *fields = of->fields;
-    if (expr_makes_row(row)) {
-        return row_field_as_typed(b->arena, row, no);
+    struct expr *given = expr_makes_row(row) ? row_field_as_typed(b->arena, row, no) : NULL;
+    if (given != NULL &&
+        (!type_is_composite(row->type) || expr_collation(given) == fields[no].collation)) {
+        return given;
     }
     struct expr *args[] = {row, bind__int(b, no), bind__new(b, EXPR_CONST, TYPE_TEXT, 0)};
     args[2]->constant.bytes = slice_from_text(fields[no].name);
