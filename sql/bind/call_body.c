@@ -2,6 +2,7 @@
 #include "sql/bind/call_body.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
+#include "sql/bind/inline_calls.h"
 
 static bool
 runs_as_its_caller(const struct sql_context *cx, const struct user_function *function)
@@ -9,16 +10,6 @@ runs_as_its_caller(const struct sql_context *cx, const struct user_function *fun
     return function->kind == ROUTINE_FUNCTION && !function->is_plpgsql &&
            function->library == NULL && !function->security_definer &&
            function->setting_count == 0 && cx->acting.exempt[0] == 0 && cx->trigger == NULL;
-}
-
-static bool
-is_one_value(const struct query *query)
-{
-    return query->target_count == 1 && query->range_count == 0 && query->left == NULL &&
-           query->with_count == 0 && query->where == NULL && query->having == NULL &&
-           query->limit == NULL && query->offset == NULL && query->group_count == 0 &&
-           query->grouping_count == 0 && query->window_count == 0 && !query->has_aggregates &&
-           !query->has_set_calls && !expr__has_query_inside(query->targets[0].expr);
 }
 
 /* query_visit_fn. Grouping sets tell their keys from other values by the form of expressions,
@@ -81,7 +72,7 @@ call_body_value(struct sql_context *cx, const struct expr *call)
     const struct query *query = is_plain ? bind_body(&quiet, call, false) : NULL;
     struct binder b = {.cx = &quiet, .arena = quiet.arena};
     struct expr *value = NULL;
-    return query != NULL && is_one_value(query) &&
+    return query != NULL && query_is_one_expression(query) &&
                    bind__coerce(&b, query->targets[0].expr, result, -1, CAST_ASSIGNMENT, 0,
                                 &value) == STATUS_OK &&
                    value->type == call->type

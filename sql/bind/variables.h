@@ -7,6 +7,7 @@
 #include "sql/types/type.h"
 
 struct expr;
+struct query;
 struct sql_context;
 
 /* The names that are visible at one place, the innermost first. */
@@ -44,6 +45,7 @@ struct bind_variables {
     bool *used;                      /* by number; the binder sets them */
     bool *used_whole;                /* the same, without the uses of `fields` */
     struct variable_field *fields;   /* only for print_strict_params */
+    unsigned assigned_param;         /* that gets the value: see bind_as_change(); 0: none */
 };
 
 struct variable_field *variable_find_field(struct variable_field *list, unsigned no,
@@ -66,3 +68,17 @@ MUST_CHECK enum status bind_variable_cast(struct sql_context *cx, const struct t
 MUST_CHECK enum status bind_variable_conversion(struct sql_context *cx, struct expr *value,
                                                 const struct type *type, int32_t typmod,
                                                 struct expr **expr_out);
+
+/* An assignment that changes a small part of its own variable. */
+enum variable_change {
+    CHANGE_NONE,
+    CHANGE_APPENDS_TEXT,    /* s := s || text */
+    CHANGE_APPENDS_ELEMENT, /* a := a || element, or array_append() */
+    CHANGE_SETS_ELEMENT,    /* a[subscript] := element */
+};
+/* If `query` computes such a value for parameter `param_no`, its columns become the arguments
+ * behind the first, and the call becomes a last target that is not computed. */
+void bind_as_change(struct arena *arena, struct query *query, unsigned param_no);
+/* What bind_as_change() has found. *call_out is that call. */
+enum variable_change query_variable_change(const struct query *query,
+                                           const struct expr **call_out);

@@ -71,6 +71,14 @@ MUST_CHECK enum status pl__convert_variable(struct pl_frame *f, unsigned no,
 MUST_CHECK enum status pl__renew_variable(struct pl_frame *f, unsigned no);
 void pl__set_found(struct pl_frame *f, bool found);
 
+/* ---- in_place.c ---- */
+/* Reads the operands of a query that bind_as_change() has rewritten. It changes the variable in
+ * place if it can, and then sets value_out->type to NULL. Else that is its new value. */
+MUST_CHECK enum status pl__change_in_place(struct pl_frame *f,
+                                           const struct pl_variable *variable,
+                                           struct routine_query *query,
+                                           struct typed_value *value_out);
+
 /* ---- run_sql.c ---- */
 /* The value lies in `scratch`. */
 MUST_CHECK enum status pl__evaluate(struct pl_frame *f, struct pl_sql *sql,

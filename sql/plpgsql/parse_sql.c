@@ -232,6 +232,9 @@ pl__read_assignment(struct pl_parser *p, struct pl_statement *s)
                             : read_assignment_to_part(p, first, s));
     s->sql->text = pl__text(p, first, p->at);
     s->sql->noun = "PL/pgSQL assignment";
+    if (s->targets->field == NULL && !s->targets->variable->is_dynamic) {
+        s->sql->variables.assigned_param = s->targets->variable->no + 1;
+    }
     return STATUS_OK;
 }
 

@@ -207,7 +207,12 @@ pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_o
     f->asked = (struct pl_asked){sql->noun, reads_rows ? sql->text : NULL, sql};
     enum status status = pl__open_static(f, sql, false, &query);
     if (status == STATUS_OK) {
-        status = read_value(f, &query, value_out);
+        const struct expr *call;
+        const unsigned assigned = sql->variables.assigned_param;
+        status =
+            assigned != 0 && query_variable_change(query.run.unit->query, &call) != CHANGE_NONE
+                ? pl__change_in_place(f, f->running->targets->variable, &query, value_out)
+                : read_value(f, &query, value_out);
         routine_query__close(&query);
     }
     f->asked = (struct pl_asked){0};
@@ -617,6 +622,9 @@ pl__run_assign(struct pl_frame *f, const struct pl_statement *s)
 {
     struct typed_value value;
     TRY(pl__evaluate(f, s->sql, &value));
+    if (value.type == NULL) { /* it was changed in place */
+        return STATUS_OK;
+    }
     if (!has_from(s->sql)) {
         return pl__store(f, s->targets, value);
     }

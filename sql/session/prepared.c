@@ -7,6 +7,7 @@
 #include "base/hash.h"
 #include "base/memory.h"
 #include "sql/bind/tree_walk.h"
+#include "sql/bind/variables.h"
 #include "sql/parse/long_names.h"
 #include "sql/session/literals.h"
 #include "sql/session/monitor/crash_scope.h"
@@ -23,26 +24,6 @@
 
 #define NAMED_BYTES_MAX ((size_t)1 << 30)
 #define TEXT_BYTES_LONG ((size_t)64 << 10) /* to be read without the lane */
-
-struct plan_unit *
-plan_unit_ref(struct plan_unit *unit)
-{
-    unit->reference_count++;
-    return unit;
-}
-
-void
-plan_unit_unref(struct plan_unit *unit)
-{
-    if (unit == NULL || --unit->reference_count > 0) {
-        return;
-    }
-    execution_close(unit->idle);
-    catalog_unref(unit->catalog);
-    plan_unit_unref(unit->base);
-    struct arena arena = unit->arena; /* the unit lies in it */
-    arena_deinit(&arena);
-}
 
 struct sql_prepared *
 prepared_ref(struct sql_prepared *prepared)
@@ -430,7 +411,11 @@ bind_unit(struct sql_context *cx, const struct sql_prepared *prepared,
     if (compiled->ast->kind == AST_DECLARE || compiled->is_cursor) {
         bind_as_cursor(cx, unit->query);
     }
-    return query_authorize(cx, unit->query);
+    TRY(query_authorize(cx, unit->query));
+    if (params->variables != NULL && params->variables->assigned_param != 0) {
+        bind_as_change(cx->arena, unit->query, params->variables->assigned_param);
+    }
+    return STATUS_OK;
 }
 
 static enum status

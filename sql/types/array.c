@@ -175,6 +175,41 @@ array_finish(struct array_builder *builder, struct arena *arena)
     return array_finish_shaped(builder, &shape, arena);
 }
 
+bool
+array_put_in_place(const struct type *type, struct buf *bytes, const int32_t *subscript,
+                   const struct value *value)
+{
+    struct array array = array_open(type, buf_slice(bytes));
+    const int64_t lower = array.shape.lower[0];
+    const int64_t position = subscript != NULL ? *subscript - lower : array.count;
+    if (array.shape.dimensions != 1 || array.nulls != NULL || value->is_null || position < 0 ||
+        position > array.count || array.count >= ARRAY_ELEMENTS_MAX ||
+        lower + position >= INT32_MAX) {
+        return false;
+    }
+    size_t start = bytes->size, end = bytes->size;
+    if (position < array.count) {
+        array_seek(&array, (uint32_t)position);
+        start = (size_t)(array.at - bytes->data);
+        (void)next_bytes(&array);
+        end = (size_t)(array.at - bytes->data);
+    } else {
+        put_u32(bytes->data + HEADER_BYTES, array.count + 1);
+    }
+    struct array_builder one;
+    array_begin(&one, array.element);
+    array_add(&one, value);
+    const size_t rest = bytes->size - end, new_end = start + one.bytes.size;
+    if (new_end != end) {
+        (void)buf_extend(bytes, new_end - MIN(new_end, end));
+        memmove(bytes->data + new_end, bytes->data + end, rest);
+        bytes->size = new_end + rest;
+    }
+    memcpy(bytes->data + start, one.bytes.data, one.bytes.size);
+    array_abandon(&one);
+    return true;
+}
+
 enum status
 array_check_count(uint64_t count, struct diag *diag)
 {

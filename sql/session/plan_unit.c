@@ -1,4 +1,5 @@
-/* custom_plan.c: when a run gets a plan of its own, which sees the values of the parameters.
+/* plan_unit.c: references to plans, and when a run gets a plan of its own, which sees the
+ * values of the parameters.
  *
  * A prepared statement whose plan costs less than planning always keeps that plan. Any other is
  * planned for each run. While the values lead to the same plan, that is tried less and less
@@ -9,6 +10,26 @@
 #include "sql/session/session_state.h"
 
 #define VAIN_COUNT_MAX 5U
+
+struct plan_unit *
+plan_unit_ref(struct plan_unit *unit)
+{
+    unit->reference_count++;
+    return unit;
+}
+
+void
+plan_unit_unref(struct plan_unit *unit)
+{
+    if (unit == NULL || --unit->reference_count > 0) {
+        return;
+    }
+    execution_close(unit->idle);
+    catalog_unref(unit->catalog);
+    plan_unit_unref(unit->base);
+    struct arena arena = unit->arena; /* the unit lies in it */
+    arena_deinit(&arena);
+}
 
 static bool
 is_due(struct plan_unit *unit, const struct sql_context *cx)

@@ -1,0 +1,89 @@
+/* in_place.c: assignments that append to a text or an array, or replace one element. They
+ * change the bytes of the variable, so that a loop which fills it takes linear time.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/plpgsql/frame.h"
+#include "sql/types/array.h"
+
+#define OPERANDS_MAX 2
+#define GROWTH_SLACK 32U /* bytes that an element takes beside its own */
+
+/* Limits are left to the ordinary assignment, which reports them. */
+static bool
+may_change(struct pl_frame *f, const struct pl_variable *variable, const struct expr *call,
+           const struct value *operands)
+{
+    const struct value *value = &f->values[variable->no];
+    struct buf *bytes = &f->bytes[variable->no];
+    if (value->is_null || value->bytes.data != bytes->data || variable->declared.typmod >= 0 ||
+        variable->declared.type != call->type || f->types[variable->no] != call->type ||
+        operands[0].is_null || operands[call->arg_count - 2].is_null) {
+        return false;
+    }
+    const size_t growth =
+        GROWTH_SLACK +
+        (call->args[1]->type->physical == PHYSICAL_BYTES ? operands[0].bytes.size : 0);
+    const uint64_t limit = f->cx->memory_limit_bytes;
+    return bytes->size + growth <= TUPLE_VALUE_MAX &&
+           (limit == 0 || f->byte_count + growth <= limit) && buf_try_reserve(bytes, growth);
+}
+
+static bool
+change(struct pl_frame *f, unsigned no, enum variable_change kind, const struct value *operands)
+{
+    struct buf *bytes = &f->bytes[no];
+    const size_t size_before = bytes->size;
+    bool is_done = true;
+    if (kind == CHANGE_APPENDS_TEXT) {
+        buf_append(bytes, operands[0].bytes.data, operands[0].bytes.size);
+    } else {
+        is_done = array_put_in_place(f->types[no], bytes,
+                                     kind == CHANGE_SETS_ELEMENT ? &operands[1].i32 : NULL,
+                                     &operands[0]);
+    }
+    f->byte_count = f->byte_count - size_before + bytes->size;
+    f->values[no].bytes = buf_slice(bytes);
+    return is_done;
+}
+
+static enum status
+compute_whole(struct pl_frame *f, unsigned no, const struct expr *call,
+              const struct value *operands, struct value *value_out)
+{
+    struct expr constants[OPERANDS_MAX + 1], *args[OPERANDS_MAX + 1], whole = *call;
+    for (unsigned i = 0; i < call->arg_count; i++) {
+        constants[i] = (struct expr){.kind = EXPR_CONST,
+                                     .type = call->args[i]->type,
+                                     .typmod = -1,
+                                     .constant = i == 0 ? f->values[no] : operands[i - 1]};
+        args[i] = &constants[i];
+    }
+    whole.args = args;
+    struct sql_context cx = *f->cx;
+    cx.arena = &f->scratch;
+    return expr_evaluate(&cx, &whole, value_out);
+}
+
+enum status
+pl__change_in_place(struct pl_frame *f, const struct pl_variable *variable,
+                    struct routine_query *query, struct typed_value *value_out)
+{
+    const struct expr *call = NULL;
+    const enum variable_change kind = query_variable_change(query->run.unit->query, &call);
+    struct value operands[OPERANDS_MAX] = {0};
+    struct batch *batch;
+    TRY(routine_query__next(query, &batch));
+    for (unsigned i = 0; i + 1 < call->arg_count; i++) {
+        vector_get(&batch->columns[i], 0, &operands[i]);
+        if (!operands[i].is_null && batch->columns[i].type->physical == PHYSICAL_BYTES) {
+            operands[i].bytes =
+                arena_copy(&f->scratch, operands[i].bytes); /* it may be the variable's */
+        }
+    }
+    TRY(routine_query__next(query, &batch));
+    if (may_change(f, variable, call, operands) && change(f, variable->no, kind, operands)) {
+        value_out->type = NULL;
+        return STATUS_OK;
+    }
+    value_out->type = call->type;
+    return compute_whole(f, variable->no, call, operands, &value_out->value);
+}
