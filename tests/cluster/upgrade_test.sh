@@ -9,7 +9,7 @@ ln -s "$(realpath "$BUILD/releases/0.6.0")" "$OPT/0.6.0"
 BIN=$OPT/0.6.0/bin up_installed 3
 wait_for 30 versions_are "0.6.0 0.6.0 1"
 # The input and output functions of types cannot be called.
-functions() { must "$P" "SELECT DISTINCT proname FROM pg_proc WHERE oid < 16384 AND proname !~ '_(in|out|recv|send)\$'" | sort; }
+functions() { must "$P" "SELECT DISTINCT proname FROM pg_proc WHERE oid < 16384 AND proname !~ '(_|^aclitem)(in|out|recv|send)\$'" | sort; }
 functions >"$WORK/functions"
 steady_load_start
 
