@@ -91,7 +91,31 @@ owns(struct sql_context *cx, const struct table_def *table, bool *owns_out)
     return STATUS_OK;
 }
 
-/* Partitions of other owners are left out. */
+/* Locks the partitions below a locked table, except for those with rows that others own. A wait
+ * may renew the definitions, so the walk goes by ids. */
+static enum status
+lock_own_partitions(struct sql_session *session, struct object_id parent)
+{
+    struct sql_context *cx = session_context(session);
+    struct buf ids = BUF_EMPTY;
+    TRY(thread_check_stack(cx->diag));
+    enum status status = catalog_partitions_of(cx, parent, &ids);
+    for (size_t at = 0; status == STATUS_OK && at < ids.size; at += sizeof(parent)) {
+        const struct object_id id = {get_u32(ids.data + at)};
+        const struct table_def *partition;
+        bool is_own = false;
+        status = catalog_table_by_id(cx, id, &partition);
+        status = status == STATUS_OK ? owns(cx, partition, &is_own) : status;
+        if (status == STATUS_OK && (is_own || partition->partitioning != NULL)) {
+            status = ddl__lock_alone(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE);
+            status = status == STATUS_OK ? lock_own_partitions(session, id) : status;
+        }
+    }
+    buf_deinit(&ids);
+    return status;
+}
+
+/* Partitions of other owners are left out, also if they have become the role's meanwhile. */
 static enum status
 order_tree(const struct clustering *c, const struct table_def *table,
            const struct index_def *index)
@@ -107,6 +131,7 @@ order_tree(const struct clustering *c, const struct table_def *table,
         TRY(attached == NULL ? STATUS_OK : order_tree(c, partition, attached));
     }
     TRY(owns(cx, table, &is_own));
+    is_own &= table_lock_held(cx->txn, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE);
     return p == NULL && is_own ? order_rows(c, table, index) : STATUS_OK;
 }
 
@@ -115,6 +140,7 @@ cluster_named(const struct clustering *c, const struct ast_cluster *ast)
 {
     struct sql_context *cx = session_context(c->session);
     const struct table_def *table;
+    struct object_id id = {0};
     for (bool moved = true; moved;) {
         TRY(ddl__get_owned(cx, &ast->table, &table));
         if (table->id.v < CATALOG_OBJECT_ID_END) {
@@ -125,10 +151,12 @@ cluster_named(const struct clustering *c, const struct ast_cluster *ast)
             return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
                              "\"%s\" is not a table or materialized view", table->name);
         }
-        TRY(ddl__lock_tree(c->session, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE));
-        TRY(ddl_name_moved(cx, &ast->table, table->id, &moved));
+        id = table->id;
+        TRY(ddl__lock_alone(c->session, id, TABLE_LOCK_ACCESS_EXCLUSIVE));
+        TRY(ddl_name_moved(cx, &ast->table, id, &moved));
     }
-    TRY(catalog_table_by_id(cx, table->id, &table));
+    TRY(lock_own_partitions(c->session, id));
+    TRY(catalog_table_by_id(cx, id, &table));
     const struct index_def *index = marked_index(table);
     TRY(ast->index == NULL ? STATUS_OK
                            : ddl__find_cluster_index(cx, table, ast->index, &index));
