@@ -117,12 +117,36 @@ client_decode_message(struct client *client, struct wire_message *message, struc
     }
 }
 
+/* A router converts the texts of a unit before any of them runs, by the settings that the
+ * client was told. It has misread this text if an earlier one of the unit has changed them. */
+static enum status
+check_not_misread(const struct client *client, const char *text, struct diag *diag)
+{
+    const char *setting = sql_client_map(client->session) != client->told_map &&
+                                  !utf8_is_ascii(slice_from_text(text))
+                              ? "client_encoding"
+                          : sql_escapes_strings(client->session) != client->told_escapes &&
+                                  strchr(text, '\\') != NULL
+                              ? "standard_conforming_strings"
+                              : NULL;
+    if (setting == NULL) {
+        return STATUS_OK;
+    }
+    diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "a change of %s within a pipeline is not supported through a replica", setting);
+    diag_hint(diag, "Send Sync behind the statement that changes the setting.");
+    return STATUS_UNSUPPORTED;
+}
+
 enum status
 client_check_text(struct client *client, const char *text, struct diag *diag)
 {
     const struct encoding_map *map = sql_client_map(client->session);
     if (client->repeated.size > 0) {
         return STATUS_OK; /* a text that a router repeats was checked when it came */
+    }
+    if (client->is_relayed || client->relay != NULL) {
+        TRY(check_not_misread(client, text, diag));
     }
     if (LIKELY(map == NULL) || (uint8_t)text[0] != UNCONVERTED_MARK) {
         return sql_check_quotes(client->session, text, diag);

@@ -13,7 +13,7 @@ report(struct client *client, const char *name, const char *value)
     if (!is_new) {
         return false;
     }
-    if (strcmp(name, "client_encoding") == 0 && !client->is_relayed) {
+    if (strcmp(name, "client_encoding") == 0) {
         const struct encoding *encoding = encoding_find(slice_from_text(value));
         client->told_map =
             encoding == NULL ? NULL : sql_encoding_map(client->session, encoding);
@@ -23,7 +23,7 @@ report(struct client *client, const char *name, const char *value)
     }
     const size_t start = client->out.size;
     wire_parameter(&client->out, name, value);
-    client_encode_message(client, client->told_map, start, 0);
+    client_encode_message(client, client->is_relayed ? NULL : client->told_map, start, 0);
     return true;
 }
 

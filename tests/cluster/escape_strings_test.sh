@@ -29,3 +29,17 @@ equal "warnings" 3 "$(grep -c 'WARNING: *nonstandard use' "$DIR/said")"
 
 equal "from the start of a session" 1 \
     "$(PGOPTIONS='-c standard_conforming_strings=off -c escape_string_warning=off' must "$replica" "SELECT length('\\\\')")"
+
+# The router has read the second text before the SET ran, so that text must fail, on the replica and on the primary.
+PYTHONPATH=$ROOT/tests/compat python3 - "$replica" <<'END' || fail "a setting that changes within a pipeline"
+import sys
+import wire
+for change, value in (("standard_conforming_strings = off", "\\\\"), ("client_encoding = latin1", "\xe4")):
+    for form in ("SELECT '{}'", "INSERT INTO t (v) VALUES ('{}')"):
+        client = wire.Connection(int(sys.argv[1]))
+        for text in (f"SET {change}", form.format(value)):
+            client.send(wire.parse("", text), wire.bind("", ""), wire.execute(""))
+        client.send(wire.SYNC)
+        errors = [each.fields()["C"] for each in client.read_until_ready() if each.kind == "E"]
+        assert errors == ["0A000"], (change, form, errors)
+END
