@@ -11,6 +11,7 @@ import argparse
 import collections
 import itertools
 import random
+import re
 import subprocess
 import sys
 
@@ -18,6 +19,7 @@ import values
 import wire
 
 BATCH = 200
+SAMPLED_CATALOG = re.compile(r"((?:pg_catalog|information_schema)\.\S+ as \w+)\s+tablesample \w+ \([\d.]+\)")
 UNTYPED = ["NULL", "''", "'1'", "'{1}'", "'{}'", "'(1,a)'", "'[1,2)'"]
 TYPE_NAMES = """(SELECT string_agg(typname, ' ' ORDER BY no)
                  FROM unnest({}) WITH ORDINALITY u (id, no) JOIN pg_type t ON t.oid = id)"""
@@ -118,7 +120,10 @@ def calls(connection, arguments):
 
 
 def smith_statements(port, seed, count):
-    """Each is rolled back. sqlsmith ends a statement with a semicolon at the end of a line."""
+    """Each is rolled back. sqlsmith ends a statement with a semicolon at the end of a line.
+
+    Most system relations are views here, which cannot be sampled. So they lose their TABLESAMPLE clause.
+    """
     command = ["sqlsmith", "--dry-run", f"--seed={seed}", f"--max-queries={count}",
                f"--target=host=127.0.0.1 port={port} user=postgres dbname=postgres"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as smith:
@@ -126,7 +131,7 @@ def smith_statements(port, seed, count):
         for line in smith.stdout:
             text += line
             if line.endswith(";\n"):
-                yield f"ROLLBACK; BEGIN; {text}"
+                yield "ROLLBACK; BEGIN; " + SAMPLED_CATALOG.sub(r"\1", text)
                 text = ""
     if smith.returncode != 0:
         sys.exit("sqlsmith has failed")
