@@ -124,8 +124,11 @@ def limits(port):
     listener.send("H")
     while listener.message() != ("C", b"COMMIT\0"):
         pass
-    sender.must(flood % 2200)
-    sender.must("SELECT FROM pg_class LIMIT 1")  # this waits until the replica has applied the commit
+    # A commit is visible before all of its notifications are published, so a read would not wait long enough.
+    witness = Listener(port)
+    witness.must("LISTEN b")
+    sender.must(flood % 2200 + "; NOTIFY b, 'last'")
+    witness.await_payload("last")
     listener.send("S")
     assert listener.until_ready() == "I"
     assert listener.until_ready() == "FATAL 54000 end" and not listener.heard
