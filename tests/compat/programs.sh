@@ -12,7 +12,7 @@ NAME=${1:?the name of a program}
 PACKAGES=$BUILD/programs/$NAME
 export PGUSER=postgres DO_NOT_TRACK=1 LC_ALL=C.UTF-8 NODE_PATH=$PACKAGES/node_modules:$PROGRAMS
 PATH=$PACKAGES/node_modules/.bin:$PACKAGES/conda/bin:$PATH
-DEBIAN=() UNPACKED=() NPM=() CONDA=() REFUSAL='' SERVER=''
+DEBIAN=() DEBCONF='' UNPACKED=() NPM=() CONDA=() REFUSAL='' SERVER=''
 
 # ---- for the file of a program ----
 
@@ -47,6 +47,7 @@ skip() {
 is_installed() { [ "$(dpkg-query -W -f '${db:Status-Status}\n' "$@" 2>&1 | sort -u)" = installed ]; }
 
 install_packages() {
+    [ -z "$DEBCONF" ] || is_installed "${DEBIAN[@]}" || debconf-set-selections <<<"$DEBCONF" || return
     [ ${#DEBIAN[@]} = 0 ] || is_installed "${DEBIAN[@]}" ||
         DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "${DEBIAN[@]}" || return
     local wanted="${UNPACKED[*]} ${NPM[*]} ${CONDA[*]}" package

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 DEBIAN=(redmine redmine-pgsql ruby-webrick)
+DEBCONF='redmine redmine/instances/default/dbconfig-install boolean false' # Else it migrates a database at port 5432.
 export RAILS_ENV=production REDMINE_LANG=en
 
 prepare() {
