@@ -148,5 +148,14 @@ side_call(struct side_work work, struct diag *diag)
     if (!seat->has_thread) {
         work.run(work.arg);
     }
-    return await_end(calls, seat) ? STATUS_OK : waiter_report_work(diag);
+    if (!await_end(calls, seat)) {
+        return waiter_report_work(diag);
+    }
+    /* On a busy machine the call may have ended before this thread has looked for a cancel. */
+    waiter_check_soon();
+    if (waiter_work(0)) {
+        work.discard(work.arg);
+        return waiter_report_work(diag);
+    }
+    return STATUS_OK;
 }

@@ -213,6 +213,7 @@ waiter_check_soon(void)
 {
     if (current != NULL) {
         current->steps = WAITER_STEPS_UNCHECKED;
+        current->checks = MAX(current->checks, WAITER_CHECKS_FREE);
     }
 }
 
