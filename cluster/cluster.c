@@ -11,6 +11,7 @@
 #include "cluster/log/wal_counts.h"
 #include "cluster/resync/arrival.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -309,7 +310,9 @@ cluster_open(const struct cluster_options *options, struct cluster **cluster_out
     if (status == STATUS_OK) {
         status = identity_read(cluster->env, cluster->raft_dir, options->cluster_name,
                                options->node_name, &cluster->identity, diag);
-        ASSERT(status != STATUS_NOT_FOUND); /* cluster_identity() comes first */
+        if (status == STATUS_NOT_FOUND) { /* it was removed after cluster_identity() */
+            status = diag_errno(diag, ENOENT, "read the identity in \"%s\"", cluster->raft_dir);
+        }
     }
     if (status == STATUS_OK) {
         make_roster(cluster);

@@ -4,14 +4,6 @@ source "$(dirname "$0")/backup_lib.sh"
 up 1
 fill "$P" 300
 ok rusty-db-backup --type full --output "$B/full"
-# signal_at FOLDER SIGNAL COMMAND...: the signal comes while the command is held up after it has made FOLDER.
-signal_at() {
-    env --default-signal strace -Do /dev/null -e trace=mkdir -e inject=mkdir:delay_exit=2s:when=1 -P "$1" "${@:3}" >"$WORK/said" 2>&1 &
-    HELPERS+=($!)
-    wait_for 60 test -d "$1"
-    kill "-$2" "${HELPERS[-1]}"
-    wait "${HELPERS[-1]}" 2>/dev/null
-}
 # interrupted SIGNAL FILE ARGUMENTS...
 interrupted() {
     signal_at "$B/$2.scratch/pages" "$1" rusty-db-backup "${@:3}"

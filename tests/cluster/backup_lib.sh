@@ -51,3 +51,12 @@ fill() {
         CREATE TABLE long_values AS SELECT 1 AS id, string_agg('confidential' || md5(g::text), '') AS v
             FROM generate_series(1, 4000) g"
 }
+
+# signal_at FOLDER SIGNAL COMMAND...: the signal comes while the command is held up after it has made FOLDER.
+signal_at() {
+    env --default-signal strace -Do /dev/null -e trace=mkdir -e inject=mkdir:delay_exit=2s:when=1 -P "$1" "${@:3}" >"$WORK/said" 2>&1 &
+    HELPERS+=($!)
+    wait_for 60 test -d "$1"
+    kill "-$2" "${HELPERS[-1]}"
+    wait "${HELPERS[-1]}" 2>/dev/null
+}

@@ -42,9 +42,8 @@ place single-clean
 refused 'has ended' "${carry[@]}" --old-bindir "$BIN"
 said "database files are incompatible"
 refused 'has ended' "${carry[@]}" --old-bindir "$WORK"
-"${carry[@]}" >/dev/null 2>&1 &
-wait_for 60 test -d "$DIR/n1/data.scratch/old-0"
-kill $! && wait $!
+signal_at "$DIR/n1/data.scratch/new/data/pages" TERM "${carry[@]}"
+equal "the status of an interrupted run" TERM "$(kill -l $?)"
 equal "what an interrupted run leaves" "$DIR/n1/data" "$(echo "$DIR"/n1/data*)"
 equal "the directory after the refusals" "$before" "$(files data)"
 took_us ok "${carry[@]}"

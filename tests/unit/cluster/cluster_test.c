@@ -667,6 +667,24 @@ cluster__log_sync_fails__latches_damage(void **state)
     fixture_delete(f);
 }
 
+/* A program that is interrupted removes the folder of its scratch node at any moment. */
+static void
+cluster_open__identity_is_gone__fails(void **state)
+{
+    UNUSED(state);
+    struct fixture *f = fixture_new(1);
+    struct cluster *cluster = NULL;
+    struct diag diag = {0};
+    struct cluster_options options = {.env = &f->nodes[0].env,
+                                      .data_dir = f->nodes[0].dir,
+                                      .cluster_name = "test",
+                                      .node_name = f->founders[0].name};
+    assert_int_equal(cluster_open(&options, &cluster, &diag), STATUS_NOT_FOUND);
+    assert_null(cluster);
+    assert_non_null(strstr(diag.message, "identity"));
+    fixture_delete(f);
+}
+
 static void
 write_many(struct fixture *f, unsigned count)
 {
@@ -860,6 +878,7 @@ main(void)
         cmocka_unit_test(cluster__longer_log_and_higher_term__agree),
         cmocka_unit_test(cluster__votes_take_longer_than_timeout__elects),
         cmocka_unit_test(cluster_open__part_is_lost__refuses),
+        cmocka_unit_test(cluster_open__identity_is_gone__fails),
         cmocka_unit_test(cluster_read_index__leader_and_follower__covers_writes),
         cmocka_unit_test(cluster_transfer__to_named_and_any__takes_over),
         cmocka_unit_test(cluster__slow_commit__is_left_to_the_apply_thread),
