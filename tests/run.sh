@@ -187,7 +187,7 @@ simulate() { run simulation nice -n 5 timeout 1800 build/tests/sim_test --runs 1
 simulation_pid=
 stage_sim() {
     local past
-    if [ -n "$simulation_pid" ]; then wait "$simulation_pid"; else simulate 2; fi
+    if [ -n "$simulation_pid" ]; then has_run simulation || wait "$simulation_pid"; else simulate 2; fi
     report simulation
     for past in $PAST_FAILURES; do
         start "simulation $past" timeout 900 build/tests/sim_test --plan "${past%:*}" --seed "${past#*:}" --runs 1 --seconds 10
