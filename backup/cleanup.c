@@ -14,7 +14,7 @@
 
 struct cleanup {
     sigset_t signals;
-    pthread_mutex_t mu;
+    pthread_mutex_t mu; /* recursive, for cleanup_note() within cleanup_hold() */
     struct noted_file {
         char path[PATH_MAX]; /* "": none */
         ino_t inode;
@@ -82,7 +82,11 @@ cleanup_start(void)
     static const int signals[] = {SIGINT, SIGTERM, SIGHUP};
     struct cleanup *cleanup = calloc(1, sizeof(*cleanup));
     pthread_t thread;
-    ASSERT(cleanup != NULL && pthread_mutex_init(&cleanup->mu, NULL) == 0);
+    pthread_mutexattr_t kind;
+    pthread_mutexattr_init(&kind);
+    pthread_mutexattr_settype(&kind, PTHREAD_MUTEX_RECURSIVE);
+    ASSERT(cleanup != NULL && pthread_mutex_init(&cleanup->mu, &kind) == 0);
+    pthread_mutexattr_destroy(&kind);
     sigemptyset(&cleanup->signals);
     for (size_t i = 0; i < ARRAY_SIZE(signals); i++) {
         struct sigaction action;
@@ -111,6 +115,22 @@ cleanup_note(struct cleanup *cleanup, enum leftover kind, const char *path)
     snprintf(cleanup->noted[kind].path, PATH_MAX, "%s", exists ? path : "");
     cleanup->noted[kind].inode = there.st_ino;
     pthread_mutex_unlock(&cleanup->mu);
+}
+
+void
+cleanup_hold(struct cleanup *cleanup)
+{
+    if (cleanup != NULL) {
+        pthread_mutex_lock(&cleanup->mu);
+    }
+}
+
+void
+cleanup_release(struct cleanup *cleanup)
+{
+    if (cleanup != NULL) {
+        pthread_mutex_unlock(&cleanup->mu);
+    }
 }
 
 void

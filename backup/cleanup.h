@@ -22,6 +22,10 @@ struct cleanup *cleanup_start(void);
 /* From now on a signal removes `path`, unless another file has taken that name; with NULL,
  * nothing of this kind. It does nothing if `cleanup` is NULL. */
 void cleanup_note(struct cleanup *cleanup, enum leftover kind, const char *path);
+/* A signal waits between these two calls. They enclose the making or renaming of a file and its
+ * cleanup_note(). Like that function, cleanup_hold() may not return, and both accept NULL. */
+void cleanup_hold(struct cleanup *cleanup);
+void cleanup_release(struct cleanup *cleanup);
 /* The steps from here to the program's end cannot be called off. A signal only says so, and a
  * second one ends the program without a removal. Like cleanup_note(), it may not return. */
 void cleanup_defer(struct cleanup *cleanup);

@@ -237,7 +237,12 @@ new_file_open(struct tool *tool, const char *path, enum new_content content,
     TRY(check_name(path, diag));
     TRY(check_name(new_out->partial_path, diag));
     TRY(refuse_replacing(tool, path, content, diag));
+    cleanup_hold(new_out->cleanup);
     enum status status = open_partial(new_out, content, diag);
+    if (status == STATUS_OK) {
+        cleanup_note(new_out->cleanup, LEFTOVER_PARTIAL, new_out->partial_path);
+    }
+    cleanup_release(new_out->cleanup);
     if (status == STATUS_CONFLICT) {
         diag_fail(diag, status, SQLSTATE_OBJECT_IN_USE, "another program is writing \"%s\"",
                   path);
@@ -249,14 +254,12 @@ new_file_open(struct tool *tool, const char *path, enum new_content content,
                   tool_parent(tool, path));
     }
     TRY(status);
-    cleanup_note(new_out->cleanup, LEFTOVER_PARTIAL, new_out->partial_path);
     return vfs_truncate(new_out->file, 0, diag);
 }
 
-enum status
-new_file_publish(struct tool *tool, struct new_file *new, struct diag *diag)
+static enum status
+rename_partial(struct tool *tool, struct new_file *new, struct diag *diag)
 {
-    TRY(vfs_sync(new->file, diag));
     cleanup_note(new->cleanup, LEFTOVER_PARTIAL, NULL);
     if (!has_own_partial(new)) {
         diag_fail(diag, STATUS_CONFLICT, SQLSTATE_UNDEFINED_FILE,
@@ -264,7 +267,17 @@ new_file_publish(struct tool *tool, struct new_file *new, struct diag *diag)
         diag_hint(diag, "Repeat the command, and leave that file alone until it has ended.");
         return STATUS_CONFLICT;
     }
-    TRY(vfs_rename(tool->env.vfs, new->partial_path, new->path, diag));
+    return vfs_rename(tool->env.vfs, new->partial_path, new->path, diag);
+}
+
+enum status
+new_file_publish(struct tool *tool, struct new_file *new, struct diag *diag)
+{
+    TRY(vfs_sync(new->file, diag));
+    cleanup_hold(new->cleanup);
+    enum status status = rename_partial(tool, new, diag);
+    cleanup_release(new->cleanup);
+    TRY(status);
     vfs_close(new->file);
     new->file = NULL;
     return vfs_sync_dir(tool->env.vfs, tool_parent(tool, new->path), diag);
@@ -319,6 +332,7 @@ scratch_open(struct cleanup *cleanup, const char *dir, struct vfs_file **lock_ou
 {
     struct stat there;
     *lock_out = NULL;
+    cleanup_hold(cleanup);
     enum status status = vfs_make_dir(vfs_system(), dir, diag);
     if (status == STATUS_OK &&
         (lstat(dir, &there) != 0 || !S_ISDIR(there.st_mode) || there.st_uid != geteuid())) {
@@ -326,16 +340,18 @@ scratch_open(struct cleanup *cleanup, const char *dir, struct vfs_file **lock_ou
     }
     status = status == STATUS_OK ? open_locked(dir, VFS_READ, lock_out, diag) : status;
     status = status == STATUS_OK ? take_scratch(dir, diag) : status;
+    if (status == STATUS_OK) {
+        cleanup_note(cleanup, LEFTOVER_SCRATCH, dir);
+    }
+    cleanup_release(cleanup);
     if (status != STATUS_OK) {
         diag_fail(diag, status, SQLSTATE_OBJECT_IN_USE,
                   "another program or user has the scratch folder \"%s\"", dir);
         diag_hint(diag, "Name another place with --scratch-dir.");
         vfs_close(*lock_out);
         *lock_out = NULL;
-        return status;
     }
-    cleanup_note(cleanup, LEFTOVER_SCRATCH, dir);
-    return STATUS_OK;
+    return status;
 }
 
 bool

@@ -13,6 +13,10 @@ interrupted() {
 interrupted INT full --verify "$B/full"
 interrupted HUP full --verify "$B/full"
 interrupted TERM next --type full --output "$B/next" --verify
+signal_at "$B/full.scratch" TERM rusty-db-backup --verify "$B/full"
+equal "the files after a signal at the making of the scratch folder" full "$(ls "$B")"
+signal_at "$B/next.partial" TERM rusty-db-backup --type full --output "$B/next" --verify
+equal "the files after a signal at the making of the unfinished file" full "$(ls "$B")"
 ok rusty-db-backup --verify "$B/full"
 
 say "a restore is called off, until its data is put in place"

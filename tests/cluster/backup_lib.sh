@@ -52,11 +52,13 @@ fill() {
             FROM generate_series(1, 4000) g"
 }
 
-# signal_at FOLDER SIGNAL COMMAND...: the signal comes while the command is held up after it has made FOLDER.
+# signal_at PATH SIGNAL COMMAND...: the signal comes while the command is held up after it has made that folder or unfinished file.
 signal_at() {
-    env --default-signal strace -Do /dev/null -e trace=mkdir -e inject=mkdir:delay_exit=2s:when=1 -P "$1" "${@:3}" >"$WORK/said" 2>&1 &
+    local call=mkdir
+    [[ $1 != *.partial ]] || call=flock
+    env --default-signal strace -Do /dev/null -e trace=$call -e inject=$call:delay_exit=2s:when=1 -P "$1" "${@:3}" >"$WORK/said" 2>&1 &
     HELPERS+=($!)
-    wait_for 60 test -d "$1"
+    wait_for 60 test -e "$1"
     kill "-$2" "${HELPERS[-1]}"
     wait "${HELPERS[-1]}" 2>/dev/null
 }
