@@ -22,8 +22,9 @@ struct cleanup *cleanup_start(void);
 /* From now on a signal removes `path`, unless another file has taken that name; with NULL,
  * nothing of this kind. It does nothing if `cleanup` is NULL. */
 void cleanup_note(struct cleanup *cleanup, enum leftover kind, const char *path);
-/* A signal waits between these two calls. They enclose the making or renaming of a file and its
- * cleanup_note(). Like that function, cleanup_hold() may not return, and both accept NULL. */
+/* A signal that arrives after cleanup_hold() takes effect after cleanup_release(). Enclose the
+ * making or renaming of a file together with its cleanup_note(), so that no signal finds the
+ * note outdated. cleanup_hold() may not return. Both do nothing if `cleanup` is NULL. */
 void cleanup_hold(struct cleanup *cleanup);
 void cleanup_release(struct cleanup *cleanup);
 /* The steps from here to the program's end cannot be called off. A signal only says so, and a

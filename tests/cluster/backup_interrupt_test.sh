@@ -19,6 +19,14 @@ signal_at "$B/next.partial" TERM rusty-db-backup --type full --output "$B/next" 
 equal "the files after a signal at the making of the unfinished file" full "$(ls "$B")"
 ok rusty-db-backup --verify "$B/full"
 
+say "a signal at the renaming of a finished file"
+strace -Do "$WORK/calls" -e trace=rename -e inject=rename:delay_enter=2s rusty-db-backup --type full --output "$B/next" >/dev/null 2>&1 &
+HELPERS+=($!)
+wait_for 60 grep -q next.partial "$WORK/calls"
+kill "${HELPERS[-1]}"
+wait "${HELPERS[-1]}" 2>/dev/null
+equal "the files" "full next" "$(cd "$B" && echo *)"
+
 say "a restore is called off, until its data is put in place"
 restore=(rusty-db-restore --input "$B/full" --data-dir "$WORK/data")
 signal_at "$WORK/data/restoring/pages" INT "${restore[@]}" && fail "the restore went on"
