@@ -102,8 +102,8 @@ struct sql_session_options {
     void (*committed)(void *arg); /* apply thread: the pending commit's fate is known */
     /* Session's thread: a commit is about to be proposed; sql_gtid() names it. NULL is fine. */
     void (*submitting)(void *arg);
-    /* Session's thread: a CALL or DO is about to commit and go on. Whatever fails from here on,
-     * the statement must not be run again. NULL is fine. */
+    /* Session's thread: a CALL, DO or DETACH CONCURRENTLY is about to commit and go on.
+     * Whatever fails from here on, the statement must not be run again. NULL is fine. */
     void (*commits_part)(void *arg);
     /* Any thread: pg_terminate_backend() of this session. NULL: it is refused. */
     void (*terminate)(void *arg);

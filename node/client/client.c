@@ -416,8 +416,8 @@ client_describe_part(struct diag *diag)
 {
     UNUSED(
         diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
-                  "the procedure was interrupted, and may have committed a part of its work"));
-    diag_hint(diag, "Check what it has done before you call it again.");
+                  "the statement was interrupted, and may have committed a part of its work"));
+    diag_hint(diag, "Check what it has done before you run it again.");
 }
 
 void

@@ -116,7 +116,7 @@ struct client {
     bool is_relayed;                     /* the other end is a replica's router */
     bool
         router_repeats; /* it announces a repeated Parse and takes signatures; 0.6.0 does not */
-    bool has_committed_part;       /* a CALL or DO of the running unit has; or is about to */
+    bool has_committed_part;       /* a statement of the running unit has, or is about to */
     struct named_unit named;       /* by it */
     char gtid_told[GTID_TEXT_MAX]; /* to it, last; "": none */
     int64_t idle_timeout_told_ns;  /* to it: idle_in_transaction_session_timeout */

@@ -55,7 +55,7 @@ struct relay {
     struct list bound_texts;      /* of the portals there that may need a note when they run */
     struct relay_note *executed;  /* what EXECUTE has left for relay_unit_ended() */
     size_t customs_told;          /* how many of the custom settings here exist there, too */
-    bool commits_part;            /* a CALL or DO of the unit there commits and goes on */
+    bool commits_part;            /* a statement of the unit there commits and goes on */
     char gtid[GTID_TEXT_MAX];     /* of the transaction there; "": it has written nothing */
     enum relay_there there;       /* changed by relay__move_there() alone */
     enum relay_here here;         /* changed by relay__move_here() alone */

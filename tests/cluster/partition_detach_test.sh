@@ -64,3 +64,20 @@ for port in $(all_ports); do
 done
 equal "the bound as a CHECK" 23514 "$(sqlstate_of "$replica" "INSERT INTO low VALUES (10)")"
 expect_one_hash
+
+say "after a switchover in the middle, the statement does not run again"
+for node in primary replica; do
+    wait_for 60 all_healthy
+    primary=$(port_of "$(primary_name)")
+    replica=$(all_ports | grep -vx "$primary" | head -n 1)
+    must "$primary" "DROP TABLE IF EXISTS low, s; CREATE TABLE s (k int) PARTITION BY LIST (k); CREATE TABLE low PARTITION OF s FOR VALUES IN (1)"
+    open_session 1 "$primary"
+    expect 1 "BEGIN\\; INSERT INTO s VALUES (1)" BEGIN
+    sqlstate_of "${!node}" "ALTER TABLE s DETACH PARTITION low CONCURRENTLY" >"$DIR/outcome" &
+    detach=$!
+    wait_for 20 is_pending
+    "$BIN/rusty-db-cluster" switchover --dir "$DIR" --drain-timeout 1 >/dev/null || fail "the switchover"
+    wait "$detach"
+    close_session 1
+    equal "the error of a client of the $node" 08007 "$(cat "$DIR/outcome")"
+done

@@ -233,6 +233,14 @@ maintenance_is_alone(const struct sql_session *session)
     return session->script.open && is_only_statement(session);
 }
 
+void
+maintenance_forbid_rerun(struct sql_session *session)
+{
+    if (session->commits_part != NULL) {
+        session->commits_part(session->node_arg);
+    }
+}
+
 struct commit_wait {
     struct waiter *waiter;
     atomic_bool is_told; /* the callback is through with this struct and with the waiter */

@@ -11,6 +11,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/functions.h"
 #include "sql/cursor/cursor.h"
+#include "sql/session/maintenance/maintenance.h"
 #include "sql/session/maintenance/session_checks.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_control.h"
@@ -97,9 +98,7 @@ commit(struct sql_session *session)
     struct saved_context *saved = session->routines.saved;
     struct arena arena;
     arena_init(&arena);
-    if (session->commits_part != NULL) {
-        session->commits_part(session->node_arg);
-    }
+    maintenance_forbid_rerun(session);
     session->cx.arena = &arena;
     session->routines.saved = NULL;
     enum status status = session__commit_and_wait(session);
