@@ -170,13 +170,15 @@ end_shut_down(struct client *client)
 }
 
 /* A driver in pipeline mode counts on getting no answers before its Sync or Flush, as from
- * PostgreSQL. Errors, notices and long answers do not wait. */
+ * PostgreSQL. Errors, notices and long answers do not wait. A router's named unit is whole, but
+ * may arrive in pieces. Its answers wait, too: a router that has heard some of them can neither
+ * repeat the unit nor rebuild its answers when this node is lost. */
 static bool
 awaits_flush(const struct client *client)
 {
-    return client->holds_answers && client->state == CLIENT_IDLE && !client->is_relayed &&
-           client->out.size > 0 && client->out.size < HELD_BYTES_MAX &&
-           !relay_copies_in(client);
+    return client->holds_answers && client->state == CLIENT_IDLE &&
+           (!client->is_relayed || client->named.is_open) && client->out.size > 0 &&
+           client->out.size < HELD_BYTES_MAX && !relay_copies_in(client);
 }
 
 /* Lane: the client is nobody's now; what came meanwhile is dealt with. */

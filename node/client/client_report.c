@@ -4,7 +4,6 @@
  * set_config(), a rollback, the end of a SET LOCAL, or the loss of a session on the primary.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
-#include "sql/sql_receipt.h"
 
 static bool
 report(struct client *client, const char *name, const char *value)
@@ -56,7 +55,7 @@ client_report_parameters(struct client *client, const struct parameters *of_prim
 void
 client_say_ready(struct client *client, enum sql_txn_status txn_status)
 {
-    sql_leave_receipts(client->session, NULL, 0);
+    receipts_end_unit(client);
     client_report_settings(client);
     wire_ready(&client->out, txn_status);
     client_notify_before_ready(client);

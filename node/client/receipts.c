@@ -159,7 +159,15 @@ void
 receipts_name_unit(struct client *client, uint64_t name, uint64_t term)
 {
     client->named = (struct named_unit){.name = name,
+                                        .is_open = true,
                                         .out_size = client->out.size,
                                         .session_state = session_state(client->session)};
     sql_leave_receipts(client->session, write_receipt, term);
+}
+
+void
+receipts_end_unit(struct client *client)
+{
+    client->named.is_open = false;
+    sql_leave_receipts(client->session, NULL, 0);
 }

@@ -45,6 +45,7 @@ struct receipts {
 /* On the primary: the unit that a relayed session runs. */
 struct named_unit {
     uint64_t name;
+    bool is_open;           /* its ReadyForQuery is still to come */
     bool has_sent;          /* some of its answers have left `out` */
     size_t out_size;        /* before its first answer */
     uint64_t session_state; /* a digest of it, before the unit */
@@ -64,3 +65,4 @@ void receipts_forget(struct client *client, struct awaited_receipt *awaited);
 /* ---- on the primary ---- */
 /* The name holds until the next ReadyForQuery. */
 void receipts_name_unit(struct client *client, uint64_t name, uint64_t term);
+void receipts_end_unit(struct client *client); /* at every ReadyForQuery */

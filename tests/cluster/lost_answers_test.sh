@@ -2,6 +2,7 @@
 # lost_answers_test.sh: statements outside a block whose primary is lost. The client of a node that lives gets the answer
 # of one that has committed. One that has not runs again, unless it has crashed the primary. A preloaded library is the
 # fault point: it drops what a primary says to a router while a file names that word, and its cbrt(1) crashes.
+# It also makes a router pause in the middle of a text, before the word "in-pieces".
 source "$(dirname "$0")/lib.sh"
 [ -z "$SANITIZER" ] || { echo "SKIPPED: a sanitizer reports crashes itself"; exit 77; }
 ulimit -c 0
@@ -13,6 +14,9 @@ cc -shared -fPIC -o "$WORK/fault.so" -DWORK="\"$WORK\"" -x c - <<'C' || fail "bu
 #include <unistd.h>
 #define DROPS(word) (memmem(data, size, word, strlen(word)) && access(WORK "/" word, F_OK) == 0)
 ssize_t send(int fd, const void *data, size_t size, int flags) {
+    const char *rest = memmem(data, size, "in-pieces", 9);
+    if (rest == data) usleep(100000);
+    else if (rest) size = rest - (const char *)data;
     return DROPS("rustydb.gtid") || DROPS("rustydb.position") ? size : sendto(fd, data, size, flags, 0, 0);
 }
 double cbrt(double x) { return x == 1 ? *(volatile int *)8 : x; }
@@ -52,18 +56,20 @@ for round in position gtid; do
     say "committed, and nothing has come from the $round on"
     choose_nodes
     talk "$round-query" "$replica" "Q $(insert query)"
+    talk "$round-split" "$replica" "Q $(insert split) /* in-pieces */"
     talk "$round-block" "$replica" "Q BEGIN; $(insert block); COMMIT"
     talk "$round-bound" "$replica" "P:s $(insert bound)" R:s S
     talk "$round-rows" "$replica" "Q $(insert rows) RETURNING 7"
     talk "$round-sets" "$replica" "Q $(insert sets); SET work_mem = '7MB'"
     touch "$WORK/rustydb.position" "$WORK/rustydb.$round"
     go
-    wait_for 30 has_rows 5
+    wait_for 30 has_rows 6
     pause_pids "$(node_pid "$primary")"
     rm -f "$WORK"/rustydb.*
     kill_node "$primary"
     wait "${clients[@]}"
     heard "$round-query" "C[INSERT 0 1] $GOES_ON"
+    heard "$round-split" "C[INSERT 0 1] $GOES_ON"
     heard "$round-block" "C[BEGIN] C[INSERT 0 1] C[COMMIT] $GOES_ON"
     heard "$round-bound" "1 2 C[INSERT 0 1] $GOES_ON"
     grep -q '^E\[08007\]' "$WORK/$round-sets" || fail "a session whose setting is lost heard: $(cat "$WORK/$round-sets")"
@@ -72,7 +78,7 @@ for round in position gtid; do
     else
         grep -q '^E\[08007\]' "$WORK/$round-rows" || fail "a client whose rows are lost heard: $(cat "$WORK/$round-rows")"
     fi
-    has_rows 5 || fail "a statement has run twice"
+    has_rows 6 || fail "a statement has run twice"
     restart_primary
 done
 
