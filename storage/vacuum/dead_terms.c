@@ -32,6 +32,25 @@ subtract(void *arg, struct slice tuple, bool in_gate, struct diag *diag)
     return STATUS_OK;
 }
 
+/* The notes change only outside the gate, where they were subtracted. */
+static void
+subtract_noted(void *arg, struct indexed_row of, bool in_gate)
+{
+    struct removal *r = arg;
+    struct term_set *unneeded = r->unneeded;
+    if (in_gate) {
+        return;
+    }
+    size_t kept = 0;
+    for (size_t i = 0; i < unneeded->count; i++) {
+        if (!long_chains_has_key(&r->living.vacuum->chains, of, term_set_key(unneeded, i))) {
+            unneeded->items[kept++] = unneeded->items[i];
+        }
+    }
+    unneeded->count = kept;
+    r->living.answered = kept == 0;
+}
+
 /* Runs under the leaf's latch, inside the gate. */
 static enum status
 keep_entry(void *arg, struct btree_entry entry, bool *keep_out, struct diag *diag)
@@ -72,6 +91,7 @@ vacuum__remove_terms(struct vacuum *vacuum, const struct generation *index, stru
                                .definition = index->index_def,
                                .row = row,
                                .visit = subtract,
+                               .recall = subtract_noted,
                                .arg = &r};
     struct key_list list = {0};
     enum status status = STATUS_OK;

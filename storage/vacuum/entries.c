@@ -42,12 +42,22 @@ compare_key(void *arg, struct slice tuple, bool in_gate, struct diag *diag)
 }
 
 static void
+recall_key(void *arg, struct indexed_row of, bool in_gate)
+{
+    UNUSED(in_gate);
+    struct key_question *question = arg;
+    question->living.answered =
+        long_chains_has_key(&question->living.vacuum->chains, of, question->key);
+}
+
+static void
 question_init(struct key_question *question, struct vacuum *vacuum,
               const struct generation *index)
 {
     *question = (struct key_question){.living = {.vacuum = vacuum,
                                                  .definition = index->index_def,
                                                  .visit = compare_key,
+                                                 .recall = recall_key,
                                                  .arg = question}};
 }
 

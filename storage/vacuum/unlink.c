@@ -15,6 +15,7 @@
  * pinned until found_release(). */
 struct found {
     bool there;
+    uint64_t versions_walked;
     struct version_at at, before_at;
     struct page *page, *before; /* before NULL: it is the head */
     const uint8_t *before_bytes;
@@ -62,6 +63,7 @@ find(struct vacuum *vacuum, struct row_id row, stop_fn stop, const void *arg,
             found->version = walk.version;
             break;
         }
+        found->versions_walked++;
         remember(&found->before, walk.page);
         found->before_at = walk.at;
         found->before_bytes = walk.version.tuple.data;
@@ -144,6 +146,10 @@ cut_expired(struct vacuum *vacuum, struct row_id row, struct page *map_page, str
         }
         found_release(&found);
         if (!there) {
+            if (status == STATUS_OK && found.versions_walked > LONG_CHAIN_VERSIONS) {
+                vacuum->chains.versions_walked += found.versions_walked;
+                long_chains_note_cut(&vacuum->chains, row);
+            }
             return status;
         }
     }
@@ -176,10 +182,13 @@ vacuum__unlink(struct vacuum *vacuum, const struct dead *dead, struct diag *diag
 {
     struct row_id row = dead->version.row;
     struct page *map_page = NULL;
+    bool is_undone = version_undone(vacuum->store, &dead->version);
+    if (!is_undone && long_chains_is_cut(&vacuum->chains, row)) {
+        return STATUS_OK;
+    }
     TRY(row_map_pin(&vacuum->heap, row, &vacuum->warm, &map_page, diag));
-    enum status status = version_undone(vacuum->store, &dead->version)
-                             ? bypass_undone(vacuum, dead, diag)
-                             : cut_expired(vacuum, row, map_page, diag);
+    enum status status = is_undone ? bypass_undone(vacuum, dead, diag)
+                                   : cut_expired(vacuum, row, map_page, diag);
     page_unpin(map_page);
     warm_release(&vacuum->warm);
     return status;

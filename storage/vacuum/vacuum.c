@@ -291,15 +291,18 @@ is_current(const struct vacuum *vacuum)
 
 /* The vacuum of a large table takes minutes. With the horizon of its start it would rewrite
  * each page and leave there what died meanwhile. Both looks at a page need the same horizon.
- * It must not pass the commit of a new index: see vacuum_begin(). */
+ * It must not pass the commit of a new index: see vacuum_begin(). A new horizon voids the notes
+ * about long chains, so it comes the later the more they have cost. */
 static void
 advance_horizon(struct vacuum *vacuum)
 {
+    uint64_t pages = HORIZON_PAGES + vacuum->chains.versions_walked / HORIZON_PAGES;
     if (vacuum->heap.definition != NULL && vacuum->unfinished.count == 0 &&
-        vacuum->result->pages_scanned >= vacuum->advanced_at + HORIZON_PAGES) {
+        vacuum->result->pages_scanned >= vacuum->advanced_at + pages) {
         struct csn now = store_horizon(vacuum->store);
         if (now.v > vacuum->horizon.v && is_current(vacuum)) {
             vacuum->horizon = now;
+            long_chains_clear(&vacuum->chains);
         }
         vacuum->advanced_at = vacuum->result->pages_scanned;
     }
@@ -375,6 +378,7 @@ vacuum_heap(struct vacuum *vacuum, struct diag *diag)
     struct csn of_all_pages = vacuum->horizon;
     enum status status = visit_changed(vacuum, &changed, diag);
     vacuum->horizon = of_all_pages;
+    long_chains_clear(&vacuum->chains);
     changed_pages_deinit(&changed);
     warm_release(&vacuum->warm);
     if (status == STATUS_OK) {

@@ -12,6 +12,7 @@
 #include "storage/btree/key_list.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/version.h"
+#include "storage/vacuum/long_chains.h"
 
 #define INDEXES_MAX 256
 #define COLLECTED_BYTES_MAX ((size_t)16 << 20) /* collected before they are removed */
@@ -58,6 +59,7 @@ struct vacuum {
     struct page_list unfinished;
     struct buf key, other_key;
     struct key_source key_source; /* of one index entry */
+    struct long_chains chains;
 
     /* Rows whose entries must be searched for, where, and the pages that wait for that. */
     struct term_set sweep_rows;
@@ -111,8 +113,12 @@ struct living {
     const struct index_definition *definition;
     struct row_id row;
     enum status (*visit)(void *arg, struct slice tuple, bool in_gate, struct diag *diag);
+    /* Answers as far as it can from the keys that are noted for a long chain. */
+    void (*recall)(void *arg, struct indexed_row of, bool in_gate);
     void *arg;
-    bool answered; /* set by `visit`: no other version matters */
+    bool answered;            /* set by `visit` or `recall`: no other version matters */
+    struct csn covered;       /* versions committed up to here are not visited; 0: all are */
+    uint64_t versions_walked; /* by the last walk */
     /* The head at the last walk outside the gate, and its page, pinned; NULL: there is none. */
     struct version mark;
     struct page *mark_page;

@@ -55,6 +55,41 @@ vacuum__chain_longer_than_pool__ends(void **state)
     assert_int_equal(result.index_entries_removed, 1);
 }
 
+/* Gives the row the values of n from `first` on, one after the other, and commits. */
+static void
+count_up(struct table_fixture *f, struct row_id row, int64_t first, int64_t times)
+{
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    for (int64_t n = first; n < first + times; n++) {
+        assert_int_equal(table_fixture_update(f, &f->a, row, 1, n), STATUS_OK);
+        session_next(&f->a);
+    }
+    session_commit(&f->a);
+}
+
+/* Method: b keeps the second half of the versions alive, and a tenth of these repeat the keys
+ * of dead ones. A walk over the living versions for each dead one would touch many pages. */
+static void
+vacuum__many_dead_and_living_versions__cost_their_sum(void **state)
+{
+    struct table_fixture *f = *state;
+    struct vacuum_result result;
+    session_begin(&f->a, ISOLATION_READ_COMMITTED);
+    assert_int_equal(table_fixture_insert(f, &f->a, 1, 0), STATUS_OK);
+    struct row_id row = f->result.row;
+    session_commit(&f->a);
+    count_up(f, row, 1, 5000);
+    session_begin(&f->b, ISOLATION_REPEATABLE_READ);
+    assert_true(world_find(&f->b, 1, &row, NULL));
+    count_up(f, row, 4500, 5000);
+    struct page_counts before = pages_counts_of_thread();
+    assert_int_equal(store_vacuum(f->world.store, WORLD_TABLE, NULL, &result, NULL), STATUS_OK);
+    struct page_counts after = pages_counts_of_thread();
+    assert_int_equal(result.versions_removed, 5000);
+    assert_int_equal(result.index_entries_removed, 4500);
+    assert_in_range(after.hits + after.reads - before.hits - before.reads, 1, 20 * 5000);
+}
+
 static void
 unique_check__chain_longer_than_pool__ends(void **state)
 {
@@ -163,6 +198,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         T(vacuum__line_used_again_by_same_row__cuts_nothing),
         T(vacuum__chain_longer_than_pool__ends),
+        T(vacuum__many_dead_and_living_versions__cost_their_sum),
         T(unique_check__chain_longer_than_pool__ends),
         T(unique_check__row_gets_key_back__is_read_again),
         T(unique_check__rows_of_key_exceed_pool__ends),

@@ -11,6 +11,7 @@
 #define ROWS 2000
 #define KEPT_EVERY 5
 #define KEPT (ROWS / KEPT_EVERY)
+#define BACKLOG 100 /* versions of each row */
 #define PATIENT_NS INT64_MAX
 
 /* The id of a row is its number, and its n is 0. Those that stay lie all over the heap. */
@@ -346,7 +347,22 @@ compact_again_and_again(void *arg)
     session_deinit(&session);
 }
 
-/* Each update makes holes. Writers, apply, scans and look-ups meet rows that move. */
+/* Gives every row the value n, here and on the follower. */
+static void
+update_and_follow(struct table_fixture *f, struct world *follower, int64_t n)
+{
+    session_begin(&f->a, ISOLATION_REPEATABLE_READ);
+    for (int64_t id = KEPT_EVERY; id <= ROWS; id += KEPT_EVERY) {
+        ASSERT(table_fixture_update(f, &f->a, (struct row_id){(uint64_t)id}, id, n) ==
+                   STATUS_OK &&
+               f->result.outcome == ROW_DONE);
+    }
+    session_commit(&f->a);
+    world_follow(follower, &f->world);
+}
+
+/* Each update makes holes. Writers, apply, scans and look-ups meet rows that move. The first
+ * vacuums begin with a backlog, and must end although the chains grow while they run. */
 static void
 compact__beside_writers_and_apply__no_row_is_missed(void **state)
 {
@@ -355,7 +371,9 @@ compact__beside_writers_and_apply__no_row_is_missed(void **state)
     struct session reader;
     world_open_follower(&follower, pages_page_size(store_pages(f->world.store)), 256);
     make_holes(f);
-    world_follow(&follower, &f->world);
+    for (int64_t n = -BACKLOG; n < 0; n++) {
+        update_and_follow(f, &follower, n);
+    }
     session_init(&reader, &follower);
     struct beside besides[2] = {{.world = &f->world}, {.world = &follower}};
     struct thread threads[2];
@@ -367,14 +385,7 @@ compact__beside_writers_and_apply__no_row_is_missed(void **state)
     for (int64_t n = 1;
          n <= 30 || MIN(atomic_load(&besides[0].rounds), atomic_load(&besides[1].rounds)) < 5;
          n++) {
-        session_begin(&f->a, ISOLATION_REPEATABLE_READ);
-        for (int64_t id = KEPT_EVERY; id <= ROWS; id += KEPT_EVERY) {
-            ASSERT(table_fixture_update(f, &f->a, (struct row_id){(uint64_t)id}, id, n) ==
-                       STATUS_OK &&
-                   f->result.outcome == ROW_DONE);
-        }
-        session_commit(&f->a);
-        world_follow(&follower, &f->world);
+        update_and_follow(f, &follower, n);
         session_begin(&reader, ISOLATION_READ_COMMITTED);
         ASSERT(expect_kept_rows(&reader) == n * KEPT);
         session_commit(&reader);
