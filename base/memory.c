@@ -349,6 +349,14 @@ memory_has_room(size_t size)
     return has_room;
 }
 
+bool
+memory_is_plentiful(void)
+{
+    const struct memory_budget *budget = current == NULL ? NULL : current->budget;
+    return budget == NULL || atomic_load_explicit(&budget->used_bytes, memory_order_relaxed) <
+                                 budget->limit_bytes / 4;
+}
+
 enum status
 memory_check_room(size_t size, struct diag *diag)
 {

@@ -67,6 +67,8 @@ void memory_prefer_huge_pages(void *memory, size_t size);
 MUST_CHECK bool memory_has_room(size_t size);
 /* The same with 53200. A small size passes without a look, so it is cheap for every value. */
 MUST_CHECK enum status memory_check_room(size_t size, struct diag *diag);
+/* Is less than a quarter of the current account's budget used? Caches grow only then. */
+bool memory_is_plentiful(void);
 
 /* What is taken by malloc() on a client's behalf, as by a library during a call. False:
  * refused. */

@@ -22,9 +22,10 @@ struct bind_params {
     const struct user_function *routine; /* whose parameters these are, by name too; or NULL */
     bool is_closed;                      /* there are no more than `count` */
     bool is_ascii;                       /* texts among them have the collation "C" */
-    bool gives_result;  /* the statement gets one column, of the result type of `routine` */
-    bool is_only_shown; /* it will not run, so ON CONFLICT needs no index yet */
-    bool is_definition; /* its text is stored as it is, so added.h applies to every part */
+    bool gives_result;   /* the statement gets one column, of the result type of `routine` */
+    bool is_only_shown;  /* it will not run, so ON CONFLICT needs no index yet */
+    bool is_definition;  /* its text is stored as it is, so added.h applies to every part */
+    bool marks_literals; /* the constants of this text get expr.is_written */
     struct bind_variables *variables;   /* their names in PL/pgSQL (variables.h); or NULL */
     const struct trigger_call *trigger; /* whose transition tables it may read; or NULL */
 };

@@ -40,6 +40,7 @@ bind__new(struct binder *b, enum expr_kind kind, const struct type *type, int po
     expr->type = type;
     expr->typmod = -1;
     expr->position = b->no_positions ? 0 : position;
+    expr->is_written = expr->position > 0 && b->params != NULL && b->params->marks_literals;
     return expr;
 }
 
@@ -111,6 +112,7 @@ literal_to(struct binder *b, const struct expr *literal, const struct type *type
 {
     struct expr *expr = bind__new(b, EXPR_CONST, type, literal->position);
     expr->typmod = typmod;
+    expr->is_written = literal->is_written;
     expr->collation = type_collation(type) != 0 ? literal->collation : NULL;
     expr->written_collation = type_collation(type) != 0 ? literal->written_collation : NULL;
     *expr_out = expr;

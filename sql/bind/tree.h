@@ -118,6 +118,7 @@ struct expr {
         } op;
     };
     bool is_bare_literal; /* CONST: text only because a parameter of type "any" took it */
+    bool is_written;      /* CONST: `position` is in the text of bind_params.marks_literals */
     unsigned arg_count;
     struct expr **args;
 };

@@ -264,14 +264,26 @@ execution_changed_count(const struct execution *ex)
     return ex->changed;
 }
 
-bool
-execution_is_worth_keeping(const struct execution *ex)
+static uint64_t
+bytes_of_runs(const struct execution *ex)
 {
     uint64_t bytes = ex->memory_used + ex->run_arena.used_bytes;
     for (const struct node *node = ex->newest; node != NULL; node = node->older) {
         bytes += node->scratch.arena.used_bytes;
     }
-    return !ex->has_spilled && bytes <= IDLE_BYTES_MAX;
+    return bytes;
+}
+
+uint64_t
+execution_bytes(const struct execution *ex)
+{
+    return ex->arena.used_bytes + bytes_of_runs(ex);
+}
+
+bool
+execution_is_worth_keeping(const struct execution *ex)
+{
+    return !ex->has_spilled && bytes_of_runs(ex) <= IDLE_BYTES_MAX;
 }
 
 void

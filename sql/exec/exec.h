@@ -34,6 +34,7 @@ void execution_close(struct execution *execution); /* takes execution; NULL is f
 void execution_stop(struct execution *execution);
 /* false: it may hold temporary files or many rows, which execution_close() gives back. */
 bool execution_is_worth_keeping(const struct execution *execution);
+uint64_t execution_bytes(const struct execution *execution); /* that it holds */
 /* Makes the execution of a closed-off run ready again: same plan, new parameters in cx. For
  * prepared statements: no allocation in the common case. */
 MUST_CHECK enum status execution_restart(struct execution *execution, struct sql_context *cx);

@@ -432,7 +432,8 @@ struct plan {
     bool changes;            /* INSERT, UPDATE, DELETE */
     bool has_zoned_constant; /* see plan_has_zoned_constant() */
     bool has_values;         /* its conditions have the values of the parameters: values.c */
-    double blind_cost;       /* of the queries whose conditions have parameters instead */
+    bool guesses;      /* other values in those conditions may call for other scans or joins */
+    double blind_cost; /* of the queries whose conditions have parameters instead */
 };
 
 static inline unsigned

@@ -22,6 +22,8 @@ MUST_CHECK enum status plan_query_for_values(struct sql_context *cx, const struc
                                              struct plan **plan_out);
 /* The estimated cost of what those values may improve, in multiples of that of planning. */
 double plan_worth_of_values(const struct plan *plan);
+/* False if its parameters are only stored, or are keys that find few rows by an index. */
+bool plan_needs_values(const struct plan *plan);
 /* Do they have as many operators, and scan the same indexes? */
 bool plans_are_alike(const struct plan *a, const struct plan *b);
 

@@ -202,6 +202,26 @@ plan__give_values(struct planner *pl)
 
 /* ---- is a plan for one run worth its planning? ---- */
 
+/* The order of several conditions depends on their constants, and decides which one fails. */
+static bool
+finds_single_rows(const struct plan_node *node)
+{
+    if (node->filter != NULL && node->filter->kind == EXPR_AND) {
+        return false;
+    }
+    return node->kind == PLAN_NEST_LOOP
+               ? finds_single_rows(node->left) && finds_single_rows(node->right)
+               : node->kind == PLAN_INDEX_SCAN && node->scan.bounds->is_single;
+}
+
+/* Every condition is an equality that one index answers, and no LIMIT favours another. */
+static bool
+finds_equal_keys(const struct planner *pl, const struct plan_node *node)
+{
+    return node->kind == PLAN_INDEX_SCAN && node->filter == NULL && pl->query->limit == NULL &&
+           pl->query->range_count == 1;
+}
+
 void
 plan__note_blind_cost(struct planner *pl, const struct rel *rel)
 {
@@ -210,6 +230,7 @@ plan__note_blind_cost(struct planner *pl, const struct rel *rel)
         const struct path path = path__of_rel(rel);
         usual.rows_wanted = pl->rows_wanted < 0 ? USUAL_LIMIT : pl->rows_wanted;
         pl->plan->blind_cost += path__price(&usual, &path);
+        pl->plan->guesses |= !finds_single_rows(rel->node) && !finds_equal_keys(pl, rel->node);
     }
 }
 
@@ -218,6 +239,12 @@ plan_worth_of_values(const struct plan *plan)
 {
     return plan->blind_cost /
            (STATEMENT_PLANNING_COST + plan->node_count * OPERATOR_PLANNING_COST);
+}
+
+bool
+plan_needs_values(const struct plan *plan)
+{
+    return plan->guesses || plan_worth_of_values(plan) >= 1;
 }
 
 bool

@@ -3,7 +3,8 @@
  *
  * A prepared statement whose plan costs less than planning always keeps that plan. Any other is
  * planned for each run. While the values lead to the same plan, that is tried less and less
- * often, so that it takes at most a thirty-second of the time.
+ * often, so that it takes at most a thirty-second of the time. Lifted literals never get a
+ * plan that is worse for not seeing them, so nothing is saved that way for them.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec.h"
 #include "sql/session/prepared.h"
@@ -34,6 +35,9 @@ plan_unit_unref(struct plan_unit *unit)
 static bool
 is_due(struct plan_unit *unit, const struct sql_context *cx)
 {
+    if (unit->lifted != NULL) {
+        return plan_needs_values(unit->plan);
+    }
     const double worth = cx->param_count > 0 ? plan_worth_of_values(unit->plan) : 0;
     const struct settings *settings = &cx->session->settings;
     if (worth < 1 || settings->plans_generic || settings->plans_custom) {

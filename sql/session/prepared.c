@@ -1,10 +1,8 @@
-/* prepared.c: texts parsed, bound and planned; kept by name and by text.
+/* prepared.c: texts parsed, bound and planned, and kept by name.
  *
- * A text seen before costs a hash and a comparison: drivers that parse anew each time and
- * simple queries like BEGIN profit alike. A plan is made anew when catalog_version() has moved
- * on; one that still runs keeps its unit (a reference).
+ * A plan is made anew when catalog_version() has moved on; one that still runs keeps its unit
+ * (a reference).
  * SPDX-License-Identifier: Apache-2.0 */
-#include "base/hash.h"
 #include "base/memory.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/bind/variables.h"
@@ -18,6 +16,7 @@
 #include "sql/session/session_control.h"
 #include "sql/session/session_internal.h"
 #include "sql/session/session_state.h"
+#include "sql/session/shapes.h"
 #include "sql/sql_text.h"
 
 #include <stdlib.h>
@@ -42,6 +41,7 @@ prepared_unref(struct sql_prepared *prepared)
         plan_unit_unref(prepared->statements[i].unit);
     }
     prepared_unref(prepared->repetition == NULL ? NULL : prepared->repetition->retyped);
+    prepared_unref(prepared->model);
     struct sql_prepared *owner = prepared->owner;
     struct arena arena = prepared->arena;
     arena_deinit(&arena);
@@ -102,35 +102,10 @@ statement_planned_query(const struct ast_statement *statement)
     return statement_is_query(query) ? query : NULL;
 }
 
-/* NULL: none that this node knows. There may be no transaction to look it up with. */
-static const struct type *
-type_of(struct sql_session *session, uint32_t oid)
+const struct type *
+prepared__type_of(struct sql_session *session, uint32_t oid)
 {
     return catalog_known_type(session->cx.engine->catalogs, session->cx.database_id, oid);
-}
-
-static struct sql_prepared *
-find_text(struct sql_session *session, const char *text, uint64_t hash,
-          const uint32_t *param_types, unsigned param_count)
-{
-    LIST_EACH(it, &session->cache.texts)
-    {
-        struct sql_prepared *prepared = LIST_ITEM(it, struct sql_prepared, link);
-        if (prepared->text_hash != hash || prepared->given_count != param_count ||
-            strcmp(prepared->text, text) != 0) {
-            continue;
-        }
-        bool same = true;
-        for (unsigned i = 0; i < param_count; i++) {
-            same &= prepared->given[i] == type_of(session, param_types[i]);
-        }
-        if (same) {
-            list_remove(it);
-            list_push_front(&session->cache.texts, it);
-            return prepared;
-        }
-    }
-    return NULL;
 }
 
 /* The catalog CSN counts neither a transaction's own changes nor temporary objects. */
@@ -166,48 +141,6 @@ prepared__is_current(const struct sql_session *session, const struct sql_prepare
     return true;
 }
 
-/* EXECUTE and FETCH are of what has that name then: their description does not keep. */
-static bool
-may_keep(const struct sql_prepared *prepared)
-{
-    for (unsigned i = 0; i < prepared->count; i++) {
-        enum ast_statement_kind kind = prepared->statements[i].ast->kind;
-        if (kind == AST_EXECUTE || kind == AST_FETCH) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static void
-forget_text(struct sql_session *session, struct sql_prepared *prepared)
-{
-    list_remove(&prepared->link);
-    prepared->is_cached = false;
-    prepared_unref(prepared);
-    session->cache.text_count--;
-}
-
-static void
-keep_text(struct sql_session *session, struct sql_prepared *prepared)
-{
-    if (session->cache.text_count == TEXT_CACHE_MAX) {
-        forget_text(session, LIST_ITEM(session->cache.texts.prev, struct sql_prepared, link));
-    }
-    list_push_front(&session->cache.texts, &prepared->link);
-    prepared_ref(prepared)->is_cached = true;
-    session->cache.text_count++;
-}
-
-void
-prepared__drop_texts(struct sql_session *session)
-{
-    LIST_EACH(it, &session->cache.texts)
-    {
-        forget_text(session, LIST_ITEM(it, struct sql_prepared, link));
-    }
-}
-
 /* 42704 for a type that is not here; 0 (unspecified) is inferred. */
 static enum status
 check_types(struct sql_session *session, const uint32_t *types, unsigned count,
@@ -215,7 +148,7 @@ check_types(struct sql_session *session, const uint32_t *types, unsigned count,
 {
     for (unsigned i = 0; i < count; i++) {
         if (types[i] != 0 && types[i] != TYPE_UNKNOWN->oid &&
-            type_of(session, types[i]) == NULL) {
+            prepared__type_of(session, types[i]) == NULL) {
             return diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "parameter type with OID %u is not supported", types[i]);
         }
@@ -233,7 +166,7 @@ fill_statements(struct sql_session *session, struct sql_prepared *prepared,
     prepared->given_count = param_count;
     prepared->given = arena_array(&prepared->arena, const struct type *, param_count + 1);
     for (unsigned i = 0; i < param_count; i++) {
-        prepared->given[i] = type_of(session, param_types[i]);
+        prepared->given[i] = prepared__type_of(session, param_types[i]);
     }
     for (unsigned i = 0; i < script->count; i++) {
         struct compiled *compiled = &prepared->statements[i];
@@ -244,7 +177,7 @@ fill_statements(struct sql_session *session, struct sql_prepared *prepared,
         for (unsigned p = 0; p < param_count; p++) {
             bool unknown = param_types[p] == 0 || param_types[p] == TYPE_UNKNOWN->oid;
             compiled->params.types[p] =
-                unknown ? TYPE_INVALID : type_of(session, param_types[p]);
+                unknown ? TYPE_INVALID : prepared__type_of(session, param_types[p]);
         }
         prepared->needs_primary |= statement__needs_primary(compiled->ast);
     }
@@ -287,32 +220,6 @@ prepared_read(struct sql_session *session, const char *text, const uint32_t *par
     return STATUS_OK;
 }
 
-enum status
-prepared__parse(struct sql_session *session, const char *text, const uint32_t *param_types,
-                unsigned param_count, struct sql_prepared **prepared_out, struct diag *diag)
-{
-    *prepared_out = NULL;
-    size_t size = strlen(text);
-    uint64_t hash = hash64(slice_make(text, size), param_count);
-    bool keep = size <= TEXT_CACHE_BYTES_MAX;
-    struct sql_prepared *prepared =
-        keep ? find_text(session, text, hash, param_types, param_count) : NULL;
-    if (prepared != NULL && prepared__is_current(session, prepared)) {
-        *prepared_out = prepared_ref(prepared);
-        return STATUS_OK;
-    }
-    if (prepared != NULL) {
-        forget_text(session, prepared);
-    }
-    TRY(prepared_read(session, text, param_types, param_count, &prepared, diag));
-    prepared->text_hash = hash;
-    if (keep && may_keep(prepared)) {
-        keep_text(session, prepared);
-    }
-    *prepared_out = prepared;
-    return STATUS_OK;
-}
-
 void
 prepared__give_notices(struct sql_session *session, const struct sql_prepared *prepared,
                        struct sql_sink *sink)
@@ -328,23 +235,6 @@ void
 sql_prepare_notices(struct sql_session *session, const char *name, struct sql_sink *sink)
 {
     prepared__give_notices(session, prepared__find(session, name)->prepared, sink);
-}
-
-void
-sql_text_deinit(struct sql_text *text)
-{
-    prepared_unref(text->parsed);
-    text->parsed = NULL;
-}
-
-enum status
-prepared__of_text(struct sql_text *text, struct diag *diag)
-{
-    if (text->parsed != NULL && prepared__is_current(text->session, text->parsed)) {
-        return STATUS_OK;
-    }
-    sql_text_deinit(text);
-    return prepared__parse(text->session, text->chars, NULL, 0, &text->parsed, diag);
 }
 
 struct sql_prepared *
@@ -447,9 +337,11 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
         params.types = arena_array(&unit->arena, const struct type *, params.capacity);
         memcpy(params.types, compiled->params.types, params.count * sizeof(*params.types));
     }
+    params.marks_literals = prepared->is_model;
     enum status status = bind_unit(&cx, prepared, compiled, &params, unit);
     if (status == STATUS_OK) {
-        status = plan_query(&cx, unit->query, &unit->plan);
+        status = prepared->is_model ? shapes_plan_model(&cx, prepared, unit)
+                                    : plan_query(&cx, unit->query, &unit->plan);
     }
     if (status != STATUS_OK) {
         plan_unit_unref(unit);
@@ -529,6 +421,7 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
         literals_stand(&session->cx, old)) {
         return STATUS_OK;
     }
+    TRY(shapes_detach(session, prepared, diag));
     struct plan_unit *unit = NULL;
     enum status status = make_unit(session, compiled, prepared, &unit, diag);
     for (unsigned i = 0;
@@ -598,8 +491,8 @@ prepared__close_all(struct sql_session *session)
     }
 }
 
-static size_t
-bytes_of(const struct sql_prepared *prepared)
+size_t
+prepared__bytes(const struct sql_prepared *prepared)
 {
     size_t bytes = sizeof(struct named_prepared) + prepared->arena.used_bytes;
     for (unsigned i = 0; i < prepared->count; i++) {
@@ -627,7 +520,7 @@ enum status
 prepared__add_name(struct sql_session *session, const char *name, struct sql_prepared *prepared,
                    struct diag *diag)
 {
-    size_t bytes = bytes_of(prepared) + strlen(name) + 1;
+    size_t bytes = prepared__bytes(prepared) + strlen(name) + 1;
     enum status status = session__take_named(session, bytes, diag);
     if (status != STATUS_OK) {
         prepared_unref(prepared);
@@ -646,7 +539,7 @@ enum status
 prepared__replace(struct sql_session *session, struct named_prepared *named,
                   struct sql_prepared *prepared, struct diag *diag)
 {
-    size_t bytes = MAX(bytes_of(prepared) + strlen(named->named.name) + 1, named->bytes);
+    size_t bytes = MAX(prepared__bytes(prepared) + strlen(named->named.name) + 1, named->bytes);
     enum status status = session__take_named(session, bytes - named->bytes, diag);
     if (status != STATUS_OK) {
         prepared_unref(prepared);
@@ -744,19 +637,19 @@ compile_in_transaction(struct sql_session *session, struct sql_prepared *prepare
         session->cx.diag = diag;
         return prepared_compile(session, prepared, compiled, diag);
     }
-    if (compiled->unit != NULL && session->cx.catalog != NULL &&
+    if (compiled->unit != NULL && prepared->model == NULL && session->cx.catalog != NULL &&
         unit_stands(session, compiled->unit, session->cx.catalog)) {
         return STATUS_OK; /* checked again when it runs */
     }
     return compile_with_snapshot(session, prepared, diag);
 }
 
-/* As prepared__parse(), for definitions as fresh as the session's reads must be. */
+/* As prepared__find_or_parse(), for definitions as fresh as the session's reads must be. */
 static enum status
-parse_fresh(struct sql_session *session, const char *text, const uint32_t *param_types,
-            unsigned param_count, struct sql_prepared **prepared_out, struct diag *diag)
+parse_fresh(struct sql_session *session, const struct wanted_text *wanted,
+            struct sql_prepared **prepared_out, struct diag *diag)
 {
-    TRY(prepared__parse(session, text, param_types, param_count, prepared_out, diag));
+    TRY(prepared__find_or_parse(session, wanted, prepared_out, diag));
     struct sql_prepared *prepared = *prepared_out;
     if (prepared->count != 1) {
         return STATUS_OK;
@@ -766,7 +659,7 @@ parse_fresh(struct sql_session *session, const char *text, const uint32_t *param
         return STATUS_OK;
     }
     prepared_unref(prepared);
-    return prepared__parse(session, text, param_types, param_count, prepared_out, diag);
+    return prepared__find_or_parse(session, wanted, prepared_out, diag);
 }
 
 static enum status
@@ -837,7 +730,7 @@ compile_for_name(struct sql_session *session, struct sql_prepared **prepared_io,
     TRY(compile_admitted(session, prepared, diag));
     const struct plan_unit *unit = prepared->statements[0].unit;
     if (unit != NULL && unit->style_was_read && prepared->is_cached) {
-        forget_text(session, prepared);
+        prepared__forget_text(session, prepared);
     }
     return STATUS_OK;
 }
@@ -854,10 +747,11 @@ prepare(struct sql_session *session, const char *name, const char *text,
     if (name[0] == 0) {
         sql_prepared_close(session, name);
     }
+    const struct wanted_text wanted = {text, param_types, param_count, name[0] == 0};
     struct sql_prepared *prepared = NULL;
     enum status status =
         is_repeated ? prepared_read(session, text, param_types, param_count, &prepared, diag)
-                    : parse_fresh(session, text, param_types, param_count, &prepared, diag);
+                    : parse_fresh(session, &wanted, &prepared, diag);
     if (status == STATUS_OK && prepared->count > 1) {
         status = diag_fail(diag, STATUS_INVALID, SQLSTATE_SYNTAX_ERROR,
                            "cannot insert multiple commands into a prepared statement");

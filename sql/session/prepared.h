@@ -45,6 +45,7 @@ struct plan_unit {
     bool keeps_literals;        /* as they were read, when TimeZone or DateStyle changes */
     struct acting acting;       /* the role that it was planned for */
     struct query *query;
+    const struct lifted *lifted; /* its parameters stand for literals (lifted.h); or NULL */
     struct plan *plan;
     const struct plan *paced; /* plan_paced() of `plan`; NULL until a run asks for it */
     struct execution *idle;   /* of an earlier run, for the next */
@@ -125,6 +126,10 @@ struct sql_prepared {
         uint64_t version; /* sql_routing_version(); 0: not asked yet */
     } calls;              /* what route_calls.c found out about the functions that it calls */
     struct sql_prepared *owner; /* of PREPARE: the text whose tree it borrows; a reference */
+    bool is_model;              /* other texts get its plan: shapes.h */
+    bool is_detached;           /* it is a copy of a model, and has its own tree by now */
+    struct sql_prepared *model; /* of a copy: a reference; else NULL */
+    const struct value *lifted_values;          /* of a copy, for the parameters of that plan */
     const struct literal_basis *first_literals; /* lent for its next plan, or NULL */
     struct repetition *repetition; /* in `arena`, or NULL; such a text is not in the cache */
 };

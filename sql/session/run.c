@@ -8,6 +8,7 @@
 #include "sql/define/define.h"
 #include "sql/exec/spool.h"
 #include "sql/foreign_key/foreign_key.h"
+#include "sql/session/lifted.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/maintenance/session_checks.h"
 #include "sql/session/monitor/activity.h"
@@ -152,6 +153,12 @@ enum status
 run_plan(struct sql_session *session, struct run *run, struct sql_result *result)
 {
     refresh_context(session, run, result);
+    const struct lifted *lifted = run->compiled->unit->lifted;
+    if (lifted != NULL) {
+        run->cx.params =
+            run->prepared->is_model ? lifted->values : run->prepared->lifted_values;
+        run->cx.param_count = lifted->count;
+    }
     return plan_unit_for_run(run->compiled->unit, &run->cx, &run->unit);
 }
 

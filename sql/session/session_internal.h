@@ -134,6 +134,20 @@ MUST_CHECK enum status prepared__copy_with_types(struct sql_session *session,
                                                  const uint32_t *types, unsigned count,
                                                  struct sql_prepared **copy_out,
                                                  struct diag *diag);
+struct wanted_text {
+    const char *text;
+    const uint32_t *param_types;
+    unsigned param_count;
+    bool is_passing; /* of a Query or an unnamed Parse: the plan of its shape may serve it */
+};
+MUST_CHECK enum status prepared__find_or_parse(struct sql_session *session,
+                                               const struct wanted_text *wanted,
+                                               struct sql_prepared **prepared_out,
+                                               struct diag *diag);
+void prepared__forget_text(struct sql_session *session, struct sql_prepared *prepared);
+/* NULL: none that this node knows. There may be no transaction to look it up with. */
+const struct type *prepared__type_of(struct sql_session *session, uint32_t oid);
+size_t prepared__bytes(const struct sql_prepared *prepared); /* of its tree and plans */
 void prepared__drop_texts(struct sql_session *session);
 void prepared__discard_plans(struct sql_session *session);
 /* At Bind: plans the statement again if definitions have changed, and takes the snapshot of a

@@ -159,6 +159,7 @@ struct session_routines {
 struct statement_cache {
     struct list texts; /* struct sql_prepared by its text, the newest first */
     unsigned text_count;
+    struct shapes *shapes; /* texts by their shape (shapes.h); NULL: none yet */
     uint64_t last_text_no;
     const char *repeated_signature; /* sql_repeat_prepare() */
     struct names names;             /* struct named_prepared, including the unnamed statement */

@@ -1,0 +1,177 @@
+/* free_literals.c: see free_literals.h. Only what is listed here is entered.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/free_literals.h"
+
+struct search {
+    expr_visit_fn visit;
+    void *arg;
+    bool has_partitions; /* a plan that does not see the conditions would lock them all */
+};
+
+static void search_query(const struct search *s, struct query *query);
+
+/* Its input function needs no catalog. */
+static bool
+is_plain_type(const struct type *type)
+{
+    static const struct type *const plain[] = {
+        TYPE_INT4,      TYPE_INT8,        TYPE_TEXT,     TYPE_VARCHAR, TYPE_BPCHAR, TYPE_INT2,
+        TYPE_NUMERIC,   TYPE_FLOAT4,      TYPE_FLOAT8,   TYPE_BOOL,    TYPE_DATE,   TYPE_TIME,
+        TYPE_TIMESTAMP, TYPE_TIMESTAMPTZ, TYPE_INTERVAL, TYPE_UUID,    TYPE_BYTEA,  TYPE_JSON,
+        TYPE_JSONB,     TYPE_INET,        TYPE_NAME};
+    for (size_t i = 0; i < ARRAY_SIZE(plain); i++) {
+        if (type == plain[i] || type == plain[i]->array_type) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool
+is_builtin_operator(const struct expr *expr)
+{
+    return expr->kind == EXPR_FUNC && expr->op.user_call == NULL &&
+           expr->op.func->origin == NULL && func_operator_sign(expr->op.func) != NULL;
+}
+
+static void
+search_value(const struct search *s, struct expr *expr)
+{
+    if (expr->kind == EXPR_CONST && expr->is_written && !expr->constant.is_null &&
+        is_plain_type(expr->type)) {
+        s->visit(s->arg, expr, 0);
+    } else if (expr->kind == EXPR_CAST || expr->kind == EXPR_ARRAY ||
+               is_builtin_operator(expr)) {
+        for (unsigned i = 0; i < expr->arg_count; i++) {
+            search_value(s, expr->args[i]);
+        }
+    }
+}
+
+/* expr_visit_fn */
+static void
+note_column(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |= expr->kind == EXPR_COLUMN;
+}
+
+static bool
+has_column(const struct expr *expr)
+{
+    bool found = false;
+    expr_walk(expr, 0, note_column, &found);
+    return found;
+}
+
+/* The planner decides a test without columns, and an index may hold an operand with columns. */
+static void
+search_operands(const struct search *s, struct expr *test)
+{
+    const bool is_open = has_column(test);
+    for (unsigned i = 0; is_open && i < test->arg_count; i++) {
+        if (!has_column(test->args[i])) {
+            search_value(s, test->args[i]);
+        }
+    }
+}
+
+static void
+search_condition(const struct search *s, struct expr *expr)
+{
+    if (expr == NULL || s->has_partitions) {
+        return;
+    }
+    if (expr->kind == EXPR_AND || expr->kind == EXPR_OR || expr->kind == EXPR_NOT) {
+        for (unsigned i = 0; i < expr->arg_count; i++) {
+            search_condition(s, expr->args[i]);
+        }
+    } else if (expr->kind == EXPR_IN_LIST || expr->kind == EXPR_ANY_ARRAY ||
+               is_builtin_operator(expr)) {
+        search_operands(s, expr);
+    } else if (expr_has_query(expr) && expr->op.subquery_text == NULL) {
+        search_query(s, expr->op.subquery);
+    }
+}
+
+static void
+search_joins(const struct search *s, struct from_item *item)
+{
+    if (item->is_join) {
+        search_joins(s, item->left);
+        search_joins(s, item->right);
+        search_condition(s, item->join == JOIN_FULL ? NULL : item->on);
+    }
+}
+
+static void
+search_assignments(const struct search *s, struct assignment *assignments, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        search_value(s, assignments[i].expr);
+    }
+}
+
+static void
+search_source(const struct search *s, struct query *insert)
+{
+    struct query *source = insert->source;
+    for (unsigned i = 0; insert->has_values_row && i < source->target_count; i++) {
+        search_value(s, source->targets[i].expr);
+    }
+    const struct range *list = source->kind == QUERY_VALUES ? &source->ranges[0] : NULL;
+    for (unsigned row = 0; list != NULL && row < list->row_count; row++) {
+        for (unsigned i = 0; i < list->column_count; i++) {
+            search_value(s, list->rows[row][i]);
+        }
+    }
+    search_query(s, source);
+}
+
+static void
+search_query(const struct search *s, struct query *query)
+{
+    if (query == NULL || query->kind == QUERY_MERGE) {
+        return;
+    }
+    for (unsigned i = 0; i < query->with_count; i++) {
+        const struct with_query *with = query->with[i];
+        search_query(s, with->use_count > 0 || with->changes ? with->query : NULL);
+    }
+    for (unsigned i = 0; i < query->range_count; i++) {
+        const struct range *range = &query->ranges[i];
+        const bool is_written = range->kind == RANGE_SUBQUERY && range->table == NULL;
+        search_query(s, is_written ? range->subquery : NULL);
+    }
+    for (unsigned i = 0; i < query->from_count; i++) {
+        search_joins(s, query->from[i]);
+    }
+    search_condition(s, query->where);
+    search_query(s, query->left);
+    search_query(s, query->right);
+    search_assignments(s, query->assignments, query->assignment_count);
+    if (query->conflict != NULL) {
+        search_assignments(s, query->conflict->assignments, query->conflict->assignment_count);
+    }
+    if (query->source != NULL) {
+        search_source(s, query);
+    }
+}
+
+/* query_visit_fn */
+static void
+note_partitions(void *found, struct query *query)
+{
+    for (unsigned i = 0; i < query->range_count; i++) {
+        *(bool *)found |= range_has_partitions(&query->ranges[i]);
+    }
+    query_each_child(query, note_partitions, found);
+}
+
+void
+query_each_free_literal(struct query *query, expr_visit_fn visit, void *arg)
+{
+    struct search s = {.visit = visit, .arg = arg};
+    note_partitions(&s.has_partitions, query);
+    search_query(&s, query);
+}

@@ -1,0 +1,15 @@
+/* free_literals.h: the constants of a bound query whose values have decided nothing in it.
+ *
+ * Promises: with another value of its type in such a constant, the tree is the one that the
+ *           binder makes of a text with that value. These are operands in conditions, and
+ *           values that INSERT and UPDATE store. The binder compares targets, groups, sort keys
+ *           and windows with one another, so nothing inside of them is free.
+ * Thread:   the session's.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/bind/tree_walk.h"
+
+/* The query was bound with bind_params.marks_literals. `visit` may make the constant a
+ * parameter. If it does not, a constant that the tree holds twice is visited twice. */
+void query_each_free_literal(struct query *query, expr_visit_fn visit, void *arg);

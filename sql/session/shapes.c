@@ -1,0 +1,289 @@
+/* shapes.c: see shapes.h. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/shapes.h"
+#include "base/hash.h"
+#include "base/memory.h"
+#include "sql/session/lifted.h"
+#include "sql/session/session_internal.h"
+#include "sql/session/session_state.h"
+
+#define MODELS_MAX 128U
+#define MODELS_BYTES_MAX ((size_t)8 << 20) /* of their trees, plans and idle executions */
+#define SHAPED_TEXT_BYTES_MAX ((size_t)16 << 10)
+#define SEEN_COUNT 256U
+#define RECENT_COUNT 16U
+#define VAIN_PAUSE 64U /* texts of a shape that get no model after one that served none */
+
+/* Texts that would share a model. */
+struct seen {
+    uint32_t hash;
+    uint32_t pause;
+};
+
+struct model {
+    uint64_t hash; /* of `key` */
+    uint64_t used_at;
+    struct seen *seen;             /* NULL once it has served another text */
+    struct slice key;              /* in the arena of `prepared` */
+    struct sql_prepared *prepared; /* a reference */
+};
+
+/* Several models have one key if their fixed literals differ. */
+struct shapes {
+    struct shape last; /* of the text that was last looked for */
+    struct seen *last_seen;
+    uint64_t clock;
+    unsigned count;
+    struct model models[MODELS_MAX];
+    struct seen seen[SEEN_COUNT];
+    uint64_t recent[RECENT_COUNT]; /* hashes of the last texts that were planned for a run */
+    unsigned recent_no;
+};
+
+static void
+forget(struct shapes *shapes, unsigned no)
+{
+    if (shapes->models[no].seen != NULL) {
+        shapes->models[no].seen->pause = VAIN_PAUSE;
+    }
+    prepared_unref(shapes->models[no].prepared);
+    shapes->models[no] = shapes->models[--shapes->count];
+}
+
+void
+shapes_drop(struct sql_session *session)
+{
+    struct shapes *shapes = session->cache.shapes;
+    if (shapes == NULL) {
+        return;
+    }
+    while (shapes->count > 0) {
+        forget(shapes, 0);
+    }
+    shape_deinit(&shapes->last);
+    memory_free(shapes);
+    session->cache.shapes = NULL;
+}
+
+static void
+forget_oldest(struct shapes *shapes)
+{
+    unsigned oldest = 0;
+    for (unsigned i = 1; i < shapes->count; i++) {
+        oldest = shapes->models[i].used_at < shapes->models[oldest].used_at ? i : oldest;
+    }
+    forget(shapes, oldest);
+}
+
+static void
+forget_model(struct shapes *shapes, const struct sql_prepared *model)
+{
+    for (unsigned i = 0; shapes != NULL && i < shapes->count; i++) {
+        if (shapes->models[i].prepared == model) {
+            forget(shapes, i);
+            return;
+        }
+    }
+}
+
+static size_t
+bytes_of_models(const struct shapes *shapes)
+{
+    size_t bytes = 0;
+    for (unsigned i = 0; i < shapes->count; i++) {
+        const struct sql_prepared *model = shapes->models[i].prepared;
+        const struct plan_unit *unit = model->statements[0].unit;
+        bytes += prepared__bytes(model);
+        bytes += unit == NULL || unit->idle == NULL ? 0 : execution_bytes(unit->idle);
+    }
+    return bytes;
+}
+
+/* ---- copies ---- */
+
+/* Returns NULL if the text has to be bound itself: for the error of a literal, or because a
+ * value depends on more than the plan knows. */
+static struct sql_prepared *
+copy_of(struct sql_session *session, struct sql_prepared *model, struct slice text)
+{
+    const struct compiled *original = &model->statements[0];
+    struct arena arena;
+    arena_init(&arena);
+    arena.budget_bytes = session->settings.statement_memory_bytes;
+    const char *chars = arena_strndup(&arena, text.data, text.size);
+    struct sql_context cx = session->cx;
+    cx.arena = &arena;
+    cx.now_was_read = cx.style_was_read = false;
+    const struct value *values =
+        lifted_read(&cx, original->unit->lifted, chars, &session->cache.shapes->last);
+    if (values == NULL || cx.now_was_read ||
+        (cx.style_was_read && !original->unit->style_was_read)) {
+        arena_deinit(&arena);
+        return NULL;
+    }
+    struct ast_statement *ast = arena_alloc(&arena, sizeof(*ast));
+    *ast = *original->ast;
+    ast->text_size = (unsigned)(ast->text_size + text.size - strlen(model->text));
+    struct compiled *compiled = arena_new(&arena, struct compiled);
+    compiled->ast = ast;
+    compiled->params = original->params; /* there are none */
+    compiled->fingerprint = original->fingerprint;
+    compiled->unit = plan_unit_ref(original->unit);
+    struct sql_prepared *copy = arena_new(&arena, struct sql_prepared);
+    copy->reference_count = 1;
+    copy->text = chars;
+    copy->text_no = ++session->cache.last_text_no;
+    copy->given = model->given;
+    copy->count = 1;
+    copy->statements = compiled;
+    copy->needs_primary = model->needs_primary;
+    copy->calls = model->calls;
+    copy->model = prepared_ref(model);
+    copy->lifted_values = values;
+    copy->arena = arena;
+    return copy;
+}
+
+enum status
+shapes_detach(struct sql_session *session, struct sql_prepared *prepared, struct diag *diag)
+{
+    if (prepared->model == NULL || prepared->is_detached) {
+        return STATUS_OK;
+    }
+    forget_model(session->cache.shapes, prepared->model);
+    struct parsed_script script;
+    TRY(parse_script(prepared->text, &prepared->arena, &script, diag));
+    prepared->statements[0].ast = script.statements[0];
+    prepared->is_detached = true;
+    return STATUS_OK;
+}
+
+/* ---- finding ---- */
+
+/* A text that comes again and again is better kept with a plan for its own values. */
+static bool
+is_recent(struct shapes *shapes, struct slice text)
+{
+    const uint64_t hash = hash64(text, 0);
+    for (unsigned i = 0; i < RECENT_COUNT; i++) {
+        if (shapes->recent[i] == hash) {
+            return true;
+        }
+    }
+    shapes->recent[shapes->recent_no++ % RECENT_COUNT] = hash;
+    return false;
+}
+
+/* Returns whether a model is due. Making one may cost a second plan. */
+static bool
+note_seen(struct shapes *shapes, uint64_t hash)
+{
+    struct seen *seen = shapes->last_seen = &shapes->seen[hash % SEEN_COUNT];
+    if (seen->hash != (uint32_t)(hash >> 32)) {
+        *seen = (struct seen){.hash = (uint32_t)(hash >> 32)};
+        return false;
+    }
+    seen->pause -= seen->pause > 0;
+    return seen->pause == 0;
+}
+
+/* Returns NULL if no model fits. *fixed_out then tells the text from others of its shape that
+ * would need another model, as far as that is known. */
+static struct model *
+find_model(struct sql_session *session, const char *text, uint64_t hash, uint64_t *fixed_out)
+{
+    struct shapes *shapes = session->cache.shapes;
+    const struct lifted *other = NULL;
+    for (unsigned i = shapes->count; i-- > 0;) {
+        struct model *model = &shapes->models[i];
+        if (model->hash != hash || !slice_equal(model->key, buf_slice(&shapes->last.key))) {
+            continue;
+        }
+        const struct plan_unit *unit = model->prepared->statements[0].unit;
+        if (unit == NULL || unit->lifted == NULL ||
+            !prepared__is_current(session, model->prepared)) {
+            forget(shapes, i);
+        } else if (lifted_fits(unit->lifted, text, &shapes->last)) {
+            return model;
+        } else {
+            other = unit->lifted;
+        }
+    }
+    *fixed_out = other == NULL ? 0 : lifted_hash_fixed(other, text, &shapes->last);
+    return NULL;
+}
+
+struct sql_prepared *
+shapes_find(struct sql_session *session, struct slice text, bool may_keep_text,
+            bool *wants_model_out)
+{
+    *wants_model_out = false;
+    if (text.size > SHAPED_TEXT_BYTES_MAX || session->settings.plans_custom) {
+        return NULL;
+    }
+    if (session->cache.shapes == NULL) {
+        session->cache.shapes = memory_zalloc_anyway(sizeof(struct shapes));
+    }
+    struct shapes *shapes = session->cache.shapes;
+    if (!shape_read(text, &shapes->last)) {
+        return NULL;
+    }
+    uint64_t hash = hash64(buf_slice(&shapes->last.key), 0), fixed = 0;
+    struct model *model = find_model(session, (const char *)text.data, hash, &fixed);
+    if (model == NULL) {
+        *wants_model_out = note_seen(shapes, hash ^ fixed);
+        return NULL;
+    }
+    model->used_at = ++shapes->clock;
+    model->seen = NULL;
+    const bool needs_values = plan_needs_values(model->prepared->statements[0].unit->plan);
+    return needs_values && may_keep_text && is_recent(shapes, text)
+               ? NULL
+               : copy_of(session, model->prepared, text);
+}
+
+/* ---- models ---- */
+
+bool
+shapes_keep(struct sql_session *session, struct sql_prepared *prepared)
+{
+    struct shapes *shapes = session->cache.shapes;
+    if (prepared->count != 1 || !statement_is_query(prepared->statements[0].ast) ||
+        prepared->long_names != NULL) {
+        return false;
+    }
+    if (!memory_is_plentiful()) {
+        shapes_drop(session);
+        return false;
+    }
+    if (shapes->count == MODELS_MAX) {
+        forget_oldest(shapes);
+    }
+    const struct slice key = arena_copy(&prepared->arena, buf_slice(&shapes->last.key));
+    shapes->models[shapes->count++] = (struct model){
+        hash64(key, 0), ++shapes->clock, shapes->last_seen, key, prepared_ref(prepared)};
+    prepared->is_model = true;
+    return true;
+}
+
+enum status
+shapes_plan_model(struct sql_context *cx, struct sql_prepared *model, struct plan_unit *unit)
+{
+    struct shapes *shapes = cx->session->cache.shapes;
+    unit->lifted = lifted_make(cx, model->text, unit->query);
+    enum status status = plan_query(cx, unit->query, &unit->plan);
+    if (status != STATUS_OK && status != STATUS_CANCELLED) { /* it may need the values */
+        lifted_undo(unit->lifted);
+        unit->lifted = NULL;
+        diag_clear(cx->diag);
+        status = plan_query(cx, unit->query, &unit->plan);
+    }
+    if (model->arena.used_bytes + unit->arena.used_bytes > MODELS_BYTES_MAX / 4) {
+        forget_model(shapes, model);
+        return status;
+    }
+    while (shapes != NULL && shapes->count > 0 &&
+           bytes_of_models(shapes) + unit->arena.used_bytes > MODELS_BYTES_MAX) {
+        forget_oldest(shapes);
+    }
+    return status;
+}

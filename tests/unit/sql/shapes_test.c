@@ -1,0 +1,344 @@
+/* shapes_test.c: texts that differ only in literals share a plan, and get their own answers.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/memory.h"
+#include "sql/session/session_state.h"
+#include "sql/sql_text.h"
+#include "tests/unit/sql/cases.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define TEXT_BYTES 512
+#define RUN_COUNT 20U
+
+static const char *const schema =
+    "CREATE TYPE mood AS ENUM ('a', 'b'); CREATE DOMAIN small AS int CHECK (VALUE < 20);"
+    "CREATE TABLE t (id int PRIMARY KEY, k int, big bigint, s varchar(3), c char(2), x text,"
+    " n numeric(5, 1), at timestamptz, d date, m mood, o small DEFAULT 7, j jsonb, a int[]);"
+    "INSERT INTO t (id, k, big, s, x, n, at, d) SELECT g, g % 7, g, chr(97 + g % 3), 'ab' || "
+    "g, g,"
+    " '2020-01-02', date '2020-01-01' + g FROM generate_series(1, 40) g;"
+    "CREATE INDEX ON t (k); CREATE INDEX ON t (big) WHERE k = 3; CREATE INDEX ON t ((k + 1));"
+    "CREATE INDEX ON t (x text_pattern_ops); CREATE UNIQUE INDEX ON t (x) WHERE id > 5;"
+    "CREATE TABLE p (id int, v text) PARTITION BY RANGE (id);"
+    "CREATE TABLE p1 PARTITION OF p FOR VALUES FROM (0) TO (9);"
+    "CREATE TABLE p2 PARTITION OF p FOR VALUES FROM (9) TO (40);"
+    "CREATE VIEW v AS SELECT * FROM t WHERE k <> 3 WITH CHECK OPTION;"
+    "CREATE SCHEMA other; CREATE TABLE other.t AS SELECT id::text, k FROM t;"
+    "CREATE ROLE guest; GRANT SELECT, UPDATE ON t TO guest;"
+    "CREATE POLICY few ON t USING (k < 4); ALTER TABLE t ENABLE ROW LEVEL SECURITY";
+
+/* ---- counting plans ---- */
+
+struct counts {
+    unsigned parses, plans;
+};
+
+/* Runs `format` with one number after another, and counts after the first two. */
+static struct counts
+count_runs(struct lab_session *session, const char *format)
+{
+    struct counts counts = {0};
+    for (unsigned i = 0; i < RUN_COUNT + 2; i++) {
+        char chars[TEXT_BYTES];
+        const char *mark = strchr(format, '#');
+        snprintf(chars, sizeof(chars), "%.*s%u%s", (int)(mark - format), format, 100 + i,
+                 mark + 1);
+        struct sql_text text = {.session = session->session, .chars = chars};
+        (void)sql_text_says(&text);
+        const struct plan_unit *unit = text.parsed->statements[0].unit;
+        counts.parses += i >= 2 && text.parsed->model == NULL;
+        counts.plans += i >= 2 && (unit == NULL || plan_needs_values(unit->plan));
+        struct sql_script *script;
+        struct sql_result result = {0};
+        assert_int_equal(sql_text_open_script(&text, &script, &result.diag), STATUS_OK);
+        sql_script_run_next(script, &session->sink, &result);
+        assert_int_not_equal(result.state, SQL_FAILED);
+        assert_false(text.parsed->is_detached);
+        sql_script_close(script);
+        sql_text_deinit(&text);
+    }
+    return counts;
+}
+
+static void
+begin_counting(struct fixture *f)
+{
+    lab_finalize(&f->lab);
+    expect_state(&f->a, schema, NULL);
+    expect_state(&f->a, "SET rustydb.read_consistency = local", NULL);
+    expect_state(&f->a, "BEGIN", NULL);
+}
+
+static void
+literals__vary__are_parsed_and_planned_as_needed(void **state)
+{
+    static const struct {
+        const char *format;
+        struct counts counts;
+    } cases[] = {
+        {"SELECT * FROM t WHERE id = #", {0, 0}},
+        {"SELECT 'é', 1 FROM t WHERE id = -# ORDER BY 2 LIMIT 5;", {0, 0}},
+        {"SELECT k FROM t WHERE id = '#' AND x = 'it''s' FOR UPDATE", {0, 0}},
+        {"UPDATE t SET n = n + 1.5, big = big - # WHERE id = 3", {0, 0}},
+        {"DELETE FROM t WHERE id = #", {0, 0}},
+        {"INSERT INTO t (id, s, at) VALUES (#, 'x', '2020-01-01 10:00')", {0, 0}},
+        {"INSERT INTO t (id) VALUES (1), (#) ON CONFLICT (id) DO UPDATE SET k = 4", {0, 0}},
+        {"INSERT INTO p VALUES (1, '#')", {0, 0}},
+        {"SELECT * FROM t WHERE id < #", {0, RUN_COUNT}},
+        {"SELECT * FROM t WHERE x LIKE 'ab#%'", {0, RUN_COUNT}},
+        {"SELECT * FROM t WHERE k = # ORDER BY id LIMIT 1", {0, RUN_COUNT}},
+        {"SELECT * FROM p WHERE id = #", {RUN_COUNT, RUN_COUNT}},
+        {"SELECT k + # FROM t", {RUN_COUNT, RUN_COUNT}},
+    };
+    struct fixture *f = *state;
+    begin_counting(f);
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        const struct counts counts = count_runs(&f->a, cases[i].format);
+        if (counts.parses != cases[i].counts.parses || counts.plans != cases[i].counts.plans) {
+            fail_msg("%s: %u parses, %u plans", cases[i].format, counts.parses, counts.plans);
+        }
+    }
+}
+
+static void
+models__many_shapes__take_bounded_memory(void **state)
+{
+    struct fixture *f = *state;
+    static struct memory_budget budget; /* the store may keep pieces until it is closed */
+    begin_counting(f);
+    memory_budget_init(&budget, (size_t)1 << 30);
+    struct memory_account *account = memory_account_open(&budget);
+    struct memory_account *before = memory_swap_account(account);
+    for (unsigned i = 0; i < 1200; i++) {
+        char text[TEXT_BYTES];
+        snprintf(text, sizeof(text), "SELECT *, k AS k%u FROM t WHERE id = %u", i / 3, i % 3);
+        expect_state(&f->a, text, NULL);
+    }
+    assert_in_range(memory_account_bytes(account), (size_t)4 << 20, (size_t)12 << 20);
+    budget.limit_bytes = atomic_load(&budget.used_bytes) * 3;
+    expect_state(&f->a, "SELECT id FROM t WHERE id = 1", NULL);
+    expect_state(&f->a, "SELECT id FROM t WHERE id = 2", NULL);
+    assert_null(f->a.session->cache.shapes);
+    memory_account_close(memory_swap_account(before));
+}
+
+static void
+unnamed_parse__table_changes_before_bind__keeps_its_own_literals(void **state)
+{
+    struct fixture *f = *state;
+    struct sql_result result = {0};
+    expect_state(&f->a, "CREATE TABLE q (id int PRIMARY KEY); INSERT INTO q VALUES (1), (3)",
+                 NULL);
+    (void)lab_extended(&f->a, "DELETE FROM q WHERE id = 0", NULL, 0);
+    (void)lab_extended(&f->a, "DELETE FROM q WHERE id = 2", NULL, 0);
+    assert_int_equal(
+        sql_prepare(f->a.session, "", "DELETE FROM q WHERE id = 3", NULL, 0, &result.diag),
+        STATUS_OK);
+    sql_sync(f->a.session, false, &f->a.sink, &result);
+    struct named *unnamed = names_find(&f->a.session->cache.names, "");
+    assert_non_null(CONTAINER_OF(unnamed, struct named_prepared, named)->prepared->model);
+    expect_state(&f->b, "ALTER TABLE q ADD v int", NULL);
+    assert_int_equal(lab_bind(&f->a, "", "", NULL, 0, &result.diag), STATUS_OK);
+    lab_portal_run(&f->a, "", 0, &result);
+    assert_string_equal(result.tag, "DELETE 1");
+    sql_sync(f->a.session, false, &f->a.sink, &result);
+    lab_answer(&f->a, &result);
+}
+
+static void
+invalid_literal__shape_is_kept__has_its_own_position(void **state)
+{
+    static const char *const text = "SELECT FROM q WHERE v = 'longer' AND id = 'x'";
+    struct fixture *f = *state;
+    struct diag diag = {0};
+    expect_state(&f->a, "CREATE TABLE q (id int PRIMARY KEY, v text)", NULL);
+    expect_state(&f->a, "SELECT FROM q WHERE v = 'a' AND id = '1'", NULL);
+    expect_state(&f->a, "SELECT FROM q WHERE v = 'b' AND id = '2'", NULL);
+    assert_int_equal(sql_prepare(f->a.session, "", text, NULL, 0, &diag), STATUS_INVALID);
+    assert_int_equal(diag.position, strlen(text) - 2);
+}
+
+/* ---- the same answers ---- */
+
+/* #k is a key, #n any number, #s a string, #d a date, #o an ordinal and #a an array. */
+static const char *const formats[] = {
+    "SELECT * FROM t WHERE id = #k",
+    "SELECT id, #n, #s FROM t WHERE id = #n",
+    "SELECT id FROM t WHERE id = #s",
+    "SELECT id FROM t WHERE k = #k",
+    "SELECT id FROM t WHERE k = #o AND big > #k",
+    "SELECT id FROM t WHERE k + #o = #k",
+    "SELECT id FROM t WHERE id = #k AND 1 / (k - 3) > 0 AND n = #k",
+    "SELECT id FROM t WHERE id = 40 / #n",
+    "SELECT id, k FROM t WHERE id BETWEEN #k AND #k -#o ORDER BY #o LIMIT #o",
+    "SELECT id FROM t WHERE #s BETWEEN k AND x",
+    "SELECT id FROM t WHERE id IN (#k, #n, #s) OR s IN (#s, #s) OR id = ANY (#a)",
+    "SELECT k + #o, count(*) FROM t WHERE id > #k GROUP BY k + #o ORDER BY 1",
+    "SELECT DISTINCT k * #o FROM t WHERE id < #k ORDER BY k * #o",
+    "SELECT id FROM t WHERE (k = #o AND id < 9) OR (k = #o AND id > 30) OR #o = #o",
+    "SELECT id FROM t WHERE x LIKE #s",
+    "SELECT id FROM t WHERE x ~ #s AND s = #s::varchar(1) COLLATE \"C\"",
+    "SELECT id FROM t WHERE at < #d AND id = #k",
+    "SELECT id FROM t WHERE d = date #d + #o AND at > at - interval #s day",
+    "SELECT id FROM t WHERE m = #s OR tableoid = #s::regclass",
+    "SELECT current_query() FROM t WHERE id = #k -- it's\n",
+    "/* é ' */ SELECT \"x\" FROM t WHERE x <> #s AND id = -#k AND nothing = #k",
+    "SELECT id FROM t WHERE x <> #s AND id = - -#k AND k <> #s",
+    "SELECT id FROM t WHERE x = #s\n#s OR x = E#s",
+    "SELECT a.id, b.id FROM t a LEFT JOIN t b ON b.id = a.k + #o AND b.k = #o WHERE a.id = #k",
+    "SELECT count(*) FROM t a FULL JOIN t b ON a.id = b.id AND a.k = #o WHERE b.id > #k",
+    "SELECT id FROM t WHERE id IN (SELECT k FROM t WHERE id = #k) UNION SELECT #k ORDER BY 1",
+    "SELECT (SELECT k FROM t WHERE id = #o) FROM t GROUP BY (SELECT k FROM t WHERE id = #o)",
+    "WITH w AS (SELECT k FROM t WHERE id = #k) SELECT * FROM w, w u WHERE w.k <> #o",
+    "SELECT id FROM v WHERE id = #k",
+    "SELECT * FROM p WHERE id = #k",
+    "SELECT relname FROM pg_class WHERE relname = #s",
+    "INSERT INTO p VALUES (#k, #s) RETURNING *",
+    "INSERT INTO t (id, s, c, n) VALUES (#k, #s, #s, #n) RETURNING *",
+    "INSERT INTO t (id, d, o, a) VALUES (#k, #d, #k, #a), (#n, NULL, DEFAULT, ARRAY[#k])",
+    "INSERT INTO t (id, x) VALUES (#k, #s) ON CONFLICT (x) WHERE id > #k DO NOTHING",
+    "INSERT INTO t (id) VALUES (#k) ON CONFLICT (id) DO UPDATE SET big = t.big + #n RETURNING "
+    "big",
+    "UPDATE t SET n = n + #n, x = x || #s WHERE id = #k RETURNING n, x",
+    "UPDATE t SET j = #s, s = #s::char(2), big = #n WHERE id = #k RETURNING *",
+    "UPDATE t SET (k, big) = (SELECT #o, k FROM t WHERE id = #k) WHERE id = #k RETURNING k, "
+    "big",
+    "UPDATE v SET k = #o WHERE id = #k RETURNING k",
+    "DELETE FROM t WHERE id = #k AND k = #o RETURNING id",
+};
+
+static const char *const changes[] = {
+    "SET TimeZone = 'Asia/Tokyo'",
+    "SET DateStyle = 'ISO, DMY'",
+    "RESET TimeZone; RESET DateStyle",
+    "SET search_path = other, public",
+    "RESET search_path",
+    "RESET search_path; RESET ROLE; DROP TABLE IF EXISTS pg_temp.t",
+    "SET ROLE guest",
+    "RESET ROLE",
+    "CREATE TEMP TABLE t AS SELECT 3 id, 'temporary' k",
+    "ALTER TABLE public.t ADD extra int DEFAULT 5",
+    "ALTER TABLE public.t DROP extra",
+    "CREATE INDEX more ON public.t (id, k)",
+    "DROP INDEX more",
+    "ANALYZE",
+    "BEGIN ISOLATION LEVEL REPEATABLE READ",
+    "ROLLBACK",
+    "DISCARD PLANS",
+};
+
+#define PICK(rng, list) (list)[rng_below(rng, ARRAY_SIZE(list))]
+
+static void
+append_literal(struct rng *rng, char kind, struct buf *text)
+{
+    static const char *const numbers[] = {"0",
+                                          "7",
+                                          "007",
+                                          "-3",
+                                          "-4",
+                                          "2147483647",
+                                          "2147483648",
+                                          "-2147483648",
+                                          "3000000000",
+                                          "9223372036854775807",
+                                          "-9223372036854775808",
+                                          "99999999999999999999",
+                                          "1.25",
+                                          "2.",
+                                          ".5",
+                                          "-0.0",
+                                          "1e2",
+                                          "1e",
+                                          "12345.6",
+                                          "1e999999"};
+    static const char *const strings[] = {
+        "'a'",  "'b'",    "'3'",     "' 4'", "'12'", "''",   "'ab%'",  "'ab1%'", "'a''b'",
+        "'éé'", "'abcd'", "'a    '", "'('",  "'t'",  "'\\'", "'\xff'", "'{}'"};
+    static const char *const dates[] = {"'2020-01-05'",       "'01/02/2020'",
+                                        "'2020-01-02 05:00'", "'infinity'",
+                                        "'2020-13-01'",       "'2020-01-02 00:00+03'"};
+    static const char *const arrays[] = {"'{1,2}'", "'{}'", "'{7,NULL}'", "'{x}'"};
+    if (kind == 'k' || kind == 'o') {
+        buf_printf(text, "%u", 1 + (unsigned)rng_below(rng, kind == 'k' ? 50 : 3));
+        return;
+    }
+    buf_append_text(text, kind == 'n'   ? PICK(rng, numbers)
+                          : kind == 's' ? PICK(rng, strings)
+                          : kind == 'd' ? PICK(rng, dates)
+                                        : PICK(rng, arrays));
+}
+
+static void
+run_both(struct lab_session *sharing, struct lab_session *plain, const char *text, bool parses)
+{
+    const char *got = parses ? lab_extended(sharing, text, NULL, 0) : lab_run(sharing, text);
+    const char *wanted = parses ? lab_extended(plain, text, NULL, 0) : lab_run(plain, text);
+    if (strcmp(got, wanted) != 0) {
+        fail_msg("%s\nanswers\n%s\ninstead of\n%s", text, got, wanted);
+    }
+}
+
+static void
+literals__vary_between_changes__answer_as_with_own_plans(void **state)
+{
+    struct fixture *f = *state, *g;
+    void *other = NULL;
+    struct buf text = BUF_EMPTY;
+    struct rng rng;
+    rng_seed(&rng, 1);
+    assert_int_equal(fixture_open(&other), 0);
+    g = other;
+    lab_finalize(&f->lab);
+    lab_finalize(&g->lab);
+    expect_state(&f->a, schema, NULL);
+    expect_state(&g->a, schema, NULL);
+    expect_state(&g->a, "SET plan_cache_mode = force_custom_plan", NULL);
+    for (unsigned round = 0; round < 8 * ARRAY_SIZE(formats); round++) {
+        const char *format = formats[round % ARRAY_SIZE(formats)];
+        run_both(&f->a, &g->a, "ROLLBACK; RESET ROLE; RESET search_path; DISCARD TEMP", false);
+        run_both(&f->a, &g->a, "DISCARD PLANS", false);
+        for (unsigned i = 0; i < 24; i++) {
+            if (rng_below(&rng, 16) == 0) {
+                run_both(&f->a, &g->a, PICK(&rng, changes), false);
+            }
+            buf_clear(&text);
+            for (const char *at = format; *at != '\0'; at++) {
+                *at == '#' ? append_literal(&rng, *++at, &text) : buf_u8(&text, (uint8_t)*at);
+            }
+            buf_u8(&text, 0);
+            run_both(&f->a, &g->a, (const char *)text.data, rng_below(&rng, 3) == 0);
+        }
+    }
+    assert_null(g->a.session->cache.shapes);
+    buf_deinit(&text);
+    assert_int_equal(fixture_close(&other), 0);
+}
+
+static void
+literals__now__is_read_for_each_text(void **state)
+{
+    struct fixture *f = *state;
+    expect_state(&f->a, "CREATE TABLE q (id int, at timestamptz)", NULL);
+    expect_state(&f->a, "INSERT INTO q VALUES (1, '2020-01-01') RETURNING at = now()", NULL);
+    expect_state(&f->a, "INSERT INTO q VALUES (2, '2020-01-01') RETURNING at = now()", NULL);
+    assert_non_null(strstr(
+        lab_run(&f->a, "INSERT INTO q VALUES (3, 'now') RETURNING at = now()"), "\nt\n"));
+}
+
+#define CASE(name) cmocka_unit_test_setup_teardown(name, fixture_open, fixture_close)
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CASE(literals__vary__are_parsed_and_planned_as_needed),
+        CASE(models__many_shapes__take_bounded_memory),
+        CASE(unnamed_parse__table_changes_before_bind__keeps_its_own_literals),
+        CASE(literals__vary_between_changes__answer_as_with_own_plans),
+        CASE(invalid_literal__shape_is_kept__has_its_own_position),
+        CASE(literals__now__is_read_for_each_text),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
