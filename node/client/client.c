@@ -14,6 +14,7 @@
 #include "node/client/frontend_internal.h"
 #include "node/client/lingering_close.h"
 #include "node/router/relay.h"
+#include "node/router/replay.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -114,6 +115,7 @@ send_out(struct client *client)
         return;
     }
     client->answers_sent = client->named.has_sent = true;
+    replay_before_sending(client);
     mutex_lock(&client->mu);
     if (client->flushing.size == 0) {
         struct buf empty = client->flushing;
@@ -133,6 +135,7 @@ enum status
 client_push(struct client *client)
 {
     client->answers_sent = client->named.has_sent = true;
+    replay_before_sending(client);
     mutex_lock(&client->mu);
     buf_append(&client->flushing, client->out.data, client->out.size);
     buf_clear(&client->out);
@@ -170,15 +173,17 @@ end_shut_down(struct client *client)
 }
 
 /* A driver in pipeline mode counts on getting no answers before its Sync or Flush, as from
- * PostgreSQL. Errors, notices and long answers do not wait. A router's named unit is whole, but
- * may arrive in pieces. Its answers wait, too: a router that has heard some of them can neither
- * repeat the unit nor rebuild its answers when this node is lost. */
+ * PostgreSQL. Errors, notices and long answers do not wait. A router's unit is whole, but may
+ * arrive in pieces. If it is named or in a block, its answers wait, too: a router that has
+ * heard some can neither repeat the unit nor rebuild its answers when this node is lost. */
 static bool
 awaits_flush(const struct client *client)
 {
     return client->holds_answers && client->state == CLIENT_IDLE &&
-           (!client->is_relayed || client->named.is_open) && client->out.size > 0 &&
-           client->out.size < HELD_BYTES_MAX && !relay_copies_in(client);
+           (!client->is_relayed || client->named.is_open ||
+            (client->router_repeats && sql_txn_status(client->session) == SQL_TXN_BLOCK)) &&
+           client->out.size > 0 && client->out.size < HELD_BYTES_MAX &&
+           !relay_copies_in(client);
 }
 
 /* Lane: the client is nobody's now; what came meanwhile is dealt with. */
@@ -656,6 +661,7 @@ client_free(void *arg)
 {
     struct client *client = arg;
     relay_delete(client->relay);
+    replay_delete(client->replay);
     arena_deinit(&client->message_arena);
     buf_deinit(&client->in);
     buf_deinit(&client->out);

@@ -27,6 +27,7 @@
 #define CLIENT_OUT_BYTES_MAX ((size_t)1 << 20)
 
 struct relay;
+struct replay;
 struct memory_account;
 
 /* How far the unit at hand has come, if it may run anew on the next primary. */
@@ -134,7 +135,8 @@ struct client {
     char peer[80];                   /* stream_peer_name(), for the runner */
     char tls[TLS_DESCRIPTION_BYTES]; /* of this stream, or of that of the router's client */
     char own_host[INET6_ADDRSTRLEN]; /* the address that it has called; "": not known */
-    struct relay *relay; /* to the primary, when this node is a replica; NULL: none yet */
+    struct relay *relay;   /* to the primary, when this node is a replica; NULL: none yet */
+    struct replay *replay; /* NULL before its first message */
 
     /* guarded by mu */
     struct mutex mu;

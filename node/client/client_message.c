@@ -4,6 +4,7 @@
 #include "node/client/client.h"
 #include "node/client/hold.h"
 #include "node/router/relay.h"
+#include "node/router/replay.h"
 #include "node/services/services.h"
 #include "sql/sql_move.h"
 
@@ -87,8 +88,8 @@ run_anew(struct client *client)
 }
 
 /* What failed because this node does not lead can be tried elsewhere: by a router at once, for
- * outside a block nothing of it is left, and a block that had only read can move; else by the
- * client. */
+ * outside a block nothing of it is left, and a block may move or be replayed; else by a replay
+ * of this node, or by the client. */
 static void
 report_failure(struct client *client, const struct diag *diag)
 {
@@ -101,7 +102,11 @@ report_failure(struct client *client, const struct diag *diag)
     } else if (diag->status == STATUS_NOT_LEADER) {
         bool by_router =
             client->is_relayed &&
-            (sql_txn_status(client->session) == SQL_TXN_IDLE || client->block_told.size > 0);
+            (replay_tell_refusal(client) || sql_txn_status(client->session) == SQL_TXN_IDLE ||
+             client->block_told.size > 0);
+        if (!client->is_relayed) {
+            replay_note_loss(client, LOSS_HERE);
+        }
         refusal = *diag;
         memcpy(refusal.sqlstate,
                by_router ? SQLSTATE_NOT_PRIMARY : SQLSTATE_SERIALIZATION_FAILURE,
@@ -789,6 +794,9 @@ step_input(struct client *client)
     if (decoded_size == 0) {
         client_decode_message(client, &message, &copy);
     }
+    if (decoded_size == 0 && !client->comes_again) {
+        replay_note_message(client, &message);
+    }
     client->in_used += size;
     client->in_decoded -= decoded_size;
     client->holds_answers = memchr("PBDEC", message.type, 5) != NULL &&
@@ -830,6 +838,7 @@ client_step(struct client *client)
     if (client->relay != NULL) {
         relay_note_activity(client);
     }
+    replay_after_step(client);
     hold_note_step(client);
     return go_on && !client_is(client, CLIENT_WAITING);
 }

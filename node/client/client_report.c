@@ -4,6 +4,7 @@
  * set_config(), a rollback, the end of a SET LOCAL, or the loss of a session on the primary.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/client/client.h"
+#include "node/router/replay.h"
 
 static bool
 report(struct client *client, const char *name, const char *value)
@@ -56,6 +57,7 @@ void
 client_say_ready(struct client *client, enum sql_txn_status txn_status)
 {
     receipts_end_unit(client);
+    replay_note_ready(client, txn_status);
     client_report_settings(client);
     wire_ready(&client->out, txn_status);
     client_notify_before_ready(client);

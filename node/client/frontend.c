@@ -109,16 +109,26 @@ frontend_set_rank(struct frontend *frontend, unsigned rank)
     clients_set_rank(&frontend->clients, rank);
 }
 
+void
+frontend_count_replay(struct frontend *frontend, enum replay_fate fate)
+{
+    atomic_fetch_add(&frontend->replay_counts[fate], 1);
+}
+
 struct frontend_usage
 frontend_usage(struct frontend *frontend)
 {
-    return (struct frontend_usage){
+    struct frontend_usage usage = {
         .client_count = clients_count_in(&frontend->clients, PLACE_PROGRAM),
         .client_count_max = frontend->max_connections,
         .relayed_count = clients_count_in(&frontend->clients, PLACE_ROUTER),
         .logging_in_count = clients_count_in(&frontend->clients, PLACE_UNNAMED),
         .memory_bytes = atomic_load(&frontend->client_memory.used_bytes),
         .memory_limit_bytes = frontend->client_memory.limit_bytes};
+    for (unsigned i = 0; i < REPLAY_FATES; i++) {
+        usage.replays[i] = atomic_load(&frontend->replay_counts[i]);
+    }
+    return usage;
 }
 
 struct adoption {

@@ -37,10 +37,23 @@ void lanes_close_port(struct frontend *frontend, int64_t timeout_ns);
 /* The node's place among the members, which makes its pids differ from theirs. */
 void frontend_set_rank(struct frontend *frontend, unsigned rank);
 
+/* What became of an open transaction that has lost its primary (node/router/replay.h). */
+enum replay_fate {
+    REPLAY_CARRIED,
+    REPLAY_DIFFERED,
+    REPLAY_UNREPEATABLE,
+    REPLAY_OVER_LIMIT,
+    REPLAY_CRASHED,
+    REPLAY_LOST_AGAIN,
+    REPLAY_FATES
+};
+void frontend_count_replay(struct frontend *frontend, enum replay_fate fate); /* any thread */
+
 struct frontend_usage {
     unsigned client_count, relayed_count, logging_in_count;
     unsigned client_count_max; /* max_connections, or what the limit of open files allows */
     uint64_t memory_bytes, memory_limit_bytes;
+    uint64_t replays[REPLAY_FATES];
 };
 struct frontend_usage frontend_usage(struct frontend *frontend);
 

@@ -32,6 +32,7 @@ struct frontend {
     struct drivers drivers;
     struct hold hold;
     struct receipts receipts;
+    _Atomic(uint64_t) replay_counts[REPLAY_FATES];
     uint64_t lock_offer_count; /* of the one switchover that may run */
 
     /* the watch task's */

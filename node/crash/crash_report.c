@@ -203,14 +203,10 @@ warn_router(void)
 }
 
 static void
-report(const struct services *services, int signal_no, const siginfo_t *info)
+report(const struct services *services, int signal_no, bool is_own)
 {
-    bool is_own = info->si_code > 0 || (info->si_code == SI_TKILL && info->si_pid == getpid());
     const struct crash_context *context = is_own ? crash_context_current() : NULL;
     struct crashed_statement crash = {0};
-    if (is_own) {
-        warn_router();
-    }
     if (context != NULL) {
         describe(services, context, &crash);
     }
@@ -235,6 +231,10 @@ static void
 handle(int signal_no, siginfo_t *info, void *machine)
 {
     UNUSED(machine);
+    bool is_own = info->si_code > 0 || (info->si_code == SI_TKILL && info->si_pid == getpid());
+    if (is_own) {
+        warn_router(); /* also on a thread that is not the first to crash */
+    }
     while (atomic_flag_test_and_set(&reporter.is_reporting)) {
         pause(); /* another thread has crashed first, and ends the process */
     }
@@ -242,7 +242,7 @@ handle(int signal_no, siginfo_t *info, void *machine)
                         &(struct itimerspec){.it_value.tv_sec = REPORT_SECONDS_MAX}, NULL);
     const struct services *services = atomic_load(&reporter.services);
     if (services != NULL) {
-        report(services, signal_no, info);
+        report(services, signal_no, is_own);
     }
     (void)signal(signal_no, SIG_DFL);
     (void)raise(signal_no); /* it comes when the handler returns */

@@ -395,9 +395,9 @@ run_and_report(struct switchover *switchover, const struct switchover_request *r
     int64_t start_ms = now_ms(switchover);
     TRY(hand_over_persistently(switchover, request, &drained, diag));
     int64_t pause_ms = now_ms(switchover) - start_ms;
-    const char *cost =
-        drained ? NULL
-                : "transactions still running after the drain timeout were ended with 40001";
+    const char *cost = drained ? NULL
+                               : "transactions still running after the drain timeout are "
+                                 "replayed, or end with 40001";
     snprintf(report_out, report_size,
              "\"%s\" is the primary now; new transactions waited %lld ms%s%s", request->to,
              (long long)pause_ms, drained ? "" : "; ", drained ? "" : cost);

@@ -6,8 +6,9 @@
  *           user, database, settings and prepared statements on the
  *           primary, whose answers are passed on byte by byte. Before a transaction has begun,
  *           a change of primary is masked: the statement goes to the new one. So it is in a
- *           block that sql_describe_block() describes. Otherwise it is 40001, and the session
- *           here has the block, failed. The log tells what became of a commit in flight.
+ *           block that sql_describe_block() describes. Otherwise it is 40001, unless
+ *           replay.h takes that back, and the session here has the block, failed. The log
+ *           tells what became of a commit in flight.
  *           A primary that hangs is left as soon as another one leads.
  * Picture:  client <-> client.c <-> relay_route.c (what goes where)
  *                      <-> relay_there.c (a unit's fate) <-> relay.c (the connection)

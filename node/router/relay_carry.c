@@ -2,6 +2,7 @@
  * their transactions. It goes to the primary as a record before the statement:
  *
  *   'U'  the name of the unit that begins, and its term (8 bytes each): receipts.h
+ *   'D'  the trace that the unit is to follow, because it is replayed: replay.h
  *   'R'  the place in the series of setseed() (16 bytes), which comes back as rustydb.random
  *   'S'  the statement_timestamp() of the next Query, which is the rest of a text (8 bytes)
  *   'L'  the channels of LISTEN (sql_describe_channels()), which come back as rustydb.channels
@@ -10,7 +11,9 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/release.h"
 #include "node/router/relay_internal.h"
+#include "node/router/replay.h"
 #include "sql/sql_move.h"
+#include "sql/sql_trace.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -48,6 +51,21 @@ relay__write_name(struct relay *relay, struct buf *out)
         return false;
     }
     write_words(out, 'U', (const uint64_t[]){relay->awaited.name, relay->named_term}, 2);
+    return true;
+}
+
+bool
+relay__write_trace(struct relay *relay, struct buf *out)
+{
+    struct slice trace = replay_trace_to_follow(relay->client);
+    if (trace.size == 0 || relay->there != THERE_NOTHING) {
+        return false;
+    }
+    struct buf record = BUF_EMPTY;
+    buf_u8(&record, 'D');
+    buf_append(&record, trace.data, trace.size);
+    relay__write_record(out, buf_slice(&record));
+    buf_deinit(&record);
     return true;
 }
 
@@ -133,6 +151,11 @@ relay__take_carried(struct client *client, struct slice record)
     char kind = (char)read_u8(&reader);
     if (kind == 'P') {
         return take_listing(client, &reader);
+    }
+    if (kind == 'D') {
+        sql_trace_begin(client->session, sql_replay_limit_bytes(client->session),
+                        read_slice(&reader, reader_left(&reader)));
+        return true;
     }
     if (kind == 'L' || kind == 'N') {
         const char *text = read_cstring(&reader);

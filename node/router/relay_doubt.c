@@ -5,6 +5,7 @@
  * an entry of a newer term, after which it cannot come any more (rule 4). A replacement for a
  * primary that ended takes a fraction of a second.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
 #include "node/router/relay_internal.h"
 #include "proto/ids.h"
 
@@ -166,4 +167,50 @@ relay__answer_commit(struct client *client, struct slice unit, unsigned said)
     relay_block_ended(client, true);
     client_say_ready(client, SQL_TXN_IDLE);
     return true;
+}
+
+/* ---- what the client is told ---- */
+
+void
+relay__describe_change(struct diag *diag)
+{
+    UNUSED(diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
+                     "could not finish the transaction: the primary has changed"));
+    diag_hint(diag, "Retry the transaction.");
+}
+
+void
+relay__describe_loss(const struct relay *relay, bool in_doubt, bool alone, struct diag *diag)
+{
+    if (relay->commits_part) {
+        client_describe_part(diag);
+        return;
+    }
+    if (!in_doubt && alone) {
+        UNUSED(diag_fail(diag, STATUS_IO, SQLSTATE_CONNECTION_FAILURE,
+                         "the connection to the primary was lost while it ran the statement"));
+        diag_detail(diag, "It has changed nothing, and was not sent to another node.");
+        return;
+    }
+    if (!in_doubt) {
+        relay__describe_change(diag);
+        return;
+    }
+    UNUSED(diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
+                     "the connection to the primary was lost: the statement may have been "
+                     "committed"));
+    if (relay->gtid[0] != '\0') {
+        diag_detail(diag, "Transaction %s was submitted; it may be committed later.",
+                    relay->gtid);
+        diag_hint(diag, "Ask rustydb_transaction_status('%s') on any node.", relay->gtid);
+    }
+}
+
+void
+relay__describe_lost_answer(struct diag *diag)
+{
+    diag_clear(diag);
+    UNUSED(diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
+                     "the statement was committed, but its result was lost with the primary"));
+    diag_hint(diag, "Do not run it again.");
 }

@@ -243,9 +243,11 @@ void relay__leave_here(struct relay *relay);
 MUST_CHECK enum status relay__resume_there(struct relay *relay, struct diag *diag);
 /* Takes them in the session here, without the portals: this node has become the primary. */
 MUST_CHECK enum status relay__resume_here(struct relay *relay, struct diag *diag);
+/* A ParameterStatus for a router, with bytes in hexadecimal; and these bytes again. */
+void relay__tell_bytes(struct client *client, const char *name, struct slice bytes);
+void relay__hear_bytes(const char *value, struct buf *bytes_out);
 /* On the primary, before ReadyForQuery: tells a router whether the block could move. */
 void relay__tell_block(struct client *client);
-void relay__hear_block(struct relay *relay, const char *value);
 /* The block of a former primary's own client becomes one whose link is lost, if it can move. */
 void relay__release_block(struct client *client);
 /* Before the hang-up: fills relay->steps with the block there. False: it cannot move. */
@@ -295,6 +297,12 @@ bool relay__has_one_commit(struct slice unit, enum sql_txn_status block, unsigne
 /* Waits until it is known here what became of the commit that was under way there; UNKNOWN or
  * IN_PROGRESS when that cannot be told, or not soon. */
 enum txn_outcome relay__outcome(struct relay *relay, enum sql_txn_status block);
+/* 40001 of a transaction; 08007 of a commit, with the transaction's name where the primary has
+ * told it; 08006 of what stood alone and changed nothing. */
+void relay__describe_loss(const struct relay *relay, bool in_doubt, bool alone,
+                          struct diag *diag);
+void relay__describe_change(struct diag *diag);      /* that 40001 */
+void relay__describe_lost_answer(struct diag *diag); /* 08007 of what was committed */
 /* The commit went through: answers as the primary would have. False: the unit was not a COMMIT
  * alone, and its answer is lost. */
 bool relay__answer_commit(struct client *client, struct slice unit, unsigned said);
@@ -352,6 +360,7 @@ bool relay__shares_setting(const struct relay *relay, const char *name);
 /* ---- relay_carry.c ---- */
 /* Each appends one message for the session there, or returns false: none is needed. */
 bool relay__write_name(struct relay *relay, struct buf *out);
+bool relay__write_trace(struct relay *relay, struct buf *out);
 bool relay__write_series(struct relay *relay, struct buf *out);
 bool relay__write_rest_start(struct relay *relay, struct buf *out);
 void relay__write_listing(const struct relay_statement *statement, struct buf *out);

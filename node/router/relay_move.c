@@ -16,8 +16,6 @@
 #include "node/router/relay_internal.h"
 #include "sql/sql_move.h"
 
-#include <stdlib.h>
-
 enum step_kind { STEP_TRANSACTION, STEP_SETTING, STEP_PORTAL };
 
 struct step {
@@ -273,33 +271,38 @@ relay__end_move(struct relay *relay)
 /* ---- a block leaves a former primary ---- */
 
 void
-relay__tell_block(struct client *client)
+relay__tell_bytes(struct client *client, const char *name, struct slice bytes)
 {
-    struct buf record = BUF_EMPTY, value = BUF_EMPTY;
-    UNUSED(sql_describe_block(client->session, &record));
-    if (slice_equal(buf_slice(&record), buf_slice(&client->block_told))) {
-        buf_deinit(&record);
-        return;
+    size_t start = wire_begin(&client->out, 'S');
+    wire_cstring(&client->out, name);
+    for (size_t i = 0; i < bytes.size; i++) {
+        buf_u8(&client->out, (uint8_t) "0123456789abcdef"[bytes.data[i] >> 4]);
+        buf_u8(&client->out, (uint8_t) "0123456789abcdef"[bytes.data[i] & 15]);
     }
-    for (size_t i = 0; i < record.size; i++) {
-        buf_u8(&value, (uint8_t) "0123456789abcdef"[record.data[i] >> 4]);
-        buf_u8(&value, (uint8_t) "0123456789abcdef"[record.data[i] & 15]);
-    }
-    buf_u8(&value, 0);
-    wire_parameter(&client->out, "rustydb.block", (const char *)value.data);
-    buf_deinit(&value);
-    buf_deinit(&client->block_told);
-    client->block_told = record;
+    buf_u8(&client->out, 0);
+    wire_end(&client->out, start);
 }
 
 void
-relay__hear_block(struct relay *relay, const char *value)
+relay__hear_bytes(const char *value, struct buf *bytes_out)
 {
-    buf_clear(&relay->block);
+    buf_clear(bytes_out);
     for (; value[0] != '\0' && value[1] != '\0'; value += 2) {
-        const char digits[] = {value[0], value[1], '\0'};
-        buf_u8(&relay->block, (uint8_t)strtoul(digits, NULL, 16));
+        buf_u8(bytes_out,
+               (uint8_t)(hex_digit((uint8_t)value[0]) * 16 + hex_digit((uint8_t)value[1])));
     }
+}
+
+void
+relay__tell_block(struct client *client)
+{
+    struct buf record = BUF_EMPTY;
+    UNUSED(sql_describe_block(client->session, &record));
+    if (!slice_equal(buf_slice(&record), buf_slice(&client->block_told))) {
+        relay__tell_bytes(client, "rustydb.block", buf_slice(&record));
+    }
+    buf_deinit(&client->block_told);
+    client->block_told = record;
 }
 
 void

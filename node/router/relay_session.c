@@ -303,7 +303,7 @@ relay__note_parameter(struct relay *relay, struct slice body)
     struct reader reader = reader_make(body);
     const char *name = read_cstring(&reader), *value = read_cstring(&reader);
     if (value != NULL && strcmp(name, "rustydb.block") == 0) {
-        relay__hear_block(relay, value); /* also behind a BEGIN of the router */
+        relay__hear_bytes(value, &relay->block); /* also behind a BEGIN of the router */
     }
     if (name == NULL || value == NULL || strncmp(name, "rustydb.", 8) == 0 ||
         !relay__shares_setting(relay, name)) {

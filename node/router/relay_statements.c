@@ -562,6 +562,9 @@ relay__send_unit(struct relay *relay, struct slice unit)
     if (relay__write_name(relay, &sending.bytes)) {
         count_message(&sending, true);
     }
+    if (relay__write_trace(relay, &sending.bytes)) {
+        count_message(&sending, true);
+    }
     if (relay__write_series(relay, &sending.bytes)) {
         count_message(&sending, true);
     }

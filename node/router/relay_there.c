@@ -9,11 +9,13 @@
  *                   |-----> told:  the commit of a lost primary went through (relay_doubt.c)
  *                   |-----> here:  it gives up a block that is lost, or that is
  *                   |              failed: the session here takes it over as failed
- *                   +-----> told:  40001, or 08007 where a commit may have gone through
+ *                   +-----> told:  40001, or 08007 where a commit may have gone through;
+ *                                  replay.c may take the 40001 of a block back
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "base/thread.h"
 #include "node/router/relay_internal.h"
+#include "node/router/replay.h"
 #include "sql/sql_move.h"
 #include "sql/sql_receipt.h"
 
@@ -48,6 +50,7 @@ struct attempt {
     bool not_primary;         /* the other side is a replica by now, or stops */
     bool rolled_back;         /* the newest command tag is ROLLBACK */
     bool has_heard;           /* any message has come */
+    bool is_submitted;        /* the newest message is a gtid, as it is before a commit */
     bool is_looked_up;        /* it has a name, and the log was asked about it */
     enum txn_outcome outcome; /* what the log has said then */
 };
@@ -243,6 +246,8 @@ take_parameter(struct relay *relay, const struct buf *message, bool answers_own)
         log_waits_note_seen(relay->client->services->log_waits, strtoull(value, NULL, 10));
     } else if (message_is(message, "rustydb.gtid")) {
         snprintf(relay->gtid, sizeof(relay->gtid), "%s", value);
+    } else if (message_is(message, REPLAY_PARAMETER)) {
+        replay_hear_trace(relay->client, value);
     } else if (message_is(message, "rustydb.commits_part")) {
         relay->commits_part = true;
     } else if (message_is(message, "rustydb.signature") && !answers_own) {
@@ -356,6 +361,7 @@ take_answer(struct relay *relay, const struct buf *message, struct attempt *atte
 {
     char type = (char)message->data[0];
     attempt->has_heard = true;
+    attempt->is_submitted = type == 'S' && message_is(message, "rustydb.gtid");
     if (keep_answer(relay, message, attempt)) {
         return;
     }
@@ -376,6 +382,7 @@ take_answer(struct relay *relay, const struct buf *message, struct attempt *atte
             return;
         }
         client_report_parameters(relay->client, &relay->parameters);
+        replay_note_ready(relay->client, (enum sql_txn_status)relay->txn_status);
     }
     if (type == 'G') {
         relay__move_there(relay, THERE_ON_COPY);
@@ -560,46 +567,6 @@ end_unit(struct relay *relay, bool is_part, enum sql_txn_status txn_status)
 
 /* ---- losses ---- */
 
-/* 40001 of a transaction; 08007 of a commit, with the transaction's name where the primary has
- * told it; 08006 of what stood alone and changed nothing. */
-static void
-describe_loss(const struct relay *relay, bool in_doubt, bool alone, struct diag *diag)
-{
-    if (relay->commits_part) {
-        client_describe_part(diag);
-        return;
-    }
-    if (!in_doubt && alone) {
-        UNUSED(diag_fail(diag, STATUS_IO, SQLSTATE_CONNECTION_FAILURE,
-                         "the connection to the primary was lost while it ran the statement"));
-        diag_detail(diag, "It has changed nothing, and was not sent to another node.");
-        return;
-    }
-    if (!in_doubt) {
-        UNUSED(diag_fail(diag, STATUS_NOT_LEADER, SQLSTATE_SERIALIZATION_FAILURE,
-                         "could not finish the transaction: the primary has changed"));
-        diag_hint(diag, "Retry the transaction.");
-        return;
-    }
-    UNUSED(diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
-                     "the connection to the primary was lost: the statement may have been "
-                     "committed"));
-    if (relay->gtid[0] != '\0') {
-        diag_detail(diag, "Transaction %s was submitted; it may be committed later.",
-                    relay->gtid);
-        diag_hint(diag, "Ask rustydb_transaction_status('%s') on any node.", relay->gtid);
-    }
-}
-
-static void
-describe_lost_answer(struct diag *diag)
-{
-    diag_clear(diag);
-    UNUSED(diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
-                     "the statement was committed, but its result was lost with the primary"));
-    diag_hint(diag, "Do not run it again.");
-}
-
 /* Had it failed where it ran, the client would be in a failed block now: its own, or one that
  * the unit begins and does something in ("BEGIN; INSERT .."). */
 static bool
@@ -630,11 +597,9 @@ enum verdict { UNIT_AGAIN, UNIT_HERE, UNIT_TOLD }; /* see above */
  * the router, unless it is in the middle of an answer. So a unit is suspect if some answers
  * have come, but not the gtid of its commit. */
 static bool
-is_innocent(struct relay *relay, const struct attempt *attempt, unsigned said)
+is_suspect(struct relay *relay, const struct attempt *attempt)
 {
-    return is_plain(attempt->unit, said) ||
-           (attempt->is_looked_up && !relay__was_warned(relay) &&
-            (!attempt->has_heard || relay->gtid[0] != '\0'));
+    return relay__was_warned(relay) || (attempt->has_heard && !attempt->is_submitted);
 }
 
 /* A unit that was not answered to its end, for the reason `status`; or was not sent, and is as
@@ -656,7 +621,12 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
                         (!refused && sql_lock_stamp(client->session) != 0);
     bool moves_block = attempt->block == SQL_TXN_BLOCK && refused && is_undone && !in_doubt &&
                        !gives_up_block(attempt, said) && relay__take_block(relay);
-    bool repeats = refused || (is_innocent(relay, attempt, said) && relay->lost_count++ == 0);
+    enum replay_loss loss = !refused && is_suspect(relay, attempt)         ? LOSS_SUSPECT
+                            : is_undone && attempt->block == SQL_TXN_BLOCK ? LOSS_THERE
+                                                                           : LOSS_MIDWAY;
+    bool is_innocent = is_plain(attempt->unit, said) ||
+                       (attempt->outcome == OUTCOME_ABORTED && loss != LOSS_SUSPECT);
+    bool repeats = refused || (is_innocent && relay->lost_count++ == 0);
     relay_hang_up(relay);
     bool one_commit =
         !relay->commits_part && relay__has_one_commit(attempt->unit, attempt->block, said);
@@ -680,15 +650,23 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
         return UNIT_HERE;
     }
     if (moves_block || (attempt->block == SQL_TXN_IDLE && is_undone && !in_doubt && repeats)) {
+        if (attempt->is_looked_up && leaves_failed_block(attempt, said)) {
+            replay_note_repeat(client);
+        }
         return UNIT_AGAIN;
     }
+    if (!cancelled && !in_doubt &&
+        (attempt->block == SQL_TXN_BLOCK ||
+         (attempt->block == SQL_TXN_IDLE && leaves_failed_block(attempt, said)))) {
+        replay_note_loss(client, loss);
+    }
     if (attempt->outcome == OUTCOME_COMMITTED) {
-        describe_lost_answer(diag);
+        relay__describe_lost_answer(diag);
     } else if (!cancelled || in_doubt) { /* a cancel does not say what became of the unit */
         diag_clear(diag);
         bool alone =
             !refused && outcome != OUTCOME_ABORTED && !leaves_failed_block(attempt, said);
-        describe_loss(relay, in_doubt, alone, diag);
+        relay__describe_loss(relay, in_doubt, alone, diag);
     }
     note_lost_unit(client, attempt, takes_back ? 0 : attempt->succeeded);
     tell_loss(client, attempt, said, diag);
@@ -729,8 +707,12 @@ look_up(struct client *client, struct attempt *attempt)
 {
     struct relay *relay = client->relay;
     struct receipt receipt;
-    if (relay->named_term == 0 || attempt->not_primary || relay->commits_part ||
-        !may_have_committed(client, attempt, unit_says(client, attempt->unit)) ||
+    if (relay->named_term == 0 || attempt->not_primary || relay->commits_part) {
+        return false;
+    }
+    unsigned said = unit_says(client, attempt->unit);
+    bool opens_record = leaves_failed_block(attempt, said) && replay_is_recording(client);
+    if (!(opens_record || may_have_committed(client, attempt, said)) ||
         !holds_for_all_texts(client, attempt->unit, sql_text_leaves_receipts)) {
         return false;
     }

@@ -4,6 +4,7 @@
  * result beforehand. What is the same for all rows is computed once (a constant vector).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/exec/exec_internal.h"
+#include "sql/func/func_session.h"
 
 /* NULL in any argument is NULL in the result. True: in all rows. */
 static bool
@@ -56,6 +57,14 @@ check_row(const struct execution *ex, const struct arena *arena, size_t bytes)
     return limit != 0 && arena->used_bytes > limit ? sql_out_of_memory(ex->cx) : STATUS_OK;
 }
 
+static void
+note_unrepeatable(struct sql_context *cx)
+{
+    if (cx->session_hooks != NULL && cx->session_hooks->note_unrepeatable != NULL) {
+        cx->session_hooks->note_unrepeatable(cx);
+    }
+}
+
 enum status
 px__call(struct execution *ex, const struct px *px, const struct func *func,
          const struct type *type, const struct vector *args, unsigned arg_count, unsigned count,
@@ -80,6 +89,9 @@ px__call(struct execution *ex, const struct px *px, const struct func *func,
         .state = ex->func_states[px->state_no],
         .state_arena = &ex->run_arena,
     };
+    if (func->volatility == VOLATILITY_VOLATILE && (func->flags & FUNC_REPEATS) == 0) {
+        note_unrepeatable(ex->cx);
+    }
     enum status status = func->run(&call, args, rows, out);
     ex->func_states[px->state_no] = call.state;
     TRY(check_row(ex, arena, 0)); /* whatever the function says: it may have given up */

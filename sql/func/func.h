@@ -61,6 +61,9 @@ enum func_flag {
      * Calls that use one sequence are still ordered, by plan/sequence_order.c. */
     FUNC_UNORDERED = 1 << 4,
     FUNC_ANY_ROLE = 1 << 5, /* it is harmless, or checks privileges itself */
+    /* A block that calls it may be replayed: it takes no advisory lock, and a rollback leaves
+     * nothing of it that could harm. */
+    FUNC_REPEATS = 1 << 6,
 };
 /* A statement that calls a function with one of these runs on the primary. */
 #define FUNC_NEEDS_PRIMARY (FUNC_WRITES | FUNC_READS_SEQUENCE | FUNC_ON_PRIMARY)

@@ -52,6 +52,10 @@ struct row_taker {
 struct user_function;
 
 struct func_session_hooks {
+    /* A volatile function without FUNC_REPEATS is about to run. */
+    void (*note_unrepeatable)(struct sql_context *cx);
+    /* Random values of `size` bytes were drawn. A replay replaces them by the earlier ones. */
+    void (*note_chance)(struct sql_context *cx, void *values_io, unsigned size, unsigned count);
     /* 25006 if maintenance mode forbids `call`, such as "nextval()". May be NULL. */
     enum status (*sequence_check)(struct sql_context *cx, const char *call);
     /* nextval(), out of the session's cache of that sequence. */
@@ -124,6 +128,14 @@ struct func_session_hooks {
                               const struct table_def *table, struct row_id *row_out,
                               bool *found_out);
 };
+
+static inline void
+func_note_chance(struct sql_context *cx, void *values_io, unsigned size, unsigned count)
+{
+    if (cx != NULL && cx->session_hooks != NULL && cx->session_hooks->note_chance != NULL) {
+        cx->session_hooks->note_chance(cx, values_io, size, count);
+    }
+}
 
 /* By its application_name. */
 MUST_CHECK enum status func_client_is_pg_dump(struct sql_context *cx, bool *is_out);

@@ -38,6 +38,7 @@ enum {
     SETS_CONFIG = FUNC_SETS_CONFIG,
     UNORDERED = FUNC_UNORDERED,
     ANY_ROLE = FUNC_ANY_ROLE,
+    REPEATS = FUNC_REPEATS,
 };
 
 #define FUNCTION_AS(variadic_, oid_, name_, result_, run_, volatility_, strict_, flags_,       \

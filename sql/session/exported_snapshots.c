@@ -75,6 +75,7 @@ session__import_snapshot(struct sql_session *session, const char *identifier)
 {
     struct sql_context *cx = &session->cx;
     struct session_transaction *transaction = &session->transaction;
+    trace_unrepeatable(cx);
     if (transaction->snapshot_taken || transaction->savepoints != NULL ||
         txn_has_writes(cx->txn)) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_ACTIVE_SQL_TRANSACTION,

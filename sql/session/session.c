@@ -285,6 +285,7 @@ sql_session_close(struct sql_session *session)
     arena_deinit(&session->transaction.arena);
     commit_delete(session->transaction.spare_commit);
     free(session->sequences);
+    trace_deinit(&session->trace);
     free(session->user);
     free(session->database);
     free(session);
@@ -500,7 +501,13 @@ draw_from_sequence(struct sql_context *cx, uint32_t sequence, int64_t *value_out
 {
     const struct sequence_seen *seen = find_sequence(cx->session, sequence);
     struct sequence_cache cache = seen != NULL ? seen->cache : (struct sequence_cache){0};
-    TRY(sequence_next_cached(cx->txn, (struct object_id){sequence}, &cache, value_out, diag));
+    bool is_drawn = false;
+    TRY(trace_redraw(cx, sequence, value_out, &is_drawn, diag));
+    if (!is_drawn) {
+        TRY(sequence_next_cached(cx->txn, (struct object_id){sequence}, &cache, value_out,
+                                 diag));
+        trace_draw(cx, sequence, *value_out);
+    }
     note_value(cx->session, sequence, *value_out)->cache = cache;
     cx->session->last_sequence = sequence;
     return STATUS_OK;
@@ -581,8 +588,9 @@ own_value(struct sql_session *session, uint32_t sequence, int64_t *value_out)
 static bool
 current_of_sequence(struct sql_context *cx, uint32_t sequence, int64_t *value_out)
 {
-    return value_on_primary(cx->session, sequence, value_out) ||
-           own_value(cx->session, sequence, value_out);
+    bool has_value = value_on_primary(cx->session, sequence, value_out) ||
+                     own_value(cx->session, sequence, value_out);
+    return trace_seen(cx, sequence, has_value, &sequence, value_out);
 }
 
 static bool
@@ -590,7 +598,8 @@ last_of_sequences(struct sql_context *cx, uint32_t *sequence_out, int64_t *value
 {
     bool is_of_primary = value_on_primary(cx->session, 0, value_out);
     *sequence_out = is_of_primary ? 0 : cx->session->last_sequence;
-    return is_of_primary || own_value(cx->session, *sequence_out, value_out);
+    bool has_value = is_of_primary || own_value(cx->session, *sequence_out, value_out);
+    return trace_seen(cx, 0, has_value, sequence_out, value_out);
 }
 
 static int64_t
@@ -788,6 +797,8 @@ const struct func_session_hooks *
 session__hooks(void)
 {
     static const struct func_session_hooks hooks = {
+        .note_unrepeatable = trace_unrepeatable,
+        .note_chance = trace_chance,
         .sequence_check = check_sequence,
         .sequence_draw = draw_from_sequence,
         .sequence_was_set = note_setval,

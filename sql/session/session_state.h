@@ -17,6 +17,7 @@
 #include "sql/session/monitor/activity.h"
 #include "sql/session/notify/notify.h"
 #include "sql/session/run.h"
+#include "sql/session/trace.h"
 #include "sql/session/transaction.h"
 #include "sql/settings/settings.h"
 #include "sql/sql_receipt.h"
@@ -194,6 +195,7 @@ struct sql_session {
     struct sql_end client, server;
     struct rng rng, sampling_rng; /* of random(), and of ANALYZE */
     bool rng_is_seeded;           /* by setseed() */
+    struct trace trace;
     struct activity activity;
 
     bool is_of_node;  /* as in its options */

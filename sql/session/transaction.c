@@ -77,7 +77,8 @@ session__begin_at(struct sql_session *session, enum block block, int64_t start_u
     session->transaction.block = block;
     session->transaction.snapshot_taken = false;
     session->cx.txn = session->transaction.txn;
-    session->cx.txn_start_us = session->cx.statement_start_us = start_us;
+    session->cx.statement_start_us = start_us;
+    session->cx.txn_start_us = trace_start_us(&session->trace, start_us);
     accounted_transaction_begin(session, start_us + EPOCH_2000_US);
     activity_note_transaction(&session->activity, start_us + EPOCH_2000_US);
     return STATUS_OK;
@@ -256,6 +257,7 @@ session_snapshot(struct sql_session *session, struct diag *diag)
 static void
 count_transaction(struct sql_session *session, bool committed)
 {
+    session->trace.is_unrepeatable |= committed;
     accounted_transaction_end(session, committed);
     activity_note_transaction_end(&session->activity, committed);
 }
@@ -472,6 +474,16 @@ add_receipt(struct sql_session *session, const char *tag, void (*committed)(void
     return commit_messages_add_receipt(session, goes_on ? NULL : tag, diag);
 }
 
+/* A procedure may take another path than it did, before the BEGIN of the same unit. */
+static enum status
+forbid_in_replay(const struct sql_session *session, struct diag *diag)
+{
+    return trace_follows(&session->trace) && txn_has_redo(session->transaction.txn)
+               ? diag_fail(diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                           "cannot commit while a transaction is replayed")
+               : STATUS_OK;
+}
+
 enum sql_state
 session__commit(struct sql_session *session, const char *tag, struct diag *diag)
 {
@@ -490,6 +502,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
     portal__close_all(session); /* those that deferred triggers have opened */
     if (!is_checked || ddl_run_on_commit(session, diag) != STATUS_OK ||
         notify_before_commit(session, diag) != STATUS_OK ||
+        forbid_in_replay(session, diag) != STATUS_OK ||
         add_receipt(session, tag, committed, diag) != STATUS_OK ||
         txn_certify(session->transaction.txn, diag) != STATUS_OK) {
         STATUS_IGNORED(session__confirm_snapshot(session, NULL, diag->status, diag));
@@ -749,6 +762,7 @@ end_block(struct sql_session *session, bool commits, bool chain, const char *tag
         session->transaction.chain = session->transaction.chain && state != SQL_FAILED;
         return state;
     }
+    session->trace.is_unrepeatable = true;
     session__abort(session, BLOCK_NONE);
     return start_next_of_chain(session, diag);
 }

@@ -303,6 +303,7 @@ note_change(struct settings *settings)
     settings->slow_statement_ns = slow_ns < 0 ? -1 : slow_ns;
     settings->statement_memory_bytes = (uint64_t)number_of(settings, SETTING_STATEMENT_MEMORY)
                                        << 20;
+    settings->replay_limit_bytes = (uint64_t)number_of(settings, SETTING_REPLAY_LIMIT) << 10;
     settings->work_bytes = (uint64_t)number_of(settings, SETTING_WORK_MEM) << 10;
     int64_t temp_kib = (int64_t)number_of(settings, SETTING_TEMP_FILE_LIMIT);
     settings->temp_limit_bytes = temp_kib < 0 ? 0 : MAX((uint64_t)temp_kib << 10, 1U);

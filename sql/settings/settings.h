@@ -96,7 +96,7 @@ struct settings {
     /* 0: none */
     int64_t lock_timeout_ns, statement_timeout_ns, idle_in_transaction_timeout_ns;
     int64_t idle_session_timeout_ns;
-    uint64_t statement_memory_bytes, work_bytes;
+    uint64_t statement_memory_bytes, work_bytes, replay_limit_bytes;
     uint64_t temp_limit_bytes; /* 0: none */
     int64_t slow_statement_ns; /* -1: none is slow */
 };

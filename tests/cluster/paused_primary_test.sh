@@ -80,7 +80,7 @@ linked_sessions() {
             expect $number "INSERT INTO notes VALUES ('$kind')" "INSERT 0 1"
         done
         expect $((number - 2)) "BEGIN" "BEGIN"
-        expect $((number - 1)) "BEGIN" "BEGIN"
+        expect $((number - 1)) "SET rustydb.replay_limit = 0; BEGIN" "SET; BEGIN"
         expect $((number - 1)) "INSERT INTO notes VALUES ('lost')" "INSERT 0 1"
     done
     open_session 9 "$(port_of "$FROZEN")"
@@ -117,7 +117,7 @@ linked_sessions() {
     equal "inserts begun while it hung" "6 ok" "$(sort "$WORK"/late_insert.? | uniq -c | xargs)"
     wait_for 20 strong_readers_said 16
     equal "strong reads of a former primary" "8 100000 8 strong" "$(sort "$WORK"/strong/? | uniq -c | xargs)"
-    expect 9 "UPDATE one SET n = 1" "ERROR:  40001: "
+    expect 9 "UPDATE one SET n = 1" "UPDATE 1" # after a replay
     expect 9 "ROLLBACK" "ROLLBACK"
     for number in {1..9}; do close_session "$number"; done
     equal "lost blocks" 0 "$(must "$P" "SELECT count(*) FROM notes WHERE words = 'lost'")"

@@ -56,6 +56,7 @@ expect 1 "BEGIN ISOLATION LEVEL SERIALIZABLE" BEGIN
 expect 1 "SELECT * FROM t" "id; 1; (1 row)"
 switch_to "$other"
 switch_to "$primary"
+must "$P" "INSERT INTO t VALUES (3)" # so that its replay differs
 expect 1 "INSERT INTO t VALUES (2)" "ERROR:  40001"
 close_session 1
 

@@ -96,6 +96,7 @@ say "a block that could not follow is waited for, and a holder ends if a failove
 expect 4 "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t" "BEGIN; count"
 said=$(cluster switchover --from "$primary" --to "${nodes[1]}" --drain-timeout 0 2>&1)
 [[ $said == *40001* ]] || fail "REPEATABLE READ was not waited for: $said"
+must "$P" "INSERT INTO t DEFAULT VALUES" # so that its replay differs
 expect 4 "INSERT INTO t DEFAULT VALUES" "ERROR:  40001"
 kill_node "${nodes[1]}"
 wait_for 60 a_primary_that_is_not "${nodes[1]}"

@@ -55,7 +55,7 @@ grep -q "hands over to .*it is being stopped" "$DIR/$primary/logs/rustydb.log" |
 cluster local start "$primary" --dir "$DIR" || fail "start after the stop"
 kill -ALRM "$bench" # its time is over
 wait "$bench"
-grep -q 'ended with 40001' "$DIR/$primary/logs/rustydb.log" || bench_clean "$WORK/stop.bench"
+grep -q 'end with 40001' "$DIR/$primary/logs/rustydb.log" || bench_clean "$WORK/stop.bench"
 wait_for 30 all_healthy
 bank_agrees
 expect_one_hash

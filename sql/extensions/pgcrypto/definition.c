@@ -1,6 +1,7 @@
 /* definition.c: the extension pgcrypto, and its random values. OpenPGP is not built.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/extensions/pgcrypto/pgcrypto.h"
+#include "sql/func/func_session.h"
 #include "sql/func/uuid.h"
 
 #define RANDOM_BYTES_MAX 1024
@@ -18,6 +19,7 @@ random_bytes(struct func_call *call, const struct value *v, struct value *out)
     for (size_t at = 0; at < size; at += RANDOM_PIECE_BYTES) {
         rng_system_bytes(bytes + at, MIN(size - at, RANDOM_PIECE_BYTES));
     }
+    func_note_chance(call->cx, bytes, (unsigned)size, 1);
     out->bytes = (struct slice){bytes, size};
     return STATUS_OK;
 }
@@ -25,9 +27,9 @@ random_bytes(struct func_call *call, const struct value *v, struct value *out)
 static enum status
 random_uuid(struct func_call *call, const struct value *v, struct value *out)
 {
-    UNUSED(call);
     UNUSED(v);
     uuid_make_random(out->wide);
+    func_note_chance(call->cx, out->wide, UUID_BYTES, 1);
     return STATUS_OK;
 }
 

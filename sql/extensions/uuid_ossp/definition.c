@@ -51,6 +51,7 @@ generate_from_time(struct func_call *call, const struct value *v, struct value *
     put_be16(out->wide + 6, (uint16_t)(ticks >> 48));
     out->wide[NODE_OFFSET] |= 3;
     uuid_set_version(out->wide, 1);
+    func_note_chance(call->cx, out->wide, UUID_BYTES, 1);
     return STATUS_OK;
 }
 
@@ -87,9 +88,9 @@ EXTENSION_ROWS(generate_v5)
 static enum status
 generate_v4(struct func_call *call, const struct value *v, struct value *out)
 {
-    UNUSED(call);
     UNUSED(v);
     uuid_make_random(out->wide);
+    func_note_chance(call->cx, out->wide, UUID_BYTES, 1);
     return STATUS_OK;
 }
 

@@ -159,6 +159,7 @@ random_f64(FUNC_PARAMETERS)
     for (unsigned i = 0; i < count; i++) {
         ((double *)result->data)[i] = next_random(call->cx->rng->state);
     }
+    func_note_chance(call->cx, result->data, sizeof(double), count);
     return STATUS_OK;
 }
 DEFINE_ROWS(setseed, 1)
@@ -243,9 +244,9 @@ enum status
 gen_random_uuid(FUNC_PARAMETERS)
 {
     UNUSED(args);
-    UNUSED(call);
     for (unsigned i = 0; i < count; i++) {
         uuid_make_random((uint8_t *)result->data + (size_t)i * UUID_BYTES);
     }
+    func_note_chance(call->cx, result->data, UUID_BYTES, count);
     return STATUS_OK;
 }

@@ -19,3 +19,9 @@ struct sequence_cache {
 MUST_CHECK enum status sequence_next_cached(struct txn *txn, struct object_id sequence,
                                             struct sequence_cache *cache, int64_t *value_out,
                                             struct diag *diag);
+/* For a transaction that takes the place of one which can never commit. That one had drawn
+ * `value` when `drawn` was visible, perhaps on another primary. Locks as sequence_next() does.
+ * *is_own_out false: the sequence has been altered or set back, so others may get the value. */
+MUST_CHECK enum status sequence_take_again(struct txn *txn, struct object_id sequence,
+                                           int64_t value, struct csn drawn, bool *is_own_out,
+                                           struct diag *diag);

@@ -394,6 +394,33 @@ sequence_next(struct txn *txn, struct object_id sequence, int64_t *value_out, st
     return sequence_next_cached(txn, sequence, &(struct sequence_cache){0}, value_out, diag);
 }
 
+/* A value is given out only when its mark is agreed, and a new primary goes on behind that. */
+enum status
+sequence_take_again(struct txn *txn, struct object_id sequence, int64_t value, struct csn drawn,
+                    bool *is_own_out, struct diag *diag)
+{
+    struct store *store = txn->store;
+    *is_own_out = false;
+    TRY(admit(txn, sequence, "nextval", diag));
+    struct generation *g = find(store, txn, sequence);
+    if (g == NULL) {
+        return unknown_sequence(sequence, diag);
+    }
+    mutex_lock(&store->objects.mu);
+    bool is_same = g->created_by.v == 0 && g->created_csn.v <= drawn.v;
+    mutex_unlock(&store->objects.mu);
+    const struct sequence_state *state = g->body->sequence;
+    mutex_lock(&store->sequences_mu);
+    bool has_range = state->range_term == atomic_load(&store->writer_term) && state->left > 0;
+    int64_t edge = has_range ? state->next : state->value;
+    bool is_behind = value == edge ? !has_range && state->called
+                                   : (value < edge) == (state->definition.increment > 0);
+    mutex_unlock(&store->sequences_mu);
+    generation_unpin(g);
+    *is_own_out = is_same && is_behind;
+    return STATUS_OK;
+}
+
 /* setval() of a sequence that others see takes effect at once and is not undone, as in
  * PostgreSQL. */
 static enum status

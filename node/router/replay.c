@@ -1,0 +1,567 @@
+/* replay.c: see replay.h.
+ *
+ * The record is what the client has sent and a digest of what it has got, wherever the block
+ * runs. A replay puts the units back into the client's input, one at a time, so they are routed
+ * and noted like any others. That covers a client of the former primary, and a router whose own
+ * node is the next one.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "node/router/replay.h"
+#include "base/hash.h"
+#include "base/memory.h"
+#include "node/client/frontend.h"
+#include "node/router/relay_internal.h"
+#include "node/router/replay_statements.h"
+#include "sql/sql_move.h"
+#include "sql/sql_trace.h"
+
+#define IDLE_BYTES_MAX ((size_t)16 << 10) /* of each buffer, between two blocks */
+#define TERM_WAIT_NS (INT64_C(1000) * 1000 * 1000)
+#define NO_TRACE slice_make("", 0)
+/* Values of REPLAY_PARAMETER that are no trace. */
+#define TOLD_UNREPEATABLE "-"
+#define TOLD_PARTIAL "+"
+
+enum stage { STAGE_BETWEEN, STAGE_RECORDING, STAGE_UNRECORDED, STAGE_COMPARING, STAGE_UNDOING };
+
+/* In `units`, each before its trace. */
+struct unit_head {
+    size_t message_bytes, trace_bytes;
+    struct hash128 digest; /* of its answers and its trace */
+};
+
+struct replay {
+    enum stage stage;
+    enum replay_fate fate; /* of a loss while it is UNRECORDED; or why it is UNDOING */
+
+    /* the record */
+    struct buf messages, units;
+    size_t answered_bytes;    /* of `messages`: all but the unit at hand */
+    size_t limit_bytes;       /* of both buffers */
+    uint64_t term;            /* that this node led at the block's start; 0: none */
+    struct sql_series series; /* at the block's start */
+
+    /* the unit at hand */
+    struct hash128 digest;
+    size_t out_at;         /* where its answers begin in client->out that are not digested */
+    bool has_sent;         /* some of them cannot be taken back */
+    char ready_status;     /* of its ReadyForQuery; 0: that is to come */
+    struct buf told;       /* its trace on the primary; empty: there is none */
+    bool is_unrepeatable;  /* by the primary's word */
+    bool is_due;           /* it is lost, and a replay may begin */
+    enum replay_loss loss; /* how */
+
+    /* a replay */
+    size_t unit_at, message_at, message_no; /* of the unit that it runs */
+    struct buf skips;                       /* replay_statements__plan() */
+    bool was_unit_over, was_block_failed;   /* behind the error that it has taken back */
+};
+
+void
+replay_delete(struct replay *replay)
+{
+    if (replay != NULL) {
+        buf_deinit(&replay->messages);
+        buf_deinit(&replay->units);
+        buf_deinit(&replay->told);
+        buf_deinit(&replay->skips);
+        memory_free(replay);
+    }
+}
+
+/* ---- the record ---- */
+
+static void
+empty(struct buf *buf)
+{
+    buf_clear(buf);
+    buf_trim(buf, IDLE_BYTES_MAX);
+}
+
+static void
+drop_record(struct client *client, enum replay_fate fate)
+{
+    struct replay *replay = client->replay;
+    replay->stage = STAGE_UNRECORDED;
+    replay->fate = fate;
+    replay->is_due = false;
+    replay->answered_bytes = 0;
+    empty(&replay->messages);
+    empty(&replay->units);
+    empty(&replay->told);
+    empty(&replay->skips);
+    sql_trace_begin(client->session, 0, NO_TRACE);
+}
+
+static void
+begin_unit(struct client *client, struct slice trace_to_follow)
+{
+    struct replay *replay = client->replay;
+    /* Other sessions do not know the secret, so they cannot write rows with the same digest. */
+    replay->digest = (struct hash128){.low = client->secret};
+    replay->out_at = client->out.size;
+    replay->has_sent = replay->is_unrepeatable = false;
+    buf_clear(&replay->told);
+    sql_trace_begin(client->session, replay->limit_bytes, trace_to_follow);
+}
+
+/* A router's session has a trace for each unit, and no record. */
+static void
+begin_record(struct client *client, bool is_at_rest)
+{
+    struct replay *replay = client->replay;
+    bool is_possible = (client->is_relayed ? client->router_repeats : is_at_rest) &&
+                       sessions_may_move(client->services);
+    replay->limit_bytes = is_possible ? sql_replay_limit_bytes(client->session) : 0;
+    replay->stage =
+        client->is_relayed || replay->limit_bytes == 0 ? STAGE_UNRECORDED : STAGE_RECORDING;
+    replay->fate = REPLAY_OVER_LIMIT;
+    replay->term = role_term(client->services->role);
+    replay->series = sql_series(client->session);
+    begin_unit(client, NO_TRACE);
+}
+
+static bool
+make_room(struct client *client, struct buf *buf, size_t size)
+{
+    const struct replay *replay = client->replay;
+    bool has_room = replay->messages.size + replay->units.size + size <= replay->limit_bytes &&
+                    buf_try_reserve(buf, size);
+    if (!has_room) {
+        drop_record(client, REPLAY_OVER_LIMIT);
+    }
+    return has_room;
+}
+
+/* A recorded unit ends with one ReadyForQuery even if it fails. A Query behind extended
+ * messages would not. */
+void
+replay_note_message(struct client *client, const struct wire_message *message)
+{
+    if (client->replay == NULL) {
+        client->replay = memory_zalloc_anyway(sizeof(*client->replay));
+        begin_record(client, true);
+    } else if (client->replay->stage == STAGE_BETWEEN) {
+        begin_record(client, client_is_at_rest(client));
+    }
+    struct replay *replay = client->replay;
+    if (replay->stage != STAGE_RECORDING) {
+        return;
+    }
+    bool is_first = replay->messages.size == replay->answered_bytes;
+    if (memchr("PBDECHSQF", message->type, is_first ? 9 : 7) == NULL) {
+        drop_record(client, REPLAY_UNREPEATABLE);
+    } else if (make_room(client, &replay->messages, message->body.size + 5)) {
+        buf_append(&replay->messages, message->body.data - 5, message->body.size + 5);
+    }
+}
+
+bool
+replay_is_recording(const struct client *client)
+{
+    return client->replay != NULL && client->replay->stage == STAGE_RECORDING;
+}
+
+static void
+add_to_digest(struct replay *replay, struct slice bytes)
+{
+    struct hash128 next = hash128(bytes, replay->digest.low);
+    replay->digest = (struct hash128){next.low, next.high + replay->digest.high};
+}
+
+/* ParameterStatus, a notification and the end of the session answer no message. */
+static bool
+is_news(struct slice message)
+{
+    struct slice body = slice_make(message.data + 5, message.size - 5);
+    return message.data[0] == 'S' || message.data[0] == 'A' ||
+           (message.data[0] == 'E' && strcmp(wire_report_field(body, 'S'), "FATAL") == 0);
+}
+
+/* ParseComplete and CloseComplete are not digested, because a replay skips some of those. */
+static void
+digest_answers(struct client *client, bool takes_out)
+{
+    struct replay *replay = client->replay;
+    struct buf *out = &client->out;
+    size_t kept = replay->out_at;
+    for (size_t at = replay->out_at; at < out->size;) {
+        struct slice message =
+            slice_make(out->data + at, 1 + (size_t)get_be32(out->data + at + 1));
+        bool is_answer = !is_news(message);
+        if (is_answer && message.data[0] != '1' && message.data[0] != '3') {
+            add_to_digest(replay, message);
+        }
+        if (takes_out && !is_answer) {
+            memmove(out->data + kept, message.data, message.size);
+        }
+        kept += takes_out && is_answer ? 0 : message.size;
+        at += message.size;
+        replay->has_sent |= is_answer;
+    }
+    out->size = replay->out_at = kept;
+}
+
+void
+replay_before_sending(struct client *client)
+{
+    struct replay *replay = client->replay;
+    if (replay != NULL && replay->stage != STAGE_BETWEEN && replay->stage != STAGE_UNRECORDED) {
+        digest_answers(client, replay->stage != STAGE_RECORDING);
+        replay->out_at = 0;
+    }
+}
+
+/* Completes the digest of a unit that has ended. REPLAY_CARRIED: it may be run again. */
+static enum replay_fate
+seal_unit(struct client *client, char txn_status, struct slice *trace_out)
+{
+    struct replay *replay = client->replay;
+    digest_answers(client, replay->stage != STAGE_RECORDING);
+    if (txn_status != SQL_TXN_BLOCK || replay->is_unrepeatable ||
+        !sql_trace_is_repeatable(client->session)) {
+        return REPLAY_UNREPEATABLE;
+    }
+    *trace_out = buf_slice(&replay->told);
+    bool is_here = sql_txn_status(client->session) == SQL_TXN_BLOCK;
+    if (is_here ? !sql_trace_end(client->session, trace_out) : replay->told.size == 0) {
+        return REPLAY_OVER_LIMIT;
+    }
+    add_to_digest(replay, *trace_out);
+    return REPLAY_CARRIED;
+}
+
+/* A block that begins in the session of a replica needs no primary. */
+static void
+record_unit(struct client *client, char txn_status)
+{
+    struct replay *replay = client->replay;
+    struct slice trace = NO_TRACE;
+    bool needs_no_primary = replay->units.size == 0 && replay->term == 0 &&
+                            sql_txn_status(client->session) != SQL_TXN_IDLE &&
+                            !role_is_primary(client->services->role);
+    enum replay_fate fate =
+        needs_no_primary ? REPLAY_UNREPEATABLE : seal_unit(client, txn_status, &trace);
+    if (fate != REPLAY_CARRIED) {
+        drop_record(client, fate);
+    } else if (make_room(client, &replay->units, sizeof(struct unit_head) + trace.size)) {
+        const struct unit_head head = {replay->messages.size - replay->answered_bytes,
+                                       trace.size, replay->digest};
+        buf_append(&replay->units, &head, sizeof(head));
+        buf_append(&replay->units, trace.data, trace.size);
+        replay->answered_bytes = replay->messages.size;
+        begin_unit(client, NO_TRACE);
+    }
+}
+
+/* ---- between a router and its primary ---- */
+
+static void
+tell_trace(struct client *client)
+{
+    struct slice trace;
+    if (!sql_trace_is_repeatable(client->session)) {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
+    } else if (sql_trace_end(client->session, &trace)) {
+        relay__tell_bytes(client, REPLAY_PARAMETER, trace);
+    } else {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_PARTIAL);
+    }
+}
+
+void
+replay_note_ready(struct client *client, enum sql_txn_status txn_status)
+{
+    struct replay *replay = client->replay;
+    if (replay == NULL) {
+        return;
+    }
+    if (!client->is_relayed) {
+        replay->ready_status = (char)txn_status;
+        return;
+    }
+    if (txn_status == SQL_TXN_BLOCK && replay->limit_bytes > 0) {
+        tell_trace(client);
+    }
+    replay->stage = STAGE_BETWEEN;
+}
+
+bool
+replay_tell_refusal(struct client *client)
+{
+    bool is_repeatable = sql_trace_is_repeatable(client->session);
+    if (!is_repeatable && client->replay != NULL && client->replay->limit_bytes > 0) {
+        tell_trace(client);
+    }
+    return is_repeatable;
+}
+
+void
+replay_hear_trace(struct client *client, const char *value)
+{
+    struct replay *replay = client->replay;
+    if (replay->stage == STAGE_RECORDING || replay->stage == STAGE_COMPARING) {
+        replay->is_unrepeatable = strcmp(value, TOLD_UNREPEATABLE) == 0;
+        relay__hear_bytes(value, &replay->told); /* nothing of a single character */
+    }
+}
+
+static struct unit_head
+head_at_hand(const struct replay *replay)
+{
+    struct unit_head head;
+    memcpy(&head, replay->units.data + replay->unit_at, sizeof(head));
+    return head;
+}
+
+struct slice
+replay_trace_to_follow(const struct client *client)
+{
+    const struct replay *replay = client->replay;
+    return replay == NULL || replay->stage != STAGE_COMPARING
+               ? NO_TRACE
+               : slice_make(replay->units.data + replay->unit_at + sizeof(struct unit_head),
+                            head_at_hand(replay).trace_bytes);
+}
+
+/* ---- a loss ---- */
+
+/* The session here has the currval() that the unit at hand has left, not the one it found. */
+static bool
+may_take_back(struct client *client, enum replay_loss loss)
+{
+    const struct replay *replay = client->replay;
+    struct sql_session *session = client->session;
+    if (loss == LOSS_MIDWAY || replay->has_sent || replay->is_unrepeatable ||
+        !sql_trace_is_repeatable(session)) {
+        return false;
+    }
+    return loss == LOSS_THERE ||
+           (!sql_session_keeps(session) && !sql_trace_reads_sequences(session) &&
+            clock_monotonic_ns(client->services->env.clock) < client_patience_end(client));
+}
+
+void
+replay_note_loss(struct client *client, enum replay_loss loss)
+{
+    struct replay *replay = client->replay;
+    if (replay->stage == STAGE_COMPARING || replay->stage == STAGE_UNDOING) {
+        replay->fate = loss == LOSS_SUSPECT ? REPLAY_CRASHED : REPLAY_LOST_AGAIN;
+        return;
+    }
+    if (loss == LOSS_SUSPECT) {
+        drop_record(client, REPLAY_CRASHED);
+    } else if (replay->stage == STAGE_RECORDING && !may_take_back(client, loss)) {
+        drop_record(client, REPLAY_UNREPEATABLE);
+    }
+    replay->is_due = replay->stage == STAGE_RECORDING;
+    replay->loss = loss;
+    if (!replay->is_due) {
+        frontend_count_replay(client->frontend, replay->fate);
+    }
+}
+
+void
+replay_note_repeat(struct client *client)
+{
+    frontend_count_replay(client->frontend, REPLAY_CARRIED);
+    drop_record(client, REPLAY_LOST_AGAIN);
+}
+
+/* ---- a replay ---- */
+
+static struct slice
+unit_at_hand(const struct replay *replay)
+{
+    return slice_make(replay->messages.data + replay->answered_bytes,
+                      replay->messages.size - replay->answered_bytes);
+}
+
+/* Puts the next recorded unit into the input, or behind the last one the unit that was lost. */
+static void
+run_next_unit(struct client *client)
+{
+    struct replay *replay = client->replay;
+    if (replay->unit_at == replay->units.size) {
+        client_put_back(client, unit_at_hand(replay));
+        frontend_count_replay(client->frontend, REPLAY_CARRIED);
+        drop_record(client, REPLAY_LOST_AGAIN);
+        return;
+    }
+    struct unit_reader reader = {slice_make(replay->messages.data + replay->message_at,
+                                            head_at_hand(replay).message_bytes)};
+    struct wire_message message;
+    struct slice whole;
+    struct buf unit = BUF_EMPTY;
+    while (relay__next_message(&reader, &message, &whole)) {
+        if (replay->skips.data[replay->message_no++] == 0) {
+            buf_append(&unit, whole.data, whole.size);
+        }
+    }
+    client_put_back(client, buf_slice(&unit));
+    buf_deinit(&unit);
+    begin_unit(client, replay_trace_to_follow(client));
+}
+
+static bool
+is_term_over(const struct client *client)
+{
+    const struct replay *replay = client->replay;
+    return replay->loss == LOSS_HERE
+               ? replay->term == 0 || role_term(client->services->role) != replay->term
+               : store_applied_term(client->services->store) > client->relay->primary_term;
+}
+
+/* The one replay must not be spent on a primary that is about to learn of its end. If the term
+ * goes on, only the link has broken. False: the client has cancelled. */
+static bool
+await_next_term(struct client *client)
+{
+    struct diag diag = {0};
+    int64_t end_ns = clock_monotonic_ns(client->services->env.clock) + TERM_WAIT_NS;
+    enum status status = STATUS_OK;
+    client->waiter.limit_ns = WAIT_FOREVER;
+    while (status == STATUS_OK && !is_term_over(client)) {
+        status = relay_rest(relay_of(client), end_ns, &diag);
+    }
+    return status != STATUS_CANCELLED;
+}
+
+/* Afterwards the client is outside a block, as before the record's first message. */
+static void
+take_error_back(struct client *client)
+{
+    struct replay *replay = client->replay;
+    replay->was_unit_over = replay->ready_status != 0;
+    replay->was_block_failed = sql_txn_status(client->session) != SQL_TXN_IDLE;
+    replay->ready_status = 0;
+    digest_answers(client, true);
+    if (relay__there_is(client->relay, FROM(THERE_PART_LOST))) {
+        relay__move_there(client->relay, THERE_ON_SYNC);
+    }
+    client_move(client, CLIENT_ON_SYNC);
+    sql_leave_block(client->session);
+    relay_unit_ended(client, true);
+    relay_block_ended(client, false);
+    if (replay->loss == LOSS_HERE) {
+        replay_statements__close(client, unit_at_hand(replay), 'P', NO_TRACE);
+    }
+    sql_set_series(client->session, replay->series);
+    client->at_unit_end = true;
+    client->kept_stage = KEPT_NOT;
+}
+
+/* Messages that were put back, or that the router has at hand, would run twice. */
+static void
+begin_replay(struct client *client)
+{
+    struct replay *replay = client->replay;
+    bool is_settled =
+        client_is(client, CLIENT_BETWEEN_MESSAGES) && client->in_decoded == 0 &&
+        (!relay_in_block(client) || relay__there_is(client->relay, FROM(THERE_PART_LOST)));
+    replay->is_due = false;
+    if (!is_settled || replay->has_sent ||
+        !replay_statements__plan(buf_slice(&replay->messages), replay->answered_bytes,
+                                 &replay->skips) ||
+        !await_next_term(client)) {
+        frontend_count_replay(client->frontend, REPLAY_UNREPEATABLE);
+        drop_record(client, REPLAY_UNREPEATABLE);
+        return;
+    }
+    take_error_back(client);
+    replay->stage = STAGE_COMPARING;
+    replay->fate = REPLAY_DIFFERED;
+    replay->unit_at = replay->message_at = replay->message_no = 0;
+    run_next_unit(client);
+}
+
+/* The Query also drops the unnamed statement, which may not be the client's newest. */
+static void
+undo_replay(struct client *client)
+{
+    struct buf query = BUF_EMPTY;
+    size_t start = wire_begin(&query, 'Q');
+    wire_cstring(&query, "ROLLBACK");
+    wire_end(&query, start);
+    client_put_back(client, buf_slice(&query));
+    buf_deinit(&query);
+    client->replay->stage = STAGE_UNDOING;
+    begin_unit(client, NO_TRACE);
+}
+
+static void
+compare_unit(struct client *client, char txn_status)
+{
+    struct replay *replay = client->replay;
+    const struct unit_head head = head_at_hand(replay);
+    struct slice trace;
+    if (seal_unit(client, txn_status, &trace) != REPLAY_CARRIED ||
+        !hash128_equal(replay->digest, head.digest)) {
+        undo_replay(client);
+        return;
+    }
+    replay->unit_at += sizeof(head) + head.trace_bytes;
+    replay->message_at += head.message_bytes;
+    run_next_unit(client);
+}
+
+/* The client is left as by the error that was taken back. */
+static void
+report_failure(struct client *client)
+{
+    struct replay *replay = client->replay;
+    struct diag diag = {0};
+    replay_statements__close(client, slice_make(replay->messages.data, replay->answered_bytes),
+                             'C', buf_slice(&replay->skips));
+    frontend_count_replay(client->frontend, replay->fate);
+    drop_record(client, replay->fate);
+    if (replay->was_block_failed) {
+        sql_enter_failed_block(client->session);
+    }
+    relay__describe_change(&diag);
+    diag_detail(&diag, "Its statements could not be run again with the same results.");
+    client_fail(client, "ERROR", &diag);
+    if (replay->was_unit_over) {
+        client_say_ready(client, sql_txn_status(client->session));
+    } else {
+        client_move(client, CLIENT_ON_ERROR);
+        client->at_unit_end = false;
+    }
+}
+
+static void
+end_unit(struct client *client, char txn_status)
+{
+    struct replay *replay = client->replay;
+    if (replay->stage == STAGE_COMPARING) {
+        compare_unit(client, txn_status);
+    } else if (replay->stage == STAGE_UNDOING) {
+        digest_answers(client, true);
+        if (txn_status == SQL_TXN_IDLE) {
+            report_failure(client);
+        } else {
+            undo_replay(client); /* a cancel request has hit it */
+        }
+    } else if (txn_status == SQL_TXN_IDLE) {
+        drop_record(client, REPLAY_UNREPEATABLE);
+        replay->stage = STAGE_BETWEEN;
+    } else if (replay->stage == STAGE_RECORDING) {
+        record_unit(client, txn_status);
+    }
+}
+
+void
+replay_after_step(struct client *client)
+{
+    struct replay *replay = client->replay;
+    if (replay == NULL || client_is(client, CLIENT_CLOSING)) {
+        return;
+    }
+    if (UNLIKELY(replay->is_due)) {
+        begin_replay(client);
+    }
+    while (replay->ready_status != 0) {
+        char txn_status = replay->ready_status;
+        replay->ready_status = 0;
+        end_unit(client, txn_status);
+    }
+}

@@ -1,0 +1,49 @@
+/* replay.h: a block outlives its primary, because its client's node runs it again (rule 16).
+ *
+ * Promises: the client sees nothing of a replay whose answers and traces are all as they were.
+ *           Any other is rolled back, and the client gets 40001. A block is replayed only when
+ *           it can never commit where it was, at most once, and not after a crash in it.
+ * Picture:  RECORDING --loss--> COMPARING --all the same--> UNRECORDED, with the unit at hand
+ *               |                   +--else--> UNDOING --> UNRECORDED, with 40001
+ *               +--what cannot be replayed--> UNRECORDED       all --block ends--> BETWEEN
+ * Owns:     client->replay, in the client's memory account.
+ * Thread:   the client's runner, or its lane while it has none.
+ * See:      docs/adr/0102-replay.md, sql/sql_trace.h.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "node/client/wire.h"
+
+struct client;
+struct replay;
+
+/* Before a message is handled for the first time. */
+void replay_note_message(struct client *client, const struct wire_message *message);
+/* Before a ReadyForQuery is added to `out`. */
+void replay_note_ready(struct client *client, enum sql_txn_status txn_status);
+/* Before `out` is handed over: digests it, and takes out what the client has had before. */
+void replay_before_sending(struct client *client);
+/* After each step: begins a replay that is due, or goes on with one. */
+void replay_after_step(struct client *client);
+void replay_delete(struct replay *replay); /* takes replay; NULL is fine */
+
+enum replay_loss {
+    LOSS_HERE,    /* this node has refused the unit at hand */
+    LOSS_THERE,   /* another one has, or is gone, and the unit has committed nothing */
+    LOSS_MIDWAY,  /* the same, but a part of the unit cannot be taken back */
+    LOSS_SUSPECT, /* the unit may have crashed its primary */
+};
+/* The client is being told 40001 for a change of the primary. If its transaction can be
+ * replayed, replay_after_step() takes that error back. */
+void replay_note_loss(struct client *client, enum replay_loss loss);
+bool replay_is_recording(const struct client *client);
+/* The first unit of a record is sent to a second primary, which is the replay of its block. */
+void replay_note_repeat(struct client *client);
+
+/* ---- between a router and its primary ---- */
+#define REPLAY_PARAMETER "rustydb.trace"
+/* On the primary, before it refuses a unit. True: the router may replay the block. */
+bool replay_tell_refusal(struct client *client);
+void replay_hear_trace(struct client *client, const char *value);
+/* The trace that the unit at hand is to follow on the primary; empty: none. */
+struct slice replay_trace_to_follow(const struct client *client);

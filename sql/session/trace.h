@@ -1,0 +1,33 @@
+/* trace.h: where a session notes what sql/sql_trace.h promises.
+ * Thread:   the one that runs the session.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/context.h"
+
+struct ast_statement;
+
+struct trace {
+    struct buf bytes, earlier;
+    size_t earlier_at; /* of its next entry */
+    size_t limit_bytes;
+    bool is_partial, is_unrepeatable, reads_sequences;
+};
+
+void trace_deinit(struct trace *trace);
+bool trace_follows(const struct trace *trace); /* an earlier one */
+/* The start of a transaction that would begin at `now_us`. */
+int64_t trace_start_us(const struct trace *trace, int64_t now_us);
+void trace_statement(struct trace *trace, const struct ast_statement *statement);
+
+/* Of struct func_session_hooks. */
+void trace_unrepeatable(struct sql_context *cx);
+void trace_chance(struct sql_context *cx, void *values_io, unsigned size, unsigned count);
+
+/* Before nextval(). *is_drawn_out: the value is that of the earlier trace, and is noted. */
+MUST_CHECK enum status trace_redraw(struct sql_context *cx, uint32_t sequence,
+                                    int64_t *value_out, bool *is_drawn_out, struct diag *diag);
+void trace_draw(struct sql_context *cx, uint32_t sequence, int64_t value); /* after a new one */
+/* After currval(), or lastval() for the key 0. Returns whether there is a value. */
+bool trace_seen(struct sql_context *cx, uint32_t key, bool has_value, uint32_t *sequence_io,
+                int64_t *value_io);

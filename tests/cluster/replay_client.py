@@ -1,0 +1,165 @@
+"""replay_client.py COMMAND ...: blocks of clients that never retry, for replay_test.sh.
+
+cases ROUND PRIMARY PORTS SHELL   opens the blocks of CASES at each port, runs the shell command, and goes on
+writers ROUND PID PORTS [OWN]     prints what it wrote while the primary PID was killed, or hung with its OWN port
+"""
+import os
+import signal
+import subprocess
+import sys
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor, wait
+
+from conversations_client import encode
+from protocol_client import Client
+
+LOST = "ERROR 40001 E"
+ADD = "UPDATE account SET n = n + 1 WHERE k = {k}"
+READ = "SELECT n FROM account WHERE k = {k}"
+CHANGE = "UPDATE account SET n = 10 WHERE k = {k}"
+COMMIT = ("COMMIT", "COMMIT I")
+ROLLBACK = ("ROLLBACK", "ROLLBACK I")
+CHANGED = (READ, "10 SELECT 1 I")
+NEW_ITEM = "INSERT INTO item (k) VALUES ({k}) RETURNING item::text"
+ITEMS = "SELECT item::text FROM item WHERE k = {k}"
+FAILS = [(ADD, LOST), (ADD, "ERROR 25P02 E"), ROLLBACK, (READ, "0 SELECT 1 I")]
+
+
+def case(before, after, meanwhile=None, waits=None):
+    """A unit is a Query, or steps of conversations_client.py with "|" between them. `after` has units and their
+    answers, in which {told} is the row that the last INSERT of `before` has returned. With `waits`, the first of them
+    is sent before the primary changes. Another session runs `meanwhile` after that change."""
+    return before, after, meanwhile, waits
+
+
+CASES = {
+    "plain": case(["BEGIN", ADD, READ], [(ADD, "UPDATE 1 T"), COMMIT, (READ, "2 SELECT 1 I")]),
+    "commit": case(["BEGIN", ADD], [COMMIT, (READ, "1 SELECT 1 I")]),
+    "differs": case(["BEGIN", READ, ADD], FAILS[:3] + [CHANGED], CHANGE),
+    "differs at commit": case(["BEGIN", READ, ADD], [("COMMIT", "ERROR 40001 I"), CHANGED], CHANGE),
+    "differs when bound": case(["BEGIN", READ, ADD], [(f"P {ADD}|R|S", LOST), ROLLBACK, CHANGED], CHANGE),
+    "unseen change": case(["BEGIN", ADD], [COMMIT, (READ, "11 SELECT 1 I")], CHANGE),
+    "snapshot": case(["BEGIN ISOLATION LEVEL REPEATABLE READ", READ], [(ADD, LOST), ROLLBACK], CHANGE),
+    "serializable": case(["BEGIN ISOLATION LEVEL SERIALIZABLE", READ],
+                         [(ADD, "UPDATE 1 T"), ("SHOW transaction_isolation", "serializable SHOW T"), COMMIT]),
+    "drawn": case(["BEGIN", NEW_ITEM], [COMMIT, (ITEMS, "{told} SELECT 1 I"),
+                                        ("SELECT lastval() = id FROM item WHERE k = {k}", "t SELECT 1 I")],
+                  "INSERT INTO item (k) SELECT 0 FROM generate_series(1, 100)"),
+    "currval": case(["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')", "BEGIN",
+                     "UPDATE account SET n = currval('s{k}') WHERE k = {k}", "SELECT nextval('s{k}')"],
+                    [COMMIT, (READ, "1 SELECT 1 I")]),
+    "restarted": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}')"], FAILS,
+                      "ALTER SEQUENCE s{k} RESTART; SELECT nextval('s{k}'), nextval('s{k}')"),
+    "set back": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}'), nextval('s{k}')"], FAILS,
+                     "SELECT setval('s{k}', 1)"),
+    "savepoint": case(["BEGIN", ADD, "SET work_mem = '7MB'", "SAVEPOINT a", ADD],
+                      [("ROLLBACK TO a; " + READ, "ROLLBACK 1 SELECT 1 T"), COMMIT, ("SHOW work_mem", "7MB SHOW I")]),
+    "statements": case(["P:old " + READ + "|S", f"P BEGIN|R|P:new {ADD}|R:new|S",
+                        f"P:brief {ADD}|R:brief|C:brief|R:old|S", f"P {ADD}|S"],
+                       [(f"P:last {ADD}|R:last|R|R:new|S", "UPDATE 1 UPDATE 1 UPDATE 1 T"), COMMIT,
+                        (f"P:brief {READ}|R:brief|S", "5 SELECT 1 I")]),
+    "name used twice": case([f"P:s {ADD}|S", "BEGIN", f"R:s|C:s|P:s {CHANGE}|S"], FAILS),
+    "portal": case(["BEGIN", ADD, "P SELECT generate_series(1, 3)|B@p|E@p 2|S"],
+                   [(f"P {ADD}|R|E@p|S", "UPDATE 1 3 SELECT 1 T"), COMMIT]),
+    "long answer": case(["BEGIN", ADD, "SELECT repeat('x', 100000) FROM generate_series(1, 20)"], [COMMIT]),
+    "waiting": case(["BEGIN", ADD],
+                    [("INSERT INTO locked VALUES ({k})", "INSERT 0 1 T"), COMMIT, (READ, "1 SELECT 1 I")], waits=True),
+    "waiting at first": case([], [(f"P BEGIN|R|P {ADD}|R|P INSERT INTO locked VALUES ({{k}})|R|S",
+                                   "BEGIN UPDATE 1 INSERT 0 1 T"), COMMIT, (READ, "1 SELECT 1 I")], waits=True),
+    "chained": case(["BEGIN; INSERT INTO item (k) VALUES ({k}); COMMIT AND CHAIN", ADD],
+                    FAILS + [("SELECT count(*) FROM item WHERE k = {k}", "1 SELECT 1 I")]),
+    "advisory": case(["BEGIN", ADD, "SELECT pg_advisory_xact_lock({k})"], FAILS),
+    "setval": case(["CREATE SEQUENCE s{k}", "BEGIN", ADD, "DO $$BEGIN PERFORM setval('s{k}', 7); END$$"], FAILS),
+    "definition": case(["BEGIN", ADD, "CREATE TABLE t{k} ()"], FAILS),
+    "off": case(["SET rustydb.replay_limit = 0", "BEGIN", ADD], FAILS),
+    "off in the block": case(["BEGIN", ADD, "SET LOCAL rustydb.replay_limit = 0"], FAILS),
+    "large": case(["SET rustydb.replay_limit = '8kB'", "BEGIN", ADD + " /* " + "x" * 9000 + " */"], FAILS),
+}
+
+
+def send(client, unit, k=0):
+    steps = unit.split("|") if "|" in unit else ["Q " + unit]
+    client.socket.sendall(b"".join(encode(step.format(k=k)) for step in steps))
+
+
+def must(client, unit, k=0):
+    send(client, unit, k)
+    said = client.until_ready()
+    assert "ERROR" not in said and "FATAL" not in said, f"{unit}: {said}"
+    return said
+
+
+def cases(round_no, primary, ports, shell):
+    # A deposed primary ends the sessions that have an advisory lock of their transaction.
+    places = [(name, port) for name in CASES for port in ports if (name, port) != ("advisory", primary)]
+    sessions = [(round_no * 1000 + i, name, port, Client(port)) for i, (name, port) in enumerate(places)]
+    holder, watcher, told = Client(primary), Client(primary), {}
+    must(holder, "INSERT INTO account SELECT {k} + i, 0 FROM generate_series(0, 999) i", round_no * 1000)
+    must(holder, "BEGIN; LOCK locked")
+    for k, name, _, client in sessions:
+        before, after, _, waits = CASES[name]
+        must(client, "SET rustydb.read_consistency = strong")
+        for unit in before:
+            told[k] = must(client, unit, k).rpartition(" INSERT")[0]
+        if waits:
+            send(client, after[0][0], k)
+    waiting = sum(bool(CASES[name][3]) for _, name, _, _ in sessions)
+    end = time.monotonic() + 60
+    question = "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
+    while must(watcher, question) != f"{waiting} SELECT 1 I":
+        assert time.monotonic() < end, "the statements do not wait for their lock"
+        time.sleep(0.05)
+    subprocess.run(shell, shell=True, check=True, stdout=subprocess.DEVNULL)
+    other, wrong = Client(ports[0]), []
+    for k, name, port, client in sessions:
+        _, after, meanwhile, waits = CASES[name]
+        if meanwhile:
+            must(other, meanwhile, k)
+        for i, (unit, wanted) in enumerate(after):
+            if i > 0 or not waits:
+                send(client, unit, k)
+            said = client.until_ready()
+            if said != wanted.format(told=told.get(k)):
+                wrong.append(f"{name} at port {port}: {unit}: expected {wanted}, got {said}")
+                break
+    sys.exit("\n".join(wrong) or 0)
+
+
+def write(k, port, warm, lost):
+    """Returns the rows that it was told, as the ledger must have them."""
+    client, rows, left = Client(port), [], 5
+    must(client, "INSERT INTO account VALUES ({k}, 0)", k)
+    while left > 0:
+        units = ["BEGIN", ADD, READ, NEW_ITEM, "COMMIT"]
+        if k % 4 >= 2:
+            units = [f"P BEGIN|R|P {ADD}|R|S"] + [f"P {unit}|R|S" for unit in units[2:]]
+        *_, count, item, end = (must(client, unit, k) for unit in units)
+        rows.append(item.rpartition(" INSERT")[0])
+        assert (count, end) == (f"{len(rows)} SELECT 1 T", "COMMIT I"), (len(rows), count, end)
+        left -= lost.is_set()
+        if len(rows) == 10:
+            warm.release()
+    return "\n".join(rows)
+
+
+def writers(round_no, pid, ports, own_ports):
+    warm, lost = threading.Semaphore(0), threading.Event()
+    places = ports * 4 + own_ports * 4
+    with ThreadPoolExecutor(len(places)) as pool:
+        running = [pool.submit(write, round_no * 1000 + i, port, warm, lost) for i, port in enumerate(places)]
+        are_warm = all(warm.acquire(timeout=60) for _ in running)
+        os.kill(pid, signal.SIGSTOP if own_ports else signal.SIGKILL)
+        lost.set()
+        if own_ports:
+            wait(running[:len(ports) * 4])
+            os.kill(pid, signal.SIGCONT)
+        print("\n".join(writer.result() for writer in running))
+    assert are_warm
+
+
+arguments = int(sys.argv[2]), int(sys.argv[3]), list(map(int, sys.argv[4].split()))
+if sys.argv[1] == "cases":
+    cases(*arguments, sys.argv[5])
+else:
+    writers(*arguments, list(map(int, sys.argv[5:])))
