@@ -72,6 +72,24 @@ MUST_CHECK enum status sql_engine_put_node_keys(struct sql_engine *engine,
                                                 struct waiter *waiter,
                                                 const struct node_key *rows, struct diag *diag);
 
+struct table_changes {
+    struct object_id table;
+    uint64_t changed_rows; /* since its last ANALYZE */
+    uint64_t live_rows;
+    unsigned percent; /* of its rows that must change, unless it has a share of its own */
+};
+struct table_name {
+    struct buf text; /* with its schema, as SQL, and a zero byte */
+    char database[DIAG_NAME_MAX];
+};
+/* Gives the name of a permanent table of a user if it is due for an automatic ANALYZE, and
+ * otherwise leaves the name empty. */
+MUST_CHECK enum status sql_engine_table_to_analyze(struct sql_engine *engine,
+                                                   struct waiter *waiter,
+                                                   const struct table_changes *changes,
+                                                   struct table_name *name_out,
+                                                   struct diag *diag);
+
 struct index_name {
     struct buf text; /* with its schema, as SQL */
     char database[DIAG_NAME_MAX];

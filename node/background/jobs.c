@@ -432,6 +432,7 @@ jobs_delete(struct jobs *jobs)
     }
     buf_deinit(&jobs->due_tables);
     buf_deinit(&jobs->computed_indexes);
+    changed__deinit(&jobs->changed_tables);
     cond_deinit(&jobs->has_order);
     mutex_deinit(&jobs->mu);
 }

@@ -10,6 +10,7 @@
 #include "base/errors.h"
 #include "base/progress.h"
 #include "base/rate_limiter.h"
+#include "base/tally.h"
 #include "node/background/jobs.h"
 #include "node/background/turn_protocol.h"
 #include "node/background/turns.h"
@@ -130,6 +131,14 @@ struct turn_state {
     uint64_t looked_position; /* the log up to here has left it no work that it can do */
 };
 
+/* The runner's; see changed_tables.c. */
+struct changed_tables {
+    struct tally_set counts; /* of the relations, for the round under way; else empty */
+    unsigned next_no;
+    struct tally_set before, notes; /* of the last round, and of this one */
+    int64_t next_round_ns;
+};
+
 struct jobs {
     struct services *services;
     struct checkpointer *checkpointer;
@@ -149,6 +158,7 @@ struct jobs {
     bool schedule_is_stored;     /* the runner's */
     struct buf due_tables;       /* the vacuum thread's; see auto_vacuum.c */
     struct buf computed_indexes; /* the runner's; see stale_indexes.c */
+    struct changed_tables changed_tables;
     char index_trouble[JOB_TEXT_BYTES]; /* guarded by mu; see jobs_index_trouble() */
 };
 
@@ -225,7 +235,18 @@ void runner__set_database(struct job *job, const char *database);
 /* On the runner's thread: rebuilds one index, if one needs that. False: none was tried. */
 bool stale__rebuild_next(struct jobs *jobs);
 
+/* ---- changed_tables.c ---- */
+/* On the runner's thread: analyzes one table, if one needs that. False: none was tried. */
+bool changed__analyze_next(struct jobs *jobs);
+void changed__deinit(struct changed_tables *state);
+
 /* ---- schedule.c ---- */
+/* A sink for the notices of ANALYZE (SKIP_LOCKED). */
+struct skip_watch {
+    struct sql_sink sink;
+    char warning[JOB_TEXT_BYTES]; /* about the last table that was skipped; "": none was */
+};
+struct skip_watch schedule__watch_skips(void);
 /* For v$scheduled_jobs. `ran` false: nothing was done after all. */
 void schedule__note_begin(struct jobs *jobs, enum routine routine);
 void schedule__note_end(struct jobs *jobs, enum routine routine, bool ran, const char *failure);

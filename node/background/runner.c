@@ -189,11 +189,12 @@ void
 jobs_run(struct jobs *jobs)
 {
     struct job *job = NULL;
-    bool has_rebuilt = false;
+    bool has_worked = false;
     while (scheduler_sleep(jobs->services->scheduler, TASK_JOBS,
-                           job != NULL || has_rebuilt ? 0 : JOB_SECOND_NS)) {
+                           job != NULL || has_worked ? 0 : JOB_SECOND_NS)) {
         schedule__analyze_if_due(jobs);
-        has_rebuilt = stale__rebuild_next(jobs);
+        has_worked = stale__rebuild_next(jobs);
+        has_worked = changed__analyze_next(jobs) || has_worked;
         mutex_lock(&jobs->mu);
         if (count_queued(jobs, &job) > 0) {
             job->parts[0].status = JOB_RUNNING; /* a cancel leaves it to this thread now */

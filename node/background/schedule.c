@@ -150,11 +150,6 @@ analyze_interval_s(const struct jobs *jobs)
                            __ATOMIC_RELAXED);
 }
 
-struct skip_watch {
-    struct sql_sink sink;
-    char warning[JOB_TEXT_BYTES]; /* about the last table that was skipped; "": none was */
-};
-
 static void
 note_skip(struct sql_sink *sink, const char *severity, const struct diag *diag)
 {
@@ -162,6 +157,12 @@ note_skip(struct sql_sink *sink, const char *severity, const struct diag *diag)
     if (strcmp(diag->sqlstate, SQLSTATE_LOCK_NOT_AVAILABLE) == 0) {
         job__copy_text(CONTAINER_OF(sink, struct skip_watch, sink)->warning, diag->message);
     }
+}
+
+struct skip_watch
+schedule__watch_skips(void)
+{
+    return (struct skip_watch){.sink.notice = note_skip};
 }
 
 static bool
@@ -195,7 +196,7 @@ static bool
 analyze_all(struct jobs *jobs)
 {
     struct waiter *waiter = scheduler_waiter(jobs->services->scheduler, TASK_JOBS);
-    struct skip_watch skips = {.sink.notice = note_skip};
+    struct skip_watch skips = schedule__watch_skips();
     struct database_list all = {0};
     struct diag failed = {0};
     struct arena arena;

@@ -15,6 +15,7 @@
 #include "sql/exec/key_text.h"
 #include "sql/plpgsql/as_steps.h"
 #include "sql/session/commit.h"
+#include "sql/session/maintenance/analyze_due.h"
 #include "sql/session/notify/commit_messages.h"
 #include "sql/session/prepared_view.h"
 #include "sql/session/session_internal.h"
@@ -321,19 +322,64 @@ sql_engine_put_node_keys(struct sql_engine *engine, struct waiter *waiter,
     return commit_and_wait(engine, cx.txn, waiter, diag);
 }
 
+/* Enters the database of a table, and names it. *table_out NULL: either has been dropped. */
+static enum status
+enter_table(struct sql_context *cx, struct object_id id, char database_out[DIAG_NAME_MAX],
+            const struct table_def **table_out)
+{
+    struct database database;
+    *table_out = NULL;
+    TRY(catalog_database_of_relation(cx, id, &cx->database_id));
+    TRY(catalog_database_by_id(cx, cx->database_id, &database));
+    if (database.id == 0) {
+        return STATUS_OK;
+    }
+    snprintf(database_out, DIAG_NAME_MAX, "%s", database.name);
+    return catalog_find_table_by_id(cx, id, table_out);
+}
+
+static enum status
+table_to_analyze(struct sql_context *cx, const struct table_changes *changes,
+                 struct table_name *name_out)
+{
+    const struct table_def *table;
+    bool is_due = false;
+    TRY(enter_table(cx, changes->table, name_out->database, &table));
+    TRY(table != NULL ? analyze_is_due(cx, table, changes, &is_due) : STATUS_OK);
+    if (is_due) {
+        identifier_quote(slice_from_text(table->schema_name), &name_out->text);
+        buf_append_text(&name_out->text, ".");
+        identifier_quote(slice_from_text(table->name), &name_out->text);
+        buf_u8(&name_out->text, 0);
+    }
+    return STATUS_OK;
+}
+
+enum status
+sql_engine_table_to_analyze(struct sql_engine *engine, struct waiter *waiter,
+                            const struct table_changes *changes, struct table_name *name_out,
+                            struct diag *diag)
+{
+    struct arena arena;
+    struct sql_context cx;
+    if (changes->table.v < CATALOG_OBJECT_ID_END || object_is_temporary(changes->table)) {
+        return STATUS_OK;
+    }
+    arena_init(&arena);
+    TRY(open_context(engine, waiter, &arena, &cx, diag));
+    enum status status = table_to_analyze(&cx, changes, name_out);
+    catalog_unref(cx.catalog);
+    txn_abort(cx.txn);
+    arena_deinit(&arena);
+    return status;
+}
+
 static enum status
 examine_index(struct sql_context *cx, struct computed_index *computed,
               struct index_name *name_out)
 {
     const struct table_def *table;
-    struct database database;
-    TRY(catalog_database_of_relation(cx, computed->table, &cx->database_id));
-    TRY(catalog_database_by_id(cx, cx->database_id, &database));
-    if (database.id == 0) {
-        return STATUS_NOT_FOUND;
-    }
-    snprintf(name_out->database, sizeof(name_out->database), "%s", database.name);
-    TRY(catalog_find_table_by_id(cx, computed->table, &table));
+    TRY(enter_table(cx, computed->table, name_out->database, &table));
     for (unsigned i = 0; table != NULL && i < table->index_count; i++) {
         const struct index_def *index = &table->indexes[i];
         struct index_exprs exprs;

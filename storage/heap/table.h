@@ -352,6 +352,7 @@ struct object_size {
     uint64_t heap_bytes, row_map_bytes, index_bytes;
     uint64_t long_value_bytes;     /* beside the heap, all in all */
     uint64_t live_rows, dead_rows; /* estimates */
+    int64_t pending_rows;          /* that open transactions have added, less those deleted */
 };
 /* As the transaction sees the table, which it may have made or filled itself; without
  * indexes. Of an index, only index_bytes. */

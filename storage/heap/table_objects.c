@@ -337,6 +337,7 @@ measure_table(struct store *store, struct body *body, struct object_size *size_o
     }
     size_out->live_rows = (uint64_t)MAX(0, atomic_load(&body->live_rows));
     size_out->dead_rows = (uint64_t)MAX(0, atomic_load(&body->dead_rows));
+    size_out->pending_rows = atomic_load(&body->pending_rows);
 }
 
 struct object_size

@@ -1,5 +1,6 @@
 # machine.sh: describes the machine of a measurement; sourced by the scripts beside it, after lib.sh.
 # shellcheck shell=bash
+unset RUSTYDB_MAINTENANCE_STATISTICS_CHANGE_PERCENT # a measurement includes the automatic ANALYZE
 
 # What a write of 4 KiB that reaches the disk takes there: microseconds, the mean of 200.
 sync_us() {

@@ -16,6 +16,8 @@ DIR=$WORK/cluster
 export PGHOST=127.0.0.1 PGUSER=postgres PGDATABASE=postgres PGCONNECT_TIMEOUT=10
 export PGOPTIONS='' PSQLRC=/dev/null RUSTYDB_DIR=$DIR
 unset PGPORT PGPASSWORD PGSSLMODE
+# An ANALYZE that comes by itself would change plans, take locks and write log at a moment that no test chose.
+export RUSTYDB_MAINTENANCE_STATISTICS_CHANGE_PERCENT=0
 RANDOM=$((SEED % 32768))
 HELPERS=() # process ids to end at exit
 PATH=/usr/lib/postgresql/15/bin:$PATH # Debian's psql in /usr/bin is a Perl script that takes four times as long to start

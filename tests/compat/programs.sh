@@ -7,6 +7,7 @@
 # repository. Status 77 if the program cannot be installed, or meets its known refusal.
 # SPDX-License-Identifier: Apache-2.0
 source "$(dirname "$0")/../cluster/lib.sh"
+unset RUSTYDB_MAINTENANCE_STATISTICS_CHANGE_PERCENT
 PROGRAMS=$ROOT/tests/compat/programs
 NAME=${1:?the name of a program}
 PACKAGES=$BUILD/programs/$NAME

@@ -8,6 +8,7 @@ STEPS=${STEPS:-$ROOT/build/tests/steps}
 export PGHOST=127.0.0.1 PGUSER=postgres PGDATABASE=postgres PGCONNECT_TIMEOUT=10
 export PGOPTIONS='' PSQLRC=/dev/null LC_ALL=C.UTF-8 PGCLIENTENCODING=UTF8 PGTZ=UTC
 PATH=/usr/lib/postgresql/15/bin:$PATH # Debian's psql in /usr/bin is a Perl script that takes four times as long to start
+export RUSTYDB_MAINTENANCE_STATISTICS_CHANGE_PERCENT=0 # the cases say when a table is analyzed
 unset PGPASSWORD PGSSLMODE PGDATESTYLE PGAPPNAME
 
 # case_names [NAME ...]: the cases named, or all of them; a name without a case is an error.

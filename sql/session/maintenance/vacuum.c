@@ -693,7 +693,7 @@ statement_vacuum(struct sql_session *session, struct run *run, struct sql_sink *
     return maintenance_end(&m, status);
 }
 
-/* Statistics of temporary tables reach no other node. */
+/* Statistics of temporary tables reach no other node, and nobody waits for the node's own. */
 static enum status
 analyze_and_await(struct maintenance *m, const struct ast_vacuum *analyze, struct buf *tasks)
 {
@@ -707,7 +707,7 @@ analyze_and_await(struct maintenance *m, const struct ast_vacuum *analyze, struc
     const struct work await = {.kind = WORK_AWAIT_STATISTICS};
     bool awaits = false;
     for (unsigned i = 0; i < task_count(tasks); i++) {
-        awaits |= !object_is_temporary(task_at(tasks, i).table);
+        awaits |= !object_is_temporary(task_at(tasks, i).table) && !session->is_of_node;
     }
     TRY(maintenance_begin(m, "ANALYZE", target, 1U + (awaits && a.commits)));
     if (awaits) {
