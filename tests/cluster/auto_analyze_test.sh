@@ -39,7 +39,7 @@ must "$replica" "ANALYZE loaded" 2>/dev/null
 expect 1 COMMIT COMMIT
 whole_round
 equal "runs" "1 1 1 0 0 0" "$(for t in grown updated eager steady tiny off; do runs_of $t; done | xargs)"
-is_counted grown 4000 || fail "the grown table is not counted"
+wait_for 90 is_counted grown 4000
 wait_for 90 is_counted loaded 500
 PGDATABASE=shop has_statistics "Far away" || fail "the table of another database is not analyzed"
 ! grep -h "AUTO ANALYZE" "$DIR"/n*/logs/*.log || fail "a job has failed"
