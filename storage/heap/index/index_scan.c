@@ -5,6 +5,7 @@
 #include "base/errors.h"
 #include "storage/btree/key.h"
 #include "storage/btree/key_cursor.h"
+#include "storage/heap/index/dead_entries.h"
 #include "storage/heap/index/keys.h"
 #include "storage/heap/long_value.h"
 #include "storage/heap/serial_keys.h"
@@ -26,6 +27,10 @@ struct remembered {
     struct version_at at;
 };
 
+/* Dead entries of one leaf are removed together. Fewer than the minimum cost less to pass. */
+#define DEAD_MIN 8U
+#define DEAD_MAX 64U
+
 #define KEPT_BYTES_MAX 4096U /* of a stopped scan's buffers: enough for a look-up by key */
 
 struct index_scan {
@@ -44,6 +49,10 @@ struct index_scan {
     struct page_counts all_pages; /* of the index and of the table */
     uint64_t layout;              /* serial_layout(); 0: what it reads is not noted */
     struct buf from, to;          /* with a layout: the bounds that the cursor began with */
+    struct csn horizon;           /* 0 until an entry led to no row */
+    bool leaf_is_dead;            /* so are all entries that were read of the leaf in hand */
+    unsigned dead_count;
+    uint16_t dead[DEAD_MAX]; /* numbers of the cursor's entries that look dead for everybody */
 };
 
 /* A tree that was rebuilt or dropped since the snapshot does not get the transaction's entries.
@@ -107,7 +116,7 @@ start(struct index_scan *scan, const struct index_range *range)
     struct btree_bound high = {.key = range->high, .inclusive = range->high_inclusive};
     scan->tree = btree_of(scan->heap.store, scan->index); /* a rebuild may have replaced it */
     key_cursor_start(&scan->cursor, &scan->tree, low, high, range->backward);
-    scan->next_entry = 0;
+    scan->next_entry = scan->dead_count = 0;
     if (scan->layout != 0) {
         buf_clear(&scan->from);
         buf_append(&scan->from, scan->cursor.pieces.from.data, scan->cursor.pieces.from.size);
@@ -217,22 +226,48 @@ try_remembered(struct index_scan *scan, struct walk *walk, bool *there_out, stru
     return STATUS_OK;
 }
 
-static enum status
-find_visible(struct index_scan *scan, struct walk *walk, bool *there_out, struct diag *diag)
+static struct csn
+horizon_of(struct index_scan *scan)
 {
+    if (scan->horizon.v == 0) {
+        scan->horizon = store_horizon(scan->heap.store);
+    }
+    return scan->horizon;
+}
+
+/* *is_gone_out, if no version is seen: nobody else can see one either. */
+static enum status
+find_visible(struct index_scan *scan, struct walk *walk, bool *there_out, bool *is_gone_out,
+             struct diag *diag)
+{
+    struct store *store = scan->heap.store;
+    *is_gone_out = true;
     TRY(try_remembered(scan, walk, there_out, diag));
     if (*there_out) {
         return STATUS_OK;
     }
-    unsigned steps = 0;
-    do {
+    unsigned steps = 1;
+    TRY(walk_step(walk, there_out, diag));
+    for (; *there_out && !version_readable(scan->txn, scan->heap.body, &walk->version);
+         steps++) {
+        *is_gone_out =
+            *is_gone_out && (version_undone(store, &walk->version) ||
+                             version_expired(store, &walk->version, horizon_of(scan)));
         TRY(walk_step(walk, there_out, diag));
-        steps++;
-    } while (*there_out && !version_readable(scan->txn, scan->heap.body, &walk->version));
+    }
     if (*there_out && steps > 2) {
         remember(scan, walk);
     }
     return STATUS_OK;
+}
+
+/* The version that is seen has another key. Was it there before every snapshot? A row that has
+ * never changed keeps its entry, also if a function now computes another key for it. */
+static bool
+has_outlived_key(struct index_scan *scan, const struct version *seen)
+{
+    return !version_at_none(seen->prev) &&
+           !version_begins_after(scan->heap.store, seen, horizon_of(scan));
 }
 
 /* Appends the row's tuple if the version seen has the entry's key. */
@@ -241,10 +276,10 @@ take_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_out
          bool *taken_out, struct diag *diag)
 {
     struct walk walk;
-    bool there = false;
+    bool there = false, is_dead = false;
     *taken_out = false;
     walk_init(&walk, &scan->heap, entry.row, NULL);
-    enum status status = find_visible(scan, &walk, &there, diag);
+    enum status status = find_visible(scan, &walk, &there, &is_dead, diag);
     if (status == STATUS_OK && there) {
         struct slice tuple = walk.version.tuple, plain = tuple;
         status = key_source_plain(&scan->key_source, &scan->heap, scan->index->index_def,
@@ -259,9 +294,15 @@ take_row(struct index_scan *scan, struct btree_entry entry, uint32_t *writer_out
             *writer_out = walk.version.writer;
             *taken_out = true;
         }
+        is_dead = !*taken_out && has_outlived_key(scan, &walk.version);
         key_source_forget(&scan->key_source);
     }
     walk_end(&walk);
+    if (UNLIKELY(is_dead) && status == STATUS_OK && scan->cursor.depth == 0) {
+        scan->dead[scan->dead_count++] = (uint16_t)(scan->next_entry - 1);
+    } else {
+        scan->leaf_is_dead = false;
+    }
     return status;
 }
 
@@ -276,11 +317,29 @@ place_rows(struct index_scan *scan, struct row_view *rows, unsigned count)
     }
 }
 
+static void
+remove_dead(struct index_scan *scan)
+{
+    struct key_list entries = {0};
+    for (unsigned i = 0; i < scan->dead_count; i++) {
+        key_list_add(&entries, key_cursor_entry(&scan->cursor, scan->dead[i]), false);
+    }
+    dead_entries_remove(&scan->heap, scan->table, scan->index, &entries);
+    key_list_deinit(&entries);
+    scan->dead_count = 0;
+}
+
 static enum status
 next_leaf(struct index_scan *scan, struct diag *diag)
 {
+    /* The last few entries of a leaf go as well, so that the leaf itself can go. */
+    if (scan->dead_count >= DEAD_MIN ||
+        (scan->dead_count > 0 && scan->leaf_is_dead && !key_cursor_is_done(&scan->cursor))) {
+        remove_dead(scan);
+    }
     struct page_counts before = pages_counts_of_thread();
-    scan->next_entry = 0;
+    scan->next_entry = scan->dead_count = 0;
+    scan->leaf_is_dead = true;
     TRY(key_cursor_next(&scan->cursor, diag));
     page_counts_add_since(&scan->usage.pages, before);
     return STATUS_OK;
@@ -338,7 +397,12 @@ index_scan_next(struct index_scan *scan, struct row_view *rows, unsigned capacit
         if (taken) {
             rows[count].row = entry.row;
             rows[count++].tuple.size = scan->tuples.size - before;
+        } else if (scan->dead_count == DEAD_MAX) {
+            remove_dead(scan);
         }
+    }
+    if (UNLIKELY(scan->dead_count >= DEAD_MIN)) {
+        remove_dead(scan);
     }
     TRY(scan->layout != 0 ? note_progress(scan, diag) : STATUS_OK);
     place_rows(scan, rows, count);
@@ -385,6 +449,7 @@ index_scan_stop(struct index_scan *scan)
     }
     scan->txn = NULL;
     scan->remembered = NULL;
+    scan->horizon.v = 0;
     scan->remembered_for = (struct snapshot){0};
     scan->all_pages = (struct page_counts){0};
 }
