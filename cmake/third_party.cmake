@@ -13,12 +13,15 @@ endif()
 
 # libpg_query exports 2,125 symbols (list_free, hash_search, protobuf_c_*, ...): one relocatable
 # object with all but its own hidden, so that none of them can meet ours or another library's.
+# sql/parse/pg_query_tree.c has the two functions that take the place of its packing.
 find_library(PG_QUERY_STATIC NAMES libpg_query.a REQUIRED)
 set(pg_query_object ${CMAKE_BINARY_DIR}/pg_query_hidden.o)
 add_library(pg_query_wraps OBJECT ${CMAKE_SOURCE_DIR}/cmake/pg_query_key.c
     ${CMAKE_SOURCE_DIR}/cmake/pg_query_error.c)
 add_custom_command(OUTPUT ${pg_query_object}
-    COMMAND ${CMAKE_LINKER} -r --wrap=pthread_key_create --wrap=CopyErrorData $<TARGET_OBJECTS:pg_query_wraps>
+    COMMAND ${CMAKE_LINKER} -r --wrap=pthread_key_create --wrap=CopyErrorData
+            --wrap=pg_query__parse_result__get_packed_size --wrap=pg_query__parse_result__pack
+            $<TARGET_OBJECTS:pg_query_wraps>
             --whole-archive ${PG_QUERY_STATIC} -o ${pg_query_object}
     COMMAND ${CMAKE_OBJCOPY} --wildcard --keep-global-symbol=pg_query_* ${pg_query_object}
     DEPENDS ${PG_QUERY_STATIC} pg_query_wraps $<TARGET_OBJECTS:pg_query_wraps> COMMAND_EXPAND_LISTS VERBATIM)

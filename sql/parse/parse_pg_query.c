@@ -1,16 +1,17 @@
 /* parse_pg_query.c: text in, our tree out; with the files pg_query_*.c the sole user of
  * libpg_query.
  *
- *   text -> parse_limits -> pg_query_parse_protobuf -> unpack (scratch arena) -> our tree
- * (arena)
+ *   text -> parse_limits -> pg_query_parse_protobuf -> pg_query_tree.c -> our tree (arena)
  *
- * libpg_query leaves its errors by longjmp; none of ours runs below it, and its result is freed
- * on every path. The unpacked tree lies in an arena of its own, which goes when the parse ends.
+ * libpg_query leaves its errors by longjmp; no longjmp passes our code, and its result is freed
+ * on every path. The copy of its tree goes when the parse ends.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/side_call.h"
 #include "sql/parse/own_forms.h"
 #include "sql/parse/parse_limits.h"
 #include "sql/parse/pg_query_adapter.h"
+
+#include <stdlib.h>
 
 /* ---- what all files of the adapter share ---- */
 
@@ -284,24 +285,16 @@ parse__statement(struct reader *reader, const PgQuery__Node *node,
 /* ---- texts ---- */
 
 struct grammar {
-    struct arena scratch; /* of the unpacked tree */
+    struct memory_claim claim; /* for `result` */
     PgQuery__ParseResult *result;
 };
 
-static void *
-scratch_alloc(void *arena, size_t size)
-{
-    if (UNLIKELY(waiter_work(LEVEL_STEPS))) {
-        return NULL; /* the unpacking ends; grammar_read() says why */
-    }
-    return arena_try_alloc(arena, size);
-}
-
 static void
-scratch_free(void *arena, void *pointer)
+grammar_deinit(struct grammar *grammar)
 {
-    UNUSED(arena);
-    UNUSED(pointer);
+    free(grammar->result);
+    memory_unclaim(&grammar->claim);
+    *grammar = (struct grammar){0};
 }
 
 /* cmake/pg_query_error.c puts the SQLSTATE into `lineno`, with six bits for each character, and
@@ -331,6 +324,7 @@ struct grammar_call {
 static void
 grammar_call_deinit(struct grammar_call *call)
 {
+    free(parse__take_tree(&call->parsed).result);
     pg_query_free_protobuf_parse_result(call->parsed);
     memory_unclaim(&call->claim);
 }
@@ -379,8 +373,6 @@ call_grammar(struct reader *reader, size_t bytes, struct grammar_call *call_out)
 static enum status
 grammar_read(struct reader *reader, struct grammar *grammar)
 {
-    arena_init(&grammar->scratch);
-    grammar->scratch.budget_bytes = reader->arena->budget_bytes;
     struct slice text = slice_from_text(reader->text);
     size_t token_count = 0, budget = reader->arena->budget_bytes;
     TRY(parse_limits_check(text, &token_count, reader->diag));
@@ -390,19 +382,13 @@ grammar_read(struct reader *reader, struct grammar *grammar)
     struct grammar_call call;
     TRY(call_grammar(
         reader, text.size * GRAMMAR_TEXT_COPIES + token_count * GRAMMAR_BYTES_CLAIMED, &call));
-    PgQueryProtobufParseResult parsed = call.parsed;
-    enum status status = STATUS_OK;
-    if (parsed.error != NULL) {
-        status = syntax_error(reader, parsed.error);
-    } else if ((status = waiter_report_work(reader->diag)) == STATUS_OK) {
-        ProtobufCAllocator allocator = {
-            .alloc = scratch_alloc, .free = scratch_free, .allocator_data = &grammar->scratch};
-        grammar->result = pg_query__parse_result__unpack(
-            &allocator, parsed.parse_tree.len, (const uint8_t *)parsed.parse_tree.data);
-        if (grammar->result == NULL) {
-            status = waiter_report_work(reader->diag);
-            status = status == STATUS_OK ? out_of_memory(reader->diag, reader->arena) : status;
-        }
+    const struct grammar_tree tree = parse__take_tree(&call.parsed);
+    grammar->result = tree.result;
+    enum status status = call.parsed.error != NULL ? syntax_error(reader, call.parsed.error)
+                                                   : waiter_report_work(reader->diag);
+    if (status == STATUS_OK && (tree.result == NULL || (budget != 0 && tree.bytes > budget) ||
+                                !memory_claim(tree.bytes, &grammar->claim))) {
+        status = out_of_memory(reader->diag, reader->arena);
     }
     grammar_call_deinit(&call);
     return status;
@@ -457,7 +443,7 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
         if (diag != NULL) {
             diag_clear(diag);
         }
-        arena_deinit(&grammar.scratch);
+        grammar_deinit(&grammar);
         reader = reader_of(plain, arena, diag);
         reader.snapshot_forms = snapshot_forms;
         status = grammar_read(&reader, &grammar);
@@ -488,7 +474,7 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
         }
     }
 done:
-    arena_deinit(&grammar.scratch);
+    grammar_deinit(&grammar);
     return status;
 }
 

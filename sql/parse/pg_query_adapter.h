@@ -33,6 +33,13 @@ MUST_CHECK enum status parse__check(const struct reader *reader);
 /* 54011 for more keys or windows than a select list may have entries. Later steps compare each
  * one with all others. */
 MUST_CHECK enum status parse__check_key_count(const struct reader *reader, size_t count);
+/* ---- pg_query_tree.c ---- */
+struct grammar_tree {
+    PgQuery__ParseResult *result; /* one block of malloc(); NULL: there was no memory */
+    size_t bytes;
+};
+/* The caller frees the result. A failed parse has none, and neither has a second call. */
+struct grammar_tree parse__take_tree(PgQueryProtobufParseResult *parsed);
 /* ---- own_forms.c ---- */
 /* For a text that the grammar has refused: a copy in which each statement that only RustyDB has
  * is a plain ANALYZE. NULL: there is no such statement. */
