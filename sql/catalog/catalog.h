@@ -298,7 +298,8 @@ relation_refuse_composite(const struct table_def *table, struct diag *diag)
  * these texts. */
 #define STORED_TYPE_PREFIX "\"$\".\""
 #define STORED_TYPE_FORMAT STORED_TYPE_PREFIX "%u\""
-#define STORED_FUNCTION_FORMAT "\"$f\".\"%u\""
+#define STORED_FUNCTION_PREFIX "\"$f\".\""
+#define STORED_FUNCTION_FORMAT STORED_FUNCTION_PREFIX "%u\""
 #define STORED_FIELD_FORMAT STORED_TYPE_FORMAT ").\"$%u\""
 
 /* Types, built-in ones and those of users. NULL: there is none. */

@@ -15,7 +15,13 @@
 /* An object that goes with another one, without CASCADE. `whole` 0: it never goes alone. */
 struct object_part {
     uint32_t id, whole;
-    bool is_needed; /* `whole` is also something that it mentions: a "normal" dependency */
+};
+
+/* A "normal" dependency of an object, which would hold `needed` without CASCADE. */
+struct object_need {
+    uint32_t id, needed;
+    uint32_t catalog; /* of the object */
+    bool is_of_column;
 };
 
 void
@@ -32,6 +38,7 @@ ddl_log_deinit(struct ddl_log *log)
     buf_deinit(&log->named);
     buf_deinit(&log->removed);
     buf_deinit(&log->parts);
+    buf_deinit(&log->needs);
     catalog_unref(log->before);
     arena_deinit(&log->arena);
 }
@@ -99,10 +106,9 @@ class_of_row(uint32_t table_id, const struct value *v)
 }
 
 static void
-add_part(struct ddl_log *log, uint32_t id, uint32_t whole, bool is_needed)
+add_part(struct ddl_log *log, uint32_t id, uint32_t whole)
 {
-    buf_append(&log->parts, &(struct object_part){id, whole, is_needed},
-               sizeof(struct object_part));
+    buf_append(&log->parts, &(struct object_part){id, whole}, sizeof(struct object_part));
 }
 
 /* What a removed row says about objects that belong to others. */
@@ -125,26 +131,88 @@ add_parts(struct ddl_log *log, uint32_t table_id, const struct value *v)
         {DEFAULT_ACL_OID, COL_RUSTYDB_DEFAULT_ACL_OID, COL_RUSTYDB_DEFAULT_ACL_DEFACLNAMESPACE},
         {INHERIT_OID, COL_RUSTYDB_INHERIT_INHRELID, COL_RUSTYDB_INHERIT_INHPARENT},
     };
-    const bool is_check = table_id == PG_CONSTRAINT_OID &&
-                          v[COL_PG_CONSTRAINT_CONTYPE].b == 'c' &&
-                          v[COL_PG_CONSTRAINT_CONRELID].u32 != 0;
     for (size_t i = 0; i < ARRAY_SIZE(links); i++) {
         const struct value *whole = links[i].table == table_id ? &v[links[i].whole_no] : NULL;
         if (whole != NULL && !whole->is_null && whole->u32 != 0) {
-            add_part(log, v[links[i].part_no].u32, whole->u32,
-                     is_check || table_id == PG_REWRITE_OID);
+            add_part(log, v[links[i].part_no].u32, whole->u32);
         }
     }
     if (table_id == PG_CONSTRAINT_OID && v[COL_PG_CONSTRAINT_CONTYPE].b != 'f') {
-        add_part(log, v[COL_PG_CONSTRAINT_CONINDID].u32, v[COL_PG_CONSTRAINT_OID].u32, false);
+        add_part(log, v[COL_PG_CONSTRAINT_CONINDID].u32, v[COL_PG_CONSTRAINT_OID].u32);
     } else if (table_id == PG_DEPEND_OID) {
         const bool is_normal = v[COL_RUSTYDB_DEPEND_DEPTYPE].b == 'n';
         if (v[COL_RUSTYDB_DEPEND_CLASSID].u32 == (is_normal ? PG_ATTRDEF_OID : PG_CLASS_OID)) {
-            add_part(log, v[COL_RUSTYDB_DEPEND_OBJID].u32, v[COL_RUSTYDB_DEPEND_REFOBJID].u32,
-                     is_normal);
+            add_part(log, v[COL_RUSTYDB_DEPEND_OBJID].u32, v[COL_RUSTYDB_DEPEND_REFOBJID].u32);
         }
     } else if (table_id == PG_CLASS_OID && v[COL_PG_CLASS_RELKIND].b == RELATION_TOAST) {
-        add_part(log, v[COL_PG_CLASS_OID].u32, 0, false);
+        add_part(log, v[COL_PG_CLASS_OID].u32, 0);
+    }
+}
+
+static void
+add_need(struct ddl_log *log, struct object_need need)
+{
+    buf_append(&log->needs, &need, sizeof(need));
+}
+
+/* The types and functions of users in a stored text. */
+static void
+add_mentions(struct ddl_log *log, struct object_need need, struct slice stored)
+{
+    static const char *const prefixes[] = {"::" STORED_TYPE_PREFIX, STORED_FUNCTION_PREFIX};
+    const char *text = arena_strndup(&log->arena, stored.data, stored.size);
+    for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++) {
+        for (const char *at = text; (at = strstr(at, prefixes[i])) != NULL;) {
+            at += strlen(prefixes[i]);
+            need.needed = (uint32_t)strtoul(at, NULL, 10);
+            add_need(log, need);
+        }
+    }
+}
+
+/* What a removed row says about the objects that its own one needs. Such a row begins with the
+ * id of that object, unless it is a dependency. */
+static void
+add_needs(struct ddl_log *log, uint32_t table_id, const struct value *v)
+{
+    static const struct {
+        uint32_t table;
+        unsigned no;
+        bool is_text;
+    } columns[] = {
+        {PG_ATTRDEF_OID, COL_PG_ATTRDEF_ADBIN, true},
+        {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONBIN, true},
+        {PG_INDEX_OID, COL_PG_INDEX_INDEXPRS, true},
+        {PG_INDEX_OID, COL_PG_INDEX_INDPRED, true},
+        {PG_REWRITE_OID, COL_PG_REWRITE_EV_ACTION, true},
+        {PG_REWRITE_OID, COL_PG_REWRITE_EV_CLASS, false},
+        {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLQUAL, true},
+        {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLWITHCHECK, true},
+        {RUSTYDB_TRIGGER_OID, COL_RUSTYDB_TRIGGER_TGFOID, false},
+        {RUSTYDB_TRIGGER_OID, COL_RUSTYDB_TRIGGER_TGQUAL, true},
+        {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPBASETYPE, false},
+        {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPSUBTYPE, false},
+    };
+    struct object_need need = {.id = v[0].u32, .catalog = table_id};
+    for (size_t i = 0; i < ARRAY_SIZE(columns); i++) {
+        const struct value *value = columns[i].table == table_id ? &v[columns[i].no] : NULL;
+        if (value != NULL && !value->is_null && columns[i].is_text) {
+            add_mentions(log, need, value->bytes);
+        } else if (value != NULL && !value->is_null) {
+            add_need(log, (struct object_need){need.id, value->u32, table_id, false});
+        }
+    }
+    if (table_id == PG_CONSTRAINT_OID && v[COL_PG_CONSTRAINT_CONTYPE].b == 'c') {
+        need.needed = v[COL_PG_CONSTRAINT_CONRELID].u32;
+    } else if (table_id == PG_CLASS_OID && strchr("rpvmS", v[COL_PG_CLASS_RELKIND].b) != NULL) {
+        need.needed = v[COL_PG_CLASS_RELNAMESPACE].u32;
+    } else if (table_id == PG_DEPEND_OID && v[COL_RUSTYDB_DEPEND_DEPTYPE].b == 'n') {
+        need = (struct object_need){
+            v[COL_RUSTYDB_DEPEND_OBJID].u32, v[COL_RUSTYDB_DEPEND_REFOBJID].u32,
+            v[COL_RUSTYDB_DEPEND_CLASSID].u32, v[COL_RUSTYDB_DEPEND_REFOBJSUBID].i32 != 0};
+    }
+    if (need.needed != 0) {
+        add_need(log, need);
     }
 }
 
@@ -243,6 +311,7 @@ ddl_log_row(struct sql_context *cx, uint32_t table_id, const struct value *v,
         return STATUS_OK;
     }
     add_parts(log, table_id, v);
+    add_needs(log, table_id, v);
     return one.address.class_id == 0 ? STATUS_OK : add_removed_row(cx, one.address, v);
 }
 
@@ -313,11 +382,54 @@ survives(const struct buf *survivors, const struct event_object *removed)
     return false;
 }
 
+/* Of a rule, policy or trigger, which belongs to one relation. The parts are sorted. */
+static uint32_t
+relation_of(const struct ddl_log *log, uint32_t id)
+{
+    const struct object_part *part =
+        log->parts.size == 0 ? NULL
+                             : bsearch(&id, log->parts.data, log->parts.size / sizeof(*part),
+                                       sizeof(*part), catalog__compare_ids);
+    return part == NULL ? 0 : part->whole;
+}
+
+/* The objects that need one of `wholes`. Types are listed apart, because a row type has the id
+ * of its relation. A view needs what its rule does. A policy or trigger is stored as needing
+ * its own table, but only needs the columns that it reads. */
+static void
+list_needing(struct ddl_log *log, const struct buf *wholes, struct buf *needing_out,
+             struct buf *types_out)
+{
+    const struct object_need *needs = (const void *)log->needs.data;
+    if (log->parts.size > 0) {
+        qsort(log->parts.data, log->parts.size / sizeof(struct object_part),
+              sizeof(struct object_part), catalog__compare_ids);
+    }
+    for (size_t i = 0; i < log->needs.size / sizeof(*needs); i++) {
+        const struct object_need *need = &needs[i];
+        const uint32_t relation = relation_of(log, need->id);
+        const bool is_attached =
+            need->catalog == CLASS_POLICY || need->catalog == CLASS_TRIGGER;
+        if (!has_id(wholes, need->needed) ||
+            (is_attached && need->needed == relation && !need->is_of_column)) {
+            continue;
+        }
+        buf_append(need->catalog == RUSTYDB_TYPE_OID ? types_out : needing_out, &need->id,
+                   sizeof(uint32_t));
+        if (need->catalog == PG_REWRITE_OID && need->needed != relation) {
+            buf_append(needing_out, &relation, sizeof(relation));
+        }
+    }
+    sort_ids(needing_out);
+    sort_ids(types_out);
+}
+
 /* A part of what is dropped, or of a table that loses a column, goes automatically. */
 static void
 mark_origins(struct ddl_log *log, struct event_objects objects)
 {
-    struct buf wholes = BUF_EMPTY, automatic = BUF_EMPTY, needing = BUF_EMPTY;
+    struct buf wholes = BUF_EMPTY, automatic = BUF_EMPTY, needing = BUF_EMPTY,
+               types = BUF_EMPTY;
     const struct object_part *parts = (const void *)log->parts.data;
     for (size_t i = 0; i < objects.count; i++) {
         buf_append(&wholes, &objects.items[i].address.id, sizeof(uint32_t));
@@ -326,11 +438,10 @@ mark_origins(struct ddl_log *log, struct event_objects objects)
     for (size_t i = 0; i < log->parts.size / sizeof(*parts); i++) {
         if (parts[i].whole == 0 || has_id(&wholes, parts[i].whole)) {
             buf_append(&automatic, &parts[i].id, sizeof(uint32_t));
-            buf_append(&needing, &parts[i].id, parts[i].is_needed ? sizeof(uint32_t) : 0);
         }
     }
     sort_ids(&automatic);
-    sort_ids(&needing);
+    list_needing(log, &wholes, &needing, &types);
     sort_ids(&log->named);
     for (struct event_object *one = objects.items; one < objects.items + objects.count; one++) {
         if (one->is_normal && one->address.column == 0 &&
@@ -339,12 +450,16 @@ mark_origins(struct ddl_log *log, struct event_objects objects)
             one->is_normal = false;
         } else if (one->address.column == 0 && has_id(&automatic, one->address.id)) {
             one->is_original = false;
-            one->is_normal = has_id(&needing, one->address.id);
+            one->is_normal = false;
         }
+        one->is_normal |=
+            one->address.column == 0 &&
+            has_id(one->address.class_id == CLASS_TYPE ? &types : &needing, one->address.id);
     }
     buf_deinit(&wholes);
     buf_deinit(&automatic);
     buf_deinit(&needing);
+    buf_deinit(&types);
 }
 
 enum status

@@ -29,6 +29,7 @@ struct ddl_log {
     struct buf named;       /* uint32_t: ids that the command names, although `is_cascading` */
     struct buf removed;     /* struct event_object, as it was before the first removal */
     struct buf parts;       /* struct object_part */
+    struct buf needs;       /* struct object_need */
     struct catalog *before; /* the definitions of that moment; NULL: nothing was removed */
     uint32_t command_before;
 };

@@ -14,6 +14,7 @@
 #include "sql/define/index/index.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/remarks.h"
+#include "sql/define/table/rewrite_event.h"
 #include "sql/define/table/same_bytes.h"
 #include "sql/define/table/table.h"
 #include "sql/define/tablespace.h"
@@ -22,7 +23,6 @@
 #include "sql/parse/parse.h"
 #include "sql/session/maintenance/maintenance.h"
 #include "sql/session/notice.h"
-#include "sql/session/routine/event_triggers.h"
 #include "sql/session/session.h"
 
 /* ---- what is about a column (from 0) ---- */
@@ -397,7 +397,7 @@ rewrite_table(struct sql_context *cx, struct object_id id, const struct type_cha
     if (keeps_rows) {
         return set_types(cx, changes, count);
     }
-    TRY(event_triggers_before_rewrite(changes->session, table, REWRITE_FOR_TYPE));
+    TRY(rewrite_event_fire(changes->session, table, true));
     struct rewrite *rewrite = NULL;
     enum status status = rewrite_begin(cx, table, true, &rewrite);
     if (status == STATUS_OK) {

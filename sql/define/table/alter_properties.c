@@ -2,6 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/objects/trigger.h"
+#include "sql/define/table/rewrite_event.h"
 #include "sql/define/table/table.h"
 #include "sql/session/session.h"
 
@@ -246,6 +247,7 @@ ddl__set_logged(struct sql_session *session, struct object_id relation,
         return STATUS_OK;
     }
     TRY(check_foreign_keys(cx, table, unlogged));
+    TRY(rewrite_event_fire(session, table, false));
     /* PostgreSQL changes it by a rewrite, which a partitioned table never gets. */
     return table->partitioning == NULL ? catalog_set_unlogged(cx, relation, unlogged)
                                        : STATUS_OK;

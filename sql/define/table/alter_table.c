@@ -15,6 +15,7 @@
 #include "sql/define/inherit/inherit.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/rename.h"
+#include "sql/define/table/rewrite_event.h"
 #include "sql/define/table/table.h"
 #include "sql/define/table/typed.h"
 #include "sql/define/tablespace.h"
@@ -22,7 +23,6 @@
 #include "sql/exec/rewrite.h"
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/notice.h"
-#include "sql/session/routine/event_triggers.h"
 #include "sql/session/run.h"
 #include "sql/session/session.h"
 #include "sql/session/statements.h"
@@ -107,22 +107,6 @@ compute_missing(struct sql_context *cx, const struct table_def *table,
     return STATUS_OK;
 }
 
-/* The event comes also if the table happens to be empty. */
-static enum status
-announce_rewrite(struct sql_session *session, const struct table_def *table,
-                 const struct new_column *column, bool is_computed)
-{
-    struct sql_context *cx = session_context(session);
-    struct expr *given = NULL;
-    if (cx->ddl_log != NULL && !is_computed &&
-        (column->default_sql != NULL || column->type->base != NULL)) {
-        TRY(bind_new_default(cx, column, &given));
-    }
-    return is_computed || (given != NULL && expr__is_volatile(given))
-               ? event_triggers_before_rewrite(session, table, REWRITE_FOR_DEFAULT)
-               : STATUS_OK;
-}
-
 static enum status
 add_new_column(struct sql_session *session, const struct table_def *table,
                struct new_column *column, const struct ast_expr *generated,
@@ -136,7 +120,7 @@ add_new_column(struct sql_session *session, const struct table_def *table,
     bool is_filled = column->default_sql != NULL || column->type->base != NULL ||
                      column->identity != 0 || generated != NULL;
     is_filled &= table->kind != RELATION_COMPOSITE;
-    TRY(announce_rewrite(session, table, column, column->identity != 0 || generated != NULL));
+    TRY(rewrite_event_fire(session, table, false));
     if (is_filled) {
         TRY(ddl__has_rows(cx, table_id, &is_filled));
     }

@@ -129,6 +129,9 @@ describe_command(const struct ast_statement *ast, struct watched_command *comman
                                                                             : NULL;
     }
     command->alters_composite = ast->kind == AST_ALTER_COMPOSITE;
+    if (ast->kind == AST_ALTER_TABLE || command->alters_composite) {
+        command->alteration = &ast->alter_table;
+    }
 }
 
 enum status
@@ -154,22 +157,37 @@ event_triggers_begin(struct sql_session *session, const struct ast_statement *as
     return STATUS_OK;
 }
 
-enum status
-event_triggers_before_rewrite(struct sql_session *session, const struct table_def *table,
-                              enum rewrite_reason reason)
+const struct ast_alter_table *
+event_triggers_await_rewrite(struct sql_session *session, const struct table_def *table)
 {
     if (session->cx.ddl_log == NULL || !relation_stores_rows(table) ||
         table->partitioning != NULL) {
-        return STATUS_OK;
+        return NULL;
     }
     const struct watched_command *command =
         CONTAINER_OF(session->cx.ddl_log, struct watched_command, log);
+    const struct object_id *ids = (const void *)command->rewritten.data;
+    for (size_t i = 0; i < command->rewritten.size / sizeof(*ids); i++) {
+        if (ids[i].v == table->id.v) {
+            return NULL;
+        }
+    }
+    return command->alteration;
+}
+
+enum status
+event_triggers_before_rewrite(struct sql_session *session, const struct table_def *table,
+                              int32_t reason)
+{
+    struct watched_command *command =
+        CONTAINER_OF(session->cx.ddl_log, struct watched_command, log);
+    buf_append(&command->rewritten, &table->id, sizeof(table->id));
     const struct event_objects none = {0};
     return fire(session, &(struct ddl_event){.name = EVENT_REWRITE,
                                              .tag = command->tag,
                                              .commands = &none,
                                              .rewritten = table->id.v,
-                                             .rewrite_reason = (int32_t)reason});
+                                             .rewrite_reason = reason});
 }
 
 static enum status
@@ -202,6 +220,7 @@ event_triggers_finish(struct sql_session *session, struct watched_command *comma
         status = status == STATUS_OK ? fire_after(session, command) : status;
         cx->arena = arena;
         ddl_log_deinit(&command->log);
+        buf_deinit(&command->rewritten);
     }
     cx->ddl_log = command->outer_log;
     return status;

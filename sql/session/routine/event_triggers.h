@@ -11,7 +11,8 @@
 #include "sql/catalog/objects/ddl_log.h"
 #include "sql/parse/ast.h"
 
-/* It keeps nothing of the tree, which a command that commits by itself may free. */
+/* A command that commits by itself may free its tree, so `alteration` is only read before a
+ * rewrite. */
 struct watched_command {
     struct ddl_log log;
     bool has_log;
@@ -20,19 +21,22 @@ struct watched_command {
     const char *granted_kind; /* "TABLE" for GRANT and its like; else NULL */
     const char *renamed_part; /* "column" or "constraint"; else NULL */
     bool alters_composite;
+    const struct ast_alter_table *alteration; /* of a table or composite type; else NULL */
+    struct buf rewritten; /* struct object_id: tables for which table_rewrite has fired */
 };
 
 /* Fires ddl_command_start. event_triggers_finish() must follow, also after a failure. */
 MUST_CHECK enum status event_triggers_begin(struct sql_session *session,
                                             const struct ast_statement *ast,
                                             struct watched_command *command_out);
-/* PostgreSQL's numbers. */
-enum rewrite_reason { REWRITE_FOR_DEFAULT = 2, REWRITE_FOR_TYPE = 4 };
 struct table_def;
-/* Fires table_rewrite, in the middle of the command. */
+/* Gives the running ALTER if table_rewrite has yet to fire for this table; else NULL. */
+const struct ast_alter_table *event_triggers_await_rewrite(struct sql_session *session,
+                                                           const struct table_def *table);
+/* Then fires it, in the middle of the command. */
 MUST_CHECK enum status event_triggers_before_rewrite(struct sql_session *session,
                                                      const struct table_def *table,
-                                                     enum rewrite_reason reason);
+                                                     int32_t reason);
 /* Fires sql_drop and ddl_command_end if `status`, that of the command, is STATUS_OK. */
 MUST_CHECK enum status event_triggers_finish(struct sql_session *session,
                                              struct watched_command *command,

@@ -17,6 +17,21 @@ INSERT INTO ledger VALUES (2, 'b');
 ALTER TABLE ledger ADD number serial;
 SELECT id, note, fixed FROM ledger ORDER BY id;
 SELECT * FROM rewrites ORDER BY reason;
+-- It fires once for each table, with the reasons of all commands.
+TRUNCATE ledger, rewrites;
+CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+CREATE DOMAIN amount AS positive;
+CREATE DOMAIN free AS int;
+CREATE TABLE book (fixed int);
+CREATE TABLE annex () INHERITS (book);
+ALTER TABLE book SET LOGGED, ADD unchecked free;
+ALTER TABLE book SET UNLOGGED;
+ALTER TABLE book ADD checked amount;
+ALTER TABLE book SET LOGGED, ADD one serial, ADD two float8 DEFAULT random(), ALTER fixed TYPE bigint;
+ALTER TABLE book ADD IF NOT EXISTS two float8 DEFAULT random(), ALTER fixed TYPE int;
+SELECT relation, reason FROM rewrites ORDER BY reason, relation::text;
+DROP TABLE annex, book;
+DROP DOMAIN amount, positive, free;
 SELECT pg_event_trigger_table_rewrite_oid();
 DROP EVENT TRIGGER guard;
 
