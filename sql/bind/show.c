@@ -78,6 +78,10 @@ constant_text(struct shower *s, const struct expr *expr, struct buf *text)
         type_is_array(expr->type) && type_is_named(expr->type->element_type)) {
         return value_show(s->cx, TYPE_OID_ARRAY, &expr->constant, text);
     }
+    if (s->form == EXPR_TEXT_STORED &&
+        (expr->type == TYPE_ACLITEM || expr->type == TYPE_ACLITEM_ARRAY)) {
+        return value_show(NULL, expr->type, &expr->constant, text); /* roles as numbers */
+    }
     if (is_by_number(s, expr->type)) {
         uint8_t scratch[16];
         struct column_value column;

@@ -17,7 +17,8 @@ text_is_fixed(const struct type *type, bool is_read)
 {
     type = type_without_domain(type);
     if (type->ops->names != NAMES_NONE || type->labels != NULL || type->category == 'A' ||
-        type->category == 'R' || type->category == 'P' || type_is_composite(type)) {
+        type->category == 'R' || type->category == 'P' || type_is_composite(type) ||
+        type == TYPE_ACLITEM) {
         return false;
     }
     return !is_date_or_time(type) || (!is_read && (type == TYPE_TIME || type == TYPE_TIMETZ));

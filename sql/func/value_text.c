@@ -27,9 +27,9 @@ type_is_named(const struct type *type)
 static bool
 has_named_elements(const struct type *type)
 {
-    return type_is_array(type) &&
-           (type_is_named(type->element_type) || type->element_type == TYPE_ACLITEM ||
-            type_is_row(type->element_type));
+    return type_is_array(type) && (type_is_named(type->element_type) ||
+                                   type_without_domain(type->element_type) == TYPE_ACLITEM ||
+                                   type_is_row(type->element_type));
 }
 
 static const struct func_catalog_hooks *
@@ -142,6 +142,20 @@ show_element(void *arg, const struct type *type, const struct value *value, stru
 }
 
 static enum status
+show_acl_item(const struct sql_context *cx, struct slice value, struct buf *out)
+{
+    struct arena arena;
+    struct sql_context shower = *cx;
+    struct slice text = {0};
+    arena_init(&arena);
+    shower.arena = &arena;
+    const enum status status = acl_item_to_text(&shower, value, &text);
+    buf_append(out, text.data, text.size);
+    arena_deinit(&arena);
+    return status;
+}
+
+static enum status
 show_by_type(struct sql_context *cx, const struct type *type, const struct value *value,
              struct buf *out)
 {
@@ -151,6 +165,9 @@ show_by_type(struct sql_context *cx, const struct type *type, const struct value
     if (type_is_row(type)) {
         return record_show_with(record_open(type, value->bytes), show_element, cx, out,
                                 cx != NULL ? cx->diag : NULL);
+    }
+    if (type_without_domain(type) == TYPE_ACLITEM && hooks_of(cx)->role_id != NULL) {
+        return show_acl_item(cx, value->bytes, out);
     }
     if (!type_is_named(type) || value->u32 == 0) {
         value_to_styled_text(type, value, cx != NULL ? cx->style : NULL, out);
@@ -263,12 +280,13 @@ value_read(struct sql_context *cx, const struct value_source *source, struct are
         *value_out = (struct value){0};
         return record_read_with(&row, read_field, cx, arena, &value_out->bytes, diag);
     }
-    if (type == TYPE_ACLITEM && hooks_of(cx)->role_id != NULL && cx->txn != NULL) {
+    if (type_without_domain(type) == TYPE_ACLITEM && hooks_of(cx)->role_id != NULL &&
+        cx->txn != NULL) {
         struct sql_context reader = *cx;
         reader.arena = arena;
         reader.diag = diag;
         *value_out = (struct value){0};
-        return acl_normalize_item(&reader, number_text_trim(source->text), &value_out->bytes);
+        return acl_item_from_text(&reader, number_text_trim(source->text), &value_out->bytes);
     }
     struct slice name = type_is_named(type) ? number_text_trim(source->text) : source->text;
     bool is_dash = name.size == 1 && name.data[0] == '-';

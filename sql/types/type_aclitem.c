@@ -1,5 +1,5 @@
-/* type_aclitem.c: an item of an access control list, kept as its text. sql/func/value_text.c
- * checks that text, because it names roles.
+/* type_aclitem.c: an item of an access control list. It is kept as its text with the numbers
+ * of the roles, "#16384=r/#10". sql/func/value_text.c reads and shows it with their names.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/errors.h"
 #include "sql/types/type_internal.h"

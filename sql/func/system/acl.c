@@ -7,6 +7,7 @@
 #include "sql/types/array.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <strings.h>
 
 #define ITEM_STEPS 256 /* of waiter_work() */
@@ -162,12 +163,21 @@ cut_name(char *text, char end)
     return rest;
 }
 
+/* In a value of aclitem, a role is # and its number. A name with that sign is quoted. */
+static enum status
+find_role(struct sql_context *cx, const char *name, bool is_number, uint32_t *role_out)
+{
+    *role_out = is_number ? (uint32_t)strtoul(name + 1, NULL, 10) : 0;
+    return is_number ? STATUS_OK : cx->catalog_hooks->role_id(cx, name, role_out);
+}
+
 /* *lacking_out names the first role that does not exist, or is NULL. */
 static enum status
 parse_item(struct sql_context *cx, struct slice text, struct acl_item *item_out,
            const char **lacking_out)
 {
     char *grantee = arena_strndup(cx->arena, text.data, text.size);
+    const bool has_grantee_number = grantee[0] == '#';
     char *at = cut_name(grantee, '=');
     *item_out = (struct acl_item){0};
     for (const char *letter;
@@ -181,9 +191,10 @@ parse_item(struct sql_context *cx, struct slice text, struct acl_item *item_out,
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_TEXT_REPRESENTATION,
                          "malformed item in an access control list");
     }
+    const bool has_grantor_number = at[1] == '#';
     cut_name(at + 1, '\0');
-    TRY(cx->catalog_hooks->role_id(cx, grantee, &item_out->grantee));
-    TRY(cx->catalog_hooks->role_id(cx, at + 1, &item_out->grantor));
+    TRY(find_role(cx, grantee, has_grantee_number, &item_out->grantee));
+    TRY(find_role(cx, at + 1, has_grantor_number, &item_out->grantor));
     *lacking_out = item_out->grantee == 0 && grantee[0] != '\0' ? grantee
                    : item_out->grantor == 0                     ? at + 1
                                                                 : NULL;
@@ -200,17 +211,6 @@ read_item(struct sql_context *cx, struct slice text, struct acl *acl)
         acl_add(cx->arena, acl, item);
     }
     return STATUS_OK;
-}
-
-enum status
-acl_normalize_item(struct sql_context *cx, struct slice text, struct slice *text_out)
-{
-    struct acl_item item;
-    const char *lacking = NULL;
-    TRY(parse_item(cx, text, &item, &lacking));
-    return lacking == NULL ? acl_write_item(cx, item, text_out)
-                           : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
-                                       "role \"%s\" does not exist", lacking);
 }
 
 enum status
@@ -249,12 +249,22 @@ write_name(struct sql_context *cx, uint32_t role, struct buf *out)
     return status;
 }
 
-enum status
-acl_write_item(struct sql_context *cx, struct acl_item item, struct slice *text_out)
+static enum status
+write_number(struct sql_context *cx, uint32_t role, struct buf *out)
+{
+    UNUSED(cx);
+    buf_printf(out, "#%u", role);
+    return STATUS_OK;
+}
+
+static enum status
+write_item(struct sql_context *cx, struct acl_item item,
+           enum status (*write_role)(struct sql_context *, uint32_t, struct buf *),
+           struct slice *text_out)
 {
     struct buf text = BUF_EMPTY;
     enum status status =
-        item.grantee == ROLE_PUBLIC ? STATUS_OK : write_name(cx, item.grantee, &text);
+        item.grantee == ROLE_PUBLIC ? STATUS_OK : write_role(cx, item.grantee, &text);
     buf_append_text(&text, "=");
     for (unsigned i = 0; letters[i] != '\0'; i++) {
         if ((item.rights & 1U << i) != 0) {
@@ -263,10 +273,36 @@ acl_write_item(struct sql_context *cx, struct acl_item item, struct slice *text_
         }
     }
     buf_append_text(&text, "/");
-    status = status == STATUS_OK ? write_name(cx, item.grantor, &text) : status;
+    status = status == STATUS_OK ? write_role(cx, item.grantor, &text) : status;
     *text_out = arena_copy(cx->arena, buf_slice(&text));
     buf_deinit(&text);
     return status;
+}
+
+enum status
+acl_write_item(struct sql_context *cx, struct acl_item item, struct slice *text_out)
+{
+    return write_item(cx, item, write_name, text_out);
+}
+
+enum status
+acl_item_from_text(struct sql_context *cx, struct slice text, struct slice *value_out)
+{
+    struct acl_item item;
+    const char *lacking = NULL;
+    TRY(parse_item(cx, text, &item, &lacking));
+    return lacking == NULL ? write_item(cx, item, write_number, value_out)
+                           : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_UNDEFINED_OBJECT,
+                                       "role \"%s\" does not exist", lacking);
+}
+
+enum status
+acl_item_to_text(struct sql_context *cx, struct slice value, struct slice *text_out)
+{
+    struct acl_item item;
+    const char *lacking = NULL;
+    TRY(parse_item(cx, value, &item, &lacking));
+    return acl_write_item(cx, item, text_out);
 }
 
 enum status

@@ -91,5 +91,8 @@ MUST_CHECK enum status acl_write(struct sql_context *cx, const struct acl *acl,
 MUST_CHECK enum status acl_write_item(struct sql_context *cx, struct acl_item item,
                                       struct slice *text_out);
 /* The input of aclitem. 22P02, or 42704 for a role that does not exist. */
-MUST_CHECK enum status acl_normalize_item(struct sql_context *cx, struct slice text,
-                                          struct slice *text_out);
+MUST_CHECK enum status acl_item_from_text(struct sql_context *cx, struct slice text,
+                                          struct slice *value_out);
+/* Its output. A role that is gone is shown as its number. */
+MUST_CHECK enum status acl_item_to_text(struct sql_context *cx, struct slice value,
+                                        struct slice *text_out);
