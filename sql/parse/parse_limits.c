@@ -639,3 +639,51 @@ parse_redact(struct slice text, size_t size_max, struct buf *text_out)
         after_blank = is_blank;
     }
 }
+
+/* Of the text between two parts of a string. */
+static void
+blank_comments(const uint8_t *at, const uint8_t *end, char *copy_at)
+{
+    for (bool is_comment = false; at < end; at++, copy_at++) {
+        is_comment = *at == '-' || (is_comment && *at != '\n' && *at != '\r');
+        if (is_comment) {
+            *copy_at = ' ';
+        }
+    }
+}
+
+/* Skips white space and comments that begin with --. */
+static void
+skip_line_blanks(struct limits_scan *scan)
+{
+    while (scan->at < scan->end &&
+           (classify(*scan->at) == BYTE_SPACE || starts_with(scan, '-', '-'))) {
+        if (*scan->at == '-') {
+            skip_line_comment(scan);
+        } else {
+            scan->at++;
+        }
+    }
+}
+
+bool
+parse_blank_comments_in_strings(struct slice text, char *copy)
+{
+    struct limits_scan scan;
+    struct diag unused = {0};
+    scan_init(&scan, text, &unused);
+    for (struct slice rest = text, token; (token = parse_next_token(&rest)).size > 0;) {
+        const bool has_escapes = token.size > 1 && (token.data[0] | 0x20) == 'e';
+        scan.at = token.data + has_escapes;
+        while (scan.at < scan.end && *scan.at == '\'') {
+            skip_quoted(&scan, '\'', has_escapes);
+            const uint8_t *gap = scan.at;
+            rest = slice_make(gap, (size_t)(scan.end - gap));
+            skip_line_blanks(&scan);
+            if (scan.at < scan.end && *scan.at == '\'') {
+                blank_comments(gap, scan.at, copy + (gap - text.data));
+            }
+        }
+    }
+    return memcmp(copy, text.data, text.size) != 0;
+}

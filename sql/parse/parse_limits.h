@@ -23,6 +23,9 @@ MUST_CHECK enum status parse_limits_check(struct slice text, size_t *token_count
 /* Takes the next token from a text that has passed the check; comments are skipped. The token
  * is empty at the end of the text. */
 struct slice parse_next_token(struct slice *text_io);
+/* A string goes on in a quoted part on a later line. Replaces the comments between such parts
+ * by blanks in `copy`, which holds the same text. False: there are none. */
+bool parse_blank_comments_in_strings(struct slice text, char *copy);
 bool parse_is_name(struct slice token);
 /* A name without its quotes, or in lower case. */
 const char *parse_name_of(struct slice token, struct arena *arena);

@@ -411,6 +411,34 @@ reader_of(const char *text, struct arena *arena, struct diag *diag)
         .text = text, .is_ascii = text_is_ascii(text), .arena = arena, .diag = diag};
 }
 
+/* Unlike PostgreSQL, libpg_query ends a string at a comment. A text that it has refused is read
+ * again without such comments. All bytes keep their places. */
+static enum status
+grammar_read_whole_strings(struct reader *reader, struct grammar *grammar)
+{
+    enum status status = grammar_read(reader, grammar);
+    if (status != STATUS_INVALID || strstr(reader->text, "--") == NULL) {
+        return status;
+    }
+    char *copy = arena_strdup(reader->arena, reader->text);
+    if (!parse_blank_comments_in_strings(slice_from_text(reader->text), copy)) {
+        return status;
+    }
+    struct diag diag = {0};
+    struct reader blanked = reader_of(copy, reader->arena, &diag);
+    grammar_deinit(grammar);
+    status = grammar_read(&blanked, grammar);
+    int location = -1; /* a blanked character may have had several bytes */
+    for (int left = diag.position; left > 0 && (location < 0 || copy[location] != '\0');) {
+        left -= ((uint8_t)copy[++location] & 0xc0) != 0x80;
+    }
+    diag.position = parse__position(reader, location);
+    if (reader->diag != NULL) {
+        *reader->diag = diag;
+    }
+    return status;
+}
+
 /* Where the statement's text lies, without white space before it. */
 static void
 place_statement(const char *text, const PgQuery__RawStmt *raw, struct ast_statement *statement)
@@ -431,7 +459,7 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
     *script_out = (struct parsed_script){0};
     struct reader reader = reader_of(text, arena, diag);
     struct grammar grammar = {0};
-    enum status status = grammar_read(&reader, &grammar);
+    enum status status = grammar_read_whole_strings(&reader, &grammar);
     const char *plain = status == STATUS_INVALID ? parse__without_own_forms(text, arena) : NULL;
     struct snapshot_forms *snapshot_forms =
         status == STATUS_INVALID ? parse__without_snapshot_forms(text, arena, &plain) : NULL;
@@ -446,7 +474,7 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
         grammar_deinit(&grammar);
         reader = reader_of(plain, arena, diag);
         reader.snapshot_forms = snapshot_forms;
-        status = grammar_read(&reader, &grammar);
+        status = grammar_read_whole_strings(&reader, &grammar);
     }
     if (status != STATUS_OK) {
         goto done;

@@ -33,6 +33,17 @@ own_size(struct slice token)
     return token.size - ends_range;
 }
 
+/* A string goes on in the quoted parts that follow it. The grammar of SQL checks the gaps. */
+static size_t
+string_size(struct slice token, struct slice rest)
+{
+    for (struct slice next;
+         (next = parse_next_token(&rest)).size > 0 && next.data[0] == '\'';) {
+        token.size = (size_t)(rest.data - token.data);
+    }
+    return token.size;
+}
+
 enum status
 pl__tokenize(struct sql_context *cx, const char *body, struct buf *tokens_out)
 {
@@ -44,6 +55,8 @@ pl__tokenize(struct sql_context *cx, const char *body, struct buf *tokens_out)
         if (token.text.size > 0 && is_sign(token.text.data[0])) {
             signs_end = MAX(signs_end, token.text.data + token.text.size);
             token.text.size = 1;
+        } else if (token.text.size > 0 && token.text.data[0] == '\'') {
+            token.text.size = string_size(token.text, rest);
         } else if (token.text.size > 0) {
             token.text.size = own_size(token.text);
         }
