@@ -178,6 +178,7 @@ resolve_operator(struct binder *b, const char *name, struct expr **args, unsigne
         TRY(bind__coerce(b, args[i], match_out->arg_types[i], -1, CAST_IMPLICIT, position,
                          &args[i]));
     }
+    TRY(bind__check_box_comparison(b, match_out->func, args[0]));
     return bind__cast_to_own_text(b, match_out->func, args, count);
 }
 

@@ -4,6 +4,7 @@
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
 #include "sql/catalog/cache/as_of.h"
+#include "sql/catalog/objects/inheritance.h"
 
 #include <stdlib.h>
 
@@ -180,6 +181,7 @@ enum status
 bind__table_range(struct binder *b, struct query *query, const struct ast_relation *relation,
                   const struct table_def *table, unsigned *range_no_out)
 {
+    TRY(catalog_with_listed_children(b->cx, &table));
     table = bind__with_frozen_xids(b, table);
     struct range range = {
         .kind = RANGE_TABLE,
@@ -304,11 +306,33 @@ bind_view_text(struct binder *b, const void *arg, struct query **query_out)
     return STATUS_OK;
 }
 
+/* Stands for a view inside itself: a row of NULLs with its types. */
+static enum status
+bind_view_columns(struct binder *b, struct scope *parent, const struct table_def *view,
+                  struct query **query_out)
+{
+    struct ast_expr null = {.kind = AST_NULL};
+    struct ast_select select = {.targets.count = view->column_count};
+    select.targets.items = arena_array(b->arena, struct ast_target, view->column_count + 1);
+    for (unsigned i = 0; i < view->column_count; i++) {
+        select.targets.items[i].expr = &null;
+    }
+    TRY(bind__select(b, parent, NULL, &select, true, query_out));
+    for (unsigned i = 0; i < view->column_count; i++) {
+        (*query_out)->targets[i].expr = bind__null(b, view->columns[i].type);
+        (*query_out)->targets[i].expr->typmod = view->columns[i].typmod;
+    }
+    return STATUS_OK;
+}
+
 enum status
 bind__view(struct binder *b, struct scope *parent, const struct table_def *view,
            struct query **query_out)
 {
     for (const struct open_view *at = b->views; at != NULL; at = at->outer) {
+        if (at->id.v == view->id.v && b->allows_view_cycles) {
+            return bind_view_columns(b, parent, view, query_out);
+        }
         if (at->id.v == view->id.v) {
             return diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_INVALID_OBJECT_DEFINITION,
                              "infinite recursion detected in rules for relation \"%s\"",

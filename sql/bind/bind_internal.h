@@ -158,6 +158,7 @@ struct binder {
     const struct table_def *stored_over; /* $n is this table's column n: stored.h */
     bool stored_query; /* of a view: names are numbers, as query_show() writes */
     const struct open_view *views;
+    bool allows_view_cycles;              /* the query will not run */
     uint32_t view_owner;                  /* for struct query */
     const struct user_function *function; /* whose body this is; else NULL */
     enum frozen_ids frozen_ids;           /* see bind_frozen_ids.c */
@@ -614,7 +615,8 @@ MUST_CHECK enum status bind__merge_collations(struct binder *b, struct expr *exp
 void bind__collate_aggregate(struct binder *b, struct expr *call);
 
 /* ---- bind_partition.c ---- */
-/* Is `type` the row type of a partition, at any depth, of the table of row type `above`? */
+/* Is `type` the row type of a partition or child, at any depth, of the table of row type
+ * `above`, or that of a table OF `above`? */
 bool bind__is_row_below(struct binder *b, const struct type *type, const struct type *above);
 /* Converts such a row. Fields go by their names. */
 MUST_CHECK enum status bind__row_to_above(struct binder *b, struct expr *row,
@@ -662,6 +664,9 @@ MUST_CHECK enum status bind__limit(struct binder *b, struct scope *scope,
 /* 42883 for types such as json and point, which can be neither sorted nor grouped. */
 MUST_CHECK enum status bind__check_comparable(struct binder *b, const struct expr *expr,
                                               bool orders, int position);
+/* 42883 if the function would compare the boxes inside its first argument. */
+MUST_CHECK enum status bind__check_box_comparison(struct binder *b, const struct func *func,
+                                                  const struct expr *first);
 /* 42803 for columns neither grouped nor aggregated. */
 MUST_CHECK enum status bind__check_groups(struct binder *b, const struct query *query);
 

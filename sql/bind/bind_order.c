@@ -1,6 +1,7 @@
 /* bind_order.c: ORDER BY, DISTINCT, groups, LIMIT: by name, by position, by expression; and the
  * rule that columns are grouped or aggregated.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/thread.h"
 #include "sql/bind/bind_internal.h"
 #include "sql/bind/collate.h"
 
@@ -80,7 +81,7 @@ find_output_name(struct binder *b, const struct query *query, const struct ast_e
 
 static enum status
 find_expression(struct binder *b, struct scope *scope, const struct ast_expr *ast,
-                unsigned *target_no_out)
+                bool ignores_collate, unsigned *target_no_out)
 {
     struct query *query = scope->query;
     struct expr *expr = NULL;
@@ -95,7 +96,7 @@ find_expression(struct binder *b, struct scope *scope, const struct ast_expr *as
     for (unsigned i = 0; i < query->target_count; i++) {
         const struct expr *target = query->targets[i].expr;
         if (expr_equal(target, expr) &&
-            (query->distinct || expr_collated_alike(target, expr))) {
+            (ignores_collate || expr_collated_alike(target, expr))) {
             *target_no_out = i;
             return STATUS_OK;
         }
@@ -120,6 +121,33 @@ bind__check_comparable(struct binder *b, const struct expr *expr, bool orders, i
         diag_hint(b->cx->diag, "Use an explicit ordering operator or modify the query.");
     }
     return bind__fail_at(b, position, STATUS_INVALID);
+}
+
+/* Arrays and rows of json and point compare by their bytes, because release 0.6.0 does so. */
+enum status
+bind__check_box_comparison(struct binder *b, const struct func *func, const struct expr *first)
+{
+    static const char *const equalities[] = {
+        "array_eq",      "array_ne",       "arraycontained",  "arraycontains",
+        "arrayoverlap",  "array_position", "array_positions", "array_remove",
+        "array_replace", "record_eq",      "record_ne"};
+    static const char *const orders[] = {"array_lt",  "array_le",  "array_gt",  "array_ge",
+                                         "record_lt", "record_le", "record_gt", "record_ge"};
+    const char *lacking = NULL;
+    if (!type_contains(first->type, TYPE_BOX->oid)) {
+        return STATUS_OK;
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(equalities); i++) {
+        lacking = strcmp(func->name, equalities[i]) == 0 ? "an equality operator" : lacking;
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(orders); i++) {
+        lacking = strcmp(func->name, orders[i]) == 0 ? "a comparison function" : lacking;
+    }
+    TRY(waiter_report_work(b->cx->diag)); /* type_contains() says yes when it has to give up */
+    TRY(thread_check_stack(b->cx->diag));
+    return lacking == NULL ? STATUS_OK
+                           : diag_fail(b->cx->diag, STATUS_INVALID, SQLSTATE_UNDEFINED_FUNCTION,
+                                       "could not identify %s for type box", lacking);
 }
 
 /* A literal that sorts or groups is text; other targets may get their types later. */
@@ -211,7 +239,8 @@ check_order_begins(struct binder *b, const struct ast_select *ast, const struct 
 
 /* Of rows that are equal in these expressions the first one stays: they are all ordered by. */
 static enum status
-bind_distinct_on(struct binder *b, struct scope *scope, const struct ast_select *ast)
+bind_distinct_on(struct binder *b, struct scope *scope, const struct ast_select *ast,
+                 bool ignores_collate)
 {
     struct query *query = scope->query;
     unsigned count = ast->distinct_on.count;
@@ -222,7 +251,7 @@ bind_distinct_on(struct binder *b, struct scope *scope, const struct ast_select 
         bool found;
         TRY(find_output(b, query, item, "DISTINCT ON", &targets[i], &found));
         if (!found) {
-            TRY(find_expression(b, scope, item, &targets[i]));
+            TRY(find_expression(b, scope, item, ignores_collate, &targets[i]));
         }
         TRY(make_key(b, query, targets[i], false, begin_of(item)));
         if (!is_distinct_on(query, targets[i])) {
@@ -238,8 +267,9 @@ bind_distinct_on(struct binder *b, struct scope *scope, const struct ast_select 
     return STATUS_OK;
 }
 
-enum status
-bind__order_by(struct binder *b, struct scope *scope, const struct ast_select *ast)
+static enum status
+bind_sort_keys(struct binder *b, struct scope *scope, const struct ast_select *ast,
+               bool ignores_collate)
 {
     struct query *query = scope->query;
     scope->clause = CLAUSE_ORDER_BY;
@@ -251,7 +281,7 @@ bind__order_by(struct binder *b, struct scope *scope, const struct ast_select *a
         bool found;
         TRY(find_output(b, query, sort->expr, "ORDER BY", &target_no, &found));
         if (!found) {
-            TRY(find_expression(b, scope, sort->expr, &target_no));
+            TRY(find_expression(b, scope, sort->expr, ignores_collate, &target_no));
         }
         if (query->distinct && ast->distinct_on.count == 0 && query->targets[target_no].junk) {
             return bind__fail_at(
@@ -268,7 +298,26 @@ bind__order_by(struct binder *b, struct scope *scope, const struct ast_select *a
         TRY(bind__check_comparable(b, query->targets[i].expr, false,
                                    query->targets[i].expr->position));
     }
-    return ast->distinct_on.count == 0 ? STATUS_OK : bind_distinct_on(b, scope, ast);
+    return ast->distinct_on.count == 0 ? STATUS_OK
+                                       : bind_distinct_on(b, scope, ast, ignores_collate);
+}
+
+/* Release 0.6.0 accepts keys of DISTINCT and ORDER BY that differ in their COLLATE. */
+enum status
+bind__order_by(struct binder *b, struct scope *scope, const struct ast_select *ast)
+{
+    struct query *query = scope->query;
+    const unsigned target_count = query->target_count;
+    const bool has_keys = ast->distinct_on.count > 0;
+    const enum status status = bind_sort_keys(b, scope, ast, query->distinct && !has_keys);
+    if (status == STATUS_OK || !has_keys || query->distinct_on_count == 0 ||
+        strcmp(b->cx->diag->sqlstate, SQLSTATE_INVALID_COLUMN_REFERENCE) != 0) {
+        return status;
+    }
+    diag_clear(b->cx->diag);
+    query->target_count = target_count;
+    query->sort_count = query->distinct_on_count = 0;
+    return bind_sort_keys(b, scope, ast, true);
 }
 
 enum status
@@ -369,7 +418,7 @@ bind__group(struct binder *b, struct scope *scope, const struct ast_expr *ast,
         TRY(find_output_name(b, query, ast, "GROUP BY", &target_no, &found));
     }
     if (!found) {
-        TRY(find_expression(b, scope, ast, &target_no));
+        TRY(find_expression(b, scope, ast, false, &target_no));
     }
     TRY(make_key(b, query, target_no, false, begin_of(ast)));
     return add_group(b, query, target_no, group_no_out);

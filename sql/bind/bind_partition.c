@@ -110,6 +110,9 @@ bind__is_row_below(struct binder *b, const struct type *type, const struct type 
     }
     while (id.v != 0 && catalog_table_by_id(&quiet, id, &table) == STATUS_OK) {
         bool inherits;
+        if (table->of_type.v == above->oid && id.v == type_without_domain(type)->oid) {
+            return true;
+        }
         if (table->parent_count > 0) {
             return catalog_inherits_from(&quiet, table, (struct object_id){above->oid},
                                          &inherits) == STATUS_OK &&

@@ -7,8 +7,21 @@
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/show.h"
 #include "sql/bind/stored_index.h"
+#include "sql/catalog/objects/operator_class.h"
+#include "sql/types/collation.h"
 
 /* ---- keys and bounds ---- */
+/* Release 0.6.0 stores the collation of the type, also for a column that has another one. */
+static void
+show_collation(const struct table_def *table, const struct partition_key *key, struct buf *out)
+{
+    const struct collation *collation = collation_by_oid(key->collation);
+    if (collation != NULL && key->collation != type_collation(key->type) &&
+        key->collation != index_usual_collation(table, key->column_no, key->type)) {
+        buf_printf(out, " COLLATE \"%s\"", collation->name);
+    }
+}
+
 enum status
 partition_show_key(struct sql_context *cx, const struct table_def *table, bool pretty,
                    struct buf *out)
@@ -21,6 +34,9 @@ partition_show_key(struct sql_context *cx, const struct table_def *table, bool p
             TRY(stored_show_index_key(cx, table, &computed, next++, pretty, out));
         } else {
             catalog_quote_identifier(table->columns[p->keys[i].column_no].name, out);
+        }
+        if (!pretty) {
+            show_collation(table, &p->keys[i], out);
         }
     }
     return STATUS_OK;

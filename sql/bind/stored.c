@@ -220,7 +220,7 @@ stored_make_query(struct sql_context *cx, const struct query *query, const char 
 enum status
 stored_bind_view(struct sql_context *cx, const struct table_def *view, struct query **query_out)
 {
-    struct binder b = {.cx = cx, .arena = cx->arena};
+    struct binder b = {.cx = cx, .arena = cx->arena, .allows_view_cycles = true};
     return bind__view(&b, NULL, view, query_out);
 }
 

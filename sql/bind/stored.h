@@ -46,6 +46,7 @@ MUST_CHECK enum status stored_show(struct sql_context *cx, const struct table_de
  * pg_get_viewdef() gives it. 0A000 if it has what cannot be kept. */
 MUST_CHECK enum status stored_make_query(struct sql_context *cx, const struct query *query,
                                          const char **text_out, struct buf *needs);
+/* The query must not run, because a view that reads itself stands there as a row of NULLs. */
 MUST_CHECK enum status stored_bind_view(struct sql_context *cx, const struct table_def *view,
                                         struct query **query_out);
 /* Would the view not depend on the column (from 0) if it were made after finalize? Until then,

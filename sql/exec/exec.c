@@ -167,30 +167,34 @@ lock_tables(struct execution *ex)
     return STATUS_OK;
 }
 
-static bool
-has_kept_its_indexes(const struct execution *ex)
-{
-    struct txn *txn = ex->cx->txn;
-    const struct snapshot own = txn_snapshot(txn);
-    const struct scanned_index *index = ex->plan->indexes;
-    txn_look_through(txn, txn_newest_snapshot(txn));
-    while (index != NULL && index_usable(txn, index->id)) {
-        index = index->next;
-    }
-    txn_look_through(txn, own);
-    return index == NULL;
-}
-
 enum status
-execution_awaited_former_child(struct execution *ex, bool *has_out)
+execution_list_if_child_left(struct execution *ex, const struct listed_table **list_out)
 {
     const struct plan *plan = ex->plan;
-    *has_out = ex->awaited.v != 0 && ex->awaited.v != plan->locks[0].table.v &&
-               has_kept_its_indexes(ex);
-    for (unsigned i = 0; *has_out && i < plan->lock_count; i++) {
-        *has_out = !txn_sees_replaced_rows(ex->cx->txn, plan->locks[i].table);
+    bool has_left = ex->awaited.v != 0 && ex->awaited.v != plan->locks[0].table.v;
+    *list_out = NULL;
+    TRY(has_left ? catalog_has_left_parent(ex->cx, ex->awaited, &has_left) : STATUS_OK);
+    for (unsigned i = 0; has_left && i < plan->lock_count; i++) {
+        const struct table_def *table;
+        TRY(catalog_find_table_by_id(ex->cx, plan->locks[i].table, &table));
+        if (table == NULL) {
+            continue;
+        }
+        struct listed_table *one = arena_new(ex->cx->arena, struct listed_table);
+        struct object_id *ids =
+            arena_array(ex->cx->arena, struct object_id, table->child_count + 1);
+        bool is_parent = false;
+        for (unsigned k = 0; k < table->child_count; k++) {
+            ids[k] = table->children[k];
+            is_parent |= ids[k].v == ex->awaited.v;
+        }
+        *one = (struct listed_table){*list_out, table->id, table->child_count, ids};
+        *list_out = one;
+        if (is_parent) { /* PostgreSQL lists the children of later tables after the wait */
+            break;
+        }
     }
-    return *has_out ? catalog_has_left_parent(ex->cx, ex->awaited, has_out) : STATUS_OK;
+    return STATUS_OK;
 }
 
 enum status

@@ -18,9 +18,9 @@ MUST_CHECK enum status execution_open(struct sql_context *cx, const struct plan 
                                       struct execution **execution_out);
 /* *batch_out NULL at the end. Borrowed until the next call. Holds result columns only. */
 MUST_CHECK enum status execution_next(struct execution *execution, struct batch **batch_out);
-/* Has it waited for the NO INHERIT of a child, and can its plan read a new snapshot? */
-MUST_CHECK enum status execution_awaited_former_child(struct execution *execution,
-                                                      bool *has_out);
+/* If it has waited for the NO INHERIT of a child, gives the list for sql_context.listed. */
+MUST_CHECK enum status execution_list_if_child_left(struct execution *execution,
+                                                    const struct listed_table **list_out);
 /* Rows changed (INSERT, UPDATE, DELETE) so far. */
 uint64_t execution_changed_count(const struct execution *execution);
 /* Will a query in WITH change more rows? It is too early to check foreign keys then. */

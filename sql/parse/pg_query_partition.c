@@ -11,9 +11,13 @@ read_key(struct reader *reader, const PgQuery__PartitionSpec *node,
     key->columns = arena_array(reader->arena, struct ast_index_column, node->n_part_params);
     for (size_t i = 0; i < node->n_part_params; i++) {
         const PgQuery__PartitionElem *element = node->part_params[i]->partition_elem;
-        if (element->n_collation > 0 || element->n_opclass > 0) {
-            return parse__unsupported(
-                reader, "a collation or operator class in a partition key", element->location);
+        if (element->n_opclass > 0) {
+            return parse__unsupported(reader, "an operator class in a partition key",
+                                      element->location);
+        }
+        if (element->n_collation > 0) {
+            key->columns[i].collation =
+                parse__string(reader, element->collation[element->n_collation - 1]);
         }
         key->columns[i].name = parse__text(reader, element->name);
         key->columns[i].position = parse__position(reader, element->location);

@@ -340,22 +340,30 @@ plan__require_call(struct planner *pl, const struct expr *expr)
                     : pl->cx->catalog_hooks->require(pl->cx, ACL_FUNCTION, oid, RIGHT_EXECUTE);
 }
 
-/* Does the value come unchanged from a row of a table? */
-static bool
-is_stored_value(const struct planner *pl, const struct expr *expr)
+/* pg_column_size() has other rules for a value that comes unchanged from a row of a table. */
+static const struct func *
+size_func(const struct planner *pl, const struct expr *call)
 {
+    const struct expr *expr = call->args[0];
     while (expr->kind == EXPR_CAST && expr->op.cast.method == CAST_RELABEL) {
         expr = expr->args[0];
     }
     if (expr->kind != EXPR_COLUMN) {
-        return false;
+        return call->op.func;
     }
     for (unsigned level = expr->column.level; level > 0 && pl != NULL; level--) {
         pl = pl->parent;
     }
     const struct query *query = pl == NULL ? NULL : pl->query;
-    return query != NULL && expr->column.range_no < query->range_count &&
-           query->ranges[expr->column.range_no].kind == RANGE_TABLE;
+    if (query == NULL || expr->column.range_no >= query->range_count ||
+        query->ranges[expr->column.range_no].kind != RANGE_TABLE) {
+        return call->op.func;
+    }
+    const struct table_def *table = query->ranges[expr->column.range_no].table;
+    const unsigned no = expr->column.column_no;
+    const bool packs = relation_stores_rows(table) && no < table->storage.column_count &&
+                       (table->storage.storage_flags[no] & COLUMN_NOT_PACKED) == 0;
+    return func_behind_syntax(packs ? "packed_column_size" : "stored_column_size");
 }
 
 static void
@@ -364,9 +372,8 @@ take_operation(struct planner *pl, const struct expr *expr, struct px *px)
     px->negated = expr->op.negated;
     if (uses_func(expr->kind)) {
         px->func = expr->op.func;
-        if (px->func != NULL && px->func->oid == COLUMN_SIZE_OID &&
-            is_stored_value(pl, expr->args[0])) {
-            px->func = func_behind_syntax("stored_column_size");
+        if (px->func != NULL && px->func->oid == COLUMN_SIZE_OID) {
+            px->func = size_func(pl, expr);
         }
         px->is_ascii = call_is_ascii(pl->cx, expr);
         if (expr->kind == EXPR_FUNC && expr->op.user_call != NULL) {

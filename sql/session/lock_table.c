@@ -93,10 +93,24 @@ require_rights(struct sql_context *cx, uint32_t role, const struct ast_lock *loc
     return status;
 }
 
-/* The relation itself is locked. */
+struct outer_view {
+    const struct outer_view *outer;
+    struct object_id id;
+};
+
+static bool
+is_inside(const struct outer_view *view, struct object_id id)
+{
+    while (view != NULL && view->id.v != id.v) {
+        view = view->outer;
+    }
+    return view != NULL;
+}
+
+/* The relation itself is locked, and so are the views that have led to it. */
 static enum status
 lock_below(struct sql_session *session, const struct ast_lock *lock, struct object_id id,
-           bool is_only)
+           bool is_only, const struct outer_view *outer)
 {
     struct sql_context *cx = &session->cx;
     const struct table_def *table;
@@ -115,12 +129,16 @@ lock_below(struct sql_session *session, const struct ast_lock *lock, struct obje
     struct query *query;
     TRY(stored_bind_view(cx, table, &query));
     find_relations(&search, query);
+    const struct outer_view view = {outer, id};
     for (const struct named_relation *one = search.first; one != NULL; one = one->next) {
+        if (is_inside(&view, one->id)) {
+            continue;
+        }
         TRY(catalog_table_by_id(cx, one->id, &table));
         TRY(require_rights(cx, role, lock, one->id));
         TRY(lock_one(cx, lock, table));
         TRY(session_snapshot(session, cx->diag));
-        TRY(lock_below(session, lock, one->id, one->is_only));
+        TRY(lock_below(session, lock, one->id, one->is_only, &view));
     }
     return STATUS_OK;
 }
@@ -156,7 +174,7 @@ statement_lock(struct sql_session *session, struct run *run, struct sql_sink *si
         if (moved) {
             return statement_lock(session, run, sink, result);
         }
-        TRY(lock_below(session, lock, locked, relation->only));
+        TRY(lock_below(session, lock, locked, relation->only, NULL));
     }
     if (is_first) { /* REPEATABLE READ: what comes next sees the tables as they were locked */
         session__forget_snapshot(session);

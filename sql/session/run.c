@@ -168,6 +168,25 @@ note_reading(struct sql_session *session, bool only_reads)
     atomic_store_explicit(&session->only_reads, only_reads, memory_order_relaxed);
 }
 
+/* A plan for this run alone. */
+static enum status
+plan_with_listed(struct sql_session *session, struct run *run,
+                 const struct listed_table *listed, struct sql_result *result)
+{
+    struct compiled *compiled = run->compiled, own = *compiled;
+    own.unit = NULL;
+    run->compiled = &own;
+    session->cx.listed = run->cx.listed = listed;
+    enum status status = prepared_compile(session, run->prepared, &own, &result->diag);
+    if (status == STATUS_OK) {
+        status = run_plan(session, run, result);
+    }
+    session->cx.listed = run->cx.listed = NULL;
+    run->compiled = compiled;
+    plan_unit_unref(own.unit);
+    return status;
+}
+
 /* execution_open() locks the tables and may wait for it; what others committed meanwhile may
  * have changed them, or their rows behind a LOCK TABLE: then plan and snapshot are taken anew,
  * as PostgreSQL takes both after locking. */
@@ -175,12 +194,10 @@ static enum status
 open_execution(struct sql_session *session, struct run *run, bool may_renew,
                struct sql_result *result)
 {
-    bool keeps_plan = false;
+    const struct listed_table *listed = NULL;
     for (unsigned attempt = 0;; attempt++) {
         struct compiled *compiled = run->compiled;
-        if (!keeps_plan) {
-            TRY(prepared_compile(session, run->prepared, compiled, &result->diag));
-        }
+        TRY(prepared_compile(session, run->prepared, compiled, &result->diag));
         refresh_context(session, run, result); /* it may have waited */
         if (session->transaction.block != BLOCK_NONE && !compiled->unit->query->reads_only &&
             txn_read_only(session->transaction.txn)) {
@@ -195,7 +212,8 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
             TRY(routine_query__check_tables(session->routines.call, &run->cx,
                                             compiled->unit->plan));
         }
-        TRY(keeps_plan ? STATUS_OK : run_plan(session, run, result));
+        TRY(listed == NULL ? run_plan(session, run, result)
+                           : plan_with_listed(session, run, listed, result));
         TRY(open_or_restart(run));
         run->snapshot = txn_snapshot(session->transaction.txn);
         list_push_back(&session->transaction.open_runs, &run->link);
@@ -206,14 +224,13 @@ open_execution(struct sql_session *session, struct run *run, bool may_renew,
             return session_check_changed_tables(session, &run->cx, compiled->unit->query);
         }
         /* PostgreSQL lists children before it locks them, so a reader keeps one that leaves. */
-        if (run->unit->query->reads_only && !session->transaction.repeatable_read) {
-            TRY(execution_awaited_former_child(run->execution, &keeps_plan));
+        if (listed == NULL && run->unit->query->reads_only &&
+            !session->transaction.repeatable_read) {
+            TRY(execution_list_if_child_left(run->execution, &listed));
         }
         run_stop(run);
-        if (!keeps_plan) {
-            plan_unit_unref(run->unit);
-            run->unit = NULL;
-        }
+        plan_unit_unref(run->unit);
+        run->unit = NULL;
         TRY(session_snapshot(session, &result->diag));
         refresh_context(session, run, result);
     }

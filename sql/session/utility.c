@@ -531,7 +531,8 @@ require_superuser(struct sql_session *session, const char *tag)
 static bool
 is_exempt_from_read_only(struct sql_session *session, const struct ast_statement *ast)
 {
-    return (ast->kind == AST_VACUUM || ast->kind == AST_ANALYZE || ast->kind == AST_REINDEX) &&
+    return (ast->kind == AST_VACUUM || ast->kind == AST_ANALYZE || ast->kind == AST_REINDEX ||
+            ast->kind == AST_CLUSTER) &&
            txn_read_only(session->transaction.txn) && !session__in_recovery(&session->cx);
 }
 

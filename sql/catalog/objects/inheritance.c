@@ -41,7 +41,7 @@ catalog__load_inheritance(struct sql_context *cx, struct cached_table *table)
 }
 
 static bool
-is_listed(const struct buf *tables, struct object_id id)
+is_among(const struct buf *tables, struct object_id id)
 {
     const struct table_def *table;
     for (size_t at = 0; at < tables->size; at += sizeof(void *)) {
@@ -53,8 +53,54 @@ is_listed(const struct buf *tables, struct object_id id)
     return false;
 }
 
+static const struct listed_table *
+find_listed(const struct listed_table *list, struct object_id id)
+{
+    while (list != NULL && list->id.v != id.v) {
+        list = list->next;
+    }
+    return list;
+}
+
+static bool
+has_columns_of(const struct table_def *child, const struct table_def *parent,
+               struct arena *arena)
+{
+    const uint16_t *map = partition_column_map(parent, child, arena);
+    bool has = true;
+    for (unsigned i = 0; has && i < parent->column_count; i++) {
+        const struct column_def *column = &parent->columns[i];
+        has = column->dropped ||
+              (map[i] != COLUMN_ABSENT && child->columns[map[i]].type == column->type &&
+               child->columns[map[i]].typmod == column->typmod);
+    }
+    return has;
+}
+
+enum status
+catalog_with_listed_children(struct sql_context *cx, const struct table_def **table_io)
+{
+    const struct listed_table *listed = find_listed(cx->listed, (*table_io)->id);
+    if (listed == NULL || (*table_io)->as_of != NULL) {
+        return STATUS_OK;
+    }
+    struct table_def *copy = arena_new(cx->arena, struct table_def);
+    *copy = **table_io;
+    copy->children = arena_array(cx->arena, struct object_id, listed->child_count + 1);
+    copy->child_count = 0;
+    for (unsigned i = 0; i < listed->child_count; i++) {
+        const struct table_def *child;
+        TRY(catalog_find_table_by_id(cx, listed->children[i], &child));
+        if (child != NULL && has_columns_of(child, copy, cx->arena)) {
+            copy->children[copy->child_count++] = child->id;
+        }
+    }
+    *table_io = copy;
+    return STATUS_OK;
+}
+
 /* Follows the links in one direction. A table can be met twice only if it has several links in
- * the other direction. */
+ * the other direction, or had them when it was listed. */
 static enum status
 add_linked(struct sql_context *cx, bool downwards, struct buf *tables)
 {
@@ -64,8 +110,9 @@ add_linked(struct sql_context *cx, bool downwards, struct buf *tables)
         for (unsigned i = 0; i < (downwards ? table->child_count : table->parent_count); i++) {
             TRY(catalog_table_by_id(cx, (downwards ? table->children : table->parents)[i],
                                     &next));
-            if ((downwards ? next->parent_count : next->child_count) == 1 ||
-                !is_listed(tables, next->id)) {
+            TRY(downwards ? catalog_with_listed_children(cx, &next) : STATUS_OK);
+            const unsigned link_count = downwards ? next->parent_count : next->child_count;
+            if ((link_count == 1 && cx->listed == NULL) || !is_among(tables, next->id)) {
                 buf_append(tables, (const void *)&next, sizeof(void *));
             }
         }

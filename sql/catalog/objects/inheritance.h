@@ -25,6 +25,17 @@ MUST_CHECK enum status catalog_inherits_from(struct sql_context *cx,
 /* Has a transaction that the snapshot does not see taken a parent from the table? */
 MUST_CHECK enum status catalog_has_left_parent(struct sql_context *cx, struct object_id table,
                                                bool *has_out);
+/* A table of a query, with the children that it had when the query began to wait. */
+struct listed_table {
+    const struct listed_table *next;
+    struct object_id id;
+    unsigned child_count;
+    const struct object_id *children;
+};
+/* If cx->listed has the table, replaces it by a copy with the children of that list. Those that
+ * are gone or no longer have its columns are left out. */
+MUST_CHECK enum status catalog_with_listed_children(struct sql_context *cx,
+                                                    const struct table_def **table_io);
 bool table_has_parent(const struct table_def *table, struct object_id parent);
 
 /* These two leave the origins of columns and constraints to the caller. */

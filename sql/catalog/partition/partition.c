@@ -154,20 +154,24 @@ read_required(struct sql_context *cx, uint32_t index, uint32_t id, struct value 
 static enum status
 load_key(struct sql_context *cx, struct cached_table *table, struct partitioning *p)
 {
-    struct value *row, number, oid;
+    struct value *row, number, oid, collation;
     TRY(read_required(cx, PARTITION_KEY_INDEX, table->def.id.v, &row));
     const struct value *expressions = &row[COL_RUSTYDB_PARTITION_KEY_PARTEXPRS];
     struct array numbers =
         array_open(TYPE_INT2VECTOR, row[COL_RUSTYDB_PARTITION_KEY_PARTATTRS].bytes);
     struct array types =
         array_open(TYPE_OIDVECTOR, row[COL_RUSTYDB_PARTITION_KEY_PARTTYPES].bytes);
+    struct array collations =
+        array_open(TYPE_OIDVECTOR, row[COL_RUSTYDB_PARTITION_KEY_PARTCOLLATION].bytes);
     p->strategy = (enum partition_strategy)row[COL_RUSTYDB_PARTITION_KEY_PARTSTRAT].b;
     if (!expressions->is_null) {
         p->expressions =
             arena_strndup(&table->arena, expressions->bytes.data, expressions->bytes.size);
     }
-    while (array_next(&numbers, &number) && array_next(&types, &oid)) {
+    while (array_next(&numbers, &number) && array_next(&types, &oid) &&
+           array_next(&collations, &collation)) {
         struct partition_key *key = &p->keys[p->key_count++];
+        key->collation = collation.u32;
         key->column_no = number.i16 == 0 ? COLUMN_COMPUTED : (uint16_t)(number.i16 - 1);
         TRY(catalog__named_type(cx, oid.u32, &key->type));
     }

@@ -61,6 +61,7 @@ struct partitioning {
     struct partition_key {
         uint16_t column_no;      /* from 0; COLUMN_COMPUTED: the next one of `expressions` */
         const struct type *type; /* no domain */
+        uint32_t collation;      /* is only shown, because all have the same order */
     } keys[PARTITION_KEYS_MAX];
     const char *expressions; /* as sql/bind/stored.h keeps a list; NULL: none */
     unsigned count;

@@ -51,7 +51,7 @@ catalog_set_partition_key(struct sql_context *cx, struct object_id table,
         types = arena_printf(cx->arena, "%s %u", types, type->oid);
         classes = arena_printf(cx->arena, "%s %u", classes,
                                operator_class_default(METHOD_BTREE, type)->oid);
-        collations = arena_printf(cx->arena, "%s %u", collations, type_collation(type));
+        collations = arena_printf(cx->arena, "%s %u", collations, p->keys[i].collation);
     }
     struct catalog_row row;
     struct value *v = row.values;

@@ -1,8 +1,10 @@
 /* partition_key.c: PARTITION BY. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/bind/bind.h"
 #include "sql/bind/bind_partition.h"
 #include "sql/bind/stored.h"
 #include "sql/catalog/objects/operator_class.h"
 #include "sql/define/partition/partition.h"
+#include "sql/types/collation.h"
 
 #include <strings.h>
 
@@ -88,6 +90,19 @@ check_type(struct sql_context *cx, const struct partitioning *p, const struct ty
                      type->sql_name);
 }
 
+/* Moves a COLLATE around the whole expression to the key. */
+static enum status
+take_collation(struct sql_context *cx, const struct table_def *table,
+               const struct ast_index_column *ast, struct expr *expr, struct partition_key *key)
+{
+    const char *name = ast->collation != NULL ? ast->collation : expr->written_collation;
+    TRY(bind_check_collation_of(expr->type, NULL, ast->collation, cx->diag));
+    key->collation = name != NULL ? collation_by_name(name)->oid
+                                  : index_usual_collation(table, key->column_no, key->type);
+    expr->written_collation = NULL;
+    return STATUS_OK;
+}
+
 enum status
 partition__set_key(struct sql_context *cx, struct object_id table_id,
                    const struct ast_create_table *statement)
@@ -107,13 +122,15 @@ partition__set_key(struct sql_context *cx, struct object_id table_id,
         struct expr *key;
         TRY(bind_column(cx, table, &ast->columns[i], &key));
         TRY(refuse_generated(cx, table, key, ast->columns[i].position));
-        p.keys[i] = (struct partition_key){COLUMN_COMPUTED, type_without_domain(key->type)};
+        p.keys[i] = (struct partition_key){.column_no = COLUMN_COMPUTED,
+                                           .type = type_without_domain(key->type)};
         TRY(check_type(cx, &p, p.keys[i].type));
         if (key->kind == EXPR_COLUMN) {
             p.keys[i].column_no = (uint16_t)key->column.column_no;
         } else {
             computed.exprs[computed.count++] = key;
         }
+        TRY(take_collation(cx, table, &ast->columns[i], key, &p.keys[i]));
     }
     TRY(stored_make_index(cx, table, &computed, &p.expressions, &no_condition));
     return catalog_set_partition_key(cx, table_id, &p);

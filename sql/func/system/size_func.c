@@ -1,4 +1,5 @@
-/* size_func.c: pg_column_size(): the bytes that PostgreSQL takes for an uncompressed value.
+/* size_func.c: pg_column_size(): the bytes that PostgreSQL takes for a value, or those that a
+ * table takes for it if it is long enough to be compressed.
  *
  * A value of varying size begins with four bytes for its length. Inside a row or range, and so
  * in a table, a short one has one byte instead and needs no padding.
@@ -9,6 +10,7 @@
 #include "sql/types/numeric.h"
 #include "sql/types/record.h"
 #include "sql/types/span.h"
+#include "storage/heap/long_value.h"
 
 #define LENGTH_BYTES 4U
 #define SHORT_BYTES_MAX 127U /* with its byte of length */
@@ -198,7 +200,35 @@ DEFINE_ROWS_OF(column_size, 1)
     return STATUS_OK;
 }
 
-/* The planner calls this one for a column of a table. */
+/* Without the heads of the blocks. 0: compression does not pay. */
+static size_t
+packed_size(struct arena *arena, struct slice bytes)
+{
+    const struct arena_mark mark = arena_mark(arena);
+    uint8_t *packed = arena_alloc(arena, pack_bound(MIN(bytes.size, PACK_BLOCK_BYTES)));
+    size_t total = 0;
+    for (size_t at = 0; at < bytes.size; at += PACK_BLOCK_BYTES) {
+        const struct slice block =
+            slice_make(bytes.data + at, MIN(bytes.size - at, PACK_BLOCK_BYTES));
+        const size_t size = pack(block, packed);
+        total += size == 0 ? block.size : size;
+    }
+    arena_rewind(arena, mark);
+    return total < bytes.size ? total : 0;
+}
+
+/* The planner calls this one for a column of a table whose long values are compressed. */
+DEFINE_ROWS_OF(packed_column_size, 1)
+{
+    const bool is_long = types[0]->length == -1 && v[0].bytes.size > ROW_BYTES_GOAL;
+    const size_t size = is_long ? packed_size(call->arena, v[0].bytes) : 0;
+    const size_t block_count = is_long ? (v[0].bytes.size - 1) / PACK_BLOCK_BYTES + 1 : 0;
+    *out = size == 0 ? measure(call->arena, types[0], v, true)
+                     : (struct value){.i32 = (int32_t)(size + block_count * BLOCK_HEAD_BYTES)};
+    return waiter_progress(block_count * PACK_BLOCK_BYTES, call->diag);
+}
+
+/* It calls this one for the other columns of tables. */
 DEFINE_ROWS_OF(stored_column_size, 1)
 {
     *out = measure(call->arena, types[0], v, true);

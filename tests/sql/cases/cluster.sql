@@ -35,3 +35,13 @@ RESET work_mem;
 SELECT count(*), count(*) FILTER (WHERE at < before)
     FROM (SELECT at, lag(at) OVER (PARTITION BY part ORDER BY ctid) AS before FROM readings) r;
 DROP TABLE loan, shelf, readings;
+
+-- A read-only transaction may cluster a table, and stays read-only.
+CREATE TABLE unsorted (n int PRIMARY KEY);
+INSERT INTO unsorted VALUES (2), (1);
+BEGIN READ ONLY;
+CLUSTER unsorted USING unsorted_pkey;
+SHOW transaction_read_only;
+COMMIT;
+TABLE unsorted;
+DROP TABLE unsorted;

@@ -24,3 +24,11 @@ SELECT sum(size), min(literal) FROM sizes;
 DROP VIEW sizes;
 DROP TABLE sized;
 DROP TYPE label, mood;
+-- A long value counts as the table has compressed it.
+CREATE TABLE long_values (packed text, apart text, noise bytea);
+ALTER TABLE long_values ALTER apart SET STORAGE EXTERNAL;
+INSERT INTO long_values SELECT repeat('ab', n), repeat('ab', n), (SELECT string_agg(sha256(int4send(i)), '') FROM generate_series(1, 100) i)
+  FROM unnest('{2000,100000}'::int[]) n;
+SELECT pg_column_size(packed) BETWEEN 10 AND length(packed) / 50 AS packed, pg_column_size(packed || '') - length(packed) AS computed,
+  pg_column_size(apart) >= length(apart) AS apart, pg_column_size(noise) >= length(noise) AS noise FROM long_values;
+DROP TABLE long_values;

@@ -16,3 +16,20 @@ SELECT pg_describe_object('pg_class'::regclass, 'low'::regclass, -1), pg_describ
 DROP VIEW outer_view, inner_view, as_caller;
 DROP TABLE heir, low, aside;
 DROP ROLE locker;
+
+-- Views that read each other can be locked and shown, but not read.
+CREATE TABLE low (a int, t varchar(3));
+CREATE VIEW hen AS SELECT a, t FROM low;
+CREATE VIEW egg AS SELECT hen.a, hen.t FROM hen, low;
+CREATE OR REPLACE VIEW hen AS SELECT a, t FROM egg WHERE t > 'a';
+BEGIN;
+LOCK hen IN EXCLUSIVE MODE;
+SELECT relation::regclass::text FROM pg_locks WHERE mode = 'ExclusiveLock' AND locktype = 'relation' ORDER BY 1;
+COMMIT;
+SELECT view_definition FROM information_schema.views WHERE table_name IN ('hen', 'egg') ORDER BY table_name;
+CREATE OR REPLACE VIEW hen AS TABLE low;
+CREATE OR REPLACE VIEW hen AS TABLE hen;
+SELECT pg_get_viewdef('hen');
+TABLE hen;
+DROP VIEW hen, egg;
+DROP TABLE low;

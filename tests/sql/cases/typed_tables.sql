@@ -28,3 +28,13 @@ DROP TYPE pet;
 ALTER TABLE strays NOT OF;
 DROP TYPE pet CASCADE;
 DROP TABLE strays;
+
+-- The row of a typed table converts to its type.
+CREATE TYPE spot AS (x int, y text);
+CREATE TABLE spots OF spot;
+CREATE FUNCTION x_of(spot) RETURNS int LANGUAGE sql AS 'SELECT $1.x';
+INSERT INTO spots VALUES (1, 'a');
+SELECT s::spot, pg_typeof(s::spot), x_of(s), s.x_of FROM spots s;
+DROP FUNCTION x_of;
+DROP TABLE spots;
+DROP TYPE spot;

@@ -373,7 +373,6 @@ combinations__not_built__0A000(void **state)
 {
     static const char *const texts[] = {
         "CREATE INDEX CONCURRENTLY ON p (a)",
-        "CREATE TABLE t (a text) PARTITION BY RANGE (a COLLATE \"C\")",
         "CREATE TABLE t (a text) PARTITION BY RANGE (a text_pattern_ops)",
         "CREATE TABLE t (a int) PARTITION BY RANGE (twice(a))",
         "CREATE TABLE t (a float8) PARTITION BY HASH (a)",

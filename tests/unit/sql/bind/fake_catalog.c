@@ -270,6 +270,14 @@ catalog_inherits_from(struct sql_context *cx, const struct table_def *table,
 }
 
 enum status
+catalog_with_listed_children(struct sql_context *cx, const struct table_def **table_io)
+{
+    UNUSED(cx);
+    UNUSED(table_io);
+    return STATUS_OK;
+}
+
+enum status
 catalog_require_release(struct sql_context *cx, uint32_t release, const char *what)
 {
     UNUSED(cx);

@@ -264,7 +264,7 @@ operator_func__stored_types__all_comparable(void **state)
                             types[i] == TYPE_POINT || types[i] == TYPE_BOX ||
                             types[i] == TYPE_TSQUERY || types[i] == TYPE_PG_SNAPSHOT ||
                             types[i] == TYPE_TXID_SNAPSHOT || types[i] == TYPE_REFCURSOR ||
-                            types[i] == TYPE_XID;         /* only = */
+                            types[i] == TYPE_XID || types[i] == TYPE_ACLITEM; /* only = */
         if (types[i]->column_kind == 0 || is_text_only) { /* these have no order */
             continue;
         }
