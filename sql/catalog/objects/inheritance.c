@@ -246,6 +246,20 @@ catalog_drop_parent(struct sql_context *cx, struct object_id table, struct objec
     return catalog__finish_change(cx);
 }
 
+enum status
+catalog_note_no_children(struct sql_context *cx, const struct table_def *table)
+{
+    struct value key = value_oid(table->id.v), *row = NULL;
+    if (table->child_count == 0 &&
+        (table->partitioning == NULL || table->partitioning->count == 0)) {
+        TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
+    }
+    return row == NULL || !row[COL_PG_CLASS_RELHASSUBCLASS].b
+               ? STATUS_OK
+               : catalog__set_field(cx, CLASS_OID_INDEX, &key, 1, COL_PG_CLASS_RELHASSUBCLASS,
+                                    value_bool(false));
+}
+
 /* catalog_edit_fn */
 static void
 edit_column(struct value *values, const void *arg)

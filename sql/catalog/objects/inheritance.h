@@ -38,6 +38,10 @@ MUST_CHECK enum status catalog_with_listed_children(struct sql_context *cx,
                                                     const struct table_def **table_io);
 bool table_has_parent(const struct table_def *table, struct object_id parent);
 
+/* Clears pg_class.relhassubclass if the table has lost its last child or partition. */
+MUST_CHECK enum status catalog_note_no_children(struct sql_context *cx,
+                                                const struct table_def *table);
+
 /* These two leave the origins of columns and constraints to the caller. */
 MUST_CHECK enum status catalog_add_parent(struct sql_context *cx, struct object_id table,
                                           struct object_id parent);

@@ -1,5 +1,6 @@
 /* vacuum.c: ANALYZE and VACUUM. SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/conflicts/outdated.h"
+#include "sql/catalog/objects/inheritance.h"
 #include "sql/catalog/objects/node_keys.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/define/define.h"
@@ -230,7 +231,7 @@ analyze_tree(const struct analyzing *a, const struct partition_tree *tree, const
     if (!is_set) {
         warn_of_skip(a->session, "the row count", table->name);
     }
-    return STATUS_OK;
+    return is_set ? catalog_note_no_children(cx, table) : STATUS_OK;
 }
 
 static enum status
@@ -252,7 +253,8 @@ analyze_table(const struct analyzing *a, const struct task *task)
     TRY(catalog_refuse_outdated(cx, table->id.v));
     if (table->partitioning != NULL && table->partitioning->count == 0 &&
         table->row_count < 0) {
-        return STATUS_OK; /* as in PostgreSQL, it waits for its first partition */
+        /* As in PostgreSQL, the count waits for the first partition. */
+        return a->skips_locked ? STATUS_OK : catalog_note_no_children(cx, table);
     }
     TRY(lock_tree(a->session, task->table, &tree));
     return tree.count > 0 ? analyze_tree(a, &tree, task->columns) : STATUS_OK;

@@ -70,3 +70,16 @@ DROP TABLE a, b CASCADE;
 SELECT count(*) FROM pg_inherits;
 DROP TABLE c, parted;
 DROP VIEW columns, checks;
+
+-- ANALYZE notices that the last child or partition has gone.
+CREATE TABLE bereft (n int);
+CREATE TABLE blessed (n int);
+CREATE TABLE emptied (n int) PARTITION BY LIST (n);
+CREATE TABLE heir () INHERITS (bereft, blessed);
+CREATE TABLE part PARTITION OF emptied DEFAULT;
+ALTER TABLE heir NO INHERIT bereft;
+DROP TABLE part;
+SELECT relname, relhassubclass FROM pg_class WHERE relname IN ('bereft', 'blessed', 'emptied') ORDER BY 1;
+ANALYZE bereft, blessed, emptied;
+SELECT relname, relhassubclass FROM pg_class WHERE relname IN ('bereft', 'blessed', 'emptied') ORDER BY 1;
+DROP TABLE heir, bereft, blessed, emptied;
