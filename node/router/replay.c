@@ -6,6 +6,7 @@
  * node is the next one.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "node/router/replay.h"
+#include "base/fault.h"
 #include "base/hash.h"
 #include "base/memory.h"
 #include "node/client/frontend.h"
@@ -495,7 +496,8 @@ compare_unit(struct client *client, char txn_status)
     const struct unit_head head = head_at_hand(replay);
     struct slice trace;
     if (seal_unit(client, txn_status, &trace) != REPLAY_CARRIED ||
-        !hash128_equal(replay->digest, head.digest)) {
+        !(hash128_equal(replay->digest, head.digest) ||
+          fault_fires(client->services->env.faults, FAULT_CANARY_BLIND_REPLAY))) {
         undo_replay(client);
         return;
     }

@@ -146,12 +146,31 @@ note_gtid(struct simulation *simulation, struct sim_client *client, uint64_t id)
     return answer;
 }
 
+/* The client computes the balance, so money is lost unless its snapshot is isolated. It thinks
+ * long enough for a new primary to change that balance before the block is replayed. */
+static enum sim_answer
+read_and_move_money(struct simulation *simulation, struct sim_client *client, int account,
+                    int amount)
+{
+    char sql[128];
+    snprintf(sql, sizeof(sql), "SELECT balance FROM account WHERE id = %d", account);
+    enum sim_answer answer = run(simulation, client, sql);
+    if (answer != SIM_DONE) {
+        return answer;
+    }
+    snprintf(sql, sizeof(sql), "UPDATE account SET balance = %d WHERE id = %d",
+             atoi(client->value) + amount, account);
+    sleep_ns(chance(simulation, 4) ? draw_ns(simulation, NS_PER_S) : 0);
+    return run(simulation, client, sql);
+}
+
 /* All of the block but COMMIT. */
 static enum sim_answer
-fill_block(struct simulation *simulation, struct sim_client *client, uint64_t id)
+fill_block(struct simulation *simulation, struct sim_client *client, uint64_t id, bool reads)
 {
     struct transfer transfer = simulation->transfers[id]; /* the array may move */
-    enum sim_answer answer = move_money(simulation, client, transfer.from, -transfer.amount);
+    enum sim_answer answer = (reads ? read_and_move_money : move_money)(
+        simulation, client, transfer.from, -transfer.amount);
     if (answer == SIM_DONE && chance(simulation, 4)) {
         answer = change_of_mind(simulation, client);
     }
@@ -221,11 +240,14 @@ commit(struct simulation *simulation, struct sim_client *client, uint64_t id)
 static bool
 by_block(struct simulation *simulation, struct sim_client *client, uint64_t id)
 {
+    bool is_isolated = chance(simulation, 4);
     enum sim_answer answer =
         run(simulation, client,
-            chance(simulation, 4) ? "BEGIN ISOLATION LEVEL REPEATABLE READ" : "BEGIN");
+            !is_isolated            ? "BEGIN"
+            : chance(simulation, 4) ? "BEGIN ISOLATION LEVEL SERIALIZABLE"
+                                    : "BEGIN ISOLATION LEVEL REPEATABLE READ");
     if (answer == SIM_DONE) {
-        answer = fill_block(simulation, client, id);
+        answer = fill_block(simulation, client, id, is_isolated);
     }
     if (answer == SIM_DONE && !chance(simulation, 12)) {
         return commit(simulation, client, id);

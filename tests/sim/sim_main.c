@@ -49,7 +49,8 @@ static const char *const canary_names[] = {[CANARY_NONE] = "none",
                                            [CANARY_EARLY_ENTRY_FORMAT] = "early-entry-format",
                                            [CANARY_EARLY_PAGE_FORMAT] = "early-page-format",
                                            [CANARY_CACHE_TRUSTED] = "cache-trusted",
-                                           [CANARY_SHORT_LOG_VOTES] = "short-log-votes"};
+                                           [CANARY_SHORT_LOG_VOTES] = "short-log-votes",
+                                           [CANARY_BLIND_REPLAY] = "blind-replay"};
 static const char *const plan_names[] = {[PLAN_FIXED] = "fixed",
                                          [PLAN_MEMBERS] = "members",
                                          [PLAN_SITES] = "sites",
@@ -72,7 +73,7 @@ usage(const char *name)
             "       [--canary early-ack|apply-skips|early-root|root-ahead|old-id|\n"
             "                 old-checkpoint|wrong-majority|no-rewind|\n"
             "                 early-entry-format|early-page-format|\n"
-            "                 cache-trusted|short-log-votes]\n",
+            "                 cache-trusted|short-log-votes|blind-replay]\n",
             name);
     return 2;
 }

@@ -140,6 +140,9 @@ set_canary(struct simulation *simulation, struct sim_member *member)
     case CANARY_CACHE_TRUSTED:
         member->faults.chance[FAULT_CANARY_CACHE_TRUSTED] = 1;
         break;
+    case CANARY_BLIND_REPLAY:
+        member->faults.chance[FAULT_CANARY_BLIND_REPLAY] = 1;
+        break;
     case CANARY_SHORT_LOG_VOTES:
         member->faults.chance[FAULT_CANARY_SHORT_LOG_VOTES] = 1;
         break;

@@ -46,6 +46,7 @@ enum canary {
     CANARY_EARLY_PAGE_FORMAT,  /* or its new pages */
     CANARY_CACHE_TRUSTED,      /* a start takes the page cache for the log on disk */
     CANARY_SHORT_LOG_VOTES, /* a member whose disk has lost log votes as if it never had it */
+    CANARY_BLIND_REPLAY,    /* a replay does not compare its answers (rule 16) */
 };
 
 /* What the operator does; the weather is the same in all plans. */
