@@ -159,3 +159,5 @@ done
 equal "a large object from before" old "$(must "$P" "SELECT encode(lo_get(4710), 'escape')")"
 equal "a view of 0.6.0 keeps its type" oid "$(must "$P" "SELECT DISTINCT pg_typeof(datfrozenxid) FROM frozen")"
 equal "the age after finalize" 0 "$(must "$P" "SELECT max(age(datfrozenxid)) FROM pg_database")"
+equal "keys that differ in COLLATE, as 0.6.0 accepts them" 2 \
+    "$(must "$P" "SELECT DISTINCT ON (a COLLATE \"C\") b FROM (VALUES ('x', 1), ('x', 2)) v (a, b) ORDER BY a, b DESC")"
