@@ -100,6 +100,7 @@ struct sql_context {
     struct temporary
         *temporary;      /* its temporary objects: sql/catalog/rows/temporary.h; or NULL */
     struct buf *changed; /* ids of objects: sql/catalog/objects/stamp.h; or NULL */
+    struct catalog_reads *reads;   /* sql/catalog/cache/reads.h; NULL: nobody notes them */
     struct object_id off_path;     /* a new table that must not hide its source; 0: none */
     struct object_id refilled;     /* a table whose rows the statement writes anew; 0: none */
     struct tally_writer *advice;   /* sql/exec/advice.h; NULL: scans are not counted */

@@ -192,6 +192,10 @@ uint64_t store_index_changes(struct store *store);
  * before that transaction becomes visible: definitions loaded by a snapshot at or above it, and
  * taken before it was read, are still good. A load. */
 uint64_t store_catalog_csn(struct store *store);
+/* `tables` is constant and ends with 0. All other catalog tables are the common ones. */
+void store_set_relation_catalogs(struct store *store, const uint32_t *tables);
+/* As store_catalog_csn(), for the common catalog tables and the cluster's version. */
+uint64_t store_common_catalog_csn(struct store *store);
 /* A column of a catalog table that names the object which its row helps to define. */
 #define DEFINING_COLUMN_NO_MAX 15
 struct defining_column {

@@ -247,21 +247,11 @@ raise_sequences(struct store *store, struct slice marks)
     }
 }
 
-static bool
-changes_catalog(const struct txn_delta *deltas, size_t count)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (deltas[i].body->is_catalog) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* What the entry changes besides rows of tables that users made. */
 struct entry_scope {
     bool ddl, catalog; /* catalog: definitions that more than one session sees */
     bool snapshots;    /* named ones */
+    bool common;       /* store_common_catalog_csn() */
 };
 
 static bool
@@ -276,31 +266,37 @@ changes_definitions(const struct ddl_list *ddl)
 }
 
 static void
-widen(struct entry_scope *scope, const struct ddl_list *ddl, const struct txn_delta *deltas,
-      size_t delta_count)
+widen(struct store *store, struct entry_scope *scope, const struct ddl_list *ddl,
+      const struct txn_delta *deltas, size_t delta_count)
 {
     scope->ddl = scope->ddl || ddl->count > 0;
     for (size_t i = 0; i < ddl->count; i++) {
         scope->snapshots |= ddl->items[i].generation->kind == OBJECT_SNAPSHOT;
+        scope->common |= ddl->items[i].generation->id.v < CATALOG_OBJECT_ID_END;
     }
-    scope->catalog =
-        scope->catalog || changes_definitions(ddl) || changes_catalog(deltas, delta_count);
+    scope->catalog = scope->catalog || changes_definitions(ddl);
+    for (size_t i = 0; i < delta_count; i++) {
+        const struct body *body = deltas[i].body;
+        scope->catalog |= body->is_catalog;
+        scope->common |= body->is_catalog && store__is_common_catalog(store, body->table);
+    }
 }
 
 static struct entry_scope
-scope_of(const struct apply_scratch *a)
+scope_of(struct store *store)
 {
-    struct entry_scope scope = {0};
-    widen(&scope, &a->entry.ddl, a->entry.deltas, a->entry.delta_count);
+    const struct apply_scratch *a = store->apply;
+    struct entry_scope scope = {.common = a->cluster_version != 0};
+    widen(store, &scope, &a->entry.ddl, a->entry.deltas, a->entry.delta_count);
     for (size_t i = 0; i < a->early_count; i++) {
         const struct foreign *foreign = &a->early[i].foreign;
         if (a->early[i].commits) {
-            widen(&scope, &foreign->ddl, foreign->deltas, foreign->delta_count);
+            widen(store, &scope, &foreign->ddl, foreign->deltas, foreign->delta_count);
         }
     }
     for (size_t i = 0; i < a->mine_count; i++) {
         struct txn_changes changes = txn_changes(a->mine[i]);
-        widen(&scope, changes.ddl, changes.deltas, changes.delta_count);
+        widen(store, &scope, changes.ddl, changes.deltas, changes.delta_count);
     }
     return scope;
 }
@@ -310,7 +306,7 @@ static void
 one_step(struct store *store, uint64_t index, uint64_t term) NO_THREAD_SAFETY_ANALYSIS
 {
     struct apply_scratch *a = store->apply;
-    struct entry_scope scope = scope_of(a);
+    struct entry_scope scope = scope_of(store);
     gate_enter(store->pages);
     raise_sequences(store, a->sequence_marks);
     pages_raise_cluster_version(store->pages, a->cluster_version);
@@ -331,6 +327,9 @@ one_step(struct store *store, uint64_t index, uint64_t term) NO_THREAD_SAFETY_AN
         mutex_unlock(&store->objects.mu);
     }
     gate_leave(store->pages);
+    if (scope.common || scope.snapshots) {
+        atomic_store(&store->common_catalog_csn, index);
+    }
     if (scope.catalog) {
         /* first: who reads it after taking a snapshot that sees the change is told of it */
         atomic_store(&store->catalog_csn, index);

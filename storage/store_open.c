@@ -283,6 +283,7 @@ store_open(const struct store_options *options, struct store **store_out, struct
         sequences_create_builtin(store);
     }
     snapshots_open(store);
+    atomic_store(&store->common_catalog_csn, store->applied_index);
     atomic_store(&store->catalog_csn, store->applied_index);
     atomic_store(&store->visible_csn, store->applied_index);
     atomic_store(&store->checkpoint_index, store->applied_index);

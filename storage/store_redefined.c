@@ -20,6 +20,28 @@ store_watch_definitions(struct store *store, const struct defining_column *colum
 }
 
 void
+store_set_relation_catalogs(struct store *store, const uint32_t *tables)
+{
+    atomic_store(&store->relation_catalogs, tables);
+}
+
+bool
+store__is_common_catalog(struct store *store, uint32_t table)
+{
+    const uint32_t *id = atomic_load(&store->relation_catalogs);
+    while (id != NULL && *id != 0 && *id != table) {
+        id++;
+    }
+    return id == NULL || *id == 0;
+}
+
+uint64_t
+store_common_catalog_csn(struct store *store)
+{
+    return atomic_load(&store->common_catalog_csn);
+}
+
+void
 store_note_redefined(struct store *store, uint32_t id)
 {
     atomic_store(&store->redefined_csns[slot_no(id)], atomic_load(&store->visible_csn) + 1);

@@ -57,6 +57,8 @@ struct store {
     _Atomic(int64_t) applied_commit_time_us;
 
     _Atomic(const struct defining_column *) defining_columns; /* store_redefined.c */
+    _Atomic(const uint32_t *) relation_catalogs;
+    _Atomic(uint64_t) common_catalog_csn; /* published before catalog_csn */
     _Atomic(uint64_t) redefined_csns[REDEFINED_SLOTS];
     _Atomic(uint64_t) upkeep_marks[REDEFINED_SLOTS], last_upkeep_mark;
 
@@ -134,5 +136,6 @@ MUST_CHECK enum status store__check_growth(struct store *store, struct diag *dia
 
 struct generation;
 /* Apply has inserted or updated a row of a catalog table. `old` is empty for an insert. */
+bool store__is_common_catalog(struct store *store, uint32_t table);
 void store__note_catalog_row(struct store *store, const struct generation *table,
                              struct slice tuple, struct slice old);

@@ -6,6 +6,8 @@
  * often, so that it takes at most a thirty-second of the time. Lifted literals never get a
  * plan that is worse for not seeing them, so nothing is saved that way for them.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/memory.h"
+#include "sql/catalog/cache/reads.h"
 #include "sql/exec/exec.h"
 #include "sql/session/prepared.h"
 #include "sql/session/session_state.h"
@@ -27,9 +29,43 @@ plan_unit_unref(struct plan_unit *unit)
     }
     execution_close(unit->idle);
     catalog_unref(unit->catalog);
+    catalog_unref(unit->first_catalog);
     plan_unit_unref(unit->base);
     struct arena arena = unit->arena; /* the unit lies in it */
     arena_deinit(&arena);
+}
+
+/* literals.c decides at each new plan whether dates and times are read anew. */
+bool
+plan_unit_may_outlive(const struct plan_unit *unit, const struct sql_session *session)
+{
+    return !unit->style_was_read && !unit->now_was_read && memory_is_plentiful() &&
+           catalog_reads_may_stand(unit->reads, unit->catalog, session->cx.store);
+}
+
+void
+plan_unit_outlive(struct plan_unit *unit, struct sql_session *session)
+{
+    if (unit->catalog == session->cx.catalog || !plan_unit_may_outlive(unit, session)) {
+        return;
+    }
+    /* An open run looks at unit->catalog with its own snapshot. */
+    for (const struct run *run = NULL; (run = run_next_open(session, run)) != NULL;) {
+        if (run->unit == unit) {
+            return;
+        }
+    }
+    if (!catalog_reads_stand(unit->reads, unit->catalog, &session->cx)) {
+        return;
+    }
+    execution_close(unit->idle); /* it may have looked up definitions, too */
+    unit->idle = NULL;
+    if (unit->first_catalog == NULL) {
+        unit->first_catalog = unit->catalog;
+    } else {
+        catalog_unref(unit->catalog);
+    }
+    unit->catalog = catalog_ref(session->cx.catalog);
 }
 
 static bool
@@ -64,6 +100,7 @@ plan_unit_for_run(struct plan_unit *unit, const struct sql_context *cx,
     custom->arena = arena;
     custom->reference_count = 1;
     custom->catalog = catalog_ref(unit->catalog);
+    custom->first_catalog = NULL;
     custom->base = plan_unit_ref(unit);
     custom->paced = NULL;
     custom->idle = NULL;

@@ -1,11 +1,12 @@
 /* prepared.c: texts parsed, bound and planned, and kept by name.
  *
- * A plan is made anew when catalog_version() has moved on; one that still runs keeps its unit
- * (a reference).
+ * A plan is made anew when a definition that it has read has changed; one that still runs keeps
+ * its unit (a reference).
  * SPDX-License-Identifier: Apache-2.0 */
 #include "base/memory.h"
 #include "sql/bind/tree_walk.h"
 #include "sql/bind/variables.h"
+#include "sql/catalog/cache/reads.h"
 #include "sql/parse/long_names.h"
 #include "sql/session/literals.h"
 #include "sql/session/monitor/crash_scope.h"
@@ -121,6 +122,14 @@ is_newest(const struct sql_session *session, const struct catalog *catalog)
            (is_own || !(temporary_used(&session->cx) || catalog_has_temporary(catalog)));
 }
 
+bool
+prepared__suits_settings(const struct sql_session *session, const struct plan_unit *unit)
+{
+    return unit->meaning_changes == session->settings.meaning_changes &&
+           unit->literals.style_changes == session->settings.style_changes &&
+           is_for_role(unit, &session->cx) && !unit->now_was_read && !unit->is_discarded;
+}
+
 /* Was it planned for the definitions there are now? If not, what it was found to take and give
  * may be wrong, and may not be put right: names given to it earlier stand for just that. */
 bool
@@ -128,13 +137,8 @@ prepared__is_current(const struct sql_session *session, const struct sql_prepare
 {
     for (unsigned i = 0; i < prepared->count; i++) {
         const struct plan_unit *unit = prepared->statements[i].unit;
-        bool current =
-            unit == NULL || (is_newest(session, unit->catalog) && !unit->inherits_params);
-        current &= unit == NULL || unit->meaning_changes == session->settings.meaning_changes;
-        current &=
-            unit == NULL || unit->literals.style_changes == session->settings.style_changes;
-        current &= unit == NULL || is_for_role(unit, &session->cx);
-        if (!current || (unit != NULL && (unit->now_was_read || unit->is_discarded))) {
+        if (unit != NULL && (!is_newest(session, unit->catalog) || unit->inherits_params ||
+                             !prepared__suits_settings(session, unit))) {
             return false;
         }
     }
@@ -329,6 +333,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
     cx.arena = &unit->arena;
     cx.memory_limit_bytes = arena.budget_bytes;
     cx.diag = diag;
+    unit->reads = cx.reads = catalog_reads_new(&cx);
     cx.now_was_read = false;
     cx.params = NULL;
     cx.param_count = 0;
@@ -417,6 +422,9 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
         return check_declared(compiled, diag);
     }
     struct plan_unit *old = compiled->unit;
+    if (old != NULL) {
+        plan_unit_outlive(old, session);
+    }
     if (old != NULL && unit_stands(session, old, session->cx.catalog) &&
         literals_stand(&session->cx, old)) {
         return STATUS_OK;

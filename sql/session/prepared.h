@@ -35,7 +35,9 @@ struct plan_unit {
     bool inherits_params; /* their types are those of an earlier plan */
     unsigned reference_count;
     struct arena arena;
-    struct catalog *catalog;  /* reference: definitions that the plan borrows */
+    struct catalog *catalog;       /* reference: the definitions that it holds for */
+    struct catalog *first_catalog; /* reference: the one that it borrows from, if it is older */
+    const struct catalog_reads *reads;
     uint64_t index_changes;   /* store_index_changes() when it was planned */
     uint64_t meaning_changes; /* settings.meaning_changes when it was planned */
     uint64_t style_changes;
@@ -148,6 +150,10 @@ MUST_CHECK enum status prepared_compile(struct sql_session *session,
 
 struct plan_unit *plan_unit_ref(struct plan_unit *unit);
 void plan_unit_unref(struct plan_unit *unit);
+/* May it hold for definitions that are newer than its own? That needs no transaction. */
+bool plan_unit_may_outlive(const struct plan_unit *unit, const struct sql_session *session);
+/* Makes it hold for the session's newer definitions, if nothing that it has read differs. */
+void plan_unit_outlive(struct plan_unit *unit, struct sql_session *session);
 /* A reference to `unit`, or to a copy whose plan is made for the values of cx->params. */
 MUST_CHECK enum status plan_unit_for_run(struct plan_unit *unit, const struct sql_context *cx,
                                          struct plan_unit **unit_out);

@@ -144,6 +144,7 @@ MUST_CHECK enum status prepared__find_or_parse(struct sql_session *session,
                                                const struct wanted_text *wanted,
                                                struct sql_prepared **prepared_out,
                                                struct diag *diag);
+bool prepared__suits_settings(const struct sql_session *session, const struct plan_unit *unit);
 void prepared__forget_text(struct sql_session *session, struct sql_prepared *prepared);
 /* NULL: none that this node knows. There may be no transaction to look it up with. */
 const struct type *prepared__type_of(struct sql_session *session, uint32_t oid);

@@ -186,6 +186,16 @@ note_seen(struct shapes *shapes, uint64_t hash)
     return seen->pause == 0;
 }
 
+/* Whether the plan has outlived a DDL shows when a copy is compiled. */
+static bool
+is_usable(const struct sql_session *session, const struct sql_prepared *model)
+{
+    const struct plan_unit *unit = model->statements[0].unit;
+    return unit != NULL && unit->lifted != NULL &&
+           (prepared__is_current(session, model) ||
+            (prepared__suits_settings(session, unit) && plan_unit_may_outlive(unit, session)));
+}
+
 /* Returns NULL if no model fits. *fixed_out then tells the text from others of its shape that
  * would need another model, as far as that is known. */
 static struct model *
@@ -199,8 +209,7 @@ find_model(struct sql_session *session, const char *text, uint64_t hash, uint64_
             continue;
         }
         const struct plan_unit *unit = model->prepared->statements[0].unit;
-        if (unit == NULL || unit->lifted == NULL ||
-            !prepared__is_current(session, model->prepared)) {
+        if (!is_usable(session, model->prepared)) {
             forget(shapes, i);
         } else if (lifted_fits(unit->lifted, text, &shapes->last)) {
             return model;

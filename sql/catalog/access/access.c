@@ -3,6 +3,8 @@
 #include "sql/catalog/access/access.h"
 #include "base/hash.h"
 #include "sql/catalog/access/policy.h"
+#include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/reads.h"
 #include "sql/catalog/objects/ddl_log.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/objects/node_keys.h"
@@ -95,6 +97,9 @@ access_rights(struct sql_context *cx, uint32_t role, struct object_ref ref,
     *rights_out = role == BOOTSTRAP_ROLE ? ALL_RIGHTS : 0;
     if (role == BOOTSTRAP_ROLE) {
         return STATUS_OK;
+    }
+    if (ref.kind != ACL_SCHEMA && ref.kind != ACL_FUNCTION && ref.kind != ACL_ROLE) {
+        catalog__note_scan(cx, PG_CLASS_OID, ref.id); /* also if the answer is kept */
     }
     struct access_answer answer = {catalog_version(cx), ref, role, 0}, unkept = {0};
     uint64_t hash = hash_word((uint64_t)role << 32 | ref.id) + ref.attribute_no;

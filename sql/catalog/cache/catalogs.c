@@ -8,6 +8,7 @@
 #include "base/memory.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/reads.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/objects/extension.h"
 #include "sql/catalog/rows/temporary.h"
@@ -377,39 +378,57 @@ add_cached(struct catalog *catalog, struct cached_table *table)
 }
 
 static enum status
-find_stored(struct sql_context *cx, uint32_t schema, const char *schema_name, const char *name,
-            const struct table_def **table_out)
+load(struct sql_context *cx, uint32_t key, const char *name, struct cached_table **table_out)
 {
-    struct catalog *catalog = holder_of(cx->catalog, (struct object_id){schema});
+    struct catalog_reads *outer = cx->reads, rows = {0};
+    cx->reads = &rows;
+    const enum status status = name != NULL ? catalog__load_by_name(cx, key, name, table_out)
+                                            : catalog__load_by_id(cx, key, table_out);
+    cx->reads = outer;
+    if (status == STATUS_OK && *table_out != NULL) {
+        (*table_out)->stamp = rows.stamp;
+    }
+    return status;
+}
+
+enum status
+catalog__find_cached(struct sql_context *cx, uint32_t key, const char *name,
+                     struct cached_table **table_out)
+{
+    struct catalog *catalog = holder_of(cx->catalog, (struct object_id){key});
+    *table_out = NULL;
     mutex_lock(&catalog->mu);
-    struct cached_table *table = find_cached_name(catalog, schema, name);
+    struct cached_table *table =
+        name != NULL ? find_cached_name(catalog, key, name) : find_cached_id(catalog, key);
     mutex_unlock(&catalog->mu);
     if (table == NULL) {
-        TRY(catalog__load_by_name(cx, schema, schema_name, name, &table));
-        if (table != NULL) {
-            table = add_cached(catalog, table);
-        }
+        TRY(load(cx, key, name, &table));
+        table = table == NULL ? NULL : add_cached(catalog, table);
     }
-    *table_out = table == NULL ? NULL : &table->def;
+    catalog__note_lookup(cx, key, name, table);
+    *table_out = table;
     return STATUS_OK;
 }
 
 static enum status
-find_in_schema(struct sql_context *cx, uint32_t schema, const char *schema_name,
-               const char *name, const struct table_def **table_out)
+find_stored(struct sql_context *cx, uint32_t key, const char *name,
+            const struct table_def **table_out)
 {
-    if (schema == SCHEMA_PG_CATALOG || schema == SCHEMA_INFORMATION) {
-        *table_out = catalog__builtin_by_name(cx->catalog->catalogs, schema, name);
-        return STATUS_OK;
-    }
-    return find_stored(cx, schema, schema_name, name, table_out);
+    struct cached_table *table;
+    TRY(catalog__find_cached(cx, key, name, &table));
+    *table_out = table == NULL ? NULL : &table->def;
+    return STATUS_OK;
 }
 
 enum status
 catalog_find_table_in(struct sql_context *cx, uint32_t schema, const char *name,
                       const struct table_def **table_out)
 {
-    return find_in_schema(cx, schema, NULL, name, table_out);
+    if (schema == SCHEMA_PG_CATALOG || schema == SCHEMA_INFORMATION) {
+        *table_out = catalog__builtin_by_name(cx->catalog->catalogs, schema, name);
+        return STATUS_OK;
+    }
+    return find_stored(cx, schema, name, table_out);
 }
 
 static enum status
@@ -424,16 +443,16 @@ find_by_name(struct sql_context *cx, const char *schema, const char *name,
             return STATUS_OK;
         }
         bool is_shown = false;
-        TRY(find_in_schema(cx, schema_id, schema, name, table_out));
+        TRY(catalog_find_table_in(cx, schema_id, name, table_out));
         TRY(*table_out == NULL ? catalog_shows_built_in(cx, schema_id, name, &is_shown)
                                : STATUS_OK);
-        return is_shown ? find_in_schema(cx, SCHEMA_PG_CATALOG, NULL, name, table_out)
+        return is_shown ? catalog_find_table_in(cx, SCHEMA_PG_CATALOG, name, table_out)
                         : STATUS_OK;
     }
     struct search_path_walk walk;
     TRY(search_path_first_for(cx, name, &walk));
     while (walk.schema != 0 && *table_out == NULL) {
-        TRY(find_in_schema(cx, walk.schema, walk.name, name, table_out));
+        TRY(catalog_find_table_in(cx, walk.schema, name, table_out));
         if (*table_out != NULL && (*table_out)->id.v == cx->off_path.v) {
             *table_out = NULL;
         }
@@ -520,27 +539,10 @@ catalog_find_table_by_id(struct sql_context *cx, struct object_id id,
                          const struct table_def **table_out)
 {
     *table_out = NULL;
-    struct catalog *catalog = holder_of(cx->catalog, id);
-    if (id.v < CATALOG_OBJECT_ID_END) {
-        *table_out = catalog__builtin_by_id(catalog->catalogs, id.v);
-        if (*table_out != NULL) {
-            return STATUS_OK;
-        }
-    } else {
-        mutex_lock(&catalog->mu);
-        struct cached_table *table = find_cached_id(catalog, id.v);
-        mutex_unlock(&catalog->mu);
-        if (table == NULL) {
-            TRY(catalog__load_by_id(cx, id.v, &table));
-            if (table != NULL) {
-                table = add_cached(catalog, table);
-            }
-        }
-        if (table != NULL) {
-            *table_out = &table->def;
-            return STATUS_OK;
-        }
+    if (id.v >= CATALOG_OBJECT_ID_END) {
+        return find_stored(cx, id.v, NULL, table_out);
     }
+    *table_out = catalog__builtin_by_id(cx->catalog->catalogs, id.v);
     return STATUS_OK;
 }
 

@@ -15,6 +15,7 @@ struct known_type;
 struct cached_table {
     struct cached_table *next_by_name, *next_by_id;
     struct arena arena;
+    uint64_t stamp; /* of the rows that it was loaded from: reads.h */
     struct table_def def;
 };
 
@@ -74,6 +75,9 @@ struct catalogs {
 /* catalog_touch() after a change of this session's: while it has changed temporary objects
  * alone, other definitions are those of before. */
 void catalog__renew(struct sql_context *cx);
+/* Loads it if need be. `key` is a schema, or without a `name` the id of the relation. */
+MUST_CHECK enum status catalog__find_cached(struct sql_context *cx, uint32_t key,
+                                            const char *name, struct cached_table **table_out);
 void catalog__cached_free(struct cached_table *table);
 /* The same context with the definitions of the snapshot. They live as long as cx->catalog. */
 struct sql_context catalog__behind(const struct sql_context *cx);
@@ -87,8 +91,7 @@ MUST_CHECK enum status catalog__schema_name(struct sql_context *cx, uint32_t id,
                                             struct arena *arena, const char **name_out);
 /* NULL in *out: no such relation. The caller frees what it gets with cached_table_free(). */
 MUST_CHECK enum status catalog__load_by_name(struct sql_context *cx, uint32_t schema,
-                                             const char *schema_name, const char *name,
-                                             struct cached_table **out);
+                                             const char *name, struct cached_table **out);
 MUST_CHECK enum status catalog__load_by_id(struct sql_context *cx, uint32_t id,
                                            struct cached_table **out);
 

@@ -647,10 +647,9 @@ load_by_key(struct sql_context *cx, uint32_t index_id, const struct value *keys,
 }
 
 enum status
-catalog__load_by_name(struct sql_context *cx, uint32_t schema, const char *schema_name,
-                      const char *name, struct cached_table **out)
+catalog__load_by_name(struct sql_context *cx, uint32_t schema, const char *name,
+                      struct cached_table **out)
 {
-    UNUSED(schema_name);
     struct value keys[] = {value_text(name), value_oid(schema)};
     return load_by_key(cx, CLASS_NAME_INDEX, keys, 2, out);
 }

@@ -180,10 +180,10 @@ read_functions(struct sql_context *cx, uint32_t index, const struct value *keys,
 }
 
 static enum status
-has_row(struct sql_context *cx, uint32_t index, const struct value *key, bool *found_out)
+has_row(struct sql_context *cx, bool *found_out)
 {
     struct catalog_scan scan;
-    TRY(catalog__scan(cx, index, key, key != NULL, &scan));
+    TRY(catalog__scan(cx, FUNCTION_OID_INDEX, NULL, 0, &scan));
     enum status status = catalog__scan_next(cx, &scan, found_out);
     catalog__scan_close(&scan);
     return status;
@@ -194,13 +194,12 @@ has_row(struct sql_context *cx, uint32_t index, const struct value *key, bool *f
 static enum status
 has_functions(struct sql_context *cx, bool *any_out)
 {
-    struct value table = value_oid(RUSTYDB_FUNCTION_OID);
     *any_out = false;
     if (cx->txn == NULL || cx->catalog == NULL || atomic_load(&cx->catalog->has_no_functions)) {
         return STATUS_OK;
     }
-    TRY(has_row(cx, CLASS_OID_INDEX, &table, any_out));
-    TRY(*any_out ? has_row(cx, FUNCTION_OID_INDEX, NULL, any_out) : STATUS_OK);
+    TRY(catalog__has_table(cx, RUSTYDB_FUNCTION_OID, any_out));
+    TRY(*any_out ? has_row(cx, any_out) : STATUS_OK);
     atomic_store(&cx->catalog->has_no_functions, !*any_out);
     return STATUS_OK;
 }

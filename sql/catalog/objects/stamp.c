@@ -2,6 +2,7 @@
 #include "sql/catalog/objects/stamp.h"
 #include "base/hash.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/cache/reads.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/rows/temporary.h"
@@ -119,4 +120,5 @@ void
 catalog_watch_definitions(struct store *store)
 {
     store_watch_definitions(store, defining);
+    catalog_watch_common(store);
 }

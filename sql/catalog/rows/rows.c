@@ -3,6 +3,7 @@
 #include "base/hash.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/reads.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
 #include "sql/catalog/objects/ddl_log.h"
@@ -84,6 +85,9 @@ catalog__scan(struct sql_context *cx, uint32_t index_id, const struct value *key
     const struct index_def *index = builtin_index(cx, index_id, &scan->table);
     ASSERT(index != NULL);
     ASSERT(key_count <= index->storage.column_count);
+    const bool is_of_one =
+        key_count > 0 && (index_id == CLASS_OID_INDEX || index_id == ATTRIBUTE_INDEX);
+    catalog__note_scan(cx, scan->table->id.v, is_of_one ? keys[0].u32 : 0);
     struct column_value columns[3];
     uint8_t scratch[3][FIXED_BYTES];
     for (unsigned i = 0; i < key_count; i++) {
@@ -117,6 +121,7 @@ catalog__scan_all(struct sql_context *cx, uint32_t table_id, struct catalog_scan
 {
     begin_scan(scan);
     scan->table = builtin_table(cx, table_id);
+    catalog__note_scan(cx, table_id, 0);
     TRY(table_scan_open(cx->txn, scan->table->id, &scan->heap, cx->diag));
     struct object_id copy = temporary_copy_of(cx, scan->table->id);
     if (copy.v == 0) {
@@ -163,6 +168,7 @@ decode_row(struct sql_context *cx, const struct table_def *table, struct object_
     struct column_value columns[CATALOG_COLUMNS_MAX];
     tuple_decode(tuple, table->storage.kinds, table->column_count, columns);
     TRY(stored_values_load(cx, source, columns, table->column_count, cx->arena));
+    catalog__note_row(cx, columns, table->column_count);
     for (unsigned i = 0; i < table->column_count; i++) {
         if (columns[i].is_null || columns[i].bytes.data == NULL) {
             values_out[i] = (struct value){.is_null = true};
@@ -252,8 +258,10 @@ catalog__has_table(struct sql_context *cx, uint32_t table_id, bool *has_out)
 {
     struct value key = value_oid(table_id);
     struct catalog_scan scan;
-    TRY(catalog__scan(cx, CLASS_OID_INDEX, &key, 1, &scan));
-    enum status status = catalog__scan_next(cx, &scan, has_out);
+    struct sql_context unnoted = *cx;
+    unnoted.reads = NULL; /* a new catalog table voids all plans */
+    TRY(catalog__scan(&unnoted, CLASS_OID_INDEX, &key, 1, &scan));
+    enum status status = catalog__scan_next(&unnoted, &scan, has_out);
     catalog__scan_close(&scan);
     return status;
 }

@@ -473,6 +473,7 @@ link_generation(struct store *store, struct txn *txn, struct xid xid, struct gen
     }
     g->body = body;
     body->is_catalog = g->table.v < CATALOG_OBJECT_ID_END;
+    body->table = g->table.v;
     if (body->reference_count++ == 0) {
         body_place(store, body, generation_tablespace(g));
     }
@@ -936,6 +937,7 @@ load_generation(struct store *store, struct object *object, enum object_kind kin
     struct generation *g = generation_new(kind, object->id, object->table, definition);
     g->body = body;
     body->is_catalog = g->table.v < CATALOG_OBJECT_ID_END;
+    body->table = g->table.v;
     g->body->reference_count++;
     atomic_store(&body->oldest_xid, atomic_load(&store->xids.oldest));
     body->first_xid = atomic_load(&store->xids.next);

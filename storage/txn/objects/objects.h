@@ -53,6 +53,7 @@ struct body {
     bool is_temporary;          /* no log, no hash and no checkpoint has it */
     bool follows_truncation;    /* tables: table_truncate() made it; not saved */
     bool lacks_rows;            /* only during a repair: apply may miss its targets */
+    uint32_t table;             /* its own id, or that of the table of an index */
     unsigned reference_count;   /* generations; under the directory's mutex */
     uint32_t tablespace;        /* that its spaces were told; under the same mutex */
     struct space_id heap;       /* a table's versions, or an index's tree */
