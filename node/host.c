@@ -16,6 +16,7 @@
 #include "node/operate/bootstrap.h"
 #include "node/operate/history.h"
 #include "node/operate/overrides.h"
+#include "node/operate/preference.h"
 #include "node/services/log_files.h"
 #include "node/views/views.h"
 #include "sql/sql_move.h"
@@ -297,7 +298,10 @@ alter_node_key(void *host_arg, struct waiter *waiter, const struct node_key_chan
                struct diag *diag)
 {
     struct node *node = host_arg;
-    return overrides_alter(node->overrides, waiter, change, diag);
+    enum status status = preference_alter(node->switchover, waiter, change, diag);
+    return status == STATUS_NOT_FOUND || (status == STATUS_OK && change->name == NULL)
+               ? overrides_alter(node->overrides, waiter, change, diag)
+               : status;
 }
 
 static enum status

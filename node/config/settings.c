@@ -77,6 +77,7 @@ may_change(const struct key *key)
            strcmp(key->name, "scrub_interval_s") == 0 ||
            strcmp(key->name, "scrub_rate_mb") == 0 ||
            strcmp(key->name, "checkpoint_interval_ms") == 0 ||
+           strcmp(key->name, "failback_interval") == 0 ||
            strcmp(key->name, "checkpoint_rate_mb") == 0;
 }
 

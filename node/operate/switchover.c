@@ -278,6 +278,11 @@ hand_over(struct switchover *switchover, const struct switchover_request *reques
     struct lock_move locks = {.term = term, .target_id = id_of(switchover, request->to)};
     hold_close(switchover->frontend);
     *drained_out = hold_drain(switchover->frontend, request->drain_seconds);
+    if (!*drained_out && request->spares_transactions) {
+        hold_release(switchover->frontend);
+        return refuse_for_now(diag, request->from,
+                              "stays the primary, because transactions are still running");
+    }
     if (!lock_moves_begin(switchover->frontend, &locks)) {
         hold_release(switchover->frontend);
         return refuse_for_now(diag, request->to, "has not taken the advisory locks");
@@ -299,14 +304,46 @@ hand_over(struct switchover *switchover, const struct switchover_request *reques
 }
 
 static bool
-is_better(const struct member_state *member, const struct member_state *best)
+can_succeed(struct switchover *switchover, const struct cluster_state *state,
+            const struct member_state *member, int64_t late_ns)
 {
+    return !member->self && member->member.voter && member->connected && !member->expelled &&
+           troubles_hampering(member->trouble) == 0 &&
+           member_behind_ns(state, member,
+                            clock_monotonic_ns(switchover->services->env.clock)) < late_ns;
+}
+
+bool
+switchover__is_ready_successor(struct switchover *switchover, const struct cluster_state *state,
+                               const struct member_state *member)
+{
+    return can_succeed(switchover, state, member, AWAY_LATE_NS) &&
+           member_is_reached(member, clock_monotonic_ns(switchover->services->env.clock));
+}
+
+/* The rank of a member that is late does not count. */
+static unsigned
+rank_now(struct switchover *switchover, const struct cluster_state *state,
+         const struct member_state *member)
+{
+    return switchover__is_ready_successor(switchover, state, member)
+               ? switchover__rank(switchover, member)
+               : UINT_MAX;
+}
+
+static bool
+is_better(struct switchover *switchover, const struct cluster_state *state,
+          const struct member_state *member, const struct member_state *best)
+{
+    unsigned rank = rank_now(switchover, state, member);
+    unsigned best_rank = rank_now(switchover, state, best);
     return is_older(member) != is_older(best) ? is_older(best)
+           : rank != best_rank                ? rank < best_rank
                                               : member->applied_index > best->applied_index;
 }
 
 /* The voter within reach that has no trouble and is less than `late_ns` late; of several one
- * that is not older than this node, and then the one that has applied most. */
+ * that is not older than this node, then the preferred one, then the one that applied most. */
 static bool
 find_successor(struct switchover *switchover, bool allows_older, int64_t late_ns,
                char *name_out)
@@ -316,12 +353,9 @@ find_successor(struct switchover *switchover, bool allows_older, int64_t late_ns
     cluster_state(switchover->services->cluster, &state);
     for (unsigned i = 0; i < state.member_count; i++) {
         const struct member_state *member = &state.members[i];
-        bool able =
-            !member->self && member->member.voter && member->connected && !member->expelled &&
-            troubles_hampering(member->trouble) == 0 && (allows_older || !is_older(member)) &&
-            member_behind_ns(&state, member,
-                             clock_monotonic_ns(switchover->services->env.clock)) < late_ns;
-        if (able && (best == NULL || is_better(member, best))) {
+        bool able = can_succeed(switchover, &state, member, late_ns) &&
+                    (allows_older || !is_older(member));
+        if (able && (best == NULL || is_better(switchover, &state, member, best))) {
             best = member;
         }
     }

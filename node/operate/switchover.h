@@ -24,7 +24,8 @@ struct switchover_request {
     const char *user;   /* who asks; NULL: the node itself */
     const char *reason; /* of the node itself; may be NULL */
     bool dry_run;
-    bool allows_older; /* the target may run an older binary than the primary */
+    bool spares_transactions; /* it gives up if some are running after the drain */
+    bool allows_older;        /* the target may run an older binary than the primary */
 };
 /* On the primary: hands its role over. `report_out` (of `report_size`) gets a sentence in any
  * case. STATUS_NOT_FOUND: the target is no member. STATUS_AGAIN: it is not fit to lead now. */

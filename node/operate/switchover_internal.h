@@ -1,10 +1,11 @@
-/* switchover_internal.h: what switchover.c and switchover_relay.c share.
+/* switchover_internal.h: what switchover.c, switchover_relay.c and preference.c share.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
 #include "node/operate/switchover.h"
 #include "node/services/services.h"
 
+#include <limits.h>
 #include <stdatomic.h>
 
 struct switchover {
@@ -14,7 +15,21 @@ struct switchover {
     struct checkpointer *checkpointer;
     atomic_bool is_running;
     int64_t away_ns; /* the watch task's: when it last tried to leave a failing disk */
+    atomic_uint ranks[CLUSTER_MEMBERS_MAX]; /* by seat; 0: none. See preference.h. */
 };
+
+/* The lower, the more the member is wanted as the primary. */
+static inline unsigned
+switchover__rank(const struct switchover *switchover, const struct member_state *member)
+{
+    unsigned rank = atomic_load(&switchover->ranks[member->member.seat]);
+    return rank != 0 ? rank : UINT_MAX;
+}
+
+/* Is it another voter within reach, without trouble, that could take over at once? */
+bool switchover__is_ready_successor(struct switchover *switchover,
+                                    const struct cluster_state *state,
+                                    const struct member_state *member);
 
 /* switchover_run() for somebody who waits for the answer and may use the new primary at once.
  * It then waits up to 5 s until the target serves as the primary. It fails only as

@@ -101,6 +101,9 @@ say "before finalize"
 for statement in "${WAITING[@]}" "INSERT INTO patterns VALUES ('(?b)a')" "ALTER TABLE w DROP a" "ALTER TABLE w ALTER a TYPE text"; do
     waits "$statement"
 done
+for change in "preferred_primaries = 'n1'" "failback_interval = 5" "statistics_change_percent = 5"; do
+    waits "ALTER SYSTEM SET $change"
+done
 PGDATABASE=template1 waits "CREATE SCHEMA s"
 new_views=$(must "$P" "SELECT oid::regclass FROM pg_class WHERE relkind = 'v' AND oid <> ALL ('$old_views')")
 [ -n "$new_views" ] || fail "no new views"
