@@ -16,6 +16,9 @@ size_t sql_replay_limit_bytes(const struct sql_session *session); /* the setting
 /* A unit begins. Its trace may grow to `limit_bytes`. It follows `earlier`, which is copied,
  * unless that is empty. */
 void sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice earlier);
+/* `warn` gets sql_session_options.arg before the first call of a unit that makes it
+ * unrepeatable, if that call is in a block. */
+void sql_trace_set_warning(struct sql_session *session, void (*warn)(void *arg));
 /* The unit has neither ended a transaction nor done anything that a rollback may leave. */
 bool sql_trace_is_repeatable(const struct sql_session *session);
 bool

@@ -154,6 +154,17 @@ client_push(struct client *client)
     return full ? waiter_wait(&client->waiter, WAIT_FOREVER) : STATUS_OK;
 }
 
+void
+client_send_now(struct client *client)
+{
+    if (lane_hold(client->driver)) {
+        send_out(client);
+        lane_lend(client->driver);
+    } else {
+        STATUS_IGNORED(client_push(client)); /* a lost router hears nothing anyway */
+    }
+}
+
 /* ---- running ---- */
 
 /* waiter.about_to_block: the lane goes to another thread before this one sleeps. */
@@ -437,12 +448,7 @@ client_submitting(void *arg)
     char gtid[GTID_TEXT_MAX];
     sql_gtid(client->session, gtid);
     relay_tell_gtid(client, gtid);
-    if (lane_hold(client->driver)) {
-        send_out(client);
-        lane_lend(client->driver);
-    } else {
-        STATUS_IGNORED(client_push(client)); /* a lost router hears nothing anyway */
-    }
+    client_send_now(client);
 }
 
 /* ---- reads ---- */

@@ -105,6 +105,18 @@ begin_unit(struct client *client, struct slice trace_to_follow)
     sql_trace_begin(client->session, replay->limit_bytes, trace_to_follow);
 }
 
+/* The effect of a function such as setval() may outlast this node. A named unit is left to its
+ * receipt, which needs all answers. */
+static void
+warn_router(void *arg)
+{
+    struct client *client = arg;
+    if (!client->named.is_open) {
+        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
+        client_send_now(client);
+    }
+}
+
 /* A router's session has a trace for each unit, and no record. */
 static void
 begin_record(struct client *client, bool is_at_rest)
@@ -140,6 +152,7 @@ replay_note_message(struct client *client, const struct wire_message *message)
 {
     if (client->replay == NULL) {
         client->replay = memory_zalloc_anyway(sizeof(*client->replay));
+        sql_trace_set_warning(client->session, client->is_relayed ? warn_router : NULL);
         begin_record(client, true);
     } else if (client->replay->stage == STAGE_BETWEEN) {
         begin_record(client, client_is_at_rest(client));
@@ -332,8 +345,8 @@ may_take_back(struct client *client, enum replay_loss loss)
 {
     const struct replay *replay = client->replay;
     struct sql_session *session = client->session;
-    if (loss == LOSS_MIDWAY || replay->has_sent || replay->is_unrepeatable ||
-        !sql_trace_is_repeatable(session)) {
+    if (loss == LOSS_MIDWAY || loss == LOSS_SUSPECT || replay->has_sent ||
+        replay->is_unrepeatable || !sql_trace_is_repeatable(session)) {
         return false;
     }
     return loss == LOSS_THERE ||
@@ -349,7 +362,7 @@ replay_note_loss(struct client *client, enum replay_loss loss)
         replay->fate = loss == LOSS_SUSPECT ? REPLAY_CRASHED : REPLAY_LOST_AGAIN;
         return;
     }
-    if (loss == LOSS_SUSPECT) {
+    if (loss == LOSS_SUSPECT && !replay->is_unrepeatable) {
         drop_record(client, REPLAY_CRASHED);
     } else if (replay->stage == STAGE_RECORDING && !may_take_back(client, loss)) {
         drop_record(client, REPLAY_UNREPEATABLE);

@@ -37,6 +37,12 @@ sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice ea
     trace->is_partial = trace->is_unrepeatable = trace->reads_sequences = false;
 }
 
+void
+sql_trace_set_warning(struct sql_session *session, void (*warn)(void *arg))
+{
+    session->trace.warn = warn;
+}
+
 bool
 sql_trace_is_repeatable(const struct sql_session *session)
 {
@@ -112,7 +118,13 @@ trace_statement(struct trace *trace, const struct ast_statement *statement)
 void
 trace_unrepeatable(struct sql_context *cx)
 {
-    cx->session->trace.is_unrepeatable = true;
+    struct sql_session *session = cx->session;
+    bool warns = session->trace.warn != NULL && session->transaction.block == BLOCK_OPEN &&
+                 sql_trace_is_repeatable(session);
+    session->trace.is_unrepeatable = true;
+    if (warns) {
+        session->trace.warn(session->node_arg);
+    }
 }
 
 /* ---- entries ---- */

@@ -11,6 +11,7 @@ struct trace {
     struct buf bytes, earlier;
     size_t earlier_at; /* of its next entry */
     size_t limit_bytes;
+    void (*warn)(void *arg); /* or NULL */
     bool is_partial, is_unrepeatable, reads_sequences;
 };
 

@@ -71,6 +71,8 @@ CASES = {
                     FAILS + [("SELECT count(*) FROM item WHERE k = {k}", "1 SELECT 1 I")]),
     "advisory": case(["BEGIN", ADD, "SELECT pg_advisory_xact_lock({k})"], FAILS),
     "setval": case(["CREATE SEQUENCE s{k}", "BEGIN", ADD, "DO $$BEGIN PERFORM setval('s{k}', 7); END$$"], FAILS),
+    "setval at hand": case(["CREATE SEQUENCE s{k}", "BEGIN", ADD],
+                           [("DO $$BEGIN PERFORM setval('s{k}', 7); LOCK locked; END$$", LOST), ROLLBACK], waits=True),
     "definition": case(["BEGIN", ADD, "CREATE TABLE t{k} ()"], FAILS),
     "off": case(["SET rustydb.replay_limit = 0", "BEGIN", ADD], FAILS),
     "off in the block": case(["BEGIN", ADD, "SET LOCAL rustydb.replay_limit = 0"], FAILS),

@@ -49,7 +49,7 @@ say "the primary is killed"
 choose_nodes
 client cases 1 "$own" "$others" "kill -9 $(node_pid "$primary")"
 for port in $others; do
-    equal "the counts of port $port" "12 6 5 3" "$(counts "$port" carried differed unrepeatable over_limit)"
+    equal "the counts of port $port" "12 6 6 3" "$(counts "$port" carried differed unrepeatable over_limit)"
 done
 restart_primary
 
