@@ -5,6 +5,7 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/key_program.h"
+#include "sql/func/value_text.h"
 
 /* A copy of the value in which nothing lies outside the row. False: it cannot be had. */
 static bool
@@ -17,7 +18,8 @@ load(struct sql_context *cx, const struct table_def *table, const struct column_
 }
 
 static void
-append_value(const struct type *type, const struct column_value *column, struct buf *out)
+append_value(const struct sql_context *cx, const struct type *type,
+             const struct column_value *column, struct buf *out)
 {
     struct value value;
     if (column->is_null) {
@@ -25,7 +27,8 @@ append_value(const struct type *type, const struct column_value *column, struct 
         return;
     }
     value_from_column(type, column, &value);
-    value_to_text(type, &value, out);
+    /* PostgreSQL shows the type of the operator class. */
+    value_describe(cx, type_is_named(type) ? TYPE_OID : type, &value, out);
 }
 
 /* False: nothing is computed, or that failed. */
@@ -87,9 +90,9 @@ index_key_text(struct sql_context *cx, const struct table_def *table,
         struct column_value value;
         buf_append_text(out, i == 0 ? "" : ", ");
         if (no == COLUMN_COMPUTED && is_computed) {
-            append_value(index->computed[i], &computed[index_computed_no(index, i)], out);
+            append_value(cx, index->computed[i], &computed[index_computed_no(index, i)], out);
         } else if (no != COLUMN_COMPUTED && load(&inner, table, &values[no], &value)) {
-            append_value(table->columns[no].type, &value, out);
+            append_value(cx, table->columns[no].type, &value, out);
         } else {
             buf_append_text(out, "...");
         }

@@ -7,6 +7,7 @@
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/triggers.h"
+#include "sql/func/value_text.h"
 #include "storage/page/pages_versions.h"
 #include "storage/txn/snapshot.h"
 
@@ -325,7 +326,7 @@ report_no_partition(struct sql_context *cx, const struct table_def *table,
         if (key[i].is_null) {
             buf_append_text(&text, "null");
         } else {
-            value_to_text(p->keys[i].type, &key[i], &text);
+            value_describe(cx, p->keys[i].type, &key[i], &text);
         }
     }
     diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_CHECK_VIOLATION,

@@ -8,6 +8,7 @@
 #include "sql/exec/key_text.h"
 #include "sql/exec/partition_route.h"
 #include "sql/exec/triggers.h"
+#include "sql/func/value_text.h"
 
 #include <stdio.h>
 
@@ -151,7 +152,7 @@ append_value(const struct row_writer *writer, struct sql_context *cx, unsigned c
     }
     struct value value;
     value_from_column(type, &column, &value);
-    value_to_text(type, &value, out);
+    value_describe(cx, type, &value, out);
 }
 
 static bool

@@ -13,6 +13,7 @@
 #include "sql/catalog/rows/stored_value.h"
 #include "sql/exec/trigger_queue.h"
 #include "sql/foreign_key/foreign_key_internal.h"
+#include "sql/func/value_text.h"
 #include "sql/session/routine/nested.h"
 #include "sql/session/routine/saved_context.h"
 
@@ -131,7 +132,7 @@ describe_key(const struct sql_context *cx, const struct table_def *table,
         if (values->values[i].is_null) {
             buf_append_text(out, "null");
         } else {
-            value_to_text(values->types[i], &values->values[i], out);
+            value_describe(cx, values->types[i], &values->values[i], out);
         }
     }
     buf_append_text(out, ")");

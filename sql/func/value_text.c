@@ -185,6 +185,21 @@ value_show(struct sql_context *cx, const struct type *type, const struct value *
     return cx == NULL ? STATUS_OK : waiter_report_work(cx->diag);
 }
 
+void
+value_describe(const struct sql_context *cx, const struct type *type, const struct value *value,
+               struct buf *out)
+{
+    const size_t begin = out->size;
+    struct diag ignored;
+    struct sql_context quiet = *cx;
+    diag_clear(&ignored);
+    quiet.diag = &ignored;
+    if (show_by_type(&quiet, type, value, out) != STATUS_OK) {
+        out->size = begin;
+        value_to_styled_text(type, value, cx->style, out);
+    }
+}
+
 static bool
 is_number(struct slice text)
 {

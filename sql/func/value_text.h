@@ -15,6 +15,10 @@ bool type_is_named(const struct type *type);
 /* Appends the text form; the value is not NULL. `cx` NULL is fine. */
 MUST_CHECK enum status value_show(struct sql_context *cx, const struct type *type,
                                   const struct value *value, struct buf *out);
+/* The same for the detail of an error, which stays as it is. Numbers stand for names that
+ * cannot be had. */
+void value_describe(const struct sql_context *cx, const struct type *type,
+                    const struct value *value, struct buf *out);
 /* format_type(): "numeric(10,2)", "hall.mood[]". */
 MUST_CHECK enum status type_show(struct sql_context *cx, const struct type *type,
                                  int32_t typmod, struct buf *out);

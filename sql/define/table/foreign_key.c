@@ -6,6 +6,7 @@
 #include "sql/define/locked_names.h"
 #include "sql/define/partition/partition.h"
 #include "sql/define/table/table.h"
+#include "sql/func/value_text.h"
 #include "sql/session/routine/nested.h"
 #include "sql/session/session.h"
 
@@ -262,7 +263,7 @@ take_orphan(void *arg, const struct batch *batch)
         if (value.is_null) {
             buf_append_text(&orphan->values, "null");
         } else {
-            value_to_text(batch->columns[i].type, &value, &orphan->values);
+            value_describe(orphan->cx, batch->columns[i].type, &value, &orphan->values);
         }
     }
     return STATUS_OK;
