@@ -1,5 +1,11 @@
 /* type.c: enums, domains, ranges and extensions' types: rows of rustydb_type and pg_enum.
+ *
+ * Rows, indexes and definitions hold the value of an enum's label, so that never changes. It is
+ * the label's sort order times ORDER_SCALE, until a new value is too fine for a float4. From
+ * then on the type lists its values, "{v1,v2,..}", in place of a default, and the sort orders
+ * are 1, 2 and so on.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "base/thread.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
@@ -10,20 +16,32 @@
 #include "sql/catalog/rows/rows.h"
 #include "sql/extensions/extension.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 #define ORDER_SCALE 4294967296.0 /* a sort order is a short binary fraction: exact */
-#define RUN_BITS 4               /* see order_between() */
-#define RUN_PARTS 64
+#define LISTED_VALUES_SINCE RELEASE_NUMBER(0, 6, 1) /* earlier releases go by the order */
 #define LABEL_SIZE_MAX 63U
 
 /* ---- rows ---- */
 
+struct label_row {
+    uint32_t oid;
+    float order;
+    struct enum_label label;
+};
+
+struct label_rows {
+    unsigned count;
+    struct label_row *items; /* in order, with room for one more */
+    bool is_listed;
+};
+
 static int
 compare_labels(const void *a, const void *b)
 {
-    const struct enum_label *x = a, *y = b;
-    return (x->value > y->value) - (x->value < y->value);
+    const struct label_row *x = a, *y = b;
+    return (x->order > y->order) - (x->order < y->order);
 }
 
 static int64_t
@@ -32,41 +50,58 @@ value_of_order(float order)
     return (int64_t)((double)order * ORDER_SCALE);
 }
 
-static enum status
-load_labels(struct sql_context *cx, uint32_t type, struct enum_labels *out)
+static float
+order_of_value(int64_t value)
 {
-    struct value key = value_oid(type);
+    return (float)((double)value / ORDER_SCALE);
+}
+
+/* `listed` is type_row.values. */
+static enum status
+read_labels(struct sql_context *cx, uint32_t type, const char *listed, struct label_rows *out)
+{
+    const struct value key = value_oid(type);
     struct catalog_scan scan;
-    unsigned capacity = 0;
-    struct enum_label *items = NULL;
-    *out = (struct enum_labels){0};
+    struct buf rows = BUF_EMPTY;
+    bool found = false;
+    enum status status;
     TRY(catalog__scan(cx, ENUM_TYPE_INDEX, &key, 1, &scan));
-    bool found = true;
-    enum status status = STATUS_OK;
-    while (status == STATUS_OK && found) {
-        status = catalog__scan_next(cx, &scan, &found);
-        if (status != STATUS_OK || !found) {
-            continue;
-        }
-        if (out->count == capacity) {
-            capacity = MAX(8U, 2 * capacity);
-            struct enum_label *grown = arena_array(cx->arena, struct enum_label, capacity);
-            if (out->count > 0) {
-                memcpy(grown, items, out->count * sizeof(*items));
-            }
-            items = grown;
-        }
-        struct slice label = scan.values[COL_PG_ENUM_ENUMLABEL].bytes;
-        items[out->count++] =
-            (struct enum_label){value_of_order(scan.values[COL_PG_ENUM_ENUMSORTORDER].f32),
-                                arena_strndup(cx->arena, label.data, label.size)};
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        const struct slice name = scan.values[COL_PG_ENUM_ENUMLABEL].bytes;
+        const float order = scan.values[COL_PG_ENUM_ENUMSORTORDER].f32;
+        const struct label_row row = {
+            scan.values[COL_PG_ENUM_OID].u32,
+            order,
+            {value_of_order(order), arena_strndup(cx->arena, name.data, name.size)}};
+        buf_append(&rows, &row, sizeof(row));
     }
     catalog__scan_close(&scan);
-    TRY(status);
-    if (out->count > 1) {
-        qsort(items, out->count, sizeof(*items), compare_labels);
+    out->is_listed = listed != NULL;
+    out->count = (unsigned)(rows.size / sizeof(struct label_row));
+    out->items = arena_array(cx->arena, struct label_row, out->count + 1);
+    if (out->count > 0) {
+        memcpy(out->items, rows.data, rows.size);
+        qsort(out->items, out->count, sizeof(*out->items), compare_labels);
     }
-    out->items = items;
+    buf_deinit(&rows);
+    for (unsigned i = 0; listed != NULL && *listed != '}' && i < out->count; i++) {
+        char *end;
+        out->items[i].label.value = strtoll(listed + 1, &end, 10);
+        listed = end;
+    }
+    return status;
+}
+
+static enum status
+load_labels(struct sql_context *cx, uint32_t type, const char *listed, struct enum_labels *out)
+{
+    struct label_rows rows;
+    TRY(read_labels(cx, type, listed, &rows));
+    struct enum_label *items = arena_array(cx->arena, struct enum_label, rows.count + 1);
+    for (unsigned i = 0; i < rows.count; i++) {
+        items[i] = rows.items[i].label;
+    }
+    *out = (struct enum_labels){rows.count, items};
     return STATUS_OK;
 }
 
@@ -75,7 +110,8 @@ struct type_row {
     struct type_description of;
     uint32_t base, subtype, multirange;
     struct range_options options;
-    const char *code; /* of an extension's type, in place of a default: its model's name */
+    const char *code;   /* of an extension's type, in place of a default: its model's name */
+    const char *values; /* of an enum that lists them; else NULL */
 };
 
 static enum status
@@ -102,7 +138,8 @@ read_row(struct sql_context *cx, uint32_t index, const struct value *keys, unsig
                               : v[COL_RUSTYDB_TYPE_TYPMULTIRANGE].u32;
         if (out->base == 0 && !v[COL_RUSTYDB_TYPE_TYPDEFAULTBIN].is_null) {
             struct slice code = v[COL_RUSTYDB_TYPE_TYPDEFAULTBIN].bytes;
-            out->code = arena_strndup(cx->arena, code.data, code.size);
+            const char *text = arena_strndup(cx->arena, code.data, code.size);
+            *(text[0] == '{' ? &out->values : &out->code) = text;
         }
         if (!v[COL_RUSTYDB_TYPE_RNGCOLLATION].is_null) {
             out->options = (struct range_options){v[COL_RUSTYDB_TYPE_RNGCOLLATION].u32,
@@ -142,7 +179,7 @@ load_type(struct sql_context *cx, uint32_t index, const struct value *keys, unsi
         return STATUS_OK;
     }
     if (row.base == 0 && row.subtype == 0) {
-        TRY(load_labels(cx, row.of.oid, &labels));
+        TRY(load_labels(cx, row.of.oid, row.values, &labels));
         *type_out = catalog__know_type(cx, &row.of, &labels);
         return STATUS_OK;
     }
@@ -299,22 +336,29 @@ catalog_each_type(struct sql_context *cx,
 /* ---- changes ---- */
 
 static enum status
-add_label(struct sql_context *cx, uint32_t type, float order, const char *label)
+new_label(struct sql_context *cx, const char *name, int64_t value, struct label_row *row_out)
 {
     struct object_id id;
-    if (strlen(label) > LABEL_SIZE_MAX) {
+    if (strlen(name) > LABEL_SIZE_MAX) {
         (void)diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_INVALID_NAME,
-                        "invalid enum label \"%s\"", label);
+                        "invalid enum label \"%s\"", name);
         diag_detail(cx->diag, "Labels must be %u bytes or less.", LABEL_SIZE_MAX);
         return STATUS_INVALID;
     }
     TRY(object_id_next(cx->txn, &id, cx->diag));
+    *row_out = (struct label_row){id.v, order_of_value(value), {value, name}};
+    return STATUS_OK;
+}
+
+static enum status
+insert_label(struct sql_context *cx, uint32_t type, const struct label_row *one)
+{
     struct catalog_row row;
     catalog__row_init(cx->catalog->catalogs, &row, PG_ENUM_OID);
-    row.values[COL_PG_ENUM_OID] = value_oid(id.v);
+    row.values[COL_PG_ENUM_OID] = value_oid(one->oid);
     row.values[COL_PG_ENUM_ENUMTYPID] = value_oid(type);
-    row.values[COL_PG_ENUM_ENUMSORTORDER].f32 = order;
-    row.values[COL_PG_ENUM_ENUMLABEL] = value_text(label);
+    row.values[COL_PG_ENUM_ENUMSORTORDER].f32 = one->order;
+    row.values[COL_PG_ENUM_ENUMLABEL] = value_text(one->label.name);
     return catalog__insert(cx, PG_ENUM_OID, row.values);
 }
 
@@ -344,7 +388,9 @@ catalog_add_enum(struct sql_context *cx, uint32_t schema, const char *name, unsi
     TRY(catalog__add_securable(cx, ACL_TYPE, row.values[COL_RUSTYDB_TYPE_OID].u32, schema));
     TRY(catalog__insert(cx, RUSTYDB_TYPE_OID, row.values));
     for (unsigned i = 0; i < count; i++) {
-        TRY(add_label(cx, row.values[COL_RUSTYDB_TYPE_OID].u32, (float)(i + 1), labels[i]));
+        struct label_row one;
+        TRY(new_label(cx, labels[i], value_of_order((float)(i + 1)), &one));
+        TRY(insert_label(cx, row.values[COL_RUSTYDB_TYPE_OID].u32, &one));
     }
     return catalog__finish_change(cx);
 }
@@ -402,48 +448,106 @@ catalog_add_range(struct sql_context *cx, const struct new_range *range)
     return catalog__finish_change(cx);
 }
 
-/* The binary digits behind the point. Of two neighbours, the later one mostly has more. */
-static int
-fraction_bits(double order)
+static enum status
+read_labels_of(struct sql_context *cx, const struct type *type, struct label_rows *rows_out)
 {
-    return 32 - __builtin_ctzll((uint64_t)value_of_order((float)order) | (uint64_t)ORDER_SCALE);
+    const struct value key = value_oid(type->oid);
+    struct type_row row;
+    TRY(read_row(cx, TYPE_OID_INDEX, &key, 1, &row));
+    return read_labels(cx, type->oid, row.values, rows_out);
 }
 
-/* Rows store the order of their label, so labels cannot be renumbered. A gap is halved, unless
- * labels keep being added beside one of its ends: then most of it is left for further ones.
- * False: there is no room. */
-static bool
-order_between(double below, double above, float *order_out)
+/* How many labels were added one after another toward the neighbour `fixed`. The newest is at
+ * `first`, and the older ones follow in `direction`. */
+static int64_t
+run_length(const struct label_rows *rows, unsigned fixed, unsigned first, int direction)
 {
-    int lean = fraction_bits(below) - fraction_bits(above);
-    for (int parts = abs(lean) >= RUN_BITS ? RUN_PARTS : 2; parts >= 2; parts /= 2) {
-        double step = (above - below) / parts;
-        double order = (double)value_of_order((float)(lean > 0 ? below + step : above - step)) /
-                       ORDER_SCALE;
-        if (below < order && order < above) {
-            *order_out = (float)order;
-            return true;
+    int64_t length = 0;
+    uint32_t newer = UINT32_MAX;
+    for (unsigned i = first; i < rows->count && rows->items[i].oid < newer &&
+                             rows->items[i].oid > rows->items[fixed].oid;
+         i += (unsigned)direction) {
+        newer = rows->items[i].oid;
+        length++;
+    }
+    return length;
+}
+
+/* A gap is halved, unless labels keep being added beside one of its ends. The longer such a run
+ * is, the less each takes, so that n labels need about 2 log n bits. A value that a sort order
+ * can hold is preferred. Returns false if there is no room. */
+static bool
+value_between(const struct label_rows *rows, unsigned place, int64_t *value_out)
+{
+    const int64_t below = rows->items[place - 1].label.value,
+                  above = rows->items[place].label.value;
+    const int64_t rising = run_length(rows, place, place - 1, -1),
+                  falling = run_length(rows, place - 1, place, 1);
+    const int64_t step = MAX((above - below) / MAX(rising + falling + 1, 2), 1);
+    *value_out = rising > 0 ? below + step : above - step;
+    for (int64_t tried = step; !rows->is_listed && tried < above - below; tried *= 2) {
+        const int64_t near =
+            value_of_order(order_of_value(rising > 0 ? below + tried : above - tried));
+        if (below < near && near < above) {
+            *value_out = near;
+            break;
         }
     }
-    return false;
+    return above - below > 1;
+}
+
+static enum status
+list_values(struct sql_context *cx, uint32_t type, struct label_rows *rows)
+{
+    const struct value key = value_oid(type);
+    TRY(catalog_require_release(cx, LISTED_VALUES_SINCE, "a further enum label at this place"));
+    TRY(catalog__delete_where(cx, ENUM_TYPE_INDEX, &key, 1));
+    txn_next_command(cx->txn);
+    for (unsigned i = 0; i < rows->count; i++) {
+        rows->items[i].order = (float)(i + 1);
+        TRY(insert_label(cx, type, &rows->items[i]));
+    }
+    struct buf text = BUF_EMPTY;
+    for (unsigned i = 0; i < rows->count; i++) {
+        buf_printf(&text, "%c%" PRId64, i == 0 ? '{' : ',', rows->items[i].label.value);
+    }
+    buf_append_text(&text, "}");
+    const struct value listed = {.bytes = arena_copy(cx->arena, buf_slice(&text))};
+    buf_deinit(&text);
+    return catalog__set_field(cx, TYPE_OID_INDEX, &key, 1, COL_RUSTYDB_TYPE_TYPDEFAULTBIN,
+                              listed);
 }
 
 enum status
 catalog_add_enum_label(struct sql_context *cx, const struct type *type, unsigned place,
                        const char *label)
 {
-    const struct enum_labels *labels = type_labels(type);
-    double below = place == 0 ? 0 : (double)labels->items[place - 1].value / ORDER_SCALE;
-    double above =
-        place == labels->count ? below + 2 : (double)labels->items[place].value / ORDER_SCALE;
-    below = place == 0 ? above - 2 : below;
-    float order;
-    if (!order_between(below, above, &order)) {
-        return diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
-                         "there is no room between the labels of enum %s", type->sql_name);
+    struct label_rows rows;
+    struct label_row added;
+    int64_t value = value_of_order(1);
+    TRY(read_labels_of(cx, type, &rows));
+    if (place > 0 && place < rows.count) {
+        if (!value_between(&rows, place, &value)) {
+            diag_fail(cx->diag, STATUS_LIMIT, SQLSTATE_PROGRAM_LIMIT_EXCEEDED,
+                      "there is no room between the labels of enum %s", type->sql_name);
+            diag_hint(cx->diag, "Create a type with all labels, and change the columns to it.");
+            return STATUS_LIMIT;
+        }
+    } else if (rows.count > 0) {
+        value = place == 0 ? rows.items[0].label.value - value
+                           : rows.items[rows.count - 1].label.value + value;
+        value = rows.is_listed ? value : value_of_order(order_of_value(value));
     }
-    TRY(add_label(cx, type->oid, order, label));
-    return catalog__finish_change(cx);
+    TRY(new_label(cx, label, value, &added));
+    if (!rows.is_listed && value_of_order(added.order) == value) {
+        TRY(insert_label(cx, type->oid, &added));
+        return catalog__finish_change(cx);
+    }
+    place = MIN(place, rows.count);
+    memmove(rows.items + place + 1, rows.items + place, (rows.count - place) * sizeof(added));
+    rows.items[place] = added;
+    rows.count++;
+    return list_values(cx, type->oid, &rows);
 }
 
 static void
@@ -456,8 +560,10 @@ enum status
 catalog_rename_enum_label(struct sql_context *cx, const struct type *type, unsigned place,
                           const char *label)
 {
-    struct value keys[2] = {value_oid(type->oid)};
-    keys[1].f32 = (float)((double)type_labels(type)->items[place].value / ORDER_SCALE);
+    struct label_rows rows;
+    TRY(read_labels_of(cx, type, &rows));
+    const struct value keys[] = {value_oid(type->oid),
+                                 {.f32 = rows.items[MIN(place, rows.count)].order}};
     TRY(catalog__edit_row(cx, ENUM_TYPE_INDEX, keys, 2, edit_label, label));
     return catalog__finish_change(cx);
 }

@@ -56,3 +56,23 @@ SELECT format('ALTER TYPE crowd ADD VALUE %L BEFORE %L', 'b' || g, 'last'), form
 ALTER TYPE crowd RENAME VALUE 'a99' TO 'renamed';
 SELECT count(DISTINCT c), md5(string_agg(c::text, '' ORDER BY c)) FROM unnest(enum_range(NULL::crowd)) c;
 DROP TYPE crowd;
+-- More labels between two neighbours than a sort order has room for. Stored values keep their meaning.
+CREATE TYPE dense AS ENUM ('1', '2');
+CREATE TABLE holder (d dense PRIMARY KEY DEFAULT '2');
+INSERT INTO holder VALUES ('1');
+\set ECHO none
+\set QUIET on
+SELECT format('ALTER TYPE dense ADD VALUE %L %s %L', g, CASE g % 2 WHEN 1 THEN 'BEFORE' ELSE 'AFTER' END, g - 1), format('INSERT INTO holder VALUES (%L)', g) FROM generate_series(3, 30) g \gexec
+SELECT format('ALTER TYPE dense ADD VALUE %L AFTER %L', 'r' || g, '8') FROM generate_series(1, 300) g \gexec
+\set QUIET off
+\set ECHO all
+ALTER TYPE dense ADD VALUE 'first' BEFORE '1';
+ALTER TYPE dense ADD VALUE 'last';
+ALTER TYPE dense RENAME VALUE '29' TO 'renamed';
+INSERT INTO holder VALUES (DEFAULT), ('first'), ('last'), ('r7');
+SELECT string_agg(d::text, ' ' ORDER BY d) FROM holder;
+SELECT d FROM holder WHERE d = '28';
+SELECT count(DISTINCT enumsortorder), array_agg(enumlabel::text ORDER BY enumsortorder) = enum_range(NULL::dense)::text[] FROM pg_enum WHERE enumtypid = 'dense'::regtype;
+SELECT typtype, typdefault FROM pg_type WHERE typname = 'dense';
+DROP TABLE holder;
+DROP TYPE dense;
