@@ -137,7 +137,8 @@ drop_members(struct sql_session *session, uint32_t schema, const char *what, boo
     struct sql_context *cx = session_context(session);
     struct members members = {.schema = schema, .ids = BUF_EMPTY};
     enum status status = catalog_each_table(cx, note_member, &members);
-    struct dependents dependents = {.session = session, .cascade = cascade};
+    struct dependents dependents = {
+        .session = session, .cascade = cascade, .schema = schema, .schema_text = what};
     dependents.going_count = (unsigned)(members.ids.size / sizeof(struct object_id));
     dependents.going = arena_array(cx->arena, struct object_id, dependents.going_count + 1);
     if (members.ids.size > 0) {

@@ -973,10 +973,9 @@ dependents__add_member(struct dependents *d, const struct table_def *table)
     if (owner.v != 0) {
         return STATUS_OK; /* it goes with its column */
     }
-    struct arena *arena = session_context(d->session)->arena;
     struct dependent one = {
         .text = with_kind(session_context(d->session), table),
-        .needs = arena_printf(arena, "schema %s", table->schema_name),
+        .needs = d->schema_text,
         .table = table->id,
         .is_relation = true,
     };

@@ -40,6 +40,8 @@ struct dependents {
     struct object_id *going;
     const struct going_tree *trees;      /* of the partitioned tables that are dropped */
     bool knows_constants, has_constants; /* has any CHECK, key or domain a regclass? */
+    uint32_t schema;                     /* that is dropped; else 0 */
+    const char *schema_text;             /* "schema s", which its members have as `needs` */
     unsigned count, capacity;
     struct dependent *items;
 };
@@ -144,6 +146,9 @@ MUST_CHECK enum status dependents__add_constant_users(struct dependents *d, uint
 /* The types and functions of a schema that is dropped; `needs`: "schema s". */
 MUST_CHECK enum status dependents__add_types_of(struct dependents *d, uint32_t schema,
                                                 const char *needs);
+/* A list of those that a message names, in its order. */
+MUST_CHECK enum status dependents__shown(const struct dependents *d,
+                                         struct dependents *shown_out);
 /* `what` is dropped: "table p"; NULL: several things. */
 MUST_CHECK enum status dependents__release(struct dependents *d, const char *what,
                                            struct sql_sink *sink);

@@ -231,12 +231,14 @@ dependents__release(struct dependents *d, const char *what, struct sql_sink *sin
     if (d->count == 0) {
         return STATUS_OK;
     }
-    if (!d->cascade) {
-        return refuse(d, what);
-    }
+    struct dependents shown;
     TRY(lock_all(d));
+    TRY(dependents__shown(d, &shown));
+    if (!d->cascade) {
+        return refuse(&shown, what);
+    }
     if (sink != NULL) {
-        tell(d, sink);
+        tell(&shown, sink);
     }
     return drop_as_dependents(d);
 }
