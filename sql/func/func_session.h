@@ -54,6 +54,8 @@ struct user_function;
 struct func_session_hooks {
     /* A volatile function without FUNC_REPEATS is about to run. */
     void (*note_unrepeatable)(struct sql_context *cx);
+    /* The id of the transaction is given out, so its commit has to last. */
+    void (*note_shown_id)(struct sql_context *cx);
     /* Random values of `size` bytes were drawn. A replay replaces them by the earlier ones. */
     void (*note_chance)(struct sql_context *cx, void *values_io, unsigned size, unsigned count);
     /* 25006 if maintenance mode forbids `call`, such as "nextval()". May be NULL. */

@@ -797,6 +797,7 @@ const struct func_session_hooks *
 session__hooks(void)
 {
     static const struct func_session_hooks hooks = {
+        .note_shown_id = session__note_shown_id,
         .note_unrepeatable = trace_unrepeatable,
         .note_chance = trace_chance,
         .sequence_check = check_sequence,

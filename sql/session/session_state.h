@@ -49,9 +49,10 @@ struct sql_engine {
 struct named_prepared {
     struct named named; /* its name is owned */
     struct sql_prepared *prepared;
-    size_t bytes;      /* in session->named_bytes */
-    int64_t made_us;   /* when the client made it, on any node */
-    int64_t use_count; /* by Bind and EXECUTE in this session */
+    size_t bytes;         /* in session->named_bytes */
+    int64_t made_us;      /* when the client made it, on any node */
+    int64_t use_count;    /* by Bind and EXECUTE in this session */
+    int64_t custom_count; /* those of them that were planned with their values */
 };
 
 struct sql_script {
@@ -139,6 +140,7 @@ struct session_transaction {
     struct buf follow_ups; /* the work that the commit waits for: maintenance_follow_commit() */
     struct gtid doubt;     /* of a commit whose outcome is unknown; number 0: none */
     struct transaction_modes first_modes; /* before BEGIN or SET TRANSACTION changed any */
+    bool id_was_shown;                    /* by txid_current() or its like */
     bool chain;                           /* COMMIT AND CHAIN */
     struct transaction_modes chain_modes; /* of the transaction that follows */
 };
@@ -147,13 +149,14 @@ struct session_transaction {
 struct session_routines {
     struct list cached; /* struct routine, the newest first */
     unsigned cached_count;
-    struct routine_call *call;   /* the innermost; NULL: no routine runs */
-    struct saved_context *saved; /* the innermost; or NULL */
-    bool looks_back;             /* the session uses the catalog of an earlier snapshot */
-    struct catalog *set_aside;   /* the newest catalog, while `looks_back` */
-    const char *busy_with;       /* the running utility statement, except CALL and its like */
-    uint64_t definition_count;   /* statements of routines that may have changed the catalog */
-    struct arena raised;         /* diag.whole of the last long error that a routine raised */
+    struct routine_call *call;         /* the innermost; NULL: no routine runs */
+    struct routine_query *listed_loop; /* the innermost FOR loop over a query; or NULL */
+    struct saved_context *saved;       /* the innermost; or NULL */
+    bool looks_back;                   /* the session uses the catalog of an earlier snapshot */
+    struct catalog *set_aside;         /* the newest catalog, while `looks_back` */
+    const char *busy_with;     /* the running utility statement, except CALL and its like */
+    uint64_t definition_count; /* statements of routines that may have changed the catalog */
+    struct arena raised;       /* diag.whole of the last long error that a routine raised */
 };
 
 /* The parsed texts that the session can find again (prepared.c). */

@@ -271,6 +271,7 @@ forget_transaction(struct sql_session *session, enum block block_after)
     session->cx.txn = NULL;
     session->transaction.block = block_after;
     session->transaction.snapshot_taken = session->transaction.has_read = false;
+    session->transaction.id_was_shown = false;
     session->transaction.kept_csn.v = 0;
     session->transaction.in_pipeline = session->transaction.executed.is_pending = false;
     session->transaction.savepoints = NULL;
@@ -484,6 +485,35 @@ forbid_in_replay(const struct sql_session *session, struct diag *diag)
                : STATUS_OK;
 }
 
+void
+session__note_shown_id(struct sql_context *cx)
+{
+    cx->session->transaction.id_was_shown = true;
+}
+
+/* A client that has the id may ask any later primary for the outcome, so the commit is logged
+ * even if nothing has changed. Such a commit needs no receipt, for it can be repeated. */
+static bool
+needs_entry(const struct sql_session *session)
+{
+    return session->transaction.id_was_shown || txn_has_redo(session->transaction.txn);
+}
+
+/* Only a writer can be submitted, and a read-only transaction may have an id, too. */
+static enum status
+become_writer(struct sql_session *session, struct diag *diag)
+{
+    struct txn *txn = session->transaction.txn;
+    if (!session->transaction.id_was_shown || txn_has_writes(txn)) {
+        return STATUS_OK;
+    }
+    const bool is_read_only = txn_read_only(txn);
+    txn_set_read_only(txn, false);
+    const enum status status = txn_write_nothing(txn, diag);
+    txn_set_read_only(txn, is_read_only);
+    return status;
+}
+
 enum sql_state
 session__commit(struct sql_session *session, const char *tag, struct diag *diag)
 {
@@ -502,6 +532,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
     portal__close_all(session); /* those that deferred triggers have opened */
     if (!is_checked || ddl_run_on_commit(session, diag) != STATUS_OK ||
         notify_before_commit(session, diag) != STATUS_OK ||
+        become_writer(session, diag) != STATUS_OK ||
         forbid_in_replay(session, diag) != STATUS_OK ||
         add_receipt(session, tag, committed, diag) != STATUS_OK ||
         txn_certify(session->transaction.txn, diag) != STATUS_OK) {
@@ -510,7 +541,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
         return SQL_FAILED;
     }
     struct txn *txn = session->transaction.txn;
-    if (!txn_has_redo(txn)) {
+    if (!needs_entry(session)) {
         txn_note_unlogged_commit(txn);
         if (!txn_has_writes(txn)) {
             txn_end_read_only(txn);
@@ -561,7 +592,7 @@ bool
 sql_block_gtid(struct sql_session *session, char text_out[GTID_TEXT_MAX])
 {
     if (session->transaction.block != BLOCK_OPEN || session->transaction.txn == NULL ||
-        !txn_has_redo(session->transaction.txn)) {
+        !needs_entry(session)) {
         return false;
     }
     gtid_format(txn_gtid(session->transaction.txn), text_out);

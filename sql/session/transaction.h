@@ -69,3 +69,5 @@ void session_keep_catalogs(struct sql_session *session);
 void session_drop_catalogs(struct sql_session *session);
 /* Returns whether the session is between those two calls. */
 bool session_keeps_catalogs(const struct sql_session *session);
+/* func_session_hooks.note_shown_id */
+void session__note_shown_id(struct sql_context *cx);

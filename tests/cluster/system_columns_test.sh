@@ -32,6 +32,12 @@ kept=$(must "$replica" "$writes" | grep -xE '[0-9]+')
 undone=$(must "$replica" "BEGIN; $writes; ROLLBACK" | grep -xE '[0-9]+')
 must "$replica" "INSERT INTO seen VALUES (-2)"
 equal "age on a replica" 3 "$(must "$replica" "SELECT age(xmin) FROM seen WHERE id = -1")"
+# These commit without a change of a permanent table.
+unwritten=$(for text in "SELECT txid_current()" "BEGIN; SET TRANSACTION READ ONLY; SELECT txid_current(); COMMIT" \
+    "BEGIN; CREATE TEMP TABLE scratch ON COMMIT DROP AS SELECT 1; SELECT txid_current_if_assigned(); COMMIT" \
+    "BEGIN; SAVEPOINT s; $writes; ROLLBACK TO s; COMMIT"; do
+    must "$replica" "$text" | grep -xE '[0-9]+'
+done | paste -sd,)
 last_id=0
 check() {
     local port id
@@ -39,6 +45,8 @@ check() {
         equal "$1: ctid and xmin on port $port" "$expected" "$(must "$port" "$digest")"
         equal "$1: outcomes on port $port" "committed|aborted|t" "$(must "$port" "SELECT txid_status($kept),
             txid_status($undone), txid_snapshot_xmin(txid_current_snapshot()) > $undone")"
+        equal "$1: commits without changes on port $port" 4 \
+            "$(must "$port" "SELECT count(*) FROM unnest('{$unwritten}'::int8[]) id WHERE txid_status(id) = 'committed'")"
         id=$(must "$port" "SELECT txid_current()")
         [ "$id" -gt "$last_id" ] || fail "$1: the transaction id $id follows $last_id"
         last_id=$id

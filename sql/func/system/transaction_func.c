@@ -35,6 +35,10 @@ give_id(struct func_call *call, bool assigns, uint64_t sign, struct value *out)
     TRY(need_transaction(call));
     TRY(assigns ? txn_assign_id(call->cx->txn, call->diag) : STATUS_OK);
     const uint64_t id = txn_id(call->cx->txn);
+    const struct func_session_hooks *hooks = call->cx->session_hooks;
+    if (id != 0 && hooks != NULL && hooks->note_shown_id != NULL) {
+        hooks->note_shown_id(call->cx);
+    }
     out->is_null = id == 0;
     out->i64 = (int64_t)(id ^ sign);
     return STATUS_OK;
