@@ -11,6 +11,8 @@ struct table_def;
 /* Privileges as PostgreSQL's initdb grants them. */
 #define TEMPLATE_ACL "{=c/postgres,postgres=CTc/postgres}"
 #define SYSTEM_SCHEMA_ACL "{postgres=UC/postgres,=U/postgres}"
+#define SYSTEM_RELATION_ACL "{postgres=arwdDxt/postgres,=r/postgres}"
+#define CONFIDENTIAL_ACL "{postgres=arwdDxt/postgres}"
 #define PUBLIC_SCHEMA_ACL "{pg_database_owner=UC/pg_database_owner,=U/pg_database_owner}"
 #define PG_TYPE_OID 1247u
 #define PG_ATTRIBUTE_OID 1249u

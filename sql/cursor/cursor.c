@@ -560,23 +560,34 @@ cursor_row_of(struct sql_context *cx, const char *name, const struct table_def *
 }
 
 /* ---- pg_cursors ---- */
+/* `cursor` is NULL for a portal of the protocol and for a FOR loop. */
+static void
+list_one(struct view_rows *rows, const char *name, const struct run *run,
+         const struct cursor *cursor, int64_t created_us)
+{
+    struct value *v = view_rows_add(rows);
+    v[COL_PG_CURSORS_NAME] =
+        (struct value){.bytes = arena_copy(rows->arena, slice_from_text(name))};
+    v[COL_PG_CURSORS_STATEMENT] =
+        (struct value){.bytes = arena_copy(rows->arena, slice_from_text(run->prepared->text))};
+    v[COL_PG_CURSORS_IS_HOLDABLE] = (struct value){.b = cursor != NULL && cursor->with_hold};
+    v[COL_PG_CURSORS_IS_BINARY] = (struct value){.b = cursor != NULL && cursor->is_binary};
+    v[COL_PG_CURSORS_IS_SCROLLABLE] = (struct value){.b = cursor != NULL && cursor->scrolls};
+    v[COL_PG_CURSORS_CREATION_TIME] = (struct value){.i64 = created_us};
+}
+
 enum status
 cursors_list(struct sql_context *cx, struct view_rows *rows)
 {
-    static const struct cursor of_protocol;
     for (struct portal *portal = NULL; (portal = portal_next(cx->session, portal)) != NULL;) {
-        const struct cursor *cursor = portal->cursor != NULL ? portal->cursor : &of_protocol;
-        if (portal->is_superseded) {
-            continue;
+        if (!portal->is_superseded) {
+            list_one(rows, portal->named.name, &portal->run, portal->cursor,
+                     portal->created_us);
         }
-        struct value *v = view_rows_add(rows);
-        v[COL_PG_CURSORS_NAME] = (struct value){.bytes = slice_from_text(portal->named.name)};
-        v[COL_PG_CURSORS_STATEMENT] =
-            (struct value){.bytes = slice_from_text(portal->run.prepared->text)};
-        v[COL_PG_CURSORS_IS_HOLDABLE] = (struct value){.b = cursor->with_hold};
-        v[COL_PG_CURSORS_IS_BINARY] = (struct value){.b = cursor->is_binary};
-        v[COL_PG_CURSORS_IS_SCROLLABLE] = (struct value){.b = cursor->scrolls};
-        v[COL_PG_CURSORS_CREATION_TIME] = (struct value){.i64 = portal->created_us};
+    }
+    for (const struct routine_query *loop = routine_query_innermost_loop(cx->session);
+         loop != NULL; loop = loop->outer_listed) {
+        list_one(rows, loop->portal_name, &loop->run, NULL, loop->created_us);
     }
     return STATUS_OK;
 }

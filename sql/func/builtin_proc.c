@@ -43,6 +43,16 @@ static const struct declared {
 #undef DECLARED
 };
 
+static const struct marks {
+    uint32_t oid;
+    bool is_leakproof;
+    float cost, rows;
+} planner_marks[] = {
+#define MARKS(oid, is_leakproof, cost, rows) {oid, is_leakproof, cost, rows},
+#include "sql/func/planner_marks.def"
+#undef MARKS
+};
+
 const struct type *
 signature_type_by_name(struct slice name)
 {
@@ -91,10 +101,11 @@ wants(const struct walk *walk, uint32_t oid)
     return oid != 0 && (walk->only == 0 || walk->only == oid);
 }
 
+/* A row begins with its oid. */
 static int
-compare_declared(const void *oid, const void *row)
+compare_oids(const void *oid, const void *row)
 {
-    return (int)*(const uint32_t *)oid - (int)((const struct declared *)row)->oid;
+    return (int)*(const uint32_t *)oid - (int)*(const uint32_t *)row;
 }
 
 static void
@@ -103,9 +114,8 @@ offer(const struct walk *walk, const struct func *func, struct builtin_proc *pro
     if (!wants(walk, func->oid)) {
         return;
     }
-    const struct declared *declared =
-        bsearch(&func->oid, declarations, ARRAY_SIZE(declarations), sizeof(*declared),
-                compare_declared);
+    const struct declared *declared = bsearch(
+        &func->oid, declarations, ARRAY_SIZE(declarations), sizeof(*declared), compare_oids);
     proc->func = *func;
     proc->func.args = proc->args;
     for (unsigned i = 0; i < func->arg_count; i++) {
@@ -252,6 +262,13 @@ builtin_proc_describe(const struct builtin_proc *proc, struct arena *arena)
                                .returns_set = proc->set != NULL && !proc->set->is_scalar,
                                .aggregate_kind = proc->aggregate_kind,
                                .parallel = proc->parallel};
+    const struct marks *marks = bsearch(&func->oid, planner_marks, ARRAY_SIZE(planner_marks),
+                                        sizeof(*marks), compare_oids);
+    if (marks != NULL) {
+        function->is_leakproof = marks->is_leakproof;
+        function->cost = marks->cost;
+        function->rows = function->returns_set ? marks->rows : 0;
+    }
     user_function_set_parameters(function, all, count, arena);
     if (func->variadic && func->args[func->arg_count - 1] == TYPE_ANY) {
         function->variadic_element = TYPE_ANY;

@@ -95,6 +95,7 @@ struct user_function {
     float cost, rows; /* 0: the default; ROWS is only kept and shown */
     char parallel;    /* pg_proc.proparallel: kept and shown */
     bool security_definer;
+    bool is_leakproof; /* of a built-in function: only shown */
     unsigned setting_count;
     const struct routine_setting *settings; /* see user_function_set_settings() */
     const char *search_path;                /* the value of that setting; NULL: the caller's */

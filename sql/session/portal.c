@@ -454,6 +454,9 @@ bind_prepared(struct sql_session *session, const char *portal_name, const char *
     }
     struct portal *portal = session->driven_portal = portal_new(session, portal_name);
     run_init(&portal->run, session, prepared, compiled, &portal->arena);
+    portal->run.counted_name = prepared_name[0] != '\0' && param_count > 0
+                                   ? arena_strdup(&portal->arena, prepared_name)
+                                   : NULL;
     if (compiled != NULL) {
         status = bind_params(session, portal, params, param_count, diag);
     }

@@ -89,7 +89,8 @@ add_own_row(struct sql_session *session, const struct named_prepared *own,
     struct value *v =
         add_row(rows, own->named.name, own->prepared->text, (const char *)signature.data);
     v[COL_PG_PREPARED_STATEMENTS_FROM_SQL].b = own->prepared->owner != NULL;
-    v[COL_PG_PREPARED_STATEMENTS_GENERIC_PLANS].i64 = own->use_count;
+    v[COL_PG_PREPARED_STATEMENTS_GENERIC_PLANS].i64 = own->use_count - own->custom_count;
+    v[COL_PG_PREPARED_STATEMENTS_CUSTOM_PLANS].i64 = own->custom_count;
     buf_deinit(&signature);
 }
 

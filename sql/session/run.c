@@ -159,7 +159,16 @@ run_plan(struct sql_session *session, struct run *run, struct sql_result *result
             run->prepared->is_model ? lifted->values : run->prepared->lifted_values;
         run->cx.param_count = lifted->count;
     }
-    return plan_unit_for_run(run->compiled->unit, &run->cx, &run->unit);
+    TRY(plan_unit_for_run(run->compiled->unit, &run->cx, &run->unit));
+    if (run->counted_name != NULL && lifted == NULL && run->cx.param_count > 0 &&
+        (run->unit != run->compiled->unit || session->settings.plans_custom)) {
+        struct named_prepared *named = prepared__find(session, run->counted_name);
+        if (named != NULL && named->custom_count < named->use_count) { /* it may be a new one */
+            named->custom_count++;
+        }
+    }
+    run->counted_name = NULL;
+    return STATUS_OK;
 }
 
 static void

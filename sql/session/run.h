@@ -25,6 +25,7 @@ struct run {
     struct snapshot snapshot;
     struct admission admission;    /* of a bound run: as its Bind has left it */
     struct sql_prepared *prepared; /* reference */
+    const char *counted_name; /* of the prepared statement, until a plan is chosen; or NULL */
     struct compiled *compiled;
     struct plan_unit *unit; /* reference, while executing */
     struct sql_context cx;  /* of the execution, which borrows it */

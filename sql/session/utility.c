@@ -351,6 +351,7 @@ run_init_with_args(struct sql_session *session, struct sql_prepared *prepared,
         TRY(expr_evaluate(cx, expr, &values[i]));
     }
     run_init(run_out, session, prepared, compiled, cx->arena);
+    run_out->counted_name = execute->name;
     run_out->cx.params = values;
     run_out->cx.param_types = types;
     run_out->cx.param_count = count;

@@ -89,6 +89,13 @@ is_confidential(uint32_t relation)
            relation == NODE_SETTING_OID;
 }
 
+struct value
+catalog__system_relation_acl(struct arena *arena, uint32_t relation)
+{
+    return value_array(arena, TYPE_TEXT_ARRAY,
+                       is_confidential(relation) ? CONFIDENTIAL_ACL : SYSTEM_RELATION_ACL);
+}
+
 static bool
 is_restricted(struct object_ref ref)
 {
@@ -211,12 +218,12 @@ catalog__mirror_acl(struct sql_context *cx, uint32_t relation, unsigned *changed
     TRY(catalog__has_table(cx, place->table, &exists));
     TRY(exists ? catalog__read_row(cx, place->index, keys, place->key_count, &stored)
                : STATUS_OK);
-    const struct value acl =
-        stored != NULL ? stored[place->acl_no] : (struct value){.is_null = true};
+    const struct value acl = stored != NULL && !stored[place->acl_no].is_null
+                                 ? stored[place->acl_no]
+                                 : catalog__system_relation_acl(cx->arena, relation);
     TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
     const struct value *shown = row != NULL ? &row[COL_PG_CLASS_RELACL] : &acl;
-    if (shown->is_null == acl.is_null &&
-        (acl.is_null || slice_equal(shown->bytes, acl.bytes))) {
+    if (!shown->is_null && slice_equal(shown->bytes, acl.bytes)) {
         return STATUS_OK;
     }
     (*changed_io)++;

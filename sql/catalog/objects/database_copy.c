@@ -4,6 +4,7 @@
  * the order of the old ones, because the age of an object matters. An id is replaced wherever a
  * row has it: in a column of type oid, in an array of them, and in a stored text.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/database.h"
@@ -310,7 +311,10 @@ check_system_acl(const struct copying *c, const struct catalog_scan *scan)
     if (catalog_is_beside_postgres(cx) || catalog__scan_database(scan) != DATABASE_ALL) {
         return STATUS_OK;
     }
-    if ((table == PG_CLASS_OID && !v[COL_PG_CLASS_RELACL].is_null) ||
+    if ((table == PG_CLASS_OID && !v[COL_PG_CLASS_RELACL].is_null &&
+         !slice_equal(
+             v[COL_PG_CLASS_RELACL].bytes,
+             catalog__system_relation_acl(cx->arena, v[COL_PG_CLASS_OID].u32).bytes)) ||
         (table == PG_NAMESPACE_OID &&
          !slice_equal(v[COL_PG_NAMESPACE_NSPACL].bytes,
                       catalog__system_schema_acl(cx->arena).bytes))) {

@@ -81,15 +81,16 @@ catalog_set_statistics(struct sql_context *cx, const struct table_def *table,
                        unsigned attribute_no, const struct column_stats *stats)
 {
     const struct type *type = table->columns[attribute_no - 1].type;
-    struct value keys[] = {value_oid(table->id.v), value_i16((int)attribute_no)};
+    struct value keys[] = {value_oid(table->id.v), value_i16((int)attribute_no),
+                           value_bool(stats->is_inherited)};
     struct catalog_row row;
     unsigned place = 0;
-    TRY(catalog__delete_statistics(cx, keys, 2));
+    TRY(catalog__delete_statistics(cx, keys, ARRAY_SIZE(keys)));
     catalog__row_init(cx->catalog->catalogs, &row, PG_STATISTIC_OID);
     struct value *v = row.values;
     v[COL_PG_STATISTIC_STARELID] = keys[0];
     v[COL_PG_STATISTIC_STAATTNUM] = keys[1];
-    v[COL_PG_STATISTIC_STAINHERIT] = value_bool(table->partitioning != NULL);
+    v[COL_PG_STATISTIC_STAINHERIT] = keys[2];
     v[COL_PG_STATISTIC_STANULLFRAC] = (struct value){.f32 = (float)stats->null_share};
     v[COL_PG_STATISTIC_STAWIDTH] = value_i32(stats->width);
     v[COL_PG_STATISTIC_STADISTINCT] = (struct value){.f32 = (float)stats->distinct};
@@ -195,6 +196,9 @@ catalog__load_statistics(struct sql_context *cx, struct cached_table *table)
         int no = scan.values[COL_PG_STATISTIC_STAATTNUM].i16;
         if (status != STATUS_OK || !found || no < 1 || (unsigned)no > table->def.column_count) {
             continue;
+        }
+        if (scan.values[COL_PG_STATISTIC_STAINHERIT].b && table->def.partitioning == NULL) {
+            continue; /* a parent and its children are planned one by one */
         }
         struct column_def *column = &table->def.columns[no - 1];
         struct column_stats *stats = arena_new(&table->arena, struct column_stats);

@@ -11,6 +11,7 @@
 #include "sql/catalog/catalog.h"
 
 struct column_stats {
+    bool is_inherited; /* of the table together with its partitions or children */
     double null_share;
     double distinct;    /* how many values; below 0: as a share of the rows; 0: not known */
     double correlation; /* of the order of values with that of the rows: -1 to 1 */

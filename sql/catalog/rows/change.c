@@ -59,7 +59,9 @@ catalog__add_class_row(struct sql_context *cx, const struct class_row *c)
     v[COL_PG_CLASS_RELOWNER] = value_oid(sql_role(cx));
     if (c->kind == RELATION_COMPOSITE) {
         TRY(catalog__add_securable(cx, ACL_TYPE, c->id, c->schema));
-    } else if (!is_part && c->id >= CATALOG_OBJECT_ID_END) {
+    } else if (is_system) {
+        v[COL_PG_CLASS_RELACL] = catalog__system_relation_acl(cx->arena, c->id);
+    } else if (!is_part) {
         TRY(catalog__new_acl(cx, c->kind == RELATION_SEQUENCE ? ACL_SEQUENCE : ACL_RELATION,
                              c->schema, &v[COL_PG_CLASS_RELACL]));
     }

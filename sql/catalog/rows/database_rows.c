@@ -4,6 +4,7 @@
  * are NULL. So a later release can add columns, and the mark is read without decoding the row.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/rows/database_rows.h"
+#include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
 #include "sql/catalog/objects/foreign.h"
@@ -149,13 +150,17 @@ with_first_acl(const struct sql_context *cx, const struct table_def *table, stru
     struct arena arena;
     struct buf shown = BUF_EMPTY;
     arena_init(&arena);
-    *acl = is_schema ? (struct column_value){.bytes = catalog__system_schema_acl(&arena).bytes}
-                     : (struct column_value){.is_null = true};
-    for (unsigned i = 0; i < table->column_count; i++) {
-        columns[i].is_null |= columns[i].bytes.data == NULL; /* a column of a later release */
+    const uint32_t id = get_u32(columns[0].bytes.data);
+    const struct slice first = is_schema ? catalog__system_schema_acl(&arena).bytes
+                                         : catalog__system_relation_acl(&arena, id).bytes;
+    if (acl->form != COLUMN_PLAIN || !slice_equal(acl->bytes, first)) {
+        *acl = (struct column_value){.bytes = first};
+        for (unsigned i = 0; i < table->column_count; i++) {
+            columns[i].is_null |= columns[i].bytes.data == NULL; /* of a later release */
+        }
+        tuple_encode_whole(&shown, table->storage.kinds, columns, table->column_count);
+        tuple = keep_shown(cx->catalog->catalogs, buf_slice(&shown));
     }
-    tuple_encode_whole(&shown, table->storage.kinds, columns, table->column_count);
-    tuple = keep_shown(cx->catalog->catalogs, buf_slice(&shown));
     buf_deinit(&shown);
     arena_deinit(&arena);
     return tuple;

@@ -37,8 +37,9 @@ add_proc(struct view_rows *rows, const struct user_function *one, char kind)
     v[COL_PG_PROC_PRONAMESPACE] = value_oid(SCHEMA_PG_CATALOG);
     v[COL_PG_PROC_PROOWNER] = value_oid(OWNER_OID);
     v[COL_PG_PROC_PROLANG] = value_oid(LANGUAGE_INTERNAL_OID);
-    v[COL_PG_PROC_PROCOST].f32 = 1;
-    v[COL_PG_PROC_PROROWS].f32 = one->returns_set ? 1000 : 0;
+    v[COL_PG_PROC_PROCOST].f32 = one->cost > 0 ? one->cost : 1;
+    v[COL_PG_PROC_PROROWS].f32 = one->rows > 0 ? one->rows : one->returns_set ? 1000 : 0;
+    v[COL_PG_PROC_PROLEAKPROOF] = value_bool(one->is_leakproof);
     v[COL_PG_PROC_PROKIND] = value_char(kind);
     v[COL_PG_PROC_PROISSTRICT] = value_bool(func->strict);
     v[COL_PG_PROC_PRORETSET] = value_bool(one->returns_set);
@@ -128,11 +129,8 @@ add_user_functions(struct sql_context *cx, struct view_rows *rows)
             v[COL_PG_PROC_PROBIN] =
                 value_text(arena_printf(cx->arena, "$libdir/%s", one->library));
         }
-        v[COL_PG_PROC_PROCOST].f32 = one->cost > 0                    ? one->cost
-                                     : one->kind == ROUTINE_AGGREGATE ? 1
-                                                                      : USER_FUNCTION_COST;
-        if (one->rows > 0) {
-            v[COL_PG_PROC_PROROWS].f32 = one->rows;
+        if (one->cost <= 0 && one->kind != ROUTINE_AGGREGATE) {
+            v[COL_PG_PROC_PROCOST].f32 = USER_FUNCTION_COST;
         }
     }
     return STATUS_OK;

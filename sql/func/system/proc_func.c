@@ -173,7 +173,9 @@ append_definition(struct sql_context *cx, const struct user_function *proc, stru
                                        : "",
                proc->func.strict ? " STRICT" : "");
     buf_append_text(out, proc->security_definer ? " SECURITY DEFINER" : "");
-    if (proc->cost > 0 && proc->cost != (proc->library != NULL ? 1 : USER_FUNCTION_COST)) {
+    buf_append_text(out, proc->is_leakproof ? " LEAKPROOF" : "");
+    const bool is_compiled = proc->library != NULL || proc->func.oid < CATALOG_OBJECT_ID_END;
+    if (proc->cost > 0 && proc->cost != (is_compiled ? 1 : USER_FUNCTION_COST)) {
         buf_printf(out, " COST %g", (double)proc->cost);
     }
     if (proc->rows > 0 && proc->rows != 1000) {
@@ -233,6 +235,27 @@ DEFINE_ROWS(get_function_identity, 1)
 DEFINE_ROWS(get_function_result, 1)
 {
     return give_text(call, v[0].u32, append_result, out);
+}
+
+/* The number counts all parameters, from 1. */
+DEFINE_ROWS(get_function_default, 2)
+{
+    struct sql_context cx = context_of(call);
+    struct user_function *proc;
+    TRY(find_proc(&cx, v[0].u32, &proc));
+    out->is_null = proc == NULL || v[1].i32 < 1 || (unsigned)v[1].i32 > proc->parameter_count ||
+                   proc->parameters[v[1].i32 - 1].default_sql == NULL;
+    if (out->is_null) {
+        return STATUS_OK;
+    }
+    struct buf text = BUF_EMPTY;
+    bool found;
+    const enum status status = cx.catalog_hooks->expression_text(
+        &cx, slice_from_text(proc->parameters[v[1].i32 - 1].default_sql), 0, false, &text,
+        &found);
+    out->bytes = arena_copy(call->arena, buf_slice(&text));
+    buf_deinit(&text);
+    return status;
 }
 
 DEFINE_ROWS(function_definition, 1)

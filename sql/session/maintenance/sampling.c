@@ -50,7 +50,8 @@ struct sample {
     double next;     /* the number of the next row to take */
     uint64_t seen;
     struct column_sample *columns;       /* by column of the table; items NULL: not wanted */
-    struct condition_sample *conditions; /* by index of the table; NULL: it is partitioned */
+    struct condition_sample *conditions; /* by index of the table; NULL: is_inherited */
+    bool is_inherited;                   /* it is taken of partitions or children */
 };
 
 /* ---- taking rows ---- */
@@ -346,7 +347,7 @@ static enum status
 override_distinct(struct sql_context *cx, const struct table_def *table, unsigned attribute_no,
                   struct column_stats *stats)
 {
-    const char *wanted = table->partitioning != NULL ? "n_distinct_inherited" : "n_distinct";
+    const char *wanted = stats->is_inherited ? "n_distinct_inherited" : "n_distinct";
     char **options;
     unsigned count;
     TRY(catalog_column_options(cx, table->id, attribute_no, &options, &count));
@@ -369,6 +370,7 @@ write_columns(struct sql_context *cx, const struct table_def *table, struct samp
         if (sample->columns[i].items != NULL) {
             summarise(sample, &sample->columns[i], (double)sample->seen, &sample->arena,
                       &stats);
+            stats.is_inherited = sample->is_inherited;
             TRY(override_distinct(cx, table, i + 1, &stats));
             TRY(catalog_set_statistics(cx, table, i + 1, &stats));
             TRY(txn_check(cx->txn, cx->diag));
@@ -403,7 +405,7 @@ static enum status
 open_conditions(struct sql_context *cx, const struct table_def *table, struct object_id only,
                 struct sample *sample)
 {
-    if (table->partitioning != NULL) {
+    if (sample->is_inherited || table->partitioning != NULL) {
         return STATUS_OK;
     }
     sample->conditions =
@@ -465,7 +467,7 @@ statistics_collect(struct sql_context *cx, const struct partition_tree *tree,
                    struct sample_counts *counts_out)
 {
     const struct table_def *table = tree->tables[0];
-    struct sample sample = {0};
+    struct sample sample = {.is_inherited = table->partitioning != NULL || tree->count > 1};
     uint64_t live_rows = 0;
     for (unsigned i = 0; i < tree->count; i++) {
         live_rows += table_size(cx->txn, tree->tables[i]->id).live_rows;

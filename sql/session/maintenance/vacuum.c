@@ -167,7 +167,7 @@ maintenance_count_indexed(struct sql_session *session, const struct table_def *t
                : try_set_counts(session, &c, false, &is_set);
 }
 
-/* The table, which is locked, and its partitions. Those may change until they are locked.
+/* The table, which is locked, and those below it. They may change until they are locked.
  * As in PostgreSQL, SKIP_LOCKED waits for them. The node's own ANALYZE gets an empty tree
  * instead, for it must not be part of a deadlock. */
 static enum status
@@ -178,7 +178,8 @@ lock_tree(struct sql_session *session, struct object_id id, struct partition_tre
         const struct table_def *table;
         bool is_locked = true;
         TRY(catalog_table_by_id(cx, id, &table));
-        TRY(catalog_staying_tree(cx, table, tree_out));
+        TRY(table->child_count > 0 ? catalog_inheritance_tree(cx, table, tree_out)
+                                   : catalog_staying_tree(cx, table, tree_out));
         for (unsigned i = 1; i < tree_out->count; i++) {
             const struct object_id below = tree_out->tables[i]->id;
             is_locked = is_locked && table_lock_held(cx->txn, below, TABLE_LOCK_ACCESS_SHARE);
@@ -201,13 +202,13 @@ lock_tree(struct sql_session *session, struct object_id id, struct partition_tre
 }
 
 static enum status
-analyze_tree(const struct analyzing *a, const struct partition_tree *tree, const bool *columns)
+sample_tree(const struct analyzing *a, const struct partition_tree *tree, const bool *columns,
+            struct counted *counted_out)
 {
     struct sql_context *cx = &a->session->cx;
     const struct table_def *table = tree->tables[0];
-    const bool is_parent = table->partitioning != NULL;
+    const bool is_parent = table->partitioning != NULL || tree->count > 1;
     struct sample_counts *counts = arena_array(cx->arena, struct sample_counts, tree->count);
-    uint64_t rows = 0;
     if (a->verbose) {
         session_notice(a->session, a->session->sink, "INFO", SQLSTATE_SUCCESS,
                        "analyzing \"%s.%s\"%s", table->schema_name, table->name,
@@ -215,17 +216,30 @@ analyze_tree(const struct analyzing *a, const struct partition_tree *tree, const
     }
     const char *target = settings_get(&a->session->settings, "default_statistics_target");
     TRY(statistics_collect(cx, tree, columns, (unsigned)strtoul(target, NULL, 10), counts));
+    *counted_out = (struct counted){.table = table, .index_shares = counts[0].index_shares};
     for (unsigned i = 0; i < tree->count; i++) {
-        rows += counts[i].rows;
+        counted_out->rows += counts[i].rows;
         if (a->verbose && (!is_parent || counts[i].rows > 0)) {
             report(a, tree->tables[i], &counts[i]);
         }
     }
+    return STATUS_OK;
+}
+
+/* A table with children gets statistics of its own rows, and others of the whole tree. */
+static enum status
+analyze_tree(const struct analyzing *a, const struct partition_tree *tree, const bool *columns)
+{
+    struct sql_context *cx = &a->session->cx;
+    const struct table_def *table = tree->tables[0];
+    struct partition_tree counted_tree = *tree;
+    struct counted c, whole;
+    counted_tree.count = table->partitioning != NULL ? tree->count : 1;
+    TRY(sample_tree(a, &counted_tree, columns, &c));
+    TRY(counted_tree.count < tree->count ? sample_tree(a, tree, columns, &whole) : STATUS_OK);
     accounting_note_analyze(cx->engine->accounting, cx->database_id, table->id,
                             a->session->is_of_node);
     bool is_set;
-    const struct counted c = {
-        .table = table, .rows = rows, .index_shares = counts[0].index_shares};
     TRY(try_set_counts(a->session, &c, !a->skips_locked, &is_set));
     TRY(set_index_counts(a->session, &c));
     if (!is_set) {

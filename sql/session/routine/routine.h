@@ -123,6 +123,10 @@ struct routine_query {
     struct kept_row *kept, **kept_end; /* the result of a utility statement */
     struct routine_query *outer_loop;  /* if it is among call->loops */
     struct arena batch_arena; /* then it has a copy of the batch that was given out last */
+    /* A FOR loop is a row of pg_cursors. The name is NULL for other statements. */
+    const char *portal_name;
+    int64_t created_us;
+    struct routine_query *outer_listed;
 };
 /* 0A000 if the plan uses the table that a statement around the call has half changed, or one of
  * its partitions. It is asked of each plan that runs in the call, also of a foreign key's. */
@@ -133,6 +137,8 @@ MUST_CHECK enum status routine_query__check_tables(const struct routine_call *ca
  * rows that are asked for. *is_paced_out is false if it does neither. */
 MUST_CHECK enum status routine_query__begin_loop(struct routine_query *query,
                                                  bool *is_paced_out);
+/* Returns the query of the innermost running FOR loop, or NULL. */
+const struct routine_query *routine_query_innermost_loop(const struct sql_session *session);
 /* Before the transaction ends: reads the rows that the loop has not had yet, and keeps them. */
 MUST_CHECK enum status routine_query__keep_rest(struct routine_query *query);
 /* `params` have the types of compiled->params, and stay as they are until the query is closed.

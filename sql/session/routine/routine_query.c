@@ -6,6 +6,7 @@
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/maintenance/session_checks.h"
 #include "sql/session/monitor/audited.h"
+#include "sql/session/portal.h"
 #include "sql/session/routine/routine.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
@@ -324,7 +325,12 @@ enum status
 routine_query__begin_loop(struct routine_query *query, bool *is_paced_out)
 {
     struct run *run = &query->run;
+    struct sql_session *session = query->call->session;
     *is_paced_out = false;
+    query->portal_name = portal_unused_name(session, &query->arena);
+    query->created_us = session->cx.statement_start_us;
+    query->outer_listed = session->routines.listed_loop;
+    session->routines.listed_loop = query;
     if (query->call->may_commit) {
         arena_init(&query->batch_arena);
         query->outer_loop = query->call->loops;
@@ -333,10 +339,16 @@ routine_query__begin_loop(struct routine_query *query, bool *is_paced_out)
     if (run->execution == NULL || routine_query__changes_rows(query)) {
         return STATUS_OK;
     }
-    run->cx.diag = query->call->session->cx.diag;
+    run->cx.diag = session->cx.diag;
     TRY(run_pace(run));
     *is_paced_out = run->is_paced || !run->unit->query->reads_only;
     return STATUS_OK;
+}
+
+const struct routine_query *
+routine_query_innermost_loop(const struct sql_session *session)
+{
+    return session->routines.listed_loop;
 }
 
 enum status
@@ -409,6 +421,10 @@ routine_query__close(struct routine_query *query)
     if (compiled->unit != NULL && compiled->unit->now_was_read) {
         plan_unit_unref(compiled->unit);
         compiled->unit = NULL;
+    }
+    if (query->portal_name != NULL) {
+        query->call->session->routines.listed_loop = query->outer_listed;
+        query->portal_name = NULL;
     }
     if (query->call->loops == query) {
         query->call->loops = query->outer_loop;
