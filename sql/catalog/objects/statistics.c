@@ -8,6 +8,7 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/func/func.h"
+#include "sql/func/value_text.h"
 #include "sql/types/array.h"
 #include "storage/txn/snapshot.h"
 
@@ -21,10 +22,16 @@ texts_of(struct sql_context *cx, const struct type *type, const struct value *va
 {
     struct array_builder builder;
     struct buf text = BUF_EMPTY;
+    /* pg_stats shows these texts. No index has an aclitem, so no plan needs to read it back. */
+    const bool is_acl = type_named(type_without_domain(type)) == TYPE_ACLITEM;
     array_begin(&builder, TYPE_TEXT);
     for (unsigned i = 0; i < count; i++) {
         buf_clear(&text);
-        value_to_text(type, &values[i], &text);
+        if (is_acl) {
+            value_describe(cx, type, &values[i], &text);
+        } else {
+            value_to_text(type, &values[i], &text);
+        }
         array_add(&builder, &(struct value){.bytes = buf_slice(&text)});
     }
     buf_deinit(&text);

@@ -28,6 +28,11 @@ BEGIN
     END;
 END $$;
 
+CREATE TABLE granted AS SELECT 'postgres=r/postgres'::aclitem AS item FROM generate_series(1, 2);
+ANALYZE granted;
+SELECT most_common_vals FROM pg_stats WHERE tablename = 'granted';
+DROP TABLE granted;
+
 CREATE TABLE vehicle (wheels int);
 CREATE TABLE truck (payload int, wheels int) INHERITS (vehicle);
 CREATE INDEX ON vehicle (wheels) WHERE wheels = 2;
