@@ -146,4 +146,5 @@ def main():
     sys.exit(len(alike) < len(results))
 
 
-main()
+if __name__ == "__main__":
+    main()
