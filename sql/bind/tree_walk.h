@@ -32,6 +32,8 @@ bool expr__writes_fixed_texts(const struct expr *expr);
 bool query__is_volatile(const struct query *query);
 /* Does a sub-query inside lock or change rows? */
 bool expr__locks_rows(const struct expr *expr);
+/* Does it run a sub-query, or a function of a user? */
+bool expr__is_costly(const struct expr *expr);
 /* Would a second run lock, change or give something else? */
 static inline bool
 query_has_effects(const struct query *query)

@@ -141,6 +141,22 @@ query__is_volatile(const struct query *query)
 }
 
 static void
+visit_costly(void *found, struct expr *expr, unsigned depth)
+{
+    UNUSED(depth);
+    *(bool *)found |=
+        expr_has_query(expr) || (expr->kind == EXPR_FUNC && expr->op.user_call != NULL);
+}
+
+bool
+expr__is_costly(const struct expr *expr)
+{
+    bool found = false;
+    expr_walk(expr, 0, visit_costly, &found);
+    return found;
+}
+
+static void
 visit_locking(void *found, struct expr *expr, unsigned depth)
 {
     UNUSED(depth);

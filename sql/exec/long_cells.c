@@ -35,25 +35,6 @@ load(const struct decoder *decoder, struct node *node, struct long_cell *cell, u
     return STATUS_OK;
 }
 
-/* Does the scalar need the column's bytes? IS NULL does not. */
-static bool
-reads(const struct px *px, unsigned slot)
-{
-    unsigned i = 0;
-    while (i < px->slot_count && px->slots[i] != slot) {
-        i++;
-    }
-    bool asks_null = px->kind == EXPR_IS_NULL || px->kind == EXPR_IS_NOT_NULL;
-    if (i == px->slot_count || (asks_null && px->args[0]->kind == EXPR_COLUMN)) {
-        return false;
-    }
-    bool any = px->arg_count == 0 || px->subplan != NULL;
-    for (i = 0; i < px->arg_count && !any; i++) {
-        any = reads(px->args[i], slot);
-    }
-    return any;
-}
-
 /* The rows that the filter leaves, at their old numbers; the batch is narrowed. */
 static enum status
 select_rows(struct decoder *decoder, struct node *node, uint16_t *rows, unsigned *count_out)
@@ -61,7 +42,7 @@ select_rows(struct decoder *decoder, struct node *node, uint16_t *rows, unsigned
     const struct px *filter = node->plan->filter;
     struct batch *out = &node->out;
     for (unsigned i = 0; i < decoder->cell_count; i++) {
-        if (reads(filter, decoder->cells[i].slot)) {
+        if (px_reads_bytes(filter, decoder->cells[i].slot)) {
             TRY(load(decoder, node, &decoder->cells[i], decoder->cells[i].row));
         }
     }

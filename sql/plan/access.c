@@ -289,13 +289,22 @@ is_disabled(const struct planner *pl, const struct scan_path *path)
                                   : disabled.index_scan;
 }
 
-/* As in PostgreSQL, a disabled method still serves a scan that no enabled one can do. */
+static bool
+is_partial(const struct scan_path *path)
+{
+    return path->index != NULL && path->keys != NULL && path->keys->condition != NULL;
+}
+
+/* As in PostgreSQL, a disabled method still serves a scan that no enabled one can do. Of equal
+ * costs a partial index wins: it lacks the rows that have left it since the last ANALYZE. */
 static bool
 is_better(const struct planner *pl, const struct scan_path *path, const struct scan_path *best)
 {
     bool best_is_disabled = is_disabled(pl, best);
     return is_disabled(pl, path) != best_is_disabled ? best_is_disabled
-                                                     : path->cost < best->cost;
+           : path->cost != best->cost
+               ? path->cost < best->cost
+               : is_partial(path) && best->index != NULL && !is_partial(best);
 }
 
 static bool

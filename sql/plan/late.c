@@ -1,8 +1,10 @@
 /* late.c: long values that nobody reads before the last operator are loaded behind it: a sort,
  * a join or a LIMIT in between carries references and drops rows before anything is read for
- * them.
+ * them. Those that are only counted or tested for NULL are never loaded.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/plan/planner.h"
+
+#define COUNT_ANY_OID 2147 /* aggregates.def */
 
 /* Columns of a node, on the way down: may they come late? On the way up: they do. */
 struct late {
@@ -17,12 +19,39 @@ late_new(struct sql_context *cx, unsigned count)
                          arena_array(cx->arena, struct object_id, MAX(count, 1U))};
 }
 
+static struct late
+all_late(struct sql_context *cx, unsigned count)
+{
+    struct late late = late_new(cx, count);
+    memset(late.is, 1, count * sizeof(*late.is));
+    return late;
+}
+
+bool
+px_reads_bytes(const struct px *px, unsigned slot)
+{
+    unsigned i = 0;
+    while (i < px->slot_count && px->slots[i] != slot) {
+        i++;
+    }
+    bool asks_null = px->kind == EXPR_IS_NULL || px->kind == EXPR_IS_NOT_NULL;
+    if (i == px->slot_count || (asks_null && px->args[0]->kind == EXPR_COLUMN)) {
+        return false;
+    }
+    bool any = px->arg_count == 0 || px->subplan != NULL;
+    for (i = 0; i < px->arg_count && !any; i++) {
+        any = px_reads_bytes(px->args[i], slot);
+    }
+    return any;
+}
+
 /* What a scalar reads must be there; its slots begin at `first`. */
 static void
 take_out(struct late *late, const struct px *px, unsigned first)
 {
     for (unsigned i = 0; px != NULL && i < px->slot_count; i++) {
-        late->is[first + px->slots[i]] = false;
+        bool *is_late = &late->is[first + px->slots[i]];
+        *is_late = *is_late && !px_reads_bytes(px, px->slots[i]);
     }
 }
 
@@ -52,13 +81,8 @@ passes_on(const struct plan_node *project, unsigned target)
 static void
 defer_project(struct sql_context *cx, struct plan_node *node, struct late *late)
 {
-    struct late below = late_new(cx, node->left->column_count);
+    struct late below = all_late(cx, node->left->column_count);
     struct px *const *targets = node->project.targets;
-    for (unsigned i = 0; i < node->column_count; i++) {
-        if (late->is[i] && passes_on(node, i)) {
-            below.is[targets[i]->no] = true;
-        }
-    }
     for (unsigned i = 0; i < node->column_count; i++) {
         if (!late->is[i] || !passes_on(node, i)) {
             take_out(&below, targets[i], 0);
@@ -93,6 +117,26 @@ defer_join(struct sql_context *cx, struct plan_node *node, struct late *late)
 }
 
 static void
+defer_aggregate(struct sql_context *cx, struct plan_node *node)
+{
+    struct late below = all_late(cx, node->left->column_count);
+    for (unsigned i = 0; i < node->aggregate.group_count; i++) {
+        take_out(&below, node->aggregate.groups[i], 0);
+    }
+    for (unsigned i = 0; i < node->aggregate.aggregate_count; i++) {
+        const struct plan_aggregate *call = &node->aggregate.aggregates[i];
+        bool counts_column = call->aggregate != NULL && call->aggregate->oid == COUNT_ANY_OID &&
+                             !call->distinct && call->order_count == 0 &&
+                             call->args[0]->kind == EXPR_COLUMN;
+        take_out(&below, call->filter, 0);
+        for (unsigned k = 0; !counts_column && k < call->arg_count; k++) {
+            take_out(&below, call->args[k], 0);
+        }
+    }
+    defer(cx, node->left, &below);
+}
+
+static void
 defer(struct sql_context *cx, struct plan_node *node, struct late *late)
 {
     take_out(late, node->filter, 0);
@@ -123,6 +167,10 @@ defer(struct sql_context *cx, struct plan_node *node, struct late *late)
     case PLAN_INCREMENTAL:
         defer(cx, node->left, late);
         return;
+    case PLAN_AGGREGATE:
+        defer_aggregate(cx, node);
+        memset(late->is, 0, node->column_count * sizeof(*late->is));
+        return;
     default:
         memset(late->is, 0, node->column_count * sizeof(*late->is));
         return;
@@ -135,11 +183,12 @@ plan__load_late(struct sql_context *cx, struct plan *plan)
     struct plan_node *root = plan->root;
     bool only_scans =
         root->left == NULL || (root->kind == PLAN_PROJECT && root->left->left == NULL);
-    if (plan->changes || only_scans) {
-        return; /* a scan loads for the rows that its filter leaves */
+    if (plan->changes) {
+        return;
     }
-    struct late late = late_new(cx, root->column_count);
-    memset(late.is, 1, root->column_count * sizeof(*late.is));
+    /* A scan loads only for the rows that its filter leaves. */
+    struct late late =
+        only_scans ? late_new(cx, root->column_count) : all_late(cx, root->column_count);
     defer(cx, root, &late);
     plan->late = arena_array(cx->arena, struct plan_late, MAX(root->column_count, 1U));
     for (unsigned i = 0; i < root->column_count; i++) {

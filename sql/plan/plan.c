@@ -158,7 +158,12 @@ plan_input(struct planner *pl, struct rel *rel_out)
     /* HAVING alone makes one group, whatever rows there are. */
     bool reads_rows = query->having == NULL || query->has_aggregates || query->group_count > 0;
     if (query->from_count > 0 && reads_rows) {
+        bool is_planned;
         plan__want_order(pl);
+        TRY(plan__from_for_window(pl, rel_out, &is_planned));
+        if (is_planned) {
+            return STATUS_OK;
+        }
         TRY(plan__from(pl, rel_out));
         pl->wants_order = ORDER_ANY;
         return plan__begin_segments(pl, rel_out);
@@ -409,8 +414,9 @@ targets_before_sort(struct planner *pl)
 /* Whether some targets wait until ORDER BY and DISTINCT ON are done, as in PostgreSQL. A
  * volatile target is computed for rows in order, and for none that DISTINCT ON or LIMIT drops.
  * So is one that locks rows, if some rows may never be read. A set-returning target is expanded
- * after DISTINCT ON. None of this holds for a target that the sort needs. If that is
- * volatile, it is computed once for all rows of a set. */
+ * after DISTINCT ON, and a costly one is computed after a LIMIT has chosen the rows. None of
+ * this holds for a target that the sort needs. If that is volatile, it is computed once for all
+ * rows of a set. */
 static bool
 sorts_first(struct planner *pl)
 {
@@ -429,6 +435,7 @@ sorts_first(struct planner *pl)
         }
         if (!is_before[i] &&
             (expr__is_volatile(target) || (may_stop && expr__locks_rows(target)) ||
+             (query->limit != NULL && expr__is_costly(target)) ||
              (query->distinct && expr__has_set_call(target)))) {
             return true;
         }

@@ -123,11 +123,12 @@ struct planner {
     double rows_asked;   /* the same, as the query around it guesses for a query without one */
     unsigned order_keys; /* the leading keys of ORDER BY that a scan may serve */
     bool may_segment;    /* an order by some of them is of use, too: segments.c */
-    bool has_segments;   /* a SEGMENT waits for its INCREMENTAL */
-    bool has_params;     /* of the client, in its conditions or its LIMIT */
-    bool runs_once;      /* in an execution; else it may be started again */
-    struct with_plan *with;              /* [query->with_count] */
-    unsigned round_of;                   /* as that of a plan_with */
+    bool has_window_order;  /* FROM gives its rows in the order of the only window */
+    bool has_segments;      /* a SEGMENT waits for its INCREMENTAL */
+    bool has_params;        /* of the client, in its conditions or its LIMIT */
+    bool runs_once;         /* in an execution; else it may be started again */
+    struct with_plan *with; /* [query->with_count] */
+    unsigned round_of;      /* as that of a plan_with */
     struct planned_subquery *subqueries; /* that are compiled more than once: scalar.c */
     bool shares_subqueries;
     struct lateral_recheck **laterals; /* [range], or NULL: recheck.c */
@@ -199,6 +200,9 @@ void plan__grouping_sets(struct planner *pl, unsigned group_count, struct plan_n
 /* The expressions of a window, which may be NULL. */
 void window__each(const struct window *window,
                   void (*visit)(void *arg, const struct expr *expr), void *arg);
+/* window_order.c: plans FROM, after plan__want_order(), if a window can use its order. */
+MUST_CHECK enum status plan__from_for_window(struct planner *pl, struct rel *rel_out,
+                                             bool *is_planned_out);
 /* Calls over windows join the columns of `rel`. */
 MUST_CHECK enum status plan__windows(struct planner *pl, struct rel *rel);
 

@@ -98,3 +98,5 @@ MUST_CHECK enum status plan_over_columns(struct sql_context *cx,
                                          const struct expr *expr, struct px **px_out);
 /* Fills px->slots from the slots that its parts read. The builder of a scalar calls it last. */
 void px_note_slots(struct arena *arena, struct px *px);
+/* Does the scalar need the bytes of that slot's values? IS NULL does not. */
+bool px_reads_bytes(const struct px *px, unsigned slot);

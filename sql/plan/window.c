@@ -228,7 +228,8 @@ plan_window(const struct window_parts *parts, bool is_sorted, struct rel *rel)
     node->left = input;
     node->rows = input->rows;
     node->cost = input->cost + input->rows * 3;
-    window->is_sorted = is_sorted;
+    window->is_sorted = is_sorted || pl->has_window_order;
+    window->is_paced = pl->has_window_order;
     window->mode = from->mode;
     window->exclusion = from->exclusion;
     TRY(compile_keys(&list, from));
@@ -256,7 +257,7 @@ plan_window(const struct window_parts *parts, bool is_sorted, struct rel *rel)
                     (struct slot_ref){.range_no = RANGE_NO_EXPR, .expr = parts->calls[i]});
     }
     rel->node = node;
-    rel->ordered = 0;
+    rel->ordered = pl->has_window_order ? pl->query->sort_count : 0;
     return STATUS_OK;
 }
 
