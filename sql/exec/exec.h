@@ -39,6 +39,14 @@ uint64_t execution_bytes(const struct execution *execution); /* that it holds */
  * prepared statements: no allocation in the common case. */
 MUST_CHECK enum status execution_restart(struct execution *execution, struct sql_context *cx);
 
+/* Is it one row of immutable built-in functions, so that it needs no snapshot and no lock? */
+bool plan_is_direct(const struct plan *plan);
+/* That row, by an execution that has ended. Its values may borrow from cx->params, cx->arena
+ * and the execution. */
+MUST_CHECK enum status execution_compute_directly(struct execution *execution,
+                                                  struct sql_context *cx,
+                                                  struct value *values_out);
+
 /* 42501 unless the role may call all functions of a scalar without columns. Runs none. */
 MUST_CHECK enum status expr_require_calls(struct sql_context *cx, const struct expr *expr);
 /* A scalar without columns (defaults, LIMIT, EXECUTE arguments). */

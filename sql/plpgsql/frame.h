@@ -37,6 +37,7 @@ struct pl_frame {
     /* The EXIT, CONTINUE or RETURN that statements are being left for; NULL: none. */
     const struct pl_statement *leaving;
     uint64_t row_count;
+    unsigned round_count;               /* of all its loops */
     const struct diag *caught;          /* in a handler; else NULL */
     const struct pl_statement *running; /* the innermost; for the CONTEXT of warnings */
     const struct pl_variable *starting; /* whose default is being computed; else NULL */
@@ -72,11 +73,14 @@ MUST_CHECK enum status pl__renew_variable(struct pl_frame *f, unsigned no);
 void pl__set_found(struct pl_frame *f, bool found);
 
 /* ---- in_place.c ---- */
-/* Reads the operands of a query that bind_as_change() has rewritten. It changes the variable in
- * place if it can, and then sets value_out->type to NULL. Else that is its new value. */
+#define PL_OPERANDS_MAX 2
+/* `operands` are copies of the row of a query that bind_as_change() has rewritten. It changes
+ * the variable in place if it can, and then sets value_out->type to NULL. Else that is its new
+ * value. */
 MUST_CHECK enum status pl__change_in_place(struct pl_frame *f,
                                            const struct pl_variable *variable,
-                                           struct routine_query *query,
+                                           const struct query *query,
+                                           const struct value *operands,
                                            struct typed_value *value_out);
 
 /* ---- run_sql.c ---- */

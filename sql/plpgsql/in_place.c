@@ -4,7 +4,6 @@
 #include "sql/plpgsql/frame.h"
 #include "sql/types/array.h"
 
-#define OPERANDS_MAX 2
 #define GROWTH_SLACK 32U /* bytes that an element takes beside its own */
 
 /* Limits are left to the ordinary assignment, which reports them. */
@@ -49,7 +48,7 @@ static enum status
 compute_whole(struct pl_frame *f, unsigned no, const struct expr *call,
               const struct value *operands, struct value *value_out)
 {
-    struct expr constants[OPERANDS_MAX + 1], *args[OPERANDS_MAX + 1], whole = *call;
+    struct expr constants[PL_OPERANDS_MAX + 1], *args[PL_OPERANDS_MAX + 1], whole = *call;
     for (unsigned i = 0; i < call->arg_count; i++) {
         constants[i] = (struct expr){.kind = EXPR_CONST,
                                      .type = call->args[i]->type,
@@ -65,21 +64,11 @@ compute_whole(struct pl_frame *f, unsigned no, const struct expr *call,
 
 enum status
 pl__change_in_place(struct pl_frame *f, const struct pl_variable *variable,
-                    struct routine_query *query, struct typed_value *value_out)
+                    const struct query *query, const struct value *operands,
+                    struct typed_value *value_out)
 {
     const struct expr *call = NULL;
-    const enum variable_change kind = query_variable_change(query->run.unit->query, &call);
-    struct value operands[OPERANDS_MAX] = {0};
-    struct batch *batch;
-    TRY(routine_query__next(query, &batch));
-    for (unsigned i = 0; i + 1 < call->arg_count; i++) {
-        vector_get(&batch->columns[i], 0, &operands[i]);
-        if (!operands[i].is_null && batch->columns[i].type->physical == PHYSICAL_BYTES) {
-            operands[i].bytes =
-                arena_copy(&f->scratch, operands[i].bytes); /* it may be the variable's */
-        }
-    }
-    TRY(routine_query__next(query, &batch));
+    const enum variable_change kind = query_variable_change(query, &call);
     if (may_change(f, variable, call, operands) && change(f, variable->no, kind, operands)) {
         value_out->type = NULL;
         return STATUS_OK;

@@ -168,26 +168,80 @@ collations_of_record(struct pl_frame *f, const struct query *query)
     return shape;
 }
 
-static enum status
-read_value(struct pl_frame *f, struct routine_query *query, struct typed_value *value_out)
+/* Is the row of the plan the operands of a change in place, and not a value? */
+static bool
+gives_operands(const struct pl_sql *sql, const struct plan_unit *unit)
 {
-    struct batch *batch;
-    if (query->column_count != 1) {
-        return pl__error(f, "syntax_error", "query returned %u columns", query->column_count);
+    const struct expr *call;
+    return sql->variables.assigned_param != 0 &&
+           query_variable_change(unit->query, &call) != CHANGE_NONE;
+}
+
+/* `row` has copies, because a value may be that of the variable which is assigned. */
+static enum status
+take_result(struct pl_frame *f, const struct pl_sql *sql, const struct plan_unit *unit,
+            const struct value *row, struct typed_value *value_out)
+{
+    if (gives_operands(sql, unit)) {
+        return pl__change_in_place(f, f->running->targets->variable, unit->query, row,
+                                   value_out);
     }
-    value_out->type = query->columns[0].type;
+    value_out->type = unit->columns[0].type;
+    value_out->value = row[0];
     if (value_out->type == TYPE_RECORD) {
-        value_out->collated = collations_of_record(f, query->run.unit->query);
+        value_out->collated = collations_of_record(f, unit->query);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+read_result(struct pl_frame *f, const struct pl_sql *sql, struct routine_query *query,
+            struct typed_value *value_out)
+{
+    struct value row[PL_OPERANDS_MAX] = {{.is_null = true}};
+    struct batch *batch;
+    if (query->column_count != 1 && !gives_operands(sql, query->run.unit)) {
+        return pl__error(f, "syntax_error", "query returned %u columns", query->column_count);
     }
     TRY(routine_query__next(query, &batch));
     if (batch != NULL) {
-        vector_get(&batch->columns[0], 0, &value_out->value);
-        value_out->value = copy_value(f, value_out->type, value_out->value);
+        for (unsigned i = 0; i < query->column_count; i++) {
+            vector_get(&batch->columns[i], 0, &row[i]);
+            row[i] = copy_value(f, query->columns[i].type, row[i]);
+        }
         TRY(routine_query__next(query, &batch));
     }
     return query->row_count <= 1
-               ? STATUS_OK
+               ? take_result(f, sql, query->run.unit, row, value_out)
                : pl__error(f, "cardinality_violation", "query returned more than one row");
+}
+
+static enum status
+evaluate_by_query(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_out)
+{
+    struct routine_query query;
+    TRY(pl__open_static(f, sql, false, &query));
+    enum status status = read_result(f, sql, &query, value_out);
+    routine_query__close(&query);
+    return status;
+}
+
+static enum status
+evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_out)
+{
+    const struct compiled *compiled = &sql->prepared->statements[0];
+    struct value row[PL_OPERANDS_MAX];
+    describe_variables(f, sql);
+    const struct plan_unit *unit = compiled->unit;
+    if (!routine_query__is_direct(f->call, compiled) ||
+        (unit->column_count != 1 && !gives_operands(sql, unit))) {
+        return evaluate_by_query(f, sql, value_out);
+    }
+    TRY(routine_query__compute(f->call, compiled, f->values, &f->scratch, row));
+    for (unsigned i = 0; i < unit->column_count; i++) {
+        row[i] = copy_value(f, unit->columns[i].type, row[i]);
+    }
+    return take_result(f, sql, unit, row, value_out);
 }
 
 static bool
@@ -200,21 +254,11 @@ has_from(const struct pl_sql *sql)
 enum status
 pl__evaluate(struct pl_frame *f, struct pl_sql *sql, struct typed_value *value_out)
 {
-    struct routine_query query;
     *value_out = (struct typed_value){TYPE_TEXT, {.is_null = true}, NULL};
     TRY(check_room(f, f->scratch.used_bytes));
     bool reads_rows = has_from(sql);
     f->asked = (struct pl_asked){sql->noun, reads_rows ? sql->text : NULL, sql};
-    enum status status = pl__open_static(f, sql, false, &query);
-    if (status == STATUS_OK) {
-        const struct expr *call;
-        const unsigned assigned = sql->variables.assigned_param;
-        status =
-            assigned != 0 && query_variable_change(query.run.unit->query, &call) != CHANGE_NONE
-                ? pl__change_in_place(f, f->running->targets->variable, &query, value_out)
-                : read_value(f, &query, value_out);
-        routine_query__close(&query);
-    }
+    enum status status = evaluate(f, sql, value_out);
     f->asked = (struct pl_asked){0};
     return reads_rows ? pl__name_statement(f, status, sql->noun, sql->text) : status;
 }

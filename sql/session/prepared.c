@@ -83,6 +83,14 @@ unit_stands(const struct sql_session *session, const struct plan_unit *unit,
 }
 
 bool
+plan_unit_stands(struct sql_session *session, const struct plan_unit *unit)
+{
+    literals_apply_changes(session);
+    return unit_stands(session, unit, session->cx.catalog) &&
+           literals_stand(&session->cx, unit);
+}
+
+bool
 statement_is_query(const struct ast_statement *statement)
 {
     return (statement_kind(statement->kind)->flags & STATEMENT_QUERY) != 0;
@@ -353,6 +361,7 @@ make_unit(struct sql_session *session, struct compiled *compiled, struct sql_pre
         return status;
     }
     describe_unit(unit);
+    unit->is_direct = params.variables != NULL && plan_is_direct(unit->plan);
     unit->now_was_read = cx.now_was_read;
     unit->inherits_params = compiled->unit != NULL && params.count > 0;
     /* A text that is sent again is checked, but not after a SET within the text. */
@@ -425,8 +434,7 @@ prepared_compile(struct sql_session *session, struct sql_prepared *prepared,
     if (old != NULL) {
         plan_unit_outlive(old, session);
     }
-    if (old != NULL && unit_stands(session, old, session->cx.catalog) &&
-        literals_stand(&session->cx, old)) {
+    if (old != NULL && plan_unit_stands(session, old)) {
         return STATUS_OK;
     }
     TRY(shapes_detach(session, prepared, diag));

@@ -54,6 +54,7 @@ struct plan_unit {
     struct plan_unit *base;   /* of a unit for one run: a reference to the one that it copies */
     double unplanned_worth;   /* plan_worth_of_values() of the runs since the last such unit */
     unsigned vain_count;      /* of the last such units, how many had no other plan */
+    bool is_direct;           /* plan_is_direct(), of the expression of a routine */
     bool has_result;          /* it returns rows, possibly without columns */
     unsigned column_count;
     struct sql_column *columns;
@@ -148,6 +149,8 @@ MUST_CHECK enum status prepared_compile(struct sql_session *session,
                                         struct sql_prepared *prepared,
                                         struct compiled *compiled, struct diag *diag);
 
+/* Does the plan hold for the definitions that the session has read last? */
+bool plan_unit_stands(struct sql_session *session, const struct plan_unit *unit);
 struct plan_unit *plan_unit_ref(struct plan_unit *unit);
 void plan_unit_unref(struct plan_unit *unit);
 /* May it hold for definitions that are newer than its own? That needs no transaction. */

@@ -61,7 +61,7 @@ enum letters { LETTERS_UPPER, LETTERS_TITLE, LETTERS_LOWER };
 /* Longer words before their beginnings. Those whose letters say how the result is written are
  * listed in each form; the others match in capitals or in small letters, but not in both. */
 static const struct {
-    const char *text;
+    char text[6];
     enum word word;
     enum letters letters;
     bool exact;
@@ -151,43 +151,57 @@ static const char *const months[] = {"January",   "February", "March",    "April
 static const char *const days[] = {"Sunday",   "Monday", "Tuesday", "Wednesday",
                                    "Thursday", "Friday", "Saturday"};
 
-static bool
-same_letters(const uint8_t *text, const char *word, size_t size, bool exact)
+/* The length of `word` if the format has it at `at`, else 0. */
+static inline size_t
+match_word(struct slice format, size_t at, const char *word, bool exact)
 {
-    bool is_small = !exact && text[0] >= 'a';
-    for (size_t i = 0; i < size; i++) {
-        if (text[i] != (is_small && word[i] >= 'A' ? word[i] + 32 : word[i])) {
-            return false;
+    const bool is_small = !exact && at < format.size && format.data[at] >= 'a';
+    size_t size = 0;
+    for (; word[size] != '\0'; size++) {
+        if (at + size >= format.size ||
+            format.data[at + size] !=
+                (is_small && word[size] >= 'A' ? word[size] + 32 : word[size])) {
+            return 0;
         }
     }
-    return true;
+    return size;
 }
 
 /* Index of the word at `at`, or -1. */
 static int
-find_word(struct slice format, size_t at)
+find_word(struct slice format, size_t at, size_t *size_out)
 {
-    for (unsigned i = 0; i < ARRAY_SIZE(words); i++) {
-        size_t size = strlen(words[i].text);
-        if (size <= format.size - at &&
-            same_letters(format.data + at, words[i].text, size, words[i].exact)) {
+    const int letter = format.data[at] | 0x20;
+    for (unsigned i = 0; letter >= 'a' && letter <= 'z' && i < ARRAY_SIZE(words); i++) {
+        if ((words[i].text[0] | 0x20) == letter &&
+            (*size_out = match_word(format, at, words[i].text, words[i].exact)) > 0) {
             return (int)i;
         }
     }
     return -1;
 }
 
-static bool
+static inline bool
 has_prefix(struct slice format, size_t at, const char *prefix)
 {
-    size_t size = strlen(prefix);
-    return size <= format.size - at && same_letters(format.data + at, prefix, size, false);
+    return match_word(format, at, prefix, false) > 0;
 }
 
 static void
 put_number(int64_t value, int width, bool fill, struct buf *out)
 {
-    buf_printf(out, "%0*ld", fill ? width : 0, (long)value);
+    char digits[24];
+    size_t at = sizeof(digits);
+    for (uint64_t rest = value < 0 ? -(uint64_t)value : (uint64_t)value;
+         rest > 0 || at == sizeof(digits) ||
+         (fill && (int)(sizeof(digits) - at) < width - (value < 0));
+         rest /= 10) {
+        digits[--at] = (char)('0' + rest % 10);
+    }
+    if (value < 0) {
+        digits[--at] = '-';
+    }
+    buf_append(out, digits + at, sizeof(digits) - at);
 }
 
 /* 1st, 2nd, 3rd, 4th; 11th to 13th; of the number that begins there. */
@@ -491,14 +505,15 @@ run_format(struct func_call *call, const struct moment *m, struct slice format, 
             break;
         }
         int precision = fraction_word(format, at);
-        int found = precision > 0 ? -1 : find_word(format, at);
+        size_t size = 3;
+        int found = precision > 0 ? -1 : find_word(format, at, &size);
         if (precision == 0 && found < 0) {
             at = put_literal(format, at, out);
             continue;
         }
         enum word word = precision > 0 ? WORD_FF : words[found].word;
         enum letters letters = precision > 0 ? LETTERS_UPPER : words[found].letters;
-        at += precision > 0 ? 3 : strlen(words[found].text);
+        at += size;
         size_t before = out->size;
         bool fill = !has_fm && !(has_tm && (word == WORD_MONTH || word == WORD_DAY));
         TRY(put_word(call, word, m, letters, precision, fill, out));

@@ -122,6 +122,32 @@ next_of_query(struct routine_query *query, struct batch **batch_out)
     return foreign_keys_check(session, session->cx.diag);
 }
 
+/* ---- expressions ---- */
+
+bool
+routine_query__is_direct(const struct routine_call *call, const struct compiled *compiled)
+{
+    struct sql_session *session = call->session;
+    const struct plan_unit *unit = compiled->unit;
+    return unit != NULL && unit->is_direct && unit->idle != NULL &&
+           session->transaction.has_read && session->cx.catalog != NULL &&
+           !catalog_has_changes(session->cx.catalog) && !session_definitions_moved(session) &&
+           plan_unit_stands(session, unit);
+}
+
+enum status
+routine_query__compute(const struct routine_call *call, const struct compiled *compiled,
+                       const struct value *params, struct arena *arena,
+                       struct value *values_out)
+{
+    struct sql_context cx = call->session->cx;
+    cx.arena = arena;
+    cx.params = params;
+    cx.param_types = compiled->params.types;
+    cx.param_count = compiled->params.count;
+    return execution_compute_directly(compiled->unit->idle, &cx, values_out);
+}
+
 /* ---- utility statements ---- */
 
 static void
