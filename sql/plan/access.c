@@ -295,8 +295,9 @@ is_partial(const struct scan_path *path)
     return path->index != NULL && path->keys != NULL && path->keys->condition != NULL;
 }
 
-/* As in PostgreSQL, a disabled method still serves a scan that no enabled one can do. Of equal
- * costs a partial index wins: it lacks the rows that have left it since the last ANALYZE. */
+/* As in PostgreSQL, a disabled method still serves a scan that no enabled one can do. Of
+ * ordered paths of equal cost a partial index wins: the other may begin with the rows that have
+ * left it since the last ANALYZE. */
 static bool
 is_better(const struct planner *pl, const struct scan_path *path, const struct scan_path *best)
 {
@@ -304,7 +305,7 @@ is_better(const struct planner *pl, const struct scan_path *path, const struct s
     return is_disabled(pl, path) != best_is_disabled ? best_is_disabled
            : path->cost != best->cost
                ? path->cost < best->cost
-               : is_partial(path) && best->index != NULL && !is_partial(best);
+               : path->ordered > 0 && is_partial(path) && !is_partial(best);
 }
 
 static bool
