@@ -70,6 +70,8 @@ bool sql_describe_block(struct sql_session *session, struct buf *record);
 void sql_leave_block(struct sql_session *session);
 /* The transaction is READ ONLY, and may go on here when this node is a replica. */
 bool sql_block_may_stay(const struct sql_session *session);
+/* The commit of the open transaction may fail even if that has written nothing. */
+bool sql_commit_checks_reads(const struct sql_session *session);
 /* Between two messages: a change of the primary would not harm the open transaction. */
 bool sql_transaction_outlasts_primary(struct sql_session *session);
 /* An implicit transaction is open, and has neither written nor locked anything. */

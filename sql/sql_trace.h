@@ -16,13 +16,16 @@ size_t sql_replay_limit_bytes(const struct sql_session *session); /* the setting
 /* A unit begins. Its trace may grow to `limit_bytes`. It follows `earlier`, which is copied,
  * unless that is empty. */
 void sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice earlier);
-/* `warn` gets sql_session_options.arg before the first call of a unit that makes it
- * unrepeatable, if that call is in a block. */
-void sql_trace_set_warning(struct sql_session *session, void (*warn)(void *arg));
+/* While it is set, setval() fails with 40001. It is for a unit that may have run on a lost
+ * primary: a second call would take back the values that others have drawn since the first. */
+void sql_trace_set_second_run(struct sql_session *session, bool is_second);
+bool sql_trace_is_second_run(const struct sql_session *session);
+bool sql_trace_sets_sequences(const struct sql_session *session); /* by setval() */
 /* The unit has neither ended a transaction nor done anything that a rollback may leave. */
 bool sql_trace_is_repeatable(const struct sql_session *session);
 bool
 sql_trace_reads_sequences(const struct sql_session *session); /* by currval() or lastval() */
 /* The trace of a unit that leaves a block open. It is lent until the session runs again. False:
- * it is beyond its limit, or lacks what was drawn before the block. */
+ * it is beyond its limit, lacks what was drawn before the block, or the block has failed for
+ * good. */
 bool sql_trace_end(struct sql_session *session, struct slice *trace_out);

@@ -154,8 +154,9 @@ client_push(struct client *client)
     return full ? waiter_wait(&client->waiter, WAIT_FOREVER) : STATUS_OK;
 }
 
-void
-client_send_now(struct client *client)
+/* A router hears what `out` has before the statement goes on. */
+static void
+send_now(struct client *client)
 {
     if (lane_hold(client->driver)) {
         send_out(client);
@@ -448,7 +449,7 @@ client_submitting(void *arg)
     char gtid[GTID_TEXT_MAX];
     sql_gtid(client->session, gtid);
     relay_tell_gtid(client, gtid);
-    client_send_now(client);
+    send_now(client);
 }
 
 /* ---- reads ---- */

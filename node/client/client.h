@@ -198,8 +198,6 @@ void client_fail(struct client *client, const char *severity, const struct diag 
 void client_fail_extended(struct client *client, const struct diag *diag);
 /* Runner: `out` has grown: hands it to the lane and waits for room if need be. */
 MUST_CHECK enum status client_push(struct client *client);
-/* Runner: a router hears what `out` has before the statement goes on. */
-void client_send_now(struct client *client);
 void client_sink_init(struct client *client);
 /* sql_session_options.committed; apply thread. */
 void client_committed(void *arg);

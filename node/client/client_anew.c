@@ -8,6 +8,7 @@
 #include "node/client/client.h"
 #include "node/router/relay.h"
 #include "sql/sql_move.h"
+#include "sql/sql_trace.h"
 
 #define KEPT_BYTES_MAX ((size_t)1 << 20) /* as much as a router keeps of a unit */
 #define KEPT_IDLE_BYTES ((size_t)16 << 10)
@@ -98,6 +99,7 @@ client_may_run_anew(struct client *client, const struct diag *diag)
 {
     if (diag->status != STATUS_NOT_LEADER || client->is_relayed || client->calls_function ||
         client->answers_sent || client->has_committed_part ||
+        sql_trace_sets_sequences(client->session) ||
         sql_lock_stamp(client->session) != client->query_lock_stamp ||
         sql_txn_status(client->session) != SQL_TXN_IDLE ||
         (client->script != NULL ? sql_script_says(client->script) != SQL_SAYS_OTHER

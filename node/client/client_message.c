@@ -7,6 +7,7 @@
 #include "node/router/replay.h"
 #include "node/services/services.h"
 #include "sql/sql_move.h"
+#include "sql/sql_trace.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -103,7 +104,8 @@ report_failure(struct client *client, const struct diag *diag)
         bool by_router =
             client->is_relayed &&
             (replay_tell_refusal(client) || sql_txn_status(client->session) == SQL_TXN_IDLE ||
-             client->block_told.size > 0);
+             client->block_told.size > 0) &&
+            !sql_trace_sets_sequences(client->session);
         if (!client->is_relayed) {
             replay_note_loss(client, LOSS_HERE);
         }

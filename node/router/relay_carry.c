@@ -3,6 +3,7 @@
  *
  *   'U'  the name of the unit that begins, and its term (8 bytes each): receipts.h
  *   'D'  the trace that the unit is to follow, because it is replayed: replay.h
+ *   '2'  the unit may have run on a lost primary: sql_trace_set_second_run()
  *   'R'  the place in the series of setseed() (16 bytes), which comes back as rustydb.random
  *   'S'  the statement_timestamp() of the next Query, which is the rest of a text (8 bytes)
  *   'L'  the channels of LISTEN (sql_describe_channels()), which come back as rustydb.channels
@@ -66,6 +67,17 @@ relay__write_trace(struct relay *relay, struct buf *out)
     buf_append(&record, trace.data, trace.size);
     relay__write_record(out, buf_slice(&record));
     buf_deinit(&record);
+    return true;
+}
+
+bool
+relay__write_second_run(struct relay *relay, struct buf *out)
+{
+    if (!sql_trace_is_second_run(relay->client->session) || relay->there != THERE_NOTHING ||
+        !sessions_may_move(relay->client->services)) {
+        return false;
+    }
+    write_words(out, '2', NULL, 0);
     return true;
 }
 
@@ -151,6 +163,10 @@ relay__take_carried(struct client *client, struct slice record)
     char kind = (char)read_u8(&reader);
     if (kind == 'P') {
         return take_listing(client, &reader);
+    }
+    if (kind == '2') {
+        sql_trace_set_second_run(client->session, true);
+        return reader_done(&reader);
     }
     if (kind == 'D') {
         sql_trace_begin(client->session, sql_replay_limit_bytes(client->session),

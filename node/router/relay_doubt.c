@@ -69,6 +69,29 @@ relay__rebuild_answers(const struct relay *relay, const struct receipt *receipt,
     return true;
 }
 
+static bool
+binds_values(const struct wire_message *bind)
+{
+    struct reader body = reader_make(bind->body);
+    UNUSED(read_cstring(&body));
+    UNUSED(read_cstring(&body));
+    UNUSED(read_slice(&body, read_be16(&body) * (size_t)2));
+    return body.failed || read_be16(&body) != 0;
+}
+
+bool
+relay__is_plain(struct slice unit, unsigned said)
+{
+    struct unit_reader reader = {unit};
+    struct wire_message message;
+    struct slice whole;
+    bool plain = (said & SQL_SAYS_OTHER) == 0;
+    while (plain && relay__next_message(&reader, &message, &whole)) {
+        plain = message.type != 'B' || !binds_values(&message);
+    }
+    return plain;
+}
+
 /* See warn_router() of node/crash/crash_report.c. */
 bool
 relay__was_warned(struct relay *relay)
@@ -112,6 +135,9 @@ relay__outcome(struct relay *relay, enum sql_txn_status block)
     struct diag diag = {0};
     if (relay->gtid[0] == '\0') { /* a block that has written nothing has nothing to lose */
         return block == SQL_TXN_BLOCK ? OUTCOME_COMMITTED : OUTCOME_UNKNOWN;
+    }
+    if (strcmp(relay->gtid, GTID_UNCHECKED) == 0) {
+        return OUTCOME_ABORTED;
     }
     if (!gtid_parse(relay->gtid, &gtid)) {
         return OUTCOME_UNKNOWN;
@@ -199,7 +225,7 @@ relay__describe_loss(const struct relay *relay, bool in_doubt, bool alone, struc
     UNUSED(diag_fail(diag, STATUS_OUTCOME_UNKNOWN, SQLSTATE_TRANSACTION_RESOLUTION_UNKNOWN,
                      "the connection to the primary was lost: the statement may have been "
                      "committed"));
-    if (relay->gtid[0] != '\0') {
+    if (relay->gtid[0] != '\0' && strcmp(relay->gtid, GTID_UNCHECKED) != 0) {
         diag_detail(diag, "Transaction %s was submitted; it may be committed later.",
                     relay->gtid);
         diag_hint(diag, "Ask rustydb_transaction_status('%s') on any node.", relay->gtid);

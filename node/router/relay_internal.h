@@ -40,27 +40,28 @@ struct relay {
     struct list steps;   /* rebuild there the transaction that the unit under way began here */
     struct buf closes;   /* Close messages that the session there has yet to get */
     struct buf sent_own; /* a byte for each message of the unit there; 1: we added it */
-    struct buf signatures;        /* of the named Parse messages of the unit there, in order */
-    size_t signatures_noted;      /* bytes of them that statements have taken */
-    uint64_t unit_no;             /* counts the units and parts sent */
-    bool query_in_block;          /* the Query here is still in the block in which it began */
-    bool shows_activity;          /* sql_activity_begin() was called for a unit there */
-    bool copy_unchecked;          /* COPY data was sent, and may have failed there */
-    struct buf batch;             /* extended messages up to Sync or Flush */
-    struct sql_text bound;        /* of the Bind that relay_there.c asks about */
-    struct list notes;            /* SET statements and their like: relay_session.c */
-    struct list configured;       /* notes of what set_config() left there: after block_notes */
-    struct list block_notes;      /* notes of the transaction under way */
-    struct list suspended_notes;  /* its notes, while relay->steps exist */
-    struct list bound_texts;      /* of the portals there that may need a note when they run */
-    struct relay_note *executed;  /* what EXECUTE has left for relay_unit_ended() */
-    size_t customs_told;          /* how many of the custom settings here exist there, too */
-    bool commits_part;            /* a statement of the unit there commits and goes on */
-    char gtid[GTID_TEXT_MAX];     /* of the transaction there; "": it has written nothing */
-    enum relay_there there;       /* changed by relay__move_there() alone */
-    enum relay_here here;         /* changed by relay__move_here() alone */
-    char txn_status;              /* of the session there: I, T or E */
-    struct parameters parameters; /* the settings that it has reported */
+    struct buf signatures;       /* of the named Parse messages of the unit there, in order */
+    size_t signatures_noted;     /* bytes of them that statements have taken */
+    uint64_t unit_no;            /* counts the units and parts sent */
+    bool query_in_block;         /* the Query here is still in the block in which it began */
+    bool shows_activity;         /* sql_activity_begin() was called for a unit there */
+    bool copy_unchecked;         /* COPY data was sent, and may have failed there */
+    struct buf batch;            /* extended messages up to Sync or Flush */
+    struct sql_text bound;       /* of the Bind that relay_there.c asks about */
+    struct list notes;           /* SET statements and their like: relay_session.c */
+    struct list configured;      /* notes of what set_config() left there: after block_notes */
+    struct list block_notes;     /* notes of the transaction under way */
+    struct list suspended_notes; /* its notes, while relay->steps exist */
+    struct list bound_texts;     /* of the portals there that may need a note when they run */
+    struct relay_note *executed; /* what EXECUTE has left for relay_unit_ended() */
+    size_t customs_told;         /* how many of the custom settings here exist there, too */
+    bool commits_part;           /* a statement of the unit there commits and goes on */
+    char gtid[GTID_TEXT_MAX];    /* of the transaction there; "": it has written nothing */
+    enum relay_there there;      /* changed by relay__move_there() alone */
+    enum relay_here here;        /* changed by relay__move_here() alone */
+    char txn_status;             /* of the session there: I, T or E */
+    char part_status; /* the same, if parts of the unit at hand have changed it; else 0 */
+    struct parameters parameters;  /* the settings that it has reported */
     char roles[SQL_ROLE_TEXT_MAX]; /* sql_role_statements() of it; "": not known */
     char own_error[6];         /* the SQLSTATE of the last error that the client does not see */
     bool lacks_role;           /* the session here could not take the role that is set there */
@@ -292,6 +293,11 @@ bool relay__rebuild_answers(const struct relay *relay, const struct receipt *rec
                             bool has_heard, struct buf *out);
 /* Before the hang-up: the lost link did not simply end, as it does when its node is killed. */
 bool relay__was_warned(struct relay *relay);
+/* BEGIN and its like without anything else to them: they cannot have ended the server that ran
+ * them. Of everything else that is not certain. */
+bool relay__is_plain(struct slice unit, unsigned said);
+/* As rustydb.gtid: the block has written nothing, but only its COMMIT vouches for its reads. */
+#define GTID_UNCHECKED "?"
 /* Only one transaction can have been committed by the unit: the one that relay->gtid names. */
 bool relay__has_one_commit(struct slice unit, enum sql_txn_status block, unsigned said);
 /* Waits until it is known here what became of the commit that was under way there; UNKNOWN or
@@ -361,6 +367,7 @@ bool relay__shares_setting(const struct relay *relay, const char *name);
 /* Each appends one message for the session there, or returns false: none is needed. */
 bool relay__write_name(struct relay *relay, struct buf *out);
 bool relay__write_trace(struct relay *relay, struct buf *out);
+bool relay__write_second_run(struct relay *relay, struct buf *out);
 bool relay__write_series(struct relay *relay, struct buf *out);
 bool relay__write_rest_start(struct relay *relay, struct buf *out);
 void relay__write_listing(const struct relay_statement *statement, struct buf *out);

@@ -672,13 +672,33 @@ tell_number(struct client *client, const char *name, uint64_t number)
     wire_parameter(&client->out, name, text);
 }
 
+/* One unit may end a block and begin the next, as COMMIT AND CHAIN does. */
+static void
+tell_block_gtid(struct client *client)
+{
+    char gtid[GTID_TEXT_MAX] = "";
+    enum sql_txn_status status = sql_txn_status(client->session);
+    if (status == SQL_TXN_IDLE) {
+        client->gtid_told[0] = '\0'; /* the router forgets it, too */
+    }
+    if (status != SQL_TXN_BLOCK) {
+        return;
+    }
+    if (!sql_block_gtid(client->session, gtid) && sql_commit_checks_reads(client->session) &&
+        sessions_may_move(client->services)) {
+        snprintf(gtid, sizeof(gtid), GTID_UNCHECKED);
+    }
+    if (strcmp(gtid, client->gtid_told) != 0) {
+        relay_tell_gtid(client, gtid);
+    }
+}
+
 void
 relay_tell_position(struct client *client)
 {
     if (!client->is_relayed) {
         return;
     }
-    char gtid[GTID_TEXT_MAX];
     tell_number(client, "rustydb.position", store_applied_index(client->services->store));
     int64_t idle_ns = sql_idle_in_transaction_timeout_ns(client->session);
     if (idle_ns != client->idle_timeout_told_ns && block_is_here(client)) {
@@ -706,12 +726,7 @@ relay_tell_position(struct client *client)
         client->keeps_told = keeps;
         wire_parameter(&client->out, "rustydb.keeps", keeps ? "on" : "off");
     }
-    /* One unit may end a block and begin the next, as COMMIT AND CHAIN does. */
-    const char *open = sql_block_gtid(client->session, gtid) ? gtid : "";
-    if (sql_txn_status(client->session) == SQL_TXN_BLOCK &&
-        strcmp(open, client->gtid_told) != 0) {
-        relay_tell_gtid(client, open);
-    }
+    tell_block_gtid(client);
 }
 
 void

@@ -565,6 +565,9 @@ relay__send_unit(struct relay *relay, struct slice unit)
     if (relay__write_trace(relay, &sending.bytes)) {
         count_message(&sending, true);
     }
+    if (relay__write_second_run(relay, &sending.bytes)) {
+        count_message(&sending, true);
+    }
     if (relay__write_series(relay, &sending.bytes)) {
         count_message(&sending, true);
     }

@@ -18,6 +18,7 @@
 #include "node/router/replay.h"
 #include "sql/sql_move.h"
 #include "sql/sql_receipt.h"
+#include "sql/sql_trace.h"
 
 #include <limits.h>
 #include <stdatomic.h>
@@ -40,6 +41,8 @@ struct attempt {
     struct slice own;          /* of relay->sent_own: the messages that are not answered yet */
     unsigned succeeded;        /* how many of the client's extended messages have */
     unsigned completed;        /* how many statements have */
+    bool is_stopped;           /* the primary has ended it with 57P01, wherever it was */
+    char last_control;         /* B, C or R: the last tag that was BEGIN, COMMIT or ROLLBACK */
     bool is_skipped;           /* an earlier part has failed */
     bool checks_copy;          /* CopyInResponse only says that the COPY goes on */
     unsigned due;              /* of a part: answers still to come before it has ended */
@@ -151,31 +154,6 @@ unit_binds_call(struct client *client, struct slice unit)
     return found;
 }
 
-static bool
-binds_values(const struct wire_message *bind)
-{
-    struct reader body = reader_make(bind->body);
-    UNUSED(read_cstring(&body));
-    UNUSED(read_cstring(&body));
-    UNUSED(read_slice(&body, read_be16(&body) * (size_t)2));
-    return body.failed || read_be16(&body) != 0;
-}
-
-/* BEGIN and its like without anything else to them: they cannot have ended the server that ran
- * them. Of everything else that is not certain. */
-static bool
-is_plain(struct slice unit, unsigned said)
-{
-    struct unit_reader reader = {unit};
-    struct wire_message message;
-    struct slice whole;
-    bool plain = (said & SQL_SAYS_OTHER) == 0;
-    while (plain && relay__next_message(&reader, &message, &whole)) {
-        plain = message.type != 'B' || !binds_values(&message);
-    }
-    return plain;
-}
-
 /* Sent outside a block it has changed nothing by itself. */
 static bool
 is_harmless(unsigned said)
@@ -226,6 +204,16 @@ gives_up_block(const struct attempt *attempt, unsigned said)
     }
     return attempt->block == SQL_TXN_FAILED ? !may_commit(attempt, said)
                                             : said == SQL_SAYS_ROLLBACK;
+}
+
+/* A failed block that is recorded has a savepoint, to which the unit may go back. */
+static bool
+block_goes_on(const struct client *client, const struct attempt *attempt, unsigned said)
+{
+    return attempt->block == SQL_TXN_BLOCK
+               ? !gives_up_block(attempt, said)
+               : attempt->block == SQL_TXN_FAILED && replay_is_recording(client) &&
+                     (said & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) == 0;
 }
 
 /* ---- answers ---- */
@@ -346,6 +334,7 @@ keep_answer(struct relay *relay, const struct buf *message, struct attempt *atte
     if (type == 'E' && (has_sqlstate(message, SQLSTATE_NOT_PRIMARY) ||
                         has_sqlstate(message, SQLSTATE_ADMIN_SHUTDOWN))) {
         attempt->not_primary = true;
+        attempt->is_stopped |= has_sqlstate(message, SQLSTATE_ADMIN_SHUTDOWN);
         attempt->ended = skips_query || attempt->due > 0; /* no ReadyForQuery will come */
         return true;
     }
@@ -370,6 +359,11 @@ take_answer(struct relay *relay, const struct buf *message, struct attempt *atte
         attempt->completed++;
         attempt->committed |= message_is(message, "COMMIT");
         attempt->rolled_back = message_is(message, "ROLLBACK");
+        if (message_is(message, "BEGIN") || message_is(message, "START TRANSACTION")) {
+            attempt->last_control = 'B';
+        } else if (message_is(message, "COMMIT") || attempt->rolled_back) {
+            attempt->last_control = (char)message->data[5];
+        }
     }
     if (attempt->due > 0) {
         count_answer(relay, type, attempt);
@@ -519,12 +513,26 @@ note_messages(struct client *client, const struct attempt *attempt, unsigned suc
     }
 }
 
+/* No ReadyForQuery tells that a part has begun or ended a block. ROLLBACK TO has the tag of
+ * ROLLBACK. */
+static void
+note_part_status(struct client *client, const struct attempt *attempt)
+{
+    if (attempt->is_part && attempt->last_control != 0) {
+        bool ends =
+            attempt->last_control != 'B' &&
+            (unit_says(client, attempt->unit) & (SQL_SAYS_COMMIT | SQL_SAYS_ROLLBACK)) != 0;
+        client->relay->part_status = ends ? SQL_TXN_IDLE : SQL_TXN_BLOCK;
+    }
+}
+
 /* What a unit did there to the session itself. */
 static void
 note_unit(struct client *client, const struct attempt *attempt)
 {
     note_messages(client, attempt, attempt->succeeded, true);
     if (client->relay->there != THERE_NOTHING) {
+        note_part_status(client, attempt);
         relay__adopt_locks(client->relay);
         return;
     }
@@ -621,10 +629,11 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
                         (!refused && sql_lock_stamp(client->session) != 0);
     bool moves_block = attempt->block == SQL_TXN_BLOCK && refused && is_undone && !in_doubt &&
                        !gives_up_block(attempt, said) && relay__take_block(relay);
-    enum replay_loss loss = !refused && is_suspect(relay, attempt)         ? LOSS_SUSPECT
-                            : is_undone && attempt->block == SQL_TXN_BLOCK ? LOSS_THERE
-                                                                           : LOSS_MIDWAY;
-    bool is_innocent = is_plain(attempt->unit, said) ||
+    bool in_block = block_goes_on(client, attempt, said);
+    enum replay_loss loss = !refused && is_suspect(relay, attempt) ? LOSS_SUSPECT
+                            : is_undone && in_block                ? LOSS_THERE
+                                                                   : LOSS_MIDWAY;
+    bool is_innocent = relay__is_plain(attempt->unit, said) ||
                        (attempt->outcome == OUTCOME_ABORTED && loss != LOSS_SUSPECT);
     bool repeats = refused || (is_innocent && relay->lost_count++ == 0);
     relay_hang_up(relay);
@@ -645,7 +654,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
         note_lost_unit(client, attempt, UINT_MAX);
         return UNIT_TOLD;
     }
-    if (attempt->block != SQL_TXN_IDLE && gives_up_block(attempt, said)) {
+    if (attempt->block != SQL_TXN_IDLE && !in_block && gives_up_block(attempt, said)) {
         sql_enter_failed_block(client->session);
         return UNIT_HERE;
     }
@@ -656,8 +665,7 @@ weigh(struct client *client, const struct attempt *attempt, unsigned said, enum 
         return UNIT_AGAIN;
     }
     if (!cancelled && !in_doubt &&
-        (attempt->block == SQL_TXN_BLOCK ||
-         (attempt->block == SQL_TXN_IDLE && leaves_failed_block(attempt, said)))) {
+        (in_block || (attempt->block == SQL_TXN_IDLE && leaves_failed_block(attempt, said)))) {
         replay_note_loss(client, loss);
     }
     if (attempt->outcome == OUTCOME_COMMITTED) {
@@ -692,6 +700,9 @@ static enum verdict
 judge(struct client *client, const struct attempt *attempt, unsigned said, enum status status,
       struct diag *diag)
 {
+    if (!attempt->not_primary || attempt->is_stopped) {
+        sql_trace_set_second_run(client->session, true);
+    }
     enum verdict verdict = weigh(client, attempt, said, status, diag);
     if (!client->relay->lost_kept) {
         return verdict;
@@ -757,6 +768,9 @@ refuse_stray_message(struct client *client, const struct attempt *attempt)
 static enum sql_txn_status
 block_of_client(const struct relay *relay)
 {
+    if (relay->part_status != 0 && relay->there != THERE_NOTHING) {
+        return (enum sql_txn_status)relay->part_status;
+    }
     return relay->moves_block ? SQL_TXN_BLOCK : (enum sql_txn_status)relay->txn_status;
 }
 
@@ -794,6 +808,7 @@ try_unit(struct client *client, struct slice unit)
     enum status status = STATUS_OK;
     if (!attempt.goes_on) {
         relay->commits_part = false;
+        relay->part_status = 0;
         status = relay_ready_link(relay, relay->patience_end_ns, &diag);
     } else if (!relay_is_up(relay)) {
         status = STATUS_CONFLICT; /* and with it what it had begun */
@@ -893,7 +908,7 @@ relay__may_copy(struct client *client)
     struct diag diag = {0};
     enum status status = relay_wait_for_room(relay, &diag);
     if (status != STATUS_OK) {
-        struct attempt attempt = {.block = (enum sql_txn_status)relay->txn_status,
+        struct attempt attempt = {.block = block_of_client(relay),
                                   .is_part = relay->there == THERE_PART_COPY,
                                   .pushed = true, /* CopyInResponse */
                                   .not_primary = true};
@@ -923,7 +938,7 @@ await_copy(struct client *client, bool checks)
     struct relay *relay = client->relay;
     struct diag diag = {0};
     bool is_part = relay->there == THERE_PART_COPY;
-    struct attempt attempt = {.block = (enum sql_txn_status)relay->txn_status,
+    struct attempt attempt = {.block = block_of_client(relay),
                               .is_part = is_part,
                               .due = is_part ? 1 : 0,
                               .goes_on = true,

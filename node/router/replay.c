@@ -40,6 +40,7 @@ struct replay {
     size_t limit_bytes;       /* of both buffers */
     uint64_t term;            /* that this node led at the block's start; 0: none */
     struct sql_series series; /* at the block's start */
+    bool has_failed;          /* a unit of it has, within a savepoint */
 
     /* the unit at hand */
     struct hash128 digest;
@@ -48,6 +49,8 @@ struct replay {
     char ready_status;     /* of its ReadyForQuery; 0: that is to come */
     struct buf told;       /* its trace on the primary; empty: there is none */
     bool is_unrepeatable;  /* by the primary's word */
+    bool has_query;        /* as its last message */
+    bool has_mishap;       /* an error that would not come again */
     bool is_due;           /* it is lost, and a replay may begin */
     enum replay_loss loss; /* how */
 
@@ -100,21 +103,9 @@ begin_unit(struct client *client, struct slice trace_to_follow)
     /* Other sessions do not know the secret, so they cannot write rows with the same digest. */
     replay->digest = (struct hash128){.low = client->secret};
     replay->out_at = client->out.size;
-    replay->has_sent = replay->is_unrepeatable = false;
+    replay->has_sent = replay->is_unrepeatable = replay->has_mishap = replay->has_query = false;
     buf_clear(&replay->told);
     sql_trace_begin(client->session, replay->limit_bytes, trace_to_follow);
-}
-
-/* The effect of a function such as setval() may outlast this node. A named unit is left to its
- * receipt, which needs all answers. */
-static void
-warn_router(void *arg)
-{
-    struct client *client = arg;
-    if (!client->named.is_open) {
-        wire_parameter(&client->out, REPLAY_PARAMETER, TOLD_UNREPEATABLE);
-        client_send_now(client);
-    }
 }
 
 /* A router's session has a trace for each unit, and no record. */
@@ -130,6 +121,7 @@ begin_record(struct client *client, bool is_at_rest)
     replay->fate = REPLAY_OVER_LIMIT;
     replay->term = role_term(client->services->role);
     replay->series = sql_series(client->session);
+    replay->has_failed = false;
     begin_unit(client, NO_TRACE);
 }
 
@@ -145,14 +137,13 @@ make_room(struct client *client, struct buf *buf, size_t size)
     return has_room;
 }
 
-/* A recorded unit ends with one ReadyForQuery even if it fails. A Query behind extended
- * messages would not. */
+/* A recorded unit has no ReadyForQuery before its end. So it has no Query that an error has
+ * skipped, because that error might not come again. */
 void
 replay_note_message(struct client *client, const struct wire_message *message)
 {
     if (client->replay == NULL) {
         client->replay = memory_zalloc_anyway(sizeof(*client->replay));
-        sql_trace_set_warning(client->session, client->is_relayed ? warn_router : NULL);
         begin_record(client, true);
     } else if (client->replay->stage == STAGE_BETWEEN) {
         begin_record(client, client_is_at_rest(client));
@@ -161,8 +152,9 @@ replay_note_message(struct client *client, const struct wire_message *message)
     if (replay->stage != STAGE_RECORDING) {
         return;
     }
-    bool is_first = replay->messages.size == replay->answered_bytes;
-    if (memchr("PBDECHSQF", message->type, is_first ? 9 : 7) == NULL) {
+    bool follows_query = replay->has_query;
+    replay->has_query = message->type == 'Q' || message->type == 'F';
+    if (follows_query || memchr("PBDECHSQF", message->type, 9) == NULL) {
         drop_record(client, REPLAY_UNREPEATABLE);
     } else if (make_room(client, &replay->messages, message->body.size + 5)) {
         buf_append(&replay->messages, message->body.data - 5, message->body.size + 5);
@@ -191,6 +183,24 @@ is_news(struct slice message)
            (message.data[0] == 'E' && strcmp(wire_report_field(body, 'S'), "FATAL") == 0);
 }
 
+/* An error that follows from the statement and the data comes again. A statement that was
+ * cancelled, or has met a timeout or a limit, might run without end. */
+static bool
+is_mishap(struct slice message)
+{
+    static const char *const classes[] = {"21", "22", "23", "42", "44", "P0"};
+    if (message.data[0] != 'E') {
+        return false;
+    }
+    const char *code = wire_report_field(slice_make(message.data + 5, message.size - 5), 'C');
+    for (size_t i = 0; i < ARRAY_SIZE(classes); i++) {
+        if (strncmp(code, classes[i], 2) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* ParseComplete and CloseComplete are not digested, because a replay skips some of those. */
 static void
 digest_answers(struct client *client, bool takes_out)
@@ -205,6 +215,7 @@ digest_answers(struct client *client, bool takes_out)
         if (is_answer && message.data[0] != '1' && message.data[0] != '3') {
             add_to_digest(replay, message);
         }
+        replay->has_mishap |= is_answer && is_mishap(message);
         if (takes_out && !is_answer) {
             memmove(out->data + kept, message.data, message.size);
         }
@@ -231,12 +242,12 @@ seal_unit(struct client *client, char txn_status, struct slice *trace_out)
 {
     struct replay *replay = client->replay;
     digest_answers(client, replay->stage != STAGE_RECORDING);
-    if (txn_status != SQL_TXN_BLOCK || replay->is_unrepeatable ||
+    if (txn_status == SQL_TXN_IDLE || replay->is_unrepeatable || replay->has_mishap ||
         !sql_trace_is_repeatable(client->session)) {
         return REPLAY_UNREPEATABLE;
     }
     *trace_out = buf_slice(&replay->told);
-    bool is_here = sql_txn_status(client->session) == SQL_TXN_BLOCK;
+    bool is_here = sql_txn_status(client->session) != SQL_TXN_IDLE;
     if (is_here ? !sql_trace_end(client->session, trace_out) : replay->told.size == 0) {
         return REPLAY_OVER_LIMIT;
     }
@@ -263,6 +274,7 @@ record_unit(struct client *client, char txn_status)
         buf_append(&replay->units, &head, sizeof(head));
         buf_append(&replay->units, trace.data, trace.size);
         replay->answered_bytes = replay->messages.size;
+        replay->has_failed |= txn_status == SQL_TXN_FAILED;
         begin_unit(client, NO_TRACE);
     }
 }
@@ -293,9 +305,10 @@ replay_note_ready(struct client *client, enum sql_txn_status txn_status)
         replay->ready_status = (char)txn_status;
         return;
     }
-    if (txn_status == SQL_TXN_BLOCK && replay->limit_bytes > 0) {
+    if (txn_status != SQL_TXN_IDLE && replay->limit_bytes > 0) {
         tell_trace(client);
     }
+    sql_trace_set_second_run(client->session, false);
     replay->stage = STAGE_BETWEEN;
 }
 
@@ -475,7 +488,7 @@ begin_replay(struct client *client)
     replay->is_due = false;
     if (!is_settled || replay->has_sent ||
         !replay_statements__plan(buf_slice(&replay->messages), replay->answered_bytes,
-                                 &replay->skips) ||
+                                 replay->has_failed, &replay->skips) ||
         !await_next_term(client)) {
         frontend_count_replay(client->frontend, REPLAY_UNREPEATABLE);
         drop_record(client, REPLAY_UNREPEATABLE);
@@ -547,6 +560,9 @@ static void
 end_unit(struct client *client, char txn_status)
 {
     struct replay *replay = client->replay;
+    if (replay->stage != STAGE_COMPARING) {
+        sql_trace_set_second_run(client->session, false);
+    }
     if (replay->stage == STAGE_COMPARING) {
         compare_unit(client, txn_status);
     } else if (replay->stage == STAGE_UNDOING) {
@@ -564,6 +580,16 @@ end_unit(struct client *client, char txn_status)
     }
 }
 
+/* JDBC ends extended messages with a Query. An error among them skips it, until a Sync. */
+static void
+end_skipping(struct client *client)
+{
+    if (client->in_decoded == 0 &&
+        (client->state == CLIENT_SKIPPING || relay__there_is(client->relay, THERE_SKIPPING))) {
+        client_put_back(client, slice_make("S\0\0\0\4", 5));
+    }
+}
+
 void
 replay_after_step(struct client *client)
 {
@@ -578,5 +604,8 @@ replay_after_step(struct client *client)
         char txn_status = replay->ready_status;
         replay->ready_status = 0;
         end_unit(client, txn_status);
+    }
+    if (UNLIKELY(replay->stage == STAGE_COMPARING)) {
+        end_skipping(client);
     }
 }

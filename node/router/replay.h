@@ -8,7 +8,7 @@
  *               +--what cannot be replayed--> UNRECORDED       all --block ends--> BETWEEN
  * Owns:     client->replay, in the client's memory account.
  * Thread:   the client's runner, or its lane while it has none.
- * See:      docs/adr/0102-replay.md, sql/sql_trace.h.
+ * See:      docs/adr/0104-replay.md, sql/sql_trace.h.
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 

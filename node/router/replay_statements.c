@@ -34,37 +34,43 @@ plan_named(struct names *uses, struct arena *arena, const char *name, char type,
     return type != 'P' && (type != 'C' || use->parse_no != SIZE_MAX);
 }
 
-/* False: the messages use an unnamed statement from before them, and then replace it. */
+/* False: the messages use an unnamed statement from before them, and then replace it. After
+ * an error, only a Parse in the same unit is sure to have run. */
 static bool
-keeps_unnamed(struct slice messages)
+keeps_unnamed(struct slice messages, bool has_failed)
 {
     struct unit_reader reader = {messages};
     struct wire_message message;
     struct slice whole;
-    bool uses_earlier = false;
+    bool uses_earlier = false, is_replaced = false;
     while (relay__next_message(&reader, &message, &whole)) {
+        is_replaced = is_replaced && !(has_failed && message.type == 'S');
         bool is_query = message.type == 'Q' || message.type == 'F';
         const char *name = is_query ? "" : relay__statement_named(&message);
         if (name == NULL || name[0] != '\0') {
             continue;
         }
-        if (message.type != 'B' && message.type != 'D') {
-            return !uses_earlier;
+        if (message.type == 'B' || message.type == 'D') {
+            uses_earlier |= !is_replaced;
+        } else if (uses_earlier) {
+            return false;
+        } else {
+            is_replaced = true;
         }
-        uses_earlier = true;
     }
     return true;
 }
 
 bool
-replay_statements__plan(struct slice messages, size_t answered_bytes, struct buf *skips_out)
+replay_statements__plan(struct slice messages, size_t answered_bytes, bool has_failed,
+                        struct buf *skips_out)
 {
     struct unit_reader reader = {slice_make(messages.data, answered_bytes)};
     struct wire_message message;
     struct slice whole;
     struct names uses;
     struct arena arena;
-    bool is_possible = keeps_unnamed(messages);
+    bool is_possible = keeps_unnamed(messages, has_failed);
     names_init(&uses);
     arena_init(&arena);
     while (is_possible && relay__next_message(&reader, &message, &whole)) {

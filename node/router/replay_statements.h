@@ -11,8 +11,8 @@
 struct client;
 
 /* Appends a byte for each message in the first `answered_bytes`: 1 if a replay leaves it out.
- * False: the promise cannot be kept. */
-bool replay_statements__plan(struct slice messages, size_t answered_bytes,
+ * `has_failed`: an error may have skipped some. False: the promise cannot be kept. */
+bool replay_statements__plan(struct slice messages, size_t answered_bytes, bool has_failed,
                              struct buf *skips_out);
 /* Closes the named statements of the messages that have this type, but for those with a 1 in
  * `skips`, which may be empty. */

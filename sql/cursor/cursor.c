@@ -421,16 +421,25 @@ hold(struct sql_session *session, struct portal *portal, struct diag *diag)
     return status;
 }
 
-enum status
-cursors_hold(struct sql_session *session, struct diag *diag)
+struct portal *
+cursors_next_to_hold(struct sql_session *session)
 {
     for (struct portal *portal = NULL; (portal = portal_next(session, portal)) != NULL;) {
         const struct cursor *cursor = portal->cursor;
         if (cursor != NULL && cursor->with_hold && !cursor->is_held && !portal->awaits_commit) {
-            TRY(hold(session, portal, diag));
-            portal_hold(session, portal);
-            portal = NULL; /* a function in its query may have opened or closed others */
+            return portal;
         }
+    }
+    return NULL;
+}
+
+/* A function in a cursor's query may open or close others. */
+enum status
+cursors_hold(struct sql_session *session, struct diag *diag)
+{
+    for (struct portal *portal; (portal = cursors_next_to_hold(session)) != NULL;) {
+        TRY(hold(session, portal, diag));
+        portal_hold(session, portal);
     }
     return STATUS_OK;
 }

@@ -44,6 +44,7 @@ MUST_CHECK enum status cursor_send_next(struct sql_session *session, struct port
                                         struct sql_result *result, uint64_t *count_out);
 /* At COMMIT: the cursors WITH HOLD read the rest of their rows. */
 MUST_CHECK enum status cursors_hold(struct sql_session *session, struct diag *diag);
+struct portal *cursors_next_to_hold(struct sql_session *session); /* NULL: it has no work */
 /* Before COMMIT or ROLLBACK in a routine: the cursors of its FOR loops do the same. */
 MUST_CHECK enum status cursors_hold_pinned(struct sql_session *session, struct diag *diag);
 /* Finds the row of `table` on which a cursor stands, for WHERE CURRENT OF. *found_out is false

@@ -275,6 +275,12 @@ sql_leave_block(struct sql_session *session)
 }
 
 bool
+sql_commit_checks_reads(const struct sql_session *session)
+{
+    return session->transaction.txn != NULL && txn_is_serializable(session->transaction.txn);
+}
+
+bool
 sql_block_may_stay(const struct sql_session *session)
 {
     const struct session_transaction *transaction = &session->transaction;

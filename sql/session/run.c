@@ -841,7 +841,7 @@ run__step(struct sql_session *session, struct run *run, uint64_t row_limit,
         activity_note_statement(&session->activity);
     }
     session->read_awaited = session->read_awaited && run->is_inner;
-    trace_statement(&session->trace, run->compiled->ast);
+    trace_statement(&session->cx, run->compiled->ast);
     const bool outer_executed = session->runs_executed;
     session->runs_executed = replace_execute(session, run) || outer_executed;
     struct accounted_step accounted;

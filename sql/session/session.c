@@ -412,6 +412,9 @@ find_sequence(struct sql_session *session, uint32_t sequence)
 static enum status
 check_sequence(struct sql_context *cx, const char *call)
 {
+    if (cx->session != NULL && strcmp(call, "setval()") == 0) {
+        TRY(trace_admit_setval(cx));
+    }
     if (cx->session == NULL || !cx->session->settings.in_maintenance ||
         (txn_has_writes(cx->txn) && catalog_is_private(cx->catalog))) {
         return STATUS_OK;
@@ -521,6 +524,7 @@ note_setval(struct sql_context *cx, uint32_t sequence, int64_t value, bool is_ca
     if (seen != NULL) {
         seen->cache = (struct sequence_cache){0};
     }
+    cx->session->trace.sets_sequences = true;
 }
 
 /* Without an answer the end of the range stays, which no value that was given out exceeds. */

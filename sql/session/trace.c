@@ -5,13 +5,18 @@
  *   'C'  currval()   the sequence, or 0 for lastval(); whether there is a value (1 byte), its
  *                    sequence (4 bytes) and the value (8 bytes)
  *   'R'  chance      the size of the value; the value
+ *   'X'  EXECUTE     0; a hash of the statement's text (8 bytes)
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/trace.h"
+#include "base/errors.h"
+#include "base/hash.h"
+#include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
 #include "sql/sql_trace.h"
 
 #define HEAD_BYTES 8U
 #define ENTRY_HEAD_BYTES 5U
+#define SEEN_BYTES 13U
 #define IDLE_BYTES_MAX ((size_t)4 << 10)
 
 size_t
@@ -32,15 +37,28 @@ sql_trace_begin(struct sql_session *session, size_t limit_bytes, struct slice ea
     if (earlier.size >= HEAD_BYTES) {
         buf_append(&trace->earlier, earlier.data, earlier.size);
     }
-    trace->earlier_at = HEAD_BYTES;
+    trace->earlier_at = trace->seen_at = HEAD_BYTES;
     trace->limit_bytes = limit_bytes;
-    trace->is_partial = trace->is_unrepeatable = trace->reads_sequences = false;
+    trace->is_partial = trace->is_unrepeatable = false;
+    trace->reads_sequences = trace->sets_sequences = false;
 }
 
 void
-sql_trace_set_warning(struct sql_session *session, void (*warn)(void *arg))
+sql_trace_set_second_run(struct sql_session *session, bool is_second)
 {
-    session->trace.warn = warn;
+    session->trace.is_second_run = is_second;
+}
+
+bool
+sql_trace_is_second_run(const struct sql_session *session)
+{
+    return session->trace.is_second_run;
+}
+
+bool
+sql_trace_sets_sequences(const struct sql_session *session)
+{
+    return session->trace.sets_sequences;
 }
 
 bool
@@ -59,7 +77,7 @@ bool
 sql_trace_end(struct sql_session *session, struct slice *trace_out)
 {
     struct trace *trace = &session->trace;
-    if (trace->is_partial || trace->limit_bytes == 0 ||
+    if (trace->is_partial || trace->limit_bytes == 0 || session->transaction.txn == NULL ||
         trace->bytes.size > session->settings.replay_limit_bytes) {
         return false;
     }
@@ -87,44 +105,22 @@ trace_start_us(const struct trace *trace, int64_t now_us)
     return trace_follows(trace) ? (int64_t)get_be64(trace->earlier.data) : now_us;
 }
 
-/* These leave nothing when their transaction is rolled back. The statements of a routine are
- * judged one by one. */
-void
-trace_statement(struct trace *trace, const struct ast_statement *statement)
-{
-    switch (statement->kind) {
-    case AST_SELECT:
-    case AST_INSERT:
-    case AST_UPDATE:
-    case AST_MERGE:
-    case AST_DELETE:
-    case AST_TRANSACTION:
-    case AST_SET:
-    case AST_SET_CONSTRAINTS:
-    case AST_SHOW:
-    case AST_CALL:
-    case AST_DO:
-    case AST_LOCK:
-    case AST_NOTIFY:
-    case AST_DECLARE:
-    case AST_FETCH:
-    case AST_CLOSE:
-        return;
-    default:
-        trace->is_unrepeatable = true;
-    }
-}
-
 void
 trace_unrepeatable(struct sql_context *cx)
 {
-    struct sql_session *session = cx->session;
-    bool warns = session->trace.warn != NULL && session->transaction.block == BLOCK_OPEN &&
-                 sql_trace_is_repeatable(session);
-    session->trace.is_unrepeatable = true;
-    if (warns) {
-        session->trace.warn(session->node_arg);
+    cx->session->trace.is_unrepeatable = true;
+}
+
+enum status
+trace_admit_setval(struct sql_context *cx)
+{
+    if (!cx->session->trace.is_second_run) {
+        return STATUS_OK;
     }
+    UNUSED(diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_SERIALIZATION_FAILURE,
+                     "could not finish the transaction: the primary has changed"));
+    diag_detail(cx->diag, "Its setval() may have taken effect, and is not called again.");
+    return STATUS_CONFLICT;
 }
 
 /* ---- entries ---- */
@@ -165,6 +161,59 @@ note(struct trace *trace, uint8_t kind, uint32_t key, const void *value, size_t 
     buf_u8(&trace->bytes, kind);
     buf_be32(&trace->bytes, key);
     buf_append(&trace->bytes, value, size);
+    trace->seen_at = kind == 'C' ? trace->seen_at : trace->bytes.size;
+}
+
+/* Close and Parse may have given the name to another text before a replay. */
+static void
+trace_execute(struct sql_context *cx, const char *name)
+{
+    const struct named_prepared *named = prepared__find(cx->session, name);
+    const struct sql_prepared *prepared = named == NULL ? NULL : named->prepared;
+    if (prepared == NULL || prepared->count == 0 ||
+        !statement_is_query(prepared->statements[0].ast)) {
+        trace_unrepeatable(cx);
+        return;
+    }
+    struct trace *trace = open_trace(cx);
+    if (trace != NULL) {
+        uint64_t hash = hash64(slice_make(prepared->text, strlen(prepared->text)), 0);
+        uint8_t bytes[8];
+        UNUSED(recall(trace, 'X', 0, bytes, sizeof(bytes)));
+        put_be64(bytes, hash);
+        note(trace, 'X', 0, bytes, sizeof(bytes));
+    }
+}
+
+/* These leave nothing when their transaction is rolled back. The statements of a routine are
+ * judged one by one. */
+void
+trace_statement(struct sql_context *cx, const struct ast_statement *statement)
+{
+    switch (statement->kind) {
+    case AST_SELECT:
+    case AST_INSERT:
+    case AST_UPDATE:
+    case AST_MERGE:
+    case AST_DELETE:
+    case AST_TRANSACTION:
+    case AST_SET:
+    case AST_SET_CONSTRAINTS:
+    case AST_SHOW:
+    case AST_CALL:
+    case AST_DO:
+    case AST_LOCK:
+    case AST_NOTIFY:
+    case AST_DECLARE:
+    case AST_FETCH:
+    case AST_CLOSE:
+        return;
+    case AST_EXECUTE:
+        trace_execute(cx, statement->execute.name);
+        return;
+    default:
+        trace_unrepeatable(cx);
+    }
 }
 
 void
@@ -209,6 +258,21 @@ trace_draw(struct sql_context *cx, uint32_t sequence, int64_t value)
     }
 }
 
+/* WHERE id = currval(..) asks for each row of its table, and a replay may meet more rows. So
+ * a question that is repeated gets no entry. */
+static bool
+recall_seen(const struct trace *trace, uint32_t key, uint8_t seen_out[SEEN_BYTES])
+{
+    for (size_t at = trace->seen_at; at < trace->bytes.size;
+         at += ENTRY_HEAD_BYTES + SEEN_BYTES) {
+        if (get_be32(trace->bytes.data + at + 1) == key) {
+            memcpy(seen_out, trace->bytes.data + at + ENTRY_HEAD_BYTES, SEEN_BYTES);
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The session of a replay has the values of the block's end from its start on. */
 bool
 trace_seen(struct sql_context *cx, uint32_t key, bool has_value, uint32_t *sequence_io,
@@ -216,14 +280,16 @@ trace_seen(struct sql_context *cx, uint32_t key, bool has_value, uint32_t *seque
 {
     struct trace *trace = open_trace(cx);
     cx->session->trace.reads_sequences = true;
-    if (trace == NULL) {
+    if (trace == NULL || trace->is_unrepeatable) {
         return has_value;
     }
-    uint8_t seen[13] = {has_value};
+    uint8_t seen[SEEN_BYTES] = {has_value};
     put_be32(seen + 1, *sequence_io);
     put_be64(seen + 5, has_value ? (uint64_t)*value_io : 0);
-    UNUSED(recall(trace, 'C', key, seen, sizeof(seen)));
-    note(trace, 'C', key, seen, sizeof(seen));
+    if (!recall_seen(trace, key, seen)) {
+        UNUSED(recall(trace, 'C', key, seen, sizeof(seen)));
+        note(trace, 'C', key, seen, sizeof(seen));
+    }
     *sequence_io = get_be32(seen + 1);
     *value_io = (int64_t)get_be64(seen + 5);
     return seen[0] != 0;

@@ -10,16 +10,18 @@ struct ast_statement;
 struct trace {
     struct buf bytes, earlier;
     size_t earlier_at; /* of its next entry */
+    size_t seen_at;    /* in `bytes`: from here on there are only entries of currval() */
     size_t limit_bytes;
-    void (*warn)(void *arg); /* or NULL */
-    bool is_partial, is_unrepeatable, reads_sequences;
+    bool is_partial, is_unrepeatable, reads_sequences, sets_sequences;
+    bool is_second_run;
 };
 
 void trace_deinit(struct trace *trace);
 bool trace_follows(const struct trace *trace); /* an earlier one */
 /* The start of a transaction that would begin at `now_us`. */
 int64_t trace_start_us(const struct trace *trace, int64_t now_us);
-void trace_statement(struct trace *trace, const struct ast_statement *statement);
+void trace_statement(struct sql_context *cx, const struct ast_statement *statement);
+MUST_CHECK enum status trace_admit_setval(struct sql_context *cx);
 
 /* Of struct func_session_hooks. */
 void trace_unrepeatable(struct sql_context *cx);

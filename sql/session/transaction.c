@@ -588,11 +588,19 @@ sql_gtid(struct sql_session *session, char text_out[GTID_TEXT_MAX])
     gtid_format(txn_gtid(session->transaction.commit->txn), text_out);
 }
 
+/* Notifications are logged only then, and the query of a cursor WITH HOLD may write. */
+static bool
+commit_may_write(struct sql_session *session)
+{
+    return needs_entry(session) || !list_empty(&session->notify.actions) ||
+           cursors_next_to_hold(session) != NULL;
+}
+
 bool
 sql_block_gtid(struct sql_session *session, char text_out[GTID_TEXT_MAX])
 {
     if (session->transaction.block != BLOCK_OPEN || session->transaction.txn == NULL ||
-        !needs_entry(session)) {
+        !commit_may_write(session)) {
         return false;
     }
     gtid_format(txn_gtid(session->transaction.txn), text_out);

@@ -23,6 +23,10 @@ ROLLBACK = ("ROLLBACK", "ROLLBACK I")
 CHANGED = (READ, "10 SELECT 1 I")
 NEW_ITEM = "INSERT INTO item (k) VALUES ({k}) RETURNING item::text"
 ITEMS = "SELECT item::text FROM item WHERE k = {k}"
+EXPECTED = " /* fails */"
+TWICE = "INSERT INTO account VALUES ({k}, 0)" + EXPECTED
+BACK = ("ROLLBACK TO a", "ROLLBACK T")
+SETVAL = "DO $$BEGIN PERFORM setval('s{k}', 7); LOCK locked; END$$"
 FAILS = [(ADD, LOST), (ADD, "ERROR 25P02 E"), ROLLBACK, (READ, "0 SELECT 1 I")]
 
 
@@ -49,6 +53,9 @@ CASES = {
     "currval": case(["CREATE SEQUENCE s{k}", "SELECT nextval('s{k}')", "BEGIN",
                      "UPDATE account SET n = currval('s{k}') WHERE k = {k}", "SELECT nextval('s{k}')"],
                     [COMMIT, (READ, "1 SELECT 1 I")]),
+    "currval for each row": case(["CREATE TABLE r{k} (id serial)", "BEGIN", "INSERT INTO r{k} DEFAULT VALUES",
+                                  "SELECT id FROM r{k} WHERE id = lastval() OR id = currval('r{k}_id_seq')"],
+                                 [COMMIT], "INSERT INTO r{k} SELECT FROM generate_series(1, 3)"),
     "restarted": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}')"], FAILS,
                       "ALTER SEQUENCE s{k} RESTART; SELECT nextval('s{k}'), nextval('s{k}')"),
     "set back": case(["CREATE SEQUENCE s{k}", "BEGIN", "SELECT nextval('s{k}'), nextval('s{k}')"], FAILS,
@@ -59,6 +66,10 @@ CASES = {
                         f"P:brief {ADD}|R:brief|C:brief|R:old|S", f"P {ADD}|S"],
                        [(f"P:last {ADD}|R:last|R|R:new|S", "UPDATE 1 UPDATE 1 UPDATE 1 T"), COMMIT,
                         (f"P:brief {READ}|R:brief|S", "5 SELECT 1 I")]),
+    "query behind": case([f"P BEGIN|R|P {ADD}|R|Q SAVEPOINT a", ADD], [COMMIT, (READ, "2 SELECT 1 I")]),
+    "query is skipped": case(["P BEGIN|R|P SELECT 1 / (n - 10) FROM account WHERE k = {k}|R|Q " + ADD],
+                             FAILS[:3] + [CHANGED], CHANGE),
+    "query was skipped": case(["BEGIN", "SAVEPOINT a", f"P {TWICE}|R|Q {ADD}|S", BACK[0]], FAILS),
     "name used twice": case([f"P:s {ADD}|S", "BEGIN", f"R:s|C:s|P:s {CHANGE}|S"], FAILS),
     "portal": case(["BEGIN", ADD, "P SELECT generate_series(1, 3)|B@p|E@p 2|S"],
                    [(f"P {ADD}|R|E@p|S", "UPDATE 1 3 SELECT 1 T"), COMMIT]),
@@ -67,12 +78,24 @@ CASES = {
                     [("INSERT INTO locked VALUES ({k})", "INSERT 0 1 T"), COMMIT, (READ, "1 SELECT 1 I")], waits=True),
     "waiting at first": case([], [(f"P BEGIN|R|P {ADD}|R|P INSERT INTO locked VALUES ({{k}})|R|S",
                                    "BEGIN UPDATE 1 INSERT 0 1 T"), COMMIT, (READ, "1 SELECT 1 I")], waits=True),
+    "begun in a part": case(["P BEGIN|R|H"], [("SAVEPOINT a", LOST)] + FAILS[1:]),
+    "ended in a part": case(["BEGIN", ADD, "P COMMIT|R|H"],
+                            [(f"P {ADD}|R|S", "ERROR 40001 I"), (READ, "1 SELECT 1 I")]),
     "chained": case(["BEGIN; INSERT INTO item (k) VALUES ({k}); COMMIT AND CHAIN", ADD],
                     FAILS + [("SELECT count(*) FROM item WHERE k = {k}", "1 SELECT 1 I")]),
     "advisory": case(["BEGIN", ADD, "SELECT pg_advisory_xact_lock({k})"], FAILS),
     "setval": case(["CREATE SEQUENCE s{k}", "BEGIN", ADD, "DO $$BEGIN PERFORM setval('s{k}', 7); END$$"], FAILS),
-    "setval at hand": case(["CREATE SEQUENCE s{k}", "BEGIN", ADD],
-                           [("DO $$BEGIN PERFORM setval('s{k}', 7); LOCK locked; END$$", LOST), ROLLBACK], waits=True),
+    "setval at hand": case(["CREATE SEQUENCE s{k}", "BEGIN", ADD], [(SETVAL, LOST), ROLLBACK], waits=True),
+    "setval alone": case(["CREATE SEQUENCE s{k}"],
+                         [(SETVAL, "ERROR 40001 I"), ("SELECT setval('s{k}', 8)", "8 SELECT 1 I")], waits=True),
+    "error": case(["BEGIN", ADD, "SAVEPOINT a", TWICE, BACK[0], READ], [COMMIT, (READ, "1 SELECT 1 I")]),
+    "still failed": case(["BEGIN", ADD, "SAVEPOINT a", f"P {ADD}|R|P {TWICE}|R|P {ADD}|R|S"],
+                         [BACK, COMMIT, (READ, "1 SELECT 1 I")]),
+    "error is gone": case(["BEGIN", "SAVEPOINT a", TWICE, BACK[0]], [(ADD, LOST), ROLLBACK],
+                          "DELETE FROM account WHERE k = {k}"),
+    "timeout": case(["BEGIN", ADD, "SAVEPOINT a", "SET lock_timeout = 1; LOCK locked" + EXPECTED, BACK[0]], FAILS),
+    "execute": case(["PREPARE e AS " + ADD, "BEGIN", "EXECUTE e"], [COMMIT, (READ, "1 SELECT 1 I")]),
+    "execute another": case([f"P:e {ADD}|S", "BEGIN", "EXECUTE e", f"C:e|P:e {CHANGE}|S"], FAILS),
     "definition": case(["BEGIN", ADD, "CREATE TABLE t{k} ()"], FAILS),
     "off": case(["SET rustydb.replay_limit = 0", "BEGIN", ADD], FAILS),
     "off in the block": case(["BEGIN", ADD, "SET LOCAL rustydb.replay_limit = 0"], FAILS),
@@ -87,14 +110,19 @@ def send(client, unit, k=0):
 
 def must(client, unit, k=0):
     send(client, unit, k)
+    if unit.endswith("|H"):
+        while client.message()[0] != "C":
+            pass
+        return ""
     said = client.until_ready()
-    assert "ERROR" not in said and "FATAL" not in said, f"{unit}: {said}"
+    assert ("ERROR" in said) == (EXPECTED in unit) and "FATAL" not in said, f"{unit}: {said}"
     return said
 
 
 def cases(round_no, primary, ports, shell):
-    # A deposed primary ends the sessions that have an advisory lock of their transaction.
-    places = [(name, port) for name in CASES for port in ports if (name, port) != ("advisory", primary)]
+    # A deposed primary ends the sessions that have an advisory lock of their transaction. Only a router has parts.
+    relayed = ("advisory", "begun in a part", "ended in a part")
+    places = [(name, port) for name in CASES for port in ports if name not in relayed or port != primary]
     sessions = [(round_no * 1000 + i, name, port, Client(port)) for i, (name, port) in enumerate(places)]
     holder, watcher, told = Client(primary), Client(primary), {}
     must(holder, "INSERT INTO account SELECT {k} + i, 0 FROM generate_series(0, 999) i", round_no * 1000)

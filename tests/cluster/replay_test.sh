@@ -49,13 +49,36 @@ say "the primary is killed"
 choose_nodes
 client cases 1 "$own" "$others" "kill -9 $(node_pid "$primary")"
 for port in $others; do
-    equal "the counts of port $port" "12 6 6 3" "$(counts "$port" carried differed unrepeatable over_limit)"
+    equal "the counts of port $port" "18 9 8 3" "$(counts "$port" carried differed unrepeatable over_limit)"
 done
 restart_primary
 
 say "the primary is deposed"
 choose_nodes
 client cases 2 "$own" "$others $own" "$BIN/rusty-db-cluster switchover --drain-timeout 0 --dir $DIR 2>&1"
+
+say "a hung primary gets the COMMIT of blocks that have written nothing, but need it"
+choose_nodes
+for n in 1 2 3; do open_session $n "${others% *}"; done
+expect 1 "LISTEN news" LISTEN
+expect 1 "BEGIN; NOTIFY news" "BEGIN; NOTIFY"
+for end in "; COMMIT" ""; do
+    expect 2 "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT clock_timestamp()$end" BEGIN
+done
+ask 3 "CREATE FUNCTION writes() RETURNS int LANGUAGE sql AS 'INSERT INTO locked VALUES (-1) RETURNING k'"
+expect 3 "BEGIN; DECLARE c CURSOR WITH HOLD FOR SELECT writes()" "BEGIN; DECLARE CURSOR"
+pause_pids "$(node_pid "$primary")"
+for n in 1 2 3; do send $n COMMIT; done
+answer 3
+expect 3 "SELECT count(*) FROM locked WHERE k = -1" "count; 1"
+answer 2
+[[ $GOT == "ERROR:  40001"* ]] || fail "reads that no primary has checked: $GOT"
+answer 1
+[[ $GOT == COMMIT* ]] || fail "the COMMIT of a notification: $GOT"
+is_notified() { [[ $GOT == *'notification "news"'* ]] || { ask 1 "SELECT" && false; }; }
+wait_for 30 is_notified
+for n in 1 2 3; do close_session $n; done
+kill -CONT "$(node_pid "$primary")"
 
 say "a transaction is replayed only once"
 choose_nodes
