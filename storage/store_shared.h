@@ -58,7 +58,7 @@ struct store {
 
     _Atomic(const struct defining_column *) defining_columns; /* store_redefined.c */
     _Atomic(const uint32_t *) relation_catalogs;
-    _Atomic(uint64_t) common_catalog_csn; /* published before catalog_csn */
+    _Atomic(uint64_t) common_catalog_csn, foreign_catalog_csn; /* published before it */
     _Atomic(uint64_t) redefined_csns[REDEFINED_SLOTS];
     _Atomic(uint64_t) upkeep_marks[REDEFINED_SLOTS], last_upkeep_mark;
 
@@ -81,7 +81,9 @@ struct store {
         uint64_t after;            /* CSN that every snapshot must have passed */
     } xid_cut;
     _Atomic(unsigned) vacuum_percent; /* store_set_vacuum_threshold() */
-    struct gtids_image gtids_image;   /* the checkpoint's */
+    _Atomic(uint64_t) no_vacuum_mark; /* when no table asked for one: vacuum/needs.c */
+    _Atomic(unsigned) quiet_call_count;
+    struct gtids_image gtids_image; /* the checkpoint's */
 
     /* index_fill.c */
     _Atomic(bool) builds_wanted;     /* there is an index to fill */

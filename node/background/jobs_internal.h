@@ -158,6 +158,7 @@ struct jobs {
     bool schedule_is_stored;     /* the runner's */
     struct buf due_tables;       /* the vacuum thread's; see auto_vacuum.c */
     struct buf computed_indexes; /* the runner's; see stale_indexes.c */
+    uint64_t listed_at;          /* what had changed in the store by then */
     struct changed_tables changed_tables;
     char index_trouble[JOB_TEXT_BYTES]; /* guarded by mu; see jobs_index_trouble() */
 };

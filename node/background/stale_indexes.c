@@ -11,6 +11,7 @@
 #include "base/release.h"
 #include "node/background/jobs_internal.h"
 #include "sql/context.h"
+#include "storage/heap/table.h"
 #include "storage/page/pages_versions.h"
 
 #include <stdio.h>
@@ -57,7 +58,14 @@ static void
 update_list(struct jobs *jobs)
 {
     struct buf found = BUF_EMPTY, list = BUF_EMPTY, *before = &jobs->computed_indexes;
-    store_computed_indexes(jobs->services->store, &found);
+    struct store *store = jobs->services->store;
+    const uint64_t changes =
+        store_directory_version(store) + store_index_changes(store) + store_visible_csn(store);
+    if (changes == jobs->listed_at) {
+        return;
+    }
+    jobs->listed_at = changes;
+    store_computed_indexes(store, &found);
     if (found.size > 0) {
         qsort(found.data, found.size / sizeof(struct computed_index),
               sizeof(struct computed_index), compare_ids);

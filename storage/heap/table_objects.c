@@ -14,6 +14,8 @@
 #include "storage/txn/objects/directory.h"
 #include "storage/txn/usage.h"
 
+#include <stdlib.h>
+
 /* Inside the gate; leaves it when the writer is refused. */
 static enum status
 enter_writing(struct txn *txn, struct xid *xid_out, struct diag *diag)
@@ -317,12 +319,13 @@ table_is_new_in(struct txn *txn, struct object_id table)
 static void
 add_index_sizes(struct store *store, struct object_id table, struct object_size *size)
 {
-    struct generation *indexes[256];
-    unsigned count = objects_pin_indexes(store, table, indexes, ARRAY_SIZE(indexes));
+    unsigned count;
+    struct generation **indexes = objects_pin_indexes(store, table, &count);
     for (unsigned i = 0; i < count; i++) {
         size->index_bytes += space_bytes(store->pages, body_tree(indexes[i]->body));
         generation_unpin(indexes[i]);
     }
+    free((void *)indexes);
 }
 
 static void

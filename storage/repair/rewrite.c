@@ -42,10 +42,8 @@ nobody(const void *arg, struct xid xid)
 enum status
 repair__each_table(struct repair *repair, repair_table_fn each, void *arg, struct diag *diag)
 {
-    unsigned count = objects_tables(repair->store, NULL, 0);
-    struct object_id *tables = calloc(count + 1, sizeof(*tables));
-    ASSERT(tables != NULL);
-    ASSERT(objects_tables(repair->store, tables, count) == count);
+    unsigned count;
+    struct object_id *tables = objects_tables(repair->store, &count);
     enum status status = STATUS_OK;
     for (unsigned i = 0; i < count && status == STATUS_OK; i++) {
         struct generation *table = objects_pin(repair->store, tables[i]);

@@ -24,7 +24,9 @@ store_forget_temporary(struct store *store, const struct object_id *objects, siz
         ASSERT(object_is_temporary(objects[i]));
         for (struct generation *g = objects__newest(store, objects[i]); g != NULL;
              g = g->older) {
-            store->objects.garbage_count += !g->created_aborted && g->dropped_csn.v == 0;
+            if (!g->created_aborted && g->dropped_csn.v == 0) {
+                objects_note_garbage(store, g);
+            }
             g->created_aborted = true;
         }
     }

@@ -6,9 +6,6 @@
 
 #include <stdlib.h>
 
-#define TABLES_MAX 65536U
-#define INDEXES_MAX 256U
-
 /* Each node vacuums for itself, so those counters are not added up over a cluster. */
 const struct tally_layout usage_layout = {
     .rules = {[USAGE_LAST_SCAN_US] = TALLY_MAX | TALLY_TIME,
@@ -175,16 +172,16 @@ usage_follow_objects(struct store *store, struct tally_book *book, uint64_t heir
 {
     ASSERT(heir > UINT32_MAX);
     tally_book_remove(book, is_gone, store, heir);
-    struct object_id *tables = malloc(TABLES_MAX * sizeof(tables[0]));
-    ASSERT(tables != NULL);
-    unsigned table_count = objects_tables(store, tables, TABLES_MAX);
-    for (unsigned t = 0; t < MIN(table_count, TABLES_MAX); t++) {
-        struct generation *indexes[INDEXES_MAX];
-        unsigned count = objects_pin_indexes(store, tables[t], indexes, INDEXES_MAX);
+    unsigned table_count;
+    struct object_id *tables = objects_tables(store, &table_count);
+    for (unsigned t = 0; t < table_count; t++) {
+        unsigned count;
+        struct generation **indexes = objects_pin_indexes(store, tables[t], &count);
         for (unsigned i = 0; i < count; i++) {
             note_counted_since(book, indexes[i]->id, now_us);
             generation_unpin(indexes[i]);
         }
+        free((void *)indexes);
     }
     free(tables);
 }

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #define CANDIDATE_ROWS 50
-#define TABLES_MAX 65536
+#define QUIET_CALLS_MAX 64U
 
 void
 store_set_vacuum_threshold(struct store *store, unsigned percent)
@@ -113,15 +113,32 @@ compare_candidates(const void *a, const void *b)
     return x->table.v < y->table.v ? -1 : x->table.v > y->table.v;
 }
 
+/* Needs rise with writes and with the horizon. The mark stays while neither happens; it is 0
+ * while a transaction writes. */
+static uint64_t
+quiet_mark(struct store *store, struct csn horizon)
+{
+    const uint64_t next = atomic_load(&store->xids.next);
+    return xids_first_running(&store->xids).v != next
+               ? 0
+               : hash_word(hash_word(hash_word(next) ^ horizon.v) ^
+                           atomic_load(&store->vacuum_percent));
+}
+
 unsigned
 store_vacuum_candidates(struct store *store, struct object_id *tables_out, unsigned capacity)
 {
-    struct object_id *tables = malloc(TABLES_MAX * sizeof(tables[0]));
-    ASSERT(tables != NULL);
-    unsigned table_count = MIN(objects_tables(store, tables, TABLES_MAX), (unsigned)TABLES_MAX);
+    const struct csn horizon = store_horizon(store);
+    const uint64_t mark = quiet_mark(store, horizon);
+    /* Not for ever: a transaction may count its dead rows just after its end. */
+    if (mark != 0 && mark == atomic_load(&store->no_vacuum_mark) &&
+        ++store->quiet_call_count % QUIET_CALLS_MAX != 0) {
+        return 0;
+    }
+    unsigned table_count;
+    struct object_id *tables = objects_tables(store, &table_count);
     struct candidate *candidates = malloc((table_count + 1) * sizeof(candidates[0]));
     ASSERT(candidates != NULL);
-    struct csn horizon = store_horizon(store);
     unsigned count = 0;
     for (unsigned i = 0; i < table_count; i++) {
         double need = vacuum_need(store, tables[i], horizon);
@@ -129,6 +146,7 @@ store_vacuum_candidates(struct store *store, struct object_id *tables_out, unsig
             candidates[count++] = (struct candidate){.table = tables[i], .need = need};
         }
     }
+    atomic_store(&store->no_vacuum_mark, count == 0 ? mark : 0);
     qsort(candidates, count, sizeof(candidates[0]), compare_candidates);
     count = MIN(count, capacity);
     for (unsigned i = 0; i < count; i++) {

@@ -274,13 +274,14 @@ visit_unswept(struct vacuum *vacuum, struct diag *diag)
 static bool
 is_current(const struct vacuum *vacuum)
 {
-    struct generation *now[INDEXES_MAX];
-    unsigned count = objects_pin_indexes(vacuum->store, vacuum->heap.table, now, INDEXES_MAX);
+    unsigned count;
+    struct generation **now = objects_pin_indexes(vacuum->store, vacuum->heap.table, &count);
     bool same = count == vacuum->index_count;
     for (unsigned i = 0; i < count; i++) {
         same = same && now[i] == vacuum->indexes[i];
         generation_unpin(now[i]);
     }
+    free((void *)now);
     struct generation *table = objects_pin(vacuum->store, vacuum->heap.table);
     same = same && table == vacuum->table;
     if (table != NULL) {
@@ -438,10 +439,11 @@ vacuum_begin(struct vacuum *vacuum)
     vacuum->xmax_end = body->is_temporary ? atomic_load(&body->committed_xid_end) : UINT64_MAX;
     size_t lines_max = vacuum->heap.page_size / VERSION_HEADER_BYTES;
     vacuum->dead = malloc(lines_max * sizeof(vacuum->dead[0]));
-    vacuum->index_count =
-        objects_pin_indexes(vacuum->store, vacuum->heap.table, vacuum->indexes, INDEXES_MAX);
+    vacuum->indexes =
+        objects_pin_indexes(vacuum->store, vacuum->heap.table, &vacuum->index_count);
+    vacuum->sweeps = calloc(vacuum->index_count + 1, sizeof(vacuum->sweeps[0]));
     vacuum->entries = calloc(vacuum->index_count + 1, sizeof(vacuum->entries[0]));
-    ASSERT(vacuum->dead != NULL && vacuum->entries != NULL);
+    ASSERT(vacuum->dead != NULL && vacuum->sweeps != NULL && vacuum->entries != NULL);
 }
 
 static void
@@ -451,6 +453,8 @@ vacuum_end(struct vacuum *vacuum)
         key_list_deinit(&vacuum->entries[i]);
         generation_unpin(vacuum->indexes[i]);
     }
+    free((void *)vacuum->indexes);
+    free(vacuum->sweeps);
     free(vacuum->entries);
     free(vacuum->unfinished.items);
     free(vacuum->unswept.items);

@@ -14,7 +14,6 @@
 #include "storage/heap/version.h"
 #include "storage/vacuum/long_chains.h"
 
-#define INDEXES_MAX 256
 #define COLLECTED_BYTES_MAX ((size_t)16 << 20) /* collected before they are removed */
 
 struct dead {
@@ -52,7 +51,7 @@ struct vacuum {
     unsigned dead_count;
 
     /* Entries to be removed, by index, and the pages that wait for that. */
-    struct generation *indexes[INDEXES_MAX];
+    struct generation **indexes;
     struct key_list *entries;
     unsigned index_count;
     size_t entry_count, entry_bytes;
@@ -63,7 +62,7 @@ struct vacuum {
 
     /* Rows whose entries must be searched for, where, and the pages that wait for that. */
     struct term_set sweep_rows;
-    bool sweeps[INDEXES_MAX];
+    bool *sweeps; /* by index */
     struct page_list unswept;
 
     /* What is left on the pages it has seen. */

@@ -57,10 +57,8 @@ enum status
 tables_hash_rows(struct store *store, struct hash128 *hash_out, struct diag *diag)
 {
     *hash_out = (struct hash128){0};
-    unsigned count = objects_tables(store, NULL, 0);
-    struct object_id *tables = malloc((count + 1) * sizeof(tables[0]));
-    ASSERT(tables != NULL);
-    count = MIN(objects_tables(store, tables, count), count);
+    unsigned count;
+    struct object_id *tables = objects_tables(store, &count);
     enum status status = STATUS_OK;
     for (unsigned i = 0; status == STATUS_OK && i < count; i++) {
         status = object_is_temporary(tables[i]) ? STATUS_OK

@@ -14,12 +14,10 @@
 
 #include <stdlib.h>
 
-#define INDEXES_MAX 256
-
 struct checking {
     struct store *store;
     struct heap heap;
-    struct generation *indexes[INDEXES_MAX];
+    struct generation **indexes;
     unsigned index_count;
     struct buf key;
     uint64_t pieces_wanted, pieces_found; /* of live rows; alive */
@@ -264,8 +262,8 @@ check_index(struct checking *c, struct generation *index)
 static void
 pin_indexes(struct checking *c, struct object_id table)
 {
-    struct generation *all[INDEXES_MAX];
-    unsigned count = objects_pin_indexes(c->store, table, all, INDEXES_MAX);
+    unsigned count;
+    struct generation **all = c->indexes = objects_pin_indexes(c->store, table, &count);
     for (unsigned i = 0; i < count; i++) {
         if (generation_index_state(all[i]) == INDEX_COMPLETE) {
             c->indexes[c->index_count++] = all[i];
@@ -348,6 +346,7 @@ table_check(struct store *store, struct object_id table, struct diag *diag)
         good = good && check_index(&c, c.indexes[i]);
         generation_unpin(c.indexes[i]);
     }
+    free((void *)c.indexes);
     buf_deinit(&c.key);
     generation_unpin(generation);
     return good;
@@ -356,10 +355,8 @@ table_check(struct store *store, struct object_id table, struct diag *diag)
 bool
 tables_check(struct store *store, struct diag *diag)
 {
-    unsigned count = objects_tables(store, NULL, 0);
-    struct object_id *tables = malloc((count + 1) * sizeof(tables[0]));
-    ASSERT(tables != NULL);
-    count = MIN(objects_tables(store, tables, count), count);
+    unsigned count;
+    struct object_id *tables = objects_tables(store, &count);
     bool good = true;
     for (unsigned i = 0; good && i < count; i++) {
         good = table_check(store, tables[i], diag);

@@ -15,6 +15,7 @@ struct objects {
     _Atomic(uint64_t) version; /* rises with each change that a cached view could miss */
     struct object *buckets[OBJECT_BUCKETS]; /* guarded by mu */
     unsigned object_count, garbage_count;   /* guarded by mu; garbage: to be collected */
+    bool has_garbage[OBJECT_BUCKETS];       /* guarded by mu */
     unsigned temporary_count;               /* of object_count; guarded by mu */
     bool has_misplaced;                     /* guarded by mu: see placement.c */
     uint32_t next_temporary;                /* guarded by mu */

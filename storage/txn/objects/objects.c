@@ -292,73 +292,49 @@ objects_index_read(struct txn *txn, struct object_id index)
     return view == NULL ? NULL : view->table;
 }
 
-/* ---- pins for workers ---- */
+/* ---- lists for workers ---- */
 
-struct generation *
-objects_pin(struct store *store, struct object_id object)
+struct generation **
+objects_pin_indexes(struct store *store, struct object_id table, unsigned *count_out)
 {
-    mutex_lock(&store->objects.mu);
-    struct generation *g = objects_find(store, NULL, (struct xid){0}, VIEW_WRITE, object);
-    if (g != NULL) {
-        generation_pin(g);
-    }
-    mutex_unlock(&store->objects.mu);
-    return g;
-}
-
-unsigned
-objects_pin_indexes(struct store *store, struct object_id table, struct generation **out,
-                    unsigned capacity)
-{
-    unsigned count = 0;
+    size_t capacity = 1;
     mutex_lock(&store->objects.mu);
     const struct object *object = object_find(store, table);
-    for (const struct object *index = object == NULL ? NULL : object->first_index;
-         index != NULL; index = index->next_index) {
+    const struct object *first = object == NULL ? NULL : object->first_index;
+    for (const struct object *index = first; index != NULL; index = index->next_index) {
+        capacity++;
+    }
+    struct generation **all = calloc(capacity, sizeof(struct generation *));
+    ASSERT(all != NULL);
+    *count_out = 0;
+    for (const struct object *index = first; index != NULL; index = index->next_index) {
         struct generation *g = find_in(store, NULL, (struct xid){0}, VIEW_WRITE, index);
-        if (g != NULL && count < capacity) {
+        if (g != NULL) {
             generation_pin(g);
-            out[count++] = g;
+            all[(*count_out)++] = g;
         }
     }
     mutex_unlock(&store->objects.mu);
-    return count;
+    return all;
 }
 
-void
-generation_unpin(struct generation *generation)
-{
-    ASSERT(atomic_fetch_sub(&generation->pin_count, 1) > 0);
-}
-
-bool
-objects_is_dropped(struct store *store, const struct generation *generation)
+struct object_id *
+objects_tables(struct store *store, unsigned *count_out)
 {
     mutex_lock(&store->objects.mu);
-    bool dropped = generation->dropped_csn.v != 0;
-    mutex_unlock(&store->objects.mu);
-    return dropped;
-}
-
-unsigned
-objects_tables(struct store *store, struct object_id *out, unsigned capacity)
-{
-    unsigned count = 0;
-    mutex_lock(&store->objects.mu);
+    struct object_id *all = malloc(((size_t)store->objects.object_count + 1) * sizeof(*all));
+    ASSERT(all != NULL);
+    *count_out = 0;
     for (unsigned i = 0; i < OBJECT_BUCKETS; i++) {
         for (const struct object *o = store->objects.buckets[i]; o != NULL; o = o->next) {
             const struct generation *g = find_in(store, NULL, (struct xid){0}, VIEW_WRITE, o);
-            if (g == NULL || g->kind != OBJECT_TABLE) {
-                continue;
+            if (g != NULL && g->kind == OBJECT_TABLE) {
+                all[(*count_out)++] = o->id;
             }
-            if (count < capacity) {
-                out[count] = o->id;
-            }
-            count++;
         }
     }
     mutex_unlock(&store->objects.mu);
-    return count;
+    return all;
 }
 
 void
@@ -690,7 +666,7 @@ ddl_commit(struct store *store, struct ddl_list *list, struct csn csn)
         if (list->items[i].dropped) {
             g->dropped_by.v = 0;
             g->dropped_csn = csn;
-            store->objects.garbage_count++;
+            objects_note_garbage(store, g);
         } else {
             g->created_by.v = 0;
             g->created_csn = csn;
@@ -728,7 +704,7 @@ ddl_undo(struct store *store, struct ddl_list *list, size_t first)
             }
         } else {
             item->generation->created_aborted = true;
-            store->objects.garbage_count++;
+            objects_note_garbage(store, item->generation);
         }
         generation_unpin(item->generation);
     }
@@ -738,11 +714,24 @@ ddl_undo(struct store *store, struct ddl_list *list, size_t first)
 
 /* ---- collecting ---- */
 
+void
+objects_note_garbage(struct store *store, const struct generation *generation)
+{
+    store->objects.garbage_count++;
+    store->objects.has_garbage[bucket_of(store, generation->id) - store->objects.buckets] =
+        true;
+}
+
+static bool
+is_dead(const struct generation *g)
+{
+    return g->created_aborted || (g->dropped_by.v == 0 && g->dropped_csn.v != 0);
+}
+
 static bool
 is_garbage(const struct generation *g, struct csn horizon)
 {
-    bool dead = g->created_aborted || (g->dropped_by.v == 0 && g->dropped_csn.v != 0);
-    return dead && g->dropped_csn.v <= horizon.v && atomic_load(&g->pin_count) == 0;
+    return is_dead(g) && g->dropped_csn.v <= horizon.v && atomic_load(&g->pin_count) == 0;
 }
 
 static void
@@ -769,18 +758,22 @@ unlink_from_table(struct store *store, struct object *index)
     }
 }
 
-static void
+/* Returns whether a dead generation has to stay. */
+static bool
 collect_object(struct store *store, struct object *object, struct csn horizon)
 {
+    bool has_more = false;
     for (struct generation **at = &object->newest; *at != NULL;) {
         struct generation *g = *at;
         if (is_garbage(g, horizon)) {
             *at = g->older;
             collect_generation(store, g);
         } else {
+            has_more |= is_dead(g);
             at = &g->older;
         }
     }
+    return has_more;
 }
 
 void
@@ -790,9 +783,14 @@ objects_collect(struct store *store)
     gate_enter(store->pages);
     mutex_lock(&store->objects.mu);
     for (unsigned i = 0; i < OBJECT_BUCKETS && store->objects.garbage_count > 0; i++) {
+        bool *has_garbage = &store->objects.has_garbage[i];
+        if (!*has_garbage) {
+            continue;
+        }
+        *has_garbage = false;
         for (struct object **at = &store->objects.buckets[i]; *at != NULL;) {
             struct object *object = *at;
-            collect_object(store, object, horizon);
+            *has_garbage |= collect_object(store, object, horizon);
             if (object->newest == NULL && object->first_index == NULL) {
                 unlink_from_table(store, object);
                 *at = object->next;
@@ -800,6 +798,7 @@ objects_collect(struct store *store)
                 store->objects.temporary_count -= object_is_temporary(object->id);
                 free(object);
             } else {
+                *has_garbage |= object->newest == NULL; /* it waits for its indexes */
                 at = &object->next;
             }
         }
@@ -954,7 +953,9 @@ load_generation(struct store *store, struct object *object, enum object_kind kin
                                   : (flags & SAVED_BUILDING) != 0 ? INDEX_BUILDING
                                                                   : INDEX_COMPLETE);
     want_build(store, g);
-    store->objects.garbage_count += g->created_aborted || dropped != 0;
+    if (g->created_aborted || dropped != 0) {
+        objects_note_garbage(store, g);
+    }
     **tail = g;
     *tail = &g->older;
     TRY(decode_definition(store, g, diag));

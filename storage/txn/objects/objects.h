@@ -170,17 +170,15 @@ const struct table_view *objects_table_apply(struct store *store, struct xid xid
 /* For vacuum, verify and sizes: the newest committed generation, pinned (generation_unpin), or
  * NULL. Indexes of a table come with objects_pin_indexes. */
 struct generation *objects_pin(struct store *store, struct object_id object);
-/* Fills `out` with the newest committed generations of up to `capacity` indexes of the table,
- * pinned. They belong to a generation of the table that objects_pin() gives before and after.
- */
-unsigned objects_pin_indexes(struct store *store, struct object_id table,
-                             struct generation **out, unsigned capacity);
+/* The newest committed generations of the table's indexes, pinned; the caller frees the array.
+ * They belong to a generation of the table that objects_pin() gives before and after. */
+struct generation **objects_pin_indexes(struct store *store, struct object_id table,
+                                        unsigned *count_out);
 void generation_unpin(struct generation *generation);
 /* Did a committed transaction drop it? */
 bool objects_is_dropped(struct store *store, const struct generation *generation);
-/* Ids of all tables that have a committed generation; returns the count, fills up to capacity.
- */
-unsigned objects_tables(struct store *store, struct object_id *out, unsigned capacity);
+/* Ids of all tables that have a committed generation; the caller frees the array. */
+struct object_id *objects_tables(struct store *store, unsigned *count_out);
 
 /* ---- making and dropping: inside the gate ----
  * `txn` is NULL at apply; then `xid` is the apply xid. With a txn, xid comes from
@@ -217,6 +215,8 @@ struct generation *objects_make_spare(struct store *store, struct generation *in
 void objects_swap_trees(struct store *store, struct generation *index,
                         struct generation *spare);
 
+/* Nobody will need the generation some day. Under the directory's mutex. */
+void objects_note_garbage(struct store *store, const struct generation *generation);
 /* Frees the generations (and spaces) that nobody can need: aborted, or dropped at or below the
  * horizon, and not pinned. Enters the gate itself. */
 void objects_collect(struct store *store);

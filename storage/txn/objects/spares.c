@@ -17,7 +17,7 @@ objects_make_spare(struct store *store, struct generation *index)
     body_place(store, spare->body, index->body->tablespace);
     spare->older = index->older;
     index->older = spare;
-    store->objects.garbage_count++;
+    objects_note_garbage(store, spare);
     mutex_unlock(&store->objects.mu);
     gate_leave(store->pages);
     return spare;
