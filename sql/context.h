@@ -23,7 +23,6 @@ struct trigger_call;
 struct ddl_event;
 struct ddl_log;
 struct listed_table;
-struct used_row_types;
 struct access_cache;
 struct tally_writer;
 struct expr;
@@ -111,8 +110,7 @@ struct sql_context {
     unsigned trigger_depth;             /* how many triggers are running */
     struct ddl_log *ddl_log;            /* of the command that event triggers watch; or NULL */
     const struct ddl_event *ddl_event;  /* whose trigger is running; or NULL */
-    struct used_row_types *used_row_types; /* sql/catalog/rows/change.h; or NULL */
-    const struct listed_table *listed;     /* sql/catalog/objects/inheritance.h; or NULL */
+    const struct listed_table *listed;  /* sql/catalog/objects/inheritance.h; or NULL */
     uint32_t key_release; /* of the key that is being computed (func/key_basis.h); 0: none */
 };
 

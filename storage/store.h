@@ -196,6 +196,9 @@ uint64_t store_catalog_csn(struct store *store);
 void store_set_relation_catalogs(struct store *store, const uint32_t *tables);
 /* As store_catalog_csn(), for the common catalog tables and the cluster's version. */
 uint64_t store_common_catalog_csn(struct store *store);
+/* The same for the changes that no transaction of this run has made row by row: those of other
+ * nodes, and replaced catalog tables. */
+uint64_t store_foreign_catalog_csn(struct store *store);
 /* A column of a catalog table that names the object which its row helps to define. */
 #define DEFINING_COLUMN_NO_MAX 15
 struct defining_column {

@@ -251,6 +251,7 @@ raise_sequences(struct store *store, struct slice marks)
 struct entry_scope {
     bool ddl, catalog; /* catalog: definitions that more than one session sees */
     bool snapshots;    /* named ones */
+    bool foreign;      /* store_foreign_catalog_csn() */
     bool common;       /* store_common_catalog_csn() */
 };
 
@@ -273,6 +274,7 @@ widen(struct store *store, struct entry_scope *scope, const struct ddl_list *ddl
     for (size_t i = 0; i < ddl->count; i++) {
         scope->snapshots |= ddl->items[i].generation->kind == OBJECT_SNAPSHOT;
         scope->common |= ddl->items[i].generation->id.v < CATALOG_OBJECT_ID_END;
+        scope->foreign |= ddl->items[i].generation->id.v < CATALOG_OBJECT_ID_END;
     }
     scope->catalog = scope->catalog || changes_definitions(ddl);
     for (size_t i = 0; i < delta_count; i++) {
@@ -294,6 +296,7 @@ scope_of(struct store *store)
             widen(store, &scope, &foreign->ddl, foreign->deltas, foreign->delta_count);
         }
     }
+    scope.foreign |= scope.catalog;
     for (size_t i = 0; i < a->mine_count; i++) {
         struct txn_changes changes = txn_changes(a->mine[i]);
         widen(store, &scope, changes.ddl, changes.deltas, changes.delta_count);
@@ -327,6 +330,9 @@ one_step(struct store *store, uint64_t index, uint64_t term) NO_THREAD_SAFETY_AN
         mutex_unlock(&store->objects.mu);
     }
     gate_leave(store->pages);
+    if (scope.foreign) {
+        atomic_store(&store->foreign_catalog_csn, index);
+    }
     if (scope.common || scope.snapshots) {
         atomic_store(&store->common_catalog_csn, index);
     }

@@ -41,6 +41,12 @@ store_common_catalog_csn(struct store *store)
     return atomic_load(&store->common_catalog_csn);
 }
 
+uint64_t
+store_foreign_catalog_csn(struct store *store)
+{
+    return atomic_load(&store->foreign_catalog_csn);
+}
+
 void
 store_note_redefined(struct store *store, uint32_t id)
 {

@@ -485,26 +485,33 @@ constraint_definition(struct sql_context *cx, uint32_t oid, bool pretty, struct 
     return STATUS_OK;
 }
 
+/* In the rows of one relation, or with 0 in all. */
 static enum status
-find_stored_text(struct sql_context *cx, struct slice text, bool *found_out)
+find_stored_text(struct sql_context *cx, struct slice text, uint32_t relation, bool *found_out)
 {
     static const struct {
-        uint32_t table;
+        uint32_t table, index;
         unsigned no;
-    } places[] = {{PG_ATTRDEF_OID, COL_PG_ATTRDEF_ADBIN},
-                  {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLQUAL},
-                  {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLWITHCHECK},
-                  {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPDEFAULTBIN},
-                  {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONBIN},
-                  {PG_INDEX_OID, COL_PG_INDEX_INDEXPRS},
-                  {PARTITION_KEY_OID, COL_RUSTYDB_PARTITION_KEY_PARTEXPRS},
-                  {PG_INDEX_OID, COL_PG_INDEX_INDPRED}};
+    } places[] = {{PG_ATTRDEF_OID, ATTRDEF_INDEX, COL_PG_ATTRDEF_ADBIN},
+                  {RUSTYDB_POLICY_OID, POLICY_TABLE_INDEX, COL_RUSTYDB_POLICY_POLQUAL},
+                  {RUSTYDB_POLICY_OID, POLICY_TABLE_INDEX, COL_RUSTYDB_POLICY_POLWITHCHECK},
+                  {RUSTYDB_TYPE_OID, TYPE_OID_INDEX, COL_RUSTYDB_TYPE_TYPDEFAULTBIN},
+                  {PG_CONSTRAINT_OID, CONSTRAINT_TABLE_INDEX, COL_PG_CONSTRAINT_CONBIN},
+                  {PG_INDEX_OID, INDEX_TABLE_INDEX, COL_PG_INDEX_INDEXPRS},
+                  {PARTITION_KEY_OID, PARTITION_KEY_INDEX, COL_RUSTYDB_PARTITION_KEY_PARTEXPRS},
+                  {PG_INDEX_OID, INDEX_TABLE_INDEX, COL_PG_INDEX_INDPRED}};
+    const struct value key = value_oid(relation);
     enum status status = STATUS_OK;
     *found_out = false;
     for (unsigned i = 0; status == STATUS_OK && !*found_out && i < ARRAY_SIZE(places); i++) {
         struct catalog_scan scan;
         const struct value *value = &scan.values[places[i].no];
-        TRY(catalog__scan_all(cx, places[i].table, &scan));
+        TRY(catalog__has_table(cx, places[i].table, found_out));
+        if (!*found_out) {
+            continue;
+        }
+        TRY(relation != 0 ? catalog__scan(cx, places[i].index, &key, 1, &scan)
+                          : catalog__scan_all(cx, places[i].table, &scan));
         do {
             status = catalog__scan_next(cx, &scan, found_out);
         } while (*found_out && (value->is_null || !slice_equal(value->bytes, text)));
@@ -533,11 +540,13 @@ find_parameter_default(struct sql_context *cx, struct slice text, bool *found_ou
 /* A stored text can hold the raw bytes of a value, which nothing validates. That takes a
  * name that begins with "$, or the same as U&"..". Such a text must be from a catalog. */
 static enum status
-check_genuine(struct sql_context *cx, struct slice text)
+check_genuine(struct sql_context *cx, struct slice text, uint32_t relation)
 {
     bool is_trusted = text.size == 0 || (memmem(text.data, text.size, "\"$", 2) == NULL &&
                                          memmem(text.data, text.size, "&\"", 2) == NULL);
-    TRY(is_trusted ? STATUS_OK : find_stored_text(cx, text, &is_trusted));
+    TRY(is_trusted || relation == 0 ? STATUS_OK
+                                    : find_stored_text(cx, text, relation, &is_trusted));
+    TRY(is_trusted ? STATUS_OK : find_stored_text(cx, text, 0, &is_trusted));
     TRY(is_trusted ? STATUS_OK : find_parameter_default(cx, text, &is_trusted));
     return is_trusted
                ? STATUS_OK
@@ -564,7 +573,7 @@ expression_text(struct sql_context *cx, struct slice stored, uint32_t oid, bool 
         TRY(catalog_table_by_id(cx, (struct object_id){oid}, &table));
     }
     *found_out = true;
-    TRY(check_genuine(cx, stored));
+    TRY(check_genuine(cx, stored, oid));
     return cx->catalog->catalogs->show_expression(cx, table, text, pretty, out);
 }
 

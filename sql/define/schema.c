@@ -1,4 +1,5 @@
 /* schema.c: CREATE SCHEMA, DROP SCHEMA. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/common.h"
 #include "sql/define/drop/dependents.h"
@@ -136,7 +137,8 @@ drop_members(struct sql_session *session, uint32_t schema, const char *what, boo
 {
     struct sql_context *cx = session_context(session);
     struct members members = {.schema = schema, .ids = BUF_EMPTY};
-    enum status status = catalog_each_table(cx, note_member, &members);
+    enum status status =
+        mentions_each_table(cx, (struct sought){.ids = {schema}}, note_member, &members);
     struct dependents dependents = {
         .session = session, .cascade = cascade, .schema = schema, .schema_text = what};
     dependents.going_count = (unsigned)(members.ids.size / sizeof(struct object_id));

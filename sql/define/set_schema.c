@@ -18,14 +18,7 @@ static enum status
 move_owned(void *arg, struct sql_context *cx, const struct table_def *sequence)
 {
     const struct move *move = arg;
-    struct object_id owner = {0};
-    unsigned no = 0;
-    if (sequence->kind != RELATION_SEQUENCE) {
-        return STATUS_OK;
-    }
-    TRY(catalog_sequence_owner(cx, sequence->id, &owner, &no));
-    return owner.v == move->table->id.v ? catalog_move_relation(cx, sequence, move->schema)
-                                        : STATUS_OK;
+    return catalog_move_relation(cx, sequence, move->schema);
 }
 
 static enum status
@@ -97,6 +90,6 @@ statement_set_schema(struct sql_session *session, struct run *run, struct sql_si
     for (unsigned i = 0; i < move.table->index_count; i++) {
         TRY(check_name(cx, move.schema, ast->schema, move.table->indexes[i].name));
     }
-    TRY(catalog_each_table(cx, move_owned, &move));
+    TRY(catalog_each_owned_sequence(cx, move.table->id, move_owned, &move));
     return catalog_move_relation(cx, move.table, move.schema);
 }

@@ -55,6 +55,7 @@ struct scan_path {
     const struct conjunct *either; /* an OR whose arms have an index each; it has none itself */
     bool is_gin;                   /* it searches a GIN index, and has no bounds */
     bool is_tid;                   /* it has no index, and `keys` has ctid as the only column */
+    bool is_of_view;               /* it has no index, and equal[0] names the keys of a view */
     bool has_null;                 /* a condition in `equal` is IS NULL */
     double look_ups, rows, cost;
 };
@@ -353,6 +354,18 @@ take_tid_path(const struct scan_request *request, struct scan_path *path_io)
     }
 }
 
+static void
+take_view_path(const struct scan_request *request, struct scan_path *path_io)
+{
+    struct scan_path path = {
+        .is_of_view = true, .equal_count = 1, .list_no = -1, .low = -1, .high = -1};
+    path_io->cost += view_look_up__whole_cost(request);
+    path.equal[0] = view_look_up__estimate(request, &path.rows, &path.cost);
+    if (path.equal[0] >= 0 && path.cost < path_io->cost) {
+        *path_io = path;
+    }
+}
+
 static bool
 is_bounded(const struct scan_path *path)
 {
@@ -417,6 +430,10 @@ best_path(const struct scan_request *request)
     const struct planner *pl = request->pl;
     struct scan_path best = {.low = -1, .high = -1, .rows = request->table_rows};
     best.cost = best.rows + sort_cost(pl, best.rows);
+    if (request->table->view_rows != NULL) {
+        take_view_path(request, &best);
+        return best;
+    }
     take_tid_path(request, &best);
     for (unsigned i = 0; i < request->table->index_count; i++) {
         const struct index_keys *keys = plan__index_keys(request->pl, request->range_no, i);
@@ -601,7 +618,9 @@ plan_search(const struct scan_request *request, const struct scan_path *path, bo
         note_index(pl, path->index);
     }
     pl->loop = &rel->loop;
-    if (path->either != NULL) {
+    if (path->is_of_view) {
+        status = view_look_up__plan(request, path->equal[0], rel);
+    } else if (path->either != NULL) {
         status = index_union__plan(request, path->either,
                                    &taken[path->either - request->conjuncts], rel);
     } else if (path->is_gin) {
@@ -680,7 +699,7 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     rel_out->ordered = path.ordered;
     node->rows = path.rows;
     node->cost = path.cost;
-    if (path.index != NULL || path.is_tid || path.either != NULL) {
+    if (path.index != NULL || path.is_tid || path.is_of_view || path.either != NULL) {
         TRY(plan_search(request, &path, taken, rel_out));
     }
     if (rel_out->loop.count > 0) {
@@ -688,9 +707,9 @@ access__scan(const struct scan_request *request, bool *taken, struct rel *rel_ou
     }
     struct px *filter = NULL;
     TRY(scan_filter(request, &path, taken, &rel_out->layout, &node->rows, &filter));
-    if (kind != PLAN_GIN_FETCH) {
+    if (kind != PLAN_GIN_FETCH && !path.is_of_view) {
         node->filter = filter;
-    } else if (filter != NULL) { /* it must not see rows that fail the recheck */
+    } else if (filter != NULL) { /* it must follow the recheck, or a function */
         rel_out->node = plan__filter_above(pl, node, filter);
     }
     return STATUS_OK;

@@ -86,6 +86,16 @@ MUST_CHECK enum status index_union__plan(const struct scan_request *request,
                                          const struct conjunct *either, bool *is_exact_out,
                                          struct rel *rel);
 
+/* ---- view_look_up.c: computed catalogs that give the rows of a key ---- */
+/* Of making all rows; 0: the view has no key. */
+double view_look_up__whole_cost(const struct scan_request *request);
+/* The condition that names keys, or -1; in a loop, one on the outer row if there is one. */
+int view_look_up__estimate(const struct scan_request *request, double *rows_out,
+                           double *cost_out);
+/* Makes rel->node, which has its columns, look those keys up. It takes no condition. */
+MUST_CHECK enum status view_look_up__plan(const struct scan_request *request, int condition,
+                                          struct rel *rel);
+
 /* ---- wanted_index.c ---- */
 struct wanted_index plan__wanted_index(const struct scan_request *request);
 

@@ -208,6 +208,9 @@ explain__output(struct explainer *e, const struct plan_node *node, unsigned slot
                    : explain__scalar(e, node->lock.targets[slot - node->left->column_count],
                                      &row);
     case PLAN_FUNCTION_SCAN:
+        return range_output(
+            e, node, node->sets.of_view != NULL ? node->sets.of_view[slot].column_no : slot,
+            qualified);
     case PLAN_VALUES_SCAN:
     case PLAN_WITH_SCAN:
     case PLAN_WORKING_SCAN:

@@ -287,6 +287,7 @@ struct plan_node {
             struct plan_set_call *calls;
             bool with_ordinality; /* and the number of the row */
             bool is_paced;        /* one row a batch, if a call is beside the others */
+            const struct scan_column *of_view; /* view_look_up.c: its columns; else NULL */
         } sets;
         struct {
             unsigned row_count;

@@ -1,6 +1,7 @@
 /* grant.c: GRANT and REVOKE of privileges. As in PostgreSQL, objects are not locked: the second
  * of two concurrent changes of one ACL fails.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/catalog/rows/temporary.h"
 #include "sql/define/routine/function.h"
@@ -246,7 +247,7 @@ grant_in_schema(struct sql_context *cx, struct granting *g, const char *schema)
                          "GRANT or REVOKE on all objects of a system schema is not supported");
     }
     if (g->ast->kind != ACL_FUNCTION) {
-        return catalog_each_table(cx, grant_on_member, g);
+        return mentions_each_table(cx, (struct sought){.ids = {g->schema}}, grant_on_member, g);
     }
     TRY(catalog_find_functions(cx, &(struct function_search){0}, &one));
     for (; one != NULL; one = one->next) {

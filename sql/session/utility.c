@@ -558,19 +558,6 @@ run_until_current(struct sql_session *session, struct run *run, struct sql_sink 
     }
 }
 
-static bool
-only_removes(const struct ast_statement *ast)
-{
-    if (ast->kind != AST_ALTER_TABLE) {
-        return ast->kind == AST_DROP || ast->kind == AST_DROP_OWNED;
-    }
-    bool removes = true;
-    for (unsigned i = 0; i < ast->alter_table.command_count; i++) {
-        removes &= ast->alter_table.commands[i].kind == AST_ALTER_DROP_COLUMN;
-    }
-    return removes;
-}
-
 static enum status
 run_definition(struct sql_session *session, struct run *run, struct sql_sink *sink,
                struct sql_result *result)
@@ -579,13 +566,9 @@ run_definition(struct sql_session *session, struct run *run, struct sql_sink *si
     struct watched_command command;
     enum status status = event_triggers_begin(session, ast, &command);
     if (status == STATUS_OK) {
-        struct used_row_types used = {0};
-        session->cx.used_row_types = only_removes(ast) ? &used : NULL;
         status = statement__commits_itself(ast)
                      ? run_function(ast->kind)(session, run, sink, result)
                      : run_until_current(session, run, sink, result);
-        session->cx.used_row_types = NULL;
-        buf_deinit(&used.ids);
     }
     return event_triggers_finish(session, &command, status);
 }

@@ -28,6 +28,8 @@ void txn_look_through(struct txn *txn, struct snapshot snapshot);
 /* A statement goes on writing as `command` (txn_command_id()) after a function has run later
  * ones. To update or delete a row that those have changed is an error then (27000). */
 void txn_resume_command(struct txn *txn, uint32_t command);
+/* Of the innermost savepoint, or of the transaction; 0 before its first write. */
+struct xid txn_innermost_xid(const struct txn *txn);
 /* Rises with each write: while it stays, the transaction has done nothing to be undone. */
 uint64_t txn_write_count(const struct txn *txn);
 /* The oldest CSN that the transaction may look through again; 0: none. Vacuum leaves alone what

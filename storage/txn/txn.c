@@ -431,6 +431,12 @@ txn_write_nothing(struct txn *txn, struct diag *diag)
     return status;
 }
 
+struct xid
+txn_innermost_xid(const struct txn *txn)
+{
+    return txn->levels[txn->depth].xid;
+}
+
 uint64_t
 txn_write_count(const struct txn *txn)
 {

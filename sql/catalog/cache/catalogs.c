@@ -8,6 +8,7 @@
 #include "base/memory.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/cache/reads.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/objects/extension.h"
@@ -32,6 +33,7 @@ catalogs_open(const struct sql_host *host, void *host_arg, struct catalogs **cat
     list_init(&catalogs->referring);
     mutex_init(&catalogs->mu, LOCK_RANK_LEAF);
     atomic_init(&catalogs->next_version, 1);
+    catalogs->mentions = mentions_new();
     catalog__build_builtins(catalogs, host, host_arg);
     *catalogs_out = catalogs;
     return STATUS_OK;
@@ -98,6 +100,7 @@ catalogs_close(struct catalogs *catalogs)
         return;
     }
     release_current(catalogs->current);
+    mentions_free(catalogs->mentions);
     mutex_deinit(&catalogs->mu);
     arena_deinit(&catalogs->arena);
     arena_deinit(&catalogs->type_arena);

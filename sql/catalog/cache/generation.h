@@ -8,6 +8,7 @@
 #include "sql/catalog/rows/change.h"
 
 struct known_type;
+struct mentions;
 
 #define CATALOG_BUCKETS 512u
 
@@ -63,6 +64,7 @@ struct catalogs {
     catalog_partition_fn show_partition;
     catalog_updatable_fn view_is_updatable;
     _Atomic(uint64_t) next_version;
+    struct mentions *mentions;
     struct mutex mu;         /* rank LEAF; below it: all that follows */
     struct catalog *current; /* a list: one for each database in use, all of one CSN */
     struct known_type *types[CATALOG_BUCKETS]; /* known_types.c; by oid */

@@ -244,11 +244,24 @@ catalog_each_builtin(struct sql_context *cx, catalog_each_fn each, void *arg)
 }
 
 enum status
-catalog_each_table(struct sql_context *cx, catalog_each_fn each, void *arg)
+catalog_each_table_of(struct sql_context *cx, const struct buf *ids, catalog_each_fn each,
+                      void *arg)
+{
+    for (size_t i = 0; i < ids->size / sizeof(struct object_id); i++) {
+        const struct table_def *table;
+        TRY(catalog_find_table_by_id(cx, catalog__id_at(ids, i), &table));
+        TRY(table != NULL ? each(arg, cx, table) : STATUS_OK);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+each_table(struct sql_context *cx, bool only_temporary, catalog_each_fn each, void *arg)
 {
     /* Ids first: reading a definition would scan the same pages again under the scan's pins. */
     struct catalog_scan scan;
     TRY(catalog__scan_all(cx, PG_CLASS_OID, &scan));
+    scan.in_copy = only_temporary;
     struct buf ids = BUF_EMPTY;
     bool found = true;
     enum status status = STATUS_OK;
@@ -263,18 +276,30 @@ catalog_each_table(struct sql_context *cx, catalog_each_fn each, void *arg)
     if (ids.size > 0) { /* the oldest first, wherever its row lies */
         qsort(ids.data, ids.size / sizeof(uint32_t), sizeof(uint32_t), catalog__compare_ids);
     }
-    for (size_t at = 0; status == STATUS_OK && at < ids.size; at += sizeof(uint32_t)) {
-        uint32_t id;
-        memcpy(&id, ids.data + at, sizeof(id));
-        const struct table_def *table;
-        status = catalog_table_by_id(cx, (struct object_id){id}, &table);
-        if (status == STATUS_OK) {
-            status = each(arg, cx, table);
-        } else if (strcmp(cx->diag->sqlstate, SQLSTATE_UNDEFINED_TABLE) == 0) {
-            diag_clear(cx->diag); /* dropped while `each` waited for a lock */
-            status = STATUS_OK;
-        }
-    }
+    status = status == STATUS_OK ? catalog_each_table_of(cx, &ids, each, arg) : status;
+    buf_deinit(&ids);
+    return status;
+}
+
+enum status
+catalog_each_table(struct sql_context *cx, catalog_each_fn each, void *arg)
+{
+    return each_table(cx, false, each, arg);
+}
+
+enum status
+catalog_each_temporary_table(struct sql_context *cx, catalog_each_fn each, void *arg)
+{
+    return each_table(cx, true, each, arg);
+}
+
+enum status
+catalog_each_owned_sequence(struct sql_context *cx, struct object_id table,
+                            catalog_each_fn each, void *arg)
+{
+    struct buf ids = BUF_EMPTY;
+    enum status status = catalog_owned_sequences(cx, table, &ids);
+    status = status == STATUS_OK ? catalog_each_table_of(cx, &ids, each, arg) : status;
     buf_deinit(&ids);
     return status;
 }

@@ -2,6 +2,7 @@
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/conflicts/conflicts.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/rows/rows.h"
@@ -810,7 +811,7 @@ references_check_values(struct sql_context *cx, uint32_t type, const char *name)
     struct inner_type inner = {cx, type};
     if (!sees_newest_catalog(cx)) {
         TRY(catalog_each_type(cx, check_outer_type, &inner));
-        TRY(catalog_each_table(cx, check_outer_relation, &inner));
+        TRY(mentions_each_holder(cx, type, check_outer_relation, &inner));
     }
     return check_temporary_values(cx, type, name);
 }

@@ -70,10 +70,12 @@ catalog_comment(struct sql_context *cx, const struct comment_place *place, struc
 }
 
 enum status
-catalog__add_comment_rows(struct sql_context *cx, bool of_shared, struct view_rows *rows)
+catalog__add_comment_rows(struct sql_context *cx, bool of_shared, const struct value *object,
+                          struct view_rows *rows)
 {
     struct catalog_scan scan;
-    TRY(catalog__scan_all(cx, RUSTYDB_COMMENT_OID, &scan));
+    TRY(object != NULL ? catalog__scan(cx, COMMENT_INDEX, object, 1, &scan)
+                       : catalog__scan_all(cx, RUSTYDB_COMMENT_OID, &scan));
     bool found = true;
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {

@@ -3,6 +3,7 @@
 #include "sql/catalog/access/securable.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/catalog/rows/rows.h"
@@ -94,34 +95,39 @@ catalog__collect_ids(struct sql_context *cx, uint32_t index_id, struct object_id
     return status;
 }
 
-/* The columns that have the defaults `ids`, in the order of their making. */
+/* Sets the table and column of *user_io if `table` has the default. */
 static enum status
-add_default_users(struct sql_context *cx, struct object_id relation, const struct buf *ids,
-                  struct buf *users)
+find_default(struct sql_context *cx, struct object_id table, struct object_id id,
+             struct default_user *user_io)
 {
+    const struct value key = value_oid(table.v);
     struct catalog_scan scan;
-    TRY(catalog__scan_all(cx, PG_ATTRDEF_OID, &scan));
-    size_t count = ids->size / sizeof(struct object_id);
-    struct default_user *in_order = arena_array(cx->arena, struct default_user, count + 1);
-    bool found = true;
-    enum status status = STATUS_OK;
-    while (status == STATUS_OK && found) {
-        status = catalog__scan_next(cx, &scan, &found);
-        for (size_t i = 0; status == STATUS_OK && found && i < count; i++) {
-            if (scan.values[COL_PG_ATTRDEF_OID].u32 == catalog__id_at(ids, i).v) {
-                in_order[i] = (struct default_user){
-                    .relation = relation,
-                    .table = {scan.values[COL_PG_ATTRDEF_ADRELID].u32},
-                    .attribute_no = (unsigned)scan.values[COL_PG_ATTRDEF_ADNUM].i16};
-            }
+    enum status status;
+    bool found;
+    TRY(catalog__scan(cx, ATTRDEF_INDEX, &key, 1, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        if (scan.values[COL_PG_ATTRDEF_OID].u32 == id.v) {
+            user_io->table = table;
+            user_io->attribute_no = (unsigned)scan.values[COL_PG_ATTRDEF_ADNUM].i16;
         }
     }
     catalog__scan_close(&scan);
-    for (size_t i = 0; i < count; i++) {
-        if (in_order[i].table.v != 0) {
-            buf_append(users, &in_order[i], sizeof(in_order[i]));
-        }
+    return status;
+}
+
+/* Appends the column that has the default `id`, which needs `relation`. */
+static enum status
+add_default_user(struct sql_context *cx, struct object_id relation, struct object_id id,
+                 struct buf *users)
+{
+    struct default_user user = {.relation = relation};
+    struct buf tables = BUF_EMPTY;
+    enum status status = mentions_find(cx, (struct sought){.ids = {id.v}}, &tables);
+    for (size_t i = 0; status == STATUS_OK && i < tables.size / sizeof(id); i++) {
+        status = find_default(cx, catalog__id_at(&tables, i), id, &user);
     }
+    buf_append(users, &user, user.table.v != 0 ? sizeof(user) : 0);
+    buf_deinit(&tables);
     return status;
 }
 
@@ -136,8 +142,9 @@ catalog_default_users(struct sql_context *cx, struct object_id relation, struct 
         buf_clear(&defaults);
         status = catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, catalog__id_at(&relations, i),
                                       COL_RUSTYDB_DEPEND_OBJID, PG_ATTRDEF_OID, &defaults);
-        if (status == STATUS_OK && defaults.size > 0) {
-            status = add_default_users(cx, catalog__id_at(&relations, i), &defaults, users);
+        for (size_t k = 0; status == STATUS_OK && k < defaults.size / sizeof(relation); k++) {
+            status = add_default_user(cx, catalog__id_at(&relations, i),
+                                      catalog__id_at(&defaults, k), users);
         }
     }
     buf_deinit(&relations);

@@ -5,7 +5,10 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/catalog/objects/key_triggers.h"
 #include "sql/catalog/builtin.h"
+#include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
+
+#include <stdlib.h>
 
 #define FIRST_OID 0x40000000U
 #define KEY_BITS 28U
@@ -87,13 +90,17 @@ foreign_trigger(struct arena *arena, const struct value *key, enum slot slot)
 static enum status
 read_mode(struct sql_context *cx, struct trigger_def *trigger)
 {
-    struct value id = value_oid(trigger->table.v), *row;
-    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &id, 1, &row));
-    const struct value *last = row == NULL ? NULL : &row[COL_PG_CLASS_RELDISABLEDKEYS];
-    if (last != NULL && !last->is_null && trigger->constraint.v <= last->u32) {
+    const struct value id = value_oid(trigger->table.v);
+    struct catalog_scan scan;
+    bool found;
+    TRY(catalog__scan(cx, CLASS_OID_INDEX, &id, 1, &scan));
+    const enum status status = catalog__scan_next(cx, &scan, &found);
+    const struct value *last = &scan.values[COL_PG_CLASS_RELDISABLEDKEYS];
+    if (found && !last->is_null && trigger->constraint.v <= last->u32) {
         trigger->mode = TRIGGER_DISABLED;
     }
-    return STATUS_OK;
+    catalog__scan_close(&scan);
+    return status;
 }
 
 /* A partition's copy of a key only checks, and a key that is derived for a partition of the
@@ -160,6 +167,37 @@ catalog__key_triggers(struct sql_context *cx, struct trigger_def **list_out)
         }
     }
     catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+catalog__key_triggers_of(struct sql_context *cx, struct object_id table,
+                         struct trigger_def **list_out)
+{
+    struct buf ids = BUF_EMPTY;
+    enum status status =
+        catalog__collect_ids(cx, CONSTRAINT_TABLE_INDEX, table, COL_PG_CONSTRAINT_OID, 0, &ids);
+    if (status == STATUS_OK) {
+        status = catalog__collect_ids(cx, DEPEND_REFERENCE_INDEX, table,
+                                      COL_RUSTYDB_DEPEND_OBJID, PG_CONSTRAINT_OID, &ids);
+    }
+    const size_t count = ids.size / sizeof(table);
+    if (count > 1) {
+        qsort(ids.data, count, sizeof(table), catalog__compare_ids);
+    }
+    *list_out = NULL;
+    for (size_t i = 0; status == STATUS_OK && i < count; i++) {
+        struct value id = value_oid(catalog__id_at(&ids, i).v), *key = NULL;
+        if (i == 0 || id.u32 != catalog__id_at(&ids, i - 1).v) {
+            status = catalog__read_row(cx, CONSTRAINT_ID_INDEX, &id, 1, &key);
+        }
+        for (unsigned slot = 0; status == STATUS_OK && key != NULL && slot < SLOT_COUNT;
+             slot++) {
+            status = make_trigger(cx, key, slot, list_out);
+            list_out = *list_out != NULL ? &(*list_out)->next : list_out;
+        }
+    }
+    buf_deinit(&ids);
     return status;
 }
 

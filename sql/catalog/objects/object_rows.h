@@ -99,7 +99,9 @@ MUST_CHECK enum status catalog__tablespace_location(struct sql_context *cx, uint
                                                     struct buf *out, bool *found_out);
 
 /* ---- comment.c ---- */
+/* Those of one object, or with NULL of all. */
 MUST_CHECK enum status catalog__add_comment_rows(struct sql_context *cx, bool of_shared,
+                                                 const struct value *object,
                                                  struct view_rows *rows);
 MUST_CHECK enum status catalog__drop_comments(struct sql_context *cx, uint32_t object);
 
@@ -118,9 +120,10 @@ MUST_CHECK enum status catalog__drop_view(struct sql_context *cx, struct object_
 bool catalog__has_row_type(uint32_t id, enum relation_kind kind);
 MUST_CHECK enum status catalog__row_type_by_oid(struct sql_context *cx, uint32_t oid,
                                                 const struct type **type_out);
-/* For pg_type: passing objects without fields. */
+/* For pg_type: passing objects without fields. Of the relations that the key finds in an index
+ * of pg_class, or with `index` 0 of all. */
 MUST_CHECK enum status catalog__each_row_type(
-    struct sql_context *cx,
+    struct sql_context *cx, uint32_t index, const struct value *key,
     enum status (*visit)(void *arg, const struct type *type, uint32_t schema), void *arg);
 /* Locks the types of a column of `relation`; 42P16 if one of them is its own row type. */
 MUST_CHECK enum status catalog__hold_column_type(struct sql_context *cx, uint32_t relation,

@@ -1,17 +1,15 @@
 /* row_type.c: composite types. Each is the row type of a table, of a view, or of a
  * relation that CREATE TYPE made for it (ADR 0035).
  * SPDX-License-Identifier: Apache-2.0 */
-#include <stdlib.h>
-
 #include "base/thread.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/cache/search_path.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/rows/rows.h"
-#include "sql/types/array.h"
 #include "storage/store.h"
 
 bool
@@ -71,7 +69,7 @@ catalog__row_type_by_oid(struct sql_context *cx, uint32_t oid, const struct type
 }
 
 enum status
-catalog__each_row_type(struct sql_context *cx,
+catalog__each_row_type(struct sql_context *cx, uint32_t index, const struct value *key,
                        enum status (*visit)(void *arg, const struct type *type,
                                             uint32_t schema),
                        void *arg)
@@ -82,7 +80,8 @@ catalog__each_row_type(struct sql_context *cx,
     struct catalog_scan scan;
     bool found = true;
     enum status status = STATUS_OK;
-    TRY(catalog__scan_all(cx, PG_CLASS_OID, &scan));
+    TRY(index != 0 ? catalog__scan(cx, index, key, 1, &scan)
+                   : catalog__scan_all(cx, PG_CLASS_OID, &scan));
     while (status == STATUS_OK && found) {
         const struct value *v = scan.values;
         status = catalog__scan_next(cx, &scan, &found);
@@ -152,108 +151,6 @@ catalog_add_composite(struct sql_context *cx, uint32_t schema, const char *name,
     return catalog__finish_change(cx);
 }
 
-static void
-add_row_type(struct buf *ids, uint32_t oid)
-{
-    const struct object_id id = {oid & ~ROW_ARRAY_OID_BIT};
-    buf_append(ids, &id.v, relation_has_row_type(id) ? sizeof(id.v) : 0);
-}
-
-static void
-add_types_of_text(struct buf *ids, struct slice text)
-{
-    const size_t prefix_size = strlen(STORED_TYPE_PREFIX);
-    const uint8_t *at = text.data, *end = at + text.size;
-    while ((at = memmem(at, (size_t)(end - at), STORED_TYPE_PREFIX, prefix_size)) != NULL) {
-        uint32_t oid = 0;
-        for (at += prefix_size - 1; at + 1 < end && at[1] >= '0' && at[1] <= '9'; at++) {
-            oid = oid * 10 + (uint32_t)(at[1] - '0');
-        }
-        add_row_type(ids, oid);
-    }
-}
-
-/* `value` is an oid, an array of oids or a stored text. */
-static void
-add_types_of_value(struct buf *ids, const struct type *type, const struct value *value)
-{
-    if (type == TYPE_OID) {
-        add_row_type(ids, value->u32);
-    } else if (type_named(type) == TYPE_OID) {
-        struct array oids = array_open(type, value->bytes);
-        for (struct value one; array_next(&oids, &one);) {
-            add_row_type(ids, one.u32);
-        }
-    } else if (value->bytes.size > 0) {
-        add_types_of_text(ids, value->bytes);
-    }
-}
-
-static enum status
-add_types_of_column(struct sql_context *cx, uint32_t catalog, unsigned column_no,
-                    struct buf *ids)
-{
-    struct catalog_scan scan;
-    bool found;
-    enum status status;
-    TRY(catalog__has_table(cx, catalog, &found));
-    if (!found) {
-        return STATUS_OK;
-    }
-    TRY(catalog__scan_all(cx, catalog, &scan));
-    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
-        if (!scan.values[column_no].is_null) {
-            add_types_of_value(ids, scan.table->columns[column_no].type,
-                               &scan.values[column_no]);
-        }
-    }
-    catalog__scan_close(&scan);
-    return status;
-}
-
-static enum status
-list_used_types(struct sql_context *cx, struct used_row_types *used)
-{
-    static const struct {
-        uint32_t catalog;
-        unsigned column_no;
-    } places[] = {{PG_ATTRIBUTE_OID, COL_PG_ATTRIBUTE_ATTTYPID},
-                  {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPBASETYPE},
-                  {RUSTYDB_TYPE_OID, COL_RUSTYDB_TYPE_TYPDEFAULTBIN},
-                  {PG_ATTRDEF_OID, COL_PG_ATTRDEF_ADBIN},
-                  {PG_CONSTRAINT_OID, COL_PG_CONSTRAINT_CONBIN},
-                  {PG_REWRITE_OID, COL_PG_REWRITE_EV_ACTION},
-                  {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLQUAL},
-                  {RUSTYDB_POLICY_OID, COL_RUSTYDB_POLICY_POLWITHCHECK},
-                  {RUSTYDB_TRIGGER_OID, COL_RUSTYDB_TRIGGER_TGQUAL},
-                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PRORETTYPE},
-                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROARGTYPES},
-                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROALLARGTYPES},
-                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROARGDEFAULTS},
-                  {RUSTYDB_FUNCTION_OID, COL_RUSTYDB_FUNCTION_PROSRC},
-                  {PG_INDEX_OID, COL_PG_INDEX_INDEXPRS},
-                  {PG_INDEX_OID, COL_PG_INDEX_INDPRED}};
-    buf_deinit(&used->ids);
-    *used = (struct used_row_types){0};
-    for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
-        TRY(add_types_of_column(cx, places[i].catalog, places[i].column_no, &used->ids));
-    }
-    if (used->ids.size > 0) {
-        qsort(used->ids.data, used->ids.size / sizeof(uint32_t), sizeof(uint32_t),
-              catalog__compare_ids);
-    }
-    used->csn = txn_snapshot_csn(cx->txn);
-    return STATUS_OK;
-}
-
-/* After a wait for a lock, the statement may see definitions that others have made. */
-static bool
-is_complete(const struct sql_context *cx, const struct used_row_types *used)
-{
-    const uint64_t then = used->csn.v, now = txn_snapshot_csn(cx->txn).v;
-    return then != 0 && (then == now || MIN(then, now) >= store_catalog_csn(cx->store));
-}
-
 enum status
 catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
                       const struct type **type_out)
@@ -262,15 +159,13 @@ catalog_used_row_type(struct sql_context *cx, const struct table_def *table,
     if (!catalog__has_row_type(table->id.v, table->kind)) {
         return STATUS_OK;
     }
-    struct used_row_types own = {0};
-    struct used_row_types *used = cx->used_row_types != NULL ? cx->used_row_types : &own;
-    const enum status status = is_complete(cx, used) ? STATUS_OK : list_used_types(cx, used);
-    if (status == STATUS_OK && used->ids.size > 0 &&
-        bsearch(&table->id.v, used->ids.data, used->ids.size / sizeof(uint32_t),
-                sizeof(uint32_t), catalog__compare_ids) != NULL) {
+    const struct sought type = {.ids = {table->id.v, table->id.v | ROW_ARRAY_OID_BIT}};
+    struct buf users = BUF_EMPTY;
+    const enum status status = mentions_find(cx, type, &users);
+    if (status == STATUS_OK && users.size > 0) {
         *type_out = catalog_row_type(cx, table);
     }
-    buf_deinit(&own.ids);
+    buf_deinit(&users);
     return status;
 }
 

@@ -9,6 +9,7 @@
 #include "sql/catalog/objects/object_rows.h"
 #include "sql/catalog/partition/partition.h"
 #include "sql/catalog/rows/rows.h"
+#include "sql/catalog/views/view_keys.h"
 #include "sql/catalog/views/view_writer.h"
 #include "sql/catalog/views/views.h"
 #include "sql/types/array.h"
@@ -262,6 +263,20 @@ view_triggers(const struct table_def *table, struct sql_context *cx, struct valu
         TRY(status);
     }
     return view_rows_give(&rows, values_out, row_count_out);
+}
+
+enum status
+view_triggers_by_table(struct sql_context *cx, const struct value *key, struct view_rows *rows)
+{
+    struct trigger_def *lists[2];
+    TRY(catalog__key_triggers_of(cx, (struct object_id){key->u32}, &lists[0]));
+    TRY(read_triggers(cx, TRIGGER_TABLE_INDEX, key->u32, cx->arena, &lists[1]));
+    for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
+        for (const struct trigger_def *one = lists[i]; one != NULL; one = one->next) {
+            add_view_row(rows, cx->arena, one);
+        }
+    }
+    return STATUS_OK;
 }
 
 /* ---- writing ---- */

@@ -149,6 +149,14 @@ typedef enum status (*catalog_each_fn)(void *arg, struct sql_context *cx,
                                        const struct table_def *table);
 MUST_CHECK enum status catalog_each_table(struct sql_context *cx, catalog_each_fn each,
                                           void *arg);
+MUST_CHECK enum status catalog_each_temporary_table(struct sql_context *cx,
+                                                    catalog_each_fn each, void *arg);
+MUST_CHECK enum status catalog_each_owned_sequence(struct sql_context *cx,
+                                                   struct object_id table, catalog_each_fn each,
+                                                   void *arg);
+/* It skips an id that is of no such relation, also one dropped while `each` waited. */
+MUST_CHECK enum status catalog_each_table_of(struct sql_context *cx, const struct buf *ids,
+                                             catalog_each_fn each, void *arg);
 /* The same for the built-in relations. */
 MUST_CHECK enum status catalog_each_builtin(struct sql_context *cx, catalog_each_fn each,
                                             void *arg);
@@ -502,12 +510,6 @@ MUST_CHECK enum status catalog_move_type(struct sql_context *cx, const struct ty
 MUST_CHECK enum status catalog_add_composite(struct sql_context *cx, uint32_t schema,
                                              const char *name, const struct new_column *fields,
                                              unsigned count);
-/* A statement that only removes definitions keeps this in its context, so that it reads the
- * catalog once for all its relations. It begins as zeros, and the statement frees `ids`. */
-struct used_row_types {
-    struct csn csn; /* of the snapshot that found them; 0: nobody has looked */
-    struct buf ids; /* of relations, ascending */
-};
 /* The row type of a relation, if any definition may use it; else NULL. It loads no definitions
  * to find that out. */
 MUST_CHECK enum status catalog_used_row_type(struct sql_context *cx,

@@ -3,6 +3,7 @@
 #include "base/hash.h"
 #include "sql/catalog/builtin.h"
 #include "sql/catalog/cache/generation.h"
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/cache/reads.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/database.h"
@@ -410,6 +411,9 @@ catalog__insert_unheld(struct sql_context *cx, const struct table_def *table,
     if (status == STATUS_CONFLICT) {
         return report_conflict(cx, table, &result, status);
     }
+    if (status == STATUS_OK && place.v == table->id.v) {
+        mentions_note_row(cx, table, values);
+    }
     return status;
 }
 
@@ -435,6 +439,9 @@ update_row(struct sql_context *cx, const struct table_def *table, struct row_ver
     }
     buf_deinit(&tuple);
     buf_deinit(&newest);
+    if (status == STATUS_OK && result.outcome == ROW_DONE && place.v == table->id.v) {
+        mentions_note_row(cx, table, values);
+    }
     return report_conflict(cx, table, &result, status);
 }
 

@@ -9,6 +9,7 @@
 #include "sql/catalog/objects/trigger.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/catalog/views/updatable.h"
+#include "sql/catalog/views/view_keys.h"
 #include "sql/func/builtin_proc.h"
 #include "sql/func/descriptions.h"
 #include "sql/func/func.h"
@@ -28,7 +29,7 @@ struct value *
 view_rows_add(struct view_rows *rows)
 {
     if (rows->count == rows->capacity) {
-        unsigned capacity = rows->capacity == 0 ? 32 : rows->capacity * 2;
+        unsigned capacity = rows->capacity == 0 ? 4 : rows->capacity * 2;
         struct value *more =
             arena_array(rows->arena, struct value, (size_t)capacity * rows->column_count);
         if (rows->count > 0) {
@@ -187,21 +188,45 @@ add_user_type(void *arg, const struct type *type, uint32_t schema)
     return STATUS_OK;
 }
 
-/* The types that no value has. */
+/* What is asked of pg_type: an oid, a name, or with neither all. */
+struct wanted_type {
+    uint32_t oid;
+    const char *name;
+};
+
+static bool
+is_wanted(struct wanted_type wanted, uint32_t oid, const char *name)
+{
+    return wanted.name != NULL ? strcmp(wanted.name, name) == 0
+                               : wanted.oid == 0 || wanted.oid == oid;
+}
+
+/* Also those that no value has. */
 static enum status
-add_listed_types(struct view_rows *rows, const struct catalogs *catalogs)
+add_builtin_types(struct view_rows *rows, const struct catalogs *catalogs,
+                  struct wanted_type wanted)
 {
     unsigned count;
-    const struct type *types = signature_type_table(&count);
+    const struct type *const *types = type_table(&count);
     for (unsigned i = 0; i < count; i++) {
-        TRY(add_type(rows, &types[i], SCHEMA_PG_CATALOG));
+        TRY(is_wanted(wanted, types[i]->oid, types[i]->name)
+                ? add_type(rows, types[i], SCHEMA_PG_CATALOG)
+                : STATUS_OK);
+    }
+    const struct type *listed = signature_type_table(&count);
+    for (unsigned i = 0; i < count; i++) {
+        TRY(is_wanted(wanted, listed[i].oid, listed[i].name)
+                ? add_type(rows, &listed[i], SCHEMA_PG_CATALOG)
+                : STATUS_OK);
     }
     for (unsigned i = 0; i < catalogs->builtin_count; i++) {
         static const struct type_field none;
         const struct table_def *relation = &catalogs->builtins[i];
-        struct type_description of = {
-            .oid = relation->id.v, .name = relation->name, .fields = &none};
-        TRY(add_type(rows, catalog__passing_type(rows->arena, &of), relation->schema));
+        if (is_wanted(wanted, relation->id.v, relation->name)) {
+            struct type_description of = {
+                .oid = relation->id.v, .name = relation->name, .fields = &none};
+            TRY(add_type(rows, catalog__passing_type(rows->arena, &of), relation->schema));
+        }
     }
     return STATUS_OK;
 }
@@ -212,15 +237,65 @@ view_types(const struct table_def *table, struct sql_context *cx, struct value *
 {
     struct view_rows rows;
     view_rows_init(&rows, table, cx);
-    unsigned count;
-    const struct type *const *types = type_table(&count);
-    for (unsigned i = 0; i < count; i++) {
-        TRY(add_type(&rows, types[i], SCHEMA_PG_CATALOG));
-    }
-    TRY(add_listed_types(&rows, cx->catalog->catalogs));
+    TRY(add_builtin_types(&rows, cx->catalog->catalogs, (struct wanted_type){0}));
     TRY(catalog_each_type(cx, add_user_type, &(struct user_types){&rows, cx}));
-    TRY(catalog__each_row_type(cx, add_user_type, &(struct user_types){&rows, cx}));
+    TRY(catalog__each_row_type(cx, 0, NULL, add_user_type, &(struct user_types){&rows, cx}));
     return view_rows_give(&rows, values_out, row_count_out);
+}
+
+/* Those that the key finds in an index of rustydb_type, with their array types. */
+static enum status
+add_stored_types(struct user_types *types, uint32_t index, const struct value *key)
+{
+    struct catalog_scan scan;
+    enum status status;
+    bool found;
+    TRY(catalog__scan(types->cx, index, key, 1, &scan));
+    while ((status = catalog__scan_next(types->cx, &scan, &found)) == STATUS_OK && found) {
+        const struct type *type = NULL;
+        status = catalog_type_by_oid(types->cx, scan.values[COL_RUSTYDB_TYPE_OID].u32, &type);
+        if (status == STATUS_OK && type != NULL) {
+            status = add_user_type(types, type, scan.values[COL_RUSTYDB_TYPE_TYPNAMESPACE].u32);
+        }
+        if (status != STATUS_OK) {
+            break;
+        }
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
+view_types_by_oid(struct sql_context *cx, const struct value *key, struct view_rows *rows)
+{
+    struct user_types types = {rows, cx};
+    const struct value relation = value_oid(key->u32 & ~ROW_ARRAY_OID_BIT);
+    TRY(key->u32 == 0 ? STATUS_OK
+                      : add_builtin_types(rows, cx->catalog->catalogs,
+                                          (struct wanted_type){.oid = key->u32}));
+    if (rows->count > 0 || key->u32 == 0) {
+        return STATUS_OK;
+    }
+    TRY(add_stored_types(&types, TYPE_OID_INDEX, key));
+    TRY(add_stored_types(&types, TYPE_ARRAY_INDEX, key));
+    return catalog__each_row_type(cx, CLASS_OID_INDEX, &relation, add_user_type, &types);
+}
+
+/* An array type is named after its element type, with an underscore in front. */
+enum status
+view_types_by_name(struct sql_context *cx, const struct value *key, struct view_rows *rows)
+{
+    struct user_types types = {rows, cx};
+    const char *name = arena_strndup(cx->arena, key->bytes.data, key->bytes.size);
+    TRY(add_builtin_types(rows, cx->catalog->catalogs, (struct wanted_type){.name = name}));
+    TRY(add_stored_types(&types, TYPE_NAME_INDEX, key));
+    TRY(catalog__each_row_type(cx, CLASS_NAME_INDEX, key, add_user_type, &types));
+    if (name[0] != '_') {
+        return STATUS_OK;
+    }
+    const struct value element = value_text(name + 1);
+    TRY(add_stored_types(&types, TYPE_NAME_INDEX, &element));
+    return catalog__each_row_type(cx, CLASS_NAME_INDEX, &element, add_user_type, &types);
 }
 
 static enum status
@@ -261,15 +336,17 @@ view_ranges(const struct table_def *table, struct sql_context *cx, struct value 
     return view_rows_give(&rows, values_out, row_count_out);
 }
 
+/* One object, or with NULL all. */
 static enum status
-describe_objects(const struct table_def *table, struct sql_context *cx, bool of_shared,
-                 struct value **values_out, unsigned *row_count_out)
+describe_objects(struct sql_context *cx, bool of_shared, const struct value *object,
+                 struct view_rows *rows)
 {
     unsigned count;
     const struct object_description *all = object_descriptions(&count);
-    struct view_rows rows;
-    view_rows_init(&rows, table, cx);
     for (unsigned i = 0; i < count; i++) {
+        if (object != NULL && object->u32 != all[i].object) {
+            continue;
+        }
         struct comment_place place = {all[i].object, all[i].class_id, 0};
         struct buf ignored = BUF_EMPTY;
         bool replaced = false; /* by COMMENT ON SCHEMA public */
@@ -278,7 +355,7 @@ describe_objects(const struct table_def *table, struct sql_context *cx, bool of_
             buf_deinit(&ignored);
         }
         if (all[i].shared == of_shared && !replaced) {
-            struct value *v = view_rows_add(&rows);
+            struct value *v = view_rows_add(rows);
             v[COL_PG_DESCRIPTION_OBJOID] = value_oid(all[i].object);
             v[COL_PG_DESCRIPTION_CLASSOID] = value_oid(all[i].class_id);
             if (of_shared) {
@@ -289,22 +366,34 @@ describe_objects(const struct table_def *table, struct sql_context *cx, bool of_
             }
         }
     }
-    TRY(catalog__add_comment_rows(cx, of_shared, &rows));
-    return view_rows_give(&rows, values_out, row_count_out);
+    return catalog__add_comment_rows(cx, of_shared, object, rows);
+}
+
+enum status
+view_descriptions_by_object(struct sql_context *cx, const struct value *key,
+                            struct view_rows *rows)
+{
+    return describe_objects(cx, false, key, rows);
 }
 
 enum status
 view_descriptions(const struct table_def *table, struct sql_context *cx,
                   struct value **values_out, unsigned *row_count_out)
 {
-    return describe_objects(table, cx, false, values_out, row_count_out);
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    TRY(describe_objects(cx, false, NULL, &rows));
+    return view_rows_give(&rows, values_out, row_count_out);
 }
 
 enum status
 view_shared_descriptions(const struct table_def *table, struct sql_context *cx,
                          struct value **values_out, unsigned *row_count_out)
 {
-    return describe_objects(table, cx, true, values_out, row_count_out);
+    struct view_rows rows;
+    view_rows_init(&rows, table, cx);
+    TRY(describe_objects(cx, true, NULL, &rows));
+    return view_rows_give(&rows, values_out, row_count_out);
 }
 
 enum status

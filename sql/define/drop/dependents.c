@@ -4,7 +4,7 @@
 #include "base/thread.h"
 #include "sql/bind/relation_kinds.h"
 #include "sql/catalog/access/policy.h"
-#include "sql/catalog/conflicts/check_mentions.h"
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/conflicts/outdated.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/define/common.h"
@@ -765,56 +765,34 @@ add_domain_of_type(void *arg, const struct type *type, uint32_t schema)
                                                      : add_domain_expressions(names, type);
 }
 
-#define REGCLASS_CONSTANT "'::regclass"
-
-/* catalog_each_fn */
-static enum status
-note_constant(void *d, struct sql_context *cx, const struct table_def *table)
-{
-    UNUSED(cx);
-    UNUSED(table);
-    ((struct dependents *)d)->has_constants = true;
-    return STATUS_OK;
-}
-
-static enum status
-note_constant_of_domain(void *arg, const struct type *type, uint32_t schema)
-{
-    struct dependents *d = arg;
-    const struct type_mentions names = {.numbers = {REGCLASS_CONSTANT, REGCLASS_CONSTANT}};
-    const struct table_def *domain;
-    UNUSED(schema);
-    if (type->base == NULL) {
-        return STATUS_OK;
-    }
-    TRY(catalog_domain(session_context(d->session), type, &domain));
-    d->has_constants |= names_type(&names, domain->columns[0].default_sql);
-    for (unsigned i = 0; i < domain->constraint_count; i++) {
-        d->has_constants |= names_type(&names, domain->constraints[i].condition);
-    }
-    return STATUS_OK;
-}
-
-/* Once for a statement: most databases have none, and a schema may have many indexes. */
-static enum status
-look_for_constants(struct dependents *d)
-{
-    struct sql_context *cx = session_context(d->session);
-    d->knows_constants = true;
-    TRY(check_mentions_each(cx, REGCLASS_CONSTANT, note_constant, d));
-    TRY(index_mentions_each(cx, REGCLASS_CONSTANT, note_constant, d));
-    TRY(partition_key_mentions_each(cx, REGCLASS_CONSTANT, note_constant, d));
-    return catalog_each_type(cx, note_constant_of_domain, d);
-}
-
 /* catalog_each_fn */
 static enum status
 add_partitioned(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     const struct type_mentions *names = arg;
     UNUSED(cx);
-    bool goes = is_going(names->d, table->id);
-    return goes ? STATUS_OK : add_going_relation(names, table);
+    const bool is_in_key =
+        table->partitioning != NULL && names_type(names, table->partitioning->expressions);
+    return is_in_key && !is_going(names->d, table->id) ? add_going_relation(names, table)
+                                                       : STATUS_OK;
+}
+
+static enum status
+add_constant_users(struct type_mentions *names, const struct buf *ids)
+{
+    struct sql_context *cx = session_context(names->d->session);
+    TRY(catalog_each_table_of(cx, ids, add_partitioned, names));
+    TRY(catalog_each_table_of(cx, ids, add_checks, names));
+    TRY(catalog_each_table_of(cx, ids, add_indexes, names));
+    for (size_t at = 0; at < ids->size; at += sizeof(uint32_t)) {
+        const struct type *type;
+        uint32_t id;
+        memcpy(&id, ids->data + at, sizeof(id));
+        TRY(catalog_type_by_oid(cx, id, &type));
+        TRY(type != NULL && type->base != NULL ? add_domain_expressions(names, type)
+                                               : STATUS_OK);
+    }
+    return STATUS_OK;
 }
 
 enum status
@@ -824,14 +802,12 @@ dependents__add_constant_users(struct dependents *d, uint32_t id, const char *ne
     const char *text = arena_printf(cx->arena, "'%u'::regclass", id);
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {text, text}};
     TRY(d->cascade ? STATUS_OK : references_check_constants(cx, id, needs));
-    TRY(d->knows_constants ? STATUS_OK : look_for_constants(d));
-    if (!d->has_constants) {
-        return STATUS_OK;
-    }
-    TRY(partition_key_mentions_each(cx, text, add_partitioned, &names));
-    TRY(check_mentions_each(cx, text, add_checks, &names));
-    TRY(index_mentions_each(cx, text, add_indexes, &names));
-    return catalog_each_type(cx, add_domain_of_type, &names);
+    struct buf ids = BUF_EMPTY;
+    enum status status =
+        mentions_find(cx, (struct sought){.ids = {id}, .as_constant = true}, &ids);
+    status = status == STATUS_OK ? add_constant_users(&names, &ids) : status;
+    buf_deinit(&ids);
+    return status;
 }
 
 enum status
@@ -867,7 +843,8 @@ dependents__add_callers(struct dependents *d, uint32_t function, const char *nee
     }
     TRY(dependents__add_event_triggers(d, function, needs));
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
-    return catalog_each_table(cx, add_users_of_type, &names);
+    return mentions_each_table(cx, (struct sought){.ids = {function}}, add_users_of_type,
+                               &names);
 }
 
 /* The functions that lie in `schema`, or have the type in a parameter, a default or the
@@ -919,7 +896,8 @@ dependents__add_types_of(struct dependents *d, uint32_t schema, const char *need
     TRY(add_functions(&names, schema));
     TRY(catalog_each_type(cx, add_type_of_schema, &(struct schema_types){d, schema, needs}));
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
-    return catalog_each_table(cx, add_users_of_type, &names);
+    return mentions_each_table(cx, (struct sought){.ids = {schema}, .as_constant = true},
+                               add_users_of_type, &names);
 }
 
 enum status
@@ -938,7 +916,8 @@ dependents__add_type(struct dependents *d, const struct type *type)
     }
     TRY(add_functions(&names, 0));
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
-    return catalog_each_table(cx, add_users_of_type, &names);
+    return mentions_each_table(cx, (struct sought){.ids = {type->oid, type->array_type->oid}},
+                               add_users_of_type, &names);
 }
 
 /* What uses the row type of a relation, or selects one field of it. */
@@ -958,7 +937,8 @@ add_row_users(struct dependents *d, const struct table_def *table, unsigned colu
     struct type_mentions names = {.d = d, .needs = needs, .numbers = {field, field}};
     TRY(add_functions(&names, 0));
     TRY(catalog_each_type(cx, add_domain_of_type, &names));
-    return catalog_each_table(cx, add_users_of_type, &names);
+    return mentions_each_table(cx, (struct sought){.ids = {type->oid}}, add_users_of_type,
+                               &names);
 }
 
 enum status

@@ -38,10 +38,9 @@ struct dependents {
     struct csn since;     /* of the snapshot with which the search began; 0: it has not */
     unsigned going_count; /* relations that are dropped: what is theirs goes with them */
     struct object_id *going;
-    const struct going_tree *trees;      /* of the partitioned tables that are dropped */
-    bool knows_constants, has_constants; /* has any CHECK, key or domain a regclass? */
-    uint32_t schema;                     /* that is dropped; else 0 */
-    const char *schema_text;             /* "schema s", which its members have as `needs` */
+    const struct going_tree *trees; /* of the partitioned tables that are dropped */
+    uint32_t schema;                /* that is dropped; else 0 */
+    const char *schema_text;        /* "schema s", which its members have as `needs` */
     unsigned count, capacity;
     struct dependent *items;
 };

@@ -436,16 +436,7 @@ statement_create_table(struct sql_session *session, struct run *run, struct sql_
 static enum status
 restart_sequence(void *arg, struct sql_context *cx, const struct table_def *sequence)
 {
-    const struct object_id *table = arg;
-    if (sequence->kind != RELATION_SEQUENCE) {
-        return STATUS_OK;
-    }
-    struct object_id owner;
-    unsigned no;
-    TRY(catalog_sequence_owner(cx, sequence->id, &owner, &no));
-    if (owner.v != table->v) {
-        return STATUS_OK;
-    }
+    UNUSED(arg);
     TRY(access_require(cx, ACL_RELATION, sequence->id.v, RIGHT_OWNER));
     return sequence_restart(cx->txn, sequence->id, cx->diag);
 }
@@ -657,7 +648,7 @@ statement_truncate(struct sql_session *session, struct run *run, struct sql_sink
         TRY(catalog_truncate(cx, emptied.tables[i]));
         TRY(forget_counts(cx, table));
         if (statement->restart_identity) {
-            TRY(catalog_each_table(cx, restart_sequence, &emptied.tables[i]));
+            TRY(catalog_each_owned_sequence(cx, emptied.tables[i], restart_sequence, NULL));
         }
     }
     return fire_triggers(&emptied, false);

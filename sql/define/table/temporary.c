@@ -183,9 +183,7 @@ static enum status
 note_temporary(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     UNUSED(cx);
-    if (schema_is_temporary(table->schema)) {
-        buf_append(arg, &table->id, sizeof(table->id));
-    }
+    buf_append(arg, &table->id, sizeof(table->id));
     return STATUS_OK;
 }
 
@@ -212,7 +210,7 @@ ddl_discard_temporary(struct sql_session *session)
     struct buf ids = BUF_EMPTY;
     TRY(session_refresh_latest(session, cx->diag));
     TRY(drop_routines(cx));
-    enum status status = catalog_each_table(cx, note_temporary, &ids);
+    enum status status = catalog_each_temporary_table(cx, note_temporary, &ids);
     size_t count = ids.size / sizeof(struct object_id);
     if (status == STATUS_OK && count > 0) {
         status = drop_relations(session, (const struct object_id *)(const void *)ids.data,

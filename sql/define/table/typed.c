@@ -3,6 +3,7 @@
 #include "sql/define/table/typed.h"
 #include "base/release.h"
 #include "sql/bind/bind.h"
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/rows/change.h"
 #include "sql/define/common.h"
 #include "sql/define/define.h"
@@ -177,7 +178,8 @@ typed__lock_tables(struct sql_session *session, struct object_id type, bool casc
     struct sql_context *cx = session_context(session);
     struct table_search search = {.type = type};
     const struct table_def *table;
-    const enum status status = catalog_each_table(cx, note_typed, &search);
+    const enum status status =
+        mentions_each_table(cx, (struct sought){.ids = {type.v}}, note_typed, &search);
     const size_t count = search.ids.size / sizeof(struct object_id);
     *tables_out =
         (struct typed_tables){.ids = arena_array(cx->arena, struct object_id, count + 1)};

@@ -3,6 +3,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #include <string.h>
 
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/catalog/objects/functions.h"
 #include "sql/define/common.h"
@@ -138,7 +139,7 @@ ddl__check_field_unused(struct sql_context *cx, const struct table_def *relation
                           arena_printf(cx->arena, "function %s", routine->func.name));
         }
     }
-    TRY(catalog_each_table(cx, check_values, &use));
+    TRY(mentions_each_holder(cx, type->oid, check_values, &use));
     return catalog_each_type(cx, check_domain, &use);
 }
 
@@ -167,7 +168,7 @@ ddl__check_field_unindexed(struct sql_context *cx, const struct table_def *relat
     struct row_type_use use = {.relation = relation};
     TRY(references_check_values(cx, relation->id.v, relation->name));
     TRY(catalog_used_row_type(cx, relation, &type));
-    return type == NULL ? STATUS_OK : catalog_each_table(cx, check_keys, &use);
+    return type == NULL ? STATUS_OK : mentions_each_holder(cx, type->oid, check_keys, &use);
 }
 
 /* ---- ALTER TYPE ---- */

@@ -4,6 +4,7 @@
 #include "base/release.h"
 #include "sql/bind/added.h"
 #include "sql/bind/stored.h"
+#include "sql/catalog/cache/mentions.h"
 #include "sql/catalog/conflicts/references.h"
 #include "sql/define/common.h"
 #include "sql/define/define.h"
@@ -145,7 +146,7 @@ check_rows(struct sql_session *session, const struct table_def *domain, const ch
     TRY(session_refresh_latest(session, cx->diag)); /* tables may have gone */
     TRY(references_check_values(cx, domain->id.v, domain->name));
     struct domain_use use = {session, domain->id.v, condition};
-    return catalog_each_table(cx, check_table, &use);
+    return mentions_each_holder(cx, domain->id.v, check_table, &use);
 }
 
 /* ---- constraints and defaults ---- */

@@ -1,0 +1,37 @@
+/* mentions.h: finds the definitions that name an object, without reading all others.
+ *
+ * Promises: a search gives every definition that names the object in the rows which the caller
+ *           sees. It may give more, such as one that was rolled back, so the caller looks at
+ *           each. Only types, functions, schemas, defaults and reg* constants are known here;
+ *           rustydb_depend has what needs a relation.
+ * Owns:     an index in the memory of the engine.
+ * Thread:   any session's.
+ * See:      docs/adr/0120-mentions.md.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/rows/change.h"
+
+struct mentions;
+
+struct sought {
+    uint32_t ids[2];  /* either of them, such as a type and its array type; 0: none */
+    bool as_constant; /* as in '16390'::regclass; else in any other way */
+};
+
+struct mentions *mentions_new(void);
+void mentions_free(struct mentions *mentions); /* NULL is fine */
+/* The transaction has written this row into a catalog table that all sessions see. */
+void mentions_note_row(struct sql_context *cx, const struct table_def *table,
+                       const struct value *values);
+
+/* Appends the ids of the relations, types and functions that may name it, ascending. A relation
+ * names its schema and the ids of its defaults, too. */
+MUST_CHECK enum status mentions_find(struct sql_context *cx, struct sought sought,
+                                     struct buf *ids);
+/* As catalog_each_table(), for the relations among them. */
+MUST_CHECK enum status mentions_each_table(struct sql_context *cx, struct sought sought,
+                                           catalog_each_fn each, void *arg);
+/* The same for all that may hold a value of the type, also inside of other types. */
+MUST_CHECK enum status mentions_each_holder(struct sql_context *cx, uint32_t type,
+                                            catalog_each_fn each, void *arg);

@@ -1,0 +1,27 @@
+/* view_keys.h: the computed catalogs that give the rows of a key without making the others.
+ *
+ * Promises: a key gives the rows of the whole view that have it.
+ * Thread:   the session's. Rows lie in cx->arena.
+ * SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "sql/catalog/rows/change.h"
+
+/* Adds at least the rows that have the key, each once. `rows` is empty. */
+typedef enum status view_key_fn(struct sql_context *cx, const struct value *key,
+                                struct view_rows *rows);
+view_key_fn view_types_by_oid, view_types_by_name, view_triggers_by_table,
+    view_descriptions_by_object;
+
+struct view_key {
+    uint32_t view;
+    unsigned column_no; /* of the type oid or name */
+    view_key_fn *add_rows;
+};
+const struct view_key *view_keys(unsigned *count_out);
+/* A guess of the rows that users have added to such a view: one for each relation. */
+double view_keys_row_count(struct store *store);
+/* `values` are not NULL, and may repeat. They are sorted in place. */
+MUST_CHECK enum status view_keys_look_up(struct sql_context *cx, const struct view_key *key,
+                                         struct value *values, size_t count,
+                                         struct view_rows *rows_out);

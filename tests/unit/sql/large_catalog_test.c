@@ -1,0 +1,191 @@
+/* large_catalog_test.c: a statement reads as many catalog rows among many tables as among few.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "sql/session/session_state.h"
+#include "storage/txn/usage.h"
+#include "tests/unit/sql/cases.h"
+
+#include <stdio.h>
+
+#define DEPENDENT "2BP01"
+
+static void
+run(struct lab_session *session, const char *text)
+{
+    expect_state(session, text, NULL);
+}
+
+static void
+make_tables(struct lab_session *session, unsigned from, unsigned to)
+{
+    for (unsigned i = from; i < to; i++) {
+        char text[256];
+        snprintf(text, sizeof(text),
+                 "CREATE TABLE t%u (id serial PRIMARY KEY, v text CHECK (v > ''), "
+                 "up int REFERENCES t%u); COMMENT ON TABLE t%u IS 'x'",
+                 i, i, i);
+        run(session, text);
+    }
+}
+
+static const char *const statements[] = {
+    "ALTER TABLE t1 ADD x int; ALTER TABLE t1 DROP x",
+    "CREATE TABLE z (id serial PRIMARY KEY, r int REFERENCES t1); DROP TABLE z",
+    "CREATE INDEX z ON t1 (v); DROP INDEX z",
+    "CREATE VIEW z AS SELECT t1 FROM t1; DROP VIEW z",
+    "CREATE TYPE z AS ENUM ('a'); ALTER TABLE t1 ADD x z; DROP TYPE z CASCADE",
+    "CREATE DOMAIN z AS int; ALTER TABLE t1 ADD x z; ALTER DOMAIN z ADD CHECK (VALUE > 0)",
+    "CREATE FUNCTION z() RETURNS int LANGUAGE sql AS 'SELECT 1'; DROP FUNCTION z",
+    "CREATE SCHEMA z; ALTER TABLE t1 SET SCHEMA z; DROP SCHEMA z CASCADE",
+    "CREATE TEMP TABLE z (id serial); DISCARD TEMP",
+    "TRUNCATE t1 RESTART IDENTITY",
+    "SELECT * FROM pg_type WHERE typname IN ('t1', '_t2')",
+    "SELECT typname FROM pg_attribute JOIN pg_type t ON t.oid = atttypid "
+    "WHERE attrelid = 't1'::regclass",
+    "SELECT * FROM pg_trigger WHERE tgrelid = 't1'::regclass",
+    "SELECT * FROM pg_description WHERE objoid = 't1'::regclass",
+    "SELECT * FROM information_schema.columns WHERE table_name = 't1'",
+};
+
+/* In a new session, and with definitions that nobody has loaded. */
+static long
+rows_read(struct fixture *f, const char *statement)
+{
+    struct lab_session session;
+    lab_connect(&f->lab, &session);
+    run(&session, "CREATE TABLE warm (id serial); DROP TABLE warm");
+    run(&session, "VACUUM pg_class, pg_attribute, pg_constraint");
+    run(&session, "BEGIN");
+    run(&session, statement);
+    struct tally_set counts = usage_of_transaction(session.session->cx.txn);
+    long rows = 0;
+    for (unsigned i = 0; i < counts.count; i++) {
+        rows += (long)counts.items[i].values[USAGE_TUPLES_READ];
+    }
+    tally_set_clear(&counts);
+    run(&session, "ROLLBACK");
+    lab_disconnect(&session);
+    return rows;
+}
+
+static void
+statements__many_tables__read_no_more_rows(void **state)
+{
+    enum { FEW = 10, MANY = 310 };
+    struct fixture *f = *state;
+    long among_few[ARRAY_SIZE(statements)];
+    make_tables(&f->a, 0, FEW);
+    for (size_t i = 0; i < ARRAY_SIZE(statements); i++) {
+        among_few[i] = rows_read(f, statements[i]);
+        assert_true(among_few[i] > 0);
+    }
+    make_tables(&f->a, FEW, MANY);
+    for (size_t i = 0; i < ARRAY_SIZE(statements); i++) {
+        const long among_many = rows_read(f, statements[i]);
+        if (among_many >= among_few[i] + (MANY - FEW) / 2) {
+            fail_msg("%s: %ld rows, then %ld", statements[i], among_few[i], among_many);
+        }
+    }
+}
+
+/* So many that the index of mentions is pruned, and filled anew by the DROP. */
+static void
+write_many_mentions(struct lab_session *session)
+{
+    run(session, "CREATE TYPE filler AS ENUM ();"
+                 "DO $$BEGIN FOR i IN 1..10 LOOP EXECUTE (SELECT 'CREATE VIEW wide AS SELECT ' "
+                 "|| string_agg('NULL::filler c' || g, ',') FROM generate_series(1, 500) g);"
+                 "DROP VIEW wide; END LOOP; END$$");
+    run(session, "DROP TYPE filler");
+}
+
+static void
+drop__users_come_and_go__finds_those_that_stay(void **state)
+{
+    struct fixture *f = *state;
+    run(&f->a, "CREATE TYPE one AS ENUM (); CREATE TYPE two AS ENUM (); CREATE TYPE three AS "
+               "ENUM (); CREATE TABLE old (v one); CREATE TABLE apart (id serial)");
+    run(&f->b, "BEGIN; CREATE TABLE open (v two[])");
+    run(&f->a, "BEGIN; SAVEPOINT s; DROP TABLE old; DROP TABLE apart; ROLLBACK TO s; COMMIT");
+    expect_state(&f->a, "DROP TYPE one", DEPENDENT);
+    write_many_mentions(&f->a);
+    run(&f->b, "COMMIT");
+    expect_state(&f->a, "DROP TYPE two", DEPENDENT);
+    run(&f->b, "BEGIN; CREATE TABLE undone (v three); ROLLBACK");
+    run(&f->a, "DROP TYPE three");
+    run(&f->a, "BEGIN; DROP TABLE old");
+    write_many_mentions(&f->a);
+    run(&f->a, "ROLLBACK");
+    expect_state(&f->a, "DROP TYPE one", DEPENDENT);
+    run(&f->a, "DROP TABLE old; CREATE TEMP TABLE own (v one)");
+    expect_state(&f->a, "DROP TYPE one", DEPENDENT);
+}
+
+/* The keys give what the whole views have. */
+static void
+views__by_key__give_the_rows_of_the_whole(void **state)
+{
+    static const char *const keys[][2] = {{"pg_type", "oid"},
+                                          {"pg_type", "typname"},
+                                          {"pg_trigger", "tgrelid"},
+                                          {"pg_description", "objoid"}};
+    struct fixture *f = *state;
+    lab_finalize(&f->lab);
+    make_tables(&f->a, 0, 2);
+    run(&f->a,
+        "CREATE TABLE _t1 (); CREATE SCHEMA s; CREATE TYPE s.t1 AS ENUM ('a');"
+        "CREATE DOMAIN d AS int DEFAULT 1; CREATE TYPE c AS (a int);"
+        "CREATE TYPE r AS RANGE (subtype = float8); COMMENT ON SCHEMA public IS 'mine';"
+        "CREATE TABLE p (id int PRIMARY KEY, t int REFERENCES t1, UNIQUE (t, id) DEFERRABLE) "
+        "PARTITION BY LIST (id); CREATE TABLE p1 PARTITION OF p DEFAULT;"
+        "CREATE TABLE to_p (id int REFERENCES p); ALTER TABLE t1 DISABLE TRIGGER ALL;"
+        "CREATE TRIGGER g BEFORE UPDATE ON p FOR EACH ROW EXECUTE FUNCTION "
+        "suppress_redundant_updates_trigger();"
+        "CREATE TEMP TABLE own (id int PRIMARY KEY, up int REFERENCES own)");
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        const char *view = keys[i][0], *key = keys[i][1];
+        char text[768];
+        snprintf(text, sizeof(text),
+                 "WITH whole AS MATERIALIZED (SELECT v::text r, %s k FROM %s v) SELECT "
+                 "ARRAY(SELECT r FROM whole ORDER BY 1) = ARRAY(SELECT unnest(ARRAY("
+                 "SELECT v::text FROM %s v WHERE %s = ANY (ARRAY[k, NULL, k]))) "
+                 "FROM (SELECT DISTINCT k FROM whole) w ORDER BY 1), count(*) > 0 FROM whole",
+                 key, view, view, key);
+        expect(&f->a, text, "t|t\n");
+    }
+}
+
+static void
+vacuum__hundreds_of_indexes__cleans_each(void **state)
+{
+    struct fixture *f = *state;
+    run(&f->a, "CREATE TABLE t (v int); DO $$BEGIN FOR i IN 1..260 LOOP "
+               "EXECUTE 'CREATE INDEX i' || i || ' ON t (v)'; END LOOP; END$$");
+    expect(&f->a, "SELECT pg_indexes_size('t') = 260 * pg_relation_size('i1')", "t\n");
+    for (unsigned round = 0; round < 4; round++) {
+        run(&f->a, "INSERT INTO t SELECT generate_series(1, 150); DELETE FROM t");
+        run(&f->a, "VACUUM t");
+    }
+    expect(&f->a, "SELECT pg_relation_size('i260') = pg_relation_size('i1')", "t\n");
+}
+
+static int
+open_brief(void **state)
+{
+    const int result = fixture_open(state);
+    ((struct fixture *)*state)->a.brief = true;
+    return result;
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, open_brief, fixture_close)
+
+int
+main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(statements__many_tables__read_no_more_rows),
+        TEST(drop__users_come_and_go__finds_those_that_stay),
+        TEST(views__by_key__give_the_rows_of_the_whole),
+        TEST(vacuum__hundreds_of_indexes__cleans_each),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
