@@ -31,6 +31,7 @@ run_init(struct run *run, struct sql_session *session, struct sql_prepared *prep
     run->prepared = prepared_ref(prepared);
     run->compiled = compiled;
     run->unit = NULL;
+    run->counted_name = NULL;
     run->cx = session->cx;
     run->cx.arena = arena;
     run->cx.params = NULL;
