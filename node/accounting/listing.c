@@ -34,7 +34,7 @@ listing_run(struct keeper *keeper, struct view_writer *out, struct listing_optio
         status = catalog_each_builtin(out->cx, visit, &listing);
     }
     if (status == STATUS_OK && (options.tables & LISTED_USERS) != 0) {
-        status = catalog_each_table(out->cx, visit, &listing);
+        status = catalog_each_stored_table(out->cx, visit, &listing);
     }
     tally_set_clear(&listing.counts);
     return status;

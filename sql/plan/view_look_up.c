@@ -9,6 +9,7 @@
 #include "sql/types/array.h"
 
 #define MAKE_ROW_COST 20.0 /* in rows of a sequential scan */
+#define ROWS_OF_FALSE 100.0
 
 enum { ARG_KEY_NO, ARG_COLUMNS, ARG_FIRST_VALUE };
 
@@ -86,7 +87,7 @@ next_rows(struct set_func_call *call, struct vector *result, unsigned *count_out
 
 struct key_condition {
     unsigned key_no, count; /* count 0: the condition names no keys */
-    struct expr *const *values;
+    const struct expr *const *values;
     double look_ups;
 };
 
@@ -102,14 +103,22 @@ read_key_condition(const struct scan_request *request, const struct expr *expr,
 {
     const struct index_key key = {.column_no = (uint16_t)column_no,
                                   .type = request->table->columns[column_no].type};
-    const struct expr *value;
+    const struct expr *value = NULL;
     struct key_condition found = {0};
-    if (key_match__equal(request, expr, &key, &value) && value != NULL) {
+    const bool is_equal = key_match__equal(request, expr, &key, &value) && value != NULL;
+    /* False may give many rows, which a whole view would keep for its later runs. */
+    if (key.type == TYPE_BOOL && (!is_equal || !request->pl->runs_once ||
+                                  value->kind != EXPR_CONST || value->constant.b != 0)) {
+        return found;
+    }
+    if (is_equal) {
+        const struct expr **one = arena_new(request->pl->cx->arena, const struct expr *);
+        *one = value;
         found = (struct key_condition){
-            .count = 1, .values = &expr->args[value == expr->args[0] ? 0 : 1], .look_ups = 1};
+            .count = 1, .values = one, .look_ups = key.type == TYPE_BOOL ? ROWS_OF_FALSE : 1};
     } else if (key_match__list(request, expr, &key)) {
         found = (struct key_condition){.count = expr->arg_count - 1,
-                                       .values = &expr->args[1],
+                                       .values = (const struct expr *const *)&expr->args[1],
                                        .look_ups = MAX(plan__list_length(expr), 1)};
     }
     for (unsigned i = 0; i < found.count; i++) {

@@ -19,6 +19,8 @@
 
 #include <stdlib.h>
 
+#define FIRST_BUCKETS 16U
+
 enum status
 catalogs_open(const struct sql_host *host, void *host_arg, struct catalogs **catalogs_out,
               struct diag *diag)
@@ -107,6 +109,14 @@ catalogs_close(struct catalogs *catalogs)
     free(catalogs);
 }
 
+static void
+make_buckets(struct catalog *catalog, size_t count)
+{
+    catalog->bucket_count = count;
+    catalog->by_name = memory_zalloc_anyway(2 * count * sizeof(struct cached_table *));
+    catalog->by_id = catalog->by_name + count;
+}
+
 static struct catalog *
 catalog_new(struct catalogs *catalogs)
 {
@@ -115,6 +125,7 @@ catalog_new(struct catalogs *catalogs)
     atomic_init(&catalog->reference_count, 1);
     catalog->version = atomic_fetch_add(&catalogs->next_version, 1);
     mutex_init(&catalog->mu, LOCK_RANK_CATALOG);
+    make_buckets(catalog, FIRST_BUCKETS);
     return catalog;
 }
 
@@ -236,7 +247,7 @@ void
 catalog_unref(struct catalog *catalog)
 {
     while (catalog != NULL && atomic_fetch_sub(&catalog->reference_count, 1) == 1) {
-        for (unsigned i = 0; i < CATALOG_BUCKETS; i++) {
+        for (size_t i = 0; i < catalog->bucket_count; i++) {
             for (struct cached_table *table = catalog->by_name[i]; table != NULL;) {
                 struct cached_table *next = table->next_by_name;
                 catalog__cached_free(table);
@@ -247,6 +258,7 @@ catalog_unref(struct catalog *catalog)
         catalog_unref(catalog->shared);
         catalog_unref(catalog->behind);
         mutex_deinit(&catalog->mu);
+        memory_free((void *)catalog->by_name);
         memory_free(catalog);
         catalog = previous;
     }
@@ -324,23 +336,24 @@ catalog__cached_free(struct cached_table *table)
     arena_deinit(&arena);
 }
 
-static unsigned
-bucket_of_name(uint32_t schema, const char *name)
+static struct cached_table **
+bucket_of_name(const struct catalog *catalog, uint32_t schema, const char *name)
 {
-    return (unsigned)hash64(slice_from_text(name), schema) & (CATALOG_BUCKETS - 1);
+    return &catalog
+                ->by_name[hash64(slice_from_text(name), schema) & (catalog->bucket_count - 1)];
 }
 
-static unsigned
-bucket_of_id(uint32_t id)
+static struct cached_table **
+bucket_of_id(const struct catalog *catalog, uint32_t id)
 {
-    return (unsigned)hash_word(id) & (CATALOG_BUCKETS - 1);
+    return &catalog->by_id[hash_word(id) & (catalog->bucket_count - 1)];
 }
 
 /* Under catalog->mu. */
 static struct cached_table *
 find_cached_name(struct catalog *catalog, uint32_t schema, const char *name)
 {
-    struct cached_table *table = catalog->by_name[bucket_of_name(schema, name)];
+    struct cached_table *table = *bucket_of_name(catalog, schema, name);
     while (table != NULL &&
            (table->def.schema != schema || strcmp(table->def.name, name) != 0)) {
         table = table->next_by_name;
@@ -351,11 +364,44 @@ find_cached_name(struct catalog *catalog, uint32_t schema, const char *name)
 static struct cached_table *
 find_cached_id(struct catalog *catalog, uint32_t id)
 {
-    struct cached_table *table = catalog->by_id[bucket_of_id(id)];
+    struct cached_table *table = *bucket_of_id(catalog, id);
     while (table != NULL && table->def.id.v != id) {
         table = table->next_by_id;
     }
     return table;
+}
+
+static void
+link_cached(struct catalog *catalog, struct cached_table *table)
+{
+    struct cached_table **by_name = bucket_of_name(catalog, table->def.schema, table->def.name);
+    struct cached_table **by_id = bucket_of_id(catalog, table->def.id.v);
+    table->next_by_name = *by_name;
+    table->next_by_id = *by_id;
+    *by_name = *by_id = table;
+}
+
+static void
+grow_buckets(struct catalog *catalog)
+{
+    struct cached_table **old = catalog->by_name;
+    const size_t old_count = catalog->bucket_count;
+    make_buckets(catalog, 4 * old_count);
+    for (size_t i = 0; i < old_count; i++) {
+        struct cached_table *oldest = NULL; /* of two with one name, the newer stays in front */
+        while (old[i] != NULL) {
+            struct cached_table *table = old[i];
+            old[i] = table->next_by_name;
+            table->next_by_name = oldest;
+            oldest = table;
+        }
+        while (oldest != NULL) {
+            struct cached_table *table = oldest;
+            oldest = table->next_by_name;
+            link_cached(catalog, table);
+        }
+    }
+    memory_free((void *)old);
 }
 
 /* Two sessions may have read the same table: the first one's stays. Takes `table`. */
@@ -365,12 +411,10 @@ add_cached(struct catalog *catalog, struct cached_table *table)
     mutex_lock(&catalog->mu);
     struct cached_table *there = find_cached_id(catalog, table->def.id.v);
     if (there == NULL) {
-        unsigned by_name = bucket_of_name(table->def.schema, table->def.name);
-        unsigned by_id = bucket_of_id(table->def.id.v);
-        table->next_by_name = catalog->by_name[by_name];
-        catalog->by_name[by_name] = table;
-        table->next_by_id = catalog->by_id[by_id];
-        catalog->by_id[by_id] = table;
+        if (++catalog->table_count > catalog->bucket_count) {
+            grow_buckets(catalog);
+        }
+        link_cached(catalog, table);
     }
     mutex_unlock(&catalog->mu);
     if (there != NULL) {

@@ -43,9 +43,10 @@ struct catalog {
         *behind; /* of one that is ahead: that of the snapshot; a reference, or NULL */
     _Atomic(bool) has_no_functions; /* false: it has some, or nobody has looked */
     _Atomic(enum operator_use) operator_use, cast_use;
-    _Atomic(uint32_t) public_schema; /* its id; 0: not looked up yet, or dropped */
-    struct mutex mu;                 /* rank CATALOG; below it: the buckets */
-    struct cached_table *by_name[CATALOG_BUCKETS], *by_id[CATALOG_BUCKETS];
+    _Atomic(uint32_t) public_schema;        /* its id; 0: not looked up yet, or dropped */
+    struct mutex mu;                        /* rank CATALOG; below it: the buckets */
+    struct cached_table **by_name, **by_id; /* one allocation; it grows with table_count */
+    size_t bucket_count, table_count;
 };
 
 /* All of an engine. */

@@ -255,19 +255,28 @@ catalog_each_table_of(struct sql_context *cx, const struct buf *ids, catalog_eac
     return STATUS_OK;
 }
 
+enum which_tables { ALL_TABLES, TEMPORARY_TABLES, STORED_TABLES };
+
+static bool
+is_listed(enum which_tables which, enum relation_kind kind)
+{
+    return which == STORED_TABLES ? kind == RELATION_TABLE || kind == RELATION_MATERIALIZED
+                                  : kind != RELATION_INDEX;
+}
+
 static enum status
-each_table(struct sql_context *cx, bool only_temporary, catalog_each_fn each, void *arg)
+each_table(struct sql_context *cx, enum which_tables which, catalog_each_fn each, void *arg)
 {
     /* Ids first: reading a definition would scan the same pages again under the scan's pins. */
     struct catalog_scan scan;
     TRY(catalog__scan_all(cx, PG_CLASS_OID, &scan));
-    scan.in_copy = only_temporary;
+    scan.in_copy = which == TEMPORARY_TABLES;
     struct buf ids = BUF_EMPTY;
     bool found = true;
     enum status status = STATUS_OK;
     while (status == STATUS_OK && found) {
         status = catalog__scan_next(cx, &scan, &found);
-        if (status == STATUS_OK && found && catalog__kind_of(scan.values) != RELATION_INDEX &&
+        if (status == STATUS_OK && found && is_listed(which, catalog__kind_of(scan.values)) &&
             scan.values[COL_PG_CLASS_OID].u32 >= CATALOG_OBJECT_ID_END) {
             buf_append(&ids, &scan.values[COL_PG_CLASS_OID].u32, sizeof(uint32_t));
         }
@@ -284,13 +293,19 @@ each_table(struct sql_context *cx, bool only_temporary, catalog_each_fn each, vo
 enum status
 catalog_each_table(struct sql_context *cx, catalog_each_fn each, void *arg)
 {
-    return each_table(cx, false, each, arg);
+    return each_table(cx, ALL_TABLES, each, arg);
 }
 
 enum status
 catalog_each_temporary_table(struct sql_context *cx, catalog_each_fn each, void *arg)
 {
-    return each_table(cx, true, each, arg);
+    return each_table(cx, TEMPORARY_TABLES, each, arg);
+}
+
+enum status
+catalog_each_stored_table(struct sql_context *cx, catalog_each_fn each, void *arg)
+{
+    return each_table(cx, STORED_TABLES, each, arg);
 }
 
 enum status

@@ -240,28 +240,36 @@ add_view_row(struct view_rows *rows, struct arena *arena, const struct trigger_d
 
 /* pg_trigger is no query over rustydb_trigger, because that is missing until finalize. */
 enum status
+view_triggers_of_users(struct sql_context *cx, const struct value *key, struct view_rows *rows)
+{
+    struct catalog_scan scan;
+    enum status status;
+    bool found;
+    UNUSED(key);
+    TRY(catalog__has_table(cx, RUSTYDB_TRIGGER_OID, &found));
+    if (!found) {
+        return STATUS_OK;
+    }
+    TRY(catalog__scan_all(cx, RUSTYDB_TRIGGER_OID, &scan));
+    while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
+        add_view_row(rows, cx->arena, read_trigger(cx->arena, scan.values));
+    }
+    catalog__scan_close(&scan);
+    return status;
+}
+
+enum status
 view_triggers(const struct table_def *table, struct sql_context *cx, struct value **values_out,
               unsigned *row_count_out)
 {
     struct view_rows rows;
-    struct catalog_scan scan;
     struct trigger_def *internal;
-    bool found;
     view_rows_init(&rows, table, cx);
     TRY(catalog__key_triggers(cx, &internal));
     for (; internal != NULL; internal = internal->next) {
         add_view_row(&rows, cx->arena, internal);
     }
-    TRY(catalog__has_table(cx, RUSTYDB_TRIGGER_OID, &found));
-    if (found) {
-        enum status status;
-        TRY(catalog__scan_all(cx, RUSTYDB_TRIGGER_OID, &scan));
-        while ((status = catalog__scan_next(cx, &scan, &found)) == STATUS_OK && found) {
-            add_view_row(&rows, cx->arena, read_trigger(cx->arena, scan.values));
-        }
-        catalog__scan_close(&scan);
-        TRY(status);
-    }
+    TRY(view_triggers_of_users(cx, NULL, &rows));
     return view_rows_give(&rows, values_out, row_count_out);
 }
 

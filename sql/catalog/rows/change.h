@@ -149,6 +149,9 @@ typedef enum status (*catalog_each_fn)(void *arg, struct sql_context *cx,
                                        const struct table_def *table);
 MUST_CHECK enum status catalog_each_table(struct sql_context *cx, catalog_each_fn each,
                                           void *arg);
+/* Those of relation_stores_rows(). */
+MUST_CHECK enum status catalog_each_stored_table(struct sql_context *cx, catalog_each_fn each,
+                                                 void *arg);
 MUST_CHECK enum status catalog_each_temporary_table(struct sql_context *cx,
                                                     catalog_each_fn each, void *arg);
 MUST_CHECK enum status catalog_each_owned_sequence(struct sql_context *cx,

@@ -15,6 +15,7 @@ view_keys(unsigned *count_out)
         {PG_TYPE_OID, COL_PG_TYPE_OID, view_types_by_oid},
         {PG_TYPE_OID, COL_PG_TYPE_TYPNAME, view_types_by_name},
         {PG_TRIGGER_OID, COL_PG_TRIGGER_TGRELID, view_triggers_by_table},
+        {PG_TRIGGER_OID, COL_PG_TRIGGER_TGISINTERNAL, view_triggers_of_users},
         {PG_DESCRIPTION_OID, COL_PG_DESCRIPTION_OBJOID, view_descriptions_by_object}};
     *count_out = ARRAY_SIZE(keys);
     return keys;
@@ -37,6 +38,12 @@ compare_oids(const void *a, const void *b)
 }
 
 static int
+compare_booleans(const void *a, const void *b)
+{
+    return ((const struct value *)a)->b - ((const struct value *)b)->b;
+}
+
+static int
 compare_names(const void *a, const void *b)
 {
     return slice_compare(((const struct value *)a)->bytes, ((const struct value *)b)->bytes);
@@ -47,8 +54,10 @@ view_keys_look_up(struct sql_context *cx, const struct view_key *key, struct val
                   size_t count, struct view_rows *rows_out)
 {
     const struct table_def *view = catalog__builtin_by_id(cx->catalog->catalogs, key->view);
-    int (*compare)(const void *, const void *) =
-        view->columns[key->column_no].type == TYPE_OID ? compare_oids : compare_names;
+    const struct type *type = view->columns[key->column_no].type;
+    int (*compare)(const void *, const void *) = type == TYPE_OID    ? compare_oids
+                                                 : type == TYPE_BOOL ? compare_booleans
+                                                                     : compare_names;
     /* As catalog_view_rows(), it shows the definitions of the snapshot. */
     struct sql_context reading = cx->catalog->ahead_csn.v != 0 ? catalog__behind(cx) : *cx;
     struct view_rows found;

@@ -31,7 +31,7 @@ view_rows_add(struct view_rows *rows)
     if (rows->count == rows->capacity) {
         unsigned capacity = rows->capacity == 0 ? 4 : rows->capacity * 2;
         struct value *more =
-            arena_array(rows->arena, struct value, (size_t)capacity * rows->column_count);
+            arena_alloc(rows->arena, (size_t)capacity * rows->column_count * sizeof(*more));
         if (rows->count > 0) {
             memcpy(more, rows->values,
                    (size_t)rows->count * rows->column_count * sizeof(struct value));

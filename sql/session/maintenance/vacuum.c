@@ -304,8 +304,7 @@ collect_task(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     bool may = false;
     const struct collecting *collecting = arg;
-    if (relation_stores_rows(table) &&
-        (collecting->schema == NULL || strcmp(collecting->schema, table->schema_name) == 0)) {
+    if (collecting->schema == NULL || strcmp(collecting->schema, table->schema_name) == 0) {
         TRY(may_maintain(cx, table, collecting->verb, &may));
     }
     if (may) {
@@ -323,7 +322,7 @@ collect_schema(struct sql_context *cx, const char *schema, const char *verb, str
     if (schema != NULL) {
         TRY(catalog_schema_id(cx, schema, &id));
     }
-    return id != 0 ? catalog_each_table(cx, collect_task, &collecting)
+    return id != 0 ? catalog_each_stored_table(cx, collect_task, &collecting)
                    : diag_fail(cx->diag, STATUS_NOT_FOUND, SQLSTATE_INVALID_SCHEMA_NAME,
                                "schema \"%s\" does not exist", schema);
 }

@@ -42,6 +42,7 @@ static const char *const statements[] = {
     "SELECT typname FROM pg_attribute JOIN pg_type t ON t.oid = atttypid "
     "WHERE attrelid = 't1'::regclass",
     "SELECT * FROM pg_trigger WHERE tgrelid = 't1'::regclass",
+    "SELECT * FROM pg_trigger WHERE NOT tgisinternal",
     "SELECT * FROM pg_description WHERE objoid = 't1'::regclass",
     "SELECT * FROM information_schema.columns WHERE table_name = 't1'",
 };
@@ -152,6 +153,10 @@ views__by_key__give_the_rows_of_the_whole(void **state)
                  key, view, view, key);
         expect(&f->a, text, "t|t\n");
     }
+    expect(&f->a,
+           "SELECT tgrelid::regclass::text FROM pg_trigger WHERE NOT tgisinternal ORDER BY 1",
+           "p\np1\n");
+    expect(&f->a, "SELECT count(*) > 2 FROM pg_trigger WHERE tgisinternal", "t\n");
 }
 
 static void
