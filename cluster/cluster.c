@@ -373,6 +373,7 @@ make_parts(struct cluster *cluster, struct diag *diag)
                                         .id = cluster->identity.id,
                                         .election_timeout_ms = options->election_timeout_ms,
                                         .heartbeat_ms = options->heartbeat_ms,
+                                        .promise_ms = options->read_lease_ms,
                                         .applied_index = options->applied_index,
                                         .applied_term = options->applied_term,
                                         .membership = roster_membership(cluster->roster),

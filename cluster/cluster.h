@@ -141,6 +141,7 @@ struct cluster_options {
     uint64_t segment_bytes, keep_bytes;
     int64_t mark_sync_interval_ms; /* see cluster/log/wal.h */
     int64_t heartbeat_ms, election_timeout_ms;
+    int64_t read_lease_ms;                /* that this member promises its leader; 0: none */
     uint64_t applied_index, applied_term; /* of the store as opened: replay starts behind it */
     const struct apply_ops *apply;
     const struct checkpoint_ops *checkpoint;
@@ -195,8 +196,8 @@ void cluster_submit(struct cluster *cluster, uint64_t term, enum entry_kind kind
  * leader any more. Cluster loop. One round serves all that asked before it was sent. */
 typedef void (*read_index_fn)(void *arg, enum status status, uint64_t index);
 void cluster_read_index(struct cluster *cluster, read_index_fn done, void *arg);
-/* The same without waiting, where no other voter need be asked: the sole voter that leads.
- * False: ask cluster_read_index(). Two loads; any thread. */
+/* The same without waiting, where no other voter need be asked: the sole voter that leads,
+ * or a leader with a lease. False: ask cluster_read_index(). Any thread. */
 bool cluster_read_index_now(struct cluster *cluster, uint64_t *index_out);
 /* As cluster_read_index(), on any member: it asks whoever leads. STATUS_NOT_LEADER, at the next
  * heartbeat or later: no leader has answered, and the caller may ask again. */

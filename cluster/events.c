@@ -19,6 +19,10 @@ static void
 core_send(void *arg, uint64_t to_id, const struct peer_message *message)
 {
     struct cluster *cluster = arg;
+    if (message->kind == PEER_TIMEOUT_NOW ||
+        (message->kind == PEER_VOTE_RESULT && message->granted)) {
+        read_index_end_lease(cluster->read_index, true); /* another member may lead soon */
+    }
     if (log_recovery_shares_log(cluster->recovery, to_id)) {
         roster_send(cluster->roster, to_id, message);
     }
@@ -121,6 +125,7 @@ static void
 core_members_in_force(void *arg)
 {
     struct cluster *cluster = arg;
+    read_index_end_lease(cluster->read_index, false);
     if (members_voter_count(core_members(cluster->core)) != 1) {
         atomic_store(&cluster->sole_leader, false);
     }
@@ -375,6 +380,7 @@ received(void *arg, uint64_t key, const struct peer_message *message)
         }
         if (!wal_damaged(cluster->wal)) {
             answer = cluster__my_state(cluster, PEER_PONG, message->number);
+            answer.promise_ms = core_promise(cluster->core, from_id, message->term);
             roster_send(cluster->roster, from_id, &answer);
         }
         return;

@@ -118,7 +118,7 @@ cluster_ask_read_index(struct cluster *cluster, read_index_fn done, void *arg)
 bool
 cluster_read_index_now(struct cluster *cluster, uint64_t *index_out)
 {
-    if (!atomic_load(&cluster->sole_leader)) {
+    if (!atomic_load(&cluster->sole_leader) && !read_index_has_lease(cluster->read_index)) {
         return false;
     }
     *index_out = atomic_load(&cluster->agreed_index);

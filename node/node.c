@@ -324,6 +324,7 @@ open_cluster(struct node *node, struct diag *diag)
         .mark_sync_interval_ms = settings->wal_mark_sync_interval_ms,
         .heartbeat_ms = settings->clustering_heartbeat_ms,
         .election_timeout_ms = settings->clustering_election_timeout_ms,
+        .read_lease_ms = settings->clustering_read_lease_ms,
         .applied_index = store_applied_index(node->services->store),
         .applied_term = store_applied_term(node->services->store),
         .apply = &node__apply_ops,

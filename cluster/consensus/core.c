@@ -173,12 +173,43 @@ core__stagger_timer(struct core *core)
     }
     int64_t step_ms = MAX(stagger_ms(base_ms), ORPHAN_MS * 2);
     int64_t chance_ms = (int64_t)rng_below(&core->rng, (uint64_t)(step_ms / 2));
+    base_ms = MAX(base_ms, core->promise_end_ms - (int64_t)core->raft.election_timer_start);
     unsigned timeout = (unsigned)(base_ms + (int64_t)rank * step_ms + chance_ms);
     if (core->raft.state == RAFT_FOLLOWER) {
         core->raft.follower_state.randomized_election_timeout = timeout;
     } else if (core->raft.state == RAFT_CANDIDATE) {
         core->raft.candidate_state.randomized_election_timeout = timeout;
     }
+}
+
+/* The clock is cut to whole milliseconds, which the last one makes up for. */
+void
+core__begin_promise(struct core *core)
+{
+    if (core->options.promise_ms > 0) {
+        core->promise_end_ms = core__now_ms(core) + core->options.promise_ms + 1;
+    }
+}
+
+bool
+core__has_promised(struct core *core)
+{
+    return core->promise_end_ms != 0 && core__now_ms(core) < core->promise_end_ms;
+}
+
+/* A leader that has stepped down still pings in its term, but sends no more heartbeats. */
+uint32_t
+core_promise(struct core *core, uint64_t leader_id, uint64_t term)
+{
+    if (core->halted || !core->started || core->raft.state != RAFT_FOLLOWER || leader_id == 0 ||
+        core->raft.follower_state.current_leader.id != leader_id ||
+        term != raft_current_term(&core->raft) ||
+        core__now_ms(core) - (int64_t)core->raft.election_timer_start >
+            core->options.election_timeout_ms / 2) {
+        return 0;
+    }
+    core__begin_promise(core);
+    return (uint32_t)core->options.promise_ms;
 }
 
 static void
@@ -517,6 +548,11 @@ on_timer(void *arg)
 {
     struct core *core = arg;
     if (core->halted || reads_first(core)) {
+        return;
+    }
+    if (core->raft.state == RAFT_FOLLOWER && core__has_promised(core)) {
+        core__stagger_timer(core);
+        arm_timer(core);
         return;
     }
     struct raft_event event = {.type = RAFT_TIMEOUT};

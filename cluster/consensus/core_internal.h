@@ -37,6 +37,7 @@ struct core {
     int64_t last_ms;
     enum timer_state timer_state;
     int64_t due_ms;          /* when `timer` should run */
+    int64_t promise_end_ms;  /* see core_promise(); 0: it has made none */
     int64_t answered_ms;     /* when this member last answered an append */
     raft_time excused_start; /* the start of the election timer that core_was_held_up() set */
     unsigned
@@ -75,3 +76,6 @@ void core__note_refusal(struct core *core, uint64_t from_id);
 bool core__abstains(const struct core *core);
 bool core__is_sole_voter(const struct core *core);
 void core__follow_in(struct core *core, uint64_t term); /* a higher one */
+/* core_promise() from now on. A member that starts may have made one in its last run. */
+void core__begin_promise(struct core *core);
+bool core__has_promised(struct core *core);

@@ -282,7 +282,7 @@ core_receive(struct core *core, uint64_t from_id, const struct peer_message *m)
         }
         break;
     case PEER_VOTE:
-        if (lacks_lost_entries(core, m)) {
+        if (lacks_lost_entries(core, m) || (!m->disrupt && core__has_promised(core))) {
             return;
         }
         message.type = RAFT_REQUEST_VOTE;

@@ -170,6 +170,7 @@ start_step(struct core *core, struct start *start, struct raft_snapshot_metadata
                          "consensus cannot start from this log: %s", raft_strerror(rc));
     }
     core->started = true;
+    core__begin_promise(core);
     core->orphan_tries = 1; /* nobody may lead; if somebody does, the others refuse to vote */
     core__reread_members(core);
     core__stagger_timer(core);

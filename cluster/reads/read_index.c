@@ -15,6 +15,7 @@
 #include "cluster/reads/reads.h"
 #include "cluster/time_units.h"
 
+#include <stdatomic.h>
 #include <stdlib.h>
 
 #define ASK_TICKS 2U
@@ -33,7 +34,9 @@ struct read_index {
     struct core *core; /* NULL until read_index_attach() */
     struct reads reads;
     struct read_question question;
-    struct freshness freshness; /* guarded by options.mu */
+    struct freshness freshness;    /* guarded by options.mu */
+    _Atomic(int64_t) lease_end_ns; /* 0: there is no lease */
+    uint64_t term_without_lease;
 };
 
 struct read_index *
@@ -61,6 +64,33 @@ read_index_delete(struct read_index *service)
         read_list_deinit(&service->question.asked);
         free(service);
     }
+}
+
+/* ---- the lease ---- */
+
+static void
+publish_lease(struct read_index *service)
+{
+    uint64_t term = service->options.role->led_term;
+    bool holds = term != 0 && term != service->term_without_lease;
+    atomic_store(&service->lease_end_ns, holds ? service->reads.lease_end_ns : 0);
+}
+
+void
+read_index_end_lease(struct read_index *service, bool is_for_term)
+{
+    if (is_for_term) {
+        service->term_without_lease = service->options.role->led_term;
+    }
+    service->reads.lease_end_ns = 0;
+    publish_lease(service);
+}
+
+bool
+read_index_has_lease(struct read_index *service)
+{
+    int64_t end_ns = atomic_load(&service->lease_end_ns);
+    return end_ns != 0 && clock_monotonic_ns(service->options.env->clock) < end_ns;
 }
 
 /* ---- rounds ---- */
@@ -109,8 +139,14 @@ read_index_pump(struct read_index *service)
         commit_index < service->options.role->term_start_index) {
         return;
     }
-    if (reads_begin(&service->reads, service->options.role->led_term, commit_index,
-                    core_members(service->core), service->options.identity.id)) {
+    if (reads_waiting(&service->reads) &&
+        reads_begin(
+            &service->reads,
+            &(struct read_basis){.term = service->options.role->led_term,
+                                 .commit_index = commit_index,
+                                 .self_id = service->options.identity.id,
+                                 .members = core_members(service->core),
+                                 .now_ns = clock_monotonic_ns(service->options.env->clock)})) {
         ping_for_round(service);
     }
 }
@@ -119,8 +155,10 @@ void
 read_index_handle_pong(struct read_index *service, uint64_t from_id,
                        const struct peer_message *pong)
 {
-    if (reads_answered(&service->reads, from_id, pong->term, pong->number,
-                       core_members(service->core))) {
+    const struct read_answer answer = {from_id, pong->number, pong->promise_ms};
+    if (reads_answered(&service->reads, answer, pong->term, core_members(service->core),
+                       clock_monotonic_ns(service->options.env->clock))) {
+        publish_lease(service);
         read_index_pump(service);
     }
 }
@@ -128,6 +166,7 @@ read_index_handle_pong(struct read_index *service, uint64_t from_id,
 void
 read_index_fail_rounds(struct read_index *service, enum status status)
 {
+    read_index_end_lease(service, false);
     reads_fail(&service->reads, status);
 }
 
@@ -162,6 +201,11 @@ read_index_handle_question(struct read_index *service, uint64_t from_id, uint64_
     struct asker *asker = malloc(sizeof(*asker));
     ASSERT(asker != NULL);
     *asker = (struct asker){.service = service, .id = from_id, .number = number};
+    /* The leader's own questions renew the lease. */
+    if (from_id != service->options.identity.id && read_index_has_lease(service)) {
+        send_answer(asker, STATUS_OK, core_commit_index(service->core));
+        return;
+    }
     reads_add(&service->reads, send_answer, asker);
     read_index_pump(service);
 }

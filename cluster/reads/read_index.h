@@ -43,7 +43,7 @@ void read_index_delete(struct read_index *service); /* takes service; NULL is fi
 /* ---- rounds, on the leader ---- */
 /* Queues `done` for the next round; see cluster_read_index(). */
 void read_index_join_round(struct read_index *service, read_index_fn done, void *arg);
-/* Begins a round if callers wait, none is under way, and an entry of this term is agreed. */
+/* Begins a round if callers wait, one is due, and an entry of this term is agreed. */
 void read_index_pump(struct read_index *service);
 /* Pings all members with the number of the current round. Every member does so at each tick. */
 void read_index_ping_all(struct read_index *service);
@@ -53,6 +53,12 @@ void read_index_handle_pong(struct read_index *service, uint64_t from_id,
 void read_index_handle_question(struct read_index *service, uint64_t from_id, uint64_t number);
 /* Gives `status` to all callers that wait for a round. */
 void read_index_fail_rounds(struct read_index *service, enum status status);
+
+/* ---- the lease, on the leader: rule 17 ---- */
+/* Any thread. Does the commit index cover every commit that was acknowledged before the call? */
+bool read_index_has_lease(struct read_index *service);
+/* It ends now, and begins again with the next round, or not in this term. */
+void read_index_end_lease(struct read_index *service, bool is_for_term);
 
 /* ---- questions, on any member ---- */
 /* Queues `done` for the next question; see cluster_ask_read_index(). */

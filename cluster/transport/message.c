@@ -108,6 +108,7 @@ header_fill(Rustydb__Proto__PeerHeader *out, const struct peer_message *message)
     out->copy_key = message->copy_key;
     out->copy_address = text(message->copy_address);
     out->wall_us = message->wall_us;
+    out->promise_ms = message->promise_ms;
 }
 
 void
@@ -252,7 +253,8 @@ header_read(const Rustydb__Proto__PeerHeader *header, struct slice payload, stru
                                  .heard_seats = header->heard_seats,
                                  .answered_seats = header->answered_seats,
                                  .copy_key = header->copy_key,
-                                 .wall_us = header->wall_us};
+                                 .wall_us = header->wall_us,
+                                 .promise_ms = header->promise_ms};
     if (header->copy_address[0] != '\0') {
         out->copy_address = arena_strdup(arena, header->copy_address);
     }

@@ -79,6 +79,7 @@ struct peer_message {
     uint64_t copy_key;
     const char *copy_address; /* NULL: none */
     int64_t wall_us;
+    uint32_t promise_ms;
     uint64_t last_copy_id, witness_term;
     bool dropped_commits;
     uint32_t cluster_version, page_format, binary_version;

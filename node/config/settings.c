@@ -525,6 +525,11 @@ check_whole(const struct settings *settings, const char *name, struct diag *diag
                          "heartbeat_ms",
                          name);
     }
+    if (settings->clustering_read_lease_ms * 2 > settings->clustering_election_timeout_ms) {
+        return diag_fail(
+            diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
+            "%s: [clustering] election_timeout_ms must be at least twice read_lease_ms", name);
+    }
     if ((settings->storage_page_size & (settings->storage_page_size - 1)) != 0) {
         return diag_fail(diag, STATUS_INVALID, SQLSTATE_CONFIG_FILE_ERROR,
                          "%s: [storage] page_size must be a power of 2", name);

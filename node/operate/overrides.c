@@ -37,7 +37,7 @@ waits_for_finalize(int no)
 {
     return no == KEY_wal_mark_sync_interval_ms || no == KEY_wal_archive_command ||
            no == KEY_auth_rules || no == KEY_maintenance_statistics_change_percent ||
-           no == KEY_clustering_failback_interval;
+           no == KEY_clustering_failback_interval || no == KEY_clustering_read_lease_ms;
 }
 
 /* As in PostgreSQL, RESET ALL leaves the login rules alone. */

@@ -56,12 +56,22 @@ staleness_of(const struct sql_session *session, enum settings_reads level)
                                              : STALENESS_UNBOUNDED;
 }
 
+/* A client that comes from another node expects to see what it has committed there. */
+static enum status
+await_level(struct sql_session *session, enum settings_reads level, struct diag *diag)
+{
+    if (!session->has_caught_up && level == SETTINGS_READS_SESSION && !session->is_of_node) {
+        session->has_caught_up = true;
+        UNUSED(session__catch_up(session));
+    }
+    return await(session, staleness_of(session, level), diag);
+}
+
 enum status
 session_await_names(struct sql_session *session)
 {
     if (!session->read_awaited && session__in_recovery(&session->cx)) {
-        TRY(await(session, staleness_of(session, session__read_level(session)),
-                  session->cx.diag));
+        TRY(await_level(session, session__read_level(session), session->cx.diag));
         session->read_awaited = true;
     }
     return STATUS_OK;
@@ -106,7 +116,7 @@ session__await_read(struct sql_session *session, const struct ast_statement *ast
                !(session->transaction.txn != NULL && txn_read_only(session->transaction.txn))) {
         return STATUS_OK; /* a former primary refuses the write at once */
     }
-    TRY(await(session, staleness_of(session, level), diag));
+    TRY(await_level(session, level, diag));
     session->read_awaited = true;
     return STATUS_OK;
 }

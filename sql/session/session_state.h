@@ -201,8 +201,9 @@ struct sql_session {
     struct trace trace;
     struct activity activity;
 
-    bool is_of_node;  /* as in its options */
-    bool met_primary; /* a primary has served it: session__read_level() */
+    bool is_of_node;    /* as in its options */
+    bool has_caught_up; /* or has tried to, before its first read on a replica */
+    bool met_primary;   /* a primary has served it: session__read_level() */
 
     uint64_t maintenance_seen; /* catalog CSN of settings.in_maintenance; 0: not read */
 

@@ -112,6 +112,9 @@ def connected(primary, voter, other, learner):
     for node in primary, voter, learner:
         sees_each_write(writer, readers(node, "strong") + readers(node, "bounded"))
         sees_each_write(Client(node.port), readers(node, "session"))
+    for node in (voter, learner) * 10:
+        number = must(writer, "UPDATE one SET n = n + 1 RETURNING n").split()[0]
+        equal("a new connection", number, must(Client(node.port), "SELECT n FROM one").split()[0])
     strong = connect(voter, "strong")
     for number in range(20):
         must(writer, f"CREATE ROLE new{number}")

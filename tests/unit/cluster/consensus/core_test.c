@@ -43,7 +43,7 @@ struct fixture {
     unsigned vote_requests, vote_requests_ever;
     struct peer_message vote_request; /* the last one */
     unsigned appends, entries;        /* that were sent to FOLLOWER */
-    unsigned results;
+    unsigned results, votes;
     bool is_cut_off;
 };
 
@@ -60,6 +60,7 @@ on_send(void *arg, uint64_t to_id, const struct peer_message *message)
         f->appends++;
         f->entries += message->entry_count;
     }
+    f->votes += message->kind == PEER_VOTE_RESULT && message->granted;
     f->results += message->kind == PEER_APPEND_RESULT;
 }
 
@@ -137,7 +138,7 @@ found(struct fixture *f)
 }
 
 static struct fixture *
-fixture_new(int64_t election_timeout_ms)
+fixture_promising(int64_t election_timeout_ms, int64_t promise_ms)
 {
     static const struct core_ops ops = {.send = on_send,
                                         .reaches = reaches,
@@ -179,12 +180,19 @@ fixture_new(int64_t election_timeout_ms)
                                    .id = SELF,
                                    .election_timeout_ms = election_timeout_ms,
                                    .heartbeat_ms = HEARTBEAT_MS,
+                                   .promise_ms = promise_ms,
                                    .membership = &f->membership,
                                    .ops = &ops,
                                    .arg = f};
     assert_int_equal(core_new(&options, &f->core, &diag), STATUS_OK);
     assert_int_equal(core_start(f->core, &diag), STATUS_OK);
     return f;
+}
+
+static struct fixture *
+fixture_new(int64_t election_timeout_ms)
+{
+    return fixture_promising(election_timeout_ms, 0);
 }
 
 static void
@@ -317,6 +325,49 @@ core_was_held_up__leader_is_silent__excuses_it_once(void **state)
         loop_run_once(f->loop, true); /* a late timer lets others go first */
         assert_int_equal(f->vote_requests > 0, jump == 1);
     }
+    fixture_delete(f);
+}
+
+static bool
+gives_vote(struct fixture *f, bool is_handed_over)
+{
+    const struct peer_message request = {.kind = PEER_VOTE,
+                                         .term = core_term(f->core) + 1,
+                                         .last_index = 1,
+                                         .last_term = 1,
+                                         .disrupt = is_handed_over};
+    f->votes = 0;
+    core_receive(f->core, FOLLOWER, &request);
+    return f->votes > 0;
+}
+
+/* Goal: a promise holds after a start and after the leader's end, but not against a hand-over.
+ * Method: the promise is far longer than the test, and the core's clock jumps. */
+static void
+core_promise__leader_is_gone__neither_votes_nor_stands(void **state)
+{
+    UNUSED(state);
+    const int64_t promise_ms = 1000000;
+    struct fixture *f = fixture_promising(4 * promise_ms, promise_ms);
+    stop_clock(f);
+    assert_false(gives_vote(f, false));
+    pass_ms(f, promise_ms + 1);
+    hear_leader(f, 2);
+    assert_int_equal(core_promise(f->core, FOLLOWER, 2), 0);
+    assert_int_equal(core_promise(f->core, LEADER, 1), 0);
+    assert_int_equal(core_promise(f->core, LEADER, 2), promise_ms);
+    pass_ms(f, promise_ms - 1);
+    core_member_gone(f->core, LEADER);
+    assert_false(gives_vote(f, false));
+    pass_ms(f, 1);
+    turn_for_ms(f, 200);
+    assert_int_equal(f->vote_requests, 0);
+    assert_true(gives_vote(f, true));
+    pass_ms(f, 1);
+    assert_true(gives_vote(f, false));
+    hear_leader(f, 9);
+    pass_ms(f, 2 * promise_ms + 1);
+    assert_int_equal(core_promise(f->core, LEADER, 9), 0); /* it pings, but leads no more */
     fixture_delete(f);
 }
 
@@ -635,6 +686,7 @@ main(void)
         cmocka_unit_test(core_candidate__hears_leader__waits_for_election_timeout),
         cmocka_unit_test(core_follower__was_held_up__reads_before_it_judges),
         cmocka_unit_test(core_was_held_up__leader_is_silent__excuses_it_once),
+        cmocka_unit_test(core_promise__leader_is_gone__neither_votes_nor_stands),
         cmocka_unit_test(core_follower__entries_wait_for_the_disk__still_answers),
         cmocka_unit_test(core_leader__follower_answers_late__sends_at_once),
         cmocka_unit_test(core_leader__message_in_every_turn__still_sends_heartbeats),

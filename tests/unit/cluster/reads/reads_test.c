@@ -6,6 +6,8 @@
 #define TERM 7
 
 struct fixture {
+    int64_t now_ns;
+    uint32_t promise_ms; /* in the next answers */
     struct members members;
     struct reads reads;
     unsigned answers;
@@ -46,13 +48,21 @@ done(void *arg, enum status status, uint64_t index)
 static bool
 begin(struct fixture *f, uint64_t commit_index)
 {
-    return reads_begin(&f->reads, TERM, commit_index, &f->members, SELF);
+    return reads_begin(&f->reads,
+                       &(struct read_basis){TERM, commit_index, SELF, &f->members, f->now_ns});
+}
+
+static bool
+answered_as(struct fixture *f, uint64_t id, uint64_t term, uint64_t round)
+{
+    return reads_answered(&f->reads, (struct read_answer){id, round, f->promise_ms}, term,
+                          &f->members, f->now_ns);
 }
 
 static bool
 answered(struct fixture *f, uint64_t id)
 {
-    return reads_answered(&f->reads, id, TERM, f->reads.round, &f->members);
+    return answered_as(f, id, TERM, f->reads.round);
 }
 
 /* Goal: a read has the commit index of before its ping, once a majority has answered. Method:
@@ -109,10 +119,10 @@ answer__of_another_round__does_not_count(void **state)
     struct fixture *f = *state;
     reads_add(&f->reads, done, f);
     assert_true(begin(f, 10));
-    assert_false(reads_answered(&f->reads, 2, TERM, f->reads.round - 1, &f->members));
-    assert_false(reads_answered(&f->reads, 2, TERM + 1, f->reads.round, &f->members));
-    assert_false(reads_answered(&f->reads, SELF, TERM, f->reads.round, &f->members));
-    assert_false(reads_answered(&f->reads, 99, TERM, f->reads.round, &f->members));
+    assert_false(answered_as(f, 2, TERM, f->reads.round - 1));
+    assert_false(answered_as(f, 2, TERM + 1, f->reads.round));
+    assert_false(answered_as(f, SELF, TERM, f->reads.round));
+    assert_false(answered_as(f, 99, TERM, f->reads.round));
     assert_int_equal(f->answers, 0);
 }
 
@@ -142,6 +152,56 @@ round__voters_leave_meanwhile__ends_without_them(void **state)
     assert_int_equal(f->index, 10);
 }
 
+static void
+ask_at(struct fixture *f, int64_t ms, uint64_t commit_index)
+{
+    f->now_ns = ms * 1000000;
+    reads_add(&f->reads, done, f);
+    assert_true(begin(f, commit_index));
+}
+
+/* Goal: on a slow link no read waits for an earlier round, and none is served by one. */
+static void
+round__link_is_slow__overlaps_the_next(void **state)
+{
+    struct fixture *f = *state;
+    ask_at(f, 0, 10);
+    f->now_ns = 60 * 1000000;
+    assert_true(answered(f, 2));
+    ask_at(f, 100, 11);
+    ask_at(f, 110, 12);
+    ask_at(f, 120, 13);
+    assert_true(answered_as(f, 2, TERM, f->reads.round - 1));
+    assert_int_equal(f->answers, 3);
+    assert_int_equal(f->index, 12);
+    assert_false(answered_as(f, 3, TERM, f->reads.round - 1));
+    reads_fail(&f->reads, STATUS_NOT_LEADER);
+    assert_int_equal(f->answers, 4);
+}
+
+/* Goal: a lease counts from the ping, and rests on the shortest promise of a majority. */
+static void
+lease__promises_of_a_majority__ends_before_the_shortest(void **state)
+{
+    struct fixture *f = *state;
+    f->members.list[f->members.count++] = (struct member){.id = 4, .voter = true};
+    f->members.list[f->members.count++] = (struct member){.id = 5};
+    const uint32_t second_promises[] = {0, 200};
+    for (unsigned i = 0; i < ARRAY_SIZE(second_promises); i++) {
+        ask_at(f, 1000, 10);
+        f->now_ns += 150 * 1000000;
+        f->promise_ms = 500;
+        assert_false(answered(f, 5)); /* a learner */
+        assert_false(answered(f, 2));
+        assert_int_equal(f->reads.lease_end_ns, 0);
+        f->promise_ms = second_promises[i];
+        assert_true(answered(f, 3));
+    }
+    assert_int_equal(f->reads.lease_end_ns, (int64_t)1180 * 1000000);
+    reads_fail(&f->reads, STATUS_NOT_LEADER);
+    assert_int_equal(f->reads.lease_end_ns, 0);
+}
+
 int
 main(void)
 {
@@ -150,6 +210,8 @@ main(void)
         CASE(round__majority_answers__serves_who_asked_before),
         CASE(round__after_another__asks_the_quick_ones),
         CASE(answer__of_another_round__does_not_count),
+        CASE(round__link_is_slow__overlaps_the_next),
+        CASE(lease__promises_of_a_majority__ends_before_the_shortest),
         CASE(round__sole_voter__ends_at_once),
         CASE(round__voters_leave_meanwhile__ends_without_them),
     };
