@@ -118,8 +118,8 @@ enum core_role core_role(const struct core *core);
 uint64_t core_term(const struct core *core);
 uint64_t core_leader_id(const struct core *core); /* 0: unknown */
 uint64_t core_commit_index(const struct core *core);
-/* If that member is its leader in `term`, this one neither votes nor stands for options.promise_ms
- * from now on, unless the leader hands over. Returns that time, or 0. */
+/* If that member is its leader in `term`, this one neither votes nor stands for
+ * options.promise_ms from now on, unless the leader hands over. Returns that time, or 0. */
 uint32_t core_promise(struct core *core, uint64_t leader_id, uint64_t term);
 uint64_t core_transferee(const struct core *core); /* 0: none */
 const struct members *core_members(const struct core *core);

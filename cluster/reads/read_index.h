@@ -55,7 +55,7 @@ void read_index_handle_question(struct read_index *service, uint64_t from_id, ui
 void read_index_fail_rounds(struct read_index *service, enum status status);
 
 /* ---- the lease, on the leader: rule 17 ---- */
-/* Any thread. Does the commit index cover every commit that was acknowledged before the call? */
+/* Any thread. Does the commit index cover all that was acknowledged before the call? */
 bool read_index_has_lease(struct read_index *service);
 /* It ends now, and begins again with the next round, or not in this term. */
 void read_index_end_lease(struct read_index *service, bool is_for_term);

@@ -431,6 +431,31 @@ look_twice(struct simulation *simulation, struct sim_client *client, unsigned no
     }
 }
 
+/* A strong read sees what any client was told before. The old site of a forced recovery may go
+ * on without knowing better. */
+static void
+read_newest(struct simulation *simulation, struct sim_client *client, unsigned node)
+{
+    char sql[100];
+    if (run(simulation, client, "SET rustydb.read_consistency = strong") != SIM_DONE) {
+        return;
+    }
+    uint64_t id = simulation->transfer_count;
+    while (id > 0 && simulation->transfers[id - 1].state != TRANSFER_COMMITTED) {
+        id--;
+    }
+    snprintf(sql, sizeof(sql), "SELECT count(*) FROM history WHERE id = %llu",
+             (unsigned long long)(id - 1));
+    if (id > 0 && run(simulation, client, sql) == SIM_DONE && strcmp(client->value, "1") != 0 &&
+        roster_timeline(simulation) == 0) {
+        violate(simulation, "a strong read on node %u misses transfer %llu", node + 1,
+                (unsigned long long)(id - 1));
+    }
+    if (client->stream != NULL) {
+        UNUSED(run(simulation, client, "RESET rustydb.read_consistency"));
+    }
+}
+
 enum sim_answer
 bank_ask_status(struct simulation *simulation, struct sim_client *client, uint64_t id)
 {
@@ -470,6 +495,9 @@ one_act(struct teller *teller)
     switch (rng_below(simulation->rng, 17)) {
     case 0:
         check_sum(simulation, client, teller->node);
+        break;
+    case 5:
+        read_newest(simulation, client, teller->node);
         break;
     case 1:
         look_twice(simulation, client, teller->node);

@@ -96,6 +96,7 @@ draw_world(struct simulation *simulation, struct sim_member_options *options)
         .checkpoint_ms = 1000,
         .lane_count = 1 + (unsigned)rng_below(rng, 3),
         .mark_sync_interval_ms = chance(simulation, 4) ? 0 : 50,
+        .read_lease_ms = simulation->options.seed / 20 % 2 == 1 ? 120 : 0,
         .segment_bytes = (uint64_t)1 << 20,
         .keep_bytes = (uint64_t)8 << 20, /* few segments, which end early */
         .verbose = simulation->options.verbose};

@@ -4,6 +4,7 @@
  *   - equal state: all members, in all lives, have one hash at one position of a timeline;
  *   - the bank: in every snapshot on every node the accounts hold the same sum;
  *   - a session reads its own acknowledged transfer, on whatever node it is;
+ *   - a strong read sees the newest acknowledged transfer of any session;
  *   - a named snapshot shows the same on every node that has it, and at the end, too;
  *   - statements fail only for reasons that the weather explains;
  *   - no member takes itself for damaged, and none stops unless it was removed or replaced;

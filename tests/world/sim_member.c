@@ -26,7 +26,8 @@ print_configuration(const struct sim_member *member, struct buf *out)
                options->pool_pages);
     buf_printf(out, "[wal]\ncheckpoint_interval_ms = %u\n", options->checkpoint_ms);
     buf_printf(out, "mark_sync_interval_ms = %u\n", options->mark_sync_interval_ms);
-    buf_printf(out, "[clustering]\nelection_timeout_ms = 250\nlisten_port = %d\nseeds = [",
+    buf_printf(out, "[clustering]\nread_lease_ms = %u\n", options->read_lease_ms);
+    buf_printf(out, "election_timeout_ms = 250\nlisten_port = %d\nseeds = [",
                self != NULL ? self->peer_port : SIM_PEER_PORT);
     for (unsigned i = 0; i < member->seeds.count; i++) {
         const struct member *seed = &member->seeds.list[i];

@@ -28,7 +28,7 @@ enum sim_member_state {
 struct sim_member_options {
     unsigned member_count; /* founders: members 0 to member_count - 1 */
     unsigned pool_pages, checkpoint_ms, lane_count;
-    unsigned mark_sync_interval_ms;
+    unsigned mark_sync_interval_ms, read_lease_ms;
     uint64_t segment_bytes, keep_bytes;
     bool verbose;
 };
