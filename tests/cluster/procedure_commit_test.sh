@@ -36,16 +36,17 @@ wait_for 30 has_heard
 equal "the notifications" '"one" "three"' "$(grep -o 'payload "[a-z]*"' <<<"$heard" | cut -d' ' -f2 | paste -sd' ')"
 close_session 1
 
-# The session needs no more memory after 100,000 commits than after 1,000.
+# The session needs no more memory after 100,000 commits than after 20,000. One statement takes all samples, because
+# another one would need memory for its own plan.
 must "$P" "CREATE PROCEDURE batch(i int) LANGUAGE plpgsql AS
     'BEGIN IF i % 100 = 0 THEN UPDATE go SET run = run; END IF; COMMIT; END';
     CREATE VIEW used AS SELECT used_bytes FROM v\$memory_usage WHERE component = 'sessions'"
-must "$P" "DO 'DECLARE early bigint; BEGIN
+must "$P" "DO 'DECLARE samples bigint[]; BEGIN
     FOR i IN 1..100000 LOOP
         CALL batch(i);
-        IF i = 1000 THEN early := (TABLE used); END IF;
+        IF i % 10000 = 0 THEN samples := samples || (TABLE used); END IF;
     END LOOP;
-    ASSERT (TABLE used) < early + 500000; END'"
+    ASSERT samples[10] < samples[2] + 400000, samples; END'"
 
 # interrupted NAME PORT COMMAND..: COMMAND takes the primary away between the two steps of a CALL at PORT.
 interrupted() {
