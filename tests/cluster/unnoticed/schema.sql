@@ -15,7 +15,7 @@ ALTER TABLE entry ENABLE ROW LEVEL SECURITY;
 CREATE POLICY own ON entry TO tenant USING (owner = current_setting('app.owner'));
 
 CREATE TABLE counter (name text PRIMARY KEY, n int NOT NULL);
-INSERT INTO counter VALUES ('read', 0), ('blind', 0), ('locked', 0);
+INSERT INTO counter VALUES ('read', 0), ('blind', 0), ('locked', 0), ('held', 0);
 
 -- One doctor is always on call. The client never sees what the check has read.
 CREATE TABLE doctor (id int PRIMARY KEY, is_on bool NOT NULL);

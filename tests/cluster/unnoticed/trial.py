@@ -1,4 +1,4 @@
-"""trial.py CLUSTER_PROGRAM DIR CLASSES KILLS HANGS SWITCHOVERS: the rounds of unnoticed.sh.
+"""trial.py CLUSTER_PROGRAM DIR CLASSES KILLS HANGS STOPS SWITCHOVERS: the rounds of unnoticed.sh.
 
 Each driver has a process. The line "KIND OWNER PORT" starts a client in it, and "stop" ends all. A client answers
 "ok OWNER" with "id/token" or "-" for each new entry, "conflict OWNER", "error OWNER TEXT", and at last "end OWNER".
@@ -49,7 +49,8 @@ class Round:
     def __init__(self, title, ports, other_ports):
         self.title, self.told, self.ended = title, {}, set()
         for driver, (_, kinds) in DRIVERS.items():
-            for kind in kinds.split():
+            keeps_locks = driver == "psycopg" and title.startswith(("stop", "switchover"))
+            for kind in kinds.split() + ["held"] * 3 * keeps_locks:
                 owner = f"{driver}-{kind}-{title}-{len(self.told)}"
                 self.told[owner] = []
                 # A deposed primary ends the sessions that hold an advisory lock.
@@ -100,12 +101,14 @@ def run(fault, number):
     pid = int(Path(DIR, primary, "run/rustydb.pid").read_text().split()[0])
     names = [name for name in PORTS if name != primary]
     others = [PORTS[name] for name in names]
-    one = Round(f"{fault}{number}", others if fault == "kill" else list(PORTS.values()), others)
+    one = Round(f"{fault}{number}", others if fault in ("kill", "stop") else list(PORTS.values()), others)
     with connect(names[0]) as db:
         one.await_steps(random.randint(2, 7))
         began = time.monotonic()
         if fault == "switchover":
             cluster("switchover", "--drain-timeout", random.choice(["0", "5"]))
+        elif fault == "stop":
+            cluster("local", "stop", primary)
         else:
             os.kill(pid, signal.SIGKILL if fault == "kill" else signal.SIGSTOP)
             time.sleep(0.02)
@@ -116,14 +119,14 @@ def run(fault, number):
         one.await_steps(3)
         one.end()
         one.check(db)
-    if fault == "kill":
+    if fault in ("kill", "stop"):
         Path(DIR, primary, "run/crashes").unlink(missing_ok=True)
         cluster("local", "start", primary)
     return pause
 
 
 processes = {driver: start(command) for driver, (command, _) in DRIVERS.items()}
-for fault, count in zip(["kill", "hang", "switchover"], map(int, sys.argv[4:])):
+for fault, count in zip(["kill", "hang", "stop", "switchover"], map(int, sys.argv[4:])):
     totals.clear()
     pauses = [run(fault, number) for number in range(count)]
     if pauses:

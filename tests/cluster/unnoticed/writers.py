@@ -94,6 +94,15 @@ def locked(db, owner, count):
         return add(db, owner)
 
 
+def held(db, owner, count):
+    db.execute("SELECT pg_advisory_lock(2)")
+    db.execute("UPDATE counter SET n = %s WHERE name = 'held'",
+               [one(db, "SELECT n + 1 FROM counter WHERE name = 'held'")])
+    told = auto(db, owner, count)
+    assert one(db, "SELECT pg_advisory_unlock(2)")
+    return told
+
+
 def skew(db, owner, count):
     db.isolation_level = psycopg.IsolationLevel.SERIALIZABLE
     with db.transaction():
@@ -101,7 +110,7 @@ def skew(db, owner, count):
         return add(db, owner)
 
 
-OWN = {step.__name__: step for step in (auto, pipeline, tenant, get_or_create, notify)}
+OWN = {step.__name__: step for step in (auto, pipeline, tenant, get_or_create, notify, held)}
 COMPETING = {step.__name__: step for step in (read, blind, locked, skew)}
 
 
