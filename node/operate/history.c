@@ -154,7 +154,7 @@ history_note_primary(struct history *history, uint64_t term)
                                   .term = term,
                                   .what = "is the primary",
                                   .reason = reason,
-                                  .cost = "open transactions failed",
+                                  .cost = "open transactions are replayed, or end with 40001",
                                   .pause_ms = -1};
     if (last->name[0] != '\0') {
         snprintf(reason, sizeof(reason), "%s %s", last->name,

@@ -3,6 +3,7 @@
 #include "node/client/frontend.h"
 #include "node/config/seeds.h"
 #include "node/config/sites.h"
+#include "node/operate/carried.h"
 #include "node/operate/operate.h"
 #include "node/operate/switchover.h"
 #include "node/services/services.h"
@@ -15,6 +16,7 @@ struct member_admin {
     struct history *history;
     struct switchover *switchover;
     uint64_t listed_index; /* the watch task's: the list of members that the seeds name */
+    struct carried carried;
 };
 
 struct member_admin *
@@ -95,6 +97,8 @@ member_admin_watch(struct member_admin *member_admin)
     struct cluster_state state;
     struct diag diag = {0};
     cluster_state(services->cluster, &state);
+    carried_watch(&member_admin->carried, services, member_admin->frontend,
+                  member_admin->history, &state);
     history_watch(member_admin->history, &state);
     if (state.members_index == member_admin->listed_index || state.leader_id == 0) {
         return;
