@@ -465,6 +465,20 @@ run_deferred(struct sql_session *session, struct diag *diag)
     return status;
 }
 
+/* A deferred trigger may use a cursor, and the query of a cursor WITH HOLD may call
+ * a function that defers another trigger. */
+static enum status
+end_triggers_and_cursors(struct sql_session *session, struct diag *diag)
+{
+    for (bool holds = true; holds;) {
+        TRY(run_deferred(session, diag));
+        holds = cursors_next_to_hold(session) != NULL;
+        TRY(cursors_hold(session, diag));
+        portal__close_all(session);
+    }
+    return STATUS_OK;
+}
+
 /* A statement that awaits its commit by itself goes on afterwards. */
 static enum status
 add_receipt(struct sql_session *session, const char *tag, void (*committed)(void *arg),
@@ -526,11 +540,8 @@ session__commit_telling(struct sql_session *session, const char *tag,
 {
     ASSERT(session->transaction.txn != NULL);
     ASSERT(session->transaction.commit == NULL);
-    bool held = cursors_hold(session, diag) == STATUS_OK;
-    portal__close_all(session);
-    bool is_checked = held && run_deferred(session, diag) == STATUS_OK;
-    portal__close_all(session); /* those that deferred triggers have opened */
-    if (!is_checked || ddl_run_on_commit(session, diag) != STATUS_OK ||
+    if (end_triggers_and_cursors(session, diag) != STATUS_OK ||
+        ddl_run_on_commit(session, diag) != STATUS_OK ||
         notify_before_commit(session, diag) != STATUS_OK ||
         become_writer(session, diag) != STATUS_OK ||
         forbid_in_replay(session, diag) != STATUS_OK ||
