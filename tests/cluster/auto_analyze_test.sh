@@ -45,6 +45,21 @@ PGDATABASE=shop has_statistics "Far away" || fail "the table of another database
 ! grep -h "AUTO ANALYZE" "$DIR"/n*/logs/*.log || fail "a job has failed"
 close_session 1
 
+say "it gives way to DDL"
+must "$primary" "CREATE FUNCTION slowly(n int) RETURNS bool IMMUTABLE LANGUAGE plpgsql
+                 AS 'BEGIN FOR i IN 1..10000 LOOP n := n + 1; END LOOP; RETURN true; END'"
+is_analyzed_now() { [ "$(sql "$primary" "SELECT count(*) > 0 FROM pg_locks WHERE relation = '$1'::regclass")" = t ]; }
+has_begun() { is_analyzed_now "$1" || [ "$(runs_of "$1")" != 0 ]; }
+alter_during_analyze() {
+    marks=$((marks + 1))
+    must "$primary" "CREATE TABLE slow$marks (n int); CREATE INDEX ON slow$marks (n) WHERE slowly(n)" 2>/dev/null
+    must "$primary" "INSERT INTO slow$marks SELECT generate_series(1, 2000)"
+    wait_for 90 has_begun "slow$marks"
+    must "$primary" "ALTER TABLE slow$marks ADD COLUMN added int"
+    [ "$(runs_of "slow$marks")" = 0 ] || LATE="the ANALYZE ran to its end"
+}
+in_time alter_during_analyze
+
 say "a new primary goes on"
 cluster switchover >/dev/null || fail "switchover"
 primary=$(port_of "$(primary_name)")

@@ -4,6 +4,7 @@
  * table with fewer rows than a sample is taken whole, and its figures are exact.
  * SPDX-License-Identifier: Apache-2.0 */
 #include "sql/session/maintenance/sampling.h"
+#include "base/env.h"
 #include "base/progress.h"
 #include "sql/bind/stored_index.h"
 #include "sql/catalog/objects/statistics.h"
@@ -13,6 +14,7 @@
 #include "sql/exec/key_program.h"
 #include "sql/func/func.h"
 #include "sql/session/session_state.h"
+#include "storage/txn/locks/lock_list.h"
 
 #include <float.h>
 #include <limits.h>
@@ -21,8 +23,9 @@
 
 #define SAMPLE_ROWS_MIN 30000U
 #define ROWS_PER_TARGET 300U
-#define CONDITION_SAMPLE_ROWS 30000U /* as many as ANALYZE takes by default */
-#define WIDE_BYTES 1024U             /* longer values are counted, and not kept */
+#define CONDITION_SAMPLE_ROWS 30000U   /* as many as ANALYZE takes by default */
+#define WIDE_BYTES 1024U               /* longer values are counted, and not kept */
+#define GIVE_WAY_NS INT64_C(100000000) /* between looks for waiters; a short run always ends */
 
 struct sampled {
     struct value value;
@@ -52,7 +55,25 @@ struct sample {
     struct column_sample *columns;       /* by column of the table; items NULL: not wanted */
     struct condition_sample *conditions; /* by index of the table; NULL: is_inherited */
     bool is_inherited;                   /* it is taken of partitions or children */
+    bool gives_way;
+    int64_t next_look_ns; /* of give_way(); 0: it has not been called */
 };
+
+/* The node's own ANALYZE must not hold up DDL, nor all the statements that queue behind it. */
+static enum status
+give_way(struct sql_context *cx, struct sample *sample)
+{
+    const int64_t now_ns = clock_monotonic_ns(cx->engine->options.env->clock);
+    const bool is_first = sample->next_look_ns == 0;
+    if (!is_first && now_ns < sample->next_look_ns) {
+        return STATUS_OK;
+    }
+    sample->next_look_ns = now_ns + GIVE_WAY_NS;
+    return !is_first && locks_keep_waiting(cx->txn)
+               ? diag_fail(cx->diag, STATUS_CONFLICT, SQLSTATE_LOCK_NOT_AVAILABLE,
+                           "another transaction waits for the table")
+               : STATUS_OK;
+}
 
 /* ---- taking rows ---- */
 static void
@@ -156,6 +177,7 @@ take_rows(struct sql_context *cx, const struct table_def *whole, const struct ta
             progress_reach(txn_waiter(cx->txn), sample->seen);
             status = txn_check(cx->txn, cx->diag);
         }
+        status = status == STATUS_OK && sample->gives_way ? give_way(cx, sample) : status;
     } while (status == STATUS_OK && count > 0);
     table_scan_close(scan);
     return status;
@@ -467,7 +489,8 @@ statistics_collect(struct sql_context *cx, const struct partition_tree *tree,
                    struct sample_counts *counts_out)
 {
     const struct table_def *table = tree->tables[0];
-    struct sample sample = {.is_inherited = table->partitioning != NULL || tree->count > 1};
+    struct sample sample = {.is_inherited = table->partitioning != NULL || tree->count > 1,
+                            .gives_way = cx->session->is_of_node};
     uint64_t live_rows = 0;
     for (unsigned i = 0; i < tree->count; i++) {
         live_rows += table_size(cx->txn, tree->tables[i]->id).live_rows;

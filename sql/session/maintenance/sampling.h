@@ -12,7 +12,7 @@ struct sample_counts {
 };
 /* Takes one sample of all tables of the tree, and writes what it finds for the first
  * (sql/catalog/objects/statistics.h). `wanted` by its columns, NULL: all. `counts_out` has a
- * place for each table. */
+ * place for each table. A session of the node gets 55P03 if it keeps another one waiting. */
 MUST_CHECK enum status statistics_collect(struct sql_context *cx,
                                           const struct partition_tree *tree, const bool *wanted,
                                           unsigned default_target,

@@ -235,8 +235,15 @@ analyze_tree(const struct analyzing *a, const struct partition_tree *tree, const
     struct partition_tree counted_tree = *tree;
     struct counted c, whole;
     counted_tree.count = table->partitioning != NULL ? tree->count : 1;
-    TRY(sample_tree(a, &counted_tree, columns, &c));
-    TRY(counted_tree.count < tree->count ? sample_tree(a, tree, columns, &whole) : STATUS_OK);
+    enum status status = sample_tree(a, &counted_tree, columns, &c);
+    if (status == STATUS_OK && counted_tree.count < tree->count) {
+        status = sample_tree(a, tree, columns, &whole);
+    }
+    if (status != STATUS_OK) {
+        TRY(a->session->is_of_node ? pass_over_lock(cx, status) : status);
+        warn_of_skip(a->session, "analyze", table->name);
+        return STATUS_OK;
+    }
     accounting_note_analyze(cx->engine->accounting, cx->database_id, table->id,
                             a->session->is_of_node);
     bool is_set;

@@ -130,6 +130,39 @@ locks_list(struct store *store, struct buf *reports_out)
     mutex_unlock(&store->table_locks.mu);
 }
 
+/* txn_visit_fn */
+static void
+strike_off(void *sought, const struct txn *blocker)
+{
+    if (*(const struct txn **)sought == blocker) {
+        *(const struct txn **)sought = NULL;
+    }
+}
+
+bool
+locks_keep_waiting(const struct txn *holder)
+{
+    struct store *store = holder->store;
+    const struct txn *sought = holder;
+    mutex_lock(&store->table_locks.mu);
+    mutex_lock(&store->row_locks.mu);
+    mutex_lock(&store->txns.mu);
+    for (struct txn *txn = atomic_load(&store->txns.all); txn != NULL; txn = txn->all_next) {
+        if (!txn->in_use || !txn__alive(txn) || !txn->sleeps) {
+            continue;
+        }
+        if (txn->requests != NULL && !txn->requests->granted) {
+            locks__visit_in_the_way(txn->requests, strike_off, &sought);
+        } else if (txn->waits_for != NULL) {
+            strike_off(&sought, txn->waits_for);
+        }
+    }
+    mutex_unlock(&store->txns.mu);
+    mutex_unlock(&store->row_locks.mu);
+    mutex_unlock(&store->table_locks.mu);
+    return sought == NULL;
+}
+
 struct lock_counts
 locks_count(struct store *store)
 {

@@ -44,3 +44,5 @@ lock_counts_add_waiter(struct lock_counts *counts, int64_t since_us)
         counts->waiting++ == 0 ? since_us : MIN(counts->waiting_since_us, since_us);
 }
 struct lock_counts locks_count(struct store *store);
+/* Does another transaction wait for this one, or for one of its locks? */
+bool locks_keep_waiting(const struct txn *holder);
