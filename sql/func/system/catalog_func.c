@@ -6,6 +6,7 @@
 #include "sql/func/func_catalog.h"
 #include "sql/func/implement.h"
 #include "sql/func/value_text.h"
+#include "sql/types/array.h"
 #include "sql/types/name_list.h"
 
 static const struct func_catalog_hooks *
@@ -53,6 +54,50 @@ DEFINE_ROWS(format_type, 2)
     }
     return STATUS_OK;
 }
+
+/* A text that is no value any more, such as a label that was renamed, stays as it is. */
+static enum status
+show_stored_text(struct func_call *call, const struct type *type, struct value *text_io)
+{
+    struct value value;
+    struct diag ignored;
+    struct buf shown = BUF_EMPTY;
+    diag_clear(&ignored);
+    if (text_io->is_null || value_from_text(type, -1, arena_copy(call->arena, text_io->bytes),
+                                            call->arena, &value, &ignored) != STATUS_OK) {
+        return STATUS_OK;
+    }
+    const enum status status = value_show(call->cx, type, &value, &shown);
+    take_text(call, &shown, true, text_io);
+    return status;
+}
+
+/* For pg_stats. ANALYZE stores texts that no setting changes, and of names only those in an
+ * aclitem. */
+DEFINE_ROWS(show_statistics, 2)
+{
+    const struct type *type = type_by_oid(v[1].u32);
+    if (type == NULL && hooks_of(call)->type_by_oid != NULL) {
+        TRY(hooks_of(call)->type_by_oid(call->cx, v[1].u32, &type));
+    }
+    const struct type *named = type == NULL ? NULL : type_named(type_without_domain(type));
+    out->bytes = v[0].bytes;
+    if (named == NULL || named == TYPE_ACLITEM || named->category == 'P' ||
+        named == TYPE_UNKNOWN) {
+        return STATUS_OK;
+    }
+    struct array stored = array_open(TYPE_TEXT_ARRAY, v[0].bytes);
+    struct array_builder shown;
+    enum status status = STATUS_OK;
+    array_begin(&shown, TYPE_TEXT);
+    for (struct value text; status == STATUS_OK && array_next(&stored, &text);) {
+        status = show_stored_text(call, type, &text);
+        array_add(&shown, &text);
+    }
+    out->bytes = array_finish(&shown, call->arena);
+    return status;
+}
+
 DEFINE_ROWS(get_userbyid, 1)
 {
     struct buf text = BUF_EMPTY;
