@@ -17,6 +17,7 @@
 #include "sql/foreign_key/foreign_key.h"
 #include "sql/session/commit.h"
 #include "sql/session/database_sessions.h"
+#include "sql/session/deferred_work.h"
 #include "sql/session/large_objects.h"
 #include "sql/session/literals.h"
 #include "sql/session/maintenance/maintenance.h"
@@ -449,36 +450,6 @@ start_next_of_chain(struct sql_session *session, struct diag *diag)
     return SQL_DONE;
 }
 
-/* As in PostgreSQL, statement_timeout does not apply to what was deferred to the commit. */
-static enum status
-run_deferred(struct sql_session *session, struct diag *diag)
-{
-    bool is_timed = session->foreign_keys.events.deferred.size > 0 &&
-                    session->waiter->limit_ns != WAIT_FOREVER;
-    if (is_timed) {
-        session->waiter->limit_ns = WAIT_FOREVER;
-    }
-    enum status status = foreign_keys_check_deferred(session, diag);
-    if (is_timed) {
-        (void)run__start_clock(session);
-    }
-    return status;
-}
-
-/* A deferred trigger may use a cursor, and the query of a cursor WITH HOLD may call
- * a function that defers another trigger. */
-static enum status
-end_triggers_and_cursors(struct sql_session *session, struct diag *diag)
-{
-    for (bool holds = true; holds;) {
-        TRY(run_deferred(session, diag));
-        holds = cursors_next_to_hold(session) != NULL;
-        TRY(cursors_hold(session, diag));
-        portal__close_all(session);
-    }
-    return STATUS_OK;
-}
-
 /* A statement that awaits its commit by itself goes on afterwards. */
 static enum status
 add_receipt(struct sql_session *session, const char *tag, void (*committed)(void *arg),
@@ -540,7 +511,7 @@ session__commit_telling(struct sql_session *session, const char *tag,
 {
     ASSERT(session->transaction.txn != NULL);
     ASSERT(session->transaction.commit == NULL);
-    if (end_triggers_and_cursors(session, diag) != STATUS_OK ||
+    if (deferred_work_run(session, diag) != STATUS_OK ||
         ddl_run_on_commit(session, diag) != STATUS_OK ||
         notify_before_commit(session, diag) != STATUS_OK ||
         become_writer(session, diag) != STATUS_OK ||
