@@ -41,11 +41,14 @@ struct ast_drop_role {
     bool if_exists;
 };
 
+enum ast_member_option { AST_MEMBER_UNSAID, AST_MEMBER_TRUE, AST_MEMBER_FALSE };
+
 /* GRANT roles TO members, REVOKE roles FROM members */
 struct ast_grant_role {
     struct ast_role_list roles, members;
     const char *grantor;
     bool revokes, admin_option;
+    enum ast_member_option inherit, set; /* of PostgreSQL 16 */
 };
 
 struct ast_privilege {

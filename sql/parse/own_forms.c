@@ -67,12 +67,14 @@ parse__without_own_forms(const char *text, struct arena *arena)
 {
     struct slice rest = slice_from_text(text);
     bool may_have =
-        (strcasestr(text, "analy") != NULL || strcasestr(text, "partition") != NULL) &&
+        (strcasestr(text, "analy") != NULL || strcasestr(text, "partition") != NULL ||
+         strcasestr(text, "grant") != NULL) &&
         parse_limits_check(rest, NULL, &(struct diag){0}) == STATUS_OK;
     char *plain = may_have ? arena_strdup(arena, text) : NULL;
     bool found = false;
     while (may_have && rest.size > 0) {
         found |= parse__blank_partitions(rest, plain + ((const char *)rest.data - text));
+        found |= parse__blank_member_options(rest, plain + ((const char *)rest.data - text));
         struct own_form form;
         if (read_form(rest, &form)) {
             found = true;

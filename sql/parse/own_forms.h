@@ -17,3 +17,7 @@ bool parse__blank_partitions(struct slice statement, char *copy);
 /* Completes what the grammar made of the copy by the original `text`. */
 MUST_CHECK enum status parse__add_partitions(struct reader *reader, struct slice text,
                                              struct ast_statement *statement);
+
+/* ---- own_grant.c: as the two above ---- */
+bool parse__blank_member_options(struct slice statement, char *copy);
+void parse__add_member_options(struct slice text, struct ast_statement *statement);

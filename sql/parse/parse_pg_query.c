@@ -493,6 +493,8 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
         }
         if (status == STATUS_OK && plain != NULL) {
             parse__add_own_form(text, arena, statement);
+            parse__add_member_options(
+                slice_make(text + statement->text_offset, statement->text_size), statement);
             status = parse__add_snapshot_form(&reader, statement);
         }
         if (status == STATUS_OK && plain != NULL) {

@@ -73,6 +73,27 @@ check_admin(struct sql_context *cx, const struct member_change *c)
                                           "must be superuser to set grantor");
 }
 
+/* As in PostgreSQL 15, a member's INHERIT holds for all its roles, and it may SET each. */
+static enum status
+check_options(struct sql_context *cx, const struct ast_grant_role *change,
+              const struct role *member)
+{
+    const bool inherits = member->flags[ROLE_INHERIT];
+    if (change->set == AST_MEMBER_FALSE) {
+        return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                         "GRANT .. WITH SET FALSE is not supported");
+    }
+    if (change->inherit != (inherits ? AST_MEMBER_FALSE : AST_MEMBER_TRUE)) {
+        return STATUS_OK;
+    }
+    diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+              "GRANT .. WITH INHERIT %s is not supported for role \"%s\", which is %s",
+              inherits ? "FALSE" : "TRUE", member->name, inherits ? "INHERIT" : "NOINHERIT");
+    diag_hint(cx->diag,
+              "ALTER ROLE .. INHERIT or NOINHERIT decides for all roles of a member.");
+    return STATUS_UNSUPPORTED;
+}
+
 enum status
 roles__change_members(struct sql_session *session, const struct ast_grant_role *change,
                       struct sql_sink *sink)
@@ -83,6 +104,7 @@ roles__change_members(struct sql_session *session, const struct ast_grant_role *
     TRY(catalog_named_role(cx, change->grantor, &c.grantor));
     for (unsigned k = 0; k < change->members.count; k++) {
         TRY(catalog_named_role(cx, change->members.names[k], &members[k]));
+        TRY(check_options(cx, change, &members[k]));
     }
     for (unsigned i = 0; i < change->roles.count; i++) {
         TRY(catalog_named_role(cx, change->roles.names[i], &c.role));

@@ -181,6 +181,30 @@ vacuum__in_and_out_of_blocks__counts_rows(void **state)
     assert_int_equal(f->lab.vacuum_count, 2);
 }
 
+static void
+grant__options_of_later_dumps__are_taken_or_refused(void **state)
+{
+    static const struct sql_case cases[] = {
+        {"CREATE ROLE g; CREATE ROLE a; CREATE ROLE b NOINHERIT",
+         "CREATE ROLE\nCREATE ROLE\nCREATE ROLE\n"},
+        {"GRANT g TO a WITH ADMIN OPTION, INHERIT TRUE GRANTED BY postgres", "GRANT ROLE\n"},
+        {"GRANT g TO b WITH INHERIT TRUE",
+         "ERROR 0A000: GRANT .. WITH INHERIT TRUE is not supported for role \"b\", which is "
+         "NOINHERIT\nHINT: ALTER ROLE .. INHERIT or NOINHERIT decides for all roles of a "
+         "member.\n"},
+        {"GRANT g TO b WITH INHERIT FALSE, SET FALSE",
+         "ERROR 0A000: GRANT .. WITH SET FALSE is not supported\n"},
+        {"GRANT g TO b WITH INHERIT", "ERROR 42601: syntax error at or near \"INHERIT\"\n"},
+        {"grant g to b with inherit false, set true; GRANT a TO b WITH ADMIN OPTION",
+         "GRANT ROLE\nGRANT ROLE\n"},
+        {"SELECT string_agg(format('%s %s %s', roleid::regrole, member::regrole, "
+         "admin_option), "
+         "', ' ORDER BY roleid, member) m FROM pg_auth_members WHERE member > 16000",
+         "[m]\ng a t, g b f, a b t\nSELECT 1\n"},
+    };
+    EXPECT_ALL(&((struct fixture *)*state)->a, cases);
+}
+
 static const char *
 execute(struct lab_session *s, const char *portal, uint64_t limit)
 {
@@ -800,6 +824,7 @@ main(void)
         CASE(copy__input_cut_anywhere__same_rows),
         CASE(copy__bad_input__fails_with_its_place),
         CASE(vacuum__in_and_out_of_blocks__counts_rows),
+        CASE(grant__options_of_later_dumps__are_taken_or_refused),
         CASE(portal__row_limits__suspend_and_go_on),
         CASE(portal__suspended_while_others_run__keeps_its_snapshot),
         CASE(full_join__without_equality__keeps_both_sides),
