@@ -1,8 +1,8 @@
-# systems.sh: PostgreSQL 15 and RustyDB, started alike so that a bench can compare them; sourced after lib.sh.
+# systems.sh: PostgreSQL 15, or that of PG_BIN, and RustyDB, started alike so that a bench can compare them; sourced after lib.sh.
 # The bench sets $system while it starts one, $pool_mb, PG_PORT and PG3_PORT. What is not measured is paused.
 # shellcheck shell=bash disable=SC2034,SC2154
 
-readonly PG=/usr/lib/postgresql/15/bin
+readonly PG=${PG_BIN:-/usr/lib/postgresql/15/bin}
 readonly TICKS=$(getconf CLK_TCK)
 PG_HOMES=()
 
@@ -24,7 +24,7 @@ pg_start() {
 # start_postgresql PORT: one node.
 start_postgresql() {
     local home=$WORK/$system
-    [ -x $PG/initdb ] || fail "no PostgreSQL 15 in $PG"
+    [ -x $PG/initdb ] || fail "no PostgreSQL in $PG"
     chmod 755 "$WORK"
     install -d -o postgres -g postgres "$home"
     as_postgres $PG/initdb -D "$home/data" -A trust -U postgres --locale=C.UTF-8 --encoding=UTF8 >"$WORK/initdb.log" 2>&1 ||
