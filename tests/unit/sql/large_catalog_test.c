@@ -39,8 +39,8 @@ static const char *const statements[] = {
     "CREATE TEMP TABLE z (id serial); DISCARD TEMP",
     "TRUNCATE t1 RESTART IDENTITY",
     "SELECT * FROM pg_type WHERE typname IN ('t1', '_t2')",
-    "SELECT typname FROM pg_attribute JOIN pg_type t ON t.oid = atttypid "
-    "WHERE attrelid = 't1'::regclass",
+    ("SELECT typname FROM pg_attribute JOIN pg_type t ON t.oid = atttypid "
+     "WHERE attrelid = 't1'::regclass"),
     "SELECT * FROM pg_trigger WHERE tgrelid = 't1'::regclass",
     "SELECT * FROM pg_trigger WHERE NOT tgisinternal",
     "SELECT * FROM pg_description WHERE objoid = 't1'::regclass",

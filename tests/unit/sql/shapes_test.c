@@ -198,12 +198,12 @@ static const char *const formats[] = {
     "INSERT INTO t (id, s, c, n) VALUES (#k, #s, #s, #n) RETURNING *",
     "INSERT INTO t (id, d, o, a) VALUES (#k, #d, #k, #a), (#n, NULL, DEFAULT, ARRAY[#k])",
     "INSERT INTO t (id, x) VALUES (#k, #s) ON CONFLICT (x) WHERE id > #k DO NOTHING",
-    "INSERT INTO t (id) VALUES (#k) ON CONFLICT (id) DO UPDATE SET big = t.big + #n RETURNING "
-    "big",
+    ("INSERT INTO t (id) VALUES (#k) ON CONFLICT (id) DO UPDATE SET big = t.big + #n "
+     "RETURNING big"),
     "UPDATE t SET n = n + #n, x = x || #s WHERE id = #k RETURNING n, x",
     "UPDATE t SET j = #s, s = #s::char(2), big = #n WHERE id = #k RETURNING *",
-    "UPDATE t SET (k, big) = (SELECT #o, k FROM t WHERE id = #k) WHERE id = #k RETURNING k, "
-    "big",
+    ("UPDATE t SET (k, big) = (SELECT #o, k FROM t WHERE id = #k) WHERE id = #k "
+     "RETURNING k, big"),
     "UPDATE v SET k = #o WHERE id = #k RETURNING k",
     "DELETE FROM t WHERE id = #k AND k = #o RETURNING id",
 };
