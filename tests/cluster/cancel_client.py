@@ -9,16 +9,16 @@ import time
 from protocol_client import Client
 
 WAITS_S = (0.3, 0.1, 0.03)  # before the cancel; the next one if the statement has ended by then
-# Few enough to be parsed by then; they keep the comparison busy.
+# Few enough to be parsed by then. A list is hashed, so it takes many rows to keep the comparison busy.
 ITEMS = ", ".join(str(-number) for number in range(1, 10000))
 # All rows of a batch borrow one long value.
 ON_LONG_VALUE = ("SELECT %s FROM (SELECT repeat('é', 15000000) a, repeat('é', 15000000) b OFFSET 0) s,"
                  "generate_series(1, 100000) g")
 EACH_ROW = "CASE WHEN g > 0 THEN a END"
 STATEMENTS = {
-    "IN list": "SELECT count(*) FROM big WHERE a IN (%s)" % ITEMS,
-    "array": "SELECT count(*) FROM big WHERE a = ANY (ARRAY[%s])" % ITEMS,
-    "ORs": "SELECT count(*) FROM big WHERE " + " OR ".join("a = %d" % n for n in range(4000)),
+    "IN list": "SELECT count(*) FROM big, generate_series(1, 1000) g WHERE a + g IN (%s)" % ITEMS,
+    "array": "SELECT count(*) FROM big, generate_series(1, 1000) g WHERE a + g = ANY (ARRAY[%s])" % ITEMS,
+    "ORs": "SELECT count(*) FROM big, generate_series(1, 1000) g WHERE " + " OR ".join("a + g = %d" % n for n in range(4000)),
     "joins": "SELECT count(*) FROM " + ", ".join("big b%d" % n for n in range(14)),
     "scan": "SELECT count(*) FROM big x, big y WHERE x.b < y.b",
     "sort": "SELECT g FROM generate_series(1, 20000000) g ORDER BY md5(g::text) OFFSET 10000000",
@@ -61,7 +61,7 @@ STATEMENTS = {
     "row lock": "UPDATE held SET a = 2",
     "table lock": "LOCK TABLE held",
     "sleep": "SELECT pg_sleep(20)",
-    "long text": "SELECT %s1 IN (%s)%s" % ("abs(" * 10, ", ".join([ITEMS] * 15), ")" * 10),
+    "long text": "SELECT %s1 IN (%s)%s" % ("abs(" * 10, ", ".join([ITEMS] * 45), ")" * 10),
 }
 
 
