@@ -22,6 +22,7 @@
 #define ORDER_SCALE 4294967296.0 /* a sort order is a short binary fraction: exact */
 #define LISTED_VALUES_SINCE RELEASE_NUMBER(0, 6, 1) /* earlier releases go by the order */
 #define LABEL_SIZE_MAX 63U
+#define ZIGZAG_MIN 5 /* up to so many labels in turn may be chance */
 
 /* ---- rows ---- */
 
@@ -473,7 +474,23 @@ run_length(const struct label_rows *rows, unsigned fixed, unsigned first, int di
     return length;
 }
 
-/* A gap is halved, unless labels keep being added beside one of its ends. The longer such a run
+/* How many labels around the gap were added on its two sides in turn. The newest is at `first`,
+ * and the older ones of its side follow in `direction`. */
+static int64_t
+zigzag_length(const struct label_rows *rows, unsigned first, int direction)
+{
+    int64_t length = 0;
+    uint32_t newer = UINT32_MAX;
+    for (unsigned i = first; i < rows->count && rows->items[i].oid < newer;) {
+        newer = rows->items[i].oid;
+        length++;
+        i += (unsigned)((length % 2 == 1 ? -length : length) * direction);
+    }
+    return length;
+}
+
+/* A gap is halved, unless the last labels tell on which side of the new one the next will be:
+ * they were added beside one end of the gap, or on its two sides in turn. The longer such a run
  * is, the less each takes, so that n labels need about 2 log n bits. A value that a sort order
  * can hold is preferred. Returns false if there is no room. */
 static bool
@@ -483,11 +500,16 @@ value_between(const struct label_rows *rows, unsigned place, int64_t *value_out)
                   above = rows->items[place].label.value;
     const int64_t rising = run_length(rows, place, place - 1, -1),
                   falling = run_length(rows, place - 1, place, 1);
-    const int64_t step = MAX((above - below) / MAX(rising + falling + 1, 2), 1);
-    *value_out = rising > 0 ? below + step : above - step;
+    const int64_t turns =
+        (rising > 0 ? zigzag_length(rows, place - 1, -1) : zigzag_length(rows, place, 1)) -
+        ZIGZAG_MIN;
+    const bool is_zigzag = turns > 0, is_low = (rising > 0) != is_zigzag;
+    const int64_t parts = is_zigzag ? turns + 2 : MAX(rising + falling + 1, 2);
+    const int64_t step = MAX((above - below) / parts, 1);
+    *value_out = is_low ? below + step : above - step;
     for (int64_t tried = step; !rows->is_listed && tried < above - below; tried *= 2) {
         const int64_t near =
-            value_of_order(order_of_value(rising > 0 ? below + tried : above - tried));
+            value_of_order(order_of_value(is_low ? below + tried : above - tried));
         if (below < near && near < above) {
             *value_out = near;
             break;

@@ -62,7 +62,7 @@ CREATE TABLE holder (d dense PRIMARY KEY DEFAULT '2');
 INSERT INTO holder VALUES ('1');
 \set ECHO none
 \set QUIET on
-SELECT format('ALTER TYPE dense ADD VALUE %L %s %L', g, CASE g % 2 WHEN 1 THEN 'BEFORE' ELSE 'AFTER' END, g - 1), format('INSERT INTO holder VALUES (%L)', g) FROM generate_series(3, 30) g \gexec
+SELECT format('ALTER TYPE dense ADD VALUE %L %s %L', g, CASE g % 2 WHEN 1 THEN 'BEFORE' ELSE 'AFTER' END, g - 1), format('INSERT INTO holder VALUES (%L)', g) FROM generate_series(3, 300) g \gexec
 SELECT format('ALTER TYPE dense ADD VALUE %L AFTER %L', 'r' || g, '8') FROM generate_series(1, 300) g \gexec
 \set QUIET off
 \set ECHO all
