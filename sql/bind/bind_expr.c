@@ -199,6 +199,7 @@ bind__operator(struct binder *b, const char *schema, const char *name, struct ex
     if (count == 2) {
         args[1] = right;
     }
+    TRY(count == 2 && match.func == NULL ? bind__acl_operands(b, name, args) : STATUS_OK);
     TRY(resolve_operator(b, name, args, count, position, &match));
     struct expr *expr =
         bind__new(b, EXPR_FUNC, match.result, bind__leftmost(position, count, args));

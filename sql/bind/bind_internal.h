@@ -749,3 +749,8 @@ bool bind__has_system_column(const struct scope *scope, const struct visible_tab
 MUST_CHECK enum status bind__system_column(struct binder *b, const struct scope *scope,
                                            const struct visible_table *table,
                                            const struct ast_expr *ast, struct expr **expr_out);
+
+/* ---- bind_acl.c ---- */
+/* Converts those of an operator's two operands in which text stands in for aclitem. */
+MUST_CHECK enum status bind__acl_operands(struct binder *b, const char *name,
+                                          struct expr **args);

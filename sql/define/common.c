@@ -89,6 +89,14 @@ ddl__get_owned(struct sql_context *cx, const struct ast_relation *name,
 }
 
 enum status
+ddl__get_maintained(struct sql_context *cx, const struct ast_relation *name,
+                    const struct table_def **table_out)
+{
+    TRY(catalog_get_table(cx, name->schema, name->name, table_out));
+    return access_require(cx, ACL_RELATION, (*table_out)->id.v, MAY_MAINTAIN);
+}
+
+enum status
 ddl_require_newest_catalog(struct sql_session *session)
 {
     struct sql_context *cx = session_context(session);

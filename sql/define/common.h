@@ -48,6 +48,10 @@ MUST_CHECK enum status ddl__check_free_name(struct sql_session *session, uint32_
  * requires that, too. */
 MUST_CHECK enum status ddl__get_owned(struct sql_context *cx, const struct ast_relation *name,
                                       const struct table_def **table_out);
+/* The same, but the privilege MAINTAIN is enough. */
+MUST_CHECK enum status ddl__get_maintained(struct sql_context *cx,
+                                           const struct ast_relation *name,
+                                           const struct table_def **table_out);
 /* Appends "public.t", with quotes where they are needed. */
 void ddl__append_table(const struct table_def *table, struct buf *out);
 MUST_CHECK enum status ddl__add_sequence(struct sql_session *session, uint32_t schema,

@@ -48,7 +48,7 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
     struct sql_context *cx = session_context(session);
     const struct table_def *view;
     uint64_t count;
-    TRY(ddl__get_owned(cx, &ast->view, &view));
+    TRY(ddl__get_maintained(cx, &ast->view, &view));
     if (view->kind != RELATION_MATERIALIZED) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_FEATURE_NOT_SUPPORTED,
                          "\"%s\" is not a materialized view", view->name);
@@ -67,7 +67,8 @@ statement_refresh(struct sql_session *session, struct run *run, struct sql_sink 
     if (ast->concurrently) {
         const struct ast_statement empty = {.kind = AST_DELETE, .delete_from.table = name};
         TRY(check_concurrently(cx, ast, view));
-        TRY(nested__run_tree(session, run->prepared, &empty, NULL, &count));
+        const struct nested_statement of_owner = {.acting.role = view->owner};
+        TRY(nested__run_tree(session, run->prepared, &empty, &of_owner, &count));
     } else {
         TRY(catalog_truncate(cx, view->id));
         if (view->is_unpopulated != ast->without_data) { /* else ANALYZE could conflict */

@@ -123,6 +123,10 @@ struct func_session_hooks {
     /* Gives the result of the function, which is zero at first. */
     enum status (*large_object)(struct func_call *call, const struct large_request *request,
                                 struct value *result_out);
+    /* pg_restore_attribute_stats() or pg_restore_relation_stats(): was all of it stored? */
+    enum status (*restore_statistics)(struct func_call *call, bool of_column,
+                                      const struct type *const *types, const struct value *args,
+                                      bool *is_whole_out);
     /* inet_client_addr() and its like; NULL: unknown. */
     const struct sql_end *(*end)(struct sql_context *cx, bool is_server);
     /* Where a cursor stands in a table; *found_out false: on none of its rows. */

@@ -423,7 +423,8 @@ enum ast_constraint_kind {
     AST_CONSTRAINT_PRIMARY,
     AST_CONSTRAINT_UNIQUE,
     AST_CONSTRAINT_CHECK,
-    AST_CONSTRAINT_FOREIGN
+    AST_CONSTRAINT_FOREIGN,
+    AST_CONSTRAINT_NOT_NULL /* of CREATE TABLE only */
 };
 /* Of a column (its name is the only one in `columns`) or of the table. */
 struct ast_constraint {

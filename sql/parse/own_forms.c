@@ -28,6 +28,22 @@ parse__is_end(struct slice token)
     return token.size == 0 || token.data[0] == ';';
 }
 
+struct slice
+parse__peek(struct slice text)
+{
+    return parse_next_token(&text);
+}
+
+bool
+parse__take(struct slice *text, const char *word)
+{
+    bool found = parse__is_word(parse__peek(*text), word);
+    if (found) {
+        (void)parse_next_token(text);
+    }
+    return found;
+}
+
 bool
 parse_is_name(struct slice token)
 {
@@ -68,13 +84,14 @@ parse__without_own_forms(const char *text, struct arena *arena)
     struct slice rest = slice_from_text(text);
     bool may_have =
         (strcasestr(text, "analy") != NULL || strcasestr(text, "partition") != NULL ||
-         strcasestr(text, "grant") != NULL) &&
+         strcasestr(text, "grant") != NULL || strcasestr(text, "null") != NULL) &&
         parse_limits_check(rest, NULL, &(struct diag){0}) == STATUS_OK;
     char *plain = may_have ? arena_strdup(arena, text) : NULL;
     bool found = false;
     while (may_have && rest.size > 0) {
         found |= parse__blank_partitions(rest, plain + ((const char *)rest.data - text));
         found |= parse__blank_member_options(rest, plain + ((const char *)rest.data - text));
+        found |= parse__blank_not_nulls(rest, plain + ((const char *)rest.data - text));
         struct own_form form;
         if (read_form(rest, &form)) {
             found = true;

@@ -22,27 +22,11 @@ struct partition_form {
     const char *refused, *hint;
 };
 
-static struct slice
-peek(struct slice text)
-{
-    return parse_next_token(&text);
-}
-
-static bool
-take(struct slice *text, const char *word)
-{
-    bool found = parse__is_word(peek(*text), word);
-    if (found) {
-        (void)parse_next_token(text);
-    }
-    return found;
-}
-
 /* Takes "( .. )". */
 static bool
 take_group(struct slice *text, struct slice *inside_out)
 {
-    if (!take(text, "(")) {
+    if (!parse__take(text, "(")) {
         return false;
     }
     inside_out->data = text->data;
@@ -61,32 +45,32 @@ take_group(struct slice *text, struct slice *inside_out)
 static bool
 take_partition(struct slice *text, struct slice *name_out, struct slice *values_out)
 {
-    if (!take(text, "partition")) {
+    if (!parse__take(text, "partition")) {
         return false;
     }
     *name_out = parse_next_token(text);
-    if (!parse_is_name(*name_out) || !take(text, "values") || !take(text, "less") ||
-        !take(text, "than")) {
+    if (!parse_is_name(*name_out) || !parse__take(text, "values") ||
+        !parse__take(text, "less") || !parse__take(text, "than")) {
         return false;
     }
-    *values_out = peek(*text);
-    return take(text, "maxvalue") || take_group(text, values_out);
+    *values_out = parse__peek(*text);
+    return parse__take(text, "maxvalue") || take_group(text, values_out);
 }
 
 static bool
 read_list(struct slice text, struct partition_form *form)
 {
     struct slice name, values;
-    while (!take(&text, "partition") || !take(&text, "by")) {
+    while (!parse__take(&text, "partition") || !parse__take(&text, "by")) {
         if (!take_group(&text, &values) && parse__is_end(parse_next_token(&text))) {
             return false;
         }
     }
-    if (!take(&text, "range") || !take_group(&text, &values)) {
+    if (!parse__take(&text, "range") || !take_group(&text, &values)) {
         return false;
     }
     *form = (struct partition_form){.kind = FORM_LIST, .from = text.data};
-    if (!take(&text, "(")) {
+    if (!parse__take(&text, "(")) {
         return false;
     }
     form->partitions = text;
@@ -95,8 +79,8 @@ read_list(struct slice text, struct partition_form *form)
             return false;
         }
         form->count++;
-    } while (take(&text, ","));
-    bool is_closed = take(&text, ")");
+    } while (parse__take(&text, ","));
+    bool is_closed = parse__take(&text, ")");
     form->to = text.data;
     return is_closed;
 }
@@ -119,11 +103,11 @@ read_refused(struct slice *text, struct partition_form *form)
     };
     for (unsigned i = 0; i < ARRAY_SIZE(forms); i++) {
         struct slice rest = *text;
-        if (take(&rest, forms[i].first) && take(&rest, forms[i].second)) {
+        if (parse__take(&rest, forms[i].first) && parse__take(&rest, forms[i].second)) {
             form->kind = FORM_REFUSED;
             form->refused = forms[i].name;
             form->hint = forms[i].hint;
-            while (!parse__is_end(peek(*text))) {
+            while (!parse__is_end(parse__peek(*text))) {
                 (void)parse_next_token(text);
             }
             return true;
@@ -136,36 +120,36 @@ static bool
 read_action(struct slice text, struct partition_form *form)
 {
     struct slice name, values;
-    if (take(&text, "if") && !take(&text, "exists")) {
+    if (parse__take(&text, "if") && !parse__take(&text, "exists")) {
         return false;
     }
-    (void)take(&text, "only");
+    (void)parse__take(&text, "only");
     do {
         name = parse_next_token(&text);
-    } while (parse_is_name(name) && take(&text, "."));
-    *form = (struct partition_form){.from = peek(text).data, .count = 1};
+    } while (parse_is_name(name) && parse__take(&text, "."));
+    *form = (struct partition_form){.from = parse__peek(text).data, .count = 1};
     bool found = read_refused(&text, form);
-    if (!found && take(&text, "add")) {
+    if (!found && parse__take(&text, "add")) {
         form->kind = FORM_ADD;
         form->partitions = text;
         found = take_partition(&text, &name, &values);
-    } else if (!found && take(&text, "drop") && take(&text, "partition")) {
+    } else if (!found && parse__take(&text, "drop") && parse__take(&text, "partition")) {
         form->kind = FORM_DROP;
         form->partitions = parse_next_token(&text);
         found = parse_is_name(form->partitions);
     }
     form->to = text.data;
-    return found && parse__is_end(peek(text));
+    return found && parse__is_end(parse__peek(text));
 }
 
 /* Does `text` begin with a statement of these forms? */
 static bool
 read_form(struct slice text, struct partition_form *form)
 {
-    if (take(&text, "alter")) {
-        return take(&text, "table") && read_action(text, form);
+    if (parse__take(&text, "alter")) {
+        return parse__take(&text, "table") && read_action(text, form);
     }
-    return take(&text, "create") && read_list(text, form);
+    return parse__take(&text, "create") && read_list(text, form);
 }
 
 bool
@@ -190,7 +174,7 @@ read_partitions(struct reader *reader, struct partition_form *form, struct ast_p
         struct slice name = {0}, values = {0};
         struct ast_partition_bound *bound = &out[i].bound;
         (void)take_partition(&form->partitions, &name, &values);
-        (void)take(&form->partitions, ",");
+        (void)parse__take(&form->partitions, ",");
         out[i].table.name = parse_name_of(name, reader->arena);
         *bound = (struct ast_partition_bound){.strategy = 'r', .follows = true};
         enum status status = parse_expressions(

@@ -473,6 +473,7 @@ parse_script(const char *text, struct arena *arena, struct parsed_script *script
         }
         grammar_deinit(&grammar);
         reader = reader_of(plain, arena, diag);
+        reader.written = text;
         reader.snapshot_forms = snapshot_forms;
         status = grammar_read_whole_strings(&reader, &grammar);
     }

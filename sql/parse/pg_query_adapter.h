@@ -19,6 +19,7 @@
  */
 struct reader {
     const char *text;
+    const char *written; /* the text before forms were blanked (own_forms.c); NULL: none were */
     bool is_ascii;
     struct arena *arena;
     struct diag *diag;

@@ -129,6 +129,18 @@ read_alter_kind(struct reader *reader, const PgQuery__AlterTableCmd *node,
 }
 
 static enum status
+read_add_constraint(struct reader *reader, const PgQuery__Constraint *node,
+                    struct ast_alter_command *command)
+{
+    TRY(parse__constraint(reader, node, &command->constraint));
+    if (command->constraint.kind == AST_CONSTRAINT_NOT_NULL) {
+        *command = (struct ast_alter_command){
+            .kind = AST_ALTER_SET_NOT_NULL, .name = command->constraint.columns.items[0].name};
+    }
+    return STATUS_OK;
+}
+
+static enum status
 read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
                    const char *table_name, struct ast_alter_command *command)
 {
@@ -138,7 +150,7 @@ read_alter_command(struct reader *reader, const PgQuery__AlterTableCmd *node,
     command->cascade = node->behavior == PG_QUERY__DROP_BEHAVIOR__DROP_CASCADE;
     switch (command->kind) {
     case AST_ALTER_ADD_CONSTRAINT:
-        return parse__constraint(reader, node->def->constraint, &command->constraint);
+        return read_add_constraint(reader, node->def->constraint, command);
     case AST_ALTER_ADD_COLUMN:
         return read_add_column(reader, node->def->column_def, table_name, command);
     case AST_ALTER_COLUMN_TYPE:

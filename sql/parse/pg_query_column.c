@@ -1,4 +1,5 @@
 /* pg_query_column.c: columns and constraints of tables. SPDX-License-Identifier: Apache-2.0 */
+#include "sql/parse/own_forms.h"
 #include "sql/parse/pg_query_adapter.h"
 
 #include <stdio.h>
@@ -66,7 +67,9 @@ parse__constraint(struct reader *reader, const PgQuery__Constraint *node,
         return read_key(reader, node, constraint_out);
     case PG_QUERY__CONSTR_TYPE__CONSTR_CHECK:
         constraint_out->kind = AST_CONSTRAINT_CHECK;
-        return parse__expr(reader, node->raw_expr, &constraint_out->check);
+        TRY(parse__expr(reader, node->raw_expr, &constraint_out->check));
+        parse__finish_not_null(reader, node->location, constraint_out);
+        return STATUS_OK;
     case PG_QUERY__CONSTR_TYPE__CONSTR_FOREIGN:
         return read_foreign_key(reader, node, constraint_out);
     default:
@@ -249,7 +252,12 @@ read_column_constraint(struct column_reader *cr, const PgQuery__Constraint *node
         return column->not_null ? conflicting_null(cr, node->location) : STATUS_OK;
     case PG_QUERY__CONSTR_TYPE__CONSTR_NOTNULL:
         cr->last = NULL;
-        column->not_null = true;
+        if (parse__local_not_null(cr->reader, node, column->name,
+                                  &cr->constraints[*cr->constraint_count])) {
+            (*cr->constraint_count)++;
+        } else {
+            column->not_null = true;
+        }
         return column->null_given ? conflicting_null(cr, node->location) : STATUS_OK;
     case PG_QUERY__CONSTR_TYPE__CONSTR_DEFAULT:
         cr->last = NULL;

@@ -51,7 +51,7 @@ statement_default_privileges(struct sql_session *session, struct run *run,
                              "default privileges cannot be set for columns");
         }
     }
-    TRY(roles__read_change(cx, ast, acl_class_of(ast->kind)->privileges, &change));
+    TRY(roles__read_change(cx, ast, acl_valid_privileges(ast->kind), &change));
     for (unsigned i = 0; i < ast->creators.count; i++) {
         TRY(change_for_role(cx, ast, &change, ast->creators.names[i]));
     }

@@ -13,13 +13,6 @@ struct granting {
     uint32_t schema; /* ALL .. IN SCHEMA */
 };
 
-static uint32_t
-privileges_of(int kind)
-{
-    const struct acl_class *class = acl_class_of(kind);
-    return class != NULL ? class->privileges : 0;
-}
-
 static enum status
 check_valid(struct sql_context *cx, uint32_t privileges, uint32_t valid, const char *noun)
 {
@@ -35,7 +28,8 @@ check_valid(struct sql_context *cx, uint32_t privileges, uint32_t valid, const c
 static enum status
 read_privilege(struct sql_context *cx, const char *name, uint32_t *privileges_io)
 {
-    uint32_t privilege = name == NULL ? privileges_of(ACL_COLUMN) : privilege_by_name(name);
+    uint32_t privilege =
+        name == NULL ? acl_valid_privileges(ACL_COLUMN) : privilege_by_name(name);
     *privileges_io |= privilege;
     return name == NULL || privilege != 0 || strcmp(name, "rule") == 0
                ? STATUS_OK
@@ -47,7 +41,8 @@ enum status
 roles__read_change(struct sql_context *cx, const struct ast_grant *ast, uint32_t valid,
                    struct acl_change *change_out)
 {
-    *change_out = (struct acl_change){.privileges = ast->privilege_count == 0 ? valid : 0,
+    const uint32_t all = ast->revokes ? valid : valid & ~RIGHT_MAINTAIN;
+    *change_out = (struct acl_change){.privileges = ast->privilege_count == 0 ? all : 0,
                                       .revokes = ast->revokes,
                                       .grant_option = ast->grant_option,
                                       .cascade = ast->cascade};
@@ -72,7 +67,7 @@ static enum status
 report_shortfall(struct sql_context *cx, const struct acl_change *change, struct object_ref ref,
                  const char *column)
 {
-    uint32_t rights, valid = privileges_of((int)ref.kind);
+    uint32_t rights, valid = acl_valid_privileges((int)ref.kind);
     const char *bare;
     TRY(access_rights(cx, sql_role(cx), ref, &rights));
     TRY(securable_name(cx, ref, &bare));
@@ -104,8 +99,8 @@ grant_on(struct sql_context *cx, const struct granting *g, struct object_ref ref
     TRY(txn_check(cx->txn, cx->diag));
     TRY(securable_load(cx, ref, &object));
     TRY(roles__choose_grantor(cx, &object, &change));
-    bool is_all =
-        column != NULL ? privileges == privileges_of(ACL_COLUMN) : g->ast->privilege_count == 0;
+    bool is_all = column != NULL ? privileges == acl_valid_privileges(ACL_COLUMN)
+                                 : g->ast->privilege_count == 0;
     if (change.privileges == 0 || (change.privileges != privileges && !is_all)) {
         TRY(report_shortfall(cx, &change, object.ref, column));
     }
@@ -119,7 +114,7 @@ grant_on_columns(struct sql_context *cx, const struct granting *g,
                  const struct table_def *table)
 {
     uint32_t *wanted = arena_array(cx->arena, uint32_t, table->column_count + 1),
-             valid = privileges_of(ACL_COLUMN);
+             valid = acl_valid_privileges(ACL_COLUMN);
     for (unsigned i = 0; i < g->ast->privilege_count; i++) {
         const struct ast_privilege *one = &g->ast->privileges[i];
         for (unsigned k = 0; k < one->columns->count; k++) {
@@ -157,7 +152,7 @@ grant_on_relation(struct sql_context *cx, const struct granting *g,
 {
     const struct object_ref ref = {
         table->kind == RELATION_SEQUENCE ? ACL_SEQUENCE : ACL_RELATION, table->id.v, 0};
-    uint32_t privileges = g->change.privileges & privileges_of((int)ref.kind);
+    uint32_t privileges = g->change.privileges & acl_valid_privileges((int)ref.kind);
     TRY(relation_refuse_composite(table, cx->diag));
     if (g->ast->kind == ACL_SEQUENCE && ref.kind != ACL_SEQUENCE) {
         return diag_fail(cx->diag, STATUS_INVALID, SQLSTATE_WRONG_OBJECT_TYPE,
@@ -275,9 +270,10 @@ statement_grant(struct sql_session *session, struct run *run, struct sql_sink *s
                          "grantor must be current user");
     }
     /* ON TABLE may name sequences. */
-    TRY(roles__read_change(
-        cx, ast, privileges_of(ast->kind) | (ast->kind == ACL_RELATION ? RIGHT_USAGE : 0),
-        &g.change));
+    TRY(roles__read_change(cx, ast,
+                           acl_valid_privileges(ast->kind) |
+                               (ast->kind == ACL_RELATION ? RIGHT_USAGE : 0),
+                           &g.change));
     for (unsigned i = 0; i < ast->object_count; i++) {
         TRY(grant_on_named(cx, &g, &ast->objects[i]));
     }

@@ -14,8 +14,8 @@ static uint32_t
 rights_for_lock(int mode)
 {
     return mode == TABLE_LOCK_ACCESS_SHARE
-               ? RIGHT_SELECT
-               : RIGHT_UPDATE | RIGHT_DELETE | RIGHT_TRUNCATE |
+               ? RIGHT_MAINTAIN | RIGHT_SELECT
+               : RIGHT_MAINTAIN | RIGHT_UPDATE | RIGHT_DELETE | RIGHT_TRUNCATE |
                      (mode == TABLE_LOCK_ROW_EXCLUSIVE ? RIGHT_INSERT : 0);
 }
 

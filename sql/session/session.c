@@ -12,6 +12,7 @@
 #include "sql/plpgsql/as_steps.h"
 #include "sql/session/commit.h"
 #include "sql/session/large_objects.h"
+#include "sql/session/maintenance/restore_statistics.h"
 #include "sql/session/monitor/activity.h"
 #include "sql/session/monitor/audited.h"
 #include "sql/session/monitor/monitored.h"
@@ -815,6 +816,7 @@ session__hooks(void)
         .show_body = stored_body_show,
         .call_trigger = routine__call_trigger,
         .large_object = large_objects__call,
+        .restore_statistics = restore_statistics__call,
         .now_us = hook_now_us,
         .session_no = hook_session_no,
         .query = hook_query,

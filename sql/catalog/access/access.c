@@ -162,6 +162,13 @@ access_is_member(struct sql_context *cx, uint32_t member, enum membership how, u
                    is_out);
 }
 
+/* In PostgreSQL 15, maintenance is for the owner, and its errors say so. */
+static bool
+is_for_owners(uint32_t rights)
+{
+    return rights == RIGHT_OWNER || rights == MAY_MAINTAIN;
+}
+
 enum status
 access_refuse(struct sql_context *cx, struct object_ref ref, uint32_t rights)
 {
@@ -177,7 +184,7 @@ access_refuse(struct sql_context *cx, struct object_ref ref, uint32_t rights)
         TRY(catalog_find_functions(cx, &(struct function_search){.oid = ref.id}, &routine));
     }
     return access_deny(
-        cx, "%s %s %s", rights == RIGHT_OWNER ? "must be owner of" : "permission denied for",
+        cx, "%s %s %s", is_for_owners(rights) ? "must be owner of" : "permission denied for",
         routine != NULL ? routine_kind_name((int)routine->kind) : securable_noun(&object),
         name != NULL ? name : arena_printf(cx->arena, "%u", ref.id));
 }
@@ -186,7 +193,7 @@ static enum status
 require(struct sql_context *cx, struct object_ref ref, uint32_t rights)
 {
     bool has;
-    if (rights == RIGHT_OWNER) {
+    if (is_for_owners(rights)) {
         ddl_log_target(cx, ref);
     }
     TRY(has_any(cx, sql_role(cx), ref, rights, &has));

@@ -30,10 +30,11 @@ read_privilege(enum acl_kind kind, char *word)
     bool option = cut_suffix(word, " with grant option") ||
                   (kind == ACL_ROLE && cut_suffix(word, " with admin option"));
     uint32_t privilege = privilege_by_name(word);
-    const struct acl_class *class = acl_class_of((int)kind);
-    if (class != NULL) {
-        privilege &= class->privileges;
-        return option ? GRANT_OPTIONS(privilege) : privilege;
+    if (acl_class_of((int)kind) != NULL) {
+        privilege &= acl_valid_privileges((int)kind);
+        return option                        ? GRANT_OPTIONS(privilege)
+               : privilege == RIGHT_MAINTAIN ? MAY_MAINTAIN
+                                             : privilege;
     }
     if (privilege != RIGHT_USAGE && strcasecmp(word, "member") != 0) {
         return 0;

@@ -1,5 +1,6 @@
 /* securable.c: see securable.h.
  * SPDX-License-Identifier: Apache-2.0 */
+#include "base/release.h"
 #include "sql/catalog/access/access_rows.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/builtin.h"
@@ -13,6 +14,8 @@
 #include "sql/catalog/rows/database_rows.h"
 #include "sql/catalog/rows/rows.h"
 #include "sql/func/func.h"
+
+#define MAINTAIN_SINCE RELEASE_NUMBER(0, 6, 1)
 
 #include <stdlib.h>
 
@@ -186,6 +189,9 @@ catalog__acl_value(struct sql_context *cx, const struct acl *acl, struct value *
     for (unsigned i = 0; i < acl->count; i++) {
         TRY(catalog_hold_role(cx, acl->items[i].grantee));
         TRY(catalog_hold_role(cx, acl->items[i].grantor));
+        TRY((acl->items[i].rights & RIGHT_MAINTAIN) == 0
+                ? STATUS_OK
+                : catalog_require_release(cx, MAINTAIN_SINCE, "the privilege MAINTAIN"));
     }
     *value_out = (struct value){0};
     return acl_write(cx, acl, &value_out->bytes);

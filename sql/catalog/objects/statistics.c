@@ -191,6 +191,22 @@ read_row(const struct type *type, const struct value *v, struct arena *arena,
 }
 
 enum status
+catalog_get_statistics(struct sql_context *cx, const struct table_def *table,
+                       unsigned attribute_no, bool is_inherited, struct column_stats *stats_out)
+{
+    const struct value keys[] = {value_oid(table->id.v), value_i16((int)attribute_no),
+                                 value_bool(is_inherited)};
+    struct value *row;
+    *stats_out = (struct column_stats){0};
+    TRY(catalog__read_row(cx, STATISTIC_INDEX, keys, ARRAY_SIZE(keys), &row));
+    if (row != NULL) {
+        read_row(table->columns[attribute_no - 1].type, row, cx->arena, stats_out);
+    }
+    stats_out->is_inherited = is_inherited;
+    return STATUS_OK;
+}
+
+enum status
 catalog__load_statistics(struct sql_context *cx, struct cached_table *table)
 {
     struct value key = value_oid(table->def.id.v);

@@ -29,3 +29,8 @@ MUST_CHECK enum status catalog_set_statistics(struct sql_context *cx,
                                               const struct table_def *table,
                                               unsigned attribute_no,
                                               const struct column_stats *stats);
+/* What is known of the column, in cx->arena; all zero if nothing is. */
+MUST_CHECK enum status catalog_get_statistics(struct sql_context *cx,
+                                              const struct table_def *table,
+                                              unsigned attribute_no, bool is_inherited,
+                                              struct column_stats *stats_out);

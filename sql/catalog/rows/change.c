@@ -875,6 +875,17 @@ catalog_set_counts(struct sql_context *cx, struct object_id table, double rows, 
 }
 
 enum status
+catalog_get_counts(struct sql_context *cx, struct object_id relation, double *rows_out,
+                   int32_t *pages_out)
+{
+    struct value key = value_oid(relation.v), *row;
+    TRY(catalog__read_row(cx, CLASS_OID_INDEX, &key, 1, &row));
+    *rows_out = row != NULL ? (double)row[COL_PG_CLASS_RELTUPLES].f32 : -1;
+    *pages_out = row != NULL ? row[COL_PG_CLASS_RELPAGES].i32 : 0;
+    return STATUS_OK;
+}
+
+enum status
 catalog_set_index_counts(struct sql_context *cx, struct object_id index, double rows,
                          int32_t pages)
 {

@@ -396,7 +396,10 @@ MUST_CHECK enum status catalog_read_sequence(struct sql_context *cx, struct obje
 /* pg_class.reltuples and relpages of a table: ANALYZE, VACUUM and CREATE INDEX. */
 MUST_CHECK enum status catalog_set_counts(struct sql_context *cx, struct object_id table,
                                           double rows, int32_t pages);
-/* The same of an index. It writes nothing if they are as they were. */
+/* Reads them, also those of an index. */
+MUST_CHECK enum status catalog_get_counts(struct sql_context *cx, struct object_id relation,
+                                          double *rows_out, int32_t *pages_out);
+/* Sets those of an index. It writes nothing if they are as they were. */
 MUST_CHECK enum status catalog_set_index_counts(struct sql_context *cx, struct object_id index,
                                                 double rows, int32_t pages);
 

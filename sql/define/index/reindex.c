@@ -186,7 +186,7 @@ find_target(const struct reindexing *r, const struct table_def **table_out,
                          "\"%s\" is not %s", name->name,
                          wants_index ? "an index" : "a table or materialized view");
     }
-    return access_require(cx, ACL_RELATION, (*table_out)->id.v, RIGHT_OWNER);
+    return access_require(cx, ACL_RELATION, (*table_out)->id.v, MAY_MAINTAIN);
 }
 
 /* With the partitions' indexes: all, or those that are attached to `only`. */

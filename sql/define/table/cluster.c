@@ -82,12 +82,12 @@ order_rows(const struct clustering *c, const struct table_def *table,
 }
 
 static enum status
-owns(struct sql_context *cx, const struct table_def *table, bool *owns_out)
+may_cluster(struct sql_context *cx, const struct table_def *table, bool *may_out)
 {
     uint32_t rights = 0;
     TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_RELATION, table->id.v, 0},
                       &rights));
-    *owns_out = (rights & RIGHT_OWNER) != 0;
+    *may_out = (rights & MAY_MAINTAIN) != 0;
     return STATUS_OK;
 }
 
@@ -103,10 +103,10 @@ lock_own_partitions(struct sql_session *session, struct object_id parent)
     for (size_t at = 0; status == STATUS_OK && at < ids.size; at += sizeof(parent)) {
         const struct object_id id = {get_u32(ids.data + at)};
         const struct table_def *partition;
-        bool is_own = false;
+        bool may = false;
         status = catalog_table_by_id(cx, id, &partition);
-        status = status == STATUS_OK ? owns(cx, partition, &is_own) : status;
-        if (status == STATUS_OK && (is_own || partition->partitioning != NULL)) {
+        status = status == STATUS_OK ? may_cluster(cx, partition, &may) : status;
+        if (status == STATUS_OK && (may || partition->partitioning != NULL)) {
             status = ddl__lock_alone(session, id, TABLE_LOCK_ACCESS_EXCLUSIVE);
             status = status == STATUS_OK ? lock_own_partitions(session, id) : status;
         }
@@ -122,7 +122,7 @@ order_tree(const struct clustering *c, const struct table_def *table,
 {
     struct sql_context *cx = session_context(c->session);
     const struct partitioning *p = table->partitioning;
-    bool is_own = false;
+    bool may = false;
     TRY(thread_check_stack(cx->diag));
     for (unsigned i = 0; p != NULL && i < p->count; i++) {
         const struct table_def *partition;
@@ -130,9 +130,9 @@ order_tree(const struct clustering *c, const struct table_def *table,
         const struct index_def *attached = partition_index(partition, index->id);
         TRY(attached == NULL ? STATUS_OK : order_tree(c, partition, attached));
     }
-    TRY(owns(cx, table, &is_own));
-    is_own &= table_lock_held(cx->txn, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE);
-    return p == NULL && is_own ? order_rows(c, table, index) : STATUS_OK;
+    TRY(may_cluster(cx, table, &may));
+    may &= table_lock_held(cx->txn, table->id, TABLE_LOCK_ACCESS_EXCLUSIVE);
+    return p == NULL && may ? order_rows(c, table, index) : STATUS_OK;
 }
 
 static enum status
@@ -142,7 +142,7 @@ cluster_named(const struct clustering *c, const struct ast_cluster *ast)
     const struct table_def *table;
     struct object_id id = {0};
     for (bool moved = true; moved;) {
-        TRY(ddl__get_owned(cx, &ast->table, &table));
+        TRY(ddl__get_maintained(cx, &ast->table, &table));
         if (table->id.v < CATALOG_OBJECT_ID_END) {
             return diag_fail(cx->diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
                              "CLUSTER of a system catalog is not supported");
@@ -175,9 +175,9 @@ static enum status
 collect_marked(void *arg, struct sql_context *cx, const struct table_def *table)
 {
     struct clustering *c = arg;
-    bool is_own = false;
-    TRY(marked_index(table) == NULL ? STATUS_OK : owns(cx, table, &is_own));
-    if (is_own) {
+    bool may = false;
+    TRY(marked_index(table) == NULL ? STATUS_OK : may_cluster(cx, table, &may));
+    if (may) {
         buf_append(&c->tables, &table->id, sizeof(table->id));
     }
     return STATUS_OK;

@@ -394,6 +394,15 @@ add_key(struct sql_session *session, struct object_id table_id,
 }
 
 /* ---- all ---- */
+static enum status
+add_not_null(struct sql_session *session, struct object_id table_id, const char *column)
+{
+    const struct table_def *table;
+    unsigned no;
+    TRY(ddl_find_column(session, table_id, column, &table, &no));
+    return ddl__set_not_null(session, table_id, no);
+}
+
 enum status
 ddl__add_constraint(struct sql_session *session, struct object_id table,
                     const struct ast_constraint *constraint, struct sql_sink *sink)
@@ -403,6 +412,8 @@ ddl__add_constraint(struct sql_session *session, struct object_id table,
         return ddl__add_check(session, table, constraint, ORIGIN_LOCAL);
     case AST_CONSTRAINT_FOREIGN:
         return ddl__add_foreign_key(session, table, constraint);
+    case AST_CONSTRAINT_NOT_NULL:
+        return add_not_null(session, table, constraint->columns.items[0].name);
     default:
         return add_key(session, table, constraint, sink);
     }

@@ -306,14 +306,14 @@ with_inherited_name(const struct ast_create_table *statement, unsigned no)
     return key;
 }
 
-/* In PostgreSQL's order: CHECK, the primary key, others with an index, foreign keys. */
+/* In PostgreSQL's order: NOT NULL, CHECK, the primary key, other keys, foreign keys. */
 static enum status
 add_constraints(struct sql_session *session, const struct ast_create_table *statement,
                 struct object_id table, struct sql_sink *sink)
 {
     static const enum ast_constraint_kind order[] = {
-        AST_CONSTRAINT_CHECK, AST_CONSTRAINT_PRIMARY, AST_CONSTRAINT_UNIQUE,
-        AST_CONSTRAINT_FOREIGN};
+        AST_CONSTRAINT_NOT_NULL, AST_CONSTRAINT_CHECK, AST_CONSTRAINT_PRIMARY,
+        AST_CONSTRAINT_UNIQUE, AST_CONSTRAINT_FOREIGN};
     for (unsigned pass = 0; pass < ARRAY_SIZE(order); pass++) {
         for (unsigned i = 0; i < statement->constraint_count; i++) {
             if (statement->constraints[i].kind == order[pass] && !is_redundant(statement, i)) {

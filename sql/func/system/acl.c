@@ -14,10 +14,11 @@
 #define OF_COLUMNS (RIGHT_INSERT | RIGHT_SELECT | RIGHT_UPDATE | RIGHT_REFERENCES)
 
 /* Both are in the order of the bits. */
-static const char letters[] = "arwdDxtXUCTcsA";
-static const char *const names[] = {
-    "INSERT",  "SELECT", "UPDATE", "DELETE",    "TRUNCATE", "REFERENCES", "TRIGGER",
-    "EXECUTE", "USAGE",  "CREATE", "TEMPORARY", "CONNECT",  "SET",        "ALTER SYSTEM"};
+static const char letters[] = "arwdDxtXUCTcsAm";
+static const char *const names[] = {"INSERT",   "SELECT",       "UPDATE",    "DELETE",
+                                    "TRUNCATE", "REFERENCES",   "TRIGGER",   "EXECUTE",
+                                    "USAGE",    "CREATE",       "TEMPORARY", "CONNECT",
+                                    "SET",      "ALTER SYSTEM", "MAINTAIN"};
 
 const struct acl_class *
 acl_class_of(int kind)
@@ -48,6 +49,13 @@ acl_class_of(int kind)
         }
     }
     return NULL;
+}
+
+uint32_t
+acl_valid_privileges(int kind)
+{
+    const struct acl_class *class = acl_class_of(kind);
+    return class == NULL ? 0 : class->privileges | (kind == ACL_RELATION ? RIGHT_MAINTAIN : 0);
 }
 
 uint32_t
@@ -300,9 +308,15 @@ enum status
 acl_item_to_text(struct sql_context *cx, struct slice value, struct slice *text_out)
 {
     struct acl_item item;
-    const char *lacking = NULL;
-    TRY(parse_item(cx, value, &item, &lacking));
+    TRY(acl_item_open(cx, value, &item));
     return acl_write_item(cx, item, text_out);
+}
+
+enum status
+acl_item_open(struct sql_context *cx, struct slice value, struct acl_item *item_out)
+{
+    const char *lacking = NULL;
+    return parse_item(cx, value, item_out, &lacking);
 }
 
 enum status

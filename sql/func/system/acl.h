@@ -26,8 +26,10 @@
 #define RIGHT_CONNECT 0x800u
 #define RIGHT_SET 0x1000u
 #define RIGHT_ALTER_SYSTEM 0x2000u
-#define ALL_PRIVILEGES 0x3fffu
-#define RIGHT_OWNER 0x8000u /* never stored */
+#define RIGHT_MAINTAIN 0x4000u /* of PostgreSQL 17; ALL does not grant it */
+#define ALL_PRIVILEGES 0x7fffu
+#define RIGHT_OWNER 0x8000u                         /* never stored */
+#define MAY_MAINTAIN (RIGHT_OWNER | RIGHT_MAINTAIN) /* either one is enough */
 #define GRANT_OPTIONS(privileges) ((privileges) << 16)
 #define GRANTABLE(rights) ((rights) >> 16)
 
@@ -55,7 +57,8 @@ enum acl_kind {
 struct acl_class {
     int kind;
     const char *noun;
-    uint32_t privileges, of_public; /* all that apply; those that everybody has at first */
+    uint32_t privileges,
+        of_public; /* those that ALL grants; those that everybody has at first */
 };
 
 struct acl_item {
@@ -69,6 +72,8 @@ struct acl {
 
 /* NULL: no kind has this letter. */
 const struct acl_class *acl_class_of(int kind);
+/* All that apply to the kind, also those that are granted by name only. */
+uint32_t acl_valid_privileges(int kind);
 /* Ignores case. 0: there is no such privilege. */
 uint32_t privilege_by_name(const char *name);
 /* Names the first privilege of the set. */
@@ -96,3 +101,6 @@ MUST_CHECK enum status acl_item_from_text(struct sql_context *cx, struct slice t
 /* Its output. A role that is gone is shown as its number. */
 MUST_CHECK enum status acl_item_to_text(struct sql_context *cx, struct slice value,
                                         struct slice *text_out);
+/* The roles and rights of a value of aclitem. */
+MUST_CHECK enum status acl_item_open(struct sql_context *cx, struct slice value,
+                                     struct acl_item *item_out);

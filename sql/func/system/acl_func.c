@@ -5,6 +5,7 @@
 #include "sql/func/implement.h"
 #include "sql/func/set_func.h"
 #include "sql/func/system/acl.h"
+#include "sql/types/array.h"
 
 static struct sql_context
 context_in(const struct func_call *call, struct arena *arena)
@@ -45,6 +46,28 @@ DEFINE_ROWS(make_acl_item, 4)
     }
     item.rights |= v[3].b ? GRANT_OPTIONS(item.rights) : 0;
     return acl_write_item(&cx, item, &out->bytes);
+}
+
+/* Has one item of the list the same roles, and all rights of the given one? */
+DEFINE_ROWS(acl_contains, 2)
+{
+    struct sql_context cx = context_in(call, call->arena);
+    struct array items = array_open(TYPE_ACLITEM_ARRAY, v[0].bytes);
+    struct acl_item wanted, item;
+    if (items.shape.dimensions != 1) {
+        return func__invalid(call, "ACL arrays must be one-dimensional");
+    }
+    TRY(acl_item_open(&cx, v[1].bytes, &wanted));
+    for (struct value one; array_next(&items, &one);) {
+        if (one.is_null) {
+            return diag_fail(call->diag, STATUS_INVALID, SQLSTATE_NULL_VALUE_NOT_ALLOWED,
+                             "ACL arrays must not contain null values");
+        }
+        TRY(acl_item_open(&cx, one.bytes, &item));
+        out->b |= item.grantee == wanted.grantee && item.grantor == wanted.grantor &&
+                  (wanted.rights & ~item.rights) == 0;
+    }
+    return STATUS_OK;
 }
 
 /* Gives one privilege a call, and removes it from the list in the state. */

@@ -86,3 +86,7 @@ MUST_CHECK enum status maintenance_count_indexed(struct sql_session *session,
 
 /* The name as it was written, for the target of a job. */
 const char *maintenance_name(struct arena *arena, const struct ast_relation *relation);
+/* May the current role vacuum and analyze the table? It owns the table or the database, or has
+ * the privilege MAINTAIN. */
+MUST_CHECK enum status maintenance_is_allowed(struct sql_context *cx,
+                                              const struct table_def *table, bool *may_out);

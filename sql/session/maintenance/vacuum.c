@@ -281,17 +281,24 @@ analyze_table(const struct analyzing *a, const struct task *task)
     return tree.count > 0 ? analyze_tree(a, &tree, task->columns) : STATUS_OK;
 }
 
-/* The owners of the table and of the database may. Others get a warning. */
-static enum status
-may_maintain(struct sql_context *cx, const struct table_def *table, const char *verb,
-             bool *may_out)
+enum status
+maintenance_is_allowed(struct sql_context *cx, const struct table_def *table, bool *may_out)
 {
     uint32_t on_table, on_database;
     TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_RELATION, table->id.v, 0},
                       &on_table));
     TRY(access_rights(cx, sql_role(cx), (struct object_ref){ACL_DATABASE, cx->database_id, 0},
                       &on_database));
-    *may_out = ((on_table | on_database) & RIGHT_OWNER) != 0;
+    *may_out = (on_table & MAY_MAINTAIN) != 0 || (on_database & RIGHT_OWNER) != 0;
+    return STATUS_OK;
+}
+
+/* A role that may not gets a warning. */
+static enum status
+may_maintain(struct sql_context *cx, const struct table_def *table, const char *verb,
+             bool *may_out)
+{
+    TRY(maintenance_is_allowed(cx, table, may_out));
     if (!*may_out) {
         session_notice(cx->session, cx->session->sink, "WARNING", SQLSTATE_WARNING,
                        "skipping \"%s\" --- only %s or database owner can %s it", table->name,

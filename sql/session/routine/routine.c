@@ -548,6 +548,20 @@ visit_once(struct sql_session *session, struct user_function function, bool may_
 }
 
 enum status
+routine__visit_built_in(struct sql_context *caller, const char *name, struct routine_call *call,
+                        enum status (*body)(struct routine_call *call))
+{
+    struct user_function function = {.func = {.name = name, .volatility = VOLATILITY_VOLATILE},
+                                     .kind = ROUTINE_FUNCTION};
+    *call = (struct routine_call){.routine = routine_new(caller->session)};
+    call->routine->function = &function;
+    enum status status = visit(caller, call, body);
+    routine__unref(call->routine);
+    call->routine = NULL;
+    return status;
+}
+
+enum status
 routine__check(struct sql_session *session, const struct user_function *function)
 {
     return visit_once(session, *function, false,

@@ -76,6 +76,10 @@ MUST_CHECK enum status routine__call_set(struct func_call *call, uint32_t oid,
                                          const struct value *args, struct row_taker *taker);
 /* The hook call_trigger. The privilege EXECUTE counts only at CREATE TRIGGER. */
 MUST_CHECK enum status routine__call_trigger(struct sql_context *cx, struct trigger_call *call);
+/* Runs `body` as that of a volatile function, for a built-in one. It fills `call`. */
+MUST_CHECK enum status routine__visit_built_in(struct sql_context *caller, const char *name,
+                                               struct routine_call *call,
+                                               enum status (*body)(struct routine_call *call));
 /* CREATE FUNCTION: reads the body, and plans the queries of a body in SQL. */
 MUST_CHECK enum status routine__check(struct sql_session *session,
                                       const struct user_function *function);
@@ -160,6 +164,9 @@ MUST_CHECK enum status routine_query__compute(const struct routine_call *call,
 MUST_CHECK enum status routine_query__next(struct routine_query *query,
                                            struct batch **batch_out);
 bool routine_query__changes_rows(const struct routine_query *query);
+/* Runs `change`, which writes the catalog, as a statement of the call. */
+MUST_CHECK enum status routine_query__define(struct routine_call *call,
+                                             enum status (*change)(struct routine_call *call));
 /* Skips the remaining rows. */
 MUST_CHECK enum status routine_query__finish(struct routine_query *query);
 void routine_query__close(struct routine_query *query);

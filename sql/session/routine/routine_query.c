@@ -8,6 +8,7 @@
 #include "sql/session/monitor/audited.h"
 #include "sql/session/portal.h"
 #include "sql/session/routine/routine.h"
+#include "sql/session/session.h"
 #include "sql/session/session_control.h"
 #include "sql/session/session_state.h"
 
@@ -233,6 +234,22 @@ refused_name(const struct ast_statement *ast)
     }
 }
 
+/* Only queries register the tables that they read (ddl__check_idle()). */
+static enum status
+check_may_define(const struct sql_session *session, const char *command, struct diag *diag)
+{
+    const char *outer = session->copying != NULL            ? "COPY"
+                        : session->foreign_keys.is_checking ? "the check of a foreign key"
+                                                            : session->routines.busy_with;
+    if (outer != NULL) {
+        diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
+                  "%s in a function that %s calls is not supported", command, outer);
+        diag_hint(diag, "Call the function from a query, CALL or DO.");
+        return STATUS_UNSUPPORTED;
+    }
+    return STATUS_OK;
+}
+
 static enum status
 check_utility(const struct routine_query *query, bool defines, struct diag *diag)
 {
@@ -245,17 +262,7 @@ check_utility(const struct routine_query *query, bool defines, struct diag *diag
     if (!is_volatile(query->call)) {
         return refuse_in_stable(diag, ast->tag);
     }
-    /* Only queries register the tables that they read (ddl__check_idle()). */
-    const char *outer = session->copying != NULL            ? "COPY"
-                        : session->foreign_keys.is_checking ? "the check of a foreign key"
-                                                            : session->routines.busy_with;
-    if (defines && outer != NULL) {
-        diag_fail(diag, STATUS_UNSUPPORTED, SQLSTATE_FEATURE_NOT_SUPPORTED,
-                  "%s in a function that %s calls is not supported", ast->tag, outer);
-        diag_hint(diag, "Call the function from a query, CALL or DO.");
-        return STATUS_UNSUPPORTED;
-    }
-    return STATUS_OK;
+    return defines ? check_may_define(session, ast->tag, diag) : STATUS_OK;
 }
 
 static enum status
@@ -278,6 +285,27 @@ run_utility(struct routine_query *query, struct sql_result *result)
     if (ast->kind == AST_CREATE_AS) {
         query->row_count = run->row_count;
     }
+    return status;
+}
+
+enum status
+routine_query__define(struct routine_call *call,
+                      enum status (*change)(struct routine_call *call))
+{
+    struct sql_session *session = call->session;
+    struct sql_context *cx = &session->cx;
+    const char *name = call->routine->function->func.name;
+    TRY(check_may_define(session, name, cx->diag));
+    TRY(session_snapshot(session, cx->diag));
+    TRY(session_forbid_read_only(session, name));
+    TRY(session_forbid_maintenance(session, name));
+    session->routines.definition_count++;
+    catalog_release_previous(cx->catalog);
+    cx->arena = &call->routine->arena;
+    session_keep_catalogs(session);
+    const enum status status = change(call);
+    saved_context__look_ahead(session);
+    session_drop_catalogs(session);
     return status;
 }
 

@@ -35,6 +35,14 @@ SELECT DISTINCT list::text, item = ANY (list) AS is_listed FROM saved ORDER BY 1
 SELECT DISTINCT grantee::regrole::text FROM saved, aclexplode(list) ORDER BY 1;
 SELECT item, pg_get_viewdef('constant') FROM constant;
 COPY (SELECT saved FROM saved WHERE own = item) TO STDOUT;
+SELECT wanted, '{=r/postgres,postgres=r*w/postgres}'::aclitem[] @> wanted
+FROM unnest('{=r/postgres,=rw/postgres,postgres=w/postgres,postgres=r*/postgres,postgres=w*/postgres,=r/pg_monitor,NULL}'::aclitem[]) wanted;
+SELECT relacl @> '"a writer"=r/postgres'::aclitem, relacl @> makeaclitem(0, 10, 'select', false), relacl @> makeaclitem(10, 10, 'select', false),
+       relacl @> '{postgres=r/postgres}'::aclitem[], relacl || '=w/postgres'::aclitem, pg_typeof('{=w/postgres}'::aclitem[] || relacl)
+FROM pg_class WHERE relname = 'saved';
+SELECT '{=r/postgres}'::aclitem[] || makeaclitem(0, 10, 'update', false), '{=r/postgres}'::aclitem[] @> '=r/postgres', aclcontains('{=w/postgres}', '=r/postgres');
+SELECT aclcontains('{}', '=r/postgres');
+SELECT '{NULL}'::aclitem[] @> '=r/postgres'::aclitem;
 DROP VIEW constant;
 DROP TABLE saved;
 DROP DOMAIN right_of;
