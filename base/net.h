@@ -95,6 +95,9 @@ MUST_CHECK enum status net_system_pair(const struct sockaddr_storage *peer,
                                        struct stream **stream_out, int *fd_out,
                                        struct diag *diag);
 
+/* A stream for a socket that was inherited and does not block. Takes fd. NULL if fd is -1. */
+struct stream *net_system_adopt(int fd);
+
 /* The address at which a connection of net_system() has arrived. False: it has none, or is
  * another kind of stream. */
 struct address;

@@ -17,6 +17,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -285,6 +286,20 @@ net_system_pair(const struct sockaddr_storage *peer, struct stream **stream_out,
     *stream_out = stream_of_fd(fds[0], peer); /* TCP's options fail there, which is harmless */
     *fd_out = fds[1];
     return STATUS_OK;
+}
+
+struct stream *
+net_system_adopt(int fd)
+{
+    struct sockaddr_storage peer = {.ss_family = AF_INET};
+    socklen_t size = sizeof(peer);
+    if (fcntl(fd, F_SETFD, FD_CLOEXEC) != 0) {
+        return NULL;
+    }
+    if (getpeername(fd, (struct sockaddr *)&peer, &size) != 0 || peer.ss_family == AF_UNIX) {
+        peer = (struct sockaddr_storage){.ss_family = AF_INET};
+    }
+    return stream_of_fd(fd, &peer);
 }
 
 int

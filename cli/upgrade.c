@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "cli/members.h"
 
+#include <poll.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -72,6 +73,28 @@ ignore_notice(void *arg, const char *message)
     (void)message;
 }
 
+/* A node that restarts keeps the connection, and answers only when it is back. */
+static bool
+says_true(PGconn *connection, const char *const *values, int64_t end_ns)
+{
+    bool is_sent = PQsendQueryParams(connection, SERVE, 3, NULL, values, NULL, NULL, 0) == 1;
+    while (is_sent && PQconsumeInput(connection) == 1 && PQisBusy(connection) == 1) {
+        if (clock_monotonic_ns(clock_system()) >= end_ns) {
+            PQreset(connection);
+            return false;
+        }
+        (void)poll(&(struct pollfd){.fd = PQsocket(connection), .events = POLLIN}, 1,
+                   POLL_US / 1000);
+    }
+    bool is_true = false;
+    for (PGresult *result; is_sent && (result = PQgetResult(connection)) != NULL;) {
+        is_true =
+            PQresultStatus(result) == PGRES_TUPLES_OK && PQgetvalue(result, 0, 0)[0] == 't';
+        PQclear(result);
+    }
+    return is_true;
+}
+
 /* Connects anew whenever the node has ended the connection. Only heartbeats from after the call
  * count: an older one may come from a node that has since begun to stop. False: the time is
  * over. */
@@ -89,10 +112,7 @@ wait_until_serving(PGconn *connection, const char *name, const char *version, do
         }
         snprintf(waited, sizeof(waited), "%.3f",
                  (double)(clock_monotonic_ns(clock_system()) - start_ns) / 1e9);
-        PGresult *result = PQexecParams(connection, SERVE, 3, NULL, values, NULL, NULL, 0);
-        bool serves =
-            PQresultStatus(result) == PGRES_TUPLES_OK && PQgetvalue(result, 0, 0)[0] == 't';
-        PQclear(result);
+        bool serves = says_true(connection, values, end_ns + SETTLE_S * INT64_C(1000000000));
         if (serves || clock_monotonic_ns(clock_system()) >= end_ns) {
             return serves;
         }
@@ -157,12 +177,22 @@ hand_over_if_primary(struct rollout *rollout, PGconn *connection, const char *na
     return status;
 }
 
+/* The connection outlasts the restart, and is answered before the node takes logins again. */
+static bool
+wait_until_back(const struct rollout *rollout, PGconn *connection, const char *name)
+{
+    if (!wait_until_serving(connection, name, rollout->version, rollout->timeout_s)) {
+        return false;
+    }
+    PQreset(connection);
+    return wait_until_serving(connection, name, rollout->version, rollout->timeout_s);
+}
+
 static int
 restart(const struct rollout *rollout, PGconn *connection, const char *name)
 {
     int status = ask_for_restart(rollout, name, false);
-    if (status == EXIT_DONE &&
-        !wait_until_serving(connection, name, rollout->version, rollout->timeout_s)) {
+    if (status == EXIT_DONE && !wait_until_back(rollout, connection, name)) {
         return give_up(rollout,
                        json_sprintf("node \"%s\" does not serve as RustyDB %s after %.0f s",
                                     name, rollout->version, rollout->timeout_s),

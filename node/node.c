@@ -31,6 +31,7 @@
 #include "node/metrics/capacity.h"
 #include "node/node_internal.h"
 #include "node/operate/copies.h"
+#include "node/operate/installed.h"
 #include "node/operate/operate.h"
 #include "node/operate/overrides.h"
 #include "node/operate/switchover.h"
@@ -429,8 +430,10 @@ open_parts(struct node *node, struct diag *diag)
     }
     TRY(lanes_start(node->frontend, node->world != NULL ? MAX(node->world->lane_count, 1U) : 0,
                     diag));
+    handover_await_sessions(node->frontend);
     TRY(cluster_start(node->services->cluster, diag));
     node->cluster_runs = true;
+    handover_thaw(node->frontend);
     return node->rest != NULL ? rest_start(node->rest, diag) : STATUS_OK;
 }
 
@@ -549,7 +552,6 @@ node_free(struct node *node)
         cluster_close(services->cluster);
     }
     node__delete_modules(node);
-    tls_close(services->env.tls);
     audit_close(services->audit);
     cipher_delete(services->env.cipher);
     link_locks_release(&node->link_locks);
@@ -561,9 +563,36 @@ node_free(struct node *node)
     log_files_delete(node->log_files);
     calendar_delete(node->calendar);
     held_files_delete(node->held_files);
+    if (!handover_bequeath(node->frontend)) {
+        perror("rusty-db-server: client connections cannot be handed over");
+    }
+    tls_close(services->env.tls);
     arena_deinit(&services->arena);
     free(services);
     free(node);
+}
+
+/* Release 0.6.0 would leave inherited connections open, and never answer them. */
+static bool
+hands_clients_over(struct node *node)
+{
+    struct services *services = node->services;
+    return !services->is_simulated &&
+           lifecycle_has_reason(services->lifecycle, NODE_RESTARTS) &&
+           lifecycle_wait(services->lifecycle) == NODE_RESTARTS &&
+           installed_chosen(services->settings.home) > RELEASE_FIRST;
+}
+
+/* False: some clients are still in work. */
+static bool
+drain_clients(struct node *node)
+{
+    if (!hands_clients_over(node)) {
+        return hold_drain_for_stop(node->frontend, DRAIN_SECONDS);
+    }
+    /* The clients will wait for the last checkpoint, which has little to write after this. */
+    STATUS_IGNORED(checkpointer_run_now(node->checkpointer, &(struct diag){0}));
+    return hold_drain_for_handover(node->frontend, DRAIN_SECONDS);
 }
 
 bool
@@ -576,7 +605,7 @@ node_stop(struct node *node)
         thread_sleep_us(RESTART_NOTICE_US);
     }
     if (!lifecycle_has_reason(node->services->lifecycle, NODE_DAMAGED) &&
-        !hold_drain_for_stop(node->frontend, DRAIN_SECONDS)) {
+        !drain_clients(node)) {
         log_warning(&node->services->log, "node",
                     "transactions still run after %d s, and are ended", DRAIN_SECONDS);
     }

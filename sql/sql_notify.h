@@ -33,3 +33,6 @@ uint64_t sql_channels_version(const struct sql_session *session);
 void sql_describe_channels(const struct sql_session *session, struct buf *text);
 /* The session has those channels from now on, and no others. */
 void sql_adopt_channels(struct sql_session *session, const char *text);
+/* Its client has had all notifications up to that position of the log, and its channels are
+ * described as beginning there. Only while no entries are applied. */
+void sql_channels_heard(struct sql_session *session, uint64_t position);

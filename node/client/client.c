@@ -530,16 +530,26 @@ client_accept(void *arg, struct stream *stream)
 void
 client_accept_logged_in(struct frontend *frontend, struct stream *stream, uint32_t role_id)
 {
+    struct client *client = client_new(frontend, stream);
+    if (client != NULL) {
+        client->rest_role_id = role_id;
+        client_launch(client);
+    }
+}
+
+struct client *
+client_new(struct frontend *frontend, struct stream *stream)
+{
     struct address machine = address_machine(address_of_peer(stream_peer_name(stream)));
     if (!clients_have_room(&frontend->clients, machine)) {
         turn_away(frontend, stream, SQLSTATE_TOO_MANY_CONNECTIONS,
                   "sorry, too many clients already");
-        return;
+        return NULL;
     }
     struct memory_account *memory = memory_account_open(&frontend->client_memory);
     if (memory == NULL) {
         turn_away(frontend, stream, SQLSTATE_OUT_OF_MEMORY, "out of memory for another client");
-        return;
+        return NULL;
     }
     struct client *client = calloc(1, sizeof(*client));
     ASSERT(client != NULL);
@@ -548,7 +558,6 @@ client_accept_logged_in(struct frontend *frontend, struct stream *stream, uint32
     client->memory = memory;
     client->stream = stream;
     client->fd = net_system_descriptor(stream);
-    client->rest_role_id = role_id;
     client->machine = machine;
     snprintf(client->peer, sizeof(client->peer), "%s", stream_peer_name(stream));
     struct address own;
@@ -573,7 +582,13 @@ client_accept_logged_in(struct frontend *frontend, struct stream *stream, uint32
     loop_call_init(&client->terminate_call, client_end_asked, client);
     loop_call_init(&client->notified_call, client_heed_notifications, client);
     loop_call_init(&client->free_call, client_free, client);
-    clients_add(&frontend->clients, client);
+    return client;
+}
+
+void
+client_launch(struct client *client)
+{
+    clients_add(&client->frontend->clients, client);
     loop_post(client->lane->loop, &client->start_call);
 }
 
@@ -654,7 +669,8 @@ client_delete(struct client *client)
     }
     list_remove(&client->ready_link);
     list_remove(&client->link);
-    if (client->state == CLIENT_DISMISSED) {
+    if (client->state == CLIENT_DISMISSED &&
+        client->stream != NULL) { /* or it is handed over */
         lingering_close(client->lane, client->stream);
     } else {
         stream_close(client->stream);
@@ -673,6 +689,7 @@ client_free(void *arg)
     buf_deinit(&client->in);
     buf_deinit(&client->out);
     buf_deinit(&client->flushing);
+    buf_deinit(&client->inherited);
     buf_deinit(&client->repeated);
     buf_deinit(&client->kept);
     buf_deinit(&client->block_told);

@@ -48,8 +48,9 @@ struct client {
     bool reads_late;     /* its messages wait until it has read answers */
     int64_t deadline_ns; /* client_limits.c looks then; 0: none */
     int64_t accepted_ns;
-    struct address machine;  /* of the other end; fixed */
-    enum client_place place; /* guarded by the mutex of struct clients */
+    int64_t carried_since_ns; /* by tls_carrier.h; 0: it is not. Fixed */
+    struct address machine;   /* of the other end; fixed */
+    enum client_place place;  /* guarded by the mutex of struct clients */
     struct loop_call start_call, finished_call, answered_call, flush_call, terminate_call,
         notified_call, free_call;
 
@@ -74,6 +75,7 @@ struct client {
     uint8_t encryption_request_count; /* SSLRequest and GSSENCRequest */
     struct buf out;
     struct client_login *login; /* from its start-up packet to its session; else NULL */
+    struct buf inherited;       /* the description of its session, until client_resume() */
     struct sql_session *session;
     struct sql_text query; /* of the Query that the router has at hand; else no chars */
     struct sql_script *script;
@@ -114,6 +116,7 @@ struct client {
     uint32_t role_id;      /* that logged in; fixed, as `database` is, once it has a place */
     uint32_t rest_role_id; /* as which a REST call has logged in; 0: not such a client */
     _Atomic(enum hold_state) hold_state; /* any thread reads it */
+    _Atomic(enum unit_state) unit_state; /* the same */
     bool is_relayed;                     /* the other end is a replica's router */
     bool
         router_repeats; /* it announces a repeated Parse and takes signatures; 0.6.0 does not */
@@ -152,6 +155,9 @@ void client_accept(void *arg, struct stream *stream);
 /* The same for the session of a REST call, whose caller has logged in as the role `role_id`. */
 void client_accept_logged_in(struct frontend *frontend, struct stream *stream,
                              uint32_t role_id);
+/* The two halves of those. Takes stream. NULL: it has been turned away. */
+struct client *client_new(struct frontend *frontend, struct stream *stream);
+void client_launch(struct client *client);
 /* Lane: does what can be done now. May return without the lane (driver->lane). */
 void client_run(struct client *client, struct driver *driver);
 /* Lane: it may not be deleted now: busy, or its commit is pending. */
@@ -182,6 +188,10 @@ bool client_is_at_rest(const struct client *client);
 /* Runner: processes one step; false when nothing can go on now. What it awaits is known. */
 bool client_step(struct client *client);
 bool client_step_startup(struct client *client);
+struct sql_session_options client_session_options(struct client *client);
+/* A start-up setting from a server of another release, which may have more settings. */
+MUST_CHECK enum status client_set_if_known(struct client *client, const char *name,
+                                           const char *value, struct diag *diag);
 /* The connection has ended before it had a session. Records a failed TLS handshake. */
 void client_startup_broken(struct client *client);
 /* For an error that says that no primary is reached. If the cause lies with this node, detail

@@ -22,7 +22,8 @@
 #define STARTUP_CROWDED_NS (1000 * MS)
 #define COMMIT_PATIENCE_NS (7500 * MS) /* 10 s with the two election timeouts before it */
 #define COMMIT_PATIENCE_AT_STOP_NS (5000 * MS)
-#define DROPPED_OUT_LOOKS 20 /* not one, for a lane may be first to wake from a pause */
+#define CARRIED_IDLE_NS (1000 * MS) /* a client that pauses for less is about to go on */
+#define DROPPED_OUT_LOOKS 20        /* not one, for a lane may be first to wake from a pause */
 
 /* ---- of a running statement ---- */
 
@@ -65,6 +66,16 @@ idle_timeout_ns(const struct client *client)
     return relay_idle_timeout_ns(client);
 }
 
+/* When a client ends because the former binary still does its TLS; 0: not as it is now. */
+static int64_t
+carrier_end_ns(const struct client *client)
+{
+    return client->carried_since_ns == 0 || !client_is_at_rest(client)
+               ? 0
+               : client->carried_since_ns +
+                     client->services->settings.server_tls_handover_timeout_s * 1000 * MS;
+}
+
 void
 client_limit(struct client *client)
 {
@@ -83,6 +94,10 @@ client_limit(struct client *client)
     } else if (!client_in_work(client)) {
         int64_t timeout_ns = idle_timeout_ns(client);
         client->deadline_ns = timeout_ns == 0 ? 0 : now(client) + timeout_ns;
+        if (UNLIKELY(carrier_end_ns(client) != 0)) {
+            int64_t end_ns = MAX(carrier_end_ns(client), now(client) + CARRIED_IDLE_NS);
+            client->deadline_ns = timeout_ns == 0 ? end_ns : MIN(end_ns, client->deadline_ns);
+        }
     }
     if (client->deadline_ns != 0 && !lane->looks) {
         lane->looks = true;
@@ -96,6 +111,14 @@ static void
 end_idle(struct client *client)
 {
     struct diag diag = {0};
+    if (carrier_end_ns(client) != 0 && now(client) >= carrier_end_ns(client)) {
+        UNUSED(
+            diag_fail(&diag, STATUS_TIMEOUT, SQLSTATE_ADMIN_SHUTDOWN,
+                      "terminating connection because its TLS dates from before an upgrade"));
+        diag_hint(&diag, "Connect again. [server] tls_handover_timeout_s sets the time.");
+        client_end(client, &diag);
+        return;
+    }
     const bool in_block = relay_idles_in_block(client);
     UNUSED(diag_fail(&diag, STATUS_TIMEOUT,
                      in_block ? SQLSTATE_IDLE_IN_TRANSACTION_SESSION_TIMEOUT

@@ -54,16 +54,21 @@ client_login_describe(struct client *client, bool is_router)
                        .has_certificate = tls_peer_is_user(client->stream, client->user)};
 }
 
-/* The client has logged in elsewhere, as the role `role_id`; 0: the id is not known. */
+enum status
+client_login_find_again(struct login *login, uint32_t role_id, struct diag *diag)
+{
+    TRY(login_find_role(login, diag));
+    if (role_id != 0 && role_id != login->role.role_id) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
+                         "role \"%s\" was dropped or renamed after the login", login->user);
+    }
+    return STATUS_OK;
+}
+
 static enum status
 trust_earlier_login(struct client_login *login, uint32_t role_id, struct diag *diag)
 {
-    TRY(login_find_role(&login->attempt, diag));
-    if (role_id != 0 && role_id != login->attempt.role.role_id) {
-        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INVALID_AUTHORIZATION_SPECIFICATION,
-                         "role \"%s\" was dropped or renamed after the login",
-                         login->attempt.user);
-    }
+    TRY(client_login_find_again(&login->attempt, role_id, diag));
     login->phase = LOGIN_PROVEN;
     return STATUS_OK;
 }

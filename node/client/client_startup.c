@@ -167,17 +167,24 @@ apply_options(struct client *client, const char *options, struct diag *diag)
     return STATUS_OK;
 }
 
-/* One setting of the packet; "options" may hold several. A router of a newer version also sends
- * settings that this node does not know, and one ALTER SYSTEM would lock its clients out. */
+/* Otherwise one ALTER SYSTEM of a newer setting would lock all clients of that server out. */
+enum status
+client_set_if_known(struct client *client, const char *name, const char *value,
+                    struct diag *diag)
+{
+    bool is_unknown = strchr(name, '.') == NULL && sql_setting(client->session, name) == NULL;
+    return is_unknown ? STATUS_OK : sql_set(client->session, name, value, diag);
+}
+
+/* One setting of the packet; "options" may hold several. */
 static enum status
 apply_option(struct client *client, const char *name, const char *value, struct diag *diag)
 {
     if (strcmp(name, "options") == 0) {
         return apply_options(client, value, diag);
     }
-    bool is_unknown = strchr(name, '.') == NULL && sql_setting(client->session, name) == NULL;
-    return client->is_relayed && is_unknown ? STATUS_OK
-                                            : sql_set(client->session, name, value, diag);
+    return client->is_relayed ? client_set_if_known(client, name, value, diag)
+                              : sql_set(client->session, name, value, diag);
 }
 
 /* The programs that operators use come in when all other places are taken. */
@@ -299,26 +306,32 @@ own_end(const struct client *client)
     return end;
 }
 
+struct sql_session_options
+client_session_options(struct client *client)
+{
+    return (struct sql_session_options){.user = client->user,
+                                        .database = client->database,
+                                        .waiter = &client->waiter,
+                                        .committed = client_committed,
+                                        .submitting = client_submitting,
+                                        .commits_part = client_commits_part,
+                                        .terminate = client_terminate,
+                                        .notified = client_notified,
+                                        .ask_primary = relay_ask_primary,
+                                        .arg = client,
+                                        .session_no = client->pid,
+                                        .client = end_named(client->peer),
+                                        .server = own_end(client),
+                                        .tls = client->tls};
+}
+
 static enum status
 open_session(struct client *client, const struct startup *startup, struct diag *diag)
 {
     TRY(check_serving(client, diag));
     TRY(take_place(client, startup, diag));
-    struct sql_session_options options = {.user = client->user,
-                                          .database = client->database,
-                                          .waiter = &client->waiter,
-                                          .committed = client_committed,
-                                          .submitting = client_submitting,
-                                          .commits_part = client_commits_part,
-                                          .terminate = client_terminate,
-                                          .notified =
-                                              startup->router_id != 0 ? NULL : client_notified,
-                                          .ask_primary = relay_ask_primary,
-                                          .arg = client,
-                                          .session_no = client->pid,
-                                          .client = end_named(client->peer),
-                                          .server = own_end(client),
-                                          .tls = client->tls};
+    struct sql_session_options options = client_session_options(client);
+    options.notified = startup->router_id != 0 ? NULL : options.notified;
     if (startup->router_id == 0) {
         tls_describe(client->stream, client->tls);
     } else if (startup->tls != NULL) {
@@ -343,6 +356,10 @@ open_session(struct client *client, const struct startup *startup, struct diag *
     wire_ready(&client->out, SQL_TXN_IDLE);
     sql_activity_end(client->session, SQL_TXN_IDLE);
     client_move(client, CLIENT_ON_SESSION);
+    if (!client->is_relayed && client->rest_role_id == 0) {
+        client->at_unit_end = true;
+        atomic_store(&client->unit_state, UNIT_BETWEEN);
+    }
     return STATUS_OK;
 }
 
@@ -455,6 +472,10 @@ client_step_startup(struct client *client)
 {
     struct wire_message message;
     struct diag diag = {0};
+    if (client->inherited.size > 0) {
+        client_resume(client);
+        return true;
+    }
     if (client->login != NULL) {
         size_t used = client->in_used;
         advance_login(client, client_login_step(client, &diag), &diag);

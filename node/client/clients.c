@@ -42,6 +42,23 @@ clients_set_rank(struct clients *clients, unsigned rank)
     mutex_unlock(&clients->mu);
 }
 
+uint32_t
+clients_newest_number(struct clients *clients)
+{
+    mutex_lock(&clients->mu);
+    uint32_t number = clients->number;
+    mutex_unlock(&clients->mu);
+    return number;
+}
+
+void
+clients_continue_numbers(struct clients *clients, uint32_t newest)
+{
+    mutex_lock(&clients->mu);
+    clients->number = MIN(newest, NUMBER_MAX);
+    mutex_unlock(&clients->mu);
+}
+
 /* The slot of the client with that pid, or the slot count. Under mu. */
 static unsigned
 slot_of(const struct clients *clients, uint32_t pid)
@@ -82,15 +99,17 @@ clients_add(struct clients *clients, struct client *client)
 {
     mutex_lock(&clients->mu);
     unsigned slot = free_slot(clients);
-    client->pid = next_pid(clients);
+    if (client->pid == 0) {
+        client->pid = next_pid(clients);
+        if (clients->is_seeded) {
+            client->secret = (uint32_t)rng_next(&clients->rng);
+        } else {
+            rng_system_bytes(&client->secret, sizeof(client->secret));
+        }
+    }
     clients->slots[slot] = client;
     clients->count++;
     clients->place_count[client->place]++;
-    if (clients->is_seeded) {
-        client->secret = (uint32_t)rng_next(&clients->rng);
-    } else {
-        rng_system_bytes(&client->secret, sizeof(client->secret));
-    }
     mutex_unlock(&clients->mu);
 }
 

@@ -36,7 +36,11 @@ void clients_deinit(struct clients *clients);
 /* Before the first client: the node's place among the members, which makes pids of theirs
  * differ from its own. */
 void clients_set_rank(struct clients *clients, unsigned rank);
-/* Gives the client its pid, which no other session of the cluster has now, and its secret. */
+/* The numbers in pids go on in the binary that takes the clients over. */
+uint32_t clients_newest_number(struct clients *clients);
+void clients_continue_numbers(struct clients *clients, uint32_t newest);
+/* Gives the client its pid, which no other session of the cluster has now, and its secret,
+ * unless it has brought them along. */
 void clients_add(struct clients *clients, struct client *client);
 void clients_remove(struct clients *clients, struct client *client);
 unsigned clients_count_in(struct clients *clients, enum client_place place);

@@ -75,6 +75,7 @@ frontend_open(struct frontend *frontend)
     open_client_memory(frontend);
     frontend->side_calls = services->is_simulated ? NULL : side_calls_new();
     open_clients(frontend);
+    handover_inherit(frontend);
     uint64_t now_us = (uint64_t)clock_wall_us(services->env.clock);
     receipts_init(&frontend->receipts, hash64(slice_from_text(services->settings.instance_name),
                                               services->env.seed ^ hash_word(now_us)));

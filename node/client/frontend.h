@@ -87,6 +87,18 @@ bool hold_has_active_sessions(struct frontend *frontend);
 /* From now on logins get 57P03, and sessions 57P01 in place of their next transaction. Waits
  * for the open ones, for `seconds` at most. True: all have ended. */
 bool hold_drain_for_stop(struct frontend *frontend, double seconds);
+/* The same before a restart that keeps connections. Sessions wait instead of ending, and those
+ * that are between two units then are not shut. */
+bool hold_drain_for_handover(struct frontend *frontend, double seconds);
+
+/* ---- connections outlast an upgrade: handover.h ---- */
+/* When all of the node is closed but its TLS: leaves the connections to the program that this
+ * process executes next. False: errno says why some are lost. */
+bool handover_bequeath(struct frontend *frontend);
+/* After lanes_start(), and before the log is applied: inherited clients get their sessions. */
+void handover_await_sessions(struct frontend *frontend);
+/* The cluster runs: they go on. */
+void handover_thaw(struct frontend *frontend);
 
 /* ---- the advisory locks of sessions follow a switchover ---- */
 struct lock_move {

@@ -3,6 +3,7 @@
 
 #include "node/client/clients.h"
 #include "node/client/frontend.h"
+#include "node/client/handover.h"
 #include "node/client/hold.h"
 #include "node/client/lane.h"
 #include "node/client/receipts.h"
@@ -31,6 +32,7 @@ struct frontend {
     unsigned lane_count, next_lane;
     struct drivers drivers;
     struct hold hold;
+    struct handover handover;
     struct receipts receipts;
     _Atomic(uint64_t) replay_counts[REPLAY_FATES];
     uint64_t lock_offer_count; /* of the one switchover that may run */

@@ -6,6 +6,7 @@
 #include "node/client/client.h"
 #include "node/client/frontend_internal.h"
 #include "node/router/relay.h"
+#include "node/router/replay.h"
 #include "sql/sql_move.h"
 #include "storage/page/pages_versions.h"
 
@@ -14,6 +15,8 @@
 #define DRAIN_POLL_US 1000
 /* A short read is waited for, because its unit may go on with a write. */
 #define SHORT_READ_NS (INT64_C(20) * 1000 * 1000)
+/* A transaction that takes longer is handed over between two of its statements. */
+#define SHORT_TRANSACTION_SECONDS 1
 #define MOVES_SINCE RELEASE_NUMBER(0, 6, 1)
 
 bool
@@ -22,17 +25,42 @@ sessions_may_move(const struct services *services)
     return pages_versions(store_pages(services->store)).cluster >= MOVES_SINCE;
 }
 
+static bool
+waits_for_handover(const struct client *client)
+{
+    enum handover_stage stage = atomic_load(&client->frontend->hold.stage);
+    return stage == HANDOVER_FROZEN ||
+           (stage == HANDOVER_DRAINS && atomic_load(&client->hold_state) == HOLD_AT_REST);
+}
+
+/* It looks again after it has said so, as below. The first look keeps a frozen client from
+ * ever seeming to be under way. */
+static bool
+begins_unit(struct client *client)
+{
+    if (waits_for_handover(client)) {
+        return false;
+    }
+    atomic_store(&client->unit_state, UNIT_UNDER_WAY);
+    return !waits_for_handover(client);
+}
+
 bool
 hold_admits(struct client *client)
 {
     struct hold *hold = &client->frontend->hold;
+    enum unit_state unit_state = atomic_load(&client->unit_state);
+    if (unit_state == UNIT_BETWEEN && !begins_unit(client)) {
+        return false;
+    }
     enum hold_state before = atomic_load(&client->hold_state);
     if (before == HOLD_ACTIVE) {
         return true;
     }
     /* Said before looking: a drain sets its flag before it looks at the clients. */
     atomic_store(&client->hold_state, HOLD_ACTIVE);
-    bool ends = before == HOLD_AT_REST && atomic_load(&hold->stops);
+    bool ends = before == HOLD_AT_REST && atomic_load(&hold->stops) &&
+                (unit_state == UNIT_NOT_KEPT || atomic_load(&hold->stage) == HANDOVER_NONE);
     if (!ends && !(atomic_load(&hold->held) &&
                    (before == HOLD_AT_REST || sessions_may_move(client->services)))) {
         return true;
@@ -50,6 +78,10 @@ hold_admits(struct client *client)
 void
 hold_note_step(struct client *client)
 {
+    if (atomic_load(&client->unit_state) == UNIT_UNDER_WAY && client->state == CLIENT_IDLE &&
+        client->in_decoded == 0 && relay_is_between_units(client) && !replay_runs(client)) {
+        atomic_store_explicit(&client->unit_state, UNIT_BETWEEN, memory_order_release);
+    }
     if (atomic_load(&client->hold_state) != HOLD_ACTIVE || client->state != CLIENT_IDLE) {
         return;
     }
@@ -94,6 +126,12 @@ void
 hold_release(struct frontend *frontend)
 {
     atomic_store(&frontend->hold.held, false);
+    hold_wake_clients(frontend);
+}
+
+void
+hold_wake_clients(struct frontend *frontend)
+{
     for (unsigned i = 0; i < frontend->lane_count; i++) {
         loop_post(frontend->lanes[i].loop, &frontend->lanes[i].wake_call);
     }
@@ -165,6 +203,48 @@ hold_drain_for_stop(struct frontend *frontend, double seconds)
 {
     atomic_store(&frontend->hold.stops, true);
     return drain(frontend, true, seconds);
+}
+
+/* A router's block on a former primary is lost already. */
+static bool
+is_worth_finishing(const struct client *client)
+{
+    return is_in_transaction(client) &&
+           (atomic_load(&client->router_id) == 0 || role_is_primary(client->services->role));
+}
+
+static bool
+is_in_unit(const struct client *client)
+{
+    enum unit_state state = atomic_load(&client->unit_state);
+    return state == UNIT_NOT_KEPT ? is_worth_finishing(client) : state != UNIT_BETWEEN;
+}
+
+static bool
+await_none(struct frontend *frontend, bool (*counts)(const struct client *), double seconds)
+{
+    struct clock *clock = frontend->services->env.clock;
+    int64_t end_ns = clock_monotonic_ns(clock) + (int64_t)(seconds * 1e9);
+    while (clients_count_if(&frontend->clients, counts) > 0) {
+        if (clock_monotonic_ns(clock) >= end_ns) {
+            return false;
+        }
+        jobs_end_waits(frontend->jobs);
+        thread_sleep_us(DRAIN_POLL_US);
+    }
+    return true;
+}
+
+/* Open transactions go on while any statement runs, because that may wait for their locks. */
+bool
+hold_drain_for_handover(struct frontend *frontend, double seconds)
+{
+    atomic_store(&frontend->hold.stage, HANDOVER_DRAINS);
+    atomic_store(&frontend->hold.stops, true);
+    UNUSED(await_none(frontend, is_worth_finishing, SHORT_TRANSACTION_SECONDS));
+    UNUSED(await_none(frontend, is_in_unit, seconds - 2 * SHORT_TRANSACTION_SECONDS));
+    atomic_store(&frontend->hold.stage, HANDOVER_FROZEN);
+    return await_none(frontend, is_in_unit, SHORT_TRANSACTION_SECONDS);
 }
 
 bool

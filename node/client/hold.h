@@ -11,9 +11,25 @@
 #include "base/wait.h"
 
 struct client;
+struct frontend;
 struct lane;
 
+/* What a restart that keeps connections (handover.h) does to the clients that it keeps. */
+enum handover_stage {
+    HANDOVER_NONE,
+    HANDOVER_DRAINS, /* they begin no transaction */
+    HANDOVER_FROZEN, /* they begin no unit */
+};
+
+enum unit_state {
+    UNIT_NOT_KEPT, /* a restart ends this client wherever it is */
+    UNIT_RESUMING,
+    UNIT_BETWEEN,
+    UNIT_UNDER_WAY,
+};
+
 struct hold {
+    _Atomic(enum handover_stage) stage;
     _Atomic(bool) held;
     _Atomic(bool) stops; /* never unset */
 };
@@ -29,3 +45,5 @@ bool hold_admits(struct client *client);
 /* Runner, after each step: the session may have come to rest, or to a pause. */
 void hold_note_step(struct client *client);
 void hold_lane_init(struct lane *lane);
+/* Any thread: every session looks at its input again. */
+void hold_wake_clients(struct frontend *frontend);

@@ -5,6 +5,7 @@
 #include "node/client/client.h"
 #include "node/client/frontend_internal.h"
 #include "node/client/lingering_close.h"
+#include "node/router/relay.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -309,7 +310,12 @@ lane_shut(void *arg)
     lane->stopping = true;
     LIST_EACH(link, &lane->clients)
     {
-        client_shut_down(LIST_ITEM(link, struct client, link));
+        struct client *client = LIST_ITEM(link, struct client, link);
+        if (!client_is_handed_over(client)) {
+            client_shut_down(client);
+        } else if (!client->busy) {
+            relay_give_up_block(client); /* its locks must not hold the stop up */
+        }
     }
 }
 
@@ -369,6 +375,7 @@ lanes_start(struct frontend *frontend, unsigned lane_count, struct diag *diag)
                   "Stop what has the port, or change [server] listen_host or listen_port.");
         return status;
     }
+    handover_adopt(frontend);
     for (unsigned i = 0; i < frontend->lane_count; i++) {
         TRY(assign(frontend, &frontend->lanes[i], diag));
     }
@@ -392,7 +399,11 @@ lane_close(struct lane *lane)
     loop_run_once(lane->loop, false);
     LIST_EACH(link, &lane->clients)
     {
-        client_delete(LIST_ITEM(link, struct client, link));
+        struct client *client = LIST_ITEM(link, struct client, link);
+        if (client_is_handed_over(client)) {
+            handover_add(client);
+        }
+        client_delete(client);
     }
     lingering_close_all(lane);
     client_limits_close(lane);

@@ -35,3 +35,26 @@ parameters_put(struct parameters *parameters, const char *name, const char *valu
     parameters->items[no].value = memory_strdup_anyway(value);
     return true;
 }
+
+void
+parameters_write(const struct parameters *parameters, struct buf *out)
+{
+    buf_u32(out, parameters->count);
+    for (unsigned i = 0; i < parameters->count; i++) {
+        const struct parameter *one = &parameters->items[i];
+        buf_append(out, one->name, strlen(one->name) + 1);
+        buf_append(out, one->value, strlen(one->value) + 1);
+    }
+}
+
+void
+parameters_read(struct parameters *parameters, struct reader *in)
+{
+    for (uint32_t left = read_u32(in); left > 0; left--) {
+        const char *name = read_cstring(in), *value = read_cstring(in);
+        if (name == NULL || value == NULL) {
+            return;
+        }
+        UNUSED(parameters_put(parameters, name, value));
+    }
+}

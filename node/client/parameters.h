@@ -4,6 +4,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+#include "base/codec.h"
+
 #include <stdbool.h>
 
 /* Zeroed, the set is empty. */
@@ -17,3 +19,6 @@ struct parameters {
 void parameters_deinit(struct parameters *parameters); /* leaves it empty */
 /* False: the set has this value already. */
 bool parameters_put(struct parameters *parameters, const char *name, const char *value);
+/* The set as one field of a handover, and that field added to a set. */
+void parameters_write(const struct parameters *parameters, struct buf *out);
+void parameters_read(struct parameters *parameters, struct reader *in);

@@ -149,6 +149,13 @@ home_link_counts(const char *home, uint32_t *version_out)
     return made_ns(link.text) >= made_ns(join(dirname(folder.text), LINK_NAME).text);
 }
 
+uint32_t
+installed_chosen(const char *home)
+{
+    uint32_t version = 0;
+    return home_link_counts(home, &version) ? version : 0;
+}
+
 struct misplaced_link {
     struct file_path current; /* INSTALL_DIR/current */
     struct file_path newest;  /* empty: there is none */

@@ -20,6 +20,8 @@ MUST_CHECK enum status installed_check(const struct settings *settings, uint32_t
 /* Points HOME/current to `version`, durably. */
 MUST_CHECK enum status installed_choose(const struct settings *settings, uint32_t version,
                                         struct diag *diag);
+/* The version that HOME/current names; 0: there is none. */
+uint32_t installed_chosen(const char *home);
 /* Replaces this process by the server that the links choose. Returns if that is this server, or
  * if the other one cannot be run. */
 void installed_follow_links(const char *home, char **argv);

@@ -188,7 +188,12 @@ relay_connected(void *arg, struct stream *stream, const struct diag *diag)
         report_link(relay, LINK_ON_FAILURE);
         return;
     }
-    stream = with_tls(relay, stream);
+    relay__attach(relay, with_tls(relay, stream));
+}
+
+void
+relay__attach(struct relay *relay, struct stream *stream)
+{
     relay->stream = stream;
     stream_attach(stream, relay->client->lane->loop, relay_stream_ready, relay);
     stream_ping(stream);
@@ -510,13 +515,6 @@ struct startup_packet {
     const struct relay *relay;
     struct buf *bytes;
 };
-
-bool
-relay_is_option(const char *name)
-{
-    return strcmp(name, ROUTER_OPTION) == 0 || strcmp(name, ROUTER_REPEATS_OPTION) == 0 ||
-           strcmp(name, ROUTER_TLS_OPTION) == 0;
-}
 
 static void
 startup_setting(void *arg, const char *name, const char *value)

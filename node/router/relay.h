@@ -31,6 +31,7 @@ bool relay_is_option(const char *name);
 struct client;
 struct relay;
 struct sql_prepared;
+struct stream;
 
 /* A session for another node's router found itself on a replica: "ask the new primary". Goes
  * between nodes only. */
@@ -115,3 +116,17 @@ void relay_tell_sequences(struct client *client);
 /* Lane: ends the connection; relay_delete() comes later, from the loop. NULL is fine. */
 void relay_close(struct relay *relay);
 void relay_delete(struct relay *relay); /* takes relay; NULL is fine */
+
+/* ---- relay_handover.c, for node/client/handover.h ---- */
+/* Runner, between two messages: no unit is under way, here or on the primary. */
+bool relay_is_between_units(const struct client *client);
+/* Lane: a block of the session here becomes one whose link is lost. It then moves, is replayed
+ * or fails, as after a change of the primary. */
+void relay_give_up_block(struct client *client);
+/* Lane: the link, which is the caller's from now on; NULL if it is not worth keeping. */
+struct stream *relay_take_link(struct client *client);
+void relay_adopt_link(struct client *client, struct stream *link); /* lane; takes link */
+void relay_describe(struct client *client, struct buf *out);       /* lane */
+/* Runner, with a new session. Fails with 42501 if that may not take the client's role. */
+MUST_CHECK enum status relay_resume(struct client *client, struct slice description,
+                                    struct diag *diag);

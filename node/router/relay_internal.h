@@ -112,9 +112,10 @@ struct relay {
 };
 
 struct relay *relay_new(struct client *client);
-struct relay *relay_of(struct client *client); /* made if need be */
-bool relay_is_up(struct relay *relay);         /* and goes to the primary, as far as is known */
-bool relay_is_down(struct relay *relay);       /* there is no session there, nor will be soon */
+struct relay *relay_of(struct client *client);                  /* made if need be */
+void relay__attach(struct relay *relay, struct stream *stream); /* lane: the link is made */
+bool relay_is_up(struct relay *relay);   /* and goes to the primary, as far as is known */
+bool relay_is_down(struct relay *relay); /* there is no session there, nor will be soon */
 /* Runner: a session on the primary that is ready for a query, primed with settings.
  * STATUS_AGAIN: this node is the primary now. STATUS_CONFLICT: the link is gone, and with it
  * the block that was open there or the session's advisory locks; the caller hangs up.
@@ -232,6 +233,9 @@ void relay__discard_plans(struct relay *relay);
 void relay__unsend_statements(struct relay *relay);
 /* Sends a unit with the statements that the session there lacks, and fills relay->sent_own. */
 void relay__send_unit(struct relay *relay, struct slice unit);
+/* For relay_handover.c. The session here parses each statement when it first needs it. */
+void relay__describe_statements(struct relay *relay, struct buf *out);
+void relay__resume_statements(struct relay *relay, struct reader *in);
 
 /* ---- relay_move.c ---- */
 /* A message of a part has succeeded here, outside a block. */
@@ -355,6 +359,9 @@ void relay__resume_notes(struct relay *relay, bool there);
 /* PREPARE and DEALLOCATE do not depend on the transaction's outcome. True: there was one. */
 bool relay__keep_suspended_prepares(struct relay *relay);
 void relay__forget_suspended_notes(struct relay *relay);
+/* For relay_handover.c. What is committed of the notes is run in the session here. */
+void relay__describe_notes(struct relay *relay, struct buf *out);
+void relay__resume_described_notes(struct relay *relay, struct reader *in);
 /* The session there is gone, and its block. */
 void relay__untell(struct relay *relay);
 void relay__forget_session(struct relay *relay);

@@ -368,12 +368,8 @@ relay_follow_primary(struct client *client)
 bool
 relay_may_pause(struct client *client)
 {
-    const struct relay *relay = client->relay;
-    if (!relay_in_block(client)) {
-        return sql_transaction_outlasts_primary(client->session);
-    }
-    return relay->batch.size == 0 && relay->there == THERE_NOTHING &&
-           relay->here == HERE_NOTHING;
+    return relay_in_block(client) ? relay_is_between_units(client)
+                                  : sql_transaction_outlasts_primary(client->session);
 }
 
 bool

@@ -289,6 +289,13 @@ relay__forget_session(struct relay *relay)
     parameters_deinit(&relay->parameters);
 }
 
+bool
+relay_is_option(const char *name)
+{
+    return strcmp(name, ROUTER_OPTION) == 0 || strcmp(name, ROUTER_REPEATS_OPTION) == 0 ||
+           strcmp(name, ROUTER_TLS_OPTION) == 0;
+}
+
 /* A primary of 0.6.0 refuses the client encoding SQL_ASCII. Its session stays in UTF8, which
  * takes and gives the same bytes. */
 bool
@@ -380,6 +387,15 @@ relay__adopt_roles(struct relay *relay)
     }
 }
 
+static void
+repeat_here(struct client *client, const struct relay_note *note)
+{
+    sql_repeat_prepare(client->session,
+                       note->signature.size == 0 ? "" : (const char *)note->signature.data);
+    UNUSED(relay__run_quietly(client, note->text));
+    sql_repeat_prepare(client->session, NULL);
+}
+
 void
 relay_block_ended(struct client *client, bool committed)
 {
@@ -397,11 +413,7 @@ relay_block_ended(struct client *client, bool committed)
             continue;
         }
         if (note->ran_there) {
-            sql_repeat_prepare(client->session, note->signature.size == 0
-                                                    ? ""
-                                                    : (const char *)note->signature.data);
-            UNUSED(relay__run_quietly(client, note->text));
-            sql_repeat_prepare(client->session, NULL);
+            repeat_here(client, note);
             note->ran_there = false;
         }
         keep(relay, note);
@@ -772,4 +784,85 @@ relay_pass_configured(struct client *client)
         buf_deinit(&text);
     }
     sql_each_configured(client->session, pass_configured, client);
+}
+
+/* ---- in a handover ---- */
+
+static void
+describe_list(struct relay *relay, struct list *notes, struct buf *out)
+{
+    LIST_EACH(link, notes)
+    {
+        struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+        if (notes == &relay->notes && prepares(note, note->name)) {
+            buf_clear(&note->signature);
+            sql_prepared_signature(relay->client->session, note->name, &note->signature);
+        }
+        buf_u8(out, 1);
+        wire_cstring(out, note->text);
+        wire_cstring(out, note->name);
+        buf_bytes(out, buf_slice(&note->signature));
+        buf_u8(out, note->ran_there);
+        buf_u8(out, note->told);
+    }
+    buf_u8(out, 0);
+}
+
+void
+relay__describe_notes(struct relay *relay, struct buf *out)
+{
+    describe_list(relay, &relay->notes, out);
+    describe_list(relay, &relay->block_notes, out);
+    describe_list(relay, &relay->bound_texts, out);
+}
+
+/* sql_part_fn */
+static void
+classify_note(void *arg, const struct sql_part *part)
+{
+    struct relay_note *note = arg;
+    note->own = part->own;
+    note->savepoint = part->savepoint;
+    note->says = part->says;
+    note->undoes = part->undoes;
+}
+
+/* The kinds are found anew, because their numbers may differ between releases. */
+static void
+resume_list(struct relay *relay, struct list *notes, struct reader *in)
+{
+    while (read_u8(in) != 0) {
+        const char *text = read_cstring(in), *name = read_cstring(in);
+        struct slice signature = read_bytes(in);
+        if (in->failed) {
+            return;
+        }
+        const struct sql_part part = {.text = slice_from_text(text),
+                                      .name = slice_from_text(name)};
+        struct relay_note *note = note_new(&part, read_u8(in) != 0);
+        note->told = read_u8(in) != 0;
+        buf_append(&note->signature, signature.data, signature.size);
+        struct sql_text parsed = {.session = relay->client->session, .chars = text};
+        sql_text_each_part(&parsed, classify_note, note);
+        sql_text_deinit(&parsed);
+        list_push_back(notes, &note->link);
+    }
+}
+
+/* Settings go first, as in next_untold(). */
+void
+relay__resume_described_notes(struct relay *relay, struct reader *in)
+{
+    resume_list(relay, &relay->notes, in);
+    resume_list(relay, &relay->block_notes, in);
+    resume_list(relay, &relay->bound_texts, in);
+    for (int turn = 0; turn < 2; turn++) {
+        LIST_EACH(link, &relay->notes)
+        {
+            const struct relay_note *note = LIST_ITEM(link, struct relay_note, link);
+            if ((note->own == SQL_OWN_PREPARED) == (turn == 1)) {
+                repeat_here(relay->client, note);
+            }
+        }
+    }
 }

@@ -160,23 +160,31 @@ unlist_there(struct relay *relay, struct relay_statement *statement)
     }
 }
 
+static struct relay_statement *
+add_statement(struct relay *relay, const struct wire_message *message, struct slice whole)
+{
+    const char *name = relay__statement_named(message), *text = relay__text_in(message);
+    struct relay_statement *statement =
+        memory_zalloc_anyway(sizeof(*statement) + strlen(name) + 1);
+    memcpy(statement->name, name, strlen(name) + 1);
+    buf_append(&statement->message, whole.data, whole.size);
+    statement->text = (const char *)statement->message.data + (text - (const char *)whole.data);
+    statement->may_use_names = may_use_names(statement->text);
+    statement->named.name = statement->name;
+    list_init(&statement->link);
+    names_add(&relay->statements, &statement->named);
+    return statement;
+}
+
 static void
 note_parse(struct relay *relay, const struct wire_message *message, bool ran_there)
 {
-    const char *name = relay__statement_named(message), *text = relay__text_in(message);
     struct slice whole = slice_make(message->body.data - 5, message->body.size + 5);
-    struct relay_statement *statement = relay__find_statement(relay, name);
+    struct relay_statement *statement =
+        relay__find_statement(relay, relay__statement_named(message));
     if (statement == NULL || !slice_equal(buf_slice(&statement->message), whole)) {
         forget(relay, statement, ran_there);
-        statement = memory_zalloc_anyway(sizeof(*statement) + strlen(name) + 1);
-        memcpy(statement->name, name, strlen(name) + 1);
-        buf_append(&statement->message, whole.data, whole.size);
-        statement->text =
-            (const char *)statement->message.data + (text - (const char *)whole.data);
-        statement->may_use_names = may_use_names(statement->text);
-        statement->named.name = statement->name;
-        list_init(&statement->link);
-        names_add(&relay->statements, &statement->named);
+        statement = add_statement(relay, message, whole);
     }
     close_other_copy(relay, statement, ran_there);
     note_signature(relay, statement, ran_there);
@@ -329,6 +337,43 @@ relay__unsend_statements(struct relay *relay)
         unlist_there(relay, statement);
     }
     buf_clear(&relay->closes);
+}
+
+/* ---- in a handover ---- */
+
+void
+relay__describe_statements(struct relay *relay, struct buf *out)
+{
+    buf_u64(out, relay->statements.count);
+    for (struct named *named = NULL; (named = names_next(&relay->statements, named)) != NULL;) {
+        const struct relay_statement *one = CONTAINER_OF(named, struct relay_statement, named);
+        buf_bytes(out, buf_slice(&one->message));
+        buf_bytes(out, buf_slice(&one->signature));
+        buf_u8(out, one->known_there);
+        buf_u8(out, one->listed_there);
+        buf_u64(out, one->sent_in);
+    }
+}
+
+void
+relay__resume_statements(struct relay *relay, struct reader *in)
+{
+    for (uint64_t left = read_u64(in); left > 0; left--) {
+        struct slice whole = read_bytes(in), signature = read_bytes(in);
+        if (in->failed) {
+            return;
+        }
+        const struct wire_message message = {'P', slice_make(whole.data + 5, whole.size - 5)};
+        struct relay_statement *statement = add_statement(relay, &message, whole);
+        buf_append(&statement->signature, signature.data, signature.size);
+        statement->known_there = read_u8(in) != 0;
+        statement->listed_there = read_u8(in) != 0;
+        statement->sent_in = read_u64(in);
+        list_here(relay, statement);
+        if (!statement->listed_there) {
+            unlist_there(relay, statement);
+        }
+    }
 }
 
 /* ---- supplying the session here ---- */

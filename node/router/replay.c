@@ -24,7 +24,7 @@
 
 enum stage { STAGE_BETWEEN, STAGE_RECORDING, STAGE_UNRECORDED, STAGE_COMPARING, STAGE_UNDOING };
 
-/* In `units`, each before its trace. */
+/* In `units`, each before its trace. A handover passes these bytes to another release. */
 struct unit_head {
     size_t message_bytes, trace_bytes;
     struct hash128 digest; /* of its answers and its trace */
@@ -167,6 +167,13 @@ replay_is_recording(const struct client *client)
     return client->replay != NULL && client->replay->stage == STAGE_RECORDING;
 }
 
+bool
+replay_runs(const struct client *client)
+{
+    return client->replay != NULL &&
+           (client->replay->stage == STAGE_COMPARING || client->replay->stage == STAGE_UNDOING);
+}
+
 static void
 add_to_digest(struct replay *replay, struct slice bytes)
 {
@@ -277,6 +284,47 @@ record_unit(struct client *client, char txn_status)
         replay->has_failed |= txn_status == SQL_TXN_FAILED;
         begin_unit(client, NO_TRACE);
     }
+}
+
+/* ---- in a handover ---- */
+
+void
+replay_describe(const struct client *client, struct buf *out)
+{
+    const struct replay *replay = client->replay;
+    if (!replay_is_recording(client) || replay->answered_bytes != replay->messages.size) {
+        return;
+    }
+    buf_u64(out, replay->limit_bytes);
+    buf_u64(out, replay->series.words[0]);
+    buf_u64(out, replay->series.words[1]);
+    buf_u8(out, replay->has_failed);
+    buf_bytes(out, buf_slice(&replay->messages));
+    buf_bytes(out, buf_slice(&replay->units));
+}
+
+void
+replay_resume(struct client *client, struct slice description)
+{
+    if (!relay_in_block(client)) {
+        return;
+    }
+    struct replay *replay = client->replay = memory_zalloc_anyway(sizeof(*replay));
+    struct reader in = reader_make(description);
+    replay->limit_bytes = read_u64(&in);
+    replay->series.words[0] = read_u64(&in);
+    replay->series.words[1] = read_u64(&in);
+    replay->has_failed = read_u8(&in) != 0;
+    struct slice messages = read_bytes(&in), units = read_bytes(&in);
+    if (in.failed) {
+        drop_record(client, REPLAY_UNREPEATABLE);
+        return;
+    }
+    buf_append(&replay->messages, messages.data, messages.size);
+    buf_append(&replay->units, units.data, units.size);
+    replay->answered_bytes = messages.size;
+    replay->stage = STAGE_RECORDING;
+    begin_unit(client, NO_TRACE);
 }
 
 /* ---- between a router and its primary ---- */

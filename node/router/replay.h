@@ -39,6 +39,12 @@ void replay_note_loss(struct client *client, enum replay_loss loss);
 bool replay_is_recording(const struct client *client);
 /* The first unit of a record is sent to a second primary, which is the replay of its block. */
 void replay_note_repeat(struct client *client);
+/* Recorded units are being run again. */
+bool replay_runs(const struct client *client);
+
+/* ---- in a handover, between two units; the router's turn comes first ---- */
+void replay_describe(const struct client *client, struct buf *out);
+void replay_resume(struct client *client, struct slice description);
 
 /* ---- between a router and its primary ---- */
 #define REPLAY_PARAMETER "rustydb.trace"

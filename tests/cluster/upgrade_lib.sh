@@ -90,8 +90,8 @@ steady_load_start() {
     await_steady_load
 }
 
-# steady_load_end RESTARTS: each node was restarted so often. No transaction failed. A client lost its connection only when its
-# own node restarted, and only between two transactions (command 4 is BEGIN). What was committed is what clients were told.
+# steady_load_end RESTARTS: each node was restarted so often from or to 0.6.0. No transaction failed. A client lost its connection
+# only then, and only between two transactions (command 4 is BEGIN). What was committed is what clients were told.
 steady_load_end() {
     local name log processed
     await_steady_load

@@ -17,7 +17,7 @@ VERSION=1.0.0 FINALIZE=yes run_runbook rolling-upgrade
 wait_for 30 versions_are "1.0.0 1.0.0 2"
 has_both_formats() { [ "$(formats_on_disk "$1")" = "1 2" ]; }
 for name in $(node_names); do wait_for 30 has_both_formats "$name"; done
-steady_load_end 1
+steady_load_end 0
 
 # `local up` starts 0.6.1, which makes way for the version that the upgrade chose.
 # shellcheck disable=SC2046

@@ -276,6 +276,16 @@ sql_channels_version(const struct sql_session *session)
 }
 
 void
+sql_channels_heard(struct sql_session *session, uint64_t position)
+{
+    LIST_EACH(it, &session->notify.listener.in_order)
+    {
+        struct subscription *one = LIST_ITEM(it, struct subscription, link);
+        one->since.v = MAX(one->since.v, position);
+    }
+}
+
+void
 sql_describe_channels(const struct sql_session *session, struct buf *text)
 {
     LIST_EACH(it, &session->notify.listener.in_order)

@@ -56,7 +56,8 @@ settings_parse__wrong_setting__refused(void **state)
          "rustydb.toml, line 2: unknown key \"workers\" in [server]",
          "[server] has the keys api_port, api_requests_per_second, authentication_timeout_ms, "
          "busy_poll_us, client_memory_mb, insecure, lanes, listen_host, listen_port, "
-         "max_connections, session_memory_mb, superuser_reserved_connections."},
+         "max_connections, session_memory_mb, superuser_reserved_connections, "
+         "tls_handover_timeout_s."},
         {"[server]\nlisten_port = 6000\napi_port = 6000", SQLSTATE_CONFIG_FILE_ERROR,
          "rustydb.toml: [server] listen_port and [server] api_port are both 6000", ""},
         {"[server]\nlisten_port = 6000\n[clustering]\nlisten_port = 6000",

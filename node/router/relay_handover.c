@@ -1,0 +1,225 @@
+/* relay_handover.c: a session's router follows its client into the next binary.
+ *
+ * The router knows all that another session needs to stand in for the one here. So the new
+ * binary rebuilds its own session from that, much as a primary does. The link comes along only
+ * if its session has something that would be lost: a block, locks or temporary tables.
+ * SPDX-License-Identifier: Apache-2.0 */
+#include "base/errors.h"
+#include "node/router/relay_internal.h"
+#include "sql/sql_move.h"
+
+#include <stdio.h>
+
+bool
+relay_is_between_units(const struct client *client)
+{
+    const struct relay *relay = client->relay;
+    return relay_in_block(client) ? relay->batch.size == 0 && relay->there == THERE_NOTHING &&
+                                        relay->here == HERE_NOTHING
+                                  : client->at_unit_end;
+}
+
+void
+relay_give_up_block(struct client *client)
+{
+    enum sql_txn_status status = sql_txn_status(client->session);
+    if (status == SQL_TXN_IDLE) {
+        return;
+    }
+    struct relay *relay = relay_of(client);
+    buf_clear(&relay->block);
+    UNUSED(sql_describe_block(client->session, &relay->block));
+    sql_leave_block(client->session);
+    relay_block_ended(client, false);
+    relay->txn_status = (char)status;
+    relay->idle_timeout_ns = sql_idle_in_transaction_timeout_ns(client->session);
+    relay->primary_id = 0; /* a link from earlier has no such block */
+}
+
+/* A primary says nothing between two units, unless it ends the session. */
+struct stream *
+relay_take_link(struct client *client)
+{
+    struct relay *relay = client->relay;
+    if (relay == NULL || relay->link_state != RELAY_UP || relay->primary_id == 0 ||
+        relay->in.size > relay->in_used || relay->out.size > 0 ||
+        (relay->txn_status == SQL_TXN_IDLE && !relay->keeps && relay->lock_stamp_there == 0)) {
+        return NULL;
+    }
+    struct stream *link = relay->stream;
+    relay->stream = NULL;
+    return link;
+}
+
+void
+relay_adopt_link(struct client *client, struct stream *link)
+{
+    struct relay *relay = relay_of(client);
+    mutex_lock(&relay->mu);
+    relay__move_link(relay, LINK_ON_CONNECT);
+    mutex_unlock(&relay->mu);
+    relay__attach(relay, link);
+}
+
+/* ---- what the session there has ---- */
+
+static void
+describe_there(const struct relay *relay, struct buf *out)
+{
+    const struct client *client = relay->client;
+    buf_u64(out, relay->primary_id);
+    buf_u64(out, relay->primary_term);
+    buf_u32(out, relay->primary_release);
+    wire_cstring(out, relay->callee.name);
+    wire_cstring(out, relay->callee.host);
+    buf_u16(out, relay->callee.sql_port);
+    buf_u64(out, get_u64(relay->cancel_key));
+    buf_u64(out, relay->unit_no);
+    buf_u8(out, (uint8_t)relay->txn_status);
+    wire_cstring(out, relay->gtid);
+    buf_u64(out, (uint64_t)relay->idle_timeout_ns);
+    buf_bytes(out, buf_slice(&relay->block));
+    buf_bytes(out, buf_slice(&relay->closes));
+    parameters_write(&relay->parameters, out);
+    wire_cstring(out, relay->roles);
+    buf_u8(out, relay->lacks_role);
+    buf_u8(out, relay->keeps);
+    buf_u8(out, relay->lost_kept);
+    buf_u8(out, relay->changes_channels);
+    buf_u64(out, relay->lock_stamp_there);
+    buf_u64(out, client->series_there.words[0]);
+    buf_u64(out, client->series_there.words[1]);
+}
+
+static const char *
+text_in(struct reader *in)
+{
+    const char *text = read_cstring(in);
+    return text == NULL ? "" : text;
+}
+
+static void
+resume_there(struct relay *relay, struct reader *in)
+{
+    struct client *client = relay->client;
+    relay->primary_id = read_u64(in);
+    relay->primary_term = read_u64(in);
+    relay->primary_release = read_u32(in);
+    snprintf(relay->callee.name, sizeof(relay->callee.name), "%s", text_in(in));
+    snprintf(relay->callee.host, sizeof(relay->callee.host), "%s", text_in(in));
+    relay->callee.sql_port = read_u16(in);
+    put_u64(relay->cancel_key, read_u64(in));
+    relay->unit_no = read_u64(in);
+    relay->txn_status = (char)read_u8(in);
+    snprintf(relay->gtid, sizeof(relay->gtid), "%s", text_in(in));
+    relay->idle_timeout_ns = (int64_t)read_u64(in);
+    struct slice block = read_bytes(in), closes = read_bytes(in);
+    buf_append(&relay->block, block.data, block.size);
+    buf_append(&relay->closes, closes.data, closes.size);
+    parameters_read(&relay->parameters, in);
+    snprintf(relay->roles, sizeof(relay->roles), "%s", text_in(in));
+    relay->lacks_role = read_u8(in) != 0;
+    relay->keeps = read_u8(in) != 0;
+    relay->lost_kept = read_u8(in) != 0;
+    relay->changes_channels = read_u8(in) != 0;
+    relay->lock_stamp_there = read_u64(in);
+    client->series_there.words[0] = read_u64(in);
+    client->series_there.words[1] = read_u64(in);
+}
+
+/* ---- what the session here has beside its notes and statements ---- */
+
+static void
+describe_customs(const struct relay *relay, struct buf *out)
+{
+    struct buf texts = BUF_EMPTY;
+    for (size_t no = 0; sql_custom_setting_statement(relay->client->session, no, &texts);) {
+        no++;
+    }
+    buf_bytes(out, buf_slice(&texts));
+    buf_u64(out, relay->customs_told);
+    buf_deinit(&texts);
+}
+
+static void
+resume_customs(struct relay *relay, struct reader *in)
+{
+    struct reader texts = reader_make(read_bytes(in));
+    for (const char *text; (text = read_cstring(&texts)) != NULL;) {
+        UNUSED(relay__run_quietly(relay->client, text));
+    }
+    relay->customs_told = read_u64(in);
+}
+
+static void
+describe_values(struct client *client, struct buf *out)
+{
+    struct sql_session *session = client->session;
+    char roles[SQL_ROLE_TEXT_MAX];
+    sql_role_statements(session, roles);
+    wire_cstring(out, roles);
+    sql_describe_channels(session, out);
+    buf_u8(out, client->channels_there == sql_channels_version(session));
+    sql_untell_sequences(session);
+    if (!sql_describe_sequences(session, out)) {
+        wire_cstring(out, "");
+    }
+    buf_u64(out, sql_series(session).words[0]);
+    buf_u64(out, sql_series(session).words[1]);
+    buf_u64(out, sql_lock_stamp(session));
+}
+
+/* Nothing may run under another role than the client has set. */
+static enum status
+resume_values(struct client *client, struct reader *in, struct diag *diag)
+{
+    struct sql_session *session = client->session;
+    char roles[SQL_ROLE_TEXT_MAX];
+    const char *wanted = text_in(in);
+    sql_role_statements(session, roles);
+    if (strcmp(roles, wanted) != 0 && !relay__run_quietly(client, wanted)) {
+        return diag_fail(diag, STATUS_INVALID, SQLSTATE_INSUFFICIENT_PRIVILEGE,
+                         "permission denied to set the session's role after an upgrade");
+    }
+    sql_adopt_channels(session, text_in(in));
+    client->channels_there = read_u8(in) != 0 ? sql_channels_version(session) : UINT64_MAX;
+    sql_adopt_sequences(session, text_in(in));
+    struct sql_series series;
+    series.words[0] = read_u64(in);
+    series.words[1] = read_u64(in);
+    sql_set_series(session, series);
+    sql_set_lock_stamp(session, read_u64(in));
+    return STATUS_OK;
+}
+
+/* ---- the whole ---- */
+
+void
+relay_describe(struct client *client, struct buf *out)
+{
+    struct relay *relay = relay_of(client);
+    relay__note_unnamed(client);
+    relay__note_literals(relay);
+    describe_there(relay, out);
+    describe_customs(relay, out);
+    relay__describe_notes(relay, out);
+    describe_values(client, out);
+    relay__describe_statements(relay, out);
+}
+
+enum status
+relay_resume(struct client *client, struct slice description, struct diag *diag)
+{
+    struct relay *relay = relay_of(client);
+    struct reader in = reader_make(description);
+    resume_there(relay, &in);
+    resume_customs(relay, &in);
+    relay__resume_described_notes(relay, &in);
+    TRY(resume_values(client, &in, diag));
+    relay__resume_statements(relay, &in);
+    if (relay_is_down(relay) && relay->txn_status == SQL_TXN_IDLE && !relay->keeps) {
+        relay_hang_up(relay); /* else the next unit finds the link lost */
+    }
+    sql_activity_end(client->session, (enum sql_txn_status)relay->txn_status);
+    return STATUS_OK;
+}

@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# handover_test.sh: upgrades and rollbacks keep every connection, with and without TLS, and all that its session has. The process
+# that carries TLS ends with its connections. ROUNDS=N sets how often the version changes.
+source "$(dirname "$0")/upgrade_lib.sh"
+
+# up_with_tls N
+up_with_tls() {
+    local id name
+    unset PGSSLROOTCERT
+    up_installed "$1"
+    id=$(must "$P" "SELECT DISTINCT cluster_id FROM v_cluster_nodes")
+    cluster local down >/dev/null || fail "local down"
+    for name in $(node_names); do
+        cluster init --cluster-name rustydb-cluster --cluster-id "$id" --out "$DIR/ca" --node "$name=localhost" >/dev/null || fail "init"
+        mkdir -p "$DIR/$name/conf/secrets/tls"
+        cp "$DIR/ca/node-$name"/server.* "$DIR/ca/ca.crt" "$DIR/$name/conf/secrets/tls"
+        printf '[tls]\nenabled = true\n[auth]\nrules = ["host all all 127.0.0.1/32 trust"]\n' >>"$DIR/$name/conf/rustydb.toml"
+    done
+    export PGSSLROOTCERT=$DIR/ca/ca.crt
+    up_again
+    wait_for 30 all_healthy
+}
+
+# clients CASE
+clients() {
+    # shellcheck disable=SC2046
+    python3 "$ROOT/tests/cluster/handover_client.py" "$1" "${ROUNDS:-2}" "$BIN/rusty-db-cluster" $(all_ports) || fail "case $1"
+}
+
+no_carrier_is_left() {
+    local comm
+    for comm in $(grep -lx rusty-db-tls /proc/[0-9]*/comm 2>/dev/null); do
+        ! grep -qF "$DIR" "${comm%comm}cmdline" || return 1
+    done
+}
+
+say "three nodes"
+up_with_tls 3
+clients rolling
+wait_for 30 no_carrier_is_left
+
+say "one node"
+rm -r "$DIR"
+RUSTYDB_SERVER_TLS_HANDOVER_TIMEOUT_S=0 up_with_tls 1
+clients alone
+wait_for 30 no_carrier_is_left
